@@ -36,7 +36,7 @@ bool wait_until_usable(invoker& session, const client_options& options) {
 }  // namespace
 
 struct client::parts {
-  // The session goes before the runtime whose actors it talks to.
+  // The session is destroyed before the runtime whose actors it talks to.
   std::shared_ptr<actors::runtime> runtime;
   std::shared_ptr<actors::session> session;
   actors::user_queues queues;
@@ -44,7 +44,7 @@ struct client::parts {
   std::atomic<bool> closed{false};
   const fork_mark origin;
 
-  /// Calls from now on fail. The result comes with the cluster's answer.
+  /// Makes all later calls fail. The future is ready when the cluster has answered.
   [[nodiscard]] future<void> begin_close() const {
     session->finish_work(runtime->is_within() ? std::chrono::milliseconds{0} : options.task_grace);
     const promise<void> done;
@@ -59,7 +59,8 @@ struct client::parts {
     (void)done.get_for(close_timeout);
     release_closed_session();
   }
-  // Not as soon as the client hears of it: its user may still work with what the session holds.
+  // Releases a session that an administrator has closed. This waits until the client closes,
+  // because its user may still work with what the session holds.
   void release_closed_session() const {
     const actors::closed_session last = session->last_closed();
     if (last.id.is_none()) return;
@@ -77,14 +78,14 @@ struct client::parts {
     runtime->call([&](caf::actor_system&, const actors::world&) { question.reset(); });
   }
   static void end(std::unique_ptr<parts> p) {
-    // Its threads and its session are the parent's.
+    // In a forked child the threads and the session belong to the parent, so leak them.
     if (p->origin.is_inherited())
       return static_cast<void>(p.release());  // NOLINT(bugprone-unused-return-value)
     if (!p->runtime->is_within()) {
       p->close();
       return p->queues.finish();
     }
-    // A callback cannot wait for the end of its own thread: another one does.
+    // A callback cannot wait for the end of its own thread, so another thread does.
     const actors::runtime& host = *p->runtime;
     auto closing = p->begin_close();
     host.run_detached([closing = std::move(closing), last = std::shared_ptr{std::move(p)}] {

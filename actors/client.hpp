@@ -29,16 +29,16 @@ struct client_options {
   std::vector<std::string> servers;
   /// Name of the cluster; empty: whichever answers.
   std::string cluster;
-  /// The cluster gives this client's session up after this long without a word. [500 ms, 1 h]
+  /// The cluster expires this client's session after this long without contact. [500 ms, 1 h]
   std::chrono::milliseconds session_timeout{5000};
   /// How long `connect` waits for a session. A later `connect` may succeed.
   std::chrono::milliseconds connect_timeout{5000};
-  /// More calls than this at once, or 32 MiB of them, are refused with resource_exhausted.
+  /// Calls beyond this many outstanding ones, or beyond 32 MiB, fail with resource_exhausted.
   /// [1, 65'536]: the cluster remembers as many answers of a session.
   std::size_t outstanding_max = 65'536;
-  /// After an outage longer than `session_timeout`, open the next session by itself: handles and
-  /// listeners go on in it. What the old one held, such as locks, is lost: `on_lost` of the handles
-  /// tells of it. False: the end is final, and each later call fails.
+  /// True: after an outage longer than `session_timeout`, the client opens a new session, and
+  /// handles and listeners continue in it. What the old session held, such as locks, is lost, and
+  /// the handles report that through `on_lost`. False: expiry is final, and all later calls fail.
   bool reopen_session = true;
   /// False: callbacks run on the thread that keeps the session alive. That saves two threads, but
   /// little time. They must not take long, and waiting for a future throws. If one stalls that
@@ -46,65 +46,66 @@ struct client_options {
   bool callback_threads = true;
   /// This client's certificate, and the authorities that it trusts. By default TLS is off.
   tls_options tls = {};
-  /// Closing stops the client's workers, and waits this long for the tasks that they are doing.
-  /// Then those tasks go back, and their tries do not count.
+  /// Closing the client stops its workers, and waits this long for their running tasks. Unfinished
+  /// tasks then return to their queue, and the attempt does not count.
   std::chrono::milliseconds task_grace{10'000};
-  /// Close as soon as the cluster refuses this client: see `client::last_refusal`. False: it goes
-  /// on trying, as a certificate may be renewed and a rule added.
+  /// True: the client closes as soon as the cluster refuses it, see `client::last_refusal`. False:
+  /// it keeps trying, because a certificate may be renewed or a rule added.
   bool end_if_refused = false;
   /// "host:port" of the member that answers this client's queries: `sequential` and `local` ones
-  /// also without a leader. Where it cannot, the leader does. Empty: always the leader.
+  /// also without a leader. If it cannot answer, the leader does. Empty: always the leader.
   /// If no session opens within a second and that member answers, `connect` returns without one.
   std::string read_from = {};
-  /// What operators, and readers of a resource that this client uses, see next to its sessions. At
-  /// most 200 bytes; control characters become spaces. Empty: "program@host:pid".
+  /// The text shown next to this client's sessions, to operators and to readers of the resources
+  /// that it uses. At most 200 bytes; control characters become spaces. Empty: "program@host:pid".
   std::string label = {};
 };
 
-/// A session with a cluster, kept alive by a thread of its own. Thread-safe. Moves, does not copy.
+/// A session with a cluster, kept alive by a thread of its own. Thread-safe. Move-only.
 ///
 /// Callbacks (continuations of futures, listeners) run on another thread, one at a time, in the
-/// order of the log; they may wait, also for futures. Losses and states are told on a third one
-/// (unless `callback_threads` is off), and on further ones while such a listener blocks. What a
-/// callback throws is written to standard error, and the client goes on.
+/// order of the log; they may wait, also for futures. Listeners for losses and session states run
+/// on a third thread (unless `callback_threads` is off), and on further threads while such a
+/// listener blocks. What a callback throws is written to standard error, and the client goes on.
 ///
 /// In the child of a `fork`, its calls fail and it holds nothing: connect again there.
 class client {
  public:
   /// Connects and opens a session.
-  /// Errors: invalid_argument – an address that is none, with what is expected;
-  ///         failed_precondition – the servers refuse us (another cluster, TLS, no rule), at once;
-  ///         unavailable – no session in time; each with every server's own reason;
-  ///         resource_exhausted – the process lacks threads or descriptors at the moment.
+  /// Errors: invalid_argument – a malformed address; failed_precondition – the servers refuse us
+  ///         (another cluster, TLS, no rule), at once; unavailable – no session in time; each with
+  ///         every server's own reason; resource_exhausted – the process lacks threads or
+  ///         descriptors at the moment.
   [[nodiscard]] static absl::StatusOr<client> connect(const client_options& options);
   /// Same, with defaults: `connect("127.0.0.1:5001,127.0.0.1:5002")`.
   [[nodiscard]] static absl::StatusOr<client> connect(std::string_view servers);
-  /// A further session with the same options on this one's threads: cheaper than threads of its
-  /// own. Waits for it. Errors: as `connect`.
+  /// Opens another session with the same options, and waits for it. It shares this client's
+  /// threads, which is cheaper than `connect`.
+  /// Errors: as `connect`.
   [[nodiscard]] absl::StatusOr<client> another() const;
-  /// Asks one server (which needs no leader for it).
+  /// Returns the status of one server. Works without a leader.
   [[nodiscard]] static absl::StatusOr<member_status> status_of(
       const std::string& server, std::chrono::milliseconds timeout, const tls_options& tls = {});
-  /// The same with `holders`, as far as this client may read them.
+  /// Like `status_of`, but also fills `holders` with the resources that this client may read.
   [[nodiscard]] static absl::StatusOr<member_status> overview_of(
       const std::string& server, std::chrono::milliseconds timeout, const tls_options& tls = {});
 
   /// Asks the server, which must lead, to hand leadership over to the member called `to`; empty: to
-  /// the one that is best prepared. The name of the member that leads now.
+  /// the most up-to-date member. Returns the name of the new leader.
   /// Errors: failed_precondition – it does not lead, or a member runs an older program; not_found –
-  /// no such member; unavailable – that member is not connected; deadline_exceeded – nobody took
-  /// over, and it still leads. May be repeated.
+  ///         no such member; unavailable – that member is not connected; deadline_exceeded – nobody
+  ///         took over, and it still leads. May be repeated.
   [[nodiscard]] static absl::StatusOr<std::string> transfer_leadership(
       const std::string& server,
       const std::string& to,
       std::chrono::milliseconds timeout,
       const tls_options& tls = {});
 
-  /// Asks the server for a snapshot of everything that the log did up to entry `at_least`, and
-  /// gives its bytes to `take` in order; `size` is that of the whole. `take` may end it with an
-  /// error. Errors: failed_precondition – why the server has none; deadline_exceeded – no part came
-  /// within `timeout`; data_loss – it arrived damaged, and the server replaces it: begin again;
-  /// those of `take`; internal – `take` threw.
+  /// Downloads a snapshot that covers the log at least up to index `at_least`, and passes its bytes
+  /// to `take` in order; `size` is the total size. An error from `take` ends the download.
+  /// Errors: failed_precondition – the server has no such snapshot; deadline_exceeded – no part
+  ///         came within `timeout`; data_loss – the snapshot is damaged, and the server replaces
+  ///         it: try again; those of `take`; internal – `take` threw.
   [[nodiscard]] static absl::Status save_snapshot(
       const std::string& server,
       std::uint64_t at_least,
@@ -114,9 +115,10 @@ class client {
 
   /// Asks the server, which must lead, to remove the member called `name` from the cluster. Returns
   /// once it is removed.
-  /// Errors: not_found – no such member, or none any more; failed_precondition – the server does
-  /// not lead, or the members that are left could not go on; unavailable – another member leads by
-  /// now, as if the leader itself is removed: ask that one. May be repeated.
+  /// Errors: not_found – no such member, or already removed; failed_precondition – the server does
+  ///         not lead, or the members that are left could not go on; unavailable – another member
+  ///         leads by now, as when the leader itself is removed: ask the new leader. May be
+  ///         repeated.
   [[nodiscard]] static absl::Status remove_member(
       const std::string& server,
       const std::string& name,
@@ -157,9 +159,10 @@ class client {
       std::chrono::milliseconds timeout,
       const tls_options& tls = {});
 
-  /// Asks the server, which must lead, for all sessions, oldest first. `timeout` is for each
-  /// thousand. Errors: permission_denied – this needs an administrator; unavailable – it does not
-  /// lead; unimplemented – it runs a version before 0.11.0.
+  /// Asks the server, which must lead, for all sessions, oldest first. `timeout` applies to each
+  /// page of 1,000 sessions.
+  /// Errors: permission_denied – this needs an administrator; unavailable – it does not lead;
+  ///         unimplemented – it runs a version before 0.11.0.
   [[nodiscard]] static absl::StatusOr<std::vector<session_info>> list_sessions(
       const std::string& server, std::chrono::milliseconds timeout, const tls_options& tls = {});
 
@@ -190,20 +193,23 @@ class client {
   client& operator=(client&&) noexcept;
   client(const client&) = delete;
   client& operator=(const client&) = delete;
-  /// Closes the session. Waits for tasks (`task_grace`), at most a second for the cluster's word,
-  /// and for callbacks that run. In a callback of its own it does not wait.
+  /// Closes the session. Waits for running tasks (`task_grace`), up to a second for the cluster to
+  /// confirm, and for running callbacks. Does not wait if called from one of this client's
+  /// callbacks.
   ~client();
 
-  /// A handle to the resource called `name`, made on first use: `get<atomix::lock>("deploy")`.
-  /// Handles are cheap, may outlive this object (their calls then fail) and may be used anywhere.
+  /// Returns a handle to the resource `name`, which is created on first use:
+  /// `get<atomix::lock>("deploy")`. Handles are cheap, may outlive this object (their calls then
+  /// fail) and may be used anywhere.
   template <class Handle>
   // NOLINTNEXTLINE(performance-unnecessary-value-param)
   [[nodiscard]] Handle get(std::string name) const {
     return Handle{session(), std::move(name)};
   }
 
-  /// A handle with a session of its own, which ends with the last copy of the handle: what it holds
-  /// is its own, so two locks made like this compete. Waits for the session. Errors: as `connect`.
+  /// Returns a handle with its own session, which ends with the last copy of the handle. Two lock
+  /// handles made this way therefore compete. Waits for the session.
+  /// Errors: as `connect`.
   template <class Handle>
   [[nodiscard]] absl::StatusOr<Handle> create(std::string name) const {
     const absl::StatusOr<std::shared_ptr<invoker>> own = open_session();
@@ -215,13 +221,14 @@ class client {
   [[nodiscard]] future<std::vector<resource_name>> resources() const;
   /// Whether the cluster has a resource of this name, of any type. Does not create it.
   [[nodiscard]] future<bool> exists(const std::string& name) const;
-  /// At most `count` of those whose names begin with `prefix`, behind the name `after`, in order;
-  /// 0: all. For lists that are too large for one answer; each call is a moment of its own.
+  /// Returns, in order, up to `count` resources whose names begin with `prefix` and sort after
+  /// `after`; 0: all. Use it to page through long lists. The pages are not one consistent snapshot.
   [[nodiscard]] future<std::vector<resource_name>> resources_after(
       const std::string& after, std::size_t count, const std::string& prefix = {}) const;
-  /// The labels of those `sessions` that use the resource `name`. Without `sessions`: of its holder
-  /// or leader, of the members of a group, or of the first six that hold it or wait at a barrier.
-  /// At most 10,000. Empty if this client may not read it, or the leader is older than 0.11.0.
+  /// Returns the labels of those `sessions` that use the resource `name`. Without `sessions`: the
+  /// labels of its holder or leader, of the members of a group, or of the first six sessions that
+  /// hold it or wait at a barrier. At most 10,000. Empty if this client may not read it, or the
+  /// leader is older than 0.11.0.
   [[nodiscard]] future<std::vector<labelled_session>> labels_at(
       const std::string& name, const std::vector<session_id>& sessions = {}) const;
 
@@ -231,17 +238,17 @@ class client {
   /// The state of the session, as this client last saw it: `expired` once its deadline has passed.
   /// Sends no request.
   [[nodiscard]] session_state state() const;
-  /// Why the cluster refuses this client; ok if it has not since the client was last connected.
-  /// unauthenticated: the leader rejects its certificate, or TLS fails with most servers;
-  /// permission_denied: it has no access rule. Calls that wait for the next session fail with this
-  /// error.
+  /// Why the cluster refuses this client; ok if there was no refusal since the client was last
+  /// connected. unauthenticated: the leader rejects its certificate, or TLS fails with most
+  /// servers; permission_denied: it has no access rule. Calls that wait for the next session fail
+  /// with this error.
   [[nodiscard]] absl::Status last_refusal() const;
-  /// The last session of this client that an administrator has closed; none if it has not heard of
-  /// one. Such a session counts as expired here. The cluster keeps what it holds until its timeout,
-  /// or until this client is closed.
+  /// The last session of this client that an administrator has closed; none if the client knows of
+  /// no such session. Such a session counts as expired here. The cluster keeps what it holds until
+  /// its timeout, or until this client is closed.
   [[nodiscard]] session_id closed_by_administrator() const;
-  /// Calls `listener` with the state now, at once, and at each change; never behind a callback that
-  /// works.
+  /// Calls `listener` at once with the current state, and again at each change. It does not wait
+  /// behind other running callbacks.
   void on_state_change(state_listener listener) const;
   /// Ends the session, so that everything bound to it (locks, candidacies) is released at once.
   /// Tasks that its workers are doing may finish first: see `task_grace`.

@@ -13,7 +13,7 @@
 namespace atomix::actors {
 
 absl::StatusOr<session_options> session_options_from(const client_options& options) {
-  // What the cluster can remember of one session (resources/host/session_table.hpp).
+  // The most replies that the cluster caches for one session (resources/host/session_table.hpp).
   constexpr std::size_t outstanding_limit = resources::session_limits{}.replies_max;
   session_options out;
   auto servers = net::parse_addresses(absl::StrJoin(options.servers, ","));

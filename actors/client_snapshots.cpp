@@ -110,7 +110,7 @@ class snapshot_download {
     return part;
   }
 
-  // Waits for the answer: by then the server has replaced a damaged file.
+  // Reports a damaged snapshot, and waits for the answer: by then the server has replaced the file.
   absl::Status report_damage(std::uint64_t index, const absl::Status& why) {
     request_.clear_index();
     request_.clear_offset();
@@ -127,7 +127,7 @@ class snapshot_download {
   const std::chrono::milliseconds timeout_;
   actors::runtime runtime_;
   std::unique_ptr<actors::member_connection> connection_;  // used on the runtime's thread
-  wire::SnapshotRequest request_;                          // the last one
+  wire::SnapshotRequest request_;                          // the last request that was sent
   std::deque<future<wire::Response>> answers_;
   raft::snapshot_stream_check check_;
 };

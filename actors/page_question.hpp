@@ -10,7 +10,8 @@
 namespace atomix::actors {
 
 /// As `client::overview_of`, with the rights of `reader`: see `status_scope`.
-/// Errors: also failed_precondition – the leader is older, or does not take `tls` for a member's.
+/// Errors: also failed_precondition – the leader is older, or does not accept `tls` as a member's
+///         certificate.
 [[nodiscard]] absl::StatusOr<member_status> overview_for_page(
     const std::string& leader,
     const std::optional<std::string>& reader,

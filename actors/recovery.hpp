@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file A new cluster from what is left of an old one: `atomix recover` and `atomix snapshot
-/// restore`, also for programs with resource types of their own.
+/// \file Creates a new cluster from a surviving member or a backup: `atomix recover` and
+/// `atomix snapshot restore`, also for programs with resource types of their own.
 #pragma once
 
 #include <absl/status/status.h>
@@ -29,14 +29,14 @@ struct survivor {
   std::string cluster_name = {};              ///< as in `replica_options::cluster`
   /// Features that are on, and that this program lacks. It cannot run the recovered member.
   std::vector<std::string> missing_features = {};
-  bool is_reserve = false;  ///< its log ends where it became one
+  bool is_reserve = false;  ///< it was a reserve member, so its log ends where it became one
 };
 
 /// The settings of `recover`. Only `directory` is required.
 struct recovery_options {
   std::string directory;    ///< of a member that is stopped
-  std::uint64_t above = 0;  ///< the new log begins above this number at least
-  /// As in `replica_options`. Null: the catalog.
+  std::uint64_t above = 0;  ///< the new log begins above this index at least
+  /// As in `replica_options`. Null: only the built-in types.
   std::shared_ptr<const resources::machine_registry> machines;
   std::string address = {};  ///< where others reach the member from now on; empty: as before
 };
@@ -59,19 +59,20 @@ struct restore_options {
   std::string name;       ///< of the only member
   std::string address;    ///< "host:port" where others reach it
   std::string cluster = "atomix";  ///< the name of the new cluster
-  std::uint64_t above = 0;         ///< the new log begins above this number at least
-  /// As in `replica_options`. Null: the catalog.
+  std::uint64_t above = 0;         ///< the new log begins above this index at least
+  /// As in `replica_options`. Null: only the built-in types.
   std::shared_ptr<const resources::machine_registry> machines = nullptr;
-  /// Loads every resource first, which takes as much memory as a replica. False: another program
-  /// will run the member, so only the checksums are checked.
+  /// True: every resource is loaded first as a check, which takes as much memory as a replica.
+  /// False: another program will run the member, so only the checksums are checked.
   bool check_machines = true;
   bool drop_rules = false;  ///< the new cluster has no access rules
 };
 
-/// Makes the data directory of the only member of a new cluster. Call it on one machine only; the
+/// Makes the data directory of the only member of a new cluster. Call it on one computer only; the
 /// other members join. Returns the index at which the new log begins.
 ///
-/// Ensures: what an error or a power cut leaves does not start, and the call can be repeated.
+/// Ensures: after an error or a power cut no member starts from the directory, and the call can be
+///          repeated.
 /// Errors:  invalid_argument – an option; failed_precondition – this program lacks a type or
 ///          version of the backup, or describes a state in another way; data_loss – damage;
 ///          already_exists – something is in the directory.

@@ -60,7 +60,8 @@ actors::log_sink sink_of(const replica_options& options) {
   };
 }
 
-// Its own address first. With TLS the one that others use: the certificate names that.
+// Lists this replica's own address first. With TLS that is the address that others use, because the
+// certificate names it.
 std::vector<net::address> servers_for_own_session(
     const actors::replica_setup& setup, const net::address& bound) {
   std::vector<net::address> servers;
@@ -93,7 +94,7 @@ absl::StatusOr<std::shared_ptr<net::tls_credentials>> credentials_of(
   return tls;
 }
 
-// It binds without an error, and nobody else ever comes.
+// Binding to a loopback name succeeds, but no other computer can ever connect.
 void warn_of_loopback(
     const actors::replica_setup& setup, const net::address& bound, const actors::log_sink& log) {
   log(actors::severity::warning,
@@ -119,7 +120,7 @@ replica& replica::operator=(replica&& other) noexcept {
 
 replica::~replica() {  // NOLINT(bugprone-exception-escape): an exception ends the process
   if (parts_ == nullptr) return;
-  // Its threads and its directory are the parent's.
+  // In a forked child the threads and the directory belong to the parent, so leak them.
   if (parts_->origin.is_inherited()) std::ignore = parts_.release();
   if (parts_ != nullptr) stop();
 }
@@ -198,7 +199,7 @@ std::string replica::address() const {
 bool replica::parts::call(const std::function<void(actors::replica_actors&)>& task) {
   if (origin.is_inherited()) return false;
   std::shared_ptr<actors::runtime> host;
-  std::shared_ptr<actors::replica_actors> member;  // goes before the runtime
+  std::shared_ptr<actors::replica_actors> member;  // destroyed before the runtime
   {
     const std::lock_guard lock{mutex};
     if (stopped) return false;
@@ -300,7 +301,7 @@ void replica::stop() {
     wind_down(std::move(runtime), std::move(actors), sessions, timeout);
     over.set(absl::OkStatus());
   };
-  // In a callback of its own session it cannot wait for that callback: another thread does.
+  // A callback of this replica cannot wait for its own end, so another thread stops the replica.
   if (host.is_within()) {
     host.run_detached(std::move(end));
   } else {

@@ -25,18 +25,18 @@ class machine_registry;
 /// Where a member keeps its log and snapshots.
 enum class storage_kind : std::uint8_t {
   disk,    ///< in `replica_options::directory`; they survive a restart
-  memory,  ///< for tests and caches: at each start the member is one that has lost its disk
+  memory,  ///< for tests and caches: a member that restarts has lost all its data
 };
 
 /// The settings of `replica::start`. Most are also options of `atomix server`.
 struct replica_options {
   std::string name;  ///< this member's name, one of `members`
   /// The members of a new cluster, "name=host:port" or just "host:port" (which is then also the
-  /// name): the same names on each. Later the cluster itself knows who they are, and this tells at
-  /// most where they have moved.
+  /// name): the same list on each member. Once the cluster exists, it keeps its own list, and this
+  /// option can only update addresses.
   std::vector<std::string> members;
   std::string listen;              ///< "host:port"; empty: the member's own address
-  std::string directory;           ///< data; made if absent
+  std::string directory;           ///< the data directory; created if absent
   std::string cluster = "atomix";  ///< nodes and clients of another cluster are refused
   /// A follower that hears nothing from its leader for this long asks for votes. Too short:
   /// elections under load; too long: slow recovery from a silent leader. [50 ms, 60 s]
@@ -46,15 +46,16 @@ struct replica_options {
   std::uint64_t segment_bytes = 64U << 20U;         ///< size of log files, [1 MiB, 1 GiB]
   /// False: the log is not synced. Survives a killed process, loses data in a power cut.
   bool sync = true;
-  /// Types of resources beyond the catalog's, from resources/host/machine_registry.hpp; the same on
-  /// every member. Null: the catalog.
+  /// Resource types beyond the built-in ones, see resources/host/machine_registry.hpp. Must be the
+  /// same on every member. Null: only the built-in types.
   std::shared_ptr<const resources::machine_registry> machines;
-  /// Sentences for the operator; empty: standard error, from `info` up. It also gets what
-  /// callbacks of this replica's handles throw. What it throws itself goes to standard error.
+  /// Receives the log messages; empty: they go to standard error, from `info` up. It also receives
+  /// the exceptions of callbacks of this replica's handles. Its own exceptions go to standard
+  /// error.
   std::function<void(std::string_view severity, std::string_view sentence)> log;
-  /// Addresses of members of a cluster that exists: this one joins it, with an empty directory.
+  /// Addresses of members of an existing cluster, which this replica joins with an empty directory.
   std::vector<std::string> join;
-  /// With `join`: takes the place of this member, which must be away.
+  /// With `join`: the name of the member to replace, which must be down.
   std::string replace;
   std::string address;  ///< "host:port" where others reach it; empty: as `members` say, or `listen`
   tls_options tls = {};                         ///< the certificate must have the name `name`
@@ -69,17 +70,20 @@ struct replica_options {
   /// a machine may take longer than a heartbeat: otherwise it causes elections. It costs
   /// throughput.
   bool machine_thread = false;
-  /// What it is as a new member. Later the cluster knows: see `client::set_member_kind`.
+  /// The kind with which this member first joins. To change it later, see
+  /// `client::set_member_kind`.
   member_kind kind = member_kind::active;
-  /// Not 0: the leader keeps so many voters and `backup_count` passive members, and makes all
-  /// others reserves. Both count when all members have the same, and until `client::set_balance`.
+  /// If not 0, the leader keeps this many voters and `backup_count` passive members, and makes all
+  /// others reserves. The two options apply only if all members agree on them, and until
+  /// `client::set_balance` is called.
   std::uint64_t quorum_hint = 0;
   std::uint64_t backup_count = 0;  ///< passive members to keep; needs `quorum_hint`
-  /// A spare then replaces a voter that was silent, or took no entries, for so long. At least
-  /// two election timeouts. The leader's value counts.
+  /// With `quorum_hint`: a spare replaces a voter that was silent, or accepted no entries, for this
+  /// long. At least two election timeouts. The leader's value applies.
   std::chrono::milliseconds replace_after{300'000};
   storage_kind storage = storage_kind::disk;  ///< with `memory`, `directory` must be empty
-  /// Members in memory found a cluster only with this. Set it for the first start alone.
+  /// Members with `memory` storage found a cluster only if this is set. Set it for the first start
+  /// only.
   bool new_cluster = false;
   /// This replica answers the `sequential` and `local` queries of its own handles. False: the
   /// leader does.
@@ -96,7 +100,7 @@ struct replica_options {
 [[nodiscard]] absl::StatusOr<replica_options> read_replica_options(
     const std::string& path, replica_options defaults = {});
 
-/// A running member. Thread-safe. Moves, does not copy.
+/// A running member. Thread-safe. Move-only.
 class replica {
  public:
   /// Recovers the data directory, listens and joins the others. Does not wait for a leader.
@@ -114,8 +118,8 @@ class replica {
   /// As `stop`.
   ~replica();
 
-  /// A handle, as with a client: of this replica's own session, opened on first use. If that
-  /// expires, the next one is opened, and handles go on in it.
+  /// Returns a handle that uses this replica's own session, which is opened on first use. If the
+  /// session expires, handles continue in a new one.
   template <class Handle>
   [[nodiscard]] Handle get(std::string name) const {
     return Handle{session(), std::move(name)};
@@ -123,7 +127,7 @@ class replica {
   /// This replica's own session, for the constructor of a handle. After `stop` its calls fail.
   [[nodiscard]] std::shared_ptr<invoker> session() const;
 
-  // As those of `client`.
+  // The following functions behave like those of `client`.
   /// A handle with a session of its own: see `client::create`.
   /// Errors: unavailable – no session within `session_timeout`; failed_precondition – it has
   /// stopped.
@@ -160,14 +164,15 @@ class replica {
   /// The addresses at which a client in this process finds the cluster, this member's first.
   [[nodiscard]] std::vector<std::string> servers() const;
 
-  /// Stops in order: closes its own session, hands leadership over if it leads, and closes its
-  /// connections; then the log. Data stay. Tasks that its workers are doing get 10 s to finish.
-  /// With balancing, a voter also waits for up to ten election timeouts until a spare has its vote.
+  /// Shuts down gracefully: closes its own session, hands leadership over if it leads, and closes
+  /// its connections; then the log. The data is kept. Tasks that its workers are doing get 10 s to
+  /// finish. With balancing, a voter also waits for up to ten election timeouts until a spare has
+  /// its vote.
   void stop();
-  /// Has this member removed from the cluster, then stops. Its data directory is of no more use.
-  /// With access rules its certificate must be an administrator's. After an error it goes on.
+  /// Removes this member from the cluster, then stops it. Its data directory cannot be used again.
+  /// With access rules its certificate must be an administrator's. After an error it keeps running.
   /// Errors: as `client::remove_member`. After unavailable or deadline_exceeded it may yet be
-  /// removed.
+  ///         removed.
   [[nodiscard]] absl::Status leave(std::chrono::milliseconds patience = std::chrono::seconds{30});
   /// Waits until the replica has failed (its disk, lack of memory, a state that differs), was
   /// removed from the cluster, or was stopped.

@@ -56,7 +56,7 @@ absl::Status read_addresses(const replica_options& options, replica_setup& setup
     const char* const what = text == options.listen ? "listen address" : "address";
     auto address = read_address(what, text);
     if (!address.ok()) return address.status();
-    setup.listen = *address;  // the last one counts
+    setup.listen = *address;  // the last match counts
   }
   for (const std::string& text : options.join) {
     auto address = read_address("member to join", text);
@@ -96,7 +96,7 @@ absl::Status read_storage(const replica_options& options, replica_setup& setup) 
   }
   setup.directory = "memory";
   setup.segment_bytes =
-      std::min<std::uint64_t>(setup.segment_bytes, 1U << 20U);  // each is filled ahead
+      std::min<std::uint64_t>(setup.segment_bytes, 1U << 20U);  // each segment is preallocated
   setup.no_new_cluster = !options.new_cluster;
   return absl::OkStatus();
 }

@@ -27,19 +27,20 @@ struct replica::parts {
   std::string address;
   std::vector<net::address> servers;  // for its sessions; its own address first
   std::shared_ptr<net::tls_credentials> tls;
-  // Held for a moment only, never during a call into the runtime: its thread may want it too.
+  // The mutex is held only briefly, and never during a call into the runtime, whose thread may need
+  // it too.
   std::mutex mutex;  // guards what is below
   std::shared_ptr<actors::runtime> runtime;
   std::shared_ptr<actors::replica_actors> actors;
-  std::shared_ptr<watches> watch;                        // of the actors' thread
+  std::shared_ptr<watches> watch;                        // used on the actors' thread
   std::shared_ptr<actors::session> session;              // opened on first use
   actors::user_queues queues;                            // of that session; never changes
-  std::vector<std::weak_ptr<actors::session>> sessions;  // that one, and those of `create`
+  std::vector<std::weak_ptr<actors::session>> sessions;  // `session`, and those of `create`
   bool stopped = false;
 
   [[nodiscard]] absl::Status start_runtime(bool is_in_memory);
   enum class sharing : std::uint8_t { shared, separate };
-  /// After the stop, one whose calls fail.
+  /// Returns a session. After `stop` it is one whose calls fail.
   [[nodiscard]] std::shared_ptr<actors::session> get_session(sharing which = sharing::shared);
   [[nodiscard]] actors::session_options options_of_sessions() const;
   /// Runs `task` on the actors' thread; false if the replica was stopped.

@@ -33,7 +33,7 @@ std::shared_ptr<actors::session> replica::parts::get_session(sharing which) {
     host = runtime;
   }
   std::shared_ptr<actors::session> found;
-  // All first uses come by here, one after the other.
+  // All first uses run on the actors' thread, so only one of them opens the session.
   host->call([&](caf::actor_system& system, const actors::world& world) {
     const std::lock_guard lock{mutex};
     if (which == sharing::shared) found = session;

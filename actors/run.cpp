@@ -144,7 +144,7 @@ class real_process {
       await_signal();
       return request_stop();
     }
-    signals_.clear();  // a third one kills at once
+    signals_.clear();  // a third signal kills at once
     runtime_.post([this] {
       program_->finish(absl::CancelledError("the program was ended by a second signal"));
     });

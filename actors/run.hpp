@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Runs a program for real: on TCP, the disk and the clock of this machine.
+/// \file Runs a program for real: on TCP, the disk and the clock of this computer.
 #pragma once
 
 #include "actors/client.hpp"
@@ -18,14 +18,14 @@ namespace atomix {
 /// The settings of `run`.
 struct run_options {
   /// How the program reaches its cluster.
-  /// `callback_threads` and `task_grace` do not count. After `connect_timeout` without a session
-  /// the log says why, and the program goes on waiting.
+  /// `callback_threads` and `task_grace` are ignored. After `connect_timeout` without a session the
+  /// log says why, and the program goes on waiting.
   client_options client = {};
-  std::string name = {};       ///< `context::name`; empty: that of the replica, or of the machine
+  std::string name = {};       ///< `context::name`; empty: that of the replica, or of the computer
   std::string directory = {};  ///< `context::directory`; empty: the program has no files
   /// Gets the lines of the log, on the program's thread. Empty: they go to standard error.
   std::function<void(std::string_view line)> log = {};
-  /// A program that has not returned so long after a stop request is ended.
+  /// A program that has not returned this long after a stop request is terminated.
   std::chrono::milliseconds stop_timeout{10'000};
   /// SIGINT and SIGTERM request a stop, and a second one ends the program. Afterwards both signals
   /// have their default action.

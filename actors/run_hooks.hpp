@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file `run` for tests on real processes, which watch a program and lead its traffic through
+/// \file `run` for tests on real processes, which watch a program and route its traffic through
 /// their proxies.
 #pragma once
 
@@ -17,13 +17,13 @@ namespace atomix::actors {
 struct run_hooks {
   node_address self = {};
   std::shared_ptr<program_observer> observer = std::make_shared<program_observer>();
-  // The program and its session use the results in place of TCP and UDP. Null: they use those.
-  // A result must not use its argument when it is destroyed.
+  // Wrappers around TCP and UDP, which the program and its session use in their place. Null: no
+  // wrapper. A wrapper must not use the wrapped transport in its destructor.
   std::function<std::shared_ptr<net::transport>(net::transport&)> wrap_tcp = {};
   std::function<std::shared_ptr<net::datagram_transport>(net::datagram_transport&)> wrap_udp = {};
 };
 
-/// `options` with a name and a log.
+/// Returns `options` with the default name and log filled in.
 [[nodiscard]] run_options with_defaults(run_options options);
 
 /// As `run`, but it ignores `options.history`, and does not check `options.hosts`.

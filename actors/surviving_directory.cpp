@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Recovery adds a snapshot far ahead of the log, which names a new cluster. The newest snapshot
-// counts, so the log begins anew behind it at the next start.
+// counts, so the log restarts after it at the next start.
 #include "actors/surviving_directory.hpp"
 
 #include "actors/assembly/log_replay.hpp"

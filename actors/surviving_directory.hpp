@@ -22,14 +22,15 @@ namespace atomix::actors {
 
 struct recovered_cluster {
   std::string uuid;
-  index_t begins_behind;     ///< higher than any number that the old cluster has given out
+  /// The new log begins after this index, which is above any that the old cluster used.
+  index_t begins_behind;
   std::string address = {};  ///< of its only member; empty: as the log says
 };
 
 /// The data directory of a stopped member, locked and read.
 class surviving_directory {
  public:
-  /// Changes nothing. Errors: those of `atomix::recover`.
+  /// Locks and reads the directory, and changes nothing. Errors: those of `atomix::recover`.
   [[nodiscard]] static absl::StatusOr<surviving_directory> open(
       raft::file_system& files, std::string directory, resources::machine_registry machines);
 

@@ -30,7 +30,7 @@ absl::StatusOr<std::string> temporary_directory() {
   return path;
 }
 
-// The end of the process, for as long as `patience`.
+// Waits up to `patience` for the process to end. Returns whether it has.
 bool wait_for_end(process_launcher& by, pid_t pid, milliseconds patience) {
   const auto deadline = steady::now() + patience;
   while (!by.reap(pid)) {
@@ -50,7 +50,7 @@ void end_process(process_launcher& by, pid_t pid) {
 
 }  // namespace
 
-// All are taken before the first is given back, so that they differ.
+// All ports are bound before the first is released, so that they differ.
 absl::StatusOr<std::vector<std::string>> free_addresses(std::size_t count) {
   std::vector<int> sockets;
   std::vector<std::string> found;

@@ -23,15 +23,15 @@ struct local_cluster_options {
   std::size_t members = 3;
   std::string directory;  ///< for data and logs; empty: a temporary one below the current directory
   std::shared_ptr<process_launcher> launcher;
-  /// The names of processes for users' programs. Their places follow those of the members. They
-  /// do not run until `restart`.
+  /// The names of processes for users' programs. Their indices follow those of the members. They do
+  /// not run until `restart`.
   std::vector<std::string> others;
   std::uint16_t door = 0;  ///< for `local_process`
   /// Where the members are to be dialled, if not where they listen: "host:port" each.
   std::vector<std::string> fronts;
 };
 
-/// Addresses on loopback that nobody listens at now.
+/// Returns loopback addresses whose ports are free now.
 [[nodiscard]] absl::StatusOr<std::vector<std::string>> free_addresses(std::size_t count);
 
 class local_cluster {
@@ -47,14 +47,14 @@ class local_cluster {
   /// Stops the servers and removes their data.
   ~local_cluster();
 
-  /// Stops the servers in order. Their data stay for as long as this object lives.
+  /// Stops the servers gracefully. Their data is kept until this object is destroyed.
   void stop();
-  /// Data and logs stay for good.
+  /// Keeps the data and logs after this object is destroyed.
   void keep_files() { keeps_files_ = true; }
   [[nodiscard]] const std::string& directory() const { return options_.directory; }
   [[nodiscard]] std::string data_of(std::size_t place) const;
 
-  /// Where they listen: "host:port,...".
+  /// The servers' addresses: "host:port,...".
   [[nodiscard]] std::string servers() const;
   [[nodiscard]] const std::string& name_of(std::size_t place) const {
     return members_.at(place).name;
@@ -65,7 +65,8 @@ class local_cluster {
   [[nodiscard]] std::vector<pid_t> pids() const;
 
   /// Waits until all members answer, agree on a leader and have the same log; returns the leader's
-  /// place. Errors: deadline_exceeded, with what a member said last.
+  /// index.
+  /// Errors: deadline_exceeded, with what a member said last.
   [[nodiscard]] absl::StatusOr<std::size_t> wait_until_in_sync(std::chrono::milliseconds patience);
   void signal(std::size_t place, int signal) const;
   /// Waits for the end of a member that was told to end, or killed, and starts it again, at the
@@ -79,7 +80,7 @@ class local_cluster {
     std::string name;
     std::string address;
     pid_t pid = 0;
-    std::optional<int> exit_code;  // has ended, and was waited for
+    std::optional<int> exit_code;  // set once the process has ended and was reaped
   };
   [[nodiscard]] absl::Status launch(member& m);
   [[nodiscard]] absl::StatusOr<std::size_t> leader_in_sync() const;

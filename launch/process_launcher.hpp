@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file How the processes of a `local_cluster` come about.
+/// \file How the processes of a `local_cluster` are started.
 #pragma once
 
 #include <absl/status/statusor.h>
@@ -14,7 +14,7 @@ namespace atomix::launch {
 struct local_process {
   std::string name;
   std::string members;     ///< "n1=host:port,..."
-  std::string listen;      ///< empty: it is no server
+  std::string listen;      ///< empty: the process is not a server
   std::string directory;   ///< of the whole cluster
   std::uint16_t door = 0;  ///< in a user's run: see `run_addresses`
 
@@ -29,9 +29,9 @@ class process_launcher {
   process_launcher& operator=(const process_launcher&) = delete;
   virtual ~process_launcher() = default;
 
-  /// It does not outlive the calling thread.
+  /// Starts a process, which does not outlive the calling thread.
   [[nodiscard]] virtual absl::StatusOr<pid_t> start(const local_process& what) = 0;
-  /// Its exit code, or 128 + signal; none while it runs. Does not wait.
+  /// Returns the process's exit code, or 128 + signal; nothing while it runs. Does not wait.
   [[nodiscard]] virtual std::optional<int> reap(pid_t process) {
     int status = 0;
     if (::waitpid(process, &status, WNOHANG) == 0) return std::nullopt;

@@ -41,7 +41,8 @@ bool run_uses_thread(const applier_state& s) {
   return s.world.disk != nullptr && (s.has_machine_thread || s.log.run_may_be_slow());
 }
 
-// Those that are still in use get a new actor with their next task.
+// Drops all resource actors if there are too many. A resource that is still in use gets a new actor
+// with its next task.
 void retire_resource_actors(applier_state& s) {
   if (s.resource_actors.size() <= s.resource_actors_max) return;
   for (const auto& [number, actor] : std::exchange(s.resource_actors, {}))
@@ -89,7 +90,8 @@ void perform(applier_self self, capture_step step) {
     s.phase.begin_encoding();
     on_disk(*s.world.disk, disk_lane::snapshots, applier_actor{self}, std::move(step.encode));
   }
-  // Through the disk worker, so that the event loop serves its sockets between two slices.
+  // The request goes through the disk worker, so that the event loop serves its sockets between two
+  // slices.
   if (step.wants_slice)
     on_disk(*s.world.disk, disk_lane::snapshots, applier_actor{self}, [] { return slice_due{}; });
   if (step.result) self->send(s.actors.snapshots, state_encoded{std::move(step.result)});
@@ -157,7 +159,8 @@ void dispatch(applier_self self) {
   if (s.log.has_all_results()) finish_run(self);
 }
 
-// After a slice, a timer resumes them: the event loop serves its sockets before that.
+// Returns whether runs pause. They do after a time slice, until a timer resumes them, so that the
+// event loop can serve its sockets.
 bool pauses_runs(applier_self self) {
   auto& s = self->state;
   const auto now = self->clock().now();
@@ -245,7 +248,7 @@ caf::typed_response_promise<applier_view> on_view_request(
   return answer;
 }
 
-// Does all that waits for the applier to be idle.
+// Does all the work that waits for the applier to be idle.
 void proceed(applier_self self) {
   auto& s = self->state;
   if (!s.phase.is_idle()) return;

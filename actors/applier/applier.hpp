@@ -38,35 +38,37 @@ struct applier_state {
   query_turns turns;
   parked_queries parked;
   alarm end_of_wait;
-  caf::actor_clock::duration_type query_time{};               // of the present slice
-  std::optional<caf::actor_clock::time_point> running_since;  // one run after the other
-  bool is_pausing = false;                                    // until `runs_due`
-  std::map<resource_number, resource_actor> resource_actors;  // of those that were used lately
+  caf::actor_clock::duration_type query_time{};  // time spent in the current slice
+  // Since when runs have followed each other without a break.
+  std::optional<caf::actor_clock::time_point> running_since;
+  bool is_pausing = false;  // runs are paused until `runs_due` arrives
+  std::map<resource_number, resource_actor> resource_actors;  // only for recently used resources
   std::size_t resource_actors_max = 0;
   bool has_machine_thread = false;
-  bool wants_answer = false;  // of the query on that thread
+  bool wants_answer = false;  // the answer of the query on that thread is still needed
   std::vector<std::pair<view_request, caf::typed_response_promise<applier_view>>>
-      views;                            // wait for it
+      views;                            // wait for the machine thread
   std::vector<resume_session> resumes;  // wait until the phase `has_sessions`
   snapshot_plan next_snapshot;
-  std::shared_ptr<decoded_snapshot> begins_with;  // until the other actors are known
+  // A snapshot, kept until the other actors are known.
+  std::shared_ptr<decoded_snapshot> begins_with;
   bool has_tls = false;
   std::uint64_t machine_exceptions = 0;
   std::uint64_t member_reads = 0;
   std::uint64_t reads = 0;
-  index_t asked_for_commit;  // up to here, because a query waits
+  index_t asked_for_commit;  // the highest index whose commit it asked for, because a query waits
   std::shared_ptr<direct_reads::answering> direct;
   std::tuple<term_t, index_t, bool> published_access;  // term, last change of the rules, version 1
 };
 
-/// What a replica's applier is made of; see `replica_setup`.
+/// The settings and initial state of a replica's applier; see `replica_setup`.
 struct applier_parts {
   node_id id;
   resources::machine_registry registry;
   resources::session_limits limits;
   std::shared_ptr<decoded_snapshot> begins_with;  ///< a snapshot; null: nothing was applied
   bool has_tls = false;
-  raft::entry_id last_at_start = {};  ///< of the log
+  raft::entry_id last_at_start = {};  ///< the last entry of the log at startup
   std::size_t slice_bytes = slice_bytes_max;
   bool machine_thread = false;
 };

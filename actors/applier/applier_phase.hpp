@@ -33,9 +33,10 @@ class applier_phase {
   }
   void begin_answering() { change(step::idle, step::answering); }
   void end_answering() { change(step::answering, step::idle); }
-  /// The snapshot is to replace the state as soon as the applier is idle.
+  /// Schedules a snapshot to replace the state as soon as the applier is idle.
   void install(std::shared_ptr<raft::snapshot_reader> next) { to_install_ = std::move(next); }
-  /// The snapshot to load now. Null if none waits: then the phase stays.
+  /// Enters `loading` and returns the snapshot to load. Returns null, and keeps the phase, if none
+  /// waits.
   [[nodiscard]] std::shared_ptr<raft::snapshot_reader> begin_loading() {
     if (to_install_ != nullptr) change(step::idle, step::loading);
     return std::exchange(to_install_, {});

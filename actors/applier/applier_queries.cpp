@@ -24,7 +24,7 @@ bool is_slice_used_up(caf::actor_clock::duration_type spent) {
   return spent >= work_slice;
 }
 
-// A client soon gives up a member that is silent, so only the leader lets a query wait.
+// A client soon gives up on a silent member, so only the leader lets a query wait.
 void add_answer(applier_self self, query_order& q, query_answer&& done, query_answers& out) {
   auto& s = self->state;
   if (s.world.observer != nullptr) s.world.observer->answered_query();
@@ -45,7 +45,7 @@ void set_end_of_wait(applier_self self) {
   self->state.end_of_wait.set<waits_due>(self, applier_actor{self}, due);
 }
 
-// Why this member must leave the query to the leader.
+// Returns why this member must leave the query to the leader, or ok.
 absl::Status check_at_member(applier_self self, const query_order& q) {
   const auto& s = self->state;
   if (!s.log.has_caught_up(s.role))
@@ -64,7 +64,8 @@ absl::Status check_at_member(applier_self self, const query_order& q) {
   return absl::NotFoundError("it does not know this session");
 }
 
-// Fills in the empty `answer`. Returns the machine that must give its result; null if it has one.
+// Fills in the empty `answer`. Returns the machine that must give its result; null if `answer` is
+// complete.
 std::shared_ptr<resources::machine_host> prepare_answer(
     applier_self self, const query_order& q, query_answer& answer) {
   auto& s = self->state;
@@ -155,7 +156,8 @@ void offer_direct_reads(applier_self self) {
       std::make_shared<direct_reads::answering>(std::bind_front(answer_directly, self));
 }
 
-// After a slice, a timer resumes them: the event loop serves its sockets before that.
+// Queries pause after a time slice, until a timer resumes them, so that the event loop can serve
+// its sockets.
 void answer_queries(applier_self self) {
   auto& s = self->state;
   if (!s.phase.is_idle()) return;

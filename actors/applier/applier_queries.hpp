@@ -14,8 +14,8 @@ void forget_queries(applier_state& s, net::connection_id connection);
 /// See `direct_reads`.
 void offer_direct_reads(applier_self self);
 
-/// Answers those that are ready, for one slice of time. With a thread for the machines it begins
-/// one, and the applier is not idle until `finish_query`.
+/// Answers the queries that are ready, for one time slice. If the machines have their own thread,
+/// it starts one query there, and the applier is busy until `finish_query`.
 void answer_queries(applier_self self);
 void finish_query(applier_self self, query_done done);
 void report_failures(applier_state& s, const std::vector<resources::machine_failure>& failures);

@@ -23,7 +23,7 @@ std::string session_label(const log_applier& state, session_id session) {
   return absl::StrCat(principal, principal.empty() ? "" : ", ", "session ", session.value());
 }
 
-// A question for the status must not end the replica.
+// Calls `ask`, and returns nothing if it throws: a status request must not end the replica.
 template <class View>
 std::optional<View> unless_thrown(
     const resources::machine_host& host,
@@ -33,7 +33,7 @@ std::optional<View> unless_thrown(
   } catch (const std::bad_alloc&) {
     return std::nullopt;
   } catch (...) {
-    static_cast<void>(resources::text_of_exception());  // rethrows what nothing may survive
+    static_cast<void>(resources::text_of_exception());  // rethrows what must not be caught
     return std::nullopt;
   }
 }

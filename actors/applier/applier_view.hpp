@@ -8,8 +8,8 @@ namespace atomix::actors {
 
 /// Reads machines directly: their actors run on the applier's thread.
 [[nodiscard]] applier_view view_of(const log_applier& state, const view_request& wanted);
-/// The members of a group, the holder or leader, or the sessions of the summary. Only members have
-/// names, which point into the machine.
+/// Returns the members of a group, the holder or leader, or the sessions of the summary. Only group
+/// members have names, which point into the machine.
 [[nodiscard]] std::vector<resources::holder_view::member> holders_of(
     const resources::machine_host& host);
 

@@ -126,14 +126,14 @@ void log_applier::plan_entry(const shared_bytes& data, clock_mark at) {
     case log::Entry::kCloseSession:
       return plan_close(e->close_session(), at.index);
     case log::Entry::kCompare:
-      // The others have long forgotten what they found for an entry that is replayed.
+      // Skip it during a replay: the other members no longer have their hashes for this entry.
       if (const auto& c = e->compare(); !is_replaying())
         to_hash_ = {c.resource(), c.position(), c.bytes()};
       return;
     case log::Entry::kTimeOfDay:
       return table_.announce_time_of_day(at, e->time_of_day().ms());
     case log::Entry::BODY_NOT_SET:
-      return;  // of a newer version: all replicas of this version skip it
+      return;  // an entry of a newer version; all replicas of this version skip it
   }
 }
 
@@ -147,7 +147,8 @@ void log_applier::plan_command(command_view c, clock_mark at) {
   const auto admitted = sessions.admit(c.session, c.sequence, at.index, at.time);
   if (admitted.verdict == resources::admission::duplicate)
     return output_.replies.push_back({c.session, *admitted.reply});
-  // Pending: the reply follows. Forgotten: the client has it. Gap: the client sends again.
+  // Nothing to do if it is pending (the reply follows), forgotten (the client has the reply), or
+  // after a gap (the client sends it again).
   if (admitted.verdict != resources::admission::fresh) return;
   const access_level level = rules_.level(sessions, c);
   const auto tenant = level < access_level::write ? rules_.tenant(sessions, c, planner_) : nullptr;
@@ -318,14 +319,14 @@ void log_applier::complete_replies(const replica_role& role) {
 void log_applier::publish_events(const replica_role& role) {
   auto all = in_log_order(results_, &resources::batch_results::events);
   if (planted(bug::unordered_apply)) {
-    // The order of a hash table, which differs between replicas.
+    // The planted bug: events in the order of a hash table, which differs between replicas.
     std::ranges::stable_sort(
         all, {}, [&](auto one) { return one.first * role.self.value() >> 7U; });
   }
   for (auto& [number, one] : all) {
     resources::task_event& e = *one;
     std::string name = name_of(number);
-    // Machines publish shared bytes, unless a user has written their host.
+    // Machines publish in `shared`, so `event` holds a notice, unless a user has written the host.
     if (e.event == resources::deletion_mark) {
       name = resources::deletion_notices_of(name);
     } else if (rules_.is_active() && e.event.starts_with(resources::denial_mark)) {

@@ -34,7 +34,7 @@ namespace atomix::actors {
 
 struct replica_role {
   node_id self;
-  bool leads = false;  ///< only then do clients wait for results
+  bool leads = false;  ///< clients wait for results only on the leader
 };
 
 struct replica_tables {
@@ -47,7 +47,7 @@ struct finished_run {
   applied_output output;
   std::vector<resource_number> deleted;
   std::vector<resources::machine_failure> failures = {};
-  std::optional<hashed_slice> slice = {};  ///< if the last entry asked for it
+  std::optional<hashed_slice> slice = {};  ///< set if the last entry asked for a state comparison
 };
 
 class log_applier {
@@ -62,29 +62,29 @@ class log_applier {
   void drop_backlog() { backlog_.clear(); }
   [[nodiscard]] bool has_backlog() const { return !backlog_.empty(); }
 
-  /// Plans as much of the backlog as takes a slice of time.
-  /// Requires: there is a backlog, and no run.
+  /// Plans as much of the backlog as fits in one time slice.
+  /// Requires: there is a backlog, and no run is in progress.
   void plan_run();
   [[nodiscard]] bool run_may_be_slow() const { return budget_.may_be_slow(); }
   void dispatch(const resource_table::batch_sink& send);
   void add_results(resource_results results);
   [[nodiscard]] bool has_all_results() const { return results_.size() == table_.busy().size(); }
-  /// Requires: it has all results.
+  /// Requires: `has_all_results()`.
   finished_run finish_run(const replica_role& role);
 
   void make_dormant(resource_number number) { table_.make_dormant(number); }
 
-  /// Gives up the resources, so that another thread can free them. Requires: no run.
+  /// Gives up the resources, so that another thread can free them. Requires: no run is in progress.
   [[nodiscard]] std::shared_ptr<decoded_snapshot> release();
   /// Continues from a snapshot. Requires: there are no resources.
   void load(decoded_snapshot& from, bool with_hashes);
 
-  /// The events that a session has missed.
+  /// Returns the events that a session has missed.
   [[nodiscard]] applied_output missed_by(const resume_session& r) const;
-  /// Of sessions and resources; none if nothing waits for a time.
+  /// The earliest deadline of any session or resource; none if there is no deadline.
   [[nodiscard]] log_time next_deadline() const;
   [[nodiscard]] applied_state summary() const;
-  /// Whether it still applies what the log held at the start.
+  /// Whether the applier is still replaying the entries that the log held at startup.
   [[nodiscard]] bool is_replaying() const { return reached_.id < last_at_start_; }
   /// Whether it has applied enough to know the access rules.
   [[nodiscard]] bool has_caught_up(const replica_role& role) const;
@@ -92,7 +92,7 @@ class log_applier {
   [[nodiscard]] bool snapshots_are_on() const { return snapshots_are_on_; }
 
   [[nodiscard]] index_t applied() const { return applied_; }
-  /// No resource has changed since this entry. None: there never was one.
+  /// The last entry that changed a resource; none if no entry has.
   [[nodiscard]] index_t changed() const { return changed_; }
   /// The last entry that was planned, with its time and configuration.
   [[nodiscard]] const raft::log_start& reached() const { return reached_; }
@@ -101,9 +101,10 @@ class log_applier {
   [[nodiscard]] std::uint64_t bytes_applied() const { return bytes_applied_; }
   [[nodiscard]] const resources::session_table& sessions() const { return tables_->sessions; }
   [[nodiscard]] const resources::directory& directory() const { return tables_->directory; }
-  /// For the disk worker, which may still encode them when the applier has ended.
+  /// Shares the tables with the disk worker, which may still encode them after the applier has
+  /// ended.
   [[nodiscard]] std::shared_ptr<const replica_tables> share_tables() const { return tables_; }
-  /// Also of one that the current run deletes.
+  /// Returns the name of a resource, even if the current run deletes it.
   [[nodiscard]] const std::string& name_of(resource_number number) const;
   [[nodiscard]] const resource_table& table() const { return table_; }
   [[nodiscard]] const resources::command_planner& planner() const { return planner_; }
@@ -136,15 +137,16 @@ class log_applier {
   void publish_events(const replica_role& role);
   [[nodiscard]] session_id author_of(resource_number resource, index_t event) const;
 
-  // In log_applier_stores.cpp.
+  // Defined in log_applier_stores.cpp.
   void plan_restore(index_t index);
   /// Adds what only stores need to the task of a command.
   void complete_for_store(const command_view& c, resources::task& work);
 
-  // In log_applier_rules.cpp.
-  /// Answers the command if `level` does not permit it.
+  // Defined in log_applier_rules.cpp.
+  /// Answers the command with a denial if `level` does not permit it.
   [[nodiscard]] bool deny_command(const command_view& c, access_level level, index_t index);
-  /// For the command of a writer: a provisional resource becomes a real one, or gives way.
+  /// Called for a writer's command. A provisional resource of that name becomes a real one, or is
+  /// deleted if its type differs.
   void claim_name(const command_view& c, index_t index);
   void delete_provisional(resource_number number, index_t index);
   void follow_rules(std::string_view operation, index_t index);
@@ -159,15 +161,16 @@ class log_applier {
   raft::log_start reached_;
   index_t applied_;  // behind `reached_` during a run
   index_t changed_;
-  index_t loaded_;  // the last snapshot
+  index_t loaded_;  // the index of the last snapshot that was loaded
   std::uint64_t bytes_applied_ = 0;
   std::uint64_t used_revision_ = 0;
-  std::shared_ptr<const std::string> last_principal_;  // shared by its commands
+  // Consecutive commands of one principal share it.
+  std::shared_ptr<const std::string> last_principal_;
   bool snapshots_are_on_ = false;
   bool tells_of_deletions_ = false;
   run_budget budget_;
   std::deque<raft::entry> backlog_;
-  // Of the current run.
+  // The following fields belong to the current run.
   std::vector<clock_mark> clock_;
   std::map<resource_number, deletion> deletions_;
   std::map<resource_number, std::vector<resources::task_event>> denials_;
@@ -175,8 +178,9 @@ class log_applier {
   std::vector<resource_results> results_;
   applied_output output_;
   std::vector<resources::machine_failure> failures_;
-  std::optional<slice_start> to_hash_;  // its entry ends the run
-  bool deletes_store_ = false;          // so does this entry: later ones need the store's revision
+  std::optional<slice_start> to_hash_;  // a requested comparison; its entry ends the run
+  // Also ends the run, because later entries need the store's revision.
+  bool deletes_store_ = false;
 };
 
 }  // namespace atomix::actors

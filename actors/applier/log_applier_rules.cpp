@@ -15,7 +15,7 @@ bool log_applier::deny_command(const command_view& c, access_level level, index_
   if (level == access_level::own || planted(bug::rules_not_in_log_order)) return false;
   const std::string_view operation = c.operation.view();
   if (resources::access::permits(level, nullptr, operation)) return false;
-  // An unknown type has its own error, by which gateways refuse commands for other reasons.
+  // An unknown type keeps its own error, because gateways use such types to refuse commands.
   const auto sample = planner_.make(c.type);
   if (sample == nullptr || resources::access::permits(level, sample.get(), operation)) return false;
   const absl::Status why = rule_enforcer::denial(sessions(), c);

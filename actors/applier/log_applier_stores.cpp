@@ -8,7 +8,7 @@
 
 namespace atomix::actors {
 
-// The old cluster may have made stores after its backup.
+// The old cluster may have created stores after its backup, so their revisions count as used.
 void log_applier::plan_restore(index_t index) {
   table_.announce_restore(index);
   if (version_in_force(reached_.members, std::string{resources::type_with_revisions}) > 0)

@@ -31,7 +31,7 @@ void list_holders(
     added.set_session(session.value());
     added.set_member(std::string{member});
   };
-  // A reader of one resource learns nothing of the sessions that use only others.
+  // Do not show a reader of this resource the sessions that use only other resources.
   for (const std::uint64_t id : wanted.sessions()) {
     if (std::ranges::binary_search(state.directory().at(number).users, session_id{id}))
       add(session_id{id}, {});
@@ -41,7 +41,7 @@ void list_holders(
     add(holder.session, holder.name);
 }
 
-// All of them, a part, or the one that the query names.
+// Lists all resources, one page of them, or the one that the query names.
 resources::query_result list_resources(const log_applier& state, const query_order& q) {
   const resources::directory& all = state.directory();
   const auto& names = all.names();
@@ -78,7 +78,7 @@ query_plan plan_query(const log_applier& state, const query_order& q) {
   ATOMIX_CHECK(state.applied() == state.reached().id.index, "queries are answered between runs");
   if (q.type.empty() && q.operation == until_events_are_handled) return resources::query_result{};
   if (q.type.empty()) return list_resources(state, q);
-  // The gateway has checked it against earlier rules.
+  // Check again: the gateway may have checked the query against older rules.
   if (const absl::Status denied =
           state.rules().check_query(state.sessions(), q, state.planner().registry());
       !denied.ok())

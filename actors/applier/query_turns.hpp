@@ -13,7 +13,8 @@ namespace atomix::actors {
 class query_turns {
  public:
   void add(query_order&& query);
-  /// The oldest query of the connection whose turn it is. Requires: there is one.
+  /// Removes and returns the oldest query of the connection whose turn it is.
+  /// Requires: not `empty()`.
   [[nodiscard]] query_order take();
   void forget(net::connection_id connection);
   void clear() {
@@ -25,9 +26,9 @@ class query_turns {
   [[nodiscard]] std::size_t size() const { return size_; }
 
  private:
-  std::map<net::connection_id, std::list<query_order>> lines_;  // none is empty
-  net::connection_id served_;                                   // last
-  std::size_t size_ = 0;                                        // of all lines
+  std::map<net::connection_id, std::list<query_order>> lines_;  // no list is empty
+  net::connection_id served_;  // the connection that was served last
+  std::size_t size_ = 0;       // the number of queries in all lists
 };
 
 }  // namespace atomix::actors

@@ -50,7 +50,7 @@ void count_commands(resource_state& s, const std::vector<resources::task>& tasks
 void finish(resource_self self, batch_done done) {
   auto& s = self->state;
   resource_results out{s.parts.number, std::move(done.results)};
-  // Any one kind may have taken all the time.
+  // The batch is timed as a whole, so assume for each kind that it took all the time.
   for (const auto& [kind, count] : s.commands)
     out.costs.push_back({kind, done.took / count});
   name_failures(out.results, s.parts.name);

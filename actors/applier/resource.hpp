@@ -23,8 +23,8 @@ struct resource_state {
 
   resource_parts parts;
   std::shared_ptr<resources::machine_host> host;
-  // Of the batch that runs.
-  std::vector<std::pair<call_kind, std::int64_t>> commands;  // how many of each kind
+  // The commands of the running batch, counted by kind.
+  std::vector<std::pair<call_kind, std::int64_t>> commands;
 };
 
 resource_actor::behavior_type resource(

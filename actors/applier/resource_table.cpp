@@ -59,7 +59,7 @@ void resource_table::wake(log_time now) {
 void resource_table::dispatch(std::vector<resources::clock_mark> clock, const batch_sink& send) {
   using marks = std::vector<resources::clock_mark>;
   const auto all = std::make_shared<const marks>(std::move(clock));
-  // The time of a resource ends with the entry that deleted it, however the log was cut into runs.
+  // A deleted resource sees no entries after its deletion, however the log was cut into runs.
   const auto until = [&all](index_t deleted_at) {
     marks own = *all;
     std::erase_if(own, [&](const auto& mark) { return mark.index > deleted_at; });

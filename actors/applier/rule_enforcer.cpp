@@ -21,7 +21,8 @@ std::string principal_of(const resources::session_table& sessions, session_id se
   return std::string{session_token::principal_in(sessions.token_of(session))};
 }
 
-// Programs that lack this type ignore the caller, and so must this one for other types.
+// Only stores honour the caller's name: older programs ignore it for other types, and so must this
+// one.
 std::string principal_of(const resources::session_table& sessions, const command_view& c) {
   const bool has_caller = !c.caller.empty() && c.type == resources::access::type_with_callers;
   return has_caller ? std::string{c.caller} : principal_of(sessions, c.session);
@@ -72,8 +73,8 @@ absl::Status rule_enforcer::check_query(
     const resources::machine_registry& machines) const {
   if (!is_enforcing() || planted(bug::rules_not_in_log_order)) return absl::OkStatus();
   const std::string principal = q.caller.empty() ? principal_of(sessions, q.session) : q.caller;
-  // A session that has ended has no principal any more. A query that has waited would see what
-  // was written since, by rules that nobody has checked.
+  // A session that has ended has no principal any more. A query that has waited would see what was
+  // written since, without a check of the rules.
   if (principal.empty())
     return q.wait == 0 ? absl::OkStatus() : absl::AbortedError("the session has ended");
   if (rules_.may_read(principal, q.name) || may_read_keys(rules_, principal, q, machines))

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The access rules in log order. A gateway checks a call when it arrives, so it cannot see a
-/// change that is still in flight, and it cannot end a call that waits.
+/// \file Enforces the access rules in log order. A gateway checks a call when it arrives, so it
+/// cannot see a change that is still in flight, and it cannot end a call that waits.
 ///
 /// Pure. Its decisions and texts are replicated state. It has a copy of the rules, because their
 /// machine applies a change only after the run is planned.
@@ -38,11 +38,11 @@ class rule_enforcer {
   /// Whether the log has version 1, with or without rules.
   [[nodiscard]] bool is_active() const { return since_.has_value(); }
 
-  /// Whether they are enforced here or not.
+  /// The current rules, whether or not they are enforced here.
   [[nodiscard]] const resources::access::rules& current() const { return rules_; }
-  /// Of the session, now. `own` if nothing is enforced.
+  /// The access that the command's session has now; `own` if no rules are enforced.
   [[nodiscard]] access_level level(const session_table& sessions, const command_view& c) const;
-  /// The principal, if rules by key admit the command. Otherwise null.
+  /// Returns the principal if per-key rules admit the command, or else null.
   [[nodiscard]] std::shared_ptr<const std::string> tenant(
       const session_table& sessions,
       const command_view& c,
@@ -55,9 +55,9 @@ class rule_enforcer {
       const query_order& q,
       const resources::machine_registry& machines) const;
 
-  /// Follows a command to the machine of the rules. True if it has taken access from a principal.
+  /// Applies a command for the rules machine to this copy. Returns true if a principal lost access.
   [[nodiscard]] bool follow(std::string_view operation, index_t index);
-  /// What the last change has taken from open sessions, by session and resource.
+  /// Lists the access that open sessions lost by the last change, by session and resource.
   [[nodiscard]] std::vector<revocation> revocations(
       const session_table& sessions,
       const resources::directory& names,
@@ -65,7 +65,7 @@ class rule_enforcer {
 
   /// Call before a session begins to expire, which makes it forget its principal.
   void note_expiry(const session_table& sessions, session_id session, index_t index);
-  /// Whether the session may not get an event of this run.
+  /// Whether an event of this run must be withheld from the session.
   [[nodiscard]] bool hides(
       const session_table& sessions, session_id to, const std::string& resource, index_t at) const;
   void end_run();
@@ -73,8 +73,8 @@ class rule_enforcer {
  private:
   struct rule_change {
     index_t index;
-    std::optional<std::string> principal;  // none: it concerns all
-    resources::access::rules before;       // at least those of `principal`
+    std::optional<std::string> principal;  // none: the change concerns all principals
+    resources::access::rules before;       // the earlier rules, at least those of `principal`
   };
   struct expiry {
     index_t index;
@@ -85,7 +85,7 @@ class rule_enforcer {
 
   std::optional<index_t> since_;
   resources::access::rules rules_;
-  // Of the current run.
+  // These two belong to the current run.
   std::vector<rule_change> changes_;
   std::map<session_id, expiry> expiries_;
 };

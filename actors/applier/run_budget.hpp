@@ -14,7 +14,7 @@ inline constexpr std::chrono::nanoseconds work_slice = std::chrono::milliseconds
 
 class run_budget {
  public:
-  /// A command is planned, whether or not it reaches a machine.
+  /// Counts a planned command, whether or not it reaches a machine.
   void add(call_kind kind, std::uint64_t now_ms) {
     const auto cost = costs_.of(kind, now_ms);
     planned_ += cost.value_or(work_slice / 2);
@@ -22,7 +22,7 @@ class run_budget {
     note_cost(run_, {kind, not_measured});
   }
   [[nodiscard]] bool is_used_up() const { return planned_ >= work_slice; }
-  /// A command of the run was slow lately, or nothing is known of it.
+  /// Whether the run has a kind of command that was slow recently, or whose cost is unknown.
   [[nodiscard]] bool may_be_slow() const { return may_be_slow_; }
   void measured(const measured_costs& of_batch) {
     for (const call_cost& cost : of_batch)

@@ -9,7 +9,7 @@
 
 namespace atomix::actors {
 
-/// Takes about as long as hashing `from.bytes` bytes. Requires: no run.
+/// Takes about as long as hashing `from.bytes` bytes. Requires: no run is in progress.
 [[nodiscard]] hashed_slice hash_slice(
     const resource_table& table,
     const resources::directory& names,

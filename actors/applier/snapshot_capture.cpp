@@ -34,7 +34,7 @@ capture_step snapshot_capture::between_runs(const log_applier& state) {
 }
 
 capture_step snapshot_capture::before_run(const log_applier& state) {
-  // During the pause for it, the event loop serves its sockets.
+  // An empty job, which pauses the applier so that the event loop can serve its sockets.
   const auto empty_part = [] {
     return part_encoded{};
   };
@@ -84,8 +84,9 @@ void snapshot_capture::begin(const log_applier& state, capture_step& step) {
 }
 
 void snapshot_capture::slice(const log_applier& state, capture_step& step) {
-  constexpr std::size_t machine_cost = 512;  // in bytes that take as long to copy
-  // A busy log must not outgrow the snapshot.
+  // The cost of one machine, in bytes that take as long to copy.
+  constexpr std::size_t machine_cost = 512;
+  // The slice grows with the log, so that the snapshot finishes even under load.
   const std::size_t grown = state.bytes_applied() - active_->sliced_at;
   active_->sliced_at = state.bytes_applied();
   const std::size_t budget = std::min(slice_bytes_ + 2 * grown, 4 * inline_bytes_max());
@@ -107,7 +108,8 @@ void snapshot_capture::slice(const log_applier& state, capture_step& step) {
   step.wants_slice = true;
 }
 
-// Returns the bytes that it encoded. Ends the capture if the machine cannot be saved.
+// Saves one machine, and returns the bytes that it encoded. Ends the capture if the machine cannot
+// be saved.
 std::size_t snapshot_capture::save(
     resource_number number, const resource_table::slot& slot, capture_step& step) {
   const machine_label label{number, slot.host->state_shape(), slot.host->stayed_at()};
@@ -141,9 +143,9 @@ void snapshot_capture::add_state(std::string label, resources::sliced_state stat
   parts.emplace_back();
 }
 
-// Encodes about `budget` bytes of frozen maps. True: none is left.
+// Encodes about `budget` bytes of frozen maps. Returns true when none is left.
 bool snapshot_capture::encode_unfinished(std::size_t budget) {
-  constexpr std::size_t map_cost = 256;  // in bytes that take as long to copy
+  constexpr std::size_t map_cost = 256;  // the cost of one map, in bytes that take as long to copy
   auto& unfinished = active_->unfinished;
   for (std::size_t spent = 0; spent < budget && !unfinished.empty();) {
     auto& [place, state] = unfinished.front();

@@ -24,9 +24,10 @@ inline constexpr std::size_t slice_bytes_max = 32U << 10U;
 
 /// What the applier must do, in this order.
 struct capture_step {
-  std::function<part_encoded()> encode;      ///< pause, run it on the disk worker, then `add`
-  bool wants_slice = false;                  ///< let the event loop run, then `allow_slice`
-  std::shared_ptr<encoded_snapshot> result;  ///< the capture has ended
+  /// If set: pause, run this on the disk worker, then call `add`.
+  std::function<part_encoded()> encode;
+  bool wants_slice = false;                  ///< let the event loop run, then call `allow_slice`
+  std::shared_ptr<encoded_snapshot> result;  ///< set when the capture has ended
 };
 
 class snapshot_capture {
@@ -34,9 +35,9 @@ class snapshot_capture {
   explicit snapshot_capture(std::size_t slice_bytes = slice_bytes_max)
       : slice_bytes_(slice_bytes) {}
 
-  /// A capture begins once this entry is applied, unless one is in progress.
+  /// Requests a capture that begins once this entry is applied, unless one is in progress.
   void request(index_t at_least);
-  /// The state is replaced. A capture in progress begins again with the new one.
+  /// Reports that the state was replaced. A capture in progress starts again with the new state.
   void restart();
   void allow_slice();
   void add(part_encoded part);
@@ -50,11 +51,11 @@ class snapshot_capture {
   struct progress {
     encoded_snapshot result;
     std::deque<std::pair<std::size_t, resources::sliced_state>> unfinished;  // by place in `result`
-    resource_number visited = 0;            // slices have saved all up to this one
-    resource_number last = 0;               // later ones are not in the snapshot
-    std::set<resource_number> saved_early;  // before a run, between these two
-    std::size_t states_missing = 0;         // the tables and one for each resource
-    std::uint64_t sliced_at = 0;            // `bytes_applied` at the last slice
+    resource_number visited = 0;            // slices have saved all resources up to this number
+    resource_number last = 0;               // later resources are not in the snapshot
+    std::set<resource_number> saved_early;  // saved out of order, before a run changed them
+    std::size_t states_missing = 0;  // parts still to save: the tables, and one for each resource
+    std::uint64_t sliced_at = 0;     // `bytes_applied` at the last slice
     bool is_slice_due = true;
   };
 
@@ -69,7 +70,7 @@ class snapshot_capture {
   std::size_t slice_bytes_;
   std::optional<index_t> wanted_;  // none during a capture
   std::unique_ptr<progress> active_;
-  resource_number unsavable_ = 0;  // the last one that prevented a snapshot
+  resource_number unsavable_ = 0;  // the last resource that prevented a snapshot
 };
 
 }  // namespace atomix::actors

@@ -18,8 +18,8 @@ bool waits_for_log(const log_applier& state, index_t read_index, const query_ord
          && state.sessions().last_sequence(q.session) < q.after_sequence;
 }
 
-// Until other sessions acknowledge the caller's events that they had when the query was first
-// ready.
+// Whether the query must wait for other sessions to acknowledge the caller's events. Only events
+// count that they had when the query was first ready.
 bool waits_for_events(
     const resources::session_table& sessions, query_order& q, applied_output& reminder) {
   if (!q.type.empty() || q.operation != until_events_are_handled) return false;
@@ -35,7 +35,7 @@ bool waits_for_events(
   return !q.awaited->empty();
 }
 
-// Returns those that go on waiting.
+// Moves the queries of `batch` that are ready, and returns those that go on waiting.
 query_orders release_from(
     query_orders batch, const log_applier& state, query_turns& ready, applied_output& reminder) {
   query_orders later{batch.at_least, {}};

@@ -17,8 +17,9 @@ class waiting_queries {
   /// Drops the queries of a closed connection. They may wait for an index that never comes.
   void forget(net::connection_id connection);
   void clear() { batches_.clear(); }
-  /// Passes on the queries that need not wait any longer. The result names the sessions that are
-  /// to acknowledge their events. Requires: no run.
+  /// Moves the queries that need not wait any longer to `ready`. Returns the sessions that must
+  /// acknowledge their events.
+  /// Requires: no run is in progress.
   [[nodiscard]] applied_output release(const log_applier& state, query_turns& ready);
 
  private:

@@ -120,7 +120,7 @@ void acceptor::closed(net::connection_id id, const absl::Status& why) {
   const auto i = connections_.find(id);
   if (i == connections_.end()) return;
   const auto kind = i->second.kind;
-  // It speaks another protocol, or its bytes were damaged.
+  // The caller speaks another protocol, or its bytes were damaged.
   if (kind == side::unknown && !absl::IsUnavailable(why)) complain(i->second, why);
   if (kind == side::unknown) stop_awaiting_hello(id, i->second);
   connections_.erase(i);

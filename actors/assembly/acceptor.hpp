@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Where accepted connections come in: the first frame says whether a node or a client is at
-/// the other end, and from then on everything goes to the actor in charge.
+/// \file Receives accepted connections. The first frame says whether the caller is a node or a
+/// client, and all later frames go to the actor in charge.
 ///
 /// Each connection has the same time to send its hello, however many there are: after a restart all
 /// clients come back at once. If too many have sent none yet, no more are accepted until one sends
@@ -22,10 +22,12 @@
 namespace atomix::actors {
 
 struct acceptor_limits {
-  /// Connections without a hello at the same time. Each holds a descriptor and up to 16 KiB of a
-  /// hello that is not complete. Too few: clients on slow links come back one after the other.
+  /// The most connections that may be waiting for their hello. Each holds a descriptor and up to 16
+  /// KiB of a hello that is not complete. Too few: clients on slow links come back one after the
+  /// other.
   std::size_t awaiting_hello_max = 4096;
-  /// Too short: clients on a bad link never get in. Too long: silent connections keep others out.
+  /// How long a connection may take to send its hello. Too short: clients on a bad link never get
+  /// in. Too long: silent connections keep others out.
   std::chrono::milliseconds hello_timeout{5000};
 };
 
@@ -56,8 +58,9 @@ class acceptor final : public net::connection_handler {
   struct connection {
     side kind = side::unknown;
     std::string remote;
-    timer::time_point until;            // while unknown
-    std::chrono::milliseconds excused;  // has been added to that
+    timer::time_point until;  // the deadline for its hello
+    // The time that was added to `until` because this server held it back.
+    std::chrono::milliseconds excused;
   };
 
   void refuse(net::connection_id id, const connection& c, const absl::Status& why);

@@ -15,7 +15,7 @@ namespace atomix::actors {
 /// Lives on the actors' thread.
 class directory_watch {
  public:
-  /// `on_change` hears when the directory is gone, and when it is back.
+  /// `on_change` is called when the directory disappears, and when it is back.
   directory_watch(
       caf::actor_system& system,
       world world,

@@ -32,7 +32,7 @@ caf::behavior state_receiver(const std::shared_ptr<replay_outcome>& result) {
   return {[result](const state_encoded& in) { result->set(std::move(*in.state)); }};
 }
 
-/// A thread that calls the result reports broken invariants to the listener of this thread.
+/// Returns a function that gives another thread this thread's listener for broken invariants.
 auto check_listener_installer() {
 #ifdef ATOMIX_SIMULATION
   check_listener* const listener = listen_to_checks(nullptr);

@@ -9,8 +9,9 @@
 
 namespace atomix::actors {
 
-/// The state after `entries`, which follow `snapshot` (null: none). Blocks until the replay has
-/// ended. Requires: snapshots are on after the last entry.
+/// Returns the state after `entries`, which follow `snapshot` (null: none). Blocks until the replay
+/// has ended.
+/// Requires: snapshots are on after the last entry.
 /// Errors: unknown – a machine threw an exception, or memory ran out.
 [[nodiscard]] absl::StatusOr<encoded_snapshot> replay_log(
     const resources::machine_registry& machines,

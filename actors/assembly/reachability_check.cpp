@@ -44,7 +44,7 @@ void reachability_check::ask_others() {
 }
 
 void reachability_check::compare(const member_status& other) {
-  // Without a leader it is of interest only who does not find its way here.
+  // If the other member has no leader either, it matters only if it cannot reach this one.
   const bool leads = !other.leader.empty();
   if (other.leader == parts_.name || (!leads && parts_.hears(other.name))) return;
   for (const member_status::peer& peer : other.members) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Tells the operator why a member stays out although the others have a leader: they dial it
-/// at an address that does not lead to it. From its own connections to them it cannot see that.
+/// \file Tells the operator why a member stays disconnected although the others have a leader: they
+/// dial it at an address that does not lead to it. From its own connections to them it cannot see
+/// that.
 #pragma once
 
 #include "actors/assembly/replica_actors.hpp"
@@ -22,18 +23,18 @@ struct member_status;
 
 namespace atomix::actors {
 
-/// While the member hears no leader it asks the others whom they follow. Lives on the actors'
-/// thread, and ends before the network.
+/// While the member hears from no leader, this asks the others which leader they follow. Runs on
+/// the actors' thread, and must be destroyed before the network.
 class reachability_check {
  public:
   struct parts {
     std::string name;  ///< of this member
     std::vector<member> members;
     net::address listening_on;
-    std::chrono::milliseconds pause;   ///< between two looks, much longer than an election
-    std::function<bool()> is_content;  ///< it knows a leader, or has failed and needs none
+    std::chrono::milliseconds pause;   ///< between two checks; much longer than an election
+    std::function<bool()> is_content;  ///< whether the member knows a leader, or has failed
     std::function<bool(const std::string& name)> hears;  ///< whether that member is connected
-    std::function<std::string()> what_is_missing;  ///< a sentence, if that is known; else nothing
+    std::function<std::string()> what_is_missing;  ///< why there is no leader; empty if unknown
   };
   reachability_check(caf::actor_system& system, const world& world, parts p);
 
@@ -44,8 +45,8 @@ class reachability_check {
 
   world world_;
   parts parts_;
-  bool missed_ = false;         // at the last look
-  std::set<std::string> said_;  // since a leader was heard
+  bool missed_ = false;         // the last check also found no leader
+  std::set<std::string> said_;  // the sentences logged since a leader was last heard
   std::vector<std::shared_ptr<void>> probes_;
   timer next_look_;
 };

@@ -55,7 +55,7 @@ absl::Status check_list_is_given(
 // The log is cut by whole segments, so a small disk needs small ones.
 std::uint64_t segment_bytes_for(const world& world, const replica_setup& setup) {
   constexpr std::uint64_t least = 64U << 10U;
-  world.files->make_directory(setup.directory).IgnoreError();  // opening the log says why
+  world.files->make_directory(setup.directory).IgnoreError();  // opening the log reports any error
   const auto space = world.files->space(setup.directory);
   if (!space) return setup.segment_bytes;
   return std::min(setup.segment_bytes, std::max(space->total_bytes / 16, least));
@@ -145,7 +145,8 @@ class running_replica final : public replica_actors {
   std::unique_ptr<acceptor> acceptor_;
   net::address listening_on_;
   bool has_given_up_ = false;
-  std::vector<char> reserve_ = std::vector<char>(256U << 10U);  // memory to say that there is none
+  // Freed in order to report a lack of memory.
+  std::vector<char> reserve_ = std::vector<char>(256U << 10U);
   std::uint64_t log_writer_distance_ = 0;
 };
 
@@ -241,7 +242,7 @@ absl::Status running_replica::open_log(raft::opened_log& found, std::shared_ptr<
   return absl::OkStatus();
 }
 
-/// Null if there is none.
+/// Returns null if there is no snapshot.
 absl::StatusOr<std::shared_ptr<decoded_snapshot>> running_replica::load_snapshot(
     const raft::opened_log& found) {
   const index_t index = found.recovered.start.id.index;

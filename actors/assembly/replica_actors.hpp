@@ -28,23 +28,24 @@ class replica_actors {
   replica_actors() = default;
   replica_actors(const replica_actors&) = delete;
   replica_actors& operator=(const replica_actors&) = delete;
-  /// Only on the actors' thread, before the system ends or after its actors are gone.
+  /// Call these functions only on the actors' thread, before the system ends or after its actors
+  /// are gone.
   virtual ~replica_actors() = default;
 
   [[nodiscard]] virtual net::address listening_on() const = 0;
   /// A copy that the node publishes whenever term, leader or role changes.
   [[nodiscard]] virtual const replica_view& view() const = 0;
-  /// If this replica leads, another one takes over. `done` gets the outcome once, on the actors'
-  /// thread; it does not if they end before.
+  /// If this replica leads, transfers leadership. `done` is called once with the outcome, on the
+  /// actors' thread, unless the actors end first.
   virtual void hand_over(std::function<void(const absl::Status&)> done) = 0;
-  /// `done` gets the status as above.
+  /// Collects the status. `done` is called as for `hand_over`.
   virtual void report(const status_scope& scope, std::function<void(member_status)> done) = 0;
-  /// Before an orderly stop with balancing: `done` is called as above, when a spare has taken its
-  /// vote or none can.
+  /// Prepares an orderly stop with balancing. `done` is called as for `hand_over`, once a spare has
+  /// taken over this member's vote or none can.
   virtual void retire(std::function<void()> done) = 0;
-  /// It may outlive this object.
+  /// Returns a reader of the replica's state, which may outlive this object.
   [[nodiscard]] virtual direct_reader reader() const = 0;
-  /// For its status.
+  /// Records for the status whether the data directory is gone.
   virtual void note_directory(bool is_gone) = 0;
   /// Stops because of an exception, and tells `replica_setup::on_failure`.
   virtual void abort(const std::exception_ptr& thrown) = 0;

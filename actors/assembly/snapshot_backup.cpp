@@ -22,7 +22,7 @@
 namespace atomix::actors {
 namespace {
 
-/// What held in the old cluster, and its only member.
+/// Returns the start of the new cluster's log: the old settings, with `as` as the only member.
 raft::log_start beginning_of(raft::log_start old, const restored_member& as) {
   old.members = cluster_of_one(
       std::move(old.members),

@@ -23,8 +23,9 @@ struct snapshot_summary {
   std::map<std::string, std::uint64_t> resources;  ///< how many, by type
   resources::access::rules rules;
 };
-/// Reads all of it. Errors: data_loss – cut off or altered, with the place; failed_precondition –
-/// of another program.
+/// Reads the whole snapshot and summarizes it.
+/// Errors: data_loss – truncated or altered, with the position; failed_precondition – written by an
+///         incompatible program.
 [[nodiscard]] absl::StatusOr<snapshot_summary> inspect_snapshot(
     raft::file_system& files, const std::string& path);
 
@@ -35,31 +36,34 @@ struct snapshot_summary {
     node_id id,
     const raft::member_facts& member,
     index_t begins_behind);
-/// Where the log of such a cluster begins: at the microseconds since 1970, at least. No cluster has
-/// written so many entries, and each new one begins higher than the one before it.
+/// Returns the index at which the log of a restored cluster begins: at least the microseconds since
+/// 1970. No cluster has written that many entries, and each new one begins higher than the one
+/// before.
 [[nodiscard]] index_t first_index_above(std::uint64_t highest_known);
 inline constexpr std::uint64_t first_index_max = 1ULL
                                                  << 53U;  ///< JSON readers round larger numbers
 
 struct restored_member {
   std::string directory;     ///< absent, empty, or left by a restore that failed
-  std::string cluster_name;  ///< that members and clients must name
+  std::string cluster_name;  ///< the name that members and clients must use
   std::string name;
   std::string address;       ///< where others reach it
   std::string uuid;          ///< of the directory
   std::string cluster_uuid;  ///< of the new cluster: clients and members of the old one are refused
-  /// Where its log begins: higher than any number that the old cluster has given out.
+  /// The index after which its log begins: higher than any number that the old cluster has given
+  /// out.
   index_t begins_behind;
   bool drops_rules = false;
 };
 /// Makes the data directory of the only member of a new cluster, which others may join.
 /// Uses no clock and no randomness.
-/// Ensures: what an error or a power cut leaves does not start, and the call can be repeated.
+/// Ensures: after an error or a power cut no member starts from the directory, and the call can be
+///          repeated.
 /// Errors: those of `inspect_snapshot`; already_exists – something is in the directory;
-/// invalid_argument – `begins_behind` is not beyond the snapshot.
+///         invalid_argument – `begins_behind` is not beyond the snapshot.
 [[nodiscard]] absl::Status restore_snapshot(
     raft::file_system& files, const std::string& path, const restored_member& as);
-/// The same with the backup on another file system.
+/// As above, with the backup on another file system.
 [[nodiscard]] absl::Status restore_snapshot(
     raft::file_system& backups,
     const std::string& path,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The one timer of an actor that sleeps until something may be due. CAF's own messages of
-/// the future cannot be taken back: an alarm that another one overtook is known by its number.
+/// \file An actor's single wake-up timer. CAF's delayed messages cannot be cancelled, so each alarm
+/// has a number by which an outdated one is recognized.
 #pragma once
 
 #include <caf/actor_clock.hpp>
@@ -10,7 +10,7 @@
 
 namespace atomix::actors {
 
-/// By the actor's own clock.
+/// The current time by the actor's own clock.
 template <class Self>
 [[nodiscard]] std::uint64_t now_ms(Self* self) {
   const auto since = self->clock().now().time_since_epoch();
@@ -22,8 +22,8 @@ class alarm {
  public:
   using time_point = caf::actor_clock::time_point;
 
-  /// Sends `Ring{number}` to `to`, the actor itself, at `due`, unless one that is not later is on
-  /// its way.
+  /// Schedules `Ring{number}` for `to`, the actor itself, at `due`. Does nothing if an alarm is
+  /// already set for that time or earlier.
   template <class Ring, class Self, class Actor>
   void set(Self self, const Actor& to, time_point due) {
     if (is_set_ && due_ <= due) return;
@@ -31,9 +31,9 @@ class alarm {
     due_ = due;
     self->scheduled_send(to, due, Ring{++number_});
   }
-  /// When the one that was set last rings, or rang.
+  /// The due time of the alarm that was set last.
   [[nodiscard]] time_point due() const { return due_; }
-  /// Whether what came is the alarm that was set last; it is not set any more.
+  /// Returns whether `ring` is the alarm that was set last, and clears the alarm if so.
   template <class Ring>
   [[nodiscard]] bool rings(const Ring& ring) {
     if (ring.alarm != number_) return false;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Text files as editors save them.
+/// \file Reads text files that begin with a byte order mark.
 #pragma once
 
 #include <iconv.h>
@@ -9,7 +9,7 @@
 
 namespace atomix {
 
-/// The text in UTF-8, without a byte order mark. A mark of UTF-16 is followed.
+/// Returns the text in UTF-8, without a byte order mark. Text with a UTF-16 mark is converted.
 [[nodiscard]] inline std::string without_byte_order_mark(std::string text) {
   if (text.starts_with("\xEF\xBB\xBF")) return text.substr(3);
   if (!text.starts_with("\xFF\xFE") && !text.starts_with("\xFE\xFF")) return text;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Whether a server is of the cluster that a client names.
+/// \file Checks that a server belongs to the cluster that a client names.
 #pragma once
 
 #include "actors/base/escaped_text.hpp"

@@ -18,7 +18,7 @@ class cluster_tracker;
 /// The condition of a member, as the leader sees it.
 enum class member_state : std::uint8_t {
   available,    ///< the leader reaches it
-  catching_up,  ///< it is active, and has no vote yet
+  catching_up,  ///< it is an active member, but has no vote yet
   unavailable,  ///< the leader has no connection to it, or no answer for two election timeouts
 };
 
@@ -38,7 +38,7 @@ struct cluster_member {
 /// The leader that this client is connected to.
 struct cluster_leader {
   std::string name;        ///< empty while this client reaches none
-  std::uint64_t term = 0;  ///< of the last one that it has reached
+  std::uint64_t term = 0;  ///< the term of the last leader that this client reached
 
   friend bool operator==(const cluster_leader&, const cluster_leader&) = default;
 };
@@ -49,14 +49,15 @@ struct member_change {
   enum class kind : std::uint8_t {
     joined,   ///< it was added, or is reported for the first time
     left,     ///< it was removed from the cluster
-    changed,  ///< its kind, status or address
+    changed,  ///< its kind, status or address has changed
   };
   kind what = kind::joined;  ///< what happened to `member`
   cluster_member member;     ///< as it is now, or was when it left
 };
 
-/// What the leader has last told a session. No call waits, and changes that undo each other while
-/// the session reaches no leader are not seen. Cheap to copy. Thread-safe.
+/// The members and the leader, as the leader last reported them to a session. No call blocks.
+/// Changes that cancel out while the session has no leader are not seen. Cheap to copy.
+/// Thread-safe.
 class cluster_view {
  public:
   /// For the library. Programs call `client::cluster` or `replica::cluster`.
@@ -70,11 +71,11 @@ class cluster_view {
   /// The current leader. Its name is empty while this client reaches none.
   [[nodiscard]] cluster_leader leader() const;
 
-  // Listeners run with the other callbacks, in order, for as long as the result lives.
-  /// Reports changes while the result lives. It starts with `joined` for each present member.
+  // Listeners run in order with the other callbacks, until the returned object is destroyed.
+  /// Reports changes until the result is destroyed. Starts with `joined` for each current member.
   [[nodiscard]] listening on_member_change(
       std::function<void(const member_change&)> listener) const;
-  /// Reports changes while the result lives. It starts with the present leader.
+  /// Reports changes until the result is destroyed. Starts with the current leader.
   [[nodiscard]] listening on_leader_change(
       std::function<void(const cluster_leader&)> listener) const;
 

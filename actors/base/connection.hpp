@@ -39,13 +39,13 @@ struct connection_closed {
   absl::Status why;
 };
 
-/// Who leads, as far as the sender knows.
+/// The current leader, as far as the sender knows.
 struct leadership {
   term_t term;
   node_id leader;
 };
 
-/// Ends a connection after what was sent on it.
+/// Closes a connection after sending what is queued on it.
 using close_connection = std::function<void(net::connection_id)>;
 
 }  // namespace atomix::actors
@@ -55,8 +55,8 @@ ATOMIX_CONNECTION_MESSAGES(ATOMIX_DECLARE_MESSAGE)
 
 namespace atomix::actors {
 
-/// Turns what a transport says into messages to an actor. Holds a weak reference: the actor owns
-/// its handler, and users may keep a session longer than the actor system.
+/// Turns the callbacks of a transport into messages to an actor. Holds a weak reference: the actor
+/// owns its handler, and users may keep a session longer than the actor system.
 template <class Actor>
 class forwarding_handler : public net::connection_handler {
  public:

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Text of another process, made fit for a log.
+/// \file Escapes text from another process so that it is safe to log.
 #pragma once
 
 #include <cstddef>
@@ -11,8 +11,8 @@ namespace atomix::actors {
 /// Enough for a sentence, such as why another process refuses us.
 inline constexpr std::size_t sentence_bytes_max = 1000;
 
-/// On one line: control characters are written as \x0a. Of a longer text than `bytes_max` the
-/// beginning, and how much was left out.
+/// Returns `text` on one line, with control characters written as \x0a. Text beyond `bytes_max` is
+/// cut, and the result says how much is missing.
 [[nodiscard]] std::string escaped(std::string_view text, std::size_t bytes_max = 100);
 
 }  // namespace atomix::actors

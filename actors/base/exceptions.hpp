@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file No actor of a replica ends alone: the others would go on without it, and without a word.
+/// \file An exception in one actor stops the whole replica. Otherwise the other actors would
+/// silently go on without it.
 #pragma once
 
 #include "resources/machine/thrown_text.hpp"
@@ -18,7 +19,7 @@ namespace atomix::actors {
 
 using exception_listener = std::function<void(const std::exception_ptr&)>;
 
-/// Why a replica stops, with the code `unknown`.
+/// Converts an exception into the reason why a replica stops, with the code `unknown`.
 [[nodiscard]] inline absl::Status status_of_exception(const std::exception_ptr& thrown) {
   try {
     std::rethrow_exception(thrown);
@@ -37,7 +38,7 @@ using exception_listener = std::function<void(const std::exception_ptr&)>;
   }
 }
 
-/// `listener` hears of an exception that leaves `actor`, which then ends.
+/// Passes an uncaught exception of `actor` to `listener`; the actor then ends.
 /// Requires: called on the actors' thread, before the actor has run.
 template <class Handle>
 void report_exceptions(const Handle& actor, const exception_listener& listener) {

@@ -5,7 +5,7 @@
 
 #include <cstddef>
 
-// Null unless the program links jemalloc.
+// The weak symbol is null unless the program links jemalloc.
 extern "C" [[gnu::weak]] int mallctl(const char*, void*, std::size_t*, void*, std::size_t);
 
 namespace atomix::actors {

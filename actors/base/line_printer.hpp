@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Stands where CAF expects the actor that prints. The stock schedulers give that a thread.
+/// \file Replaces CAF's printer actor, to which the stock schedulers give a thread.
 #pragma once
 
 #include <caf/actor_system.hpp>

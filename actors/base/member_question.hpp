@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Asks one server something on a connection of its own, without a session and a leader.
+/// \file Sends a request to one server on a separate connection. It needs neither a session nor a
+/// leader.
 #pragma once
 
 #include "net/transport.hpp"

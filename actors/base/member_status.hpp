@@ -15,7 +15,7 @@
 
 namespace atomix {
 
-/// Durations since the process started.
+/// A histogram of the durations recorded since the process started.
 struct latency_histogram {
   /// The inclusive upper bound of each bucket.
   static constexpr std::array<std::uint64_t, 15> bounds_us{
@@ -34,7 +34,7 @@ struct latency_histogram {
       1'000'000,
       2'500'000,
       10'000'000};
-  /// Above the bound before, up to this one. The last count has no bound.
+  /// The number of durations in each bucket, not cumulative. The last bucket has no upper bound.
   std::array<std::uint64_t, bounds_us.size() + 1> counts{};
   std::uint64_t sum_us = 0;  ///< of all recorded durations
 
@@ -50,20 +50,21 @@ struct latency_histogram {
 /// Leader changes and latencies that one member has seen.
 struct member_activity {
   std::uint64_t leader_for_ms = 0;   ///< since this member learned of the present leader
-  std::uint64_t leader_changes = 0;  ///< that this process has seen
+  std::uint64_t leader_changes = 0;  ///< how many this process has seen
   latency_histogram writes;          ///< as the leader: from receiving a command to applying it
-  latency_histogram syncs;           ///< of the log
+  latency_histogram syncs;           ///< the durations of log syncs
   std::uint64_t recent_sync_ms =
-      0;  ///< the fastest of the last three; 0 after a minute without one
+      0;  ///< the fastest of the last three syncs; 0 after a minute without a sync
 };
 
 /// A lock that is held, an election that has a leader, or a group that has members.
 struct resource_holder {
-  static constexpr std::size_t reported_max = 200;  ///< of each type, and members of a group
+  /// Limits the holders of each type, and the members of a group.
+  static constexpr std::size_t reported_max = 200;
 
   std::string type,                       ///< of the resource, such as "lock"
       name;                               ///< of the resource
-  std::string holder;                     ///< or leader
+  std::string holder;                     ///< the lock's holder, or the leader
   std::uint64_t token = 0;                ///< fencing token, epoch or term
   std::uint64_t count = 0;                ///< waiting sessions, candidates, members
   std::vector<std::string> members = {};  ///< of a group
@@ -73,7 +74,7 @@ struct resource_holder {
 
 /// A resource of another type, such as a semaphore or a queue.
 struct resource_summary {
-  /// One number about it.
+  /// A named statistic of the resource.
   struct figure {
     std::string name;         ///< such as "waiting"
     std::uint64_t value = 0;  ///< a count or a size
@@ -81,11 +82,11 @@ struct resource_summary {
   std::string type,                  ///< of the resource, such as "queue"
       name;                          ///< of the resource
   std::vector<figure> figures = {};  ///< empty if its type reports none
-  std::string sessions = {};         ///< the first that hold it, or wait at a barrier
-  std::string labels = {};           ///< of these sessions; only the leader knows them
+  std::string sessions = {};  ///< the first sessions that hold the resource, or wait at a barrier
+  std::string labels = {};    ///< of these sessions; only the leader knows them
 };
 
-/// A feature that some members have, and that is not on.
+/// A feature that some members support, but that is not turned on yet.
 struct pending_feature {
   std::string name;                  ///< as `atomix upgrade status` prints it
   std::vector<std::string> lacking;  ///< members that are not known to have it
@@ -101,17 +102,17 @@ struct state_difference {
 /// Resources that run an earlier version of their type, because their migration has thrown.
 struct failed_migrations {
   std::uint64_t count = 0;  ///< of such resources
-  std::string first = {};   ///< its name
+  std::string first = {};   ///< the name of the first such resource
 };
 
-/// Stores that have reached their quota, or have room for hardly any more.
+/// Stores that have reached their quota, or are close to it.
 struct full_stores {
   std::uint64_t count = 0;  ///< of such stores
-  std::string first = {};   ///< its name
+  std::string first = {};   ///< the name of the first such store
 };
 
-/// A session, as the leader knows it. The leader learns address and label from the client, so they
-/// are empty if that has not reached it.
+/// A session, as the leader knows it. Address and label are empty if the client has not connected
+/// to this leader.
 struct session_info {
   /// Whether a client uses the session.
   enum class standing : std::uint8_t {
@@ -122,21 +123,21 @@ struct session_info {
   std::uint64_t id = 0;                     ///< as `lock::state` shows it
   standing state = standing::disconnected;  ///< see `standing`
   std::uint64_t timeout_ms = 0;             ///< as its client has chosen
-  std::uint64_t left_ms = 0;                ///< until it expires without a further contact
+  std::uint64_t left_ms = 0;                ///< time until it expires if its client stays silent
   std::string principal = {};               ///< empty without TLS
   std::string address = {};                 ///< of the client's last connection
   std::string label = {};                   ///< see `client_options::label`
 };
 
-/// Bytes of frames. What TLS adds is not counted, nor are the greetings that a member sends.
+/// Network traffic in bytes of frames, without TLS overhead and the hellos that a member sends.
 struct traffic_counts {
   std::uint64_t from_clients = 0,  ///< requests
       to_clients = 0,              ///< replies, events and backups
-      from_peers = 0,              ///< other members
-      to_peers = 0;                ///< likewise
+      from_peers = 0,              ///< received from other members
+      to_peers = 0;                ///< sent to other members
 };
 
-/// The goal by which the leader sets the kinds of the members.
+/// How many voters and passive members the leader aims for when it assigns member kinds.
 struct balance_status {
   std::uint64_t quorum_hint = 0;    ///< voters; 0: balancing is off
   std::uint64_t backup_count = 0;   ///< passive members
@@ -148,28 +149,32 @@ struct balance_status {
 
 /// What only `replica::status` reports.
 struct local_figures {
-  std::uint64_t connections = 0;           ///< of clients
-  std::uint64_t denied = 0;                ///< requests, by access rules
-  std::vector<queue_level> queues;         ///< how full the bounded queues are
-  std::int64_t certificate_expires_s = 0;  ///< since 1970; 0: no TLS
-  std::int64_t ca_expires_s = 0;           ///< the same for the first authority to expire
-  bool tls_reload_failed = false;          ///< changed TLS files could not be loaded
-  std::uint64_t member_reads = 0;  ///< answered for clients that chose this member, and for itself
-  std::uint64_t reads = 0;         ///< all queries that it has answered
-  latency_histogram read_waits = {};   ///< of atomic queries, for a majority to confirm the leader
+  std::uint64_t connections = 0;    ///< open client connections
+  std::uint64_t denied = 0;         ///< requests denied by access rules
+  std::vector<queue_level> queues;  ///< how full the bounded queues are
+  /// Expiry of this member's certificate in Unix time; 0: no TLS.
+  std::int64_t certificate_expires_s = 0;
+  std::int64_t ca_expires_s = 0;  ///< expiry of the CA certificate that expires first, in Unix time
+  bool tls_reload_failed = false;  ///< changed TLS files could not be loaded
+  /// Queries answered for clients that chose this member, and for its own handles.
+  std::uint64_t member_reads = 0;
+  std::uint64_t reads = 0;  ///< all queries that it has answered
+  /// How long atomic queries waited for a majority to confirm the leader.
+  latency_histogram read_waits = {};
   traffic_counts traffic = {};         ///< since the process started
   std::uint64_t sessions_expired = 0;  ///< while this member led
-  std::uint64_t refused_by_quota = 0,  ///< commands, while this member led
-      refused_by_disks = 0;            ///< the same for lack of room on the disks
+  std::uint64_t refused_by_quota = 0,  ///< commands refused for the quota while this member led
+      refused_by_disks = 0;            ///< commands refused for lack of disk space
 };
 
 /// Selects the optional parts of `replica::status`.
 struct status_scope {
-  bool with_holders = false;                         ///< fill `holders` and `summaries`
-  std::optional<std::string> reader = std::nullopt;  ///< only those that this principal may read
+  bool with_holders = false;  ///< fill `holders` and `summaries`
+  /// Report only the resources that this principal may read.
+  std::optional<std::string> reader = std::nullopt;
 };
 
-/// What a member says of itself and, if it leads, of the others.
+/// The status of a member and, if it is the leader, of the other members.
 struct member_status {
   /// One entry of the list of members.
   struct peer {
@@ -194,36 +199,39 @@ struct member_status {
       sessions = 0,                   ///< the number of open sessions
       resources = 0;                  ///< the number of resources
   std::vector<peer> members;          ///< of the cluster, as this member knows them
-  std::uint64_t log_bytes = 0;        ///< that its files take
-  std::uint64_t snapshot = 0;         ///< log index of the newest one; 0: none
+  std::uint64_t log_bytes = 0;        ///< the size of its log files
+  std::uint64_t snapshot = 0;         ///< log index of its newest snapshot; 0: none
   std::uint64_t snapshot_bytes = 0;   ///< about the size of the state
-  bool snapshot_in_progress = false;  ///< one is being taken or fetched
+  bool snapshot_in_progress = false;  ///< a snapshot is being taken or fetched
   member_activity activity = {};      ///< leader changes and latencies
   std::vector<resource_holder> holders = {};  ///< if asked for; as far as the member has applied
   local_figures local = {};                   ///< filled only by `replica::status`
   std::uint64_t id = 0;                       ///< its Raft node id; a replacement gets a new one
   std::uint64_t leader_id = 0;                ///< 0: it knows no leader
   std::string cluster_uuid = {};   ///< empty: it is in no cluster yet, or runs an older program
-  std::string trouble = {};        ///< why it is no member or has no leader, if it knows
+  std::string trouble = {};        ///< why it is not a member or has no leader, if known
   bool members_change = false;     ///< it leads, and a change of members is not committed yet
-  bool directory_is_gone = false;  ///< it was deleted or moved while the member runs
+  bool directory_is_gone = false;  ///< its data directory was deleted or moved while it runs
   /// The features that `client::finish_upgrade` has yet to turn on.
   std::vector<pending_feature> pending_features = {};
-  std::vector<state_difference> differences = {};  ///< the first one for each other member
-  std::uint64_t machine_exceptions = 0;            ///< since the process started
-  failed_migrations unmigrated = {};               ///< resources whose migration has failed
-  std::uint64_t quota_bytes = 0;                   ///< 0: none
-  std::string refuses_data = {};  ///< why, if it leads and refuses commands that add data
+  /// The first difference found with each other member.
+  std::vector<state_difference> differences = {};
+  std::uint64_t machine_exceptions = 0;  ///< since the process started
+  failed_migrations unmigrated = {};     ///< resources whose migration has failed
+  std::uint64_t quota_bytes = 0;         ///< the limit on the size of the state; 0: none
+  std::string refuses_data = {};  ///< on a leader that refuses commands that add data: the reason
   bool log_lacks_room = false;    ///< its disk is full
   /// Filled with `holders`: at most `resource_holder::reported_max` of each type.
   std::vector<resource_summary> summaries = {};
   full_stores full = {};           ///< as far as the member has applied
   std::string cluster_alias = {};  ///< a second name for `cluster`; empty: none
-  /// On the disk of its data directory. None: it has none, or runs an older program.
+  /// Free space on the disk of the data directory. Empty if the member has no directory, or runs an
+  /// older program.
   std::optional<std::uint64_t> disk_free_bytes = {};
-  std::uint64_t unfit_snapshot_bytes = 0;  ///< of a snapshot for which that is too little; 0: none
-  /// Filled with `holders` by the leader, for administrators: the oldest, at most
-  /// `resource_holder::reported_max`.
+  /// Size of a snapshot that does not fit in the free space; 0: none.
+  std::uint64_t unfit_snapshot_bytes = 0;
+  /// The oldest sessions, at most `resource_holder::reported_max`. Only the leader fills it, along
+  /// with `holders`, and only for administrators.
   std::vector<session_info> session_list = {};
   /// Filled with `holders`, for administrators: how many resources there are of each type.
   std::vector<resource_summary::figure> resource_counts = {};

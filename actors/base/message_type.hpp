@@ -14,12 +14,12 @@ using atomix_maker =
 
 }  // namespace caf
 
-/// In the header. CAF generates about fifty functions for each type of message, in every source
-/// that sends it. This declaration leaves them to one source.
+/// Use this in the header. CAF generates about fifty functions for each type of message, in every
+/// source that sends it. This declaration leaves them to one source.
 #define ATOMIX_DECLARE_MESSAGE(name)                  \
   CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::name) \
   extern template caf::atomix_maker<atomix::actors::name> caf::make_mailbox_element;
 
-/// In that one source.
+/// Use this in the one source that instantiates the message's functions.
 #define ATOMIX_DEFINE_MESSAGE(name) \
   template caf::atomix_maker<atomix::actors::name> caf::make_mailbox_element;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What names of clusters and members are made of.
+/// \file Checks the names of clusters and members.
 #pragma once
 
 #include "raft/base/utf8.hpp"
@@ -12,7 +12,7 @@
 
 namespace atomix::actors {
 
-/// They travel as text of Protobuf, which is UTF-8. `what`: "cluster" or "member".
+/// Names must be UTF-8, because they are sent as Protobuf strings. `what` is "cluster" or "member".
 [[nodiscard]] inline absl::Status check_name(const char* what, const std::string& name) {
   if (is_utf8(name)) return absl::OkStatus();
   return absl::InvalidArgumentError(

@@ -22,7 +22,7 @@ void actor_lock::close() {
   is_closed_ = true;
 }
 
-// It never blocks: the caller may hold a mutex that an actor waits for.
+// Never blocks, because the caller may hold a mutex that an actor waits for.
 bool actor_lock::try_between_turns(absl::FunctionRef<bool()> act) {
   constexpr int tries_max = 64;
   if (owner_.load(std::memory_order_relaxed) == std::this_thread::get_id()) return false;

@@ -9,7 +9,7 @@
 
 namespace atomix::actors {
 
-/// None if the bytes are no such message.
+/// Returns nothing if the bytes are not a valid `Message`.
 template <class Message>
 [[nodiscard]] std::optional<Message> parse(std::string_view bytes) {
   std::optional<Message> message{std::in_place};

@@ -9,14 +9,14 @@
 
 namespace atomix::actors {
 
-/// The caller stops for good if it was removed, or is a copy.
+/// With `removed` or `copy`, the refused member stops permanently.
 enum class refusal_kind : std::uint8_t { plain, removed, copy };
 
 /// Encodes why a connection is refused, as a frame.
 [[nodiscard]] std::string refusal_frame(
     const absl::Status& why, refusal_kind kind = refusal_kind::plain);
 
-/// Of a code and text from the wire. Requires: `code` is not 0.
+/// Builds a status from a code and a text on the wire. Requires: `code` is not 0.
 [[nodiscard]] absl::Status status_from_wire(std::uint32_t code, const std::string& text);
 
 }  // namespace atomix::actors

@@ -25,7 +25,8 @@ bool belongs_to_word(char c) {
   return absl::ascii_isalnum(static_cast<unsigned char>(c)) || c == '.' || c == '_' || c == '-';
 }
 
-// From `at` on: an IPv6 address in its brackets, a word, or one other character.
+// Returns the end of the token at `at`: an IPv6 address in brackets, a word, or one other
+// character.
 std::size_t end_of_part(std::string_view sentence, std::size_t at) {
   const std::size_t closing = sentence[at] == '[' ? sentence.find(']', at) : std::string_view::npos;
   if (closing != std::string_view::npos) return closing + 1;
@@ -35,7 +36,7 @@ std::size_t end_of_part(std::string_view sentence, std::size_t at) {
   return std::max(end, at + 1);
 }
 
-// Numbers that stand alone are left out. Those in 10.0.0.7, [fd00::7] and n7 do not.
+// Removes numbers that stand alone, but keeps those in 10.0.0.7, [fd00::7] and n7.
 std::string without_numbers(std::string_view sentence) {
   std::string kept;
   for (std::size_t at = 0; at < sentence.size();) {
@@ -68,7 +69,7 @@ class repeated_warnings {
  private:
   struct gathered {
     std::string last;
-    std::size_t count = 0;  // since the last line about them
+    std::size_t count = 0;  // similar warnings since the last line about them
   };
 
   void sum_up() {

@@ -9,7 +9,7 @@
 
 namespace atomix {
 
-/// No label is longer.
+/// The maximum length of a label.
 inline constexpr std::size_t label_bytes_max = 200;
 
 /// "program@host:pid" of this process: the default of `client_options::label`.
@@ -17,7 +17,7 @@ inline constexpr std::size_t label_bytes_max = 200;
 
 /// A session that holds or leads a resource, or waits at it.
 struct labelled_session {
-  session_id session;  ///< none: a member of a group that is away
+  session_id session;  ///< none for a group member that is away
   std::string member;  ///< its id in a group; empty for other types
   std::string label;   ///< empty if its client has not reached the present leader, or has sent none
 };

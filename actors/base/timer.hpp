@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file A timer for objects that live among the actors without being one: it calls on the actors'
-/// thread, by the actors' clock, which the simulator and tests drive.
+/// \file A timer for objects that are not actors. It fires on the actors' thread, by the actors'
+/// clock, which the simulator and tests drive.
 #pragma once
 
 #include <caf/all.hpp>
@@ -17,12 +17,12 @@ class timer {
  public:
   using time_point = caf::actor_clock::time_point;
 
-  /// Destroying the timer takes the call back.
+  /// Destroying the timer cancels the pending call.
   timer(caf::actor_system& system, std::function<void()> ring);
 
   [[nodiscard]] time_point now() const { return system_.clock().now(); }
-  /// Calls `ring` once. While a call is awaited: nothing, so later moments may be asked for at any
-  /// time.
+  /// Calls `ring` once, at `due`. Does nothing while a call is pending, so it is safe to ask for a
+  /// later time.
   void set(time_point due);
 
  private:

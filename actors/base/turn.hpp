@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file A turn of an actor: all messages that wait for it. What they bring is gathered, and passed
-/// on once.
+/// \file A turn of an actor handles all messages that wait for it. Their output is gathered, and
+/// flushed once.
 #pragma once
 
 #include <utility>
@@ -9,12 +9,12 @@ namespace atomix::actors {
 
 class turn {
  public:
-  /// There is something to pass on when the turn ends.
+  /// Records that there is output to flush when the turn ends.
   void gather() { gathered_ = true; }
 
-  /// After each message. Calls `flush` if it was the last of the turn and there is something to
-  /// pass on. If others wait, `End`, a message from the actor to itself that queues behind them,
-  /// ends the turn: what comes after it belongs to the next one, so nothing waits for ever.
+  /// Call this after each message. It calls `flush` if the mailbox is empty and there is output.
+  /// Otherwise the actor sends itself `End`, which queues behind the waiting messages and ends the
+  /// turn, so output is never held forever.
   template <class End, class Actor, class Self, class Flush>
   void handled(Self self, Flush flush) {
     while (gathered_ && !end_queued_) {
@@ -28,7 +28,7 @@ class turn {
     }
   }
 
-  /// When `End` has come.
+  /// Call this when `End` arrives.
   template <class Flush>
   void ended(Flush flush) {
     end_queued_ = false;

@@ -29,15 +29,15 @@ namespace atomix::actors {
 class core_observer;
 
 enum class disk_lane : std::uint8_t {
-  log,         ///< what promises wait for
+  log,         ///< log writes, which votes and acknowledgements wait for
   background,  ///< reading for followers, and other short jobs
-  snapshots,   ///< takes long, and nobody waits
+  snapshots,   ///< long jobs that nothing waits for
   machines,    ///< calls of state machines, if they have a thread of their own
-  filling,     ///< zeros ahead of the log; always busy under load
+  filling,     ///< writes zeros ahead of the log; always busy under load
 };
 inline constexpr std::size_t disk_lanes = 5;
 
-/// Runs what blocks, away from the actors.
+/// Runs blocking work away from the actors' thread.
 class disk_worker {
  public:
   disk_worker() = default;
@@ -51,7 +51,7 @@ class disk_worker {
 
 enum class severity : std::uint8_t { debug, info, warning, error };
 
-/// Can always be called: without a function it discards the line.
+/// A log function that is always safe to call: if it is empty, it discards the line.
 class log_sink {
  public:
   log_sink(std::nullptr_t = nullptr) {}  // NOLINT(google-explicit-constructor)
@@ -67,21 +67,22 @@ class log_sink {
   std::function<void(severity, const std::string&)> write_;
 };
 
-/// Outlives the actors. All of it is used on the actors' thread (disk work apart).
+/// Outlives the actors. Except for disk work, it is used only on the actors' thread.
 struct world {
   net::transport* network = nullptr;
   raft::file_system* files = nullptr;  ///< null for a client
   disk_worker* disk = nullptr;         ///< null for a client
-  std::uint64_t seed = 0;              ///< the only source of chance
+  std::uint64_t seed = 0;              ///< the only source of randomness
   log_sink log;
   core_observer* observer = nullptr;  ///< null in production
-  /// Hears of an exception that has left an actor of a replica. Null for a client.
+  /// Gets the uncaught exceptions of a replica's actors. Null for a client.
   std::function<void(const std::exception_ptr&)> on_exception = nullptr;
-  /// For the deadlines of sessions; any thread may use it. Null: only actors notice their ends.
+  /// A timer for the deadlines of sessions, which any thread may use. Null: only actors notice that
+  /// a session has expired.
   std::shared_ptr<alarm_clock> timer = nullptr;
-  /// In milliseconds since 1970 (UTC). It may jump. Null for a client.
+  /// Returns the wall-clock time in milliseconds since 1970 (UTC). It may jump. Null for a client.
   std::function<std::uint64_t()> time_of_day_ms = nullptr;
-  /// Of the replica. Copies of the world share it.
+  /// The replica's traffic counters. Copies of the world share them.
   std::shared_ptr<traffic_counts> traffic = std::make_shared<traffic_counts>();
 };
 

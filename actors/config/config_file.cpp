@@ -33,7 +33,8 @@ bool begins_with_quote(absl::string_view text) {
   return absl::StartsWith(text, "\"") || absl::StartsWith(text, "'");
 }
 
-// Without quotes and comment. None if a quote is not closed, or text follows it.
+// Returns the value without quotes and comment, or nothing if a quote is not closed, or text
+// follows it.
 std::optional<std::string> ini_scalar(absl::string_view text) {
   if (!begins_with_quote(text)) return std::string{trimmed(text.substr(0, text.find('#')))};
   const std::size_t end = text.find(text.front(), 1);
@@ -50,7 +51,7 @@ absl::StatusOr<config_entry> read_ini_line(absl::string_view text, std::size_t l
   const auto value = ini_scalar(trimmed(text.substr(end + 1)));
   if (!value) return error_in_line(line, "has a quote that is not closed, or text after it.");
   entry.value = *value;
-  // "[::1]:7001" is an address.
+  // A value such as "[::1]:7001" is an address, not a list.
   absl::string_view list = trimmed(text.substr(end + 1));
   if (!absl::StartsWith(list, "[") || (absl::StrContains(list, "]:") && !value->ends_with(']')))
     return entry;
@@ -64,7 +65,7 @@ absl::StatusOr<config_entry> read_ini_line(absl::string_view text, std::size_t l
   return entry;
 }
 
-// Numbers and dates count as they are written: `id = 0x10` is a name.
+// Numbers and dates are taken as they are written: in `id = 0x10` the value is a name.
 absl::StatusOr<config_entry> read_toml_entry(
     const toml::key& key, const toml::node& value, absl::string_view text, std::size_t line) {
   config_entry entry{std::string{key.str()}, {}, false, line};
@@ -87,7 +88,8 @@ absl::StatusOr<config_entry> read_toml_entry(
   return read_ini_line(text, line);
 }
 
-// `lines` are those of the file; `text` begins in line `first`. None if it is not TOML.
+// `lines` are those of the file; `text` begins in line `first`. Returns nothing if `text` is not
+// TOML.
 std::optional<absl::StatusOr<config_entries>> read_toml(
     const std::string& text, const std::vector<std::string>& lines, std::size_t first) {
   toml::table table;
@@ -124,7 +126,7 @@ absl::StatusOr<config_entries> read_line_by_line(const std::vector<std::string>&
   return entries;
 }
 
-// Empties the lines that begin a section. Returns what each line puts before its key.
+// Empties the lines that begin a section. Returns the section prefix for each line's key.
 std::vector<std::string> take_sections(std::vector<std::string>& lines) {
   std::vector<std::string> prefixes;
   std::string prefix;

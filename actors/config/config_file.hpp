@@ -16,8 +16,9 @@ struct config_entry {
   std::size_t line = 0;  ///< the first is 1
 };
 
-/// In the order of the file. What is valid TOML is read as TOML. In other files, a line may also
-/// have a value without quotes, only a key, which means "true", or be a comment after a semicolon.
+/// Returns the entries in file order. A file that is valid TOML is read as TOML. In other files, a
+/// line may also have a value without quotes, only a key, which means "true", or be a comment after
+/// a semicolon.
 /// Errors: invalid_argument – "line N ...".
 [[nodiscard]] absl::StatusOr<std::vector<config_entry>> read_config_entries(
     const std::string& text);

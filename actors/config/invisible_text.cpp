@@ -13,7 +13,7 @@ struct character {
   std::string_view bytes;  // as UTF-8
   const char* name;
 };
-// Unicode's separators and format characters without a width that are in use.
+// The Unicode separators and zero-width format characters that occur in practice.
 constexpr std::array<character, 24> invisible{{
     {"\xC2\xA0", "a no-break space (U+00A0)"},
     {"\xC2\xAD", "a soft hyphen (U+00AD)"},
@@ -47,7 +47,7 @@ std::string_view without_comment(std::string_view line) {
   return line.substr(0, line.find('#'));
 }
 
-// Characters before `end`, as an editor counts them; the first is 1.
+// Returns the column of byte `end`, in characters as an editor counts them, from 1.
 std::size_t column_at(std::string_view line, std::size_t end) {
   const auto begins_character = [](char byte) {
     return (static_cast<unsigned char>(byte) & 0xC0U) != 0x80U;
@@ -57,7 +57,7 @@ std::size_t column_at(std::string_view line, std::size_t end) {
              line.begin(), line.begin() + static_cast<std::ptrdiff_t>(end), begins_character));
 }
 
-// The end of `line` if it is not there.
+// Returns the position of `c` in `line`, or the line's length if it is not there.
 std::size_t place_of(const character& c, std::string_view line) {
   return std::min(line.find(c.bytes), line.size());
 }

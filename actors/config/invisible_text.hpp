@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Characters that look like a space or like nothing and are neither: they come with text
-/// that was copied from a web page, and become part of a name.
+/// \file Finds invisible characters and look-alikes of the space. They come with text that was
+/// copied from a web page, and would become part of a name.
 #pragma once
 
 #include <optional>
@@ -9,9 +9,9 @@
 
 namespace atomix {
 
-/// "line 3, column 5 has a no-break space (U+00A0)." for the first one outside of comments, which
-/// begin with #, or with ; at the start of a line. A byte order mark at the very beginning counts
-/// too.
+/// Describes the first such character: "line 3, column 5 has a no-break space (U+00A0)." It skips
+/// comments, which begin with #, or with ; at the start of a line. A byte order mark at the very
+/// beginning counts too.
 [[nodiscard]] std::optional<std::string> find_invisible(std::string_view text);
 
 }  // namespace atomix

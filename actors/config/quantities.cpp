@@ -20,7 +20,7 @@ struct unit {
   double factor;
 };
 
-// 36,500 days in milliseconds, or a few exbibytes: nobody means more.
+// An upper bound that no real setting reaches: a few exbibytes.
 constexpr double largest = 3.2e18;
 
 absl::StatusOr<double> parse(

@@ -13,15 +13,15 @@
 
 namespace atomix {
 
-/// Digits, with a sign if the type has one: decimal, zeros in front change nothing; or hexadecimal
-/// after 0x. Errors of all functions here: invalid_argument, with what is expected.
+/// Parses a decimal number, whose leading zeros are ignored, or a hexadecimal one after 0x. Only
+/// signed types take a sign. Errors of all functions here: invalid_argument, with what is expected.
 [[nodiscard]] absl::StatusOr<std::int64_t> parse_integer(std::string_view text);
 [[nodiscard]] absl::StatusOr<std::uint64_t> parse_count(std::string_view text);
 
-/// A whole or decimal number with one of the units ms, s, m, h; "0" needs none. What is not 0 does
-/// not become 0 either, which often means "never": 0.1ms is refused.
+/// Parses a whole or decimal number with the unit ms, s, m or h; "0" needs none. A value that would
+/// round to 0, such as 0.1ms, is refused, because 0 often means "never".
 [[nodiscard]] absl::StatusOr<std::chrono::milliseconds> parse_duration(std::string_view text);
-/// The same, and a number without a unit is one of seconds.
+/// Like `parse_duration`, but a number without a unit means seconds.
 [[nodiscard]] absl::StatusOr<std::chrono::milliseconds> parse_seconds(std::string_view text);
 /// A number of bytes, with or without B, KiB, MiB, GiB or kB, MB, GB.
 [[nodiscard]] absl::StatusOr<std::uint64_t> parse_size(std::string_view text);

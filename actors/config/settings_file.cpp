@@ -21,7 +21,7 @@ namespace {
 // `lines` has the options that the file has given so far. Returns what is wrong, if anything.
 std::string pass_on_setting(
     const config_entry& entry, std::map<std::string, std::size_t>& lines, setting_sink take) {
-  // INI files are not particular about them.
+  // INI files treat upper and lower case, and '_' and '-', alike.
   const std::string name = absl::StrReplaceAll(absl::AsciiStrToLower(entry.key), {{"_", "-"}});
   if (const auto [first, is_new] = lines.emplace(name, entry.line); !is_new)
     return absl::StrCat("was given in line ", first->second, " already. Remove one of them.");
@@ -37,7 +37,7 @@ std::string pass_on_setting(
 
 absl::StatusOr<std::string> read_settings_file(const std::string& path) {
   std::ifstream file{path};
-  file.peek();  // an empty file is one, too; a directory is none
+  file.peek();  // succeeds for an empty file, but fails for a directory
   if (!file.is_open() || file.bad()) {
     return absl::NotFoundError(
         absl::StrCat(

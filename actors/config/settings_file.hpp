@@ -10,7 +10,7 @@
 
 namespace atomix {
 
-/// `name` is that of the flag, without its dashes.
+/// Takes one option. `name` is that of the flag, without its dashes.
 /// Errors: not_found – there is no such option; others – why the value is wrong.
 using setting_sink =
     absl::FunctionRef<absl::Status(const std::string& name, const std::string& value)>;

@@ -22,28 +22,29 @@ class attachment {
  public:
   enum class order : std::uint8_t { next, repeated, after_new_gap, after_reported_gap };
 
-  /// None while the client is disconnected.
+  /// The session's connection; none while the client is disconnected.
   [[nodiscard]] net::connection_id connection() const { return connection_; }
   [[nodiscard]] std::uint64_t expected() const { return expected_; }
-  /// 0: not known yet.
+  /// The session's timeout; 0 if it is not known yet.
   [[nodiscard]] std::uint64_t timeout_ms() const { return timeout_ms_; }
   [[nodiscard]] bool receives_events() const { return is_resumed_; }
 
   /// Compares the sequence number of a command with `expected()`. Reports each gap once.
   [[nodiscard]] order classify(std::uint64_t sequence);
   [[nodiscard]] absl::Status check_command(std::size_t size, const connection_limits& limits) const;
-  /// The expected command is dropped. Later ones are dropped too, without a report of the gap.
+  /// Drops the expected command. Later ones are dropped too, without a report of the gap.
   void drop_command() { is_gap_reported_ = true; }
-  /// The expected command is in flight now. It waits until it is proposed.
+  /// Accepts the expected command. It then waits until it is proposed.
   void add_command(shared_bytes entry);
-  /// The entry that closes the session. It is proposed behind the commands.
+  /// Sets the entry that closes the session. It is proposed after the commands.
   void add_closing(shared_bytes entry) { closing_ = std::move(entry); }
 
-  /// Null if no command waits.
+  /// Returns the next command to propose, or null if none waits.
   [[nodiscard]] const shared_bytes* next_waiting() const;
-  /// That command takes about `cost` to apply, and `bytes` of the log.
+  /// Marks that command as proposed. It takes about `cost` to apply, and `bytes` of the log.
   void mark_proposed(call_cost cost, std::uint64_t bytes);
-  /// A command of this kind has been applied; rarely it was another kind.
+  /// Whether a command of this kind was applied for this session. Kinds are hashed to bits, so
+  /// false positives are possible.
   [[nodiscard]] bool has_tried(call_kind kind) const { return (tried_kinds_ & bit_of(kind)) != 0; }
   [[nodiscard]] shared_bytes take_closing() { return std::exchange(closing_, {}); }
   [[nodiscard]] bool has_proposed() const { return proposed_ != 0; }
@@ -51,10 +52,12 @@ class attachment {
     return proposed_ < commands_.size() || !closing_.empty();
   }
   [[nodiscard]] std::chrono::nanoseconds work_in_flight() const { return work_; }
-  /// True: send the reply now. Otherwise nobody waits for it, or it is held until `resume`.
+  /// Returns true if the reply is to be sent now. Otherwise it is not needed, or is held until
+  /// `resume`.
   [[nodiscard]] bool accept_reply(session_reply& r);
 
-  /// The applier has sent the events that the client missed. Appends the held replies.
+  /// Call this when the applier has sent the events that the client missed. Appends the held
+  /// replies to `replies`.
   void resume(std::uint64_t timeout_ms, std::vector<session_reply>& replies);
   /// Holds back all further events and replies.
   void suspend() { is_resumed_ = false; }
@@ -71,7 +74,7 @@ class attachment {
   friend class attachments;
   struct command {
     std::size_t size = 0;
-    shared_bytes entry;  // until it is proposed; then:
+    shared_bytes entry;  // kept until it is proposed; the fields below are set then
     std::chrono::nanoseconds work{0};
     std::uint64_t log_bytes = 0;
     std::uint64_t kind_bit = 0;
@@ -88,26 +91,27 @@ class attachment {
   std::uint64_t expected_ = 0;    // the next command
   std::deque<command> commands_;  // from `oldest_` up to `expected_`
   std::size_t bytes_ = 0;         // the sum of their sizes
-  std::size_t proposed_ = 0;      // the first so many; with these sums:
+  std::size_t proposed_ = 0;      // how many of them are proposed; the next two fields sum those
   std::chrono::nanoseconds work_{0};
   std::uint64_t log_bytes_ = 0;
   std::uint64_t tried_kinds_ = 0;
   shared_bytes closing_;
   bool is_gap_reported_ = false;
-  bool is_resumed_ = false;          // only with a connection
+  bool is_resumed_ = false;          // can be true only with a connection
   std::vector<session_reply> held_;  // empty while resumed
   std::uint64_t timeout_ms_ = 0;
-  unsigned keep_alives_ = 0;       // of this attempt, without an answer
-  bool has_keep_alive_ = false;    // of this attempt
-  std::uint64_t events_seen_ = 0;  // according to the last one
+  unsigned keep_alives_ = 0;       // unanswered keep-alives of this attempt
+  bool has_keep_alive_ = false;    // a keep-alive has arrived in this attempt
+  std::uint64_t events_seen_ = 0;  // according to the last keep-alive
 };
 
 class attachments {
  public:
-  /// False: the request is older than the session's current attempt, and is ignored.
+  /// Attaches a session to the connection. Returns false, and ignores the request, if it is older
+  /// than the session's current attempt.
   /// Errors: resource_exhausted – the connection has too many sessions.
   [[nodiscard]] absl::StatusOr<bool> attach(net::connection_id connection, const wire::Attach& r);
-  /// Null if there is none.
+  /// Returns null if the session is not attached.
   [[nodiscard]] attachment* find(session_id session);
   /// Null unless the session is attached to this connection.
   [[nodiscard]] attachment* find(session_id session, net::connection_id connection);
@@ -127,7 +131,7 @@ class attachments {
 
   [[nodiscard]] std::vector<queue_level> session_queues(const connection_limits& limits) const;
   [[nodiscard]] queue_level connection_queue() const;
-  /// Of the log, for commands that are proposed and have no reply.
+  /// The log bytes of the commands that are proposed and have no reply yet.
   [[nodiscard]] std::uint64_t bytes_in_flight() const;
 
  private:

@@ -16,7 +16,7 @@ class client_access {
   /// `setup` outlives this object.
   explicit client_access(const replica_setup& setup) : setup_(setup) {}
 
-  /// True if this turns the rules on.
+  /// Replaces the rules. Returns true if this turns them on.
   bool update(access_guard guard);
   /// Records the owners of new sessions, and forgets those of ended ones.
   void update_owners(const applied_output& out);
@@ -33,7 +33,7 @@ class client_access {
       const std::string& principal, wire::OpenSession& r, bool needs_rule);
   /// Replaces a denied command by a refusal. Errors: permission_denied – the entry is forged.
   [[nodiscard]] absl::Status authorize_command(const request_origin& from, std::string& entry);
-  /// For the entry of a keep-alive, or one that closes the session.
+  /// Checks the entry of a keep-alive, or one that closes the session.
   [[nodiscard]] absl::Status authorize_maintenance(session_id session, const std::string& entry);
   /// Restricts a list of resources to those that the principal may read.
   [[nodiscard]] absl::Status authorize_query(const std::string& principal, query_order& query);

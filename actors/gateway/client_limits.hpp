@@ -11,13 +11,15 @@
 namespace atomix::actors {
 
 inline constexpr std::size_t entry_bytes_max = 8U << 20U;
-inline constexpr std::size_t small_entry_bytes_max = 1U << 10U;  // open, keep alive, close
+// For opening, keep-alive and closing.
+inline constexpr std::size_t small_entry_bytes_max = 1U << 10U;
 inline constexpr std::size_t token_bytes_max = 64;
 inline constexpr unsigned keep_alives_max = 1'000;
 inline constexpr unsigned openings_max = 1'000;
 inline constexpr std::size_t sessions_max = 10'000;
 inline constexpr unsigned statuses_max = 1'000;
-// In one read from the socket. A client's frames have at most 1 MiB, or one request.
+// The most requests in one read from the socket. A client's frames have at most 1 MiB, or one
+// request.
 inline constexpr std::size_t requests_max = 262'144;
 
 [[nodiscard]] inline absl::Status check_limit(bool fits, const char* what) {

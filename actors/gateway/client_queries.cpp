@@ -79,7 +79,7 @@ void forward_query(gateway_self self, query_order&& order, bool is_atomic) {
     });
   }
   if (planted(bug::seen_index_ignored) && s.leads()) order.seen = {};
-  // The gate goes by the newest configuration, which may not be applied yet.
+  // The feature gate uses the newest configuration, so the query must wait until that is applied.
   if (s.leads()) order.seen = std::max(order.seen, s.roster.mine.configured);
   send_to_applier(self, std::move(order), is_atomic);
 }
@@ -135,7 +135,7 @@ absl::Status handle_query(
         r.at_member ? admit_at_member(s, order) : s.access.authorize_query(client.principal, order);
   }
   if (!verdict.ok()) {
-    // First, so that a client whose session has ended does not take this for a missing rule.
+    // Report a session that has ended first, so that its client does not blame a missing rule.
     if (!r.at_member && !s.access.guard().owns({client.principal, session_id{r.session}}))
       respond(self, client.id).mutable_session_gone()->set_session(r.session);
     refuse_query(self, order, verdict);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What the gateway does with a query: for the leader, or for this member, whatever its role.
+/// \file How the gateway handles a query, which is either for the leader or for this member in any
+/// role.
 #pragma once
 
 #include "actors/gateway/gateway_state.hpp"

@@ -27,7 +27,7 @@ void expire_session(gateway_self self, session_id session, const std::string& wh
   propose(self, entry.SerializeAsString());
 }
 
-// A machine's error may have any size, and a frame may not.
+// Truncates a machine's error, which may have any size, so that it fits into a frame.
 std::string_view bounded_error(std::string_view error) {
   constexpr std::size_t error_bytes_max = 64U << 10U;
   return error.substr(0, error_bytes_max);
@@ -98,8 +98,8 @@ void deliver_event(gateway_self self, event_for& e) {
   s.responses.add_event(a->connection(), std::move(event), e.event.event);
 }
 
-// In log order, with a command's reply before its events: a batch may be cut into frames anywhere,
-// and clients deliver each frame as it arrives.
+// Sends the results in log order, with a command's reply before its events: a batch may be cut into
+// frames anywhere, and clients deliver each frame as it arrives.
 void deliver_results(gateway_self self, applied_output& out) {
   const auto by_index = [](const auto& a, const auto& b) {
     return a.reply.index < b.reply.index;
@@ -137,7 +137,7 @@ void deliver_session_changes(gateway_self self, const applied_output& out) {
     s.faces.note(k.session, s.clients.at(a->connection()).face);
     auto* kept = respond_ahead(self, a->connection()).mutable_session_kept();
     kept->set_session(k.session.value());
-    // The client would take events that this has overtaken for lost.
+    // If this reply overtakes queued events, the client would take them for lost.
     if (s.responses.waiting_bytes(a->connection()) == 0) kept->set_last_event(k.last_event);
     kept->set_sent_ms(k.sent_ms);
   }

@@ -32,7 +32,8 @@ void write_leadership(const leadership& from, wire::Leadership& out) {
   out.set_leader(from.leader.value());
 }
 
-// A label is shown to other people, also in lists that scripts cut at tabs and line ends.
+// Makes a label one line. It is shown to other people, also in lists that scripts split at tabs and
+// line ends.
 std::string one_line_label(const std::string& sent) {
   std::string label = sent.substr(0, label_bytes_max);
   std::ranges::replace_if(label, absl::ascii_iscntrl, ' ');
@@ -72,7 +73,7 @@ absl::Status open_session(
 absl::Status attach(gateway_self self, const client_connection& client, const wire::Attach& r) {
   auto& s = self->state;
   const session_id session{r.session()};
-  // Not earlier: a client ignores what comes on a connection that it keeps as a spare.
+  // Pacing starts only now, because a client ignores what arrives on a spare connection.
   if (client.takes_parts) s.responses.begin_pacing(client.id);
   // Only its owner learns that a session exists.
   if (!s.access.guard().owns({client.principal, session})) {
@@ -97,7 +98,8 @@ void ask_to_resend(gateway_self self, session_id session) {
   gap->set_expected(a->expected());
 }
 
-// False: the command needs a feature that is being turned on. Its client then sends it again.
+// Returns false if the command needs a feature that is being turned on. Its client then sends it
+// again.
 bool pass_gate(gateway_self self, session_id session, std::string& entry) {
   auto& s = self->state;
   auto e = parse<log::Entry>(entry);
@@ -154,7 +156,7 @@ absl::Status admit_maintenance(
   return absl::OkStatus();
 }
 
-// False: the keep-alive must be proposed at once.
+// Returns false if the keep-alive must be proposed at once.
 bool add_to_batch(gateway_self self, attachment& a, const wire::KeepAlive& r) {
   auto& s = self->state;
   if (!s.roster.features.contains(feature_keep_alives)) return false;
@@ -246,7 +248,7 @@ absl::Status handle_request(
   return absl::UnimplementedError("a request of a newer version");
 }
 
-// `count`: the requests that have come in the same read.
+// `count` is the number of requests that have come in the same read.
 absl::Status handle_frame(
     gateway_self self, client_connection& client, const net::frame& f, std::size_t& count) {
   if (f.type == net::frame_type::client_hello) return accept_hello(self, client, f);

@@ -16,7 +16,7 @@ namespace atomix::actors {
     gateway_self self, client_connection& client, const std::vector<net::frame>& frames);
 /// Tells a client which server this is, and where the members are.
 void send_hello(gateway_self self, net::connection_id to);
-/// Tells a client who leads.
+/// Tells a client which member is the leader.
 void redirect(gateway_self self, net::connection_id to);
 
 }  // namespace atomix::actors

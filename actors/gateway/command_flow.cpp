@@ -26,7 +26,8 @@ struct command_facts {
   call_kind kind = 0;
   std::chrono::nanoseconds cost{0};
   fit space = fit::fits;
-  std::optional<std::string> reduced = {};  // the operation to propose if it does not fit
+  // A smaller operation to propose if the command does not fit.
+  std::optional<std::string> reduced = {};
 };
 
 command_facts examine(gateway_self self, const shared_bytes& entry, std::uint64_t now) {

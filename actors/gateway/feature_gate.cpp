@@ -34,7 +34,7 @@ feature_gate::verdict feature_gate::check(
   resources::type_version first = 0;
   if (const auto* const known = operation.empty() ? nullptr : sample(machines, type)) {
     first = known->version_with(kind, operation);
-    // It is unknown here. That is no reason to turn anything on.
+    // This program does not know the operation, so it must not turn any feature on.
     if (first > known->own_version()) return check({feature_of_version(type, first)});
   }
   std::set<std::string> needed;

@@ -19,7 +19,7 @@ namespace atomix::actors {
 
 class feature_gate {
  public:
-  /// If both are empty, the request passes.
+  /// The features that a request must wait for, or why it is refused. If both are empty, it passes.
   struct verdict {
     std::set<std::string> wanted;
     std::string refusal;
@@ -37,11 +37,11 @@ class feature_gate {
       resources::operation_kind kind,
       std::string_view operation);
 
-  /// A fresh machine of the type, for what it says of operations. Null: there is no such type.
+  /// Returns a fresh machine of the type, used to classify operations. Null: there is no such type.
   [[nodiscard]] const resources::machine_host* sample(
       const resources::machine_registry& machines, std::string_view type);
 
-  /// `again` is to run when the features or the leader have changed.
+  /// Holds `again` until the features or the leader have changed.
   void hold(retry again) { held_.push_back(std::move(again)); }
   void release();
 

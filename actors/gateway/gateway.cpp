@@ -89,7 +89,8 @@ void on_access(gateway_self self, access_guard& now) {
   if (s.announced.leader != s.elected.leader) on_leadership(self, s.elected);
 }
 
-// Also without queries: the first one may come when the leader has just died.
+// Renews the lease even without queries, because the first one may come right after the leader has
+// died.
 void keep_lease(gateway_self self) {
   auto& s = self->state;
   const bool is_of_use = !s.elected.leader.is_none() && s.roster.kind != member_kind::reserve;

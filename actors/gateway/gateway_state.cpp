@@ -64,7 +64,8 @@ void flush(gateway_self self) {
   s.world.traffic->to_clients += s.responses.send(s.now_ms);
 }
 
-// It must have a certificate with which it could also greet as that member, and read all data.
+// With rules or required TLS, the client needs a member's certificate, with which it could read all
+// data anyway.
 bool may_name_callers(const gateway_state& s, const client_connection& client) {
   if (!s.access.guard().rules.are_on() && s.setup.tls != tls_mode::require) return true;
   const auto is_its = [&](const known_member& m) {

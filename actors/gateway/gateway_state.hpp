@@ -25,13 +25,13 @@ struct client_connection {
   bool hears_denials = false;
   bool calls_for_others = false;
   bool takes_parts = false;
-  mutable std::optional<bool> is_member = {};    ///< remembered until the members change
-  unsigned status_requests = 0;                  ///< without an answer
+  mutable std::optional<bool> is_member = {};    ///< cached until the members change
+  unsigned status_requests = 0;                  ///< unanswered ones
   std::string cluster_uuid = {};                 ///< that its hello asks for; empty: any
   std::shared_ptr<const client_face> face = {};  ///< from the hello on
 };
 
-/// An administrator waits until a session is closed.
+/// An administrator's request that waits until a session is closed.
 struct session_closing {
   net::connection_id connection;
   std::shared_ptr<const client_face> by;
@@ -46,8 +46,8 @@ struct gateway_state {
   close_connection close;
   actors::roster roster;
   std::set<node_id> absent;
-  leadership elected;    ///< according to the node
-  leadership announced;  ///< to clients
+  leadership elected;    ///< the leader according to the node
+  leadership announced;  ///< the leader as last announced to clients
   std::map<net::connection_id, client_connection> clients;
   client_access access{setup};
   feature_gate features;
@@ -61,11 +61,11 @@ struct gateway_state {
   std::set<session_id> waiting_for_room;
   std::uint64_t refused_by_quota = 0;
   std::uint64_t refused_by_disks = 0;
-  std::uint64_t now_ms = 0;  ///< when the present message began
+  std::uint64_t now_ms = 0;  ///< when the handling of the current message began
   keep_alive_batch keep_alives;
   read_queue reads;
   std::shared_ptr<direct_reads::admission> direct;
-  proposals proposal;  ///< of this turn
+  proposals proposal;  ///< the commands gathered in this turn
   actors::responses responses;
   turn this_turn;
   std::vector<status_wanted> next_status_round;
@@ -83,11 +83,11 @@ struct gateway_state {
 
 using gateway_self = gateway_actor::stateful_pointer<gateway_state>;
 
-/// A response to fill in. It is sent when the turn ends. Requires: the connection is open.
+/// Returns a response to fill in. It is sent when the turn ends. Requires: the connection is open.
 [[nodiscard]] wire::Response& respond(gateway_self self, net::connection_id to);
-/// The same for a small response that does not wait behind large ones.
+/// Like `respond`, for a small response that overtakes large ones.
 [[nodiscard]] wire::Response& respond_ahead(gateway_self self, net::connection_id to);
-/// For the replies to calls, which are written in place.
+/// Returns the writer for replies to calls, which are encoded in place.
 [[nodiscard]] net::response_writer& responses_to(gateway_self self, net::connection_id to);
 /// Proposes a log entry when the turn ends.
 void propose(gateway_self self, std::string&& entry);

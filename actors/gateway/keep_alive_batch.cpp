@@ -12,7 +12,7 @@ namespace atomix::actors {
 std::optional<keep_alive_batch::time_point> keep_alive_batch::add(
     const log::KeepAlive& k, std::uint64_t timeout_ms, time_point now) {
   constexpr std::uint64_t wait_ms_max = 1000;
-  // A crowd needs the time that a keep-alive waits here to get in again after a change of leader.
+  // A large batch is sent at once: many clients need the time to reconnect after a leader change.
   constexpr std::size_t batch_max = 100;
   ATOMIX_CHECK(timeout_ms > 0, "a keep-alive waits only if the timeout of its session is known");
   const bool was_empty = newest_.empty();

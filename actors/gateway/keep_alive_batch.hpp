@@ -16,12 +16,12 @@ class keep_alive_batch {
  public:
   using time_point = std::chrono::steady_clock::time_point;
 
-  /// The keep-alive waits for at most a fifth of its session's timeout. Returns when the batch is
-  /// due, if that has changed.
+  /// Adds a keep-alive, which waits for at most a fifth of its session's timeout. Returns when the
+  /// batch is due, if that has changed.
   [[nodiscard]] std::optional<time_point> add(
       const log::KeepAlive& k, std::uint64_t timeout_ms, time_point now);
   void remove(std::uint64_t session) { newest_.erase(session); }
-  /// The encoded log entry, if the batch is due. The batch is empty then.
+  /// Empties the batch and returns it as a log entry, if it is due.
   [[nodiscard]] std::optional<std::string> take_due(time_point now);
 
  private:

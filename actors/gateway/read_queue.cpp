@@ -19,7 +19,7 @@ read_lease::read_lease(std::uint64_t asked_ms, index_t granted)
 bool read_queue::renew_lease(std::uint64_t now_ms) {
   if (!lease_.is_due(now_ms) || now_ms < next_renewal_ms_) return false;
   next_renewal_ms_ = now_ms + 500;
-  // An older leader grants none.
+  // Drop old renewals, because a leader with an older program never grants them.
   std::erase_if(reads_, [now_ms](const auto& each) {
     return each.second.queries.empty() && read_lease{each.second.asked_ms, {}}.end_ms() < now_ms;
   });
@@ -89,7 +89,7 @@ void read_queue::disconnect(net::connection_id connection) {
   std::erase_if(next_, is_its);
   for (auto& [id, each] : reads_)
     std::erase_if(each.queries, is_its);
-  // Without a leader they would pile up.
+  // Drop old renewals, which would pile up without a leader.
   std::erase_if(reads_, [this](const auto& each) {
     return each.first != last_read_ && each.second.queries.empty();
   });

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Queries without an answer. An atomic query waits here for its read index (thesis 6.4): all
+/// \file The queries in flight. An atomic query waits here for its read index (thesis 6.4): all
 /// queries of a turn share one read. Then the applier answers it once that index is applied.
 #pragma once
 
@@ -14,7 +14,7 @@
 namespace atomix::actors {
 
 /// With TLS, a member must not answer by access rules that are more than five seconds old. A read
-/// index includes every change of them from before its request.
+/// index includes every rule change from before its request.
 class read_lease {
  public:
   read_lease() = default;
@@ -22,7 +22,7 @@ class read_lease {
 
   [[nodiscard]] index_t index() const { return index_; }
   [[nodiscard]] std::uint64_t end_ms() const { return end_ms_; }
-  /// It should be renewed.
+  /// Whether the lease should be renewed.
   [[nodiscard]] bool is_due(std::uint64_t now_ms) const { return now_ms + 3'500 >= end_ms_; }
 
  private:
@@ -34,28 +34,32 @@ class read_queue {
  public:
   using time_point = std::chrono::steady_clock::time_point;
 
-  /// Counts a query of `size` bytes until it is answered. False: it is in flight already; clients
-  /// repeat a query if the answer takes long. Errors: it exceeds a limit.
+  /// Counts a query of `size` bytes until it is answered. Returns false if it is already in flight:
+  /// clients repeat a query if the answer takes long.
+  /// Errors: the query exceeds a limit.
   [[nodiscard]] absl::StatusOr<bool> admit(
       const query_order& query, std::size_t size, const connection_limits& limits);
   [[nodiscard]] bool is_in_flight(const query_order& query) const;
-  /// False: the query was dropped, so its answer must not be sent.
+  /// Stops counting an answered query. Returns false if it was dropped, so that its answer must not
+  /// be sent.
   [[nodiscard]] bool complete(net::connection_id connection, std::uint64_t id);
 
-  /// The query waits for the next read. Requires: it was admitted.
+  /// Queues the query for the next read. Requires: it was admitted.
   void await_index(query_order&& query) { next_.push_back(std::move(query)); }
-  /// The id of a new read for the queries that have come since the last one, if there are any.
+  /// Starts a read for the queries that have come since the last one, and returns its id. Returns
+  /// nothing if no read is needed.
   [[nodiscard]] std::optional<std::uint64_t> start_read(
       std::uint64_t now_ms = 0, time_point now = {});
-  /// The queries that waited for this read, or for earlier ones whose grant was lost. None: the
-  /// read was dropped.
+  /// Returns the queries that waited for this read, or for earlier ones whose grant was lost.
+  /// Returns nothing if the read was dropped.
   [[nodiscard]] std::optional<std::vector<query_order>> finish_read(
       std::uint64_t id, index_t granted = {}, time_point now = {});
   /// How long queries have waited for their read.
   [[nodiscard]] const latency_histogram& waits() const { return waits_; }
-  /// Of the last read that was granted.
+  /// The lease of the last read that was granted.
   [[nodiscard]] const read_lease& lease() const { return lease_; }
-  /// If that is due, the next read starts also without queries: then true.
+  /// If the lease is due for renewal, makes the next read start even without queries, and returns
+  /// true.
   bool renew_lease(std::uint64_t now_ms);
   [[nodiscard]] bool awaits_index() const { return !next_.empty() || !reads_.empty(); }
 

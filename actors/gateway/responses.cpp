@@ -11,7 +11,7 @@
 namespace atomix::actors {
 namespace {
 
-// The beginning of a field whose bytes are `known`, and then `tail_bytes` more.
+// Encodes the start of a field whose content is `known`, followed by `tail_bytes` more bytes.
 std::string open_field(unsigned number, const std::string& known, std::size_t tail_bytes) {
   namespace encoding = net::protobuf_wire;
   std::string out(1, static_cast<char>(encoding::tag(number, encoding::wire_type::bytes)));
@@ -22,7 +22,7 @@ std::string open_field(unsigned number, const std::string& known, std::size_t ta
   return out + known;
 }
 
-// A frame with this one event, up to the bytes of its content.
+// Encodes a frame with this one event, except for the bytes of its content.
 std::string frame_head(const wire::Event& event, std::string_view content) {
   const std::size_t size = content.size();
   std::string fields =

@@ -22,23 +22,24 @@ class responses {
  public:
   /// `frame_bytes_max`: where batches are cut. `network` outlives the connection.
   void connect(net::transport& network, net::connection_id connection, std::size_t frame_bytes_max);
-  /// The client takes parts.
+  /// Call this once the client is known to accept frames in parts.
   void begin_pacing(net::connection_id connection) { find(connection).line.begin_pacing(); }
   /// Drops what was not sent yet.
   void disconnect(net::connection_id connection);
 
-  /// Where the caller adds a response that keeps its place among the others.
+  /// Returns the writer for a response that keeps its order among the others.
   [[nodiscard]] net::response_writer& to(net::connection_id connection);
-  /// The same for the answer to a query. A small one overtakes other answers, and nothing else.
+  /// Returns the writer for the answer to a query. A small answer overtakes other answers, but
+  /// nothing else.
   [[nodiscard]] net::response_writer& for_answer(net::connection_id connection, std::size_t bytes);
-  /// The same for a small response that overtakes all that wait for the link.
+  /// Returns the writer for a small response that overtakes everything queued for the link.
   [[nodiscard]] net::response_writer& ahead(net::connection_id connection);
-  /// Adds `event` with this content. A large one is not copied: it may go to many connections.
+  /// Adds `event` with this content. Large content is not copied: it may go to many connections.
   void add_event(net::connection_id connection, wire::Event event, const shared_bytes& content);
-  /// Returns the bytes of its frames.
+  /// Sends the responses of this turn, and returns their size in bytes.
   std::size_t send(std::uint64_t now_ms);
 
-  /// Of earlier turns.
+  /// The bytes from earlier turns that still wait for the link.
   [[nodiscard]] std::size_t waiting_bytes(net::connection_id connection) const;
   /// As `net::paced_connection::receive`.
   [[nodiscard]] absl::Status receive(
@@ -46,7 +47,7 @@ class responses {
       const net::frame& in,
       std::uint64_t now,
       std::vector<net::frame>& out);
-  /// If requests that have arrived in part fill too much memory: whose began first.
+  /// If incomplete requests use too much memory, returns the connection whose request began first.
   [[nodiscard]] std::optional<net::connection_id> first_of_too_many() const {
     return unfinished_.first_of_too_many();
   }
@@ -54,14 +55,14 @@ class responses {
  private:
   struct large_event {
     net::response_writer before;
-    std::string head;  // of its frame
+    std::string head;  // the start of its frame
     shared_bytes content;
   };
   struct output {
     net::paced_connection line;
     std::size_t frame_bytes_max;
     std::vector<large_event> large = {};
-    net::response_writer batch = {};  // behind them
+    net::response_writer batch = {};  // sent after `large`
     net::response_writer ahead = {};
     std::size_t answer_bytes_ahead = 0;
     bool has_only_answers = true;  // in `large`, in `batch`, and waiting in `line`
@@ -71,7 +72,8 @@ class responses {
   [[nodiscard]] output& output_of(net::connection_id connection);
 
   std::map<net::connection_id, output> batches_;
-  std::vector<net::connection_id> waiting_;  // in the order of their first responses
+  // Connections with output, in the order of their first responses.
+  std::vector<net::connection_id> waiting_;
   net::unfinished_frames unfinished_{256U << 20U};
 };
 

@@ -12,7 +12,7 @@
 
 namespace atomix::actors {
 
-/// The sessions of a connection share one.
+/// What is known of a client. All sessions of a connection share one.
 struct client_face {
   std::string label;
   std::string principal;
@@ -21,16 +21,17 @@ struct client_face {
 
 class session_faces {
  public:
-  /// Requires: the log has just shown that the session exists. So `remove` will follow.
+  /// Records the session's client.
+  /// Requires: the log has just shown that the session exists, so that `remove` will follow.
   void note(session_id session, const std::shared_ptr<const client_face>& face);
-  /// An administrator has closed it. Requires: as `note`.
+  /// Records that an administrator has closed the session. Requires: as `note`.
   void mark_closed(session_id session) { all_[session].is_closed = true; }
   void remove(session_id session) { all_.erase(session); }
 
-  /// Empty if it is not known.
+  /// Returns the session's client; its fields are empty if it is not known.
   [[nodiscard]] const client_face& of(session_id session) const;
   [[nodiscard]] bool is_closed(session_id session) const;
-  /// The same, and its client is known to have this principal.
+  /// Whether an administrator has closed the session, and its client has this principal.
   [[nodiscard]] bool is_closed_for(session_id session, const std::string& principal) const;
   /// For the log: "session 7 of 'web@a:12' (alice) at 10.0.0.1:4000".
   [[nodiscard]] std::string describe(session_id session) const;
@@ -47,7 +48,8 @@ class session_faces {
 /// Counts expired sessions, and limits how many of them the log names.
 class expiry_counter {
  public:
-  /// False: too many were named lately.
+  /// Counts one expiry. Returns false if it must not be logged, because too many were logged
+  /// recently.
   [[nodiscard]] bool add(std::uint64_t now_ms);
   [[nodiscard]] std::uint64_t total() const { return total_; }
 

@@ -15,7 +15,8 @@ namespace atomix::actors {
 
 class session_openings {
  public:
-  /// If a token is repeated, the last connection gets the answer. Errors: resource_exhausted.
+  /// Adds a request. If a token is repeated, the last connection gets the answer.
+  /// Errors: resource_exhausted.
   [[nodiscard]] absl::Status add(const std::string& token, net::connection_id connection) {
     unsigned& count = counts_[connection];
     if (auto ok = check_limit(count < openings_max, "sessions being opened"); !ok.ok()) return ok;
@@ -24,7 +25,7 @@ class session_openings {
     ++count;
     return absl::OkStatus();
   }
-  /// Removes the request. None: no connection waits for this token.
+  /// Removes the request and returns its connection; none if no connection waits for this token.
   net::connection_id take(const std::string& token) {
     const auto node = by_token_.extract(token);
     if (node.empty()) return {};

@@ -9,16 +9,17 @@
 
 namespace atomix::actors {
 
-/// Requires, for these two: the client is an administrator.
+/// These two require that the client is an administrator.
 void list_sessions(gateway_self self, net::connection_id to, session_id after);
 [[nodiscard]] absl::Status close_as_administrator(
     gateway_self self, const client_connection& client, session_id session);
-/// The client of a session that an administrator has closed gives up what that holds.
+/// Handles the request by which a client gives up a session that an administrator has closed. That
+/// frees what the session holds.
 void release_closed_session(gateway_self self, const client_connection& client, session_id session);
 
-/// Logs and counts what has become of the session, and answers those who wait for it.
+/// Logs and counts the end of a session, and answers the requests that wait for it.
 void record_end(gateway_self self, const gone_session& gone);
-/// After a change of leadership.
+/// Forgets the clients of all sessions. Call it after a change of leadership.
 void forget_faces(gateway_self self);
 
 void add_labels(const gateway_state& s, query_answers& in);

@@ -24,7 +24,7 @@ void space_budget::note_disk(
   all.reserve(members_.size());
   for (const auto& [id, each] : members_)
     all.push_back(each);
-  // Among those without room, the ones that make some come first.
+  // Among those without room, those that are making room come first.
   std::ranges::stable_sort(all, std::greater{}, [](const limit& each) {
     return std::pair{each.room.bytes, each.room.may_grow};
   });

@@ -23,11 +23,12 @@ class space_budget {
   }
 
   void use_voters(std::set<node_id> voters) { voters_ = std::move(voters); }
-  /// `in_flight`: bytes that are proposed and not applied, and so not measured.
+  /// Records a member's free room. `in_flight` counts bytes that are proposed and not applied, and
+  /// so not measured.
   void note_disk(node_id member, data_room room, std::uint64_t in_flight, std::uint64_t now_ms);
   void note_quota(data_room room, std::uint64_t in_flight) { quota_ = limit_of(room, in_flight); }
 
-  /// For an entry that may add data.
+  /// Decides whether an entry that may add `bytes` of data fits.
   [[nodiscard]] verdict judge(std::uint64_t bytes) const;
   void spend(std::uint64_t bytes) { spent_ += bytes; }
 
@@ -41,8 +42,8 @@ class space_budget {
   [[nodiscard]] limit limit_of(data_room room, std::uint64_t in_flight) const;
 
   std::set<node_id> voters_;
-  std::map<node_id, limit> members_;  // those that were heard lately
-  limit disks_;                       // of the one that completes a majority
+  std::map<node_id, limit> members_;  // the members that have reported recently
+  limit disks_;                       // the limit of the member that completes a majority
   limit quota_;
   std::uint64_t spent_ = 0;
 };

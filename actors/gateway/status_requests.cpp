@@ -30,7 +30,7 @@ void set_summary(wire::Summary& out, const resource_summary& from) {
   }
 }
 
-// In the order of the column with the sessions. Empty if none is known.
+// Returns the sessions' labels in the order of `sessions`; empty if none is known.
 std::string labels_of(const session_faces& faces, const std::vector<session_id>& sessions) {
   std::string text;
   bool is_known = false;
@@ -43,7 +43,7 @@ std::string labels_of(const session_faces& faces, const std::vector<session_id>&
   return is_known ? text : "";
 }
 
-// A page without TLS has no reader, and so is no administrator once there are rules.
+// A page without TLS has no reader, and so does not count as an administrator once there are rules.
 void add_for_administrator(
     const gateway_state& s,
     const status_scope& scope,
@@ -230,7 +230,8 @@ void answer_round(
     const snapshot_view& snapshot) {
   auto& s = self->state;
   wire::StatusReply reply = status_of(s, node, applier, snapshot);
-  std::set<net::connection_id> served;  // the holders may be large: once for each connection
+  // The holders may be large, so each connection gets them once.
+  std::set<net::connection_id> served;
   for (const status_wanted& wanted : round) {
     reply.clear_holders();
     reply.clear_summaries();

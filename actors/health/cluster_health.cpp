@@ -23,7 +23,7 @@ using absl::StrCat;
 using std::chrono::milliseconds;
 using listed_member = member_status::peer;
 
-// One for each process.
+// Returns one entry for each server process, even if it answered at several endpoints.
 std::vector<server> servers_in(const member_answers& given) {
   std::vector<server> found;
   for (const auto& [endpoint, answer] : given) {
@@ -48,7 +48,7 @@ std::uint64_t beyond_majority(std::size_t working, std::size_t voters) {
   return working - std::min(working, voters / 2 + 1);
 }
 
-// Silent endpoints that the leader's list does not explain.
+// Reports the silent endpoints that are not in the leader's list.
 void add_other_silence(
     const member_answers& given, const member_status* leader, cluster_health& to) {
   for (const auto& each : given) {
@@ -72,7 +72,7 @@ void add_other_silence(
   }
 }
 
-// How far something has come, and how far it should.
+// The index that a member has reached, and the index that it should reach.
 struct position {
   std::uint64_t reached = 0;
   std::uint64_t goal = 0;
@@ -99,7 +99,8 @@ position apply_position(const sample& s) {
   return {s.own.applied, s.own.commit};
 }
 
-// It takes, fetches or loads one, and the log or the state may rest meanwhile.
+// Whether the member takes, fetches or loads a snapshot. Its log or state may stand still
+// meanwhile.
 bool is_busy_with_snapshot(const member_status& s) {
   return s.snapshot_in_progress || s.snapshot > s.applied;
 }
@@ -141,7 +142,7 @@ class judge {
   }
 
  private:
-  // A slow disk is a problem too if the member has no vote, or rests for a snapshot.
+  // A slow disk is a problem too if the member has no vote, or pauses for a snapshot.
   bool works(const server& s) {
     const std::size_t before = found_.problems.size() + found_.doubts.size();
     if (counts(s)) return has_good_disk(s);
@@ -150,7 +151,7 @@ class judge {
     return false;
   }
 
-  // Records at most one finding for the server.
+  // Whether the server counts as a healthy voter. Records at most one finding for it.
   bool counts(const server& s) {
     const member_status& own = *s.status;
     const listed_member* const entry = entry_of(own, leader_);
@@ -181,7 +182,7 @@ class judge {
     return false;
   }
 
-  // First, because it is the cause of whatever else the member shows.
+  // Checked first, because a full disk causes whatever else the member shows.
   bool has_room(const server& s) {
     const member_status& own = *s.status;
     const bool needs_snapshot = own.last < leader_.snapshot;
@@ -217,8 +218,8 @@ class judge {
     return false;
   }
 
-  // Of two with one name, the one on the leader's list is the member. If both are on it with
-  // different ids, one replaces the other.
+  // Of two servers with one name, the one on the leader's list is the member. If both are on it
+  // with different ids, one replaces the other.
   bool is_unique(const server& s, const listed_member* entry) {
     for (const server& other : servers_) {
       if (&other == &s || other.status->name != s.status->name) continue;
@@ -321,7 +322,8 @@ class judge {
     return std::nullopt;
   }
 
-  // Answers are not given at the same instant, so a disagreement must last. Returns false.
+  // Records a disagreement, which is a problem only if it lasts, because answers are not
+  // simultaneous. Returns false.
   bool suspect(health_finding finding) {
     const bool lasts = between_ && *between_ >= cut_off_after;
     (lasts ? found_.problems : found_.doubts).push_back(std::move(finding));

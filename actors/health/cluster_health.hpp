@@ -18,7 +18,8 @@ namespace atomix::actors {
 inline constexpr std::chrono::milliseconds stuck_after{4'000};
 /// Members may disagree for this long on the leader and on the members, as after an election.
 inline constexpr std::chrono::milliseconds cut_off_after{1'000};
-/// A keep-alive may wait for three syncs. From this time on, sessions of 5 s, the default, expire.
+/// A keep-alive may wait for three syncs. With syncs this slow, sessions with the default timeout
+/// of 5 s expire.
 inline constexpr std::chrono::milliseconds slow_sync{1'400};
 
 enum class health_issue : std::uint8_t {
@@ -54,24 +55,24 @@ struct health_finding {
 
 struct cluster_health {
   std::vector<health_finding> problems;
-  /// What becomes a problem if it lasts. Ask again, and judge both samples.
+  /// Findings that become problems if they last. Ask again, and judge both samples.
   std::vector<health_finding> doubts;
-  /// No problems, but reasons for a lower `survives`, and options that do not count.
+  /// Findings that are not problems: reasons for a lower `survives`, and ignored options.
   std::vector<health_finding> notes;
   std::string uuid;  ///< empty: several clusters, or no member has named it
-  /// Writes go on after any this many more members fail. Members in doubt do not count.
+  /// How many more members can fail before writes stop. Members in doubt do not count.
   std::uint64_t survives = 0;
 
   [[nodiscard]] bool is_good() const { return problems.empty() && doubts.empty(); }
 };
 
-/// A voter counts if it answers, follows the leader in its term, is heard by it, knows the same
-/// voters, and is up to date or has advanced since `earlier`, in its log and in applying.
+/// A voter counts as healthy if it answers, follows the leader in its term, is heard by it, knows
+/// the same voters, and is up to date or has advanced since `earlier`, in its log and in applying.
 ///
 /// Requires: `earlier` is empty, or was complete `between` before `now` was asked for. It is
 ///           ignored if it has another leader or term.
-/// Ensures:  no doubts if `earlier` is used, has all who answer `now`, and `between >=
-/// stuck_after`.
+/// Ensures:  there are no doubts if `earlier` is used, has every member that answers in `now`, and
+///           `between >= stuck_after`.
 [[nodiscard]] cluster_health judge_health(
     const member_answers& now,
     const member_answers& earlier = {},
@@ -80,10 +81,10 @@ struct cluster_health {
 /// Whether both have the same leader in the same term.
 [[nodiscard]] bool are_comparable(const member_answers& now, const member_answers& earlier);
 
-/// What is left to do of an upgrade, as the leader knows. Empty: nothing.
+/// Describes the remaining steps of an upgrade, as the leader knows them. Empty if there are none.
 [[nodiscard]] std::string upgrade_sentences(const member_answers& given);
 
-/// The members that `member` differs from, as it reports or as they do.
+/// The members whose state differs from that of `member`, as reported by either side.
 [[nodiscard]] std::vector<state_difference> differences_from(
     const std::string& member, const member_answers& given);
 /// What to do about the member's `unmigrated` resources. Empty: it has none.

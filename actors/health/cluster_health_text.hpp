@@ -11,10 +11,10 @@ struct server {
   const member_status* status;
 };
 
-/// "NAME at ENDPOINT PREDICATE"
+/// Returns a finding with the sentence "NAME at ENDPOINT PREDICATE".
 [[nodiscard]] health_finding about(
     const server& s, health_issue issue, const std::string& predicate);
-/// Its `trouble`, to be appended to a sentence.
+/// Returns the member's `trouble` as a sentence to append; empty if it has none.
 [[nodiscard]] std::string own_words(const member_status& s);
 
 [[nodiscard]] health_finding silence_of(

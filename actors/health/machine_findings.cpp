@@ -16,7 +16,7 @@ namespace {
 
 using differences_by_member = std::map<std::string, const state_difference*>;
 
-// In both directions, because a member that differs may have stopped.
+// Collects the differences in both directions, because a member that differs may have stopped.
 std::map<std::string, differences_by_member> all_differences(const std::vector<server>& servers) {
   std::map<std::string, differences_by_member> all;
   for (const server& s : servers) {

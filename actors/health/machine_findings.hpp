@@ -9,8 +9,8 @@
 
 namespace atomix::actors::health_rules {
 
-/// It names both of two members that differ, unless one does not answer and differs from more
-/// members. One that still answers may be right, although it is in the minority.
+/// If two members differ, both are reported, unless one does not answer and differs from more
+/// members. A member that still answers may be right, although it is in the minority.
 [[nodiscard]] std::vector<health_finding> faults_of_machines(const std::vector<server>& servers);
 
 }  // namespace atomix::actors::health_rules

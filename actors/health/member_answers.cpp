@@ -11,7 +11,7 @@
 namespace atomix::actors {
 namespace {
 
-// A server that waits to found or join a cluster is in none.
+// A server that waits to found or join a cluster is not in one.
 bool is_in_a_cluster(const member_status& s) {
   return !s.cluster_uuid.empty() || s.last != 0;
 }
@@ -24,7 +24,8 @@ bool share_a_member(const member_status& a, const member_status& b) {
   });
 }
 
-// One cluster never has two leaders in a term, nor one leader in two processes.
+// Whether the two lead different copies of a cluster. One cluster never has two leaders in a term,
+// nor one leader in two processes.
 bool lead_copies(const member_status& a, const member_status& b) {
   if (a.role != "leader" || b.role != "leader") return false;
   return a.id == b.id ? !is_same_server(a, b) : a.term == b.term;

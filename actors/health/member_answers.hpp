@@ -16,15 +16,17 @@ namespace atomix::actors {
 /// By endpoint: the answer, or why there is none.
 using member_answers = std::map<std::string, absl::StatusOr<member_status>>;
 
-/// By id; by name only while the list has no id for it.
+/// Whether `entry` describes `member`. Compares ids, or names while the entry has no id.
 [[nodiscard]] bool is_entry_of(const member_status::peer& entry, const member_status& member);
 /// The entry of `member` in the list that `lister` gave; null if there is none.
 [[nodiscard]] const member_status::peer* entry_of(
     const member_status& member, const member_status& lister);
 
-/// Answers without a UUID agree with those that list the same member.
+/// Whether both answers come from one cluster. Answers without a UUID agree with those that list
+/// the same member.
 [[nodiscard]] bool is_same_cluster(const member_status& a, const member_status& b);
-/// One process that was asked at two addresses, rather than a member and a copy of its disk.
+/// Whether both answers come from one process that was asked at two addresses, rather than a member
+/// and a copy of its disk.
 /// Requires: both were asked at the same time.
 [[nodiscard]] bool is_same_server(const member_status& a, const member_status& b);
 

@@ -15,7 +15,7 @@
 namespace atomix::actors {
 namespace {
 
-// The reader takes a string too, where a keyword could not be read back.
+// Writes `f` as a keyword if that could be parsed again, and otherwise as a string.
 std::string text_of_function(const std::string& f) {
   const bool is_word = std::ranges::all_of(f, [](char c) {
     return absl::ascii_isalnum(static_cast<unsigned char>(c)) || c == '-' || c == '_';
@@ -72,7 +72,7 @@ observed history_file::begin_call(
       text_of_function(f));
   append(call, ":invoke, :strict true", argument);
   return observed{[this, slot, call, argument](bool happened, const checker::value& result) {
-    // Without a reason, a compare-and-set that failed would have seen another value.
+    // Without `:error`, the checker would take a failed compare-and-set to have seen another value.
     append(call, happened ? ":ok" : ":fail, :error :not-done", happened ? result : argument);
     idle_slots_.push_back(slot);
   }};

@@ -19,10 +19,10 @@ namespace atomix::actors {
 /// their true order. Used on one thread. It outlives the outcomes of its calls.
 class history_file {
  public:
-  /// Hears of the first write that fails. No line is written after that one.
+  /// Is called for the first write that fails. No line is written after that one.
   using error_listener = std::function<void(const absl::Status&)>;
 
-  /// `caller` differs from that of all other writers, also of earlier ones.
+  /// `caller` must differ from that of all other writers, also of earlier ones.
   /// Errors: invalid_argument – the file cannot be opened.
   [[nodiscard]] static absl::StatusOr<std::unique_ptr<history_file>> open(
       const std::string& path, const std::string& caller, error_listener on_error);
@@ -43,7 +43,8 @@ class history_file {
   std::string caller_;
   error_listener on_error_;
   bool has_failed_ = false;
-  // A process of a history has one call at a time. One without an outcome keeps its slot for ever.
+  // A process in a history has one call at a time, so each open call takes a slot. A call without
+  // an outcome keeps its slot forever.
   std::vector<std::uint64_t> idle_slots_;
   std::uint64_t slots_ = 0;
 };

@@ -13,8 +13,8 @@
 
 namespace atomix {
 
-/// One recorded call: see `context::call` and `testing::client::call`. Say how it ended. If you do
-/// not, its outcome is unknown: it may have taken effect, or may do so later.
+/// One recorded call: see `context::call` and `testing::client::call`. Record how it ended.
+/// Otherwise its outcome is unknown: it may have taken effect, or may do so later.
 class observed {
  public:
   /// For the library. `tell` gets the outcome at most once, and may be null.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Content that equal values share: copies cost a count, and a value takes 16 bytes.
+/// \file A copy-on-write pointer: copies only raise a reference count, and a value takes 16 bytes.
 #pragma once
 
 #include <atomic>
@@ -8,13 +8,13 @@
 
 namespace atomix::checker {
 
-/// Holds a `T` together with its other copies. A change makes a copy of its own first.
+/// Shares one `T` among its copies. `own` copies the `T` first if it is shared.
 template <class T>
 class shared {
  public:
   explicit shared(T content) : held_(new counted{std::move(content)}) {}
   shared(const shared& other) noexcept : held_(other.held_) {
-    // Histories of one run may be judged by several threads, and constants belong to all of them.
+    // The count is atomic: several threads may check histories, and they share constants.
     if (held_ != nullptr) held_->owners.fetch_add(1, std::memory_order_relaxed);
   }
   shared(shared&& other) noexcept : held_(std::exchange(other.held_, nullptr)) {}
@@ -27,7 +27,7 @@ class shared {
       delete held_;
   }
 
-  /// Requires: not moved from. So do the others.
+  /// Requires: not moved from. The same holds for the other accessors.
   [[nodiscard]] const T& operator*() const { return held_->content; }
   [[nodiscard]] T& own() {
     if (held_->owners.load(std::memory_order_acquire) != 1) *this = shared{held_->content};

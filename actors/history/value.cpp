@@ -138,7 +138,7 @@ value value::map_of(std::vector<std::pair<value, value>> entries) {
   };
   if (!std::is_sorted(entries.begin(), entries.end(), by_key))
     std::stable_sort(entries.begin(), entries.end(), by_key);
-  // In place: long maps would take their memory twice.
+  // Removes duplicates in place: a copy would double the memory of a large map.
   std::size_t kept = 0;
   for (auto& entry : entries) {
     if (kept == 0 || entries[kept - 1].first != entry.first) ++kept;
@@ -166,7 +166,7 @@ std::uint64_t hash_of(const value& v) {
     hasher{hash}(*part);
     return true;
   };
-  // Numbers first: they are nearly all there is.
+  // Numbers are tried first, because most values are numbers.
   static_cast<void>(
       visit(v.as<std::int64_t>()) || visit(v.as<std::string>()) || visit(v.as<list>())
       || visit(v.as<dictionary>()) || visit(v.as<keyword>()) || visit(v.as<bool>())

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Values in histories: what EDN can say, as one type that can be compared, hashed, printed.
+/// \file Values in histories: one type for any EDN value, which can be compared, hashed and
+/// printed.
 #pragma once
 
 #include "actors/history/shared.hpp"
@@ -18,13 +19,13 @@ namespace atomix::checker {
 
 class value;
 
-/// What stands after a colon in EDN: `:ok` has the name "ok".
+/// An EDN keyword: `:ok` has the name "ok".
 struct keyword {
   std::string name;  ///< without the colon
   friend auto operator<=>(const keyword&, const keyword&) = default;
 };
 
-/// A word without a colon.
+/// An EDN symbol: a word without a colon.
 struct symbol {
   std::string name;  ///< as it is written
   friend auto operator<=>(const symbol&, const symbol&) = default;
@@ -37,7 +38,7 @@ struct list {
   friend std::strong_ordering operator<=>(const list& a, const list& b);
 };
 
-/// Sorted by key, each key once. A set has nothing as its values.
+/// A map or a set, sorted by key, with unique keys. In a set all values are nil.
 struct dictionary {
   std::vector<std::pair<value, value>> entries;  ///< keys with their values
   bool is_set = false;                           ///< only the keys count
@@ -54,7 +55,8 @@ struct tagged {
 };
 
 /// An argument, a result or a model's state: any value of EDN. It is nil by default.
-/// A regular type. The order is total: first by kind, then by content. Copies share what is long.
+/// A regular type. The order is total: first by kind, then by content. Copies share strings and
+/// collections.
 class value {
  public:
   /// All kinds of content, in their sort order. `std::monostate` is nil.
@@ -91,7 +93,7 @@ class value {
   // NOLINTEND(google-explicit-constructor)
   /// Shares strings and collections with the source, until one of the two changes.
   value(const value&) = default;
-  /// What was moved from is nil.
+  /// Takes over the content, and leaves `other` nil.
   value(value&& other) noexcept : held_(std::exchange(other.held_, {})) {}
   /// Shares strings and collections with the source, until one of the two changes.
   value& operator=(const value&) = default;
@@ -105,9 +107,9 @@ class value {
   static value of(std::vector<value> items) { return data{list{std::move(items)}}; }
   /// A keyword: `word("ok")` is `:ok` in EDN.
   static value word(std::string name) { return data{keyword{std::move(name)}}; }
-  /// A set of these items, in whatever order and number they are given.
+  /// A set of these items. Order and duplicates do not matter.
   static value set_of(std::vector<value> items);
-  /// The last of equal keys counts.
+  /// A map of these entries. Of duplicate keys, the last one wins.
   static value map_of(std::vector<std::pair<value, value>> entries);
 
   /// True only for nil; not for false, 0 or an empty list.
@@ -122,7 +124,7 @@ class value {
       return content == nullptr ? nullptr : &**content;
     }
   }
-  /// To be changed: costs a copy if others share it.
+  /// Like the const overload, but for writing: copies the content first if it is shared.
   template <class T>
   [[nodiscard]] T* as() {
     if constexpr (std::is_trivially_copyable_v<T>) {
@@ -149,7 +151,7 @@ class value {
   friend std::strong_ordering operator<=>(const value& a, const value& b);
 
  private:
-  // In the order of `data`.
+  // The alternatives are in the same order as in `data`.
   std::variant<
       std::monostate,
       bool,
@@ -166,7 +168,7 @@ class value {
 
 /// Equal values have equal hashes.
 [[nodiscard]] std::uint64_t hash_of(const value& v);
-/// As EDN that the reader reads back. For messages there is `brief`.
+/// Returns the value as EDN text that can be parsed again. For error messages, use `brief`.
 [[nodiscard]] std::string to_text(const value& v);
 
 }  // namespace atomix::checker

@@ -10,7 +10,7 @@
 namespace atomix::checker {
 namespace {
 
-// What EDN writes with a backslash: controls, of which some have names, and halves of pairs.
+// Returns the EDN escape of a control character or a surrogate. Some controls have short names.
 std::string escaped(std::uint32_t code) {
   constexpr std::string_view named = "\"\"\\\\\nn\tt\rr";
   for (std::size_t i = 0; i < named.size(); i += 2) {
@@ -23,7 +23,7 @@ std::string escaped(std::uint32_t code) {
   return text;
 }
 
-// The code of a character that is to be escaped, and how many bytes it takes; else none.
+// A character that must be escaped: its code, and its length in bytes.
 struct special {
   std::uint32_t code;
   std::size_t bytes;
@@ -75,7 +75,7 @@ class writer {
   }
   void operator()(const std::string& text) {
     take_("\"");
-    std::size_t plain = 0;  // from here on
+    std::size_t plain = 0;  // the start of the text that needs no escape
     for (std::size_t at = 0; at < text.size();) {
       const auto found = special_at(std::string_view{text}.substr(at));
       if (found) {

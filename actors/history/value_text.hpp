@@ -11,7 +11,7 @@ namespace atomix::checker {
 
 using text_taker = std::function<void(std::string_view piece)>;
 
-/// As EDN that the reader reads back.
+/// Writes `v` as EDN text that can be parsed again.
 void write_text(const value& v, const text_taker& take);
 
 }  // namespace atomix::checker

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Which actor of a replica takes which messages. Handlers stand in the order of how often
-/// they are called: CAF tries one after the other, and each that does not fit costs a comparison of
-/// names.
+/// \file Which actor of a replica takes which messages. Handlers are sorted by frequency: CAF tries
+/// one after the other, and each mismatch costs a comparison of names.
 #pragma once
 
 #include "actors/messages/messages.hpp"
@@ -10,7 +9,7 @@
 
 namespace atomix::actors {
 
-/// First message to each: who the others are.
+/// The first message to each actor: the handles of the others.
 struct replica_refs;
 
 using log_writer_actor = caf::typed_actor<

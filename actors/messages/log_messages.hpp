@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What the log writer is told.
+/// \file The messages of the log writer.
 #pragma once
 
 #include "raft/core/step.hpp"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What the actors of a replica say about kinds of members, and about reads at any member.
+/// \file Messages between a replica's actors about member kinds, and about reads at any member.
 #pragma once
 
 #include "net/frame.hpp"
@@ -23,7 +23,7 @@ struct peer_said {
   node_id from;
   net::frame frame;
 };
-/// `done` gets the outcome once, on the actors' thread.
+/// A request to change a member's kind. `done` gets the outcome once, on the actors' thread.
 struct kind_change {
   std::string name;
   member_kind kind = member_kind::active;
@@ -40,7 +40,7 @@ struct kind_changed {
   net::connection_id asked_by;
   absl::Status outcome;
 };
-/// Those that this member does not hear.
+/// The members that this member does not hear from.
 struct absent_members {
   std::set<node_id> all;
 };

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What the actors of a replica say to each other. Each message is a batch: one per read, per
+/// \file The messages between the actors of a replica. Each message is a batch: one per read, per
 /// commit advance, per flush. Plain structs, moved through the mailbox, never serialised.
 #pragma once
 
@@ -47,14 +47,15 @@ namespace atomix::actors {
 struct peer_messages {
   node_id from;
   std::vector<raft::message> messages;
-  node_id to = {};  ///< the number this member had when they arrived; none: any
+  node_id to = {};  ///< this member's id when they arrived; none: any id
 };
 struct proposals {
   std::vector<shared_bytes> commands;
-  std::chrono::steady_clock::time_point received = {};  ///< the first of them; none: not of clients
+  /// Arrival of the first one; none: not from clients.
+  std::chrono::steady_clock::time_point received = {};
 };
 struct read_request {
-  std::uint64_t id = 0;  ///< 0: only to learn what is committed
+  std::uint64_t id = 0;  ///< 0: only asks for the commit index
 };
 /// `orders` save orders are durable; `last` is the last entry among them (none: no entries).
 struct log_saved {
@@ -69,26 +70,26 @@ struct log_failed {
 };
 struct applied_upto {
   index_t index;
-  log_time deadline;  ///< none: nothing waits for time
-  /// Sessions that this replica, if it leads, is to end through the log.
+  log_time deadline;  ///< the earliest deadline; none: there is no deadline
+  /// Sessions that this replica must close through the log if it leads.
   std::vector<session_id> overdue;
-  index_t changed = {};  ///< no resource has changed since this entry; none: there never was one
-  std::optional<std::uint64_t> awaited_time_of_day = {};  ///< the earliest, of all resources
+  index_t changed = {};  ///< the last entry that changed a resource; none: no entry has
+  std::optional<std::uint64_t> awaited_time_of_day = {};  ///< the earliest that any resource awaits
 };
-/// From another member.
+/// State hashes from another member.
 struct peer_hashes {
   node_id from;
   state_hashes said;
 };
-/// A client needs them. The next `roster` says what has become of them.
+/// Asks the node to turn on features that a client needs. The next `roster` shows the outcome.
 struct features_wanted {
   std::set<std::string> features;
 };
-/// An operator wants it. The next `roster` says whether it is in force.
+/// An operator's request to set the quota. The next `roster` shows whether it is in force.
 struct quota_wanted {
   std::uint64_t bytes = 0;
 };
-/// The same for the goal of balancing.
+/// An operator's request to set the balancing goal. The next `roster` shows whether it is in force.
 struct balance_wanted {
   balance_goal goal;
 };
@@ -96,41 +97,41 @@ struct balance_wanted {
 struct member_room {
   node_id member;
   data_room on_disk;
-  data_room in_quota = {};  ///< only this member's own counts
+  data_room in_quota = {};  ///< used only in this member's own report
 };
 struct peer_down {
   node_id peer;
-  bool left = false;  ///< it has no connection to this member any more
+  bool left = false;  ///< the peer has no connection to this member any more
 };
-/// A peer is connected, or says something new of itself.
+/// A peer has connected, or has sent a changed hello.
 struct peer_greeted {
   peer_hello said;
-  bool knows_us = true;  ///< it means this member, and no earlier one in its place
+  bool knows_us = true;  ///< the peer dialled this member, not a predecessor at its address
 };
-/// This member must stop: it was removed from the cluster, or is in another one's place.
+/// This member must stop: it was removed from the cluster, or occupies another member's place.
 struct expelled {
   std::string why = "this member was removed from the cluster";
 };
 
-/// From the disk worker, and on to the applier: this member goes by another UUID from now on.
+/// From the disk worker, and on to the applier: this member uses another UUID and id from now on.
 struct number_renewed {
   node_id self;
   std::string uuid;
 };
-/// The member called `name` is to leave the cluster. `done` hears the outcome once, on the actors'
+/// A request to remove the member called `name`. `done` gets the outcome once, on the actors'
 /// thread.
 struct removal {
   std::string name;
   std::function<void(const absl::Status&)> done;
 };
-/// Leadership is to pass to `to`; none: to the member that is best prepared. `done` hears the
+/// A request to transfer leadership to `to`; none: to the most up-to-date member. `done` gets the
 /// outcome once, on the actors' thread.
 struct hand_over {
   node_id to;
   std::function<void(const absl::Status&)> done;
 };
 struct tick_due {
-  std::uint64_t alarm = 0;  ///< which one of the node's alarms
+  std::uint64_t alarm = 0;  ///< the number of the node's alarm
 };
 struct turn_ends {};
 
@@ -142,22 +143,22 @@ struct outbox {
 struct redial_due {
   std::string link;
 };
-/// Whom this member knows, and what it says of itself. To the gateway, too. Comes first, and
-/// whenever it changes.
+/// The members that this member knows, and its own hello. The node sends it to the peers actor and
+/// the gateway, first and after each change.
 struct roster {
   peer_hello mine;
   std::vector<known_member> members;
-  index_t settled;                 ///< the configuration that names them, if it is certain
-  std::set<std::string> features;  ///< that the cluster uses for certain
-  std::string cluster;             ///< its UUID, once no other can take its place: for clients
-  std::string trouble = {};        ///< why this member is none or has no leader, if that is known
+  index_t settled;                 ///< the index of their configuration, if that is certain
+  std::set<std::string> features;  ///< the features that are certainly on
+  std::string cluster;             ///< the cluster's UUID for clients, once it is final
+  std::string trouble = {};        ///< why this node is not a member or has no leader, if known
   pending_features pending = {};
-  std::uint64_t quota_bytes = 0;           ///< that is certain; 0: none
+  std::uint64_t quota_bytes = 0;           ///< the quota that is certainly in force; 0: none
   member_kind kind = member_kind::active;  ///< of this member
   balance_status balance = {};
   friend bool operator==(const roster&, const roster&) = default;
 };
-/// A newcomer cannot be taken in.
+/// Tells the peers actor to refuse a newcomer.
 struct turn_away {
   node_id peer;
   absl::Status why;
@@ -165,7 +166,7 @@ struct turn_away {
 
 // ---- to the gateway
 
-/// Signs of life that were gathered have waited long enough.
+/// The gateway's timer: the batched keep-alives are due.
 struct keep_alives_due {};
 struct read_granted {
   std::vector<raft::read_grant> grants;
@@ -177,12 +178,12 @@ struct opened_session {
 };
 struct resumed_session {
   session_id session;
-  std::uint64_t timeout_ms = 0;  ///< 0: it is gone
+  std::uint64_t timeout_ms = 0;  ///< 0: the session is gone
 };
 struct gone_session {
   session_id session;
   bool closed = false;
-  bool has_expired = false;  ///< at this entry, which is not replayed
+  bool has_expired = false;  ///< it expired at this entry, and not during a replay
   bool is_expiring = false;  ///< it keeps what it holds until its timeout
 };
 struct session_reply {
@@ -198,20 +199,20 @@ struct event_for {
   session_id session;
   resources::session_event event;
 };
-/// Everything that one applied run of the log has to say to sessions.
+/// The output for sessions of one applied run of the log.
 struct applied_output {
   std::vector<opened_session> opened;
   std::vector<kept_session> kept;
   std::vector<session_reply> replies;
   std::vector<event_for> events;
   std::vector<gone_session> gone;
-  /// Sessions that were taken up: what they have missed is in `events`, what is said of them from
-  /// here on follows it without a gap.
+  /// Sessions that were resumed. The events that they missed are in `events`, and later output
+  /// follows without a gap.
   std::vector<resumed_session> resumed;
   /// Sessions that do not acknowledge their events: the leader ends them through the log.
   std::vector<session_id> overflowed;
-  /// Sessions that are asked to acknowledge their events at once: others wait for them, or much of
-  /// what may wait for them does.
+  /// Sessions that must acknowledge their events at once, because other clients wait for that or
+  /// their queues are filling up.
   std::vector<session_id> awaited;
   measured_costs costs = {};  ///< of all kinds of commands in the run
 };
@@ -236,13 +237,13 @@ struct resource_results {
   std::uint64_t state_hash = 0;  ///< only with an observer
   measured_costs costs = {};
 };
-/// From its own timer: the next slice of commands may begin.
+/// The applier's timer: the next slice of commands may begin.
 struct runs_due {};
-/// A client's connection is gone: nobody waits for answers to its queries.
+/// A client's connection has closed, so its queries need no answers.
 struct asker_gone {
   net::connection_id connection;
 };
-/// A session attached here: send it again what it has not seen.
+/// A session has attached to this member: resend the events that it has not seen.
 struct resume_session {
   session_id session;
   std::uint64_t events_seen = 0;
@@ -252,9 +253,9 @@ struct resume_session {
 
 struct resource_work {
   resources::batch batch;
-  bool uses_thread = false;  ///< of the machines, so that heartbeats go on meanwhile
+  bool uses_thread = false;  ///< run it on the machine thread, so that heartbeats go on meanwhile
 };
-/// From the thread of the machines.
+/// The result of a batch that ran on the machine thread.
 struct batch_done {
   resources::batch_results results;
   std::chrono::nanoseconds took{0};

@@ -22,17 +22,18 @@ struct query_order {
   std::string name;
   std::string type;
   std::string operation;
-  /// For `until_events_are_handled`: see `log::Query`; and the last event of each session that is
-  /// waited for.
+  /// These two are for `until_events_are_handled`. For `own_after` see `log::Query`; `awaited` has
+  /// the last event of each session that the query waits for.
   index_t own_after;
   std::optional<std::map<session_id, std::uint64_t>> awaited;
   /// For the list of resources: which of them the client may see. Null: all.
   std::function<bool(const std::string& name)> is_visible = nullptr;
-  std::optional<std::string> reader = {};          ///< the principal of a query `at_member`
-  std::optional<std::uint64_t> lease_end_ms = {};  ///< from then on it must not be answered
-  std::string caller = {};                         ///< see `log::Query`
-  std::uint64_t wait = 0;                          ///< its ticket, once it was parked
-  std::optional<std::uint64_t> first_touch = {};   ///< see `query_context`
+  std::optional<std::string> reader = {};  ///< the principal of a query `at_member`
+  /// The query must not be answered after this time.
+  std::optional<std::uint64_t> lease_end_ms = {};
+  std::string caller = {};                        ///< see `log::Query`
+  std::uint64_t wait = 0;                         ///< its ticket, once it was parked
+  std::optional<std::uint64_t> first_touch = {};  ///< see `query_context`
 };
 struct query_orders {
   index_t at_least;
@@ -40,7 +41,7 @@ struct query_orders {
 };
 /// From the applier's own timer: the next slice of queries may begin.
 struct queries_due {};
-/// Parked queries have waited long enough.
+/// The applier's timer: parked queries have timed out.
 struct waits_due {
   std::uint64_t alarm = 0;
 };
@@ -49,7 +50,7 @@ struct query_answer {
   std::uint64_t id = 0;
   index_t index;
   resources::query_result result;
-  std::uint64_t last_event = 0;  ///< these two as in `wire::QueryReply`
+  std::uint64_t last_event = 0;  ///< this and `is_declined` are as in `wire::QueryReply`
   bool is_declined = false;
   bool lacks_labels = false;  ///< the result is a `log::Catalog` with holders
 };
@@ -57,7 +58,7 @@ struct query_answers {
   std::vector<query_answer> answers;
 };
 
-/// From the thread of the machines.
+/// The result of a query that ran on the machine thread.
 struct query_done {
   query_order query;
   query_answer answer;

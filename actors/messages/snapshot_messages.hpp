@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What the actors of a replica say to each other about snapshots. Included by messages.hpp.
+/// \file The messages between the actors of a replica about snapshots. Included by messages.hpp.
 #pragma once
 
 #include "actors/state/replica_state.hpp"
@@ -25,29 +25,30 @@ namespace atomix::actors {
 
 // ---- to the applier
 
-/// The state is wanted as bytes, once this entry is applied.
+/// Asks the applier to encode its state once this entry is applied.
 struct encode_state {
   index_t at_least;
 };
-/// From the disk worker.
+/// From the disk worker: the next slice of a snapshot may be encoded.
 struct slice_due {};
-/// From the disk worker: the end of a pause.
+/// From the disk worker: a large state is encoded, so the applier's pause ends.
 struct part_encoded {
   std::string label;  ///< empty: nothing was encoded
   std::string state;
 };
-/// The log has begun anew behind this snapshot, which was checked and is not loaded yet.
+/// The log now starts after this snapshot, which was checked and is not loaded yet.
 struct state_installed {
   std::shared_ptr<raft::snapshot_reader> state;
 };
-/// From the disk worker.
+/// From the disk worker: a snapshot is loaded.
 struct load_done {
   absl::StatusOr<std::shared_ptr<decoded_snapshot>> state;
 };
-/// When the next snapshot is due: once so many bytes of the log were applied in all.
+/// Tells the applier when the next snapshot is due: once it has applied `due_at` bytes of the log
+/// in all.
 struct snapshot_plan {
   std::uint64_t due_at = 0;
-  std::uint64_t reminder = 0;  ///< says so again after so many more
+  std::uint64_t reminder = 0;  ///< the applier repeats `snapshot_due` after this many more bytes
 };
 
 // ---- to the node, and to the log writer
@@ -55,7 +56,7 @@ struct snapshot_plan {
 /// There is a new snapshot.
 struct snapshot_ready {
   raft::entry_id newest;
-  raft::entry_id log_begins;                     ///< entries up to there may go
+  raft::entry_id log_begins;                     ///< entries up to this one may be deleted
   std::shared_ptr<raft::snapshot_reader> state;  ///< not null: this member continues from it
 };
 struct cut_order {
@@ -102,19 +103,19 @@ struct snapshot_wanted {
 };
 /// A client, or another member, that wants a snapshot.
 struct snapshot_asker {
-  node_id member;             ///< of a client: the number that it has chosen for itself
-  net::connection_id client;  ///< none: it is a member
+  node_id member;             ///< the id of a member; for a client, an id that it has chosen itself
+  net::connection_id client;  ///< none: the asker is a member
 };
 struct part_wanted {
   snapshot_asker by;
   index_t snapshot;  ///< none: the newest
   std::uint64_t offset = 0;
   index_t at_least;
-  std::size_t bytes_max = 0;  ///< 0: an older program asks
+  std::size_t bytes_max = 0;  ///< 0: the request is from an older program
   bool without_data = false;
   index_t damaged;        ///< this snapshot arrived damaged
   std::string remote;     ///< of a client, for the log
-  bool cuts_log = false;  ///< an operator wants the space of all that is older
+  bool cuts_log = false;  ///< an operator wants everything older deleted
 };
 [[nodiscard]] part_wanted wanted_by(const snapshot_asker& asker, const wire::SnapshotRequest& r);
 /// Another member asks for a part of a snapshot, or sends one.
@@ -133,25 +134,25 @@ struct part_read {
 /// From the disk worker: a snapshot of this member was read to its end.
 struct snapshot_checked {
   index_t snapshot;
-  std::string reporter;  ///< that received it damaged; empty: none
+  std::string reporter;  ///< who received it damaged; empty: nobody
   absl::Status result;
 };
-/// Time to look at the disk.
+/// The timer for measuring the free disk space.
 struct space_due {
-  std::uint64_t after_looks = 0;  ///< it is obsolete after another one
+  std::uint64_t after_looks = 0;  ///< ignored if another measurement has happened since
 };
-/// From the disk worker. Absent: the file system does not tell.
+/// From the disk worker: the free space; absent if the file system does not report it.
 struct space_measured {
   std::optional<std::uint64_t> free_bytes;
 };
 /// Time to close files whose receivers have stopped asking.
 struct deliveries_due {};
-/// From the disk worker: a part that was sent.
+/// From the disk worker: a received part is stored.
 struct part_stored {
   std::uint64_t transfer = 0;
   absl::Status result;
 };
-/// From the disk worker: a snapshot that was sent is whole, and in place.
+/// From the disk worker: a received snapshot is complete and in place.
 struct snapshot_fetched {
   raft::entry_id last;
   absl::StatusOr<std::uint64_t> bytes;
@@ -167,7 +168,7 @@ struct snapshot_view {
   bool is_busy = false;  ///< a snapshot is being taken or fetched
   bool log_lacks_room = false;
   std::optional<std::uint64_t> free_bytes = {};
-  std::uint64_t unfit_bytes = 0;  ///< of a snapshot for which the disk has no room
+  std::uint64_t unfit_bytes = 0;  ///< the size of a snapshot for which the disk has no room
 };
 
 }  // namespace atomix::actors

@@ -15,10 +15,10 @@
 
 namespace atomix::actors {
 
-/// To the gateway, from a client or from the process itself.
+/// A request for the status, sent to the gateway by a client or by the process itself.
 struct status_wanted {
   status_scope scope;
-  net::connection_id connection;                      ///< none: `done` hears it
+  net::connection_id connection;                      ///< none: the status goes to `done`
   std::function<void(member_status)> done = nullptr;  ///< on the actors' thread
   bool is_for_page = false;                           ///< see `wire::StatusRequest`
 };
@@ -26,8 +26,8 @@ struct status_wanted {
 struct view_request {
   bool with_holders = false;
   bool with_queues = false;
-  std::size_t sessions_max = 0;    ///< so many are listed,
-  session_id sessions_after = {};  ///< behind this one
+  std::size_t sessions_max = 0;    ///< the most sessions to list
+  session_id sessions_after = {};  ///< list only sessions with higher ids
 };
 /// What the log says of a session.
 struct session_view {
@@ -53,14 +53,14 @@ struct applier_view {
   std::vector<queue_level> queues = {};
   std::uint64_t machine_exceptions = 0;
   failed_migrations unmigrated = {};
-  std::uint64_t bytes_applied = 0;  ///< of the log, since the start
-  index_t changed = {};             ///< no resource has changed since this entry
+  std::uint64_t bytes_applied = 0;  ///< log bytes applied since startup
+  index_t changed = {};             ///< the last entry that changed a resource
   std::uint64_t member_reads = 0;
   std::vector<resource_summary> summaries = {};
   full_stores full = {};
   std::vector<std::vector<session_id>> summarized = {};  ///< the sessions of each summary
   std::map<std::string, std::uint64_t, std::less<>> resource_counts =
-      {};  ///< by type; with holders
+      {};  ///< by type; filled along with the holders
   std::vector<session_view> session_list = {};
   std::uint64_t reads = 0;
 };

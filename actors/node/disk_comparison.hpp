@@ -16,7 +16,8 @@ class disk_comparison {
  public:
   using time_point = std::chrono::steady_clock::time_point;
 
-  /// At `now` the leader still waits for its save of entries up to `last`, ordered at `since`.
+  /// Takes a sample: at `now` the leader still waits for the save of the entries up to `last`,
+  /// which it ordered at `since`.
   void look(
       time_point now,
       time_point since,

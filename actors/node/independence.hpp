@@ -15,7 +15,8 @@ namespace atomix::actors {
 
 class independence {
  public:
-  /// For each slice of this member. `other_voters` are those of the present configuration.
+  /// Call this for each slice that this member has hashed. `other_voters` are those of the current
+  /// configuration.
   void note_slice(const hashed_slice& own, const std::set<node_id>& other_voters);
   void note_agreement(const hashed_slice& own, node_id other);
   void note_difference(node_id other) { equal_before_.erase(other); }
@@ -25,9 +26,10 @@ class independence {
  private:
   index_t loaded_;
   bool holds_ = true;
-  // Both since that snapshot was loaded.
-  std::map<node_id, slice_start> equal_before_;  // in the present pass
-  std::set<node_id> found_equal_;                // in a whole pass
+  // These two count from when that snapshot was loaded.
+  // How far each member has agreed in the current pass.
+  std::map<node_id, slice_start> equal_before_;
+  std::set<node_id> found_equal_;  // the members that have agreed in a whole pass
 };
 
 }  // namespace atomix::actors

@@ -86,7 +86,7 @@ void start_write(log_writer_self self) {
   if (done.orders > 1) sometimes(probe::orders_written_together);
   for (const auto& b : batches)
     s.bytes_since_prepare += bytes_of(b);
-  // An order without content only waits for those before it: no write, but still its turn.
+  // An empty order needs no write, but is confirmed only after those before it.
   std::erase_if(batches, [](const auto& b) { return b.empty(); });
   if (batches.empty()) {
     sometimes(probe::promise_without_save);
@@ -96,7 +96,7 @@ void start_write(log_writer_self self) {
   prepare_ahead(self);
 }
 
-// If it fails, more is kept than need be, until the next snapshot.
+// If the cut fails, the log only stays longer than necessary until the next snapshot.
 void cut(log_writer_self self, const cut_order& order) {
   auto& s = self->state;
   // A leader applies what a majority has saved, so its snapshot can overtake its own log.

@@ -16,12 +16,12 @@ struct log_writer_state {
   disk_worker* disk = nullptr;
   log_sink say;
   std::shared_ptr<raft::log> log;
-  std::vector<raft::save_batch> waiting;  // arrived while a write is on its way
+  std::vector<raft::save_batch> waiting;  // batches that arrived during a write
   bool writing = false;
   bool failed = false;
-  write_postponed postponed;           // until `write_due`
+  write_postponed postponed;           // retried at `write_due`
   index_t saved;                       // the last entry that was written
-  std::optional<cut_order> early_cut;  // its snapshot was ahead of the log
+  std::optional<cut_order> early_cut;  // a cut whose snapshot was ahead of the log
   bool has_warned = false;
   bool preparing = false;
   std::uint64_t prepare_distance = 0;
@@ -29,8 +29,8 @@ struct log_writer_state {
 };
 
 /// Answers to the node: `log_saved` in the order of the save orders, `log_loaded`, or, once,
-/// `log_failed`, after which nothing more is saved. Waits while the disk is full. Has the log
-/// filled ahead once in `prepare_distance` bytes: it is cheap to ask for, but not free.
+/// `log_failed`, after which nothing more is saved. Waits while the disk is full. Preallocates the
+/// log once every `prepare_distance` bytes, because the request is not free.
 log_writer_actor::behavior_type log_writer(
     log_writer_actor::stateful_pointer<log_writer_state> self,
     disk_worker* disk,

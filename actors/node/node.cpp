@@ -48,7 +48,7 @@ void publish_leadership(node_self self) {
   s.timing.leader_changed(now);
   s.comparison.start_over();
   s.reads.forget_all();
-  // The applier first: sessions that attach to a leader's gateway wait for what it applies.
+  // Tell the applier first: sessions that attach to a leader's gateway wait for what it applies.
   self->send(s.actors.applier, s.told.who_leads());
   self->send(s.actors.gateway, s.told.who_leads());
   if (s.parts.on_leadership) s.parts.on_leadership(s.parts.view->raft);
@@ -82,7 +82,7 @@ void flush(node_self self) {
 void use_snapshot(node_self self, snapshot_ready& ready) {
   auto& s = self->state;
   if (ready.state != nullptr) {
-    flush(self);  // of the old log
+    flush(self);  // flush the effects that belong to the old log
     step(self, raft::snapshot_kept{ready.state->start()});
     const bool begins_anew = !s.gathered.save.begins_behind.is_none();
     flush(self);
@@ -121,10 +121,10 @@ void on_saved(node_self self, const log_saved& done) {
   step(self, raft::saved{done.last});
 }
 
-// What breaks the promises of the cluster must not break this node, too.
+// An impossible message from a broken member must not crash this node.
 void on_peer_messages(node_self self, peer_messages& in) {
   const auto& s = self->state;
-  if (!in.to.is_none() && in.to != s.parts.options.self) return;  // for its former number
+  if (!in.to.is_none() && in.to != s.parts.options.self) return;  // addressed to its former id
   for (auto& m : in.messages) {
     const absl::Status sound = raft::check_against(*s.core, m);
     if (!sound.ok() && s.parts.on_contradiction) s.parts.on_contradiction(in.from, sound);
@@ -158,7 +158,7 @@ void note_applied(node_self self, const applied_upto& a) {
   if (!closings.commands.empty()) propose(self, closings);
 }
 
-// Before the gateway hears who leads: no client is served by a state that has these sessions.
+// Runs before the gateway learns who leads, so that no client sees a state with these sessions.
 void close_old_sessions(node_self self) {
   auto& s = self->state;
   const raft::status now = s.core->view();
@@ -169,9 +169,8 @@ void close_old_sessions(node_self self) {
   s.restored.on_proposed(s.core->view().last);
 }
 
-// How many ticks may be counted together. A node that was stopped for longer does not know how long
-// others were silent, only that they have not been heard yet: no more than this is held against
-// them.
+// Returns how many ticks may be counted at once. A node that was paused for longer does not know
+// how long the others were silent, so it counts no more than this against them.
 std::uint64_t ticks_per_wake(node_self self) {
   const auto& s = self->state;
   return std::min<std::uint64_t>(s.core->quiet_ticks(), s.parts.options.heartbeat_ticks - 1) + 1;
@@ -196,9 +195,9 @@ void end_message(node_self self) {
   set_alarm(self);
 }
 
-// Before anything else the core learns what time it is; afterwards the node may sleep until a tick
-// that acts. Between two alarms no more counts than from one to the other: if the actors are slow,
-// what others have said lies unread until they have run.
+// Gives the core the current time before `act`; afterwards the node may sleep until the next tick
+// that has an effect. Ticks count only up to the alarm that is due: if the actors are slow,
+// messages of other members may still be unread.
 template <class Act>
 void after_ticks(node_self self, Act act) {
   const auto now = self->clock().now();
@@ -282,7 +281,7 @@ void step(node_self self, const raft::input& in) {
   if (s.requests.is_handing_over() && s.core->view().role == raft::role_name::leader)
     end_hand_over(self);
   if (s.parts.observer != nullptr) s.parts.observer->stepped(*s.core, in, out);
-  // Most ticks of an idle node.
+  // Nothing to do, as for most ticks of an idle node.
   if (out.empty() && !s.told.is_news(s.core->view())) return;
   raft::merge(s.gathered, std::move(out));
   s.this_turn.gather();
@@ -299,7 +298,7 @@ void send_to_peer(
 }
 
 void fail(node_self self, const absl::Status& why) {
-  self->state.gathered = {};  // nothing more is saved or said
+  self->state.gathered = {};  // nothing more is saved or sent
   auto on_failure = std::exchange(self->state.parts.on_failure, {});
   if (on_failure) on_failure(why);
   self->quit(caf::exit_reason::user_shutdown);
@@ -320,7 +319,7 @@ node_actor::behavior_type node(
   parts.view->raft = self->state.core->view();
   if (parts.observer != nullptr) parts.observer->started(parts.view->raft);
   return {
-      // CAF looks for the handler from the top: what comes most comes first.
+      // CAF tries the handlers from the top, so the most frequent message comes first.
       [=](peer_messages& in) { after_ticks(self, [&] { on_peer_messages(self, in); }); },
       [=](const log_saved& done) { after_ticks(self, [&] { on_saved(self, done); }); },
       [=](const applied_upto& a) { after_ticks(self, [&] { note_applied(self, a); }); },

@@ -41,22 +41,26 @@ namespace atomix::actors {
 
 struct node_parts {
   raft::options options;
-  membership_setup members;  ///< without a UUID for a new cluster members never change
+  membership_setup members;  ///< without a UUID for a new cluster, the members never change
   member_notes notes;
-  disk_worker* disk = nullptr;           ///< for the notes
-  std::vector<session_id> old_sessions;  ///< from before a restore: a leader closes them first
+  disk_worker* disk = nullptr;  ///< for the notes
+  /// Sessions from before a restore; a leader closes them first.
+  std::vector<session_id> old_sessions;
   core_observer* observer = nullptr;
   log_sink log;
   std::function<std::uint64_t()> time_of_day_ms;  ///< see `world`
   slow_request_log slow;
-  std::chrono::milliseconds compare_every{1'000};  ///< these two as in `replica_setup`
+  /// This and `compared_bytes` are as in `replica_setup`.
+  std::chrono::milliseconds compare_every{1'000};
   std::size_t compared_bytes = 0;
-  std::shared_ptr<replica_view> view;           ///< kept up to date for the outside
+  /// The node keeps it up to date for callers outside the actors.
+  std::shared_ptr<replica_view> view;
   std::function<std::string(node_id)> name_of;  ///< for messages
   std::function<void(const absl::Status&)> on_failure;
-  std::function<void(const raft::status&)> on_leadership;            ///< for the operator's log
-  std::function<void(const std::vector<known_member>&)> on_members;  ///< the same, when they change
-  /// Also for the log: a member said what cannot be true, and was not listened to.
+  std::function<void(const raft::status&)> on_leadership;  ///< for the operator's log
+  /// Also for the log, when the members change.
+  std::function<void(const std::vector<known_member>&)> on_members;
+  /// Also for the log: a member sent an impossible message, which was ignored.
   std::function<void(node_id from, const absl::Status& why)> on_contradiction;
 };
 
@@ -89,14 +93,14 @@ struct node_state {
 
 using node_self = node_actor::stateful_pointer<node_state>;
 
-/// What follows is gathered, and leaves at the end of the turn.
+/// Steps the core. Its effects are gathered, and carried out at the end of the turn.
 void step(node_self self, const raft::input& in);
 void send_to_peer(
     node_self self,
     node_id peer,
     net::frame_type type,
     const google::protobuf::MessageLite& message);
-/// This member cannot go on.
+/// Stops this member with the error `why`.
 void fail(node_self self, const absl::Status& why);
 
 node_actor::behavior_type node(

@@ -6,11 +6,12 @@
 
 namespace atomix::actors {
 
-/// The members have changed.
+/// Sets the members to compare with. Call it when they have changed.
 void compare_with(node_self self, const std::set<node_id>& members);
 /// A leader asks for the next slice, if that is due.
 void request_comparison(node_self self);
-/// Stops this member soon after its state was found to differ from a majority of independent ones.
+/// Stops this member soon after its state was found to differ from a majority of independent
+/// members. Returns true if it stopped.
 [[nodiscard]] bool stop_if_outvoted(node_self self);
 void on_own_slice(node_self self, hashed_slice own);
 void on_peer_hashes(node_self self, peer_hashes in);

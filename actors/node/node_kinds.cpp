@@ -16,7 +16,7 @@
 namespace atomix::actors {
 namespace {
 
-/// The answer, if there is one by now.
+/// Advances the request. Returns its outcome, or nothing if it is still pending.
 std::optional<absl::Status> advance_kind_change(
     node_self self, const kind_change& order, log_time asked) {
   const auto& s = self->state;

@@ -9,10 +9,11 @@ namespace atomix::actors {
 void change_kind(node_self self, const kind_change& order);
 void want_balance(node_self self, const balance_wanted& order);
 void retire(node_self self, const retirement& order);
-/// Takes the next step for both, and answers those that are over.
+/// Advances pending changes of kind and a pending retirement, and answers those that are finished.
 void follow_kinds(node_self self);
 
-/// At each wake: silence changes nothing in the core, so it must be looked for.
+/// Call this at each wake-up. A silent member causes no change in the core, so it must be polled
+/// for.
 void review_members(node_self self);
 
 /// Sends the configuration to the reserves, if this node leads.

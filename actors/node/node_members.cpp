@@ -31,7 +31,7 @@ bool is_on_list(const std::vector<known_member>& members, const std::string& nam
       members.begin(), members.end(), [&](const known_member& m) { return m.name == name; });
 }
 
-/// Once for each set of features that all members have and do not use.
+/// Logs once for each set of features that all members have and do not use yet.
 void announce_upgrade(node_self self, const pending_features& pending) {
   auto& s = self->state;
   const std::string names = s.news.take_ready(pending, is_leader(self));
@@ -113,7 +113,7 @@ void tell(node_self self) {
   if (s.actors.snapshots) self->send(s.actors.snapshots, now);
 }
 
-/// The answer, if there is one by now.
+/// Returns the outcome of a removal, or nothing if it is still pending.
 std::optional<absl::Status> outcome_of(node_self self, const removal& r) {
   auto& s = self->state;
   if (!is_leader(self))
@@ -134,8 +134,8 @@ void answer_removals(node_self self) {
   });
 }
 
-/// A learner that has no entry yet cannot learn from the log that it is removed. It would ask to be
-/// taken in again.
+/// A learner that has no entry yet cannot learn from the log that it is removed. It would ask to
+/// join again.
 void change_members(node_self self, const raft::input& change) {
   auto& s = self->state;
   const raft::configuration before = s.core->members();
@@ -152,7 +152,7 @@ void change_members(node_self self, const raft::input& change) {
   }
 }
 
-/// False if this member must not go on.
+/// Returns false if this member must stop.
 bool may_go_on(node_self self) {
   auto& s = self->state;
   const raft::configuration& c = s.core->members();
@@ -221,7 +221,7 @@ void finish_renewal(node_self self, const number_renewed& now) {
   s.parts.view->raft.self = now.self;
   s.parts.view->names[now.self] = s.parts.members.name;
   s.members->peers.renew(now.self, now.uuid);
-  // Its replies from before must not count for the new member.
+  // Its earlier replies must not count for the new id.
   s.gathered.urgent.clear();
   s.gathered.after_save.clear();
   s.saves.take_messages([](const auto&) { return true; });

@@ -6,12 +6,13 @@
 
 namespace atomix::actors {
 
-/// After each message: takes the next step if there is one, and tells the others who is there.
+/// Call this after each message. It starts the next change of members, if any, and publishes the
+/// roster.
 void follow_members(node_self self);
 
-/// This member has less than it acknowledged: it notes a new UUID on its disk.
+/// Writes a new UUID to the disk, because this member has lost entries that it acknowledged.
 void begin_renewal(node_self self);
-/// It goes on as a newcomer, which takes its own place as one with an emptied disk does.
+/// Continues under the new id as a newcomer that replaces its former self, as after a lost disk.
 void finish_renewal(node_self self, const number_renewed& now);
 
 void on_peer_hello(node_self self, peer_greeted greeted);

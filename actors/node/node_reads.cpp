@@ -22,7 +22,7 @@ void on_grant_of_leader(node_self self, node_id from, const wire::ReadIndex& sai
   if (said.process() != s.parts.options.seed) return;
   const raft::entry_id granted{term_t{said.granted().term()}, index_t{said.granted().index()}};
   const raft::status now = s.core->view();
-  // That entry is committed. In an idle cluster only the next heartbeat would say so.
+  // The granted entry is committed. In an idle cluster only the next heartbeat would say so.
   const bool is_news =
       from == now.leader && granted.term == now.state.term && granted.index > now.commit;
   if (is_news && s.core->holds(granted))

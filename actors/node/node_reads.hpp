@@ -7,10 +7,10 @@
 
 namespace atomix::actors {
 
-/// Nothing repeats a request that is lost: its clients ask again.
+/// Requests a read index. A lost request is not retried, because the clients repeat their queries.
 void request_read(node_self self, std::uint64_t id);
 void on_read_index(node_self self, const peer_said& in);
-/// To the gateway, or to the members that have asked.
+/// Passes granted reads to the gateway, or to the members that asked for them.
 void pass_on_grants(node_self self, std::vector<raft::read_grant> grants);
 
 }  // namespace atomix::actors

@@ -29,7 +29,7 @@ absl::Status start_hand_over(node_self self, node_id to) {
     return absl::FailedPreconditionError("leadership is being handed over already");
   if (s.core->members().spares.contains(to))
     return absl::FailedPreconditionError(name(to) + " cannot lead: it is not an active member");
-  // One that refuses its vote would keep the successor from being elected.
+  // An older member would refuse its vote, and could keep the successor from being elected.
   if (const std::string old = s.members->peers.who_lacks(feature_takes_over); !old.empty()) {
     return absl::FailedPreconditionError(
         absl::StrCat(

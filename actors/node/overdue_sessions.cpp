@@ -12,7 +12,7 @@
 namespace atomix::actors {
 namespace {
 
-/// Of which sessions the entry is a sign of life.
+/// Returns the sessions that the entry keeps alive.
 std::vector<session_id> sessions_of(const raft::entry& entry) {
   if (entry.kind != raft::entry_kind::command) return {};
   const log::Entry e = parse<log::Entry>(entry.data.view()).value_or(log::Entry{});
@@ -31,7 +31,7 @@ std::vector<session_id> sessions_of(const raft::entry& entry) {
     }
     case body::kCloseSession:
       return {session_id{e.close_session().session()}};
-    // The same token again finds its session, but its client counts from when it first asked.
+    // A repeated opening finds its session, but the client's lease counts from its first request.
     case body::kOpenSession:
     case body::kCompare:
     case body::kTimeOfDay:

@@ -11,12 +11,13 @@
 
 namespace atomix::actors {
 
-/// Commands that close those of `overdue` of which `unapplied` says nothing. An entry may be a sign
-/// of life, and its client is told so once it is applied: what the session holds must not be given
-/// away right behind it. Or it closes the session already.
+/// Returns commands that close the `overdue` sessions, except those that an entry of `unapplied`
+/// mentions. Such an entry may already close the session. Or it keeps the session alive, and its
+/// client will be told so: then what the session holds must not be given away right after it.
 ///
-/// Requires: `overdue` is in order of id, and was true right before `unapplied`, which is the rest
-/// of the log and the proposals that the leader holds back: the commands come right behind it.
+/// Requires: `overdue` is in order of id, and was true right before `unapplied`. `unapplied` is the
+///           rest of the log and the proposals that the leader holds back, and the commands
+///           directly follow it.
 [[nodiscard]] std::vector<shared_bytes> closings_of(
     std::vector<session_id> overdue, const std::vector<raft::entry>& unapplied);
 

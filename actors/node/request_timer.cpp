@@ -33,7 +33,7 @@ void request_timer::proposed(index_t last, std::size_t count, time_point receive
 }
 
 void request_timer::saved(index_t last, time_point ordered) {
-  // One write at a time: this one began when the one before it ended, at the earliest.
+  // Writes run one at a time, so this one began no earlier than the previous one ended.
   const time_point began = std::max(ordered, std::exchange(last_saved_, now_));
   if (last.is_none()) return;
   last_syncs_us_ = {last_syncs_us_[1], last_syncs_us_[2], in_us(now_ - began)};
@@ -81,7 +81,7 @@ member_activity request_timer::activity(std::optional<time_point> unsaved_since)
   member_activity found = activity_;
   if (now_ - last_saved_ < std::chrono::minutes{1})
     found.recent_sync_ms = *std::min_element(last_syncs_us_.begin(), last_syncs_us_.end()) / 1000;
-  // A sync that hangs would never be counted.
+  // Count a sync that is still running, or one that hangs would never show.
   const auto running = now_ - std::max(unsaved_since.value_or(now_), last_saved_);
   if (running >= std::chrono::seconds{5}) found.recent_sync_ms = in_us(running) / 1000;
   if (!leader_term_.is_none()) found.leader_for_ms = in_us(now_ - leader_since_) / 1000;

@@ -29,17 +29,17 @@ class request_timer {
 
   explicit request_timer(slow_request_log slow = {}) : slow_(std::move(slow)) {}
 
-  /// The time of the calls that follow.
+  /// Sets the current time for the calls that follow.
   void set_time(time_point now) { now_ = now; }
   /// Forgets requests in flight.
   void leader_changed(const raft::status& now);
   void proposed(index_t last, std::size_t count, time_point received);
-  /// The log is durable up to `last`, by a write that was ordered at `ordered`.
+  /// Records that the log is durable up to `last`, by a write that was ordered at `ordered`.
   void saved(index_t last, time_point ordered);
   void applied(index_t last);
   /// Notes what a step of the core committed or confirmed, and which member that waited for.
   void stepped(const raft::input& in, const raft::effects& out);
-  /// `unsaved_since`: when the oldest write was ordered that has not ended.
+  /// `unsaved_since` is when the oldest unfinished write was ordered.
   [[nodiscard]] member_activity activity(std::optional<time_point> unsaved_since = {}) const;
 
  private:
@@ -48,7 +48,7 @@ class request_timer {
     std::size_t count = 0;
     time_point received, proposed;
     std::optional<time_point> saved = {}, committed = {};
-    node_id last_to_answer = {};  // none: this member's disk
+    node_id last_to_answer = {};  // the member that the commit waited for; none: this member's disk
   };
   [[nodiscard]] bool is_slow(time_point since) const;
   [[nodiscard]] std::string explain(const batch& b) const;

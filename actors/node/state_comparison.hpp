@@ -24,31 +24,35 @@ class state_comparison {
     resources::resource_number resource = 0;
     std::string name;
     index_t index;
-    bool agrees_so_far = false;  ///< since a later pass has reached the start of the resource
+    /// A later pass has found no difference since the start of the resource.
+    bool agrees_so_far = false;
   };
 
   /// Voters that agree with each other, and not with this member.
   struct majority {
-    std::vector<node_id> members;  ///< empty: there is none
-    bool is_independent = false;   ///< also without those whose state may be a copy
+    std::vector<node_id> members;  ///< empty: there is no such majority
+    /// It is a majority even without members whose state may be a copy.
+    bool is_independent = false;
   };
 
   void note_change(index_t index) { changed_ = index; }
-  /// A further pass is due, because a member or the leader is new.
+  /// Makes another pass due. Call it when a member or the leader is new.
   void start_over();
-  /// The slice that a leader should ask for now. None until its last one is applied.
+  /// Returns the slice that a leader should request now. Returns nothing until its previous request
+  /// is applied.
   [[nodiscard]] std::optional<slice_start> take_request();
 
-  /// What to tell the others of this slice. Call it before `add_own`.
+  /// Returns the hashes of this slice to send to the others. Call it before `add_own`.
   [[nodiscard]] state_hashes announce(
       const hashed_slice& own, const std::set<node_id>& other_voters);
   /// Both return the members that are found to differ in another resource than before.
   std::vector<node_id> add_own(hashed_slice own);
   std::vector<node_id> add(node_id from, state_hashes said);
-  /// Forgets the differences of all others.
+  /// Forgets the differences with all members that are not in `members`.
   void keep_only(const std::set<node_id>& members);
 
-  /// The first one for each member. It stays until the whole resource is found equal, or deleted.
+  /// The first difference with each member. It stays until the whole resource is found equal, or is
+  /// deleted.
   [[nodiscard]] const std::map<node_id, difference>& differences() const { return differences_; }
   [[nodiscard]] majority majority_against(index_t index, const std::set<node_id>& voters) const;
 

@@ -17,7 +17,7 @@ absl::Status hello_error(const std::string& me, const peer_hello& hello, const s
   return absl::FailedPreconditionError(absl::StrCat("node ", escaped(hello.name), why, me));
 }
 
-// The cluster whose entries the node holds, as a member or not.
+// Returns the cluster whose entries the node holds, whether or not it is a member.
 const std::string& cluster_of(const peer_hello& hello) {
   return hello.is_new ? hello.is_new->log_of : hello.cluster;
 }

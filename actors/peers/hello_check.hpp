@@ -21,7 +21,8 @@ namespace atomix::actors {
     const wire::PeerHello& raw,
     const peer_hello& hello);
 
-/// Refuses a caller with another alias. A side without one has not been restarted with it yet.
+/// Refuses a caller with another alias. A side without an alias is accepted, because it may not
+/// have been restarted yet.
 [[nodiscard]] absl::Status check_alias(
     const roster& roster, const std::string& alias, const wire::PeerHello& raw);
 
@@ -35,8 +36,8 @@ namespace atomix::actors {
     const peer_hello& hello,
     bool just_now);
 
-/// The caller has an older configuration, and the current one does not name it. A caller with a
-/// newer configuration may have been added since.
+/// Whether the caller was removed: it has an older configuration, and the current one does not name
+/// it. A caller with a newer configuration may have been added since.
 [[nodiscard]] bool was_removed(const roster& roster, const peer_hello& hello);
 
 }  // namespace atomix::actors

@@ -49,7 +49,7 @@ absl::Status check_identity(
   return check_non_member(hello, s.access, s.setup.name);
 }
 
-// Tells a caller which node it has reached. Without members, that asks it to repeat its hello.
+// Tells a caller which node it has reached. An empty list of members asks it to repeat its hello.
 void answer_caller(
     const peers_state& s, net::connection_id caller, const std::vector<known_member>& members) {
   wire::ServerHello hello;

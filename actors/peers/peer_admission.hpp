@@ -15,12 +15,13 @@ void refuse_caller(
     const absl::Status& why,
     refusal_kind kind = refusal_kind::plain);
 
-/// After the roster has changed: refuses removed members, and updates callers that are behind.
+/// Call this after the roster has changed. It refuses removed members, and updates callers that are
+/// behind.
 void recheck_membership(peers_self self);
-/// After the access rules have changed.
+/// Checks the callers again. Call it after the access rules have changed.
 void recheck_identities(peers_self self);
 
-/// Stops this member. The note stops it again after each restart.
+/// Stops this member. It writes a note that stops it again after each restart.
 void stop_permanently(
     peers_self self, note which, const std::string& value, const std::string& why);
 

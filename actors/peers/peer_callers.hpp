@@ -14,7 +14,7 @@ namespace atomix::actors {
 struct peer_caller {
   peer_hello hello;
   bool knows_us = false;   ///< it has dialled this member, not a predecessor at the same address
-  bool is_member = false;  ///< some list named it when it sent the hello
+  bool is_member = false;  ///< a list of members named it when it sent the hello
   bool confirms_hellos = false;  ///< false for an older program
 };
 
@@ -30,22 +30,23 @@ class peer_callers {
  public:
   /// Compares a hello with those of the accepted callers. Without a conflict, all fields are empty.
   [[nodiscard]] caller_conflict resolve(const peer_hello& hello, const roster& roster);
-  /// Also for a repeated hello.
+  /// Accepts a caller, or updates one that has repeated its hello.
   void accept(net::connection_id connection, peer_caller caller);
-  /// Returns the number of the caller. Requires: it was accepted.
+  /// Removes the caller and returns its id. Requires: it was accepted.
   node_id remove(net::connection_id connection);
 
-  /// Null if there is none.
+  /// Returns null if no caller was accepted on this connection.
   [[nodiscard]] const peer_caller* find(net::connection_id connection) const;
   [[nodiscard]] bool is_connected(node_id peer) const;
-  /// Whether this node, or any if it is none, is connected and does not confirm hellos.
+  /// Whether `peer` is connected with an older program that does not confirm hellos. If `peer` is
+  /// none, whether any caller is.
   [[nodiscard]] bool has_older_program(node_id peer) const;
   [[nodiscard]] std::vector<net::connection_id> connections() const;
 
  private:
   struct entry {
     peer_caller caller;
-    bool is_asked = false;  // to repeat its hello, because a possible copy has called
+    bool is_asked = false;  // it was asked to repeat its hello, because a possible copy has called
     unsigned answers = 0;
   };
 

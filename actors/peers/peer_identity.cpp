@@ -13,7 +13,7 @@
 namespace atomix::actors {
 namespace {
 
-// Empty if the address names no host.
+// Returns the host of an address; empty for a wildcard or a malformed address.
 std::string host_of(const std::string& address) {
   std::string host = net::parse_address(address).value_or(net::address{}).host;
   return host == "0.0.0.0" || host == "::" ? std::string{} : host;

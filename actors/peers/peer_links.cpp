@@ -59,7 +59,7 @@ peer_links::link& peer_links::add(const std::string& name, const net::address& a
   return links_.emplace(key, link{key, name, {at}, backoff}).first->second;
 }
 
-// Whether the link may take another number.
+// Whether the link may be reused for another node id.
 bool peer_links::is_free(const link& l) const {
   const auto is_in = [&](const std::vector<known_member>& list) {
     return std::ranges::find(list, l.id, &known_member::id) != list.end();
@@ -68,8 +68,8 @@ bool peer_links::is_free(const link& l) const {
          || !(is_in(roster_.members) || is_in(reported_) || callers_.is_connected(l.id));
 }
 
-// The link with that number, or else a free one with that name, or else a new one. For a member
-// without a number, any link with its name will do. Null: no address is known.
+// Returns the link with the member's id, or else a free one with its name, or else a new one. For a
+// member without an id, any link with its name will do. Returns null if no address is known.
 peer_links::link* peer_links::link_to(const known_member& m) {
   // The operator's address comes before the recorded one: the member may have moved.
   std::vector<net::address> addresses;
@@ -86,7 +86,7 @@ peer_links::link* peer_links::link_to(const known_member& m) {
   link& l = found != nullptr ? *found : add(m.name, addresses.front());
   for (const net::address& at : addresses)
     if (!l.has(at)) l.addresses.push_back(at);
-  // A node ignores callers whose hello names another number.
+  // A node ignores callers whose hello names another id.
   if (!m.id.is_none() && std::exchange(l.id, m.id) != m.id && l.up_since) send_hello(l);
   if (found == nullptr) dial(l);
   return &l;
@@ -100,7 +100,7 @@ void peer_links::list_member(const known_member& m) {
   if (link* const l = link_to(m)) l->is_listed = true;
 }
 
-// Such a link has neither a name nor a number. It only carries hellos.
+// Adds a link to an address to join. It has neither a name nor an id, and carries only hellos.
 void peer_links::list_address(const net::address& at) {
   link* found = find_if([&](const link& l) { return l.name.empty() && l.has(at); });
   if (found == nullptr) {
@@ -230,7 +230,7 @@ link_effects peer_links::on_answer(net::connection_id connection, node_id id, ti
   link* const l = find(connection);
   if (l == nullptr || std::exchange(l->answered_by, id) == id) return {};
   if (id == roster_.mine.id) {
-    // No mistake if the addresses to join include this member's own.
+    // It is no error if the addresses to join include this member's own.
     if (l->name.empty()) l->backoff.lengthen();
     return close(connection, l->name.empty() ? absl::OkStatus() : check_other_end(*l), now);
   }

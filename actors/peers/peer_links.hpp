@@ -3,8 +3,8 @@
 ///
 ///   down --timer, or the node's hello--> dialling --opened--> up --closed--> down
 ///
-/// A name may lead to an address that has changed hands. So a link that is up is closed unless the
-/// right node answers on it. The next dial looks the name up again.
+/// A name may lead to an address that now belongs to another host. So a link that is up is closed
+/// unless the right node answers on it. The next dial looks the name up again.
 #pragma once
 
 #include "actors/base/world.hpp"
@@ -33,8 +33,8 @@ struct link_effects {
   std::chrono::steady_clock::time_point due;
 };
 
-/// One link for each other member and newcomer. A link belongs to a number, not to a name: it keeps
-/// the number while a list names it, or while that node is a caller.
+/// One link for each other member and newcomer. A link belongs to a node id, not to a name: it
+/// keeps the id while a list names it, or while that node is a caller.
 class peer_links {
  public:
   using time_point = std::chrono::steady_clock::time_point;
@@ -49,9 +49,9 @@ class peer_links {
   /// Call first. The handler gets the events of all dialled connections.
   void start(std::unique_ptr<net::connection_handler> handler) { handler_ = std::move(handler); }
 
-  /// Links to the members of the roster, the reported members and the addresses to join.
+  /// Creates links to the members of the roster, the reported members and the addresses to join.
   void update();
-  /// Links to a caller, and dials it without waiting for the backoff.
+  /// Creates a link to a caller, and dials it without waiting for the backoff.
   void add_caller(const peer_hello& hello, time_point now);
   /// Removes the links to nodes that are neither listed nor callers.
   void remove_unused();
@@ -59,24 +59,25 @@ class peer_links {
   [[nodiscard]] const std::vector<known_member>& reported_members() const { return reported_; }
   void forget_reported_members() { reported_.clear(); }
 
-  // All of these ignore a connection that belongs to no link.
+  // The following functions ignore a connection that belongs to no link.
   [[nodiscard]] link_effects on_opened(net::connection_id connection, time_point now);
   /// Logs `why`, unless it is ok or the same as last time.
   [[nodiscard]] link_effects on_closed(
       net::connection_id connection, const absl::Status& why, time_point now);
   [[nodiscard]] link_effects close(
       net::connection_id connection, const absl::Status& why, time_point now);
-  /// The other side is about to close the connection.
+  /// Records a refusal. The other side is about to close the connection.
   void on_refusal(net::connection_id connection, const std::string& why, bool is_temporary);
-  /// Node `id` has answered on this connection.
+  /// Records that node `id` has answered on this connection.
   [[nodiscard]] link_effects on_answer(net::connection_id connection, node_id id, time_point now);
-  /// Its answer names these members. An empty list asks this member to repeat its hello.
+  /// Records the members that node `id` named in its answer. An empty list asks this member to
+  /// repeat its hello.
   void on_members(net::connection_id connection, node_id id, std::vector<known_member> members);
   [[nodiscard]] link_effects on_timer(const std::string& key, time_point now);
 
-  /// On all links that are up.
+  /// Sends this member's hello on all links that are up.
   void send_hellos() const;
-  /// None unless the link is up.
+  /// Returns the connection to `peer`; none unless its link is up.
   [[nodiscard]] net::connection_id connection_to(node_id peer) const;
   [[nodiscard]] std::set<net::connection_id> connections() const;
 
@@ -91,8 +92,8 @@ class peer_links {
     bool is_listed = false;              // false: known only from its hello
     net::connection_id connection = {};  // none while down
     std::optional<time_point> up_since = {};
-    node_id answered_by = {};  // on this connection; none: nobody has answered
-    time_point due = {};       // of the newest timer
+    node_id answered_by = {};  // the node that answered on this connection; none: no answer yet
+    time_point due = {};       // when the newest timer fires
     std::optional<time_point> backoff_skipped = {};
     std::optional<std::string> refusal = {};
     std::string last_warning = {};

@@ -83,11 +83,11 @@ void on_room(peers_self self, node_id from, const net::frame& f) {
 void on_inbound(peers_self self, inbound& in) {
   using type = net::frame_type;
   auto& s = self->state;
-  // This member must know its own number before it answers.
+  // This member must know its own id before it answers.
   if (s.roster.mine.id.is_none()) return s.before_roster.push_back(std::move(in));
   s.world.traffic->from_peers += in.bytes();
   std::vector<raft::message> messages;
-  std::vector<net::frame> others;  // for the node, behind the entries that they refer to
+  std::vector<net::frame> others;  // passed to the node after the entries that they refer to
   for (const net::frame& f : in.frames) {
     if (f.type == type::server_hello) on_server_hello(self, in.connection, f);
     if (f.type == type::peer_hello) on_hello(self, in.connection, f);
@@ -142,7 +142,7 @@ void close_all(peers_self self) {
 void on_roster(peers_self self, roster& now) {
   auto& s = self->state;
   const peer_hello& before = s.roster.mine;
-  // The others must see that the member with the old number is gone.
+  // The others must see that the member with the old id is gone.
   if (now.mine.id != before.id) close_all(self);
   if (before.is_new && before.is_new->is_blank) s.last_blank = self->clock().now();
   if (now.mine.configured != before.configured) s.links.forget_reported_members();
@@ -188,7 +188,8 @@ void on_outbox(peers_self self, const outbox& out) {
   const auto& s = self->state;
   using pending_write = std::pair<net::connection_id, std::string>;
   absl::InlinedVector<pending_write, 8> writes;  // one for each connection
-  const raft::message* encoded = nullptr;        // as `frame`; followers mostly get the same
+  // The message that `frame` holds; followers mostly get the same one.
+  const raft::message* encoded = nullptr;
   std::string frame;
   for (const raft::outbound& m : out.messages) {
     const net::connection_id to = s.links.connection_to(m.to);

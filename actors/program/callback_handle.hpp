@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What keeps a timer or a socket's callback of a program going.
+/// \file The handle that keeps a program's timer or socket callback registered.
 #pragma once
 
 #include <functional>

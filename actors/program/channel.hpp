@@ -11,15 +11,15 @@
 
 namespace atomix {
 
-/// Carries whole messages, in order and at most once. It closes when it is destroyed;
-/// what was sent then has a second to leave.
+/// Carries whole messages, in order and at most once. Destroying the channel closes it; pending
+/// messages then have one second to be sent.
 class channel {
  public:
   /// `send` refuses a larger message.
   static constexpr std::size_t message_bytes_max = 4U << 20U;
-  /// If more than this has arrived and was not received, the channel breaks.
+  /// The channel breaks if more than this many bytes have arrived and are still unread.
   static constexpr std::size_t unread_bytes_max = 64U << 20U;
-  /// `send` refuses messages while more than this waits to leave.
+  /// `send` refuses messages while more than this many bytes are waiting to be sent.
   static constexpr std::size_t unsent_bytes_max = 32U << 20U;
 
   channel() = default;
@@ -31,7 +31,7 @@ class channel {
   /// Errors: invalid_argument – the message is too large; resource_exhausted – more than
   /// `unsent_bytes_max` wait, and nothing was sent; others – why the channel is broken.
   [[nodiscard]] virtual absl::Status send(std::string_view message) = 0;
-  /// The next message. A call that is cancelled loses none. Errors: why the channel is broken.
+  /// Returns the next message. Cancelling the call loses no message. Errors: why the channel broke.
   [[nodiscard]] virtual future<std::string> receive() = 0;
 };
 

@@ -109,7 +109,7 @@ class channel_table::handler final : public net::connection_handler {
     table_.calls_.soon([this, id] { table_.on_opened(id, listener_.lock()); });
   }
   void received(net::connection_id id, std::vector<net::frame> frames) override {
-    // Not in the closure, which would then need memory of its own.
+    // The frames are queued outside the closure, which would otherwise need an allocation.
     table_.arrived_.push_back(std::move(frames));
     table_.calls_.soon([this, id] { table_.on_frames(id); });
   }

@@ -25,9 +25,9 @@ class channel_table : public std::enable_shared_from_this<channel_table> {
 
   [[nodiscard]] absl::StatusOr<std::shared_ptr<channel_listener>> listen(std::string_view address);
   [[nodiscard]] future<std::shared_ptr<channel>> connect(std::string_view address);
-  /// Some messages have not left yet, also of channels that are closed.
+  /// Whether any messages are still unsent, including those of closed channels.
   [[nodiscard]] bool is_sending() const;
-  /// The transport is not used any more.
+  /// Stops using the transport.
   void detach() { network_ = nullptr; }
 
  private:

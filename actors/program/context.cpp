@@ -66,7 +66,8 @@ future<void> context::after(std::chrono::nanoseconds duration) {
     const bool is_early = stopping() != was_stopping;
     passed.set(is_early ? absl::CancelledError("a stop was requested") : absl::OkStatus());
   });
-  passed.get_future().then([forget](const absl::Status&) { forget(); });  // it may be cancelled
+  // The timer may be cancelled.
+  passed.get_future().then([forget](const absl::Status&) { forget(); });
   return passed.get_future();
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What a program is given. `atomix::run` runs a program for real, and
+/// \file The environment of a user's program. `atomix::run` runs a program for real, and
 /// `testing::experiment::nodes` runs the same function in the simulator.
 #pragma once
 
@@ -32,9 +32,9 @@ class actor_system;
 
 namespace atomix {
 
-/// The world of one process. Tasks, callbacks and actors of the program all run on one thread,
-/// which also keeps the session alive: they need no locks, and must not block. Use the context on
-/// that thread only.
+/// The clock, network, files and session of one process. Tasks, callbacks and actors of the program
+/// all run on one thread, which also keeps the session alive: they need no locks, and must not
+/// block. Use the context on that thread only.
 class context {
  public:
   context() = default;
@@ -49,7 +49,8 @@ class context {
   /// The nodes of that role, in the same order on every node.
   [[nodiscard]] virtual std::vector<node_address> hosts(std::string_view role);
 
-  /// A handle, as `client::get`. After an outage it goes on in the next session.
+  /// Returns a handle, as `client::get` does. After an outage the handle continues in the next
+  /// session.
   template <class Handle>
   [[nodiscard]] Handle get(const std::string& resource) const {
     return Handle{session(), resource};
@@ -59,11 +60,12 @@ class context {
 
   /// The time since the start of this process, by its own monotonic clock.
   [[nodiscard]] virtual std::chrono::nanoseconds now() const = 0;
-  /// Ready after `duration`; with cancelled if a stop is requested meanwhile.
+  /// Returns a future that is ready after `duration`. It fails with cancelled if a stop is
+  /// requested first.
   [[nodiscard]] future<void> after(std::chrono::nanoseconds duration);
-  /// Waits for `after`.
+  /// Suspends the calling task until `after(duration)` is ready.
   task<> sleep(std::chrono::nanoseconds duration);
-  /// `call`, which is cancelled after `patience`, or if a stop is requested meanwhile: see
+  /// Returns `call`, and cancels it after `patience` or when a stop is requested: see
   /// `future::cancel`.
   template <class T>
   [[nodiscard]] future<T> within(std::chrono::nanoseconds patience, future<T> call) {
@@ -73,7 +75,7 @@ class context {
     call.then([forget](const auto&) { forget(); });
     return call;
   }
-  /// `after` for a coarser unit, whose longest duration means for ever.
+  /// `after` for coarser units than nanoseconds. The unit's maximum duration means forever.
   template <std::integral Count, class Unit>
     requires(Unit::den < std::nano::den && std::nano::den % Unit::den == 0)
   [[nodiscard]] future<void> after(std::chrono::duration<Count, Unit> duration) {
@@ -92,27 +94,28 @@ class context {
     return within(saturated(patience), std::move(call));
   }
 
-  /// Runs `work` beside the caller, until its end or that of the program. The result is ready at
-  /// its end. An exception that leaves it ends the program.
+  /// Runs `work` concurrently with the caller, until it or the program ends. The future is ready
+  /// when `work` ends. An uncaught exception in `work` ends the program.
   virtual future<void> spawn(task<> work) = 0;
-  /// The same for a lambda, whose captures then live as long as its task.
+  /// `spawn` for a lambda, whose captures then live as long as its task.
   future<void> spawn(std::function<task<>()> work);
-  /// The same for a task with a result. Cancelling the future cancels what the task waits for, and
+  /// `spawn` for a task with a result. Cancelling the future cancels what the task waits for, and
   /// destroys the task.
   template <class T>
   future_of_task<T> spawn(task<T> work) {
     return run_revocably(std::move(work));
   }
-  /// Runs `work` for at most `patience`, or until a stop is requested. Then what it waits for is
-  /// cancelled, it is destroyed, and the result is cancelled. What it has done so far stays.
+  /// Runs `work` for at most `patience`, or until a stop is requested. Then the future that `work`
+  /// awaits is cancelled, `work` is destroyed, and the result fails with cancelled. Nothing is
+  /// rolled back.
   template <class T, std::integral Count, class Unit>
   [[nodiscard]] future_of_task<T> within(
       std::chrono::duration<Count, Unit> patience, task<T> work) {
     return within(saturated(patience), run_revocably(std::move(work)));
   }
 
-  /// Calls `act` once, after `delay`. A stop request does not change that. An exception that
-  /// leaves this or one of the following callbacks ends the program.
+  /// Calls `act` once after `delay`, even if a stop is requested. An uncaught exception in this
+  /// callback, or in any of those below, ends the program.
   template <std::integral Count, class Unit>
   callback_handle call_after(std::chrono::duration<Count, Unit> delay, std::function<void()> act) {
     return callback_handle{at_time(saturated(delay), std::move(act))};
@@ -133,7 +136,7 @@ class context {
   callback_handle on_datagram(
       std::shared_ptr<datagram_socket> at, std::function<void(datagram)> act);
 
-  /// From the seed in the simulator, from the operating system otherwise. Not for secrets.
+  /// A random generator, seeded by the simulator or by the operating system. Not for secrets.
   [[nodiscard]] virtual prng& random() = 0;
 
   /// Ready when the program should return: after SIGINT, SIGTERM or `request_stop`.
@@ -144,7 +147,7 @@ class context {
   /// cancelled.
   virtual void request_stop() = 0;
 
-  /// Writes one line. Tests see it: `testing::experiment::log_invariant`.
+  /// Writes one line to the log. Tests can check it: see `testing::experiment::log_invariant`.
   virtual void log(std::string_view line) = 0;
   /// Unless `holds`, the program ends with an error at its next wait, and a test fails. `claim` is
   /// a short text that does not vary; `detail` says what was seen.
@@ -157,15 +160,16 @@ class context {
   /// Gives this node a tag, such as "primary", or takes it away. Faults aim at tags, and reports
   /// show them. Tags end with the process.
   virtual void tag(std::string_view /*name*/, bool /*is_set*/ = true) {}
-  /// Records the start of a call for the model of `object`, in the model's words: "write", 7. See
-  /// `testing::experiment::linearizable` and `run_options::history`.
+  /// Records the start of a call for the model of `object`, in the model's terms, such as "write",
+  /// 7. See `testing::experiment::linearizable` and `run_options::history`.
   [[nodiscard]] virtual observed call(
       std::string_view object, const std::string& f, const checker::value& argument = {});
 
-  /// For the files of this process. It is created when it is first used.
+  /// The directory for the files of this process. It is created on first use.
   [[nodiscard]] virtual const std::string& directory() const = 0;
-  /// Runs `work` on a helper thread, after all earlier work. It may block, and must not touch what
-  /// the program uses meanwhile. Errors: those of `work`; failed_precondition – no directory.
+  /// Runs `work` on a helper thread, after all earlier work. `work` may block, and must not touch
+  /// what the program uses meanwhile.
+  /// Errors: those of `work`; failed_precondition – no directory.
   [[nodiscard]] virtual future<void> with_files(
       std::function<absl::Status(raft::file_system&)> work) = 0;
   /// File calls that block the program's thread. Paths begin with `directory`. In the simulator
@@ -181,7 +185,9 @@ class context {
   /// Errors: invalid_argument – no address of this machine; already_exists – the port is in use.
   [[nodiscard]] virtual absl::StatusOr<std::shared_ptr<channel_listener>> listen(
       std::string_view address) = 0;
-  /// Errors: invalid_argument – no address; unavailable, deadline_exceeded – no connection.
+  /// Opens a channel to "host:port".
+  /// Errors: invalid_argument – a malformed address; unavailable, deadline_exceeded – no
+  ///         connection.
   [[nodiscard]] virtual future<std::shared_ptr<channel>> connect(std::string_view address) = 0;
   /// Opens a socket for datagrams at "host:port". Errors: as `listen`.
   [[nodiscard]] virtual absl::StatusOr<std::shared_ptr<datagram_socket>> open_datagrams(
@@ -204,13 +210,13 @@ class context {
     if (std::cmp_greater(time.count(), longest.count())) return longest;
     return std::max<wide>(time, wide::zero());
   }
-  /// Calls `act` when `after(duration)` would be ready. The result takes that back.
+  /// Calls `act` when `after(duration)` would be ready. Returns a function that cancels the timer.
   virtual std::function<void()> at_timeout(
       std::chrono::nanoseconds duration, std::function<void()> act) = 0;
   /// As `at_timeout`, but a stop request does not end the wait.
   virtual std::function<void()> at_time(
       std::chrono::nanoseconds duration, std::function<void()> act);
-  /// As `spawn`. The result withdraws and destroys the task.
+  /// As `spawn`. Returns a function that cancels and destroys the task.
   virtual std::function<void()> spawn_revocable(task<> work);
   callback_handle repeat(std::chrono::nanoseconds period, std::function<void()> act);
   template <class Source, class T>

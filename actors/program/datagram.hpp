@@ -12,7 +12,7 @@ namespace atomix {
 
 /// A datagram that has arrived.
 struct datagram {
-  std::string from;   ///< "host:port", for the answer. The host may be a number in place of a name
+  std::string from;   ///< the sender's "host:port", for replies; the host may be an IP address
   std::string bytes;  ///< as they were sent
 };
 
@@ -21,7 +21,7 @@ class datagram_socket {
  public:
   /// `send` refuses a larger datagram.
   static constexpr std::size_t bytes_max = 65'507;
-  /// While more than this has arrived and was not received, further datagrams are lost.
+  /// Further datagrams are dropped while more than this many bytes are unread.
   static constexpr std::size_t unread_bytes_max = 1U << 20U;
 
   datagram_socket() = default;
@@ -34,7 +34,7 @@ class datagram_socket {
   /// Sends to "host:port", and does not wait. Ok does not mean that the datagram arrives.
   /// Errors: invalid_argument – `to` is no address, or `bytes` is too large.
   [[nodiscard]] virtual absl::Status send(std::string_view to, std::string_view bytes) = 0;
-  /// The next datagram. A call that is cancelled loses none.
+  /// Returns the next datagram. Cancelling the call loses no datagram.
   [[nodiscard]] virtual future<datagram> receive() = 0;
 };
 

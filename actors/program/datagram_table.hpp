@@ -12,7 +12,7 @@
 
 namespace atomix::actors {
 
-/// Sockets may outlive it.
+/// Its sockets may outlive the table.
 class datagram_table {
  public:
   datagram_table(net::datagram_transport& network, scheduled_calls& calls)
@@ -22,7 +22,7 @@ class datagram_table {
   ~datagram_table() { detach(); }
 
   [[nodiscard]] absl::StatusOr<std::shared_ptr<datagram_socket>> open(std::string_view address);
-  /// Closes all ports. The transport is not used any more.
+  /// Closes all ports, and stops using the transport.
   void detach();
 
  private:

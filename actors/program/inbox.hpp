@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Things that have arrived, or else the calls that wait for them.
+/// \file A queue of arrived items, or of the calls that wait for one.
 #pragma once
 
 #include "resources/handle/future.hpp"
@@ -12,7 +12,7 @@ namespace atomix::actors {
 template <class T>
 class inbox {
  public:
-  /// False if a call has taken it.
+  /// Gives the item to a waiting call and returns false, or queues it and returns true.
   bool put(T&& arrived) {
     forget_cancelled();
     if (waiting_.empty()) {
@@ -30,7 +30,7 @@ class inbox {
     return waiting_.emplace_back().get_future();
   }
 
-  /// What has arrived can still be taken.
+  /// Fails all waiting calls. Items that have already arrived can still be taken.
   void close(const absl::Status& why) {
     end_.Update(why);
     for (const promise<T>& each : std::exchange(waiting_, {}))
@@ -38,7 +38,7 @@ class inbox {
   }
 
   [[nodiscard]] const std::deque<T>& unread() const { return unread_; }
-  /// Ok while it is open.
+  /// Why the inbox was closed; ok while it is open.
   [[nodiscard]] const absl::Status& end() const { return end_; }
 
  private:

@@ -25,7 +25,7 @@ class program_observer {
   virtual void on_tag(const std::string& /*tag*/, bool /*is_set*/) {}
   virtual void on_sometimes(std::string_view /*claim*/, bool /*holds*/) {}
   [[nodiscard]] virtual bool rarely(std::string_view /*name*/) { return false; }
-  /// The program has probably made a mistake, which is also in its log.
+  /// Reports a probable mistake of the program, which is also in its log.
   virtual void on_warning(const std::string& /*sentence*/) {}
 };
 

@@ -6,7 +6,7 @@
 ///     atomix::request(self, hits, [](auto& counter) { return counter.add_and_get(2); })
 ///         .then([](const absl::StatusOr<std::int64_t>& sum) { ... });
 ///
-/// It works in the actor system of a `context`, and in any other one of this process.
+/// This works in the actor system of a `context`, and in any other one of this process.
 #pragma once
 
 #ifdef ATOMIX_OWN_CAF
@@ -87,7 +87,7 @@ future<T> reply_for(T returned, const caf::strong_actor_ptr& /*caller*/) {
   return ready_future<T>(std::move(returned));
 }
 
-// A subscription, a worker or the like.
+// Keeps a subscription, a worker or the like alive until `caller` ends. The reply points to it.
 template <class T>
 future<std::shared_ptr<T>> reply_for(T returned, const caf::strong_actor_ptr& caller) {
   using kept = std::shared_ptr<T>;
@@ -102,7 +102,8 @@ future<std::shared_ptr<T>> reply_for(T returned, const caf::strong_actor_ptr& ca
   }
 }
 
-/// Gives a call up when its actor ends. Otherwise a lock or an element would go to nobody.
+/// Cancels a call when the calling actor ends. Otherwise a lock or an element would be granted to a
+/// dead actor.
 class cancel_at_exit final : public caf::attachable {
  public:
   template <class T>
@@ -147,7 +148,8 @@ template <class Handle>
 }
 
 /// Sends `call`, a function of the handle, as a request of `self`. Go on with CAF's `then` or
-/// `await`. `call` runs later, so it captures by value. The type of the reply follows from its own:
+/// `await`. `call` runs later, so it captures by value. The type of the reply follows from the
+/// return type of `call`:
 ///
 /// - `future<T>`, or a plain `T`: `absl::StatusOr<T>`; for `future<void>`, `absl::Status`.
 /// - A subscription, a worker or the like: `absl::StatusOr<std::shared_ptr<T>>`, when it is ready.
@@ -169,7 +171,7 @@ auto request(
   }
   const auto run = [call, steps](
                        const Handle& h, const caf::strong_actor_ptr& to, caf::message_id id) {
-    // Not by a response promise: that may only be used by its actor's thread.
+    // A response promise cannot be used here, because only its actor's thread may use it.
     const auto answer = [to, id](reply result) {
       to->enqueue(nullptr, id, caf::make_message(std::move(result)), nullptr);
     };
@@ -219,7 +221,7 @@ template <class Tag = void>
   };
 }
 
-/// For the error of a request. Certainty: unknown.
+/// Converts the CAF error of a request to a status. Certainty: unknown.
 [[nodiscard]] inline absl::Status status_of(const caf::error& error) {
   if (error == caf::sec::request_timeout)
     return unknown_outcome(absl::DeadlineExceededError("the request has timed out"));

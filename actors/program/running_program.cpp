@@ -146,11 +146,11 @@ void running_program::remove_task(std::uint64_t number) {
   if (has_result_) return;
   const auto ended = tasks_.extract(number);
   if (ended.empty()) return;
-  ended.mapped().work.withdraw();  // a task that has revoked itself may wait again by now
+  ended.mapped().work.withdraw();  // a task that has revoked itself may be waiting again by now
   ended.mapped().done.set(absl::OkStatus());
 }
 
-// The newest first: a task may refer to variables of the one that spawned it.
+// Destroys the newest task first, because a task may refer to variables of the one that spawned it.
 void running_program::destroy_tasks() {
   while (!tasks_.empty())
     static_cast<void>(tasks_.extract(std::prev(tasks_.end())));
@@ -265,7 +265,7 @@ future<void> running_program::with_files(std::function<absl::Status(raft::file_s
   return done;
 }
 
-// At once: tasks may refer to variables of the main function.
+// Halts all tasks at once, because they may refer to variables of the main function.
 void running_program::halt_tasks() {
   has_result_ = true;
   for (auto& [number, each] : tasks_)
@@ -287,7 +287,7 @@ void running_program::close_session() {
   setup_.session->close([this] { end_once_sent(); });
 }
 
-// The transport does not say when it has written everything.
+// Polls, because the transport does not report when it has written everything.
 void running_program::end_once_sent() {
   if (!channels_->is_sending()) return end();
   calls_->after(std::chrono::milliseconds{5}, [this] { end_once_sent(); });

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file One life of a user's program. The same class runs it in production and in the simulator.
+/// \file One execution of a user's program, from start to exit. The same class runs it in
+/// production and in the simulator.
 ///
 ///   running --returns, throws, or ignores a stop request--> closing its session --> ended
 #pragma once
@@ -25,7 +26,7 @@ struct broken_claim {
   std::string claim;
   std::string detail;
 };
-/// The claim for which a program was ended with `result`.
+/// Returns the broken claim that `result` carries, if the program was ended for one.
 [[nodiscard]] std::optional<broken_claim> broken_claim_in(const absl::Status& result);
 
 struct program_setup {
@@ -37,11 +38,11 @@ struct program_setup {
   std::function<void(std::string_view line)> log;
   // Neither of these may destroy the program.
   std::function<void(const absl::Status&)> on_result;
-  std::function<void()> on_end;  ///< later, when the session is closed
+  std::function<void()> on_end;  ///< called later, when the session is closed
   node_address self = {};
   std::shared_ptr<const std::vector<node_address>> hosts = {};  ///< null: none
   std::shared_ptr<program_observer> observer = std::make_shared<program_observer>();
-  net::datagram_transport* datagrams = nullptr;  ///< needed; it outlives the program's last call
+  net::datagram_transport* datagrams = nullptr;  ///< required; outlives the program's last call
   raft::file_system* blocking_files = nullptr;   ///< null: those of the world
   std::unique_ptr<loop_alarm> alarm = {};        ///< null: `make_actor_alarm`
 };
@@ -89,12 +90,12 @@ class running_program final : public context {
   }
   [[nodiscard]] caf::actor_system& actor_system() override { return system_; }
 
-  /// Ends it in order, wherever it waits. Only the first result counts.
+  /// Ends the program in an orderly way, wherever it waits. Only the first result counts.
   void finish(const absl::Status& result);
-  /// The process has died in the middle of its code. That code runs on to its next wait, and sees
-  /// no errors, but nothing that it reports counts. Nothing else is called.
+  /// Call this when the process has died in the middle of its code. That code runs on to its next
+  /// wait and sees no errors, but all that it reports is ignored. Nothing else is called.
   void mute();
-  /// The process is dead: its destructors log nothing and write nothing.
+  /// Marks the process as dead, so that its destructors log nothing and write nothing.
   void kill();
 
  private:
@@ -129,7 +130,7 @@ class running_program final : public context {
   const program_function main_;
   prng random_;
   const std::shared_ptr<scheduled_calls>
-      calls_;  // what may outlive the program refers weakly to it
+      calls_;  // objects that may outlive the program hold it weakly
   const std::chrono::nanoseconds started_ = calls_->now();
   std::shared_ptr<channel_table> channels_;
   datagram_table sockets_;
@@ -138,7 +139,7 @@ class running_program final : public context {
   bool is_stopping_ = false;
   std::vector<promise<void>> stop_waiters_;
   std::deque<promise<void>> file_jobs_;
-  bool has_directory_ = false;  // of the helper thread
+  bool has_directory_ = false;  // used only by the helper thread
   bool has_blocking_directory_ = false;
   bool has_result_ = false;
   bool is_dead_ = false;

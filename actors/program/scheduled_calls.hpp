@@ -14,7 +14,7 @@
 
 namespace atomix::actors {
 
-/// Calls that are due at one moment keep their order. Destroying it takes all of them back.
+/// Calls that are due at one moment keep their order. Destroying this object cancels all of them.
 /// No function is called from within the call that schedules it.
 class scheduled_calls {
  public:
@@ -27,17 +27,18 @@ class scheduled_calls {
   ~scheduled_calls() = default;
 
   [[nodiscard]] duration now() const { return alarm_->now(); }
-  /// For what comes from outside the program. No time needs to pass, so a call that is made this
-  /// way must not schedule itself again.
+  /// Schedules a call for an event from outside the program. No time needs to pass, so a call that
+  /// is made this way must not schedule itself again.
   void soon(std::function<void()> call);
-  /// Even without a wait, some time passes, and sockets have their turn first.
+  /// Schedules a call after `wait`. Even if that is zero, some time passes, and sockets have their
+  /// turn first.
   ticket after(duration wait, std::function<void()> call);
   /// As `after`, but `end_timeouts` calls it early.
   ticket timeout(duration wait, std::function<void()> call);
   void cancel(const ticket& which) { timed_.erase(which); }
   /// Calls all timeouts now, except those that are added meanwhile.
   void end_timeouts();
-  /// Nothing is called any more.
+  /// Suppresses all further calls.
   void stop() { is_stopped_ = true; }
 
  private:
@@ -52,7 +53,7 @@ class scheduled_calls {
 
   std::unique_ptr<loop_alarm> alarm_;
   std::vector<std::function<void()>> soon_;
-  std::vector<std::function<void()>> running_;  // a member, so that its memory is used again
+  std::vector<std::function<void()>> running_;  // a member, so that its memory is reused
   std::map<ticket, timed_call> timed_;
   std::uint64_t count_ = 0;
   bool is_ringing_ = false;

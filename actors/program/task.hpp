@@ -25,9 +25,9 @@ struct pending_wait {
   void (*cancel)(const void* source) = nullptr;
 };
 
-/// Whether the frame is still there, for those who would resume it.
+/// Records whether a coroutine frame still exists, for the callbacks that would resume it.
 struct frame_life {
-  std::coroutine_handle<> frame;  // null: gone, or halted
+  std::coroutine_handle<> frame;  // null: destroyed or halted
   std::shared_ptr<const frame_life> caller;
   mutable pending_wait wait;  // in the outermost frame only
 
@@ -76,7 +76,7 @@ struct promise_base {
         std::coroutine_handle<Promise> ended) const noexcept {
       promise_base& p = ended.promise();
       if (p.awaiting) return p.awaiting;
-      // Moved out first: what hears of the end may let go of the task.
+      // Moved out first, because the callback may destroy the task.
       if (const auto tell = std::exchange(p.done, nullptr)) tell(p.failure);
       return std::noop_coroutine();
     }
@@ -158,8 +158,8 @@ class [[nodiscard]] task {
   /// For `co_await`. Always false, because a task starts only when it is awaited.
   [[nodiscard]] bool await_ready() const { return false; }
   /// For `co_await`. Starts the task; false if it has ended without waiting.
-  // Not by returning `frame_`: without optimisation that is no tail call, and a loop over tasks
-  // that end at once would overflow the stack.
+  // It does not use symmetric transfer (returning `frame_`): without optimisation that is no tail
+  // call, and a loop over tasks that end at once would overflow the stack.
   [[nodiscard]] bool await_suspend(std::coroutine_handle<> waiting) const {
     frame_.resume();
     if (frame_.done()) return false;
@@ -172,15 +172,15 @@ class [[nodiscard]] task {
     return frame_.promise().take();
   }
 
-  /// Begins the outermost one; `done` hears of its end, with what it threw if it threw.
+  /// Starts the outermost task. `done` is called when it ends, with its exception if it threw.
   void start(std::function<void(std::exception_ptr)> done) {
     coroutines::promise_base& promise = frame_.promise();
     promise.done = std::move(done);
     frame_.resume();
   }
-  /// What it returned. Requires: it is done and has not thrown.
+  /// Returns the task's result. Requires: the task has ended without an exception.
   [[nodiscard]] T result() const { return frame_.promise().take(); }
-  /// Neither it nor a task that it awaits is resumed any more. Its variables stay.
+  /// Keeps this task, and any task that it awaits, from being resumed. Its variables stay alive.
   void halt() {
     if (frame_) frame_.promise().life->frame = nullptr;
   }

@@ -32,7 +32,7 @@ absl::Status check_command(
     const log::Command& c,
     const resources::machine_registry& machines) {
   const bool deletes = c.operation().empty();
-  // Even while there are no rules: the first one may be in flight.
+  // This applies even while there are no rules, because the first one may be in flight.
   if (c.type() == system_name && (deletes || c.resource() != system_name))
     return denial(principal, "may neither delete the rules nor create others");
   if (!guard.rules.are_on()) return absl::OkStatus();

@@ -25,17 +25,18 @@ struct request_origin {
   bool may_name_callers = false;
 };
 
-/// The applier sends a new one when the rules or the term change.
+/// The access rules as a gateway knows them. The applier sends a new copy when the rules or the
+/// term change.
 struct access_guard {
   resources::access::rules rules;
   std::map<session_id, std::string> owners;  ///< principals of sessions; on the leader only
-  /// Of the last applied entry. None: the log is not applied as far as it was before the start,
-  /// so there may be rules that are not known here.
+  /// The term of the last applied entry. None: the log is not yet applied as far as before the
+  /// restart, so some rules may be missing here.
   term_t term;
-  bool checks_events = true;  ///< false: the applier has done that, in log order
+  bool checks_events = true;  ///< false: the applier has already checked events, in log order
 
   [[nodiscard]] bool owns(const request_origin& from) const;
-  /// Errors of all three: permission_denied.
+  /// These three checks fail with permission_denied.
   [[nodiscard]] absl::Status check_opening(const std::string& principal) const;
   /// `resource` is null if only the session is to be checked.
   [[nodiscard]] absl::Status check_query(
@@ -43,7 +44,7 @@ struct access_guard {
   [[nodiscard]] absl::Status check_administrator(const std::string& principal) const;
 
   enum class verdict : std::uint8_t { allowed, denied, forged };
-  /// Reads the log entry of a command. One that is denied is replaced by a refusal, which takes its
+  /// Reads the log entry of a command. A denied command is replaced by a refusal, which takes its
   /// sequence number: the session goes on, and a retry gets the answer of the first attempt.
   /// `signs`: the server requires TLS, and vouches for the caller in changes of rules.
   [[nodiscard]] verdict authorize(
@@ -55,7 +56,8 @@ struct access_guard {
 
 /// Whether the log entry is a keep-alive or closing of this session, and nothing else.
 [[nodiscard]] bool only_maintains(session_id session, const std::string& entry);
-/// The log entry that opens a session with `token`, and with the timeout that `entry` asks for.
+/// Returns the log entry that opens a session with `token`, and with the timeout that `entry` asks
+/// for.
 [[nodiscard]] std::string opening_with(const std::string& token, const std::string& entry);
 
 }  // namespace atomix::actors

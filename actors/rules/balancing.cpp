@@ -10,7 +10,7 @@
 namespace atomix::actors {
 namespace {
 
-/// The voters, or the spares of one kind.
+/// Ranks the voters, or the spares of one kind, by fitness.
 class fitness_ranking {
  public:
   fitness_ranking(
@@ -26,7 +26,7 @@ class fitness_ranking {
     return static_cast<std::size_t>(
         std::distance(all_.lower_bound({state, node_id{}}), all_.end()));
   }
-  // These two require that there is one.
+  // These two require that the ranking is not empty.
   [[nodiscard]] node_id worst() const { return all_.begin()->second; }
   [[nodiscard]] node_id best() const { return all_.rbegin()->second; }
 

@@ -19,7 +19,7 @@ struct balance_goal {
   friend bool operator==(const balance_goal&, const balance_goal&) = default;
 };
 
-/// As the leader sees a member, from worst to best.
+/// The condition of a member as the leader sees it, from worst to best.
 enum class fitness : std::uint8_t {
   gone,  ///< silent or without new entries for too long, stopping, or to be removed
   silent,
@@ -28,9 +28,10 @@ enum class fitness : std::uint8_t {
   leading,
 };
 
-/// The next configuration; none if nothing needs to be done, or can be. A voter loses its vote only
-/// to a passive member that has caught up, or because there are too many.
-/// Requires: `c` is not joint, and `members` has its voters. Spares that it lacks are left alone.
+/// Returns the next configuration, or nothing if no change is needed or possible. A voter loses its
+/// vote only to a passive member that has caught up, or because there are too many.
+/// Requires: `c` is not joint, and `members` has its voters. Spares that are missing from `members`
+///           are left alone.
 [[nodiscard]] std::optional<raft::configuration> rebalance(
     raft::configuration c, const balance_goal& goal, const std::map<node_id, fitness>& members);
 

@@ -20,14 +20,14 @@ struct call_cost {
   call_kind kind = 0;
   std::chrono::nanoseconds each{0};
 };
-/// Each kind once.
+/// A list with at most one cost for each kind.
 using measured_costs = std::vector<call_cost>;
-/// Adds `cost`, or raises that of its kind to it.
+/// Adds `cost` to `all`. If its kind is already there, keeps the higher cost.
 void note_cost(measured_costs& all, call_cost cost);
 
 class call_costs {
  public:
-  /// None if it was not measured lately: resources grow.
+  /// Returns the cost of a kind. Old measurements are ignored, because resources grow.
   [[nodiscard]] std::optional<std::chrono::nanoseconds> of(
       call_kind kind, std::uint64_t now_ms) const;
   void record(call_cost cost, std::uint64_t now_ms);

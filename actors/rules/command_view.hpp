@@ -15,7 +15,7 @@ class Command;  // NOLINT(readability-identifier-naming)
 
 namespace atomix::actors {
 
-/// The fields of `log::Command`. Names are valid as long as what they were read from.
+/// The fields of `log::Command`. Names are valid as long as the bytes that they were read from.
 struct command_view {
   session_id session;
   std::uint64_t sequence = 0;
@@ -26,8 +26,8 @@ struct command_view {
   std::uint64_t events_seen = 0;
   std::string_view caller = {};
 
-  /// None unless `entry` is a command in its shortest encoding. Protobuf decides what all other
-  /// bytes mean, so that every release reads a log alike.
+  /// Returns nothing unless `entry` is a command in its shortest encoding. Protobuf decides what
+  /// all other bytes mean, so that every release reads a log alike.
   [[nodiscard]] static std::optional<command_view> in(const shared_bytes& entry);
   [[nodiscard]] static command_view of(const log::Command& parsed);
   friend bool operator==(const command_view&, const command_view&) = default;

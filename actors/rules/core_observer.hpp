@@ -19,7 +19,7 @@ namespace atomix::actors {
 /// The state machine of a node at one index.
 struct applied_state {
   index_t index;
-  std::uint64_t hash = 0;       ///< of everything that replicas must agree on
+  std::uint64_t hash = 0;       ///< of all state that replicas must agree on
   std::uint64_t resources = 0;  ///< of the machines alone: the sum of `share_of_hash`
   std::size_t sessions = 0;     ///< live sessions
 };
@@ -39,21 +39,22 @@ class core_observer {
   core_observer(const core_observer&) = delete;
   core_observer& operator=(const core_observer&) = delete;
   virtual ~core_observer() = default;
-  /// Before its first step: what it was recovered from.
+  /// Called before the core's first step, with the state that it recovered.
   virtual void started(const raft::status& /*now*/) {}
   virtual void stepped(
       const raft::core& after, const raft::input& in, const raft::effects& out) = 0;
-  /// Everything up to `now.index` was applied.
+  /// Called when everything up to `now.index` is applied.
   virtual void applied(node_id node, const applied_state& now) = 0;
-  /// The same, with the resources by number.
+  /// Like `applied`, with all resources in order of number.
   virtual void applied_to(
       node_id node, const applied_state& now, const std::vector<applied_resource>& /*all*/) {
     applied(node, now);
   }
-  /// The simulator lets time pass for these two. The second may come on the thread of the machines.
+  /// The simulator lets time pass for these two. `applied_tasks` may be called on the machine
+  /// thread.
   virtual void answered_query() {}
   virtual void applied_tasks(std::size_t /*count*/) {}
-  /// The state that follows is that of a snapshot.
+  /// Called when the node has replaced its state with a snapshot.
   virtual void loaded_snapshot(node_id /*node*/, index_t /*index*/) {}
   /// The node has compared its state with that of another member, and reports this difference.
   virtual void found_difference(node_id /*node*/, const std::string& /*text*/) {}

@@ -19,7 +19,7 @@ class machine_registry;
 
 namespace atomix::actors {
 
-// How members talk to each other. The log does not name these.
+// Features of the protocol between members. The log does not record these.
 inline constexpr const char* feature_takes_over = "takes over leadership";
 inline constexpr const char* feature_compares = "compares states";
 inline constexpr const char* feature_reports_room = "reports room";
@@ -35,7 +35,7 @@ inline constexpr const char* feature_balance_goal = "goal of balancing";
 
 /// Types of resources are features, too.
 [[nodiscard]] std::string feature_of_type(const std::string& type);
-/// And so are their versions. Version 0 is the type itself.
+/// The versions of types are features too. Version 0 is the type itself.
 [[nodiscard]] std::string feature_of_version(
     const std::string& type, resources::type_version version);
 [[nodiscard]] bool is_type_feature(const std::string& feature);
@@ -43,7 +43,7 @@ inline constexpr const char* feature_balance_goal = "goal of balancing";
 
 /// All features of this program with these types.
 [[nodiscard]] std::set<std::string> features_of(const resources::machine_registry& machines);
-/// Without those that the log does not name.
+/// Returns `features` without those that the log does not record.
 [[nodiscard]] std::set<std::string> logged_features(std::set<std::string> features);
 
 [[nodiscard]] bool is_on(const raft::configuration& c, const std::string& feature);

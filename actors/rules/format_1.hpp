@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file All that is different with a log of format 1 (docs/log_format.md). Such a log names no
-/// cluster, members or features, and the number of a member is derived from its name.
+/// \file The special cases for a log of format 1 (docs/log_format.md). Such a log names no cluster,
+/// members or features, and the id of a member is derived from its name.
 #pragma once
 
 #include "actors/rules/membership_setup.hpp"
@@ -12,11 +12,11 @@
 
 namespace atomix::actors::format_1 {
 
-/// Also true of an empty log, which has no format yet.
+/// Whether the log is of format 1. Also true of an empty log, which has no format yet.
 [[nodiscard]] inline bool is_in_use(const raft::configuration& c) {
   return c.cluster.empty();
 }
-/// Also true of a node that is no member.
+/// Whether the sender's log is of format 1. Also true of a node that is not a member.
 [[nodiscard]] inline bool is_in_use(const peer_hello& hello) {
   return hello.cluster.empty();
 }
@@ -29,20 +29,22 @@ namespace atomix::actors::format_1 {
   return hello.uuid.empty();
 }
 
-/// Why a caller with an old program, which means the member `to`, is refused; null if it is not.
+/// Returns why a caller with an old program, which dialled the member `to`, is refused; null if it
+/// is accepted.
 [[nodiscard]] const char* refusal_of_old_program(
     const peer_hello& mine, node_id to, bool is_listed);
 
 /// Adds the members to `c`, the first configuration of format 2, as they describe themselves. Keeps
-/// the features that all of them have, except for versions of types. None if one has an old
-/// program, or is absent and needed.
+/// the features that all of them have, except for versions of types. Returns nothing if a member
+/// has an old program, or is absent and needed.
 [[nodiscard]] std::optional<raft::configuration> begin_format_2(
     raft::configuration c,
     const membership_setup& own,
     const std::map<node_id, peer_hello>& connected,
     absl::FunctionRef<bool(const std::string& name)> may_be_absent);
 
-/// Whether the feature is on in such a log: the five first types are, and those of users.
+/// Whether the feature is on in a log of format 1. The five original types are, and so are users'
+/// types.
 [[nodiscard]] bool has(const std::string& feature);
 
 }  // namespace atomix::actors::format_1

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Whether rules by key admit a call that the rules for its resource do not.
+/// \file Decides whether per-key rules admit a call that the rules for its resource do not.
 #pragma once
 
 #include "resources/access/machine.hpp"

@@ -11,7 +11,8 @@
 
 namespace atomix::actors {
 
-/// A voter and the learner that replaces it may have the same name.
+/// Returns the members with this name. A voter and the learner that replaces it may have the same
+/// name.
 [[nodiscard]] inline std::set<node_id> members_called(
     const raft::configuration& c, const std::string& name) {
   std::set<node_id> found;
@@ -20,7 +21,7 @@ namespace atomix::actors {
   return found;
 }
 
-/// "n1, n2, n3"
+/// Returns the members' names, as in "n1, n2, n3".
 [[nodiscard]] inline std::string names_of(const raft::configuration& c) {
   std::set<std::string> names;
   for (const auto& [id, facts] : c.members)
@@ -34,7 +35,7 @@ namespace atomix::actors {
   return names_of(c);
 }
 
-/// A learner that was to replace it stays as an ordinary learner.
+/// Removes a member from `c`. A learner that was to replace it stays as an ordinary learner.
 inline void erase_member(raft::configuration& c, node_id id) {
   c.voters.erase(id);
   c.learners.erase(id);

@@ -19,10 +19,10 @@ namespace atomix::actors {
 enum class note : std::uint8_t {
   renewed,           ///< the UUID that the member uses instead of its directory's
   former_addresses,  ///< recorded addresses that may belong to the original of a copy
-  duplicate,         ///< the UUID of the cluster that this one was founded beside, by mistake
+  duplicate,         ///< the UUID of the real cluster, beside which this one was founded by mistake
   copy,              ///< the UUID of the cluster in which the original of this directory runs
-  reserve,           ///< the index of a committed configuration that has it as a reserve
-  wrong_state,       ///< how its state differs from that of a majority
+  reserve,           ///< the index of a committed configuration in which this member is a reserve
+  wrong_state,       ///< how this member's state differs from that of a majority
 };
 
 using note_values = std::set<std::string>;
@@ -34,11 +34,14 @@ class member_notes {
   member_notes(raft::file_system& files, std::string directory, std::string uuid);
 
   [[nodiscard]] std::string path_of(note which) const;
-  /// Blocks. Empty if there is no such note. Errors: data_loss – the file is damaged.
+  /// Reads a note, and blocks meanwhile. The result is empty if there is no such note.
+  /// Errors: data_loss – the file is damaged.
   [[nodiscard]] absl::StatusOr<note_values> read(note which) const;
-  /// Blocks. Ensures: all or nothing across a power cut. Requires: no line breaks in `values`.
+  /// Writes a note, and blocks meanwhile.
+  /// Ensures: the write is atomic across a power cut.
+  /// Requires: no line breaks in `values`.
   [[nodiscard]] absl::Status write(note which, const note_values& values) const;
-  /// The same, by `disk`. `done` runs on the actors' thread.
+  /// Like `write`, but on the disk worker. `done` runs on the actors' thread.
   void write_later(
       disk_worker& disk,
       note which,

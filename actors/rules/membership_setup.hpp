@@ -14,7 +14,7 @@
 
 namespace atomix::actors {
 
-/// A member by name. Its number is known from its hello, or from the log.
+/// A member by name. Its id is known from its hello, or from the log.
 struct known_member {
   node_id id;
   std::string name;
@@ -32,15 +32,15 @@ struct membership_setup {
   std::string address;
   std::set<std::string> features;               ///< of this program
   std::map<std::string, std::uint64_t> limits;  ///< for a new cluster
-  std::string new_cluster;                      ///< UUID for it
-  std::vector<known_member> listed;  ///< as the operator said; with numbers in a log of format 1
+  std::string new_cluster;                      ///< the UUID to use for a new cluster
+  std::vector<known_member> listed;  ///< the operator's list; has ids in a log of format 1
   bool joins = false;
-  bool may_found = true;  ///< a new cluster
+  bool may_found = true;  ///< whether it may found a new cluster
   std::string replaces;
-  /// Recorded in the log, and perhaps those of the cluster that this one is a copy of.
+  /// The addresses recorded in the log, which may belong to the cluster that this one is a copy of.
   std::set<std::string> former_addresses;
   std::uint64_t election_timeout_ms = 0;
-  member_kind kind = member_kind::active;  ///< that it asks for as a new member
+  member_kind kind = member_kind::active;  ///< the kind that it asks for as a new member
   balance_goal balance;
   std::uint64_t replace_after_ms = 0;
   bool is_in_memory = false;

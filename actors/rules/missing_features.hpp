@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What keeps a program from running a member of a cluster.
+/// \file Finds the features that a program lacks to run a member of a cluster.
 #pragma once
 
 #include "actors/rules/features.hpp"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What members say of themselves when they meet, and again whenever it changes.
+/// \file The hello that members send when they connect, and again whenever it changes.
 #pragma once
 
 #include "actors/rules/balancing.hpp"
@@ -19,16 +19,19 @@ class PeerHello;  // NOLINT(readability-identifier-naming)
 
 namespace atomix::actors {
 
-/// Of one that does not know itself to be a member.
+/// The part of a hello that a node sends while it does not know itself to be a member.
 struct newcomer {
-  std::set<std::string> expected;           ///< with whom it is to form a cluster, itself included
-  std::map<std::string, std::string> seen;  ///< newcomers that have greeted it, and itself: UUIDs
-  bool joins = false;                       ///< a cluster that exists
-  std::string replaces;                     ///< whose place it takes; empty: that of its own name
-  bool is_blank = true;                     ///< its log is empty
-  std::set<node_id> reached_by = {};       ///< that have dialled it; told with `feature_successors`
+  /// The servers with which it is to form a cluster, itself included.
+  std::set<std::string> expected;
+  /// UUIDs of itself and of the newcomers that greeted it.
+  std::map<std::string, std::string> seen;
+  bool joins = false;    ///< it wants to join an existing cluster
+  std::string replaces;  ///< the member that it replaces; empty: the one of its own name
+  bool is_blank = true;  ///< its log is empty
+  /// The nodes that have dialled it; sent with `feature_successors`.
+  std::set<node_id> reached_by = {};
   std::string log_of = {};                 ///< UUID of the cluster whose entries it holds
-  member_kind kind = member_kind::active;  ///< that it asks for
+  member_kind kind = member_kind::active;  ///< the kind that it asks for
   index_t reserve_at = {};                 ///< see `note::reserve`
   friend bool operator==(const newcomer&, const newcomer&) = default;
 };
@@ -37,8 +40,8 @@ struct peer_hello {
   node_id id;
   std::string name;
   std::string uuid;         ///< of its data directory; empty: an older program
-  std::string cluster;      ///< UUID; empty: a member of none, or of one with a log of format 1
-  bool is_certain = false;  ///< `cluster` cannot be undone, as far as it knows
+  std::string cluster;      ///< its cluster's UUID; empty: it has no cluster, or a log of format 1
+  bool is_certain = false;  ///< `cluster` is final, as far as the sender knows
   std::string address;
   std::set<std::string> features;
   index_t configured;  ///< the entry with the newest configuration in its log
@@ -51,7 +54,7 @@ struct peer_hello {
   friend bool operator==(const peer_hello&, const peer_hello&) = default;
 };
 
-/// All but whom it is for, and the cluster's name.
+/// Fills in all fields of `hello` except the recipient and the cluster's name.
 void write(const peer_hello& g, wire::PeerHello& hello);
 [[nodiscard]] peer_hello read_peer_hello(const wire::PeerHello& hello);
 

@@ -11,7 +11,7 @@ constexpr std::string_view before_reason = "unknown resource type '[refused: ";
 constexpr std::string_view full_disks = "the disks are full";
 constexpr std::string_view above_quota = "above the quota";
 
-// Empty unless the command was refused.
+// Returns the reason in the error of a refused command; empty for other errors.
 std::string_view reason_in(std::string_view error) {
   const std::size_t end = error.starts_with(before_reason) ? error.rfind(']') : std::string::npos;
   if (end == std::string::npos) return {};

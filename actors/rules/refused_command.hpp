@@ -16,18 +16,19 @@ class Command;  // NOLINT(readability-identifier-naming)
 
 namespace atomix::actors {
 
-/// All replicas will answer `command` with invalid_argument, and change nothing.
+/// Rewrites `command` so that all replicas answer it with invalid_argument, and change nothing.
 void refuse_command(log::Command& command, const std::string& reason);
 enum class lack_of_space : std::uint8_t { on_disks, in_quota };
-/// The same with a short entry, which drops the operation.
+/// Refuses `command` for lack of space. The operation is dropped, so that the entry is short.
 void refuse_command(log::Command& command, lack_of_space what);
-/// Cause and remedy.
+/// Returns the cause and the remedy as text.
 [[nodiscard]] std::string explain(lack_of_space what);
 /// Whether this is the type of a refused command.
 [[nodiscard]] bool is_refused_type(std::string_view type);
-/// The error of a reply as its client should see it: of a refused command only the reason.
+/// Returns the error text that the client should see. For a refused command that is only the
+/// reason.
 [[nodiscard]] std::string plain_error(std::string error);
-/// The same for its code.
+/// Returns the status code that the client should see, as `plain_error` does for the text.
 [[nodiscard]] absl::StatusCode plain_code(absl::StatusCode code, std::string_view error);
 
 }  // namespace atomix::actors

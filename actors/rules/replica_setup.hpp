@@ -28,15 +28,15 @@ struct member {
   net::address address;
 };
 
-/// The number of the data directory with this UUID; in a log of format 1 that of the member called
-/// so.
+/// Derives a node id from the UUID of a data directory; in a log of format 1, from the member's
+/// name.
 [[nodiscard]] node_id id_of(std::string_view text);
 
-/// One of version 4 (RFC 4122), from random numbers.
+/// Builds a version 4 UUID (RFC 4122) from two random numbers.
 [[nodiscard]] std::string uuid_of(std::uint64_t a, std::uint64_t b);
 
-/// What one client's connection may have without an answer: commands, and again queries. Clients of
-/// this library keep within half of it by themselves (`session_options`).
+/// Limits on the unanswered commands of one client connection, and separately on its queries. This
+/// library's clients stay within half of them (`session_options`).
 struct connection_limits {
   std::size_t calls_max = 131'072;
   std::size_t bytes_max = 128U << 20U;
@@ -45,34 +45,33 @@ struct connection_limits {
 struct replica_setup {
   std::string cluster = "atomix";  ///< nodes and clients of another cluster are refused
   std::string name;                ///< one of `members`
-  std::vector<member> members;     ///< to begin with; later the log says who they are
+  std::vector<member> members;     ///< the initial members; later the log decides
   std::vector<net::address> join;  ///< of members of a cluster that this one is to join
-  std::string replaces;            ///< whose place it takes there; empty: none but its own
-  std::string address;             ///< where others reach it; empty: as `members` say
-  bool no_new_cluster = false;     ///< see `replica_options`
-  net::address listen;             ///< where peers and clients connect
-  std::string directory;           ///< data directory
-  std::string uuid;                ///< for a new one; empty: drawn
+  std::string replaces;  ///< the member that it replaces there; empty: at most its former self
+  std::string address;   ///< where others reach it; empty: as `members` say
+  bool no_new_cluster = false;  ///< see `replica_options`
+  net::address listen;          ///< where peers and clients connect
+  std::string directory;        ///< data directory
+  std::string uuid;             ///< for a new data directory; empty: random
   std::uint64_t segment_bytes = 64U << 20U;
   raft::durability durability = raft::durability::disk;
   /// The types of resources this replica knows: the same on every member.
   resources::machine_registry registry = resources::builtin_machines();
   /// Features that this member does not tell others of, as if its program were an older one.
   std::set<std::string> withheld;
-  /// The same on every member, and for good: a log that was applied with others means something
-  /// else.
+  /// Must be the same on every member, and never change: with other limits the same log gives
+  /// another state.
   resources::session_limits sessions;
   connection_limits connection;
-  std::size_t frame_bytes_max = 1U
-                                << 20U;  ///< answers that are sent at once are cut into such parts
-  raft::options timing;                  ///< `self`, `initial` and `seed` are filled in
-  /// A snapshot is taken once the log has grown by so much, and by as much as the last one has.
+  std::size_t frame_bytes_max = 1U << 20U;  ///< a batch of answers is cut into frames of this size
+  raft::options timing;                     ///< `self`, `initial` and `seed` are filled in
+  /// A snapshot is taken once the log has grown by this much, and by the size of the last snapshot.
   std::uint64_t snapshot_bytes = 64U << 20U;
   std::size_t slice_bytes = 0;  ///< of a snapshot, encoded at once; 0: follows `snapshot_bytes`
   std::size_t part_bytes = 0;   ///< of a snapshot, in one frame; 0: follows `frame_bytes_max`
   std::optional<tls_mode> tls;  ///< of the transport; none: it has no TLS
   std::string shared_name;      ///< see `tls_options`
-  std::chrono::milliseconds slow_request{0};  ///< longer ones are logged; 0: none
+  std::chrono::milliseconds slow_request{0};  ///< longer requests are logged; 0: none
   /// How often a leader has the members compare a slice of their states.
   std::chrono::milliseconds compare_every{1'000};
   std::size_t compared_bytes = 256U << 10U;  ///< in one such slice
@@ -84,19 +83,20 @@ struct replica_setup {
   bool is_in_memory = false;
   bool machine_thread = false;
   std::string cluster_alias;  ///< a second name for `cluster`; empty: none
-  /// Told once why the replica cannot go on: failed_precondition – it was removed, or must not run;
-  /// unknown – an exception; others – its disk failed.
+  /// Called once with the reason why the replica cannot go on: failed_precondition – it was
+  /// removed, or must not run; unknown – an exception; others – its disk failed.
   std::function<void(const absl::Status& why)> on_failure;
 };
 
-/// What the outside may know at any time.
+/// The part of a replica's state that code outside the actors can read.
 struct replica_view {
   raft::status raft;
   index_t applied;
   std::vector<known_member> members;
-  std::map<node_id, std::string> names;  ///< of all that were heard of
-  std::set<std::string> heard;           ///< names of those that are connected
-  std::string missing;  ///< why there is no cluster or leader yet, if empty directories are why
+  std::map<node_id, std::string> names;  ///< the names of all nodes that it has heard of
+  std::set<std::string> heard;           ///< the names of the connected nodes
+  /// Why there is no cluster or leader yet, if empty directories are the cause.
+  std::string missing;
   bool directory_is_gone = false;
 };
 

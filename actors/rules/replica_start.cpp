@@ -34,12 +34,12 @@ std::string listed_address(const replica_setup& setup, const std::string& name) 
   return {};
 }
 
-/// Where others reach this member: as it was told, or as the log remembers.
+/// Returns where others reach this member: from its options, or else from the log.
 std::string address_of(const replica_setup& setup, const log_of_members& known, node_id self) {
   for (const std::string& address :
        {setup.address, listed_address(setup, setup.name), recorded_address(known, self)})
     if (!address.empty()) return address;
-  // A member with a new number keeps the address of its old one.
+  // A member with a new id keeps the address of its old one.
   const raft::configuration last = known.last.value_or(raft::configuration{});
   for (const auto& [id, facts] : last.members)
     if (facts.name == setup.name) return facts.address;
@@ -128,7 +128,7 @@ absl::Status check_no_duplicate(
     return permanent(absl::FailedPreconditionError(copy_text(setup.name, notes) + "."));
   const auto other = notes.read(note::duplicate);
   if (!other.ok()) return other.status();
-  // A recovery makes it a cluster of its own.
+  // After a recovery the directory is a cluster of its own, so the note no longer applies.
   if (other->empty() || !known.last || !known.last->restored_at.is_none()) return absl::OkStatus();
   return permanent(
       absl::FailedPreconditionError(second_cluster_text(setup.name, *other->begin(), notes) + "."));
@@ -189,7 +189,7 @@ absl::StatusOr<member_identity> identity_of(
   const auto renewed = notes.read(note::renewed);
   if (!renewed.ok()) return renewed.status();
   if (!renewed->empty()) return member_identity{id_of(*renewed->begin()), *renewed->begin()};
-  // In format 1 numbers are made of names, and an empty directory looks like the one before it.
+  // In format 1 ids are derived from names, so an emptied directory looks like its predecessor.
   return member_identity{id_of(format_1::has_created(made_in) ? name : uuid), uuid};
 }
 
@@ -260,7 +260,7 @@ absl::StatusOr<membership_setup> members_to_begin_with(
     m.features.erase(feature);
   m.limits = setup.sessions.by_name();
   if (setup.quota_bytes != 0) m.limits[quota_limit] = setup.quota_bytes;
-  // The same at each attempt: a power cut may undo the first one.
+  // Each attempt uses the same UUID, because a power cut may undo the first one.
   m.new_cluster = fresh_uuid(id_of(found.uuid).value());
   for (const auto& listed : setup.members) {
     const node_id number = format_1::has_created(found.made_in) ? id_of(listed.name) : node_id{};

@@ -19,18 +19,19 @@
 namespace atomix::actors {
 
 [[nodiscard]] absl::Status check_members(const replica_setup& setup);
-/// Only a directory that has been in use says who the members are.
+/// Refuses a start without a list of members or addresses to join, unless the data directory is
+/// already in use.
 [[nodiscard]] absl::Status check_start(const world& world, const replica_setup& setup);
 [[nodiscard]] std::string fresh_uuid(std::uint64_t seed);
 
-/// What the log says of the members, and what a member goes by before it says anything.
+/// The first and the last configuration in the log, if it has any.
 struct log_of_members {
   std::optional<raft::configuration> first;
   std::optional<raft::configuration> last;
 };
 [[nodiscard]] log_of_members configurations_in(const raft::recovered_state& recovered);
 
-/// By what the others know a member.
+/// How the other members identify a member.
 struct member_identity {
   node_id number;
   std::string uuid;
@@ -57,11 +58,11 @@ struct member_identity {
     const member_notes& notes,
     const log_sink& log);
 
-/// Why a member with `note::duplicate` does not run, and what to do.
+/// Explains why a member with `note::duplicate` does not run, and what to do.
 [[nodiscard]] std::string second_cluster_text(
     const std::string& name, const std::string& other_cluster, const member_notes& notes);
 
-/// The same for `note::copy`.
+/// Explains why a member with `note::copy` does not run, and what to do.
 [[nodiscard]] std::string copy_text(const std::string& name, const member_notes& notes);
 
 /// Causes and remedy for a member with `note::wrong_state`.
@@ -70,10 +71,10 @@ inline constexpr const char* wrong_state_advice =
     "the hardware is faulty. Correct that, move its data directory away, and start it with "
     "--no-new-cluster: it gets the state of the others";
 
-/// 0.0.0.0 and :: mean "all interfaces" to a listener, and "this machine" to a caller.
+/// 0.0.0.0 and :: mean "all interfaces" to a listener, and "this computer" to a caller.
 [[nodiscard]] bool is_wildcard(const std::string& address);
 
-/// The operator's list is out of date, or meant as a change: in words; empty if it is neither.
+/// Returns a warning if the operator's list of members differs from the log's; empty if they agree.
 [[nodiscard]] std::string compare_lists(const replica_setup& setup, const log_of_members& known);
 
 }  // namespace atomix::actors

@@ -3,7 +3,7 @@
 ///
 ///     token = "principal:" principal %x00 token-of-the-client
 ///
-/// So logs and snapshots keep their format.
+/// This way, logs and snapshots keep their format.
 #pragma once
 
 #include <string>
@@ -13,7 +13,7 @@ namespace atomix::actors {
 
 struct session_token {
   std::string principal;  ///< empty: opened without TLS
-  std::string chosen;     ///< by the client
+  std::string chosen;     ///< the token as the client chose it
 
   [[nodiscard]] static session_token parse(std::string_view token) {
     const std::size_t end = token.find('\0');

@@ -36,7 +36,7 @@ struct state_hashes {
 /// What a member knows of its own slice.
 struct hashed_slice {
   state_hashes hashes;
-  std::vector<std::string> names;  ///< of those resources, shortened
+  std::vector<std::string> names;  ///< the names of the hashed resources, shortened
   slice_start from;
   std::optional<slice_start> next;  ///< none: this slice was the last one
   index_t loaded = {};  ///< the last snapshot that the state was loaded from; none: no snapshot

@@ -26,12 +26,12 @@ void callback_strand::dispose(std::shared_ptr<void> last) {
   if (notices_ != nullptr) notices_->dispose(std::move(last));
 }
 
-// Not under the lock: a thread that has ended runs this at once.
+// Called without the lock, because a thread that has ended runs the callback at once.
 void callback_strand::schedule() {
   thread_->post([self = shared_from_this()] { self->run(); });
 }
 
-// What comes meanwhile waits for the next turn: other clients have theirs in between.
+// Callbacks that are queued meanwhile wait for the next turn, so that other clients get theirs.
 void callback_strand::run() {
   std::unique_lock lock{mutex_};
   if (finishing_) return;
@@ -69,7 +69,7 @@ void callback_strand::log_exception(const std::string& sentence) const {
 void callback_strand::call(callbacks taken) const {
   for (auto& callback : taken) {
     resources::run_callback({"A callback", {}, this}, callback);
-    callback = nullptr;  // the next one may wait for the end of what this one holds
+    callback = nullptr;  // the next callback may wait for the destruction of this one's captures
   }
 }
 

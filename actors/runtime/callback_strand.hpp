@@ -19,8 +19,9 @@ namespace atomix::actors {
 class callback_strand final : public callback_queue,
                               public std::enable_shared_from_this<callback_strand> {
  public:
-  /// `notices` logs the exceptions of callbacks, and disposes of objects: a callback may be waiting
-  /// for the end of one. Null: standard error, and at once.
+  /// `notices` logs the exceptions of callbacks, and destroys objects, because a callback may be
+  /// waiting for such a destruction. If it is null, exceptions go to standard error and objects are
+  /// destroyed at once.
   explicit callback_strand(
       std::shared_ptr<callback_queue> thread, std::shared_ptr<callback_queue> notices = nullptr)
       : thread_(std::move(thread)), notices_(std::move(notices)) {}
@@ -28,8 +29,9 @@ class callback_strand final : public callback_queue,
   /// Once `finish` has returned, the callback runs at once, on the caller's thread.
   void post(std::function<void()> callback) override;
   void dispose(std::shared_ptr<void> last) override;
-  /// Waits for callbacks that run, and runs those that wait itself: others on the thread do not
-  /// hold it up. Requires: not called by a callback.
+  /// Waits for running callbacks, and runs the queued ones on the calling thread, so that other
+  /// clients on the shared thread do not delay it.
+  /// Requires: not called by a callback.
   void finish();
   void log_exception(const std::string& sentence) const override;
 
@@ -46,7 +48,7 @@ class callback_strand final : public callback_queue,
   std::mutex mutex_;  // guards all below
   std::condition_variable idle_;
   callbacks queued_;
-  bool scheduled_ = false;  // `run` is on its way, or runs
+  bool scheduled_ = false;  // `run` is queued or running
   bool running_ = false;
   bool finishing_ = false;
   bool finished_ = false;

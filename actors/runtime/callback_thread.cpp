@@ -71,7 +71,8 @@ std::shared_ptr<callback_queue> new_handler_thread(const std::shared_ptr<timer_t
   const auto finish = [thread, timer, made = fork_mark{}](callback_queue* /*same*/) {
     if (made.is_inherited()) return;  // the parent's thread still owns it
     if (may_block() && !thread->is_here()) return thread->finish();
-    // Neither a handler nor the event loop can wait for the end of that thread: another one does.
+    // Neither a handler nor the event loop can wait for the end of that thread, so another thread
+    // does.
     timer->run_detached([thread] { thread->finish(); });
   };
   return {thread.get(), finish};

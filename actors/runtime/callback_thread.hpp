@@ -16,8 +16,8 @@
 
 namespace atomix::actors {
 
-/// The thread starts with the first callback. Its owner calls `finish` in the end: the last of
-/// those who post may let go of this on that very thread.
+/// The thread starts with the first callback. Its owner must call `finish` in the end, because the
+/// last reference may be dropped on this very thread.
 class callback_thread final : public callback_queue,
                               public std::enable_shared_from_this<callback_thread> {
  public:
@@ -43,7 +43,7 @@ class callback_thread final : public callback_queue,
   const std::shared_ptr<timer_thread> timer_;
   mutable std::mutex mutex_;  // guards all below
   std::vector<std::function<void()>> queued_;
-  bool is_asleep_ = false;  // and nobody is about to wake it
+  bool is_asleep_ = false;  // the thread sleeps, and no wake-up is pending
   bool started_ = false;
   bool retries_ = false;  // the timer is about to call `start`
   bool finishing_ = false;

@@ -26,7 +26,7 @@ void yield_to_others() {
 
 }  // namespace
 
-// All at once: later there would be nobody to tell that no thread is to be had.
+// Starts all threads now, because a later failure to start one could not be reported.
 disk_threads::disk_threads(asio::io_context& loop) : loop_(loop) {
   absl::Cleanup stop_others = [this] {
     stop();
@@ -38,7 +38,7 @@ disk_threads::disk_threads(asio::io_context& loop) : loop_(loop) {
 
 void disk_threads::start(lane_thread& lane) {
   lane.thread = start_thread_or_throw([this, &lane] {
-    // Whoever answers clients comes first where there are few processors.
+    // With few CPUs, the threads that answer clients must come first.
     if (&lane == &lanes_[static_cast<std::size_t>(disk_lane::snapshots)]) yield_to_others();
     serve(lane);
   });
@@ -59,7 +59,7 @@ void disk_threads::stop() {
   }
   for (auto& lane : lanes_)
     if (lane.thread.joinable()) lane.thread.join();
-  // Jobs hold handles of actors, which are to go first.
+  // Jobs hold handles of actors, which must be released first.
   for (auto& lane : lanes_)
     lane.jobs.clear();
 }
@@ -85,7 +85,7 @@ std::optional<disk_threads::job> disk_threads::take(lane_thread& lane) {
   return next;
 }
 
-/// Half of the time the disk is left to others.
+/// Sleeps as long as the lane has worked, so that others get the disk half of the time.
 void disk_threads::rest(lane_thread& lane, std::chrono::steady_clock::duration worked) {
   std::unique_lock lock{lane.mutex};
   lane.stop.wait_for(

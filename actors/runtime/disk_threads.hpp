@@ -21,7 +21,7 @@ class disk_threads final : public disk_worker {
  public:
   explicit disk_threads(asio::io_context& loop);
   ~disk_threads() override;
-  /// Finishes the jobs at hand; what waits behind them is dropped, and so is what still comes.
+  /// Finishes the running jobs. Queued jobs and later ones are dropped.
   void stop();
   /// An exception of `work` is thrown again from the loop, in place of calling `done`.
   void run(disk_lane lane, std::function<void()> work, std::function<void()> done) override;
@@ -36,13 +36,13 @@ class disk_threads final : public disk_worker {
   };
   struct lane_thread {
     std::mutex mutex;
-    semaphore_signal wake;  // once for each job, and to stop
+    semaphore_signal wake;  // posted once for each job, and to stop
     std::condition_variable stop;
     std::deque<job> jobs;
     bool stopping = false;
     std::thread thread;
   };
-  /// Waits for one; none once the lane is to stop.
+  /// Waits for the next job. Returns nothing once the lane is to stop.
   static std::optional<job> take(lane_thread& lane);
   void start(lane_thread& lane);
   void serve(lane_thread& lane);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Takes lines from the threads of callbacks to a replica's log, which only the actors'
+/// \file Forwards lines from the threads of callbacks to a replica's log, which only the actors'
 /// thread may call.
 #pragma once
 
@@ -29,7 +29,7 @@ class loop_log final : public callback_log {
     if (loop_ == nullptr || log_->discards()) return callback_log::log_exception(sentence);
     asio::post(*loop_, [log = log_, sentence] { (*log)(severity::error, sentence); });
   }
-  /// Later lines go to standard error.
+  /// Detaches from the loop. Later lines go to standard error.
   void close() {
     const std::lock_guard lock{mutex_};
     loop_ = nullptr;

@@ -13,7 +13,8 @@
 namespace atomix::actors {
 namespace {
 
-// Two of these stay well below the 50 ms by which a session gives up before the cluster.
+// Two such intervals stay well below the 50 ms by which a client gives its session up before the
+// cluster does.
 constexpr std::uint64_t check_interval_ms = 10;
 
 thread_local const notice_threads* owner_of_this_thread = nullptr;
@@ -31,7 +32,7 @@ void notice_threads::call_aside(std::function<void()> work) {
   watch();
 }
 
-// As much as is blocked, so the threads double while all work blocks.
+// Allows as much new work as is blocked, so the number of threads doubles while all work blocks.
 std::size_t notice_threads::room() const {
   const std::size_t active = fresh_ + aged_;
   const std::size_t width = std::max<std::size_t>(running_ - active, 1);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Threads for what must reach users even while their code blocks: losses, and states of
-/// sessions.
+/// \file Threads for notices that must reach users even while their code blocks: losses, and states
+/// of sessions.
 #pragma once
 
 #include "actors/runtime/timer_thread.hpp"
@@ -20,8 +20,9 @@
 
 namespace atomix::actors {
 
-/// Runs work in order and one at a time, until some blocks: then further threads go on beside it.
-/// Threads start when they are needed. Thread-safe. Requires: owned by a shared pointer.
+/// Runs work in order and one at a time, until a piece of work blocks: then further threads
+/// continue beside it. Threads start when they are needed. Thread-safe.
+/// Requires: owned by a shared pointer.
 class notice_threads final : public alarm_clock,
                              public std::enable_shared_from_this<notice_threads> {
  public:
@@ -44,8 +45,8 @@ class notice_threads final : public alarm_clock,
  private:
   void serve();
   void check_progress();
-  // These require the lock.
-  /// How much more work may begin now.
+  // The following functions require the lock.
+  /// How many more pieces of work may begin now.
   [[nodiscard]] std::size_t room() const;
   void run_next(std::unique_lock<std::mutex>& lock);
   void provide_threads();
@@ -53,18 +54,18 @@ class notice_threads final : public alarm_clock,
 
   const std::shared_ptr<timer_thread> timer_;
   std::mutex mutex_;                 // guards all below
-  std::condition_variable changed_;  // for the threads
+  std::condition_variable changed_;  // wakes the threads
   std::condition_variable idle_;
   std::deque<std::function<void()>> queued_;
   std::size_t running_ = 0;
   // Work that has run through two checks counts as blocked.
   std::size_t fresh_ = 0;  // running work that began after the last check
-  std::size_t aged_ = 0;   // and between the last two
+  std::size_t aged_ = 0;   // running work that began between the last two checks
   std::uint64_t checks_ = 0;
   bool is_watched_ = false;
   bool is_finished_ = false;
   std::vector<std::thread> threads_;
-  std::size_t living_ = 0;  // of them: a listener may end its thread
+  std::size_t living_ = 0;  // threads still alive; a listener may end its thread
 };
 
 }  // namespace atomix::actors

@@ -98,8 +98,8 @@ void reactor::run_actors() {
   }
 }
 
-// Yields the processor between two looks, and gives up once falling asleep costs
-// less than looking: a slow disk must not cost a processor.
+// Polls for the end of urgent jobs, and yields the CPU in between. It gives up once sleeping is
+// cheaper: a slow disk must not occupy a CPU.
 bool reactor::poll_for_jobs() {
   if (jobs_ == nullptr || jobs_->load(std::memory_order_relaxed) == 0) return false;
   const auto until = clock_.now() + longest_poll;
@@ -134,8 +134,8 @@ void reactor::end_turn() {
   }
 }
 
-// A wait of Asio ends after one handler, and running the other ready ones takes a second look at
-// the sockets. That pays under load, because it makes batches. While events come alone, it is rare.
+// Asio's wait returns after one handler, and running the other ready ones takes a second poll. That
+// pays under load, because it makes batches. While events come one by one, the second poll is rare.
 bool reactor::await_events() {
   constexpr unsigned quiet_after = 16;
   constexpr unsigned look_interval = 8;
@@ -143,7 +143,7 @@ bool reactor::await_events() {
   const bool has_looked = is_idle && (poll_for_jobs() || sleep());
   ++lone_turns_;
   const bool expects_more = lone_turns_ < quiet_after || lone_turns_ % look_interval == 0;
-  // What has arrived comes before timers: they may take its absence for silence.
+  // Read the sockets before timers fire, or a timer could mistake unread data for silence.
   const bool has_timers = !clock_.empty() && clock_.next_due() <= clock_.now();
   if ((!has_looked || has_timers || expects_more) && loop_.poll() != 0) lone_turns_ = 0;
   return has_timers;
@@ -152,7 +152,7 @@ bool reactor::await_events() {
 reactor::outcome reactor::run() {
   thread_ = std::this_thread::get_id();
   const auto work = asio::make_work_guard(loop_);
-  loop_.restart();  // it stops if an exception has left it without work
+  loop_.restart();  // the loop stops if an exception has left it without work
   run_actors();     // calls that were made during a pause
   end_turn();
   while (!stopping_) {
@@ -184,7 +184,7 @@ void reactor::request_pause() {
 }
 
 void reactor::request_stop() {
-  // A thread that sees it stopped may destroy it: nothing of it is touched after that.
+  // A thread that sees the reactor stopped may destroy it, so nothing is touched afterwards.
   asio::post(loop_, [this] { stopping_ = true; });
 }
 

@@ -25,8 +25,8 @@
 
 namespace atomix::actors {
 
-/// Goes on while the machine is suspended: a process that wakes must know that its sessions are
-/// over.
+/// A clock that keeps running while the computer is suspended: a process that wakes must know that
+/// its sessions are over.
 [[nodiscard]] std::chrono::nanoseconds time_since_boot() noexcept;
 
 class reactor_clock final : public caf::detail::simple_actor_clock {
@@ -41,7 +41,7 @@ class reactor_clock final : public caf::detail::simple_actor_clock {
   }
 };
 
-/// For times that users name. No timeout depends on it.
+/// The wall clock, for times that users name. No timeout depends on it.
 [[nodiscard]] std::chrono::system_clock::time_point time_of_day();
 
 class reactor final : public caf::scheduler::abstract_coordinator {
@@ -62,7 +62,7 @@ class reactor final : public caf::scheduler::abstract_coordinator {
   /// Runs turns on the calling thread, which is the actors' thread meanwhile. After a pause, any
   /// thread may call it again.
   outcome run();
-  /// These end `run` after a whole turn. From any thread.
+  /// These two make `run` return after a whole turn. Any thread may call them.
   void request_pause();
   void request_stop();
   [[nodiscard]] bool is_here() const { return std::this_thread::get_id() == thread_; }
@@ -92,7 +92,8 @@ class reactor final : public caf::scheduler::abstract_coordinator {
   void end_turn();
   /// Returns whether a timer is due.
   bool await_events();
-  /// False if there is work, so that it has not looked at the sockets.
+  /// Sleeps until something happens. Returns false, without polling the sockets, if there is work
+  /// to do.
   bool sleep();
   bool poll_for_jobs();
 
@@ -102,8 +103,8 @@ class reactor final : public caf::scheduler::abstract_coordinator {
   std::atomic<std::thread::id> thread_;
   std::deque<caf::resumable*> runnable_;
   std::deque<std::function<void()>> deferred_;
-  unsigned lone_turns_ = 0;               // since a second look at the sockets has found anything
-  std::mutex mutex_;                      // guards `foreign_`
+  unsigned lone_turns_ = 0;  // turns since an extra poll of the sockets last found anything
+  std::mutex mutex_;         // guards `foreign_`
   std::vector<caf::resumable*> foreign_;  // made runnable by other threads
   std::atomic<bool> awake_{true};         // false: `enqueue` from outside must wake the loop
   bool pausing_ = false;

@@ -23,7 +23,7 @@
 #include <utility>
 #include <vector>
 
-// Every program on CAF 0.18 or later has this function. Elsewhere its address is null.
+// Every program on CAF 0.18 or later has this function. In other programs its address is null.
 namespace caf::core {
 [[gnu::weak]] void init_global_meta_objects();
 }  // namespace caf::core
@@ -49,7 +49,7 @@ struct runtime::parts {
   std::vector<std::shared_ptr<void>> kept;
   std::promise<void> ready;
   std::thread thread;
-  // Shared with futures and handles, which may outlive this.
+  // Shared with futures and handles, which may outlive the runtime.
   const std::shared_ptr<shared_loop> sharing;
   const std::shared_ptr<timer_thread> timer = std::make_shared<timer_thread>();
   const std::shared_ptr<callback_thread> callbacks =
@@ -147,7 +147,7 @@ void runtime::parts::live() {
   scheduler->turn_lock()->close();
   if (disk) disk->stop();                      // no completion comes after this
   run_to_end([this] { scheduler->drain(); });  // lets exits that were asked for take effect
-  scheduler->stop();  // the rest ends while there is a network to take leave of
+  scheduler->stop();  // the other actors end while the network still exists
   network.reset();
   kept.clear();
   system.reset();
@@ -155,7 +155,8 @@ void runtime::parts::live() {
 
 runtime::~runtime() {
   parts_->log->close();
-  // By way of the loop: if that was stopped before, the scheduler is gone.
+  // The request is posted to the loop, because the scheduler is gone if the loop has already
+  // stopped.
   post([&p = *parts_] { p.scheduler->request_stop(); });
   parts_->thread.join();
   parts_->callbacks->finish();
@@ -164,7 +165,7 @@ runtime::~runtime() {
 
 void runtime::call(const std::function<void(caf::actor_system&, const world&)>& task) {
   if (is_here()) return task(*parts_->system, parts_->world);
-  // Shared: the waiter may be gone before `set_value` has returned.
+  // The promise is shared, because the waiter may be gone before `set_value` has returned.
   const auto done = std::make_shared<std::promise<void>>();
   asio::post(parts_->loop, [&, done] {
     task(*parts_->system, parts_->world);

@@ -27,7 +27,7 @@ namespace atomix::actors {
 /// they are needed.
 struct user_queues {
   std::shared_ptr<callback_strand> callbacks;
-  /// For what must be heard even while a callback works: losses, and states of sessions.
+  /// For notices that must arrive even while a callback runs: losses, and states of sessions.
   std::shared_ptr<notice_queue> notices;
   std::function<std::shared_ptr<callback_queue>()> new_thread;  ///< see `invoker`
 
@@ -38,8 +38,8 @@ struct user_queues {
   }
 };
 
-/// A seed from the operating system. That of a replica is logged, so that its draws can be told
-/// later.
+/// A seed from the operating system. A replica logs its seed, so that its random choices can be
+/// reproduced.
 [[nodiscard]] std::uint64_t seed_of_process();
 
 class runtime {
@@ -53,12 +53,12 @@ class runtime {
   runtime(const runtime&) = delete;
   runtime& operator=(const runtime&) = delete;
   /// Stops the thread; actors that are left are ended without running. Then callbacks that wait are
-  /// run. Not from one of its threads.
+  /// run. Must not be called from one of its threads.
   ~runtime();
 
   /// Runs `task` on the actors' thread and waits for it.
   void call(const std::function<void(caf::actor_system&, const world&)>& task);
-  /// The same without waiting.
+  /// Runs `task` on the actors' thread, and does not wait.
   void post(std::function<void()> task);
   /// Whether the caller runs on the actors' thread. In a client that may be the callback thread,
   /// but never during a callback: see `shared_loop`.
@@ -73,11 +73,12 @@ class runtime {
   [[nodiscard]] asio::io_context& loop() const;
   /// Makes the queues of one user of this runtime.
   [[nodiscard]] user_queues queues() const;
-  /// `listener` hears of exceptions of sockets, timers and disk work, on the actors' thread, which
-  /// goes on. Without one they end the process. Only on that thread, and only with `files`.
+  /// Passes exceptions of sockets, timers and disk work to `listener`, on the actors' thread, which
+  /// keeps running. Without a listener they end the process.
+  /// Requires: called on that thread, and the runtime has `files`.
   void on_exception(std::function<void(const std::exception_ptr&)> listener);
-  /// Keeps `thing`, which holds handles of actors, until the network is gone and the actors are
-  /// not.
+  /// Keeps `thing`, which holds handles of actors, alive. It is destroyed after the network and
+  /// before the actors.
   void keep(std::shared_ptr<void> thing);
 
  private:
@@ -91,7 +92,8 @@ class runtime {
 /// Errors: failed_precondition – the process has a later CAF too, whose symbols replace ours.
 [[nodiscard]] absl::Status check_caf_version();
 
-/// The result of `work`, which makes a runtime; or the error of one of the two functions above.
+/// Runs `work`, which creates a runtime, and returns its result, or the error of one of the two
+/// functions above.
 template <class Work>
 [[nodiscard]] auto with_runtime(const Work& work) -> decltype(work()) {
   if (absl::Status usable = check_caf_version(); !usable.ok()) return usable;

@@ -27,11 +27,12 @@ class reactor;
 /// once after each such turn.
 class shared_loop final : public wake_signal, public blocking_listener {
  public:
-  /// The own thread takes over after `patience` to twice that. Zero: the loop is never shared.
+  /// The loop's own thread takes over after between one and two times `patience`. Zero: the loop is
+  /// never shared.
   explicit shared_loop(std::chrono::nanoseconds patience) : patience_(patience) {}
 
   /// For the loop's own thread. Returns when `loop` has stopped, and does not use it afterwards.
-  /// May be called again after an exception; one on the callback thread ends the process.
+  /// May be called again after an exception; an exception on the callback thread ends the process.
   void run(reactor& loop);
   /// Whether the caller is inside the loop.
   [[nodiscard]] bool is_here() const;
@@ -39,7 +40,7 @@ class shared_loop final : public wake_signal, public blocking_listener {
   void post() override;
   /// For the callback thread, which must keep this alive until it ends.
   void wait() override;
-  /// For a callback that is about to wait: the own thread takes over at once.
+  /// Called when a callback is about to block: the loop's own thread takes over at once.
   void before_blocking() override;
 
  private:
@@ -49,7 +50,8 @@ class shared_loop final : public wake_signal, public blocking_listener {
   /// Wakes the callback thread. Returns when the own thread is to run the loop again.
   void hand_over();
   void stand_by();
-  /// Null if the callback thread is to wait for `news_`.
+  /// Takes over the loop for the callback thread. Returns null if that thread must wait for `news_`
+  /// instead.
   reactor* take_loop();
   // These require the lock.
   bool try_release();
@@ -63,7 +65,7 @@ class shared_loop final : public wake_signal, public blocking_listener {
   reactor* loop_ = nullptr;
   runner runner_ = runner::own_thread;
   sharing_policy policy_;
-  watchdog_timer watchdog_;  // is set whenever nobody runs the loop
+  watchdog_timer watchdog_;  // armed whenever no thread runs the loop
 };
 
 }  // namespace atomix::actors

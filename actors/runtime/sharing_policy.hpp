@@ -13,14 +13,14 @@ class sharing_policy {
  public:
   using duration = std::chrono::nanoseconds;
 
-  /// The callback thread has waited for `idle`, and then run callbacks for `busy`.
+  /// Records that the callback thread waited for `idle`, and then ran callbacks for `busy`.
   void note_batch(duration idle, duration busy) {
     // The caps limit the weight of an outlier.
     mean_idle_ += (std::min(idle, 20 * idle_max) - mean_idle_) / smoothing;
     mean_busy_ += (std::min(busy, 8 * busy_max) - mean_busy_) / smoothing;
     penalty_ = std::max(penalty_ - idle - busy, duration{0});
   }
-  /// A batch has blocked or taken long, so that the loop's own thread had to take over.
+  /// Records that a batch blocked or took long, so that the loop's own thread had to take over.
   void note_stall() { penalty_ += stall_penalty; }
 
   [[nodiscard]] bool should_share() const {

@@ -36,7 +36,7 @@ void timer_thread::call_at(std::uint64_t due_ms, std::function<void()> then) {
 }
 
 void timer_thread::run() {
-  // A wait does not count the time in which the machine is suspended, but the clock does.
+  // A wait does not count the time in which the computer is suspended, but the clock does.
   constexpr std::uint64_t wait_ms_max = 1000;
   std::unique_lock lock{mutex_};
   while (!is_stopped_) {
@@ -59,7 +59,8 @@ void timer_thread::run_detached(std::function<void()> work) {
 }
 
 void timer_thread::try_detached(const std::shared_ptr<std::function<void()>>& work) {
-  // The captures end on the new thread: they may own the runtime, which waits for this one.
+  // The captures are destroyed on the new thread: they may own the runtime, which waits for this
+  // one.
   auto made = start_thread([work] { std::exchange(*work, nullptr)(); });
   if (made) return made->detach();
   call_at(now_ms() + retry_ms, [this, work] { try_detached(work); });

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file A timer that does not need the event loop. It also repeats what has failed for lack of a
+/// \file A timer that does not need the event loop. It also retries work that failed for lack of a
 /// thread.
 #pragma once
 
@@ -16,17 +16,17 @@ namespace atomix::actors {
 /// Thread-safe. Requires: `stop` is called after `start`.
 class timer_thread {
  public:
-  /// How long it takes until the start of a thread is tried again.
+  /// The delay before another attempt to start a thread.
   static constexpr std::uint64_t retry_ms = 50;
 
-  /// Throws std::system_error if no thread is to be had.
+  /// Throws std::system_error if no thread can be started.
   void start();
-  /// Drops the calls that wait, and all later ones. Not from one of them.
+  /// Drops the pending calls, and all later ones. Must not be called from one of them.
   void stop();
 
-  /// By the clock of the reactor.
+  /// The current time by the reactor's clock.
   [[nodiscard]] static std::uint64_t now_ms();
-  /// `then` must not wait.
+  /// Calls `then` at `due_ms`. `then` must not block.
   void call_at(std::uint64_t due_ms, std::function<void()> then);
   /// Runs `work` on a thread that nobody joins, as soon as one can be started.
   void run_detached(std::function<void()> work);

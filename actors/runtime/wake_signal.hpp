@@ -6,7 +6,8 @@
 
 namespace atomix::actors {
 
-/// A `post` from any thread ends the present or the next `wait`, which may also end without one.
+/// A `post` from any thread ends the current or the next `wait`. A `wait` may also return
+/// spuriously.
 class wake_signal {
  public:
   wake_signal() = default;
@@ -27,7 +28,7 @@ class semaphore_signal final : public wake_signal {
 
   void post() override { sem_post(&count_); }
   void wait() override {
-    while (sem_wait(&count_) != 0) {  // a signal handler has run
+    while (sem_wait(&count_) != 0) {  // interrupted by a signal handler
     }
   }
   /// Whether `wait` would return at once.

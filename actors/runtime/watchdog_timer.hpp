@@ -6,7 +6,7 @@
 
 namespace atomix::actors {
 
-/// `wait` may run beside the other calls; those need a lock.
+/// `wait` may run concurrently with the other calls, which need an external lock.
 class watchdog_timer {
  public:
   watchdog_timer() = default;
@@ -16,7 +16,8 @@ class watchdog_timer {
 
   /// Must succeed before any other call. False if the process has no file descriptor left.
   [[nodiscard]] bool open();
-  /// Expires after `least` to twice that. The range saves most system calls.
+  /// Sets the timer to expire after between one and two times `least`. The range saves most system
+  /// calls.
   void postpone(std::chrono::nanoseconds least);
   void expire_now();
   [[nodiscard]] bool is_due() const { return due_ <= std::chrono::steady_clock::now(); }
@@ -26,7 +27,7 @@ class watchdog_timer {
   void expire_after(std::chrono::nanoseconds delay);
 
   int descriptor_ = -1;
-  std::chrono::steady_clock::time_point due_;  // not later than the kernel's time
+  std::chrono::steady_clock::time_point due_;  // never later than the expiry set in the kernel
 };
 
 }  // namespace atomix::actors

@@ -26,7 +26,7 @@ listening cluster_tracker::add(
   return listening{[owned] {}};
 }
 
-// One thread at a time, which keeps the order.
+// Only one thread flushes at a time, which keeps the order.
 void cluster_tracker::flush(std::unique_lock<std::mutex>& lock) {
   if (std::exchange(is_flushing_, true)) return;
   while (!queued_.empty()) {

@@ -17,16 +17,16 @@ class delivery_order {
   /// Ignores a repeated event.
   void add(wire::Event& event);
   void add(answered_query&& answer) { answers_.push_back(std::move(answer)); }
-  /// Runs the completions and listeners of everything whose turn has come.
+  /// Runs the completions and listeners of everything that is next in log order.
   void deliver(pending_calls& calls, const session_mailbox& listeners);
 
-  /// The events delivered so far are handled once `callbacks` has run what is queued now.
+  /// Marks the events delivered so far as handled once `callbacks` has run what is queued now.
   void mark_handled_after(const std::shared_ptr<callback_queue>& callbacks);
-  /// The number of the last handled event, for a request that acknowledges it.
+  /// Marks the handled events as acknowledged, and returns the number of the last one, to be sent.
   [[nodiscard]] std::uint64_t acknowledge();
   [[nodiscard]] std::uint64_t unacknowledged() const { return *handled_ - acknowledged_; }
 
-  // At the end of the session.
+  // These two are called at the end of the session.
   void replace_held_answers(const absl::Status& error);
   void complete_held_answers();
 

@@ -12,7 +12,7 @@ namespace {
 
 using direct_self = direct_actor::stateful_pointer<direct_state>;
 
-/// Its destructor closes all connections, also those that the actor does not know yet.
+/// The destructor closes all connections, including those that the actor does not know yet.
 class direct_handler final : public forwarding_handler<direct_actor> {
  public:
   direct_handler(const direct_actor& to, net::transport& network)

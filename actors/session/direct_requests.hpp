@@ -31,12 +31,13 @@ class direct_requests {
 
   /// Returns the deadline of the request; none if it was refused at once.
   [[nodiscard]] std::optional<std::uint64_t> send(send_request&& order, std::uint64_t now);
-  /// Sends the requests that waited for it. False if it was not dialled here.
+  /// Sends the requests that waited for this connection. Returns false if this object did not dial
+  /// it.
   [[nodiscard]] bool on_opened(net::connection_id connection);
   /// Ignores a reply that does not come over the connection of its request.
   void on_reply(net::connection_id connection, wire::DirectReply& reply);
   void on_closed(net::connection_id connection, const absl::Status& why);
-  /// Returns the next deadline, if a request is left.
+  /// Fails the requests that have timed out. Returns the next deadline, if a request is left.
   [[nodiscard]] std::optional<std::uint64_t> fail_overdue(std::uint64_t now);
 
  private:

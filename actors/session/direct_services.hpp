@@ -15,11 +15,11 @@ class direct_services {
  public:
   explicit direct_services(net::transport& network) : network_(network) {}
 
-  /// Null removes the service.
+  /// Registers a service. A null `handle` removes it.
   void serve(const std::string& name, const direct_port::service& handle);
   void on_accepted(net::connection_id connection);
   void on_closed(net::connection_id connection) { in_progress_.erase(connection); }
-  /// The service that must handle the request. Null if the request was refused.
+  /// Returns the service that must handle the request, or null if the request was refused.
   [[nodiscard]] direct_port::service admit(
       net::connection_id connection, const wire::DirectRequest& request);
   void answer(

@@ -20,8 +20,8 @@ constexpr std::uint64_t first_round_ms_max = 300;
 constexpr std::uint64_t dial_ms_max = 1000;
 constexpr std::uint64_t server_hello_ms_max = 500;
 constexpr std::uint64_t leaderless_ms_max = 1000;
-// A link that needs so long for a message is full, and loses packets. To leave it while TCP repeats
-// one would begin the message again.
+// A link that needs this long for a message is congested, and loses packets. Leaving it during a
+// TCP retransmission would restart the message.
 constexpr std::uint64_t slow_transfer_ms = 200;
 constexpr std::uint64_t retransmission_ms = 1500;
 
@@ -275,7 +275,7 @@ leader_link::outcome leader_link::on_closed(const absl::Status& why, std::uint64
 void leader_link::on_session_expired(std::uint64_t now) {
   search_.on_session_expired();
   ends_if_rejected_ = false;
-  // A hello that is on its way names the cluster of the old session.
+  // A hello that is still in flight names the cluster of the old session.
   spares_.close_open_ones();
   at_.is_spent = at_.phase >= link_phase::awaiting_hello;
   if (has_hello()) move_to(at_.server, now);
@@ -323,7 +323,8 @@ std::uint64_t leader_link::leader_deadline_ms() const {
   return at_.phase_since_ms + (search_.is_first_round() ? first_round_ms_max : leaderless_ms_max);
 }
 
-// Sooner while a call waits: the client then leaves a stopped leader when the next one is elected.
+// Pings come sooner while a call waits, so that the client leaves a stopped leader by the time that
+// the next one is elected.
 std::uint64_t leader_link::ping_due_ms(std::uint64_t calls_since_ms) const {
   if (!has_hello()) return no_deadline;
   const std::uint64_t last = std::max(at_.received_ms, at_.last_ping_ms);
@@ -331,7 +332,8 @@ std::uint64_t leader_link::ping_due_ms(std::uint64_t calls_since_ms) const {
   if (calls_since_ms != no_deadline)
     return std::min(usual, std::max(last, calls_since_ms) + options_.ping_ms / 3);
   if (!is_attached()) return usual;
-  // Pings are most of what an idle client costs. A long session has the time for a later one.
+  // Pings are most of what an idle client costs, and a session with a long timeout can afford
+  // fewer.
   constexpr std::uint64_t idle_ping_ms_max = 500;
   return std::max(usual, last + std::min(options_.timeout_ms / 10, idle_ping_ms_max));
 }

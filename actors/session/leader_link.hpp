@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The connection of a session. It moves from server to server, as `leader_search` says,
-/// until it reaches the leader. Those that it leaves on the way are kept as spares until then.
+/// until it reaches the leader. Connections that it leaves on the way are kept as spares until
+/// then.
 ///
 ///   idle -> dialling -> awaiting_hello -> awaiting_leader <-> attached
 ///     ^--------- closed, silent or redirected ---------------------'
@@ -31,39 +32,42 @@ class leader_link {
   }
   [[nodiscard]] bool is_attached() const { return at_.phase == link_phase::attached; }
   [[nodiscard]] const net::address& server() const { return at_.server; }
-  /// Its UUID; empty if that is unknown.
+  /// The cluster's UUID; empty if it is unknown.
   [[nodiscard]] const std::string& cluster() const { return search_.cluster(); }
-  /// Takes the connected server for the leader. The caller then opens or reattaches the session.
+  /// Treats the connected server as the leader. The caller then opens or reattaches the session.
   void attach(std::uint64_t now);
   /// The requests of this turn. `flush` sends them, or drops them if no server has said hello.
   [[nodiscard]] net::request_writer& out() { return out_; }
-  /// The same for a small request that does not wait behind large ones.
+  /// Like `out`, for a small request that overtakes large ones.
   [[nodiscard]] net::request_writer& ahead();
   void flush(std::uint64_t now);
   void close();
 
   // These three ignore connections that are not this link's.
   void on_opened(net::connection_id connection, std::uint64_t now);
-  /// Turns to a spare connection if these frames, which came on it, hold its server's first answer.
+  /// Switches to a spare connection if these frames, which came on it, hold its server's first
+  /// answer.
   void on_spare_frames(
       net::connection_id connection, const std::vector<net::frame>& frames, std::uint64_t now);
-  /// Turns to the spare connection if TLS has failed on it: that may be a refusal.
+  /// Switches to the spare connection if TLS has failed on it: that may be a refusal.
   void on_spare_closed(net::connection_id connection, const absl::Status& why, std::uint64_t now);
-  /// As `net::paced_connection::receive`. True if a large message has made progress.
+  /// As `net::paced_connection::receive`. Returns true if a large message has made progress.
   [[nodiscard]] absl::StatusOr<bool> on_part(
       const net::frame& in, std::uint64_t now, std::vector<net::frame>& out);
   void on_received(std::uint64_t now) { at_.received_ms = now; }
-  /// Both follow the leader. True if the connected server leads, and the session must attach.
+  /// These two follow the leader that the server names. They return true if the connected server
+  /// leads, and the session must attach.
   [[nodiscard]] bool on_hello(const wire::ServerHello& hello, std::uint64_t now);
   [[nodiscard]] bool on_leadership(const wire::Leadership& reported, std::uint64_t now);
   enum class outcome : std::uint8_t {
-    goes_on,  ///< with the next server
-    refused,  ///< the same, but the cluster refuses this client: see `last_refusal` of the mailbox
-    ended,    ///< no server is tried any more
+    goes_on,  ///< the link tries the next server
+    /// As `goes_on`, but the cluster refuses this client: see the mailbox's `last_refusal`.
+    refused,
+    ended,  ///< no server is tried any more
   };
   [[nodiscard]] outcome on_closed(const absl::Status& why, std::uint64_t now);
   void on_session_confirmed() { search_.on_session_confirmed(); }
-  /// Connects again: what is still on its way belongs to the old session.
+  /// Reconnects, because frames that are still in flight belong to the old session.
   void on_session_expired(std::uint64_t now);
 
   /// Dials, leaves a useless server, or pings, if that is due. `calls_since_ms`: since when a call
@@ -89,12 +93,14 @@ class leader_link {
     bool names_cluster = false;  // our hello asked for the cluster of an open session
     bool takes_parts = false;
     bool is_spent = false;         // it has failed or carried a session, and cannot be a spare
-    std::uint64_t useless_ms = 0;  // as a spare
+    std::uint64_t useless_ms = 0;  // its deadline if it becomes a spare
     std::uint64_t phase_since_ms = 0;
     std::uint64_t received_ms = 0;
-    std::uint64_t in_parts_since_ms = no_deadline;  // without a break, in either direction
+    // Since when parts have flowed without a break, in either direction.
+    std::uint64_t in_parts_since_ms = no_deadline;
     std::uint64_t last_ping_ms = 0;
-    std::uint64_t first_ping_ms = 0;  // since `received_ms`, if it is later than that
+    // The first ping since `received_ms`, if it is later than that.
+    std::uint64_t first_ping_ms = 0;
   };
 
   [[nodiscard]] bool has_hello() const { return at_.phase >= link_phase::awaiting_leader; }
@@ -119,7 +125,7 @@ class leader_link {
   bool ends_if_rejected_;          // only until the first session expires
   std::uint64_t dial_due_ms_ = 0;  // `no_deadline` while there is a connection
   attempt at_;
-  std::optional<net::paced_connection> line_;  // unless the phase is idle
+  std::optional<net::paced_connection> line_;  // set unless the phase is idle
   spare_connections spares_;
   net::request_writer out_;
   net::request_writer ahead_;

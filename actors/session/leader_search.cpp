@@ -105,7 +105,7 @@ bool leader_search::on_rejection(const net::address& server, rejected whose) {
     return true;
   const auto rejecting =
       std::ranges::count_if(servers_, [this](const auto& at) { return rejected_by_.contains(at); });
-  // Given servers may be few of many.
+  // The given servers may be only a few of the members, so most members must fail too.
   return 2 * static_cast<std::size_t>(rejecting) > servers_.size()
          && 2 * rejected_by_.size() > members_.size();
 }

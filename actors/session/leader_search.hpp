@@ -22,11 +22,12 @@ class leader_search {
   /// Requires: at least one server; `random` outlives the search.
   leader_search(std::vector<net::address> servers, prng& random);
 
-  /// The leader if it is known, else each server in turn. Suspects only if all servers are.
+  /// Returns the leader if it is known, else each server in turn. Suspected servers are skipped
+  /// unless all are suspected.
   [[nodiscard]] net::address next_server(std::uint64_t now);
-  /// Null if the leader is unknown or a suspect.
+  /// Returns null if the leader is unknown or suspected.
   [[nodiscard]] const net::address* leader_address(std::uint64_t now) const;
-  /// Some server has not been tried since the last success.
+  /// Whether some server has not been tried since the last success.
   [[nodiscard]] bool is_first_round() const { return failures_ < server_count(); }
   /// The UUID of the cluster; empty if it is unknown.
   [[nodiscard]] const std::string& cluster() const { return cluster_; }
@@ -44,11 +45,12 @@ class leader_search {
   }
   /// Returns the pause before the next dial, which grows with the failures in a row.
   [[nodiscard]] std::uint64_t on_failure(const net::address& server);
-  /// `server` will never open a session for us. True if all the given servers have said so.
+  /// Records that `server` will never open a session for this client. Returns true if all the given
+  /// servers have refused.
   [[nodiscard]] bool on_refusal(const net::address& server);
   enum class rejected : std::uint8_t { client, server };
-  /// TLS with `server` has failed. True if the leader rejects this client, or most of the given
-  /// servers fail. A leader with a bad certificate is replaced by the others.
+  /// Records that TLS with `server` has failed. Returns true if the leader rejects this client, or
+  /// most of the given servers fail. A leader with a bad certificate is replaced by the others.
   [[nodiscard]] bool on_rejection(const net::address& server, rejected whose);
   void on_session_confirmed();
   void on_session_expired();
@@ -66,7 +68,7 @@ class leader_search {
   std::size_t next_;
   std::size_t failures_ = 0;
   bool has_session_ = false;
-  term_t term_;  // the latest that had a leader
+  term_t term_;  // the latest term that had a leader
   node_id leader_;
   std::string cluster_;
   std::map<node_id, net::address> members_;

@@ -59,11 +59,11 @@ void live_session::reattach(std::uint64_t now) {
   request->set_attempt(++attach_attempts_);
   lease_.stop_waiting();
   send_keep_alive(now);  // asks, through the log, whether the session is still open
-  // In a frame of their own. Large calls may follow in this turn, and the server heeds no
-  // keep-alive before it has the whole frame with the attach.
+  // Send these in a frame of their own. Large calls may follow in this turn, and the server handles
+  // no keep-alive before it has the whole frame with the attach.
   link_.flush(now);
   calls_.resend_all(now, link_.out());
-  if (is_closing()) send_close();  // last: calls before `close` take effect before it
+  if (is_closing()) send_close();  // last, so that calls made before `close` take effect first
 }
 
 void live_session::begin_close(std::uint64_t now) {
@@ -104,7 +104,7 @@ bool live_session::on_response(wire::Response& response, std::uint64_t now) {
   } else if (is_ours(response.session_kept())) {
     on_kept(response.session_kept(), now);
   } else if (is_ours(response.out_of_order())) {
-    // A completed command cannot be sent again: agree on the numbers again.
+    // A completed command cannot be sent again, so reattach to agree on the sequence numbers.
     if (!calls_.resend_from(response.out_of_order().expected(), link_.out())) reattach(now);
   } else if (is_ours(response.acknowledge())) {
     is_acknowledgement_awaited_ = true;

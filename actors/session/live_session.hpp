@@ -32,44 +32,47 @@ class live_session {
   void reattach(std::uint64_t now);
   void begin_close(std::uint64_t now);
 
-  /// False if the cluster has ended the session.
+  /// Handles a response. Returns false if the cluster has ended the session.
   [[nodiscard]] bool on_response(wire::Response& response, std::uint64_t now);
   void on_reply(const net::command_reply& reply, std::uint64_t now);
   void on_reply(const net::query_reply& reply, std::uint64_t now);
-  /// After each batch of responses. If another client waits for our acknowledgement, `on_handled`
-  /// runs behind the callbacks of the delivered events.
+  /// Delivers replies and events; call it after each batch of responses. If another client waits
+  /// for our acknowledgement, `on_handled` runs after the callbacks of the delivered events.
   void deliver(std::uint64_t now, const std::function<void()>& on_handled);
   /// Sends a keep-alive if at least `count_min` handled events are not acknowledged.
   void acknowledge_events(std::uint64_t count_min, std::uint64_t now);
-  /// Reattaches if answers are overdue, else sends a keep-alive if one is due.
-  /// A part of a large message has been sent or has arrived. Calls wait behind it.
+  /// Restarts the timers of the calls when a part of a large message was sent or has arrived,
+  /// because they wait behind it.
+  /// `resend_overdue` reattaches if answers are overdue, else sends a keep-alive if one is due.
   void on_progress(std::uint64_t now) { calls_.restart_timers(now); }
   void resend_overdue(std::uint64_t now);
 
-  /// At the end of the session, before anything else: its grants are no longer believed.
+  /// Invalidates the session's grants. Call it first when the session ends.
   void end_grants() {
     if (deadline_ != nullptr) deadline_->end();
   }
-  // The end of the session: `complete_held`, then `fail_unanswered`; or `abort` alone.
-  /// Before that, if answers that were held back for their order are too old to be trusted.
+  // To end the session, call `complete_held` and then `fail_unanswered`, or only `abort`.
+  /// Call this before `complete_held` if answers that were held back for ordering are too old to be
+  /// trusted.
   void discard_held(const absl::Status& error);
   void complete_held();
   void fail_unanswered(const absl::Status& why) { calls_.fail_unanswered(why); }
   void abort(const absl::Status& why);
 
-  /// Another member has shown the state at this index.
+  /// Records that a query at another member has seen the state at this index.
   void observe(index_t index) { calls_.observe(index); }
 
   [[nodiscard]] std::uint64_t last_event() const { return order_.last_delivered(); }
   [[nodiscard]] session_id id() const { return id_; }
   [[nodiscard]] std::size_t call_count() const { return calls_.count() + order_.held_answers(); }
   [[nodiscard]] const pending_calls& calls() const { return calls_; }
-  /// 0 once any thread has seen the deadline pass, even if a keep-alive was confirmed since.
+  /// When the session expires by this client's clock. 0 once any thread has seen the deadline pass,
+  /// even if a keep-alive was confirmed since.
   [[nodiscard]] std::uint64_t expiry_ms() const {
     return deadline_ != nullptr && deadline_->was_seen_passed() ? 0 : lease_.expiry_ms();
   }
   [[nodiscard]] std::uint64_t close_deadline_ms() const { return close_deadline_ms_; }
-  /// The earliest of these two, and of the times for `resend_overdue`.
+  /// The earliest of `expiry_ms`, `close_deadline_ms` and the times for `resend_overdue`.
   [[nodiscard]] std::uint64_t deadline_ms() const;
 
  private:

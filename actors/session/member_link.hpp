@@ -18,17 +18,20 @@ class member_link {
       : network_(network), handler_(handler), options_(options) {}
 
   [[nodiscard]] bool uses(net::connection_id connection) const { return connection_ == connection; }
-  /// It is sent by the first `flush` after the member's hello. Requires: `read_from` is set.
+  /// Queues a query, which the first `flush` after the member's hello sends.
+  /// Requires: `read_from` is set.
   void add(const net::query_request& query);
   void flush();
   void close();
-  /// Drops the queries that were not sent, in both cases.
+  /// Like `close`, but keeps a connection that is still being dialled. Both drop the unsent
+  /// queries.
   void close_unless_dialling();
 
   void on_opened();
-  /// The encoded responses in the frame. `cluster` is the UUID of the session's cluster, or empty.
-  /// Errors: failed_precondition – it is of another cluster; unavailable – why else it is of no
-  /// use.
+  /// Returns the encoded responses in the frame. `cluster` is the UUID of the session's cluster, or
+  /// empty.
+  /// Errors: failed_precondition – the member is of another cluster; unavailable – the member is
+  ///         unusable for another reason.
   [[nodiscard]] absl::StatusOr<std::string_view> read(
       const net::frame& frame, const std::string& cluster);
 
@@ -38,7 +41,7 @@ class member_link {
   const session_options& options_;
   std::optional<net::connection_id> connection_;
   bool is_open_ = false;
-  std::optional<std::string> its_cluster_;  // none before its hello
+  std::optional<std::string> its_cluster_;  // the member's cluster; none before its hello
   net::request_writer out_;
 };
 

@@ -23,7 +23,7 @@ bool member_reads::takes(const session_call& call) const {
   if (call.bytes() > options.operation_bytes_max) return false;
   if (call.level == consistency::local) return true;
   if (call.level == consistency::atomic && (!live_ || options.own_replica)) return false;
-  // It must see the commands before it, and the leader applies those first.
+  // A query must see the commands before it, and the leader applies those first.
   return !live_ || !live_->calls().has_commands();
 }
 
@@ -63,7 +63,7 @@ void member_reads::add(session_call&& call, std::uint64_t now) {
   send({std::move(call), now + limits.timeout_ms}, now);
 }
 
-// A new client has seen nothing. A session shows it all that was committed before its start.
+// A new client has seen nothing. Its first session tells it what was committed before its start.
 void member_reads::send(read&& query, std::uint64_t now) {
   const bool is_early = awaits_first_session_ && !live_ && query.call.level != consistency::local;
   if (is_early || (has_leader() && now < avoided_until_ms_))
@@ -82,7 +82,7 @@ void member_reads::send(read&& query, std::uint64_t now) {
 
 void member_reads::on_frames(const std::vector<net::frame>& frames, std::uint64_t now) {
   if (frames.empty()) oldest_since_ms_ = now;  // a large answer is arriving
-  // The member has dropped them. It may know before this client that the leader is gone.
+  // The member has dropped the queries. It may know before this client that the leader is gone.
   const auto repeat_all = [this, now] {
     for (auto& [id, query] : std::exchange(sent_, {}))
       now < query.deadline_ms ? send(std::move(query), now) : deferred_.push_back(std::move(query));
@@ -127,7 +127,8 @@ void member_reads::on_failure(const absl::Status& why, std::uint64_t now) {
   defer_all();
 }
 
-// A member that is busy with a crowd of handshakes will come to this one, if it keeps its place.
+// A member that is busy with a crowd of handshakes will get to this connection, if it keeps its
+// place in the queue.
 void member_reads::on_silence(std::uint64_t now) {
   trouble_ = "it is silent, behind this session, or needs a leader";
   avoided_until_ms_ = now + member_avoided_ms;

@@ -13,7 +13,7 @@ namespace atomix::actors {
 
 class member_reads {
  public:
-  /// All arguments outlive it. `live` is null while no session is open.
+  /// All arguments outlive this object. `live` is null while no session is open.
   member_reads(
       net::transport& network,
       net::connection_handler& handler,
@@ -25,21 +25,22 @@ class member_reads {
         live_(live),
         link_(network, handler, mailbox.options()) {}
 
-  /// Whether the call is for `add`, and not for the session.
+  /// Whether the call must go to `add`, and not to the session.
   [[nodiscard]] bool takes(const session_call& call) const;
   void add(session_call&& call, std::uint64_t now);
-  /// Completes the call from the replica in this process. False if it must wait.
+  /// Completes the call from the replica in this process. Returns false if the call must wait.
   [[nodiscard]] bool answer_directly(const session_call& call);
 
   [[nodiscard]] bool uses(net::connection_id connection) const { return link_.uses(connection); }
   void on_opened() { link_.on_opened(); }
   void on_frames(const std::vector<net::frame>& frames, std::uint64_t now);
   void on_failure(const absl::Status& why, std::uint64_t now);
-  /// After each input of the session.
+  /// Call this after each input of the session.
   void advance(std::uint64_t now);
   [[nodiscard]] std::uint64_t deadline_ms() const;
 
-  /// Gives all queries up, and keeps what the session has seen: call it before that ends.
+  /// Removes and returns all queries, and remembers the index that the session has seen. Call it
+  /// before the session ends.
   [[nodiscard]] std::vector<session_call> take_all();
   void close() { link_.close(); }
   [[nodiscard]] std::size_t count() const { return sent_.size() + deferred_.size(); }
@@ -55,7 +56,7 @@ class member_reads {
   [[nodiscard]] bool has_leader() const { return live_ && leader_.is_attached(); }
   [[nodiscard]] session_id session() const { return live_ ? live_->id() : session_id{}; }
   [[nodiscard]] index_t least_index_for(const session_call& call) const;
-  /// False if the answer must not be shown.
+  /// Returns false if the answer must not be given to the user.
   [[nodiscard]] bool accept(const session_call& call, const direct_answer& answer);
   [[nodiscard]] std::uint64_t silence_deadline_ms() const;
   void send(read&& query, std::uint64_t now);
@@ -71,13 +72,14 @@ class member_reads {
   member_link link_;
   std::map<std::uint64_t, read> sent_;
   std::vector<read> deferred_;
-  std::size_t bytes_ = 0;  // of both
+  std::size_t bytes_ = 0;  // the size of `sent_` and `deferred_`
   std::uint64_t last_id_ = 0;
-  index_t seen_;  // while no session is open
+  index_t seen_;  // the newest index seen, for use while no session is open
   std::optional<std::uint64_t> started_ms_;
   bool awaits_first_session_ = true;
-  std::uint64_t oldest_since_ms_ = 0;   // when the oldest query in `sent_` became the oldest
-  std::uint64_t avoided_until_ms_ = 0;  // only in favour of a leader
+  std::uint64_t oldest_since_ms_ = 0;  // when the oldest query in `sent_` became the oldest
+  // Until then the member is avoided, but only if there is a leader.
+  std::uint64_t avoided_until_ms_ = 0;
   std::uint64_t retry_ms_ = 0;
   std::string trouble_ = "it is out of step with this session";
 };

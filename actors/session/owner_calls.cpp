@@ -22,7 +22,7 @@ future<std::vector<resource_name>> query_catalog(
         if (!catalog)
           return p.set(absl::InternalError("the server's list of resources is malformed"));
         std::vector<resource_name> names;
-        // Older servers list all.
+        // Older servers ignore the range and list all resources, so filter here.
         for (const auto& entry : catalog->resources()) {
           if (entry.name() <= part.after() || !entry.name().starts_with(part.prefix())) continue;
           if (part.limit() == 0 || names.size() < part.limit())

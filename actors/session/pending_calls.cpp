@@ -107,7 +107,7 @@ void pending_calls::send(std::uint64_t id, const query& q, net::request_writer& 
 
 void pending_calls::resend_all(std::uint64_t now, net::request_writer& out) {
   restart_timers(now);
-  // Answered commands behind an unanswered one are sent too, as the server expects no gaps. It does
+  // Answered commands after an unanswered one are sent too, as the server expects no gaps. It does
   // not propose them twice.
   const std::uint64_t first = first_unanswered();
   for (auto& c : commands_)

@@ -16,7 +16,7 @@
 namespace atomix::actors {
 
 [[nodiscard]] wire::Consistency consistency_to_wire(consistency level);
-/// A `log::Query`.
+/// Encodes the call as a `log::Query`.
 [[nodiscard]] std::string encode_query(const session_call& call, index_t own_after = {});
 
 template <class Reply>
@@ -40,30 +40,30 @@ class pending_calls {
   explicit pending_calls(session_id session, index_t own_after = {})
       : session_(session), own_after_(own_after), seen_(session.value()) {}
 
-  /// Both also send the call, unless `out` is null.
+  /// These two add a call, and also send it unless `out` is null.
   void add_command(
       session_call&& call, std::uint64_t events_seen, std::uint64_t now, net::request_writer* out);
   void add_query(session_call&& call, std::uint64_t now, net::request_writer* out);
   /// Sends all calls again that have no answer, and restarts their timers.
   void resend_all(std::uint64_t now, net::request_writer& out);
   void restart_timers(std::uint64_t now) { command_since_ms_ = query_since_ms_ = now; }
-  /// Sends the commands from `sequence` on again. False if that one is completed already.
+  /// Resends the commands from `sequence` on. Returns false if that command is already completed.
   [[nodiscard]] bool resend_from(std::uint64_t sequence, net::request_writer& out);
 
   /// Keeps the reply for `complete_next`. Ignores repeated and unknown replies.
   void on_reply(const net::command_reply& reply, std::uint64_t now);
-  /// Removes the query. None if it is not pending.
+  /// Removes the query and returns it with its answer. Returns nothing if it is not pending.
   [[nodiscard]] std::optional<answered_query> on_reply(
       const net::query_reply& reply, std::uint64_t now);
-  /// Queries that are sent from now on see this index or a later one.
+  /// Raises the seen index: queries that are sent from now on see this index or a later one.
   void observe(index_t index) { seen_ = std::max(seen_, index); }
 
   /// The log index of the oldest command's reply; none if that has not arrived.
   [[nodiscard]] std::optional<index_t> next_reply() const;
-  /// Requires: there is a `next_reply`.
+  /// Completes the oldest command. Requires: there is a `next_reply`.
   void complete_next();
 
-  // At the end of the session: one of the first two, then `fail_unanswered`.
+  // At the end of the session, call one of the first two, then `fail_unanswered`.
   void complete_held_replies();
   void discard_held_replies();
   void fail_unanswered(const absl::Status& why);
@@ -82,7 +82,7 @@ class pending_calls {
     std::uint64_t sequence = 0;
     std::string entry;
     completion done;
-    bool was_sent = false;  // then it may be applied
+    bool was_sent = false;  // once sent, it may be applied
     index_t index = {};     // of the result
     std::optional<absl::StatusOr<outcome>> result = {};
   };
@@ -106,7 +106,7 @@ class pending_calls {
   std::uint64_t last_query_ = 0;
   std::deque<command> commands_;
   std::map<std::uint64_t, query> queries_;
-  std::size_t bytes_ = 0;  // of both
+  std::size_t bytes_ = 0;  // the size of all commands and queries
   // When the oldest command or query became the oldest, or was sent again.
   std::uint64_t command_since_ms_ = 0;
   std::uint64_t query_since_ms_ = 0;

@@ -187,7 +187,7 @@ class session_proxy final : public session {
   }
 
   const fork_mark made_;
-  bool was_inherited_ = false;  // it stands for a session of the parent
+  bool was_inherited_ = false;  // the session was inherited from a parent process
   caf::weak_actor_ptr actor_;
   std::shared_ptr<session_mailbox> mailbox_;
   std::shared_ptr<direct_port> port_;

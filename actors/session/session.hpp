@@ -26,30 +26,31 @@ class session : public invoker {
   /// fail. If a process exits without closing, its session expires after the timeout.
   virtual void close(std::function<void()> done) = 0;
   /// Stops the work that was passed to `finish_before_close`. Blocks for at most `grace`, then
-  /// gives back what has not finished.
+  /// returns unfinished tasks to the cluster.
   virtual void finish_work(std::chrono::milliseconds grace) = 0;
   /// Gives the present session up, as after an outage. For tests.
   virtual void expire() = 0;
-  /// The same session, whose calls to stores have the rights of `principal`. It does not keep the
-  /// session open. Requires: `calls_for_others`, the certificate of a member, and no `own_replica`.
+  /// Returns a view of this session whose calls to stores have the rights of `principal`. It does
+  /// not keep the session open.
+  /// Requires: `calls_for_others`, the certificate of a member, and no `own_replica`.
   [[nodiscard]] virtual std::shared_ptr<invoker> on_behalf_of(
       const std::string& principal) const = 0;
   [[nodiscard]] virtual cluster_view cluster() const = 0;
-  /// None while no session is open.
+  /// The current session's id; none while no session is open.
   [[nodiscard]] virtual session_id id() const = 0;
   [[nodiscard]] virtual session_state state() const = 0;
   /// Why each server that was tried could not be used, one sentence; empty if none failed.
   [[nodiscard]] virtual std::string server_errors() const = 0;
   /// See `client::last_refusal`.
   [[nodiscard]] virtual absl::Status last_refusal() const = 0;
-  /// The last one that an administrator has closed.
+  /// The last session of this client that an administrator has closed.
   [[nodiscard]] virtual closed_session last_closed() const { return {}; }
 };
 
 /// A session that is closed already: every call fails.
 [[nodiscard]] std::shared_ptr<session> ended_session();
 
-/// For a forked child: every call fails, and says why.
+/// A session for a forked child: every call fails, and says why.
 [[nodiscard]] std::shared_ptr<session> inherited_session();
 
 /// Starts connecting at once. The result may outlive `system`: then its calls fail.

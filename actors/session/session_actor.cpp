@@ -36,7 +36,7 @@ template <class Input, class... Arguments>
 void run_turn(session_self self, Input input, const Arguments&... arguments) {
   auto& s = self->state;
   const std::uint64_t now = now_ms(self);
-  // First: after a pause, a deadline counts for more than an answer that has waited.
+  // Timers run first: after a pause, an expired deadline outranks an answer that has waited.
   while (!s.timers.empty() && s.timers.begin()->first <= now)
     resources::run_callback({"A timer"}, s.timers.extract(s.timers.begin()).mapped());
   ((*s.lifecycle).*input)(arguments..., now);

@@ -55,7 +55,7 @@ using session_actor = caf::typed_actor<
 /// Points to null unless the actor is alive. Guarded by `session_options::turn_lock`.
 using shared_reads = std::shared_ptr<member_reads*>;
 
-/// False if the actor is gone.
+/// Sends `message` to the session's actor. Returns false if the actor is gone.
 template <class Message>
 bool send_to_session(const caf::weak_actor_ptr& session, Message message) {
   const auto to = caf::actor_cast<session_actor>(session);

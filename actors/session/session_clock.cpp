@@ -6,7 +6,7 @@
 namespace atomix::actors {
 namespace {
 
-// For sessions whose callbacks expect the thread of the loop.
+// A clock for sessions whose callbacks expect the loop's thread. It rings late, or not at all.
 class reluctant_clock final : public alarm_clock {
  public:
   reluctant_clock(std::shared_ptr<alarm_clock> timer, bool rings)
@@ -23,7 +23,7 @@ class reluctant_clock final : public alarm_clock {
   void call_aside(std::function<void()> work) override { timer_->call_aside(std::move(work)); }
 
  private:
-  // A session gives up at least 50 ms before the cluster.
+  // A client gives its session up at least 50 ms before the cluster does.
   static constexpr std::uint64_t head_start_ms = 20;
 
   const std::shared_ptr<alarm_clock> timer_;

@@ -10,7 +10,8 @@
 
 namespace atomix::actors {
 
-/// `timer`, adapted to the threads on which the session's callbacks may run. Null if it is.
+/// Adapts `timer` to the threads on which the session's callbacks may run. Returns null if `timer`
+/// is null.
 [[nodiscard]] std::shared_ptr<alarm_clock> clock_for_session(
     std::shared_ptr<alarm_clock> timer, const session_options& options);
 

@@ -23,12 +23,12 @@ class session_lease {
     sent_ms_ = now;
     resend_due_ms_ = std::min(resend_due_ms_, now + resend_after_ms);
   }
-  /// The log holds the keep-alive that was sent at `sent_ms`.
+  /// Extends the lease, because the keep-alive that was sent at `sent_ms` is in the log.
   void on_confirmed(std::uint64_t sent_ms) {
     confirmed_ms_ = std::max(confirmed_ms_, std::min(sent_ms, sent_ms_));
     stop_waiting();
   }
-  /// No answer to the keep-alives so far is expected any more.
+  /// Stops waiting for answers to the keep-alives sent so far.
   void stop_waiting() { resend_due_ms_ = no_deadline; }
 
   [[nodiscard]] std::uint64_t expiry_ms() const {

@@ -38,7 +38,7 @@ session_lifecycle::session_lifecycle(
       wake_(std::move(wake)),
       random_(seed),
       link_(network, handler, mailbox, random_),
-      // Such a client may be handed to its user without a session.
+      // A client with `read_from` may be handed to its user without a session.
       limits_waits_(mailbox.options().read_from && !mailbox.options().own_replica),
       reads_(network, handler, mailbox, link_, live_) {}
 
@@ -46,7 +46,8 @@ session_lifecycle::~session_lifecycle() {
   if (live_) live_->end_grants();
   mailbox_.set_state(session_state::closed, live_ ? live_->id() : session_id{});
   mailbox_.take_unsent().fail(session_has_ended());
-  mailbox_.take_unsent().fail(session_has_ended());  // those for the next session
+  // The calls that were meant for the next session.
+  mailbox_.take_unsent().fail(session_has_ended());
   session_mailbox::unsent_calls{reads_.take_all(), {}}.fail(session_has_ended());
   // Held answers fail too: without a clock it is unknown whether the lease has ended.
   const auto why = absl::AbortedError("this client was shut down before the answer came");
@@ -102,14 +103,15 @@ void session_lifecycle::on_frame(
 
 void session_lifecycle::on_responses(
     net::connection_id connection, std::string_view batch, std::uint64_t now) {
-  // After a redirect, the rest would attach the session to a connection that is not open yet.
+  // Stop at a redirect: the remaining responses would attach the session to a connection that is
+  // not open yet.
   for (net::response_reader r{batch}; link_.uses(connection) && r.next();) {
     if (r.command() != nullptr) {
       if (live_) live_->on_reply(*r.command(), now);
     } else if (r.query() != nullptr) {
       if (live_) live_->on_reply(*r.query(), now);
     } else if (!on_response(r.other(), now)) {
-      return expire(now);  // the rest does not concern the next session
+      return expire(now);  // the remaining frames do not concern the next session
     }
   }
   if (live_) live_->deliver(now, wake_);
@@ -133,7 +135,8 @@ void session_lifecycle::on_closed(
   if (!link_.uses(connection)) return;
   const leader_link::outcome next = link_.on_closed(why, now);
   if (next == leader_link::outcome::ended) {
-    if (live_) end_calls(session_state::expired);  // what it holds is lost, and not given up
+    // The session's grants count as lost, not as released.
+    if (live_) end_calls(session_state::expired);
     return stop(session_state::closed);
   }
   if (next == leader_link::outcome::refused && limits_waits_ && !live_)
@@ -173,7 +176,7 @@ void session_lifecycle::take_calls(std::uint64_t now) {
 void session_lifecycle::begin_close(std::uint64_t now) {
   if (!live_) return stop(session_state::closed);
   sometimes(probe::session_close_begins);
-  take_calls(now);  // they came before
+  take_calls(now);  // these calls were made before
   for (session_call& call : reads_.take_all())
     live_->add(std::move(call), now);
   live_->begin_close(now);
@@ -184,7 +187,8 @@ void session_lifecycle::give_up(std::uint64_t now) {
 }
 
 std::optional<std::uint64_t> session_lifecycle::finish_turn(std::uint64_t now) {
-  // After the deadline, calls that wait for room would go to the next session: they end with this.
+  // After the deadline, calls that wait for room would go to the next session: instead they fail
+  // with this one.
   if (!live_ || live_->expiry_ms() != 0) {
     mailbox_.offer_room(
         reads_.count() + (live_ ? live_->call_count() : 0),
@@ -274,7 +278,8 @@ void session_lifecycle::end_calls(session_state how) {
   const session_mailbox::unsent_calls reads{reads_.take_all(), {}};
   const auto last = std::move(live_);
   if (last) last->end_grants();
-  // Before the state: a handle that got an answer after the end would wait for events for ever.
+  // Complete them before the state changes: a handle that got an answer after the end would wait
+  // for events for ever.
   if (last) last->complete_held();
   const auto unsent = mailbox_.take_unsent();
   const absl::Status refusal = mailbox_.last_refusal();

@@ -36,7 +36,8 @@ class session_lifecycle {
   void begin_close(std::uint64_t now);
   void give_up(std::uint64_t now);
   [[nodiscard]] member_reads& reads() { return reads_; }
-  /// After each input: sends its requests. Returns when `on_tick` is due; none once it is over.
+  /// Sends the gathered requests; call it after each input. Returns when `on_tick` is due; none
+  /// once the last session has ended.
   [[nodiscard]] std::optional<std::uint64_t> finish_turn(std::uint64_t now);
 
  private:
@@ -46,7 +47,7 @@ class session_lifecycle {
   void on_part(net::connection_id connection, const net::frame& part, std::uint64_t now);
   void on_frame(net::connection_id connection, const net::frame& frame, std::uint64_t now);
   void on_responses(net::connection_id connection, std::string_view batch, std::uint64_t now);
-  /// False: the session is gone.
+  /// Returns false if the session is gone.
   [[nodiscard]] bool on_response(wire::Response& r, std::uint64_t now);
   [[nodiscard]] bool expire_if_overdue(std::uint64_t now);
   void expire(std::uint64_t now);
@@ -59,7 +60,7 @@ class session_lifecycle {
   prng random_;
   leader_link link_;
   std::string token_;                // names the requested session until it has an id; empty: none
-  std::uint64_t token_sent_ms_ = 0;  // for the first time
+  std::uint64_t token_sent_ms_ = 0;  // when the token was first sent
   std::uint64_t request_sent_ms_ = 0;
   // Calls wait for the first session as long as it takes, for later ones only for the timeout.
   bool limits_waits_;

@@ -51,7 +51,7 @@ void session_mailbox::add(session_call&& call, waker wake) {
                     && (calls.empty() || bytes <= options_.outstanding_bytes_max);
   const bool ends = is_over_locked() || is_closing_;
   if (ends || !fits) {
-    // Not with the code of the refusal: handles repeat calls that have failed with that.
+    // Do not use the refusal's status code, because handles retry calls that fail with it.
     const absl::Status ended =
         refusal_.ok() ? session_has_ended() : absl::FailedPreconditionError(refusal_.message());
     lock.unlock();
@@ -74,7 +74,7 @@ void session_mailbox::wait_for_room(room_listener then, waker wake) {
 }
 
 void session_mailbox::close(std::function<void()> done, waker wake) {
-  // The cluster frees what the session holds before this client hears of it.
+  // End the grants now: the cluster frees what the session holds before this client hears of it.
   if (const auto present = deadline()) present->end();
   std::unique_lock lock{mutex_};
   is_closing_ = true;

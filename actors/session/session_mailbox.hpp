@@ -53,8 +53,9 @@ class session_mailbox {
   [[nodiscard]] const session_options& options() const { return options_; }
   [[nodiscard]] const std::shared_ptr<cluster_tracker>& cluster() const { return cluster_; }
 
-  // For users: see `session`.
-  /// Wakes the actor once for all calls until it takes them. Refuses calls beyond the limits.
+  // The following functions are for users' threads: see `session`.
+  /// Queues a call, or refuses it if it exceeds the limits. Wakes the actor only once until it
+  /// takes the calls.
   void add(session_call&& call, waker wake);
   void wait_for_room(room_listener then, waker wake);
   void close(std::function<void()> done, waker wake);
@@ -68,11 +69,12 @@ class session_mailbox {
   [[nodiscard]] absl::Status last_refusal() const;
   [[nodiscard]] closed_session last_closed() const;
 
-  // For the actor.
-  /// A session has opened. Returns its deadline; null without a clock.
+  // The following functions are for the session's actor.
+  /// Records that a session has opened. Returns its deadline; null without a clock.
   [[nodiscard]] std::shared_ptr<grant_deadline> begin_session(std::uint64_t until_ms);
   [[nodiscard]] std::vector<session_call> take_calls();
-  /// Calls that came after the deadline was seen to pass stay, for the next session.
+  /// Removes and returns the unsent calls. Calls made after the deadline was seen to pass stay for
+  /// the next session.
   [[nodiscard]] unsent_calls take_unsent();
   [[nodiscard]] bool has_commands() const;
   /// Leaves the calls here while no session is open, and notes when the new ones arrived.
@@ -88,13 +90,14 @@ class session_mailbox {
   /// Notifies the watchers of a change. The final state drops all listeners, and never changes.
   void set_state(session_state next, session_id id);
   void record_error(const net::address& server, std::string why);
-  /// It holds until the state is `connected` again.
+  /// Records why the cluster refuses this client. The refusal is kept until the state is
+  /// `connected` again.
   void record_refusal(absl::Status why);
   void record_closed(closed_session which);
   /// Calls the `done` of each `close`. Requires: `is_over`.
   void confirm_close();
   [[nodiscard]] bool is_closing() const;
-  /// The session has ended, and none follows.
+  /// Whether the session has ended, and no other follows.
   [[nodiscard]] bool is_over() const;
 
  private:
@@ -108,11 +111,12 @@ class session_mailbox {
   mutable std::mutex mutex_;  // guards what is below
   std::vector<session_call> calls_;
   std::size_t calls_bytes_ = 0;
-  std::size_t commands_ = 0;                      // among them
-  std::vector<std::uint64_t> held_deadlines_ms_;  // of the first calls; ascending
-  std::shared_ptr<grant_deadline> deadline_;      // of the last session that was opened
-  bool is_session_open_ = false;                  // as far as the actor knows
-  // Made after the loss was reported, and before the actor has ended the session.
+  std::size_t commands_ = 0;  // the number of commands in `calls_`
+  // Deadlines of the first calls in `calls_`; ascending.
+  std::vector<std::uint64_t> held_deadlines_ms_;
+  std::shared_ptr<grant_deadline> deadline_;  // of the last session that was opened
+  bool is_session_open_ = false;              // as far as the actor knows
+  // Calls that were made after the loss was reported, and before the actor ended the session.
   std::vector<session_call> late_calls_;
   std::size_t late_calls_bytes_ = 0;
   bool is_woken_ = false;

@@ -28,26 +28,27 @@ struct session_options {
   std::uint64_t ping_ms = 150;     ///< pings a silent server this often; sooner while calls wait
   std::uint64_t silence_ms = 550;  ///< tries another server after this much silence; > ping_ms
   std::size_t outstanding_max = 65'536;            ///< unanswered calls; more are refused
-  std::size_t outstanding_bytes_max = 32U << 20U;  ///< and their bytes
+  std::size_t outstanding_bytes_max = 32U << 20U;  ///< the limit on their total size
   std::size_t operation_bytes_max = 4U << 20U;     ///< larger operations are refused
   std::size_t frame_bytes_max = 1U << 20U;         ///< of requests; a larger one is sent alone
   /// After the session has expired, open the next one: handles and listeners go on in it. False:
   /// the end is final.
   bool reopen = true;
-  bool ends_if_rejected = false;  ///< if the cluster refuses this client at the first opening
-  bool ends_if_refused = false;   ///< the same at any later time
+  /// The session ends if the cluster refuses this client at the first opening.
+  bool ends_if_rejected = false;
+  bool ends_if_refused = false;  ///< the session ends if the cluster refuses this client later
   /// Where users' callbacks run. Null, here and below: on the session's thread.
   std::shared_ptr<callback_queue> callbacks;
   std::shared_ptr<callback_queue> notices;  ///< where users' listeners to losses and states run
   std::function<std::shared_ptr<callback_queue>()> new_thread;       ///< see `invoker`; null: none
-  std::chrono::system_clock::time_point (*time_of_day)() = nullptr;  ///< likewise
+  std::chrono::system_clock::time_point (*time_of_day)() = nullptr;  ///< see `invoker`; null: none
   std::optional<net::address> read_from =
       {};  ///< the member that answers queries; none: the leader
-  /// Not null: that member is in this process. Atomic queries then go to the leader.
+  /// If set, that member is in this process. Atomic queries then go to the leader.
   direct_reader own_replica = {};
   std::shared_ptr<actor_lock> turn_lock = {};  ///< for `own_replica`
   bool calls_for_others = false;               ///< see `session::on_behalf_of`
-  /// Its listeners never run beside the session's thread, even if that stalls.
+  /// True: listeners never run concurrently with the session's thread, even if that thread stalls.
   bool has_one_thread = false;
   std::string label = {};  ///< see `client_options`; empty: none
 };
@@ -58,7 +59,7 @@ struct closed_session {
   net::address leader;
 };
 
-/// With `read_from`, a new client waits so long for a session before it reads without one.
+/// With `read_from`, a new client waits this long for a session before it reads without one.
 inline constexpr std::uint64_t first_session_ms = 1000;
 
 inline constexpr std::uint64_t no_deadline = std::numeric_limits<std::uint64_t>::max();

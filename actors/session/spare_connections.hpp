@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The connections that a session has turned away from while it looks for the leader.
+/// \file The connections that a session has set aside while it looks for the leader.
 ///
 /// A server that does not answer at once may be stopped, or busy with a crowd. So the session tries
 /// the next one, and keeps this connection with its place in the server's queue. To dial again
@@ -22,10 +22,10 @@ struct spare_connection {
   net::connection_id connection;
   net::address server;
   stage reached = stage::dialling;
-  std::uint64_t useless_ms = 0;  ///< from then on it is not waited for any more
+  std::uint64_t useless_ms = 0;  ///< after this time the session stops waiting for it
 };
 
-/// At most one for each server. No request but a ping has been sent on any.
+/// The spare connections, at most one for each server. Only pings have been sent on them.
 class spare_connections {
  public:
   /// Both arguments outlive this object.
@@ -37,19 +37,20 @@ class spare_connections {
       const net::address& server, spare_connection::stage reached, std::uint64_t now);
 
   void keep(const spare_connection& spare);
-  /// None if there is none to this server. One that has missed its deadline is closed instead.
+  /// Removes and returns the spare connection to this server, if any. One that has missed its
+  /// deadline is closed instead.
   [[nodiscard]] std::optional<spare_connection> take(const net::address& server, std::uint64_t now);
   [[nodiscard]] std::optional<spare_connection> take(net::connection_id connection);
-  /// Keeps those that are still being dialled.
+  /// Closes the open connections, and keeps those that are still being dialled.
   void close_open_ones();
-  /// Also begins again with the shortest deadlines.
+  /// Closes all connections, and resets the deadlines to their shortest.
   void close_all();
 
  private:
   net::transport& network_;
   prng& random_;
   std::map<net::address, spare_connection> by_server_;
-  std::map<net::address, unsigned> missed_;  // deadlines
+  std::map<net::address, unsigned> missed_;  // the number of missed deadlines of each server
 };
 
 }  // namespace atomix::actors

@@ -13,7 +13,7 @@ void state_notifier::add(session_state now) {
 
 void state_notifier::add(session_state now, std::unique_lock<std::mutex> lock) {
   const bool is_alive = now == session_state::connected || now == session_state::suspended;
-  // The timer has reported the expiry, and the event loop catches up.
+  // Ignore older states that the event loop reports after the timer has reported the expiry.
   if (last_ == now || (last_ == session_state::expired && is_alive)) return;
   last_ = now;
   ++changes_;

@@ -20,7 +20,7 @@ class state_notifier : public std::enable_shared_from_this<state_notifier> {
   state_notifier(std::shared_ptr<callback_queue> notices, state_listener listener)
       : notices_(std::move(notices)), listener_(std::move(listener)) {}
 
-  /// Does not wait for the listener.
+  /// Queues a state, and does not wait for the listener.
   void add(session_state now);
   /// Adds `expired` when `deadline` passes, unless another state comes first. Null: never.
   void expect_expiry(const std::shared_ptr<grant_deadline>& deadline);
@@ -39,7 +39,7 @@ class state_notifier : public std::enable_shared_from_this<state_notifier> {
   std::optional<session_state> last_;
   std::uint64_t changes_ = 0;
   listening expiry_;
-  bool is_notifying_ = true;  // or about to, until `notify_here` is done
+  bool is_notifying_ = true;  // a thread calls the listener, or `notify_here` is yet to finish
 };
 
 }  // namespace atomix::actors

@@ -10,9 +10,11 @@ namespace atomix::actors {
 /// Pass it to `invoker::command` as the completion. Both functions run on the session's thread.
 struct withdrawable {
   completion done;
-  /// Once true, it stays so. `done` then gets an error, or the reply to either operation.
+  /// Whether the caller has withdrawn the command. Once true, it stays true. `done` then gets an
+  /// error, or the reply to the command or its substitute.
   std::function<bool()> is_withdrawn;
-  /// An operation without effect, for a command that has its number already. It outlives the call.
+  /// A no-op that is sent in place of a withdrawn command that already has its sequence number. The
+  /// bytes outlive the call.
   std::string_view substitute;
 
   void operator()(absl::StatusOr<outcome> result) const { done(std::move(result)); }

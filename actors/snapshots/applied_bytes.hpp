@@ -20,7 +20,7 @@ class applied_bytes {
     if (is_due && samples_.size() < samples_max) samples_.emplace(applied, bytes);
   }
 
-  /// At least so many bytes precede the end of this snapshot.
+  /// Returns a lower bound for the bytes of the log that this snapshot covers.
   [[nodiscard]] std::uint64_t covered_by(index_t snapshot) const {
     const auto later = samples_.upper_bound(snapshot);
     return later == samples_.begin() ? 0 : std::prev(later)->second;

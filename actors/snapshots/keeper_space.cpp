@@ -54,7 +54,7 @@ void measure_space(snapshots_self self) {
       raft::keep_reserve(*files, parts.directory, reserve);
     return space_measured{files->space(parts.directory).value_or(*space).free_bytes};
   };
-  // Behind the files that a cut of the log removes.
+  // This lane runs the job after the removal of files by a cut of the log.
   on_disk(*s.world.disk, disk_lane::background, snapshots_actor{self}, look);
 }
 

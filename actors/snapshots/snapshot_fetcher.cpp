@@ -55,7 +55,7 @@ absl::Status write_to_draft(
   return to.data->sync();
 }
 
-/// Checks the draft and renames it. Returns its size.
+/// Checks the fetched file and renames it. Returns its size.
 absl::StatusOr<std::uint64_t> place_fetched(
     const snapshot_directory& in,
     transferred_file& from,
@@ -264,7 +264,7 @@ void snapshot_fetcher::fail(const absl::Status& why) {
         what, " arrived damaged (", cause, "). The sender is asked to check its file.");
     damaged_from_ = download_->from;
     damaged_ = download_->index;
-    ask_for_newest();  // carries the report, as the next attempt does
+    ask_for_newest();  // this request carries the damage report, as the next attempt does
   } else {
     sometimes(probe::snapshot_not_written);
     if (absl::IsResourceExhausted(why) && download_->use == snapshot_use::install)
@@ -276,7 +276,7 @@ void snapshot_fetcher::fail(const absl::Status& why) {
   abandon();
 }
 
-// On a full disk the log needs the space of the draft.
+// Removes the partial file, because on a full disk the log needs its space.
 void snapshot_fetcher::abandon() {
   if (download_ && download_->file) {
     port_.run(disk_lane::snapshots, [files = directory_.files, draft = download_->file] {

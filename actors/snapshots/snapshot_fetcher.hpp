@@ -14,7 +14,7 @@
 namespace atomix::actors {
 
 enum class snapshot_use : std::uint8_t {
-  keep,     ///< in place of one that this member would take
+  keep,     ///< it replaces a snapshot that this member would take itself
   install,  ///< this member continues from it
 };
 
@@ -28,10 +28,10 @@ class snapshot_fetcher {
   void fetch(node_id from, index_t at_least, snapshot_use use);
   void receive(node_id from, wire::SnapshotPart& part);
   void on_stored(const part_stored& done);
-  /// True: the snapshot is in place.
+  /// Returns true if the snapshot is in place.
   [[nodiscard]] bool on_fetched(const snapshot_fetched& done);
 
-  /// Since the last call of `fetch`.
+  /// Whether the download has made progress since the last call of `fetch`.
   [[nodiscard]] bool makes_progress() const {
     return download_ && (download_->has_progress || download_->is_storing);
   }
@@ -43,14 +43,15 @@ class snapshot_fetcher {
   using time_point = snapshot_window::time_point;
 
   struct download {
-    std::uint64_t number = 0;  // results of the disk worker for an earlier one do not count
+    // Identifies this download; disk results for earlier ones are ignored.
+    std::uint64_t number = 0;
     node_id from;
     index_t at_least;
     snapshot_use use = snapshot_use::keep;
     index_t index;                          // of the snapshot, once the sender has named it
-    std::optional<snapshot_window> window;  // likewise
+    std::optional<snapshot_window> window;  // also set once the sender has named the snapshot
     std::shared_ptr<transferred_file> file;
-    time_point ask_again_at;  // for the newest snapshot
+    time_point ask_again_at;  // when to ask for the newest snapshot again
     bool is_storing = false;
     bool is_complete = false;  // it is being checked
     bool has_progress = true;
@@ -73,7 +74,7 @@ class snapshot_fetcher {
   snapshot_directory directory_;
   std::optional<download> download_;
   std::uint64_t downloads_ = 0;
-  index_t installed_;      // the last one that was fetched for `install`
+  index_t installed_;      // the last snapshot that was fetched for `install`
   unsigned failures_ = 0;  // in a row
   time_point retry_at_;
   std::uint64_t unfit_bytes_ = 0;

@@ -70,21 +70,22 @@ void plan_next(snapshots_self self) {
       snapshot_plan{s.bytes_covered + between, std::max<std::uint64_t>(between / 8, 1)});
 }
 
-/// Removes the snapshots that no start will use: all before `newest` but `older`. One between the
-/// two is damaged, or was fetched while this member took a newer one.
+/// Removes the snapshots that no start will use: all before `newest` except `older`. A snapshot
+/// between the two is damaged, or was fetched while this member took a newer one.
 void remove_unneeded(
     raft::file_system& files, const std::string& directory, index_t older, index_t newest) {
   if (planted(bug::old_snapshots_stay)) return;
   const auto names = files.list(directory);
   if (!names.ok()) return;
-  // One that stays is removed when this member starts.
+  // A file that cannot be removed now is removed at the next start.
   for (const index_t index : raft::snapshots_among(*names)) {
     if (index < newest && index != older)
       (void)files.remove(absl::StrCat(directory, "/", raft::snapshot_name(index)));
   }
 }
 
-/// A snapshot is in place and durable. `state` reads it, if this member is to continue from it.
+/// Takes note of a snapshot that is in place and durable. `state` reads it, if this member is to
+/// continue from it.
 void adopt(
     snapshots_self self,
     raft::entry_id last,
@@ -111,7 +112,7 @@ void adopt(
   s.sender->on_snapshot(last.index, s.parts.newest);
 }
 
-/// A leader asks another member for the snapshot. False: it has to take one itself.
+/// A leader asks another member for the snapshot. Returns false if it has to take one itself.
 bool ask_others(snapshots_self self, const snapshot_due& due) {
   auto& s = self->state;
   if (!due.leads || s.others.empty() || s.states_differ) return false;
@@ -158,7 +159,8 @@ void distrust_copy(snapshot_keeper_state& s) {
 
 void on_fetched(snapshots_self self, snapshot_fetched& done) {
   if (!self->state.fetcher->on_fetched(done)) return;
-  if (done.last.index == self->state.newest_own) self->state.newest_own = {};  // it is overwritten
+  // Its own file is overwritten.
+  if (done.last.index == self->state.newest_own) self->state.newest_own = {};
   const bool is_installed = done.state != nullptr;
   auto& covered = self->state.bytes_in_newest;
   if (is_installed) covered.reset();

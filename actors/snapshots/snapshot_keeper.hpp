@@ -35,7 +35,7 @@ struct snapshot_keeper_parts {
   std::uint64_t log_bytes = 0;           ///< the least growth of the log between two snapshots
   std::size_t part_bytes = 0;            ///< the most that one frame carries
   std::shared_ptr<const raft::log> log;  ///< for its size
-  // What the directory holds.
+  // The snapshots that the directory holds at startup.
   raft::entry_id newest;
   std::uint64_t newest_bytes = 0;
   raft::entry_id older;
@@ -49,11 +49,11 @@ struct snapshot_keeper_state {
   actors::world world;
   snapshot_keeper_parts parts;
   std::vector<known_member> others;
-  std::uint64_t bytes_covered = 0;  // of the log, by the newest snapshot
-  std::uint64_t bytes_due = 0;      // of the log, at the last `snapshot_due`
+  std::uint64_t bytes_covered = 0;  // the log bytes that the newest snapshot covers
+  std::uint64_t bytes_due = 0;      // the log bytes applied at the last `snapshot_due`
   enum class stage : std::uint8_t { idle, encoding, writing } taking = stage::idle;
   index_t awaited;  // the entry that the applier waits for before it encodes
-  // Of a leader that asks others for a snapshot.
+  // On a leader: selects the member that it asks for a snapshot, in turn.
   std::size_t asked = 0;
   unsigned failed_attempts = 0;  // in a row
   index_t newest_own;            // the last snapshot that this process has taken itself
@@ -61,30 +61,33 @@ struct snapshot_keeper_state {
   std::unique_ptr<transfer_port> port;
   std::optional<snapshot_fetcher> fetcher;
   std::optional<snapshot_sender> sender;
-  std::set<std::string> unsavable_types;  // that a warning has named
-  bool is_unsavable = false;              // at the last attempt
+  std::set<std::string> unsavable_types;  // the types that a warning has already named
+  bool is_unsavable = false;              // the last attempt met a type that cannot be saved
   bool snapshots_are_on = false;
-  bool is_disk_full = false;  // and the reserve is used up
-  bool avoids_disk = false;   // with the next snapshot, if a backup waits for it
+  bool is_disk_full = false;  // the disk is full, and the reserve is used up
+  bool avoids_disk = false;   // the next snapshot goes to memory if a backup waits for it
   std::uint64_t quota_bytes = 0;
   space_watch space;
-  std::optional<std::uint64_t> free_bytes;           // at the last look that found no draft
-  std::uint64_t unfit_bytes = 0;                     // of a snapshot that found no room
-  std::uint64_t writing_bytes = 0;                   // of the one that is being written
-  std::shared_ptr<raft::file_system> copy;           // not null: it is being written to this memory
-  std::uint64_t looks = 0;                           // at the space
-  std::optional<std::uint64_t> bytes_in_newest = 0;  // of the log; none: up to the next look
-  applied_bytes applied;                             // since the newest one
-  index_t trimmed_to;                                // the log was cut up to this snapshot
-  std::optional<index_t> trim_wanted;                // with a snapshot that has this entry
+  // From the last measurement that found no unfinished snapshot.
+  std::optional<std::uint64_t> free_bytes;
+  std::uint64_t unfit_bytes = 0;    // the size of a snapshot that did not fit
+  std::uint64_t writing_bytes = 0;  // the size of the snapshot that is being written
+  // If set, the snapshot is being written to this in-memory file system.
+  std::shared_ptr<raft::file_system> copy;
+  std::uint64_t looks = 0;  // the number of measurements of the free space
+  // Log bytes in the newest snapshot; none: set by the next measurement.
+  std::optional<std::uint64_t> bytes_in_newest = 0;
+  applied_bytes applied;               // bytes applied since the newest snapshot
+  index_t trimmed_to;                  // the log was cut up to this snapshot
+  std::optional<index_t> trim_wanted;  // cut the log once a snapshot covers this entry
 };
 
 using snapshots_self = snapshots_actor::stateful_pointer<snapshot_keeper_state>;
 
 /// Takes a snapshot once this entry is applied, unless one is in progress.
 void request_snapshot(snapshots_self self, index_t at_least);
-/// Removes the snapshots before the newest one but `older`, and the log that none of them needs.
-/// `state`: see `snapshot_ready`.
+/// Removes all snapshots before the newest one except `older`, and the part of the log that none of
+/// them needs. For `state` see `snapshot_ready`.
 void remove_old_files(
     snapshots_self self, raft::entry_id older, std::shared_ptr<raft::snapshot_reader> state);
 

@@ -18,12 +18,12 @@ namespace {
 // For members of older versions, which ask for one part at a time and name no size.
 constexpr std::size_t member_part_bytes_max = 256U << 10U;
 constexpr std::size_t backups_max = 100;  // at once
-// Of one receiver: several times what members and clients ask for at once.
+// The most pending reads for one receiver: several times what members and clients ask for at once.
 constexpr unsigned member_reads_max = 1024;
 constexpr unsigned client_reads_max = 64;
 // How many snapshots may be taken until the log is cut although a member still fetches an old one.
 constexpr unsigned upload_age_max = 8;
-// The same after the transfer has ended: the member still has to install the file and catch up.
+// The same limit after the transfer has ended, while the member installs the file and catches up.
 constexpr unsigned catch_up_age_max = 1;
 // A file is closed after one to two such periods without a request.
 constexpr std::chrono::seconds idle_file_time{30};
@@ -121,7 +121,7 @@ void snapshot_sender::answer(part_wanted what) {
   read(what, uploads_.at(to));
 }
 
-/// False: the request is answered in another way.
+/// Returns false if the request is answered in another way.
 bool snapshot_sender::begin_upload(const part_wanted& what) {
   const receiver to = receiver_of(what.by);
   const auto clients = std::distance(uploads_.lower_bound({true, node_id{}}), uploads_.end());

@@ -30,25 +30,26 @@ class snapshot_sender {
   void on_checked(const snapshot_checked& done);
   /// Treats this snapshot as damaged: it is not sent any more, and a new one is taken.
   void replace(index_t snapshot);
-  /// The snapshot `placed` is in place. It may be older than the newest one.
+  /// Reports that the snapshot `placed` is in place. It may be older than the newest one.
   void on_snapshot(index_t placed, raft::entry_id newest);
-  /// No snapshot could be taken.
+  /// Reports that no snapshot could be taken.
   void on_failure(const std::string& why);
-  /// Whether a backup waits that may be sent from memory. One copy at a time is being sent.
+  /// Whether a waiting backup may be sent from memory. Only one such copy is sent at a time.
   [[nodiscard]] bool wants_copy() const;
-  /// The snapshot `last` is in `files` instead of on the disk, and only clients get it. It is freed
-  /// when they have gone.
+  /// Reports that the snapshot `last` is in `files` instead of on the disk. Only clients get it,
+  /// and it is freed when they have gone.
   void on_copy(raft::entry_id last, const std::shared_ptr<raft::file_system>& files);
-  /// If it was the last waiting client, returns the index that the next snapshot must reach.
+  /// Forgets a client. If it was the last waiting client, returns the index that the next snapshot
+  /// must reach.
   [[nodiscard]] std::optional<index_t> forget_client(net::connection_id connection);
   void close_idle_files();
 
   [[nodiscard]] bool is_newest_damaged() const;
   [[nodiscard]] bool is_sending_to_member() const;
-  /// The log is about to be cut after a new snapshot. Returns `wanted`, or an earlier entry if a
+  /// Returns where to cut the log after a new snapshot: at `wanted`, or at an earlier entry if a
   /// member that fetches a snapshot, or has just done so, needs what follows it.
   [[nodiscard]] raft::entry_id cut_point(raft::entry_id wanted);
-  /// An operator wants the log cut: only transfers that still run keep it.
+  /// Call this when an operator wants the log cut. Only running transfers then hold it back.
   void release_finished_transfers();
 
  private:
@@ -63,14 +64,14 @@ class snapshot_sender {
     std::string name;                         // of the receiver, for the log
     std::shared_ptr<transferred_file> file;   // null: closed
     std::shared_ptr<raft::file_system> copy;  // null: the file is on the disk
-    net::connection_id connection;            // of a client that uses only this one
-    unsigned age = 0;                         // in snapshots that were taken meanwhile
-    unsigned age_at_rest = 0;                 // the same, since it was last seen running
-    bool can_report = false;                  // older programs do not report damage
+    net::connection_id connection;            // set for a client that uses only this connection
+    unsigned age = 0;                         // the number of snapshots taken since it began
+    unsigned age_at_rest = 0;  // the number of snapshots taken since it was last seen running
+    bool can_report = false;   // older programs do not report damage
     bool has_begun = false;
     bool is_complete = false;
     bool is_damaged = false;
-    bool is_idle = false;  // since the last `close_idle_files`
+    bool is_idle = false;  // it was not used since the last `close_idle_files`
   };
 
   [[nodiscard]] static receiver receiver_of(const snapshot_asker& asker);
@@ -89,14 +90,15 @@ class snapshot_sender {
   std::size_t part_bytes_;
   raft::entry_id newest_;
   raft::entry_id copied_;
-  std::weak_ptr<raft::file_system> copy_;  // has that snapshot
+  std::weak_ptr<raft::file_system> copy_;  // holds that snapshot in memory
   std::map<receiver, upload> uploads_;
   std::map<receiver, unsigned> reading_;  // requests that wait for the disk
-  std::vector<part_wanted> waiting_;      // clients, for a snapshot that is being taken or checked
+  std::vector<part_wanted> waiting_;      // clients that wait for a snapshot to be taken or checked
   index_t damaged_;
   bool is_checking_ = false;
   bool is_watching_ = false;
-  transfer_port::time_point take_again_at_;  // for members, after a failure
+  // After a failure: when to retry a snapshot for members.
+  transfer_port::time_point take_again_at_;
 };
 
 }  // namespace atomix::actors

@@ -48,7 +48,8 @@ class transfer_port {
   [[nodiscard]] virtual std::string name_of(node_id member, const char* if_unknown) const = 0;
   virtual void log(severity level, const std::string& sentence) = 0;
   virtual void send(const snapshot_asker& to, std::string frames) = 0;
-  /// The result goes to the caller's `on_stored`, `on_fetched`, `on_read` or `on_checked`.
+  /// Runs `work` on the disk worker. The result goes to the caller's `on_stored`, `on_fetched`,
+  /// `on_read` or `on_checked`.
   virtual void run(disk_lane lane, std::function<disk_result()> work) = 0;
   /// Takes a snapshot once this entry is applied, unless one is in progress.
   virtual void take_snapshot(index_t at_least) = 0;

@@ -76,7 +76,7 @@ std::optional<std::uint64_t> snapshot_window::next_probe() {
 
 void snapshot_window::note_probe_answered(std::uint64_t offset) {
   const std::uint64_t probe = offset - file_bytes_;
-  if (probe > probes_) return;  // of an earlier transfer
+  if (probe > probes_) return;  // the probe belongs to an earlier transfer
   std::erase_if(asked_, [&](const auto& each) {
     const bool is_lost = each.second.probes_before < probe;
     if (is_lost && !planted(bug::lost_part_forgotten)) lost_.insert(each.first);

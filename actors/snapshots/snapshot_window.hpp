@@ -23,27 +23,29 @@ class snapshot_window {
  public:
   using time_point = std::chrono::steady_clock::time_point;
 
-  /// Asked for and not yet stored. Allows 100 MB/s at a round trip of 150 ms.
+  /// The most bytes that are requested and not yet stored. This allows 100 MB/s at a round trip of
+  /// 150 ms.
   static constexpr std::uint64_t bytes_max = 16U << 20U;
   static constexpr std::uint64_t parts_max = 256;
 
-  /// Requires: both are positive.
+  /// Requires: both sizes are positive.
   snapshot_window(std::uint64_t file_bytes, std::uint64_t part_bytes);
 
   /// The offsets to ask for now.
   [[nodiscard]] std::vector<std::uint64_t> next_requests(time_point now);
   /// Whether a part of this size can be at that offset.
   [[nodiscard]] bool fits(std::uint64_t offset, std::uint64_t size) const;
-  /// False: it is a duplicate. Requires: it fits.
+  /// Adds a received part. Returns false if it is a duplicate. Requires: it `fits`.
   bool add(std::uint64_t offset, std::string data, time_point now);
 
   /// The offset of a new probe; none if no answer is awaited.
   [[nodiscard]] std::optional<std::uint64_t> next_probe();
   void note_probe_answered(std::uint64_t offset);
 
-  /// The parts that follow `stored_bytes` without a gap. Requires: earlier ones are stored.
+  /// Removes and returns the parts that follow `stored_bytes` without a gap.
+  /// Requires: earlier ones are stored.
   [[nodiscard]] std::string take();
-  /// All that `take` has returned is on the disk.
+  /// Records that everything that `take` has returned is on the disk.
   void note_stored() { stored_ = taken_; }
   [[nodiscard]] std::uint64_t stored_bytes() const { return stored_; }
   [[nodiscard]] std::uint64_t file_bytes() const { return file_bytes_; }
@@ -59,12 +61,12 @@ class snapshot_window {
   std::uint64_t file_bytes_;
   std::uint64_t part_bytes_;
   std::uint64_t limit_bytes_;
-  std::uint64_t window_bytes_;  // may be under way; from one part to `limit_bytes_`
+  std::uint64_t window_bytes_;  // how much may be in flight; from one part to `limit_bytes_`
   std::uint64_t stored_ = 0;
   std::uint64_t taken_ = 0;
   std::uint64_t next_ = 0;  // the first offset that was never asked for
   std::uint64_t probes_ = 0;
-  time_point::duration fastest_ = time_point::duration::max();  // round trip
+  time_point::duration fastest_ = time_point::duration::max();  // the fastest round trip so far
   std::map<std::uint64_t, request> asked_;
   std::set<std::uint64_t> lost_;
   std::map<std::uint64_t, std::string> arrived_;

@@ -14,7 +14,8 @@ space_watch::decision space_watch::decide(situation now, time_point at) {
   decision next{verdict.on_disk, verdict.in_quota};
   next.trims = verdict.is_disk_short && now.can_trim;
   const bool may_begin = now.can_snapshot && !now.is_taking && at >= retry_at_;
-  // The state also has the replies and events of sessions, which go without a change.
+  // The state also has the replies and events of sessions, which are freed without any change to a
+  // resource.
   const bool may_have_shrunk = now.has_changed ? at >= check_after_changes_
                                                : now.facts.grown_bytes > 0 && at >= check_anyway_;
   const bool is_full = std::min(verdict.on_disk.bytes, verdict.in_quota.bytes) < 4U << 20U;

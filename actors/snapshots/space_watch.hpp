@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file When the keeper of snapshots takes one to make room, and what it tells the leader. Pure.
+/// \file When the snapshot keeper takes one to make room, and what it tells the leader. Pure.
 #pragma once
 
 #include "actors/rules/space_rules.hpp"
@@ -14,11 +14,12 @@ class space_watch {
 
   struct situation {
     space_facts facts;
-    bool has_changed = false;   ///< a resource, since the newest snapshot
-    bool can_snapshot = false;  ///< the cluster and all its machines have snapshots
+    bool has_changed = false;   ///< a resource has changed since the newest snapshot
+    bool can_snapshot = false;  ///< the cluster and all its machines support snapshots
     bool is_taking = false;     ///< a snapshot is being taken
-    bool is_sending = false;    ///< another member fetches one, and then needs the log behind it
-    bool can_trim = false;      ///< there is an older snapshot, or log before the newest one
+    /// Another member fetches a snapshot, and then needs the log after it.
+    bool is_sending = false;
+    bool can_trim = false;  ///< there is an older snapshot, or log before the newest one
   };
   struct decision {
     data_room on_disk;
@@ -29,14 +30,15 @@ class space_watch {
   };
 
   [[nodiscard]] decision decide(situation now, time_point at);
-  /// A snapshot has ended, whoever asked for it.
+  /// Reports that a snapshot has ended, also one that this class did not ask for.
   void on_snapshot(bool is_taken, time_point at);
   [[nodiscard]] bool is_disk_short() const { return is_disk_short_; }
 
  private:
   bool is_disk_short_ = false;
-  bool is_checking_ = false;  // whether deletions have made room; commands do not wait for that
-  time_point began_;          // of the last snapshot that this has asked for
+  // A snapshot checks whether deletions have made room; commands do not wait for it.
+  bool is_checking_ = false;
+  time_point began_;  // the start of the last snapshot that this class asked for
   time_point check_after_changes_;
   time_point check_anyway_;
   time_point retry_at_;

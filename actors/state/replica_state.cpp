@@ -72,7 +72,7 @@ class state_loader {
     return rest->has_value() ? malformed(path_) : absl::OkStatus();
   }
 
-  /// Sessions and directory.
+  /// Loads the sessions and the directory.
   absl::Status load_tables() {
     into_.start = from_.start();
     into_.bytes = from_.bytes();
@@ -141,7 +141,7 @@ class state_loader {
 
 }  // namespace
 
-// Only the rare label has a third field, so that earlier programs read all others.
+// Only the label of a failed migration has a third field, so that earlier programs read all others.
 std::string encode_label(const machine_label& label) {
   std::string bytes = resources::saved(std::tie(label.number, label.shape));
   return label.stayed_at ? bytes + resources::saved(*label.stayed_at) : bytes;

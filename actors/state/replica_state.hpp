@@ -30,7 +30,7 @@ namespace atomix::actors {
 using machine_map =
     absl::btree_map<resources::resource_number, std::shared_ptr<resources::machine_host>>;
 
-/// Precedes a machine's state.
+/// The header that precedes a machine's state in a snapshot.
 struct machine_label {
   resources::resource_number number = 0;
   std::string shape;
@@ -38,12 +38,13 @@ struct machine_label {
 };
 [[nodiscard]] std::string encode_label(const machine_label& label);
 [[nodiscard]] std::optional<machine_label> decode_label(const std::string& bytes);
-/// Precedes sessions and directory. For `used_revision`, see `commit_context`.
+/// Returns the header that precedes the sessions and the directory. For `used_revision`, see
+/// `commit_context`.
 [[nodiscard]] std::string label_of_tables(std::uint64_t used_revision);
 
 struct encoded_snapshot {
   raft::log_start start;
-  std::deque<std::vector<std::string>> parts;  ///< each in pieces
+  std::deque<std::vector<std::string>> parts;  ///< each part is a list of pieces
   std::string unsavable_type;       ///< not empty: there are no parts, as this type cannot be saved
   std::uint64_t bytes_applied = 0;  ///< of the log, since the replica started
 };
@@ -56,13 +57,14 @@ struct decoded_snapshot {
   std::uint64_t bytes = 0;  ///< of the file
   std::uint64_t used_revision = 0;
 };
-/// Errors: data_loss – damaged; failed_precondition – of another program.
+/// Loads a snapshot.
+/// Errors: data_loss – it is damaged; failed_precondition – it is from an incompatible program.
 [[nodiscard]] absl::StatusOr<std::shared_ptr<decoded_snapshot>> load_state(
     raft::file_system& files, const std::string& path, const resources::machine_registry& registry);
 [[nodiscard]] absl::StatusOr<std::shared_ptr<decoded_snapshot>> load_state(
     raft::snapshot_reader& from, const resources::machine_registry& registry);
 
-/// The same without the machines, whatever their types.
+/// Like `load_state`, but skips the machines, so that their types need not be known.
 [[nodiscard]] absl::StatusOr<std::shared_ptr<decoded_snapshot>> load_tables(
     raft::file_system& files, const std::string& path);
 
@@ -76,7 +78,8 @@ class snapshot_writing {
         state_(std::move(state)),
         durable_(durable) {}
 
-  /// True: it is complete, durable and in place. Errors: nothing has changed.
+  /// Writes the next piece. Returns true once the snapshot is complete, durable and in place. After
+  /// an error nothing has changed.
   [[nodiscard]] absl::StatusOr<bool> write_next();
   [[nodiscard]] std::uint64_t bytes_applied() const { return state_.bytes_applied; }
   [[nodiscard]] raft::entry_id last() const { return state_.start.id; }
@@ -91,8 +94,8 @@ class snapshot_writing {
   encoded_snapshot state_;  // without the parts that are written
   const bool durable_;
   std::unique_ptr<raft::snapshot_writer> writer_;
-  std::size_t piece_ = 0;   // of the first part
-  std::size_t offset_ = 0;  // in that piece
+  std::size_t piece_ = 0;   // the next piece of the first part
+  std::size_t offset_ = 0;  // the position in that piece
 };
 
 }  // namespace atomix::actors

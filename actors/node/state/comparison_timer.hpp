@@ -15,11 +15,11 @@
 
 namespace atomix::actors {
 
-/// Invariant: the first verdict stands.
+/// Invariant: the first verdict is never replaced.
 class comparison_timer {
  public:
   using time_point = std::chrono::steady_clock::time_point;
-  /// None: the disk has not answered yet.
+  /// The result of writing the note; empty until the disk has answered.
   using note_outcome = std::optional<absl::Status>;
 
   /// Returns true at most once in `pause`.
@@ -36,7 +36,7 @@ class comparison_timer {
     noted_ = std::move(noted);
   }
   [[nodiscard]] bool is_outvoted() const { return noted_ != nullptr; }
-  /// Why this member must stop now; ok: it need not.
+  /// Returns why this member must stop now, or ok if it need not.
   [[nodiscard]] absl::Status reason_to_stop(time_point now) const {
     if (!is_outvoted() || now < outvoted_at_ + (*noted_ ? time_to_tell : time_to_note))
       return absl::OkStatus();
@@ -52,7 +52,8 @@ class comparison_timer {
   }
 
  private:
-  // The others need its hashes, which are still on their way: they must drop its snapshots.
+  // The delay before stopping. The other members still need this member's hashes, so that they drop
+  // its snapshots.
   static constexpr std::chrono::milliseconds time_to_tell{200};
   static constexpr std::chrono::milliseconds time_to_note{2'000};
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What the operator's log has yet to say about features.
+/// \file Tracks which changes of features still have to be logged for the operator.
 #pragma once
 
 #include "actors/base/escaped_text.hpp"
@@ -17,7 +17,7 @@ namespace atomix::actors {
 /// Both functions return names for a text in single quotes; empty: there is no news.
 class feature_news {
  public:
-  /// The features of `on` that were pending at an earlier call.
+  /// Returns the features of `on` that were pending at an earlier call.
   [[nodiscard]] std::string take_turned_on(
       const std::set<std::string>& on, const pending_features& pending) {
     std::vector<std::string> added;
@@ -27,7 +27,7 @@ class feature_news {
       may_come_on_.insert(feature);
     return absl::StrJoin(added, "', '");
   }
-  /// The pending features, if all members have them all. A leader reports each set once.
+  /// Returns the pending features, if all members have them all. A leader reports each set once.
   [[nodiscard]] std::string take_ready(const pending_features& pending, bool leads) {
     std::vector<std::string> ready;
     for (const auto& [feature, lacking] : pending)
@@ -38,7 +38,7 @@ class feature_news {
   }
 
  private:
-  std::set<std::string> may_come_on_;  // were pending, and are not certain to be on
+  std::set<std::string> may_come_on_;  // features that were pending, and are not certainly on yet
   std::string reported_;
 };
 

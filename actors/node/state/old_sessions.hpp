@@ -17,12 +17,13 @@ class old_sessions {
 
   [[nodiscard]] const std::vector<session_id>& open() const { return open_; }
   [[nodiscard]] bool are_proposed_in(term_t term) const { return closed_by_.term == term; }
-  /// The closings are the entries up to `last`.
+  /// Records that the closings were proposed, and that `last` is their last entry.
   void on_proposed(raft::entry_id last) {
     ATOMIX_CHECK(!open_.empty(), "only open sessions are closed");
     closed_by_ = last;
   }
-  /// This member leads, and has proposed the closings in its term.
+  /// Forgets the sessions once their closings are committed.
+  /// Requires: this member leads, and has proposed them in its term.
   void on_commit(const raft::status& now) {
     ATOMIX_CHECK(are_proposed_in(now.state.term), "entries of other terms may be replaced");
     if (now.commit >= closed_by_.index) open_ = {};

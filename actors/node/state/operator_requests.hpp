@@ -18,7 +18,7 @@ namespace atomix::actors {
 /// Invariant: each request is answered at most once, and at most one hand-over is in progress.
 class operator_requests {
  public:
-  /// None: the request goes on waiting.
+  /// The answer to a request; empty while the request must go on waiting.
   using outcome = std::optional<absl::Status>;
 
   void add(const removal& order) { removals_.push_back(order); }
@@ -75,7 +75,8 @@ class operator_requests {
 
  private:
   std::vector<removal> removals_;
-  std::map<std::string, std::pair<kind_change, log_time>> kinds_;  // by name; and since when
+  // By member name, with the time of the request.
+  std::map<std::string, std::pair<kind_change, log_time>> kinds_;
   std::function<void(const absl::Status&)> handed_over_;
   retirement retiring_;
 };

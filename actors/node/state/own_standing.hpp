@@ -19,18 +19,18 @@ struct configuration_state {
   friend bool operator==(const configuration_state&, const configuration_state&) = default;
 };
 
-/// Invariant: a member stays one until it goes on under a new number.
+/// Invariant: a member stays a member until it continues under a new id.
 class own_standing {
  public:
   using time_point = std::chrono::steady_clock::time_point;
 
-  /// Returns whether anything has changed since the last look.
+  /// Records `now`, and returns whether anything has changed since the last call.
   [[nodiscard]] bool look(const configuration_state& now) {
     return std::exchange(seen_, now) != now;
   }
-  /// Something has changed that the core does not know of.
+  /// Makes the next `look` report a change, for changes that the core does not see.
   void look_again() { seen_.reset(); }
-  /// The same, but at most once in `pause`.
+  /// Like `look_again`, but at most once in `pause`.
   void look_again_after(time_point now, std::chrono::milliseconds pause) {
     if (now < next_review_) return;
     next_review_ = now + pause;
@@ -40,7 +40,7 @@ class own_standing {
   void note_membership() { was_member_ = true; }
   [[nodiscard]] bool was_member() const { return was_member_; }
 
-  /// Returns false if a new number is on its way to the disk already.
+  /// Starts a renewal. Returns false if a new id is already being written to the disk.
   [[nodiscard]] bool begin_renewal() { return !std::exchange(is_renewing_, true); }
   void finish_renewal() {
     ATOMIX_CHECK(is_renewing_, "only a renewal that has begun ends");

@@ -27,7 +27,8 @@ class peer_reads {
     open_[++last_id_] = asked;
     return last_id_;
   }
-  /// None if the read is the gateway's, or was forgotten.
+  /// Removes and returns the request. Returns nothing if the read is the gateway's, or was
+  /// forgotten.
   [[nodiscard]] std::optional<request> take(std::uint64_t id) {
     ATOMIX_CHECK(id <= last_id_, "only a read that was asked for is granted");
     const auto found = open_.extract(id);

@@ -11,7 +11,7 @@
 
 namespace atomix::actors {
 
-/// Each `update` returns whether the value is news. Invariant: terms only grow.
+/// Each `update` returns whether the value has changed. Invariant: terms only grow.
 class published_state {
  public:
   [[nodiscard]] bool is_news(const raft::status& now) const {

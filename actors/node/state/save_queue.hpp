@@ -21,14 +21,14 @@ class save_queue {
   struct save {
     std::vector<raft::outbound> messages;
     time_point since;
-    index_t last;  ///< of its entries; none: it has none
+    index_t last;  ///< its last entry; none: the save has no entries
   };
 
   void push(save next) {
     ATOMIX_CHECK(saves_.empty() || saves_.back().since <= next.since, "saves are in order");
     saves_.push_back(std::move(next));
   }
-  /// The oldest save is durable. Returns the messages that waited for it.
+  /// Removes the oldest save, which is now durable. Returns the messages that waited for it.
   [[nodiscard]] std::vector<raft::outbound> pop() {
     ATOMIX_CHECK(!saves_.empty(), "only a save that was ordered is confirmed");
     auto messages = std::move(saves_.front().messages);
@@ -43,7 +43,7 @@ class save_queue {
       if (is_released(each.messages)) taken.push_back(std::exchange(each.messages, {}));
     return taken;
   }
-  /// The disk holds an entry or a snapshot. Returns whether that is news.
+  /// Records that the disk holds an entry or a snapshot. Returns true the first time.
   bool note_log() { return !std::exchange(has_log_, true); }
 
   [[nodiscard]] bool has_log() const { return has_log_; }

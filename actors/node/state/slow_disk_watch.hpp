@@ -18,7 +18,8 @@ class slow_disk_watch {
   using time_point = std::chrono::steady_clock::time_point;
 
   void on_saved() { slow_wakes_ = 0; }
-  /// The node wakes while `oldest` is not durable. Returns whether it is time to hand over.
+  /// Call this when the node wakes while `oldest` is not durable yet. Returns whether it is time to
+  /// hand over.
   [[nodiscard]] bool look(
       time_point now,
       const save_queue::save& oldest,
@@ -33,10 +34,11 @@ class slow_disk_watch {
   void pause_until(time_point end) { may_hand_over_ = end; }
 
  private:
-  static constexpr unsigned few_wakes = 3;  // a process that was stopped itself wakes once
+  // A paused process wakes only once, so it does not count.
+  static constexpr unsigned few_wakes = 3;
 
   disk_comparison disks_;
-  unsigned slow_wakes_ = 0;  // in a row, without an answer of the disk
+  unsigned slow_wakes_ = 0;  // consecutive wake-ups without a finished save
   time_point may_hand_over_;
 };
 

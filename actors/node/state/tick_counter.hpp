@@ -30,7 +30,7 @@ class tick_counter {
     counted_ = count < over ? now : after(count);
     return count;
   }
-  /// When so many further ticks are over.
+  /// The time at which `ticks` further ticks will have passed.
   [[nodiscard]] time_point after(std::uint64_t ticks) const {
     return counted_ + static_cast<std::int64_t>(ticks) * tick_;
   }

@@ -12,12 +12,12 @@
 
 namespace atomix::actors {
 
-/// One entry at a time, and one in a tick, however often tasks repeat.
+/// Allows one such entry in flight, and at most one per tick, however often tasks repeat.
 class time_of_day_pace {
  public:
   using time_point = std::chrono::steady_clock::time_point;
 
-  /// The earliest time that the applied state awaits. Returns whether it has changed.
+  /// Sets the earliest time that the applied state awaits. Returns whether it has changed.
   [[nodiscard]] bool await(std::optional<std::uint64_t> ms) {
     return std::exchange(awaited_, ms) != ms;
   }
@@ -34,7 +34,7 @@ class time_of_day_pace {
 
  private:
   std::optional<std::uint64_t> awaited_;
-  raft::entry_id written_;  // last, by this node
+  raft::entry_id written_;  // the last such entry that this node wrote
   time_point next_;
 };
 

@@ -21,7 +21,8 @@ constexpr std::uint64_t time_to_reach_ms = 2'000;
 /// What a dead member has sent does not arrive later than this.
 constexpr std::uint64_t time_to_fall_silent_ms = 5'000;
 
-/// Whose place the newcomer asks for. After a replacement, its own name has that place.
+/// Returns the name of the member that the newcomer asks to replace. After the replacement that is
+/// its own name.
 const std::string& place_wanted_by(const peer_hello& g, const raft::configuration& c) {
   const std::string& replaces = g.is_new->replaces;
   const bool is_done = members_called(c, replaces).empty() && !members_called(c, g.name).empty();
@@ -36,7 +37,7 @@ std::set<node_id> holders_of(const raft::configuration& c, const std::string& pl
   return holders;
 }
 
-/// The voter among them, or the one that they were to replace. None if there is none.
+/// Returns the voter among `holders`, or the one that they were to replace; none if there is none.
 node_id voter_of(const raft::configuration& c, const std::set<node_id>& holders) {
   for (const node_id id : holders) {
     if (c.voters.contains(id)) return id;
@@ -68,7 +69,7 @@ absl::Status check_place(
         absl::StrCat("there is a member '", g.name, "' already: choose another name"));
   }
   if (!holders.empty() || g.is_new->joins) return absl::OkStatus();
-  // It was taken in, and removed again before it knew.
+  // The newcomer was admitted, and removed again before it learned of that.
   if (!g.is_new->is_blank)
     return absl::AbortedError(absl::StrCat(g.name, " was removed from the cluster"));
   return absl::FailedPreconditionError(
@@ -157,8 +158,9 @@ absl::Status admit_newcomer(
         absl::StrCat(
             place, " is still connected with another data directory: ", g.name, " has to wait"));
   }
-  // A voter that lacks the log tolerates no failure: it learns first. Older leaders would promote
-  // it beside the member that it replaces, so with them it takes the place at once.
+  // A voter without the log would reduce fault tolerance, so the newcomer is a learner first. Older
+  // leaders would promote it beside the member that it replaces, so with them it takes the place at
+  // once.
   const node_id voter = voter_of(c, holders);
   const auto offers_it = [&](const auto& member) {
     return peers.offers_of(c, member.first).contains(feature_successors);
@@ -200,7 +202,7 @@ std::string who_cannot_reach(
   return {};
 }
 
-// A deposed leader may not know that it has joined.
+// A deposed leader may not know that the reserve has joined.
 bool is_removed_reserve(const membership& known, const raft::core& core, const peer_hello& g) {
   if (known.newcomers.was_removed(g.id)) return true;
   const index_t noted = g.is_new->reserve_at;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file This member, and what the servers that are connected to it say of themselves. Pure.
+/// \file This member, and the hellos of the servers that are connected to it. Pure.
 #pragma once
 
 #include "actors/rules/membership_setup.hpp"
@@ -20,17 +20,19 @@ class connected_members {
  public:
   explicit connected_members(membership_setup own) : own_(std::move(own)) {}
 
-  /// `g.id` is connected, and says this of itself.
+  /// Records that `g.id` is connected, and has sent this hello.
   void greeted(peer_hello g);
-  /// `peer` has dialled this very member. Requires: `peer` is connected.
+  /// Records that `peer` has dialled this member and not a predecessor.
+  /// Requires: `peer` is connected.
   void reached_by(node_id peer);
   void left(node_id peer);
-  /// This member goes on under another number, as a newcomer.
+  /// Gives this member a new id and UUID, with which it continues as a newcomer.
   void renew(node_id self, std::string uuid);
-  /// This member is about to stop, so a spare should take its place.
+  /// Records that this member is about to stop, so that a spare should take its place.
   void begin_stop() { stopping_.insert(own_.self); }
 
-  /// Its `former_addresses` are the addresses from which no member has greeted yet.
+  /// This member's setup. Its `former_addresses` keep only the addresses from which no member has
+  /// sent a hello yet.
   [[nodiscard]] const membership_setup& own() const { return own_; }
   [[nodiscard]] const std::map<node_id, peer_hello>& hellos() const { return greeted_; }
   /// The peers that have dialled this member.
@@ -47,7 +49,8 @@ class connected_members {
 
   /// The name of a connected peer whose program lacks `feature`; empty: all have it.
   [[nodiscard]] std::string who_lacks(const std::string& feature) const;
-  /// The members that are connected and have `feature`. None unless this member has it, too.
+  /// The members that are connected and have `feature`. The list is empty unless this member has it
+  /// too.
   [[nodiscard]] std::vector<node_id> peers_with(
       const raft::core& core, const std::string& feature) const;
   /// A feature that the cluster uses and this program does not have; empty: none.
@@ -60,7 +63,7 @@ class connected_members {
   membership_setup own_;
   std::map<node_id, peer_hello> greeted_;
   std::set<node_id> reached_by_;
-  std::set<node_id> stopping_;  // until they greet again
+  std::set<node_id> stopping_;  // members that are about to stop; cleared by their next hello
 };
 
 }  // namespace atomix::actors

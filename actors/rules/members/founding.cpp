@@ -16,7 +16,7 @@ std::set<std::string> common(const std::set<std::string>& a, const std::set<std:
   return both;
 }
 
-// An empty server that waits to join the cluster has no part in forming it.
+// Returns the servers that may found the cluster. An empty server that waits to join is not one.
 std::map<node_id, peer_hello> possible_founders(const connected_members& peers) {
   const std::vector<known_member>& listed = peers.own().listed;
   std::map<node_id, peer_hello> hellos = peers.hellos();
@@ -79,7 +79,8 @@ std::string why_kinds_prevent_founding(const connected_members& peers) {
   return kinds.size() == 1 || old.empty() ? "" : why_not_on(feature_kinds, {old}) + ".";
 }
 
-/// The one with the lowest UUID writes the first entry, once all see all. The others copy it.
+/// The server with the lowest UUID writes the first entry once all founders see each other. The
+/// others copy it.
 std::optional<raft::input> form_cluster(const connected_members& peers) {
   const membership_setup& own = peers.own();
   for (const auto& [id, g] : peers.hellos()) {

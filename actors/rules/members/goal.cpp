@@ -50,7 +50,7 @@ bool all_know_goals(const connected_members& peers, const raft::configuration& c
             });
 }
 
-/// What the configuration should hold; none: no goal.
+/// Returns the goal that the configuration should hold, or nothing if it should hold none.
 std::optional<balance_goal> goal_to_record(
     const connected_members& peers, const raft::configuration& c) {
   if (is_goal_set(c)) return recorded_goal(c);
@@ -66,7 +66,7 @@ void write_goal(raft::configuration& c, const balance_goal& goal) {
   c.limits[backups_limit] = goal.backup_count;
 }
 
-/// "n1, n2: --quorum-hint 3 --backup-count 1; n3: none"
+/// Formats the members' options: "n1, n2: --quorum-hint 3 --backup-count 1; n3: none".
 std::string options_text(const options_by_name& heard) {
   std::map<std::string, std::vector<std::string>> names;
   for (const auto& [name, goal] : heard) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Which goal the leader balances by. Pure.
+/// \file The leader's balancing goal: how many voters and passive members to keep. Pure.
 ///
-/// The goal is in the limits of the configuration. A command sets it. Until one has, the leader
+/// The goal is in the limits of the configuration. A command sets it. Until then, the leader
 /// records it from the members' options whenever all members are connected and agree.
 #pragma once
 
@@ -21,8 +21,8 @@ void set_goal(raft::configuration& c, const balance_goal& goal);
 /// members can still go back to an older program.
 void record_options(const connected_members& peers, raft::configuration& c);
 
-/// The recorded goal. Without one, the options count if the connected members agree; they take no
-/// vote away while a member is absent, because its options may differ.
+/// Returns the recorded goal. Without one, the options apply if the connected members agree, but
+/// they demote no voter while a member is absent, because its options may differ.
 [[nodiscard]] balance_goal goal_in_force(
     const connected_members& peers, const raft::configuration& c);
 [[nodiscard]] balance_status report_goal(

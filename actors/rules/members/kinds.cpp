@@ -14,7 +14,7 @@
 namespace atomix::actors {
 namespace {
 
-/// The members in memory, unless all are.
+/// Returns the members with storage in memory, unless all members have that.
 std::set<node_id> unfit_to_vote(const connected_members& peers, const raft::configuration& c) {
   const membership_setup& own = peers.own();
   std::set<node_id> in_memory;
@@ -28,7 +28,7 @@ std::set<node_id> unfit_to_vote(const connected_members& peers, const raft::conf
   return has_disks ? in_memory : std::set<node_id>{};
 }
 
-/// The best that a member can be, by the entries that it takes.
+/// Returns the highest fitness that a member can have, judged by how it accepts entries.
 fitness fitness_by_entries(const stalled_members& stalled, node_id id, member_kind kind) {
   // Reserves are only compared with each other: one that has stalled is the last choice.
   if (kind == member_kind::reserve || !stalled.is_stalled_too_long(id))

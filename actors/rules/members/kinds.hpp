@@ -15,7 +15,7 @@ namespace atomix::actors {
 [[nodiscard]] absl::Status use_kinds(const connected_members& peers, raft::configuration& c);
 /// Whether balancing is on, the member votes, and a spare is there to take its place.
 [[nodiscard]] bool can_be_relieved(const membership& known, const raft::core& core, node_id member);
-/// `c` after the next step of balancing; none if there is nothing to do.
+/// Returns `c` after the next step of balancing, or nothing if no step is needed.
 [[nodiscard]] std::optional<raft::configuration> next_balance(
     const membership& known, const raft::core& core, raft::configuration c);
 /// The configuration in which the member called `name` is of that kind, or why there is none.

@@ -12,7 +12,8 @@ namespace atomix::actors {
 
 class leaving_members {
  public:
-  /// The member is to leave, once enough of the others have answered after its first request.
+  /// Requests a member's removal. It happens once enough of the others have answered since the
+  /// first request.
   void add(const std::string& name, log_time now) { asked_.try_emplace(name, now); }
   void keep(const std::string& name) { asked_.erase(name); }
 

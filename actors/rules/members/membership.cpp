@@ -41,7 +41,7 @@ std::optional<raft::configuration> next_removal(
   return std::nullopt;
 }
 
-/// Its removal was requested, or a newcomer asks for its place.
+/// Whether the member's removal was requested, or a newcomer asks to replace it.
 bool is_wanted_without(const membership& known, const std::string& name) {
   return known.removals.contains(name)
          || std::any_of(
@@ -51,7 +51,7 @@ bool is_wanted_without(const membership& known, const std::string& name) {
              });
 }
 
-/// New addresses and programs. What a member that is away has said last stays.
+/// Records new addresses and features. A member that is away keeps what it last reported.
 void refresh_facts(const connected_members& peers, raft::configuration& c) {
   const membership_setup& own = peers.own();
   for (auto& [id, facts] : c.members) {
@@ -88,7 +88,7 @@ std::optional<raft::input> next_change(const membership& known, const raft::core
     auto complete =
         format_1::begin_format_2(as_new_cluster(next, own), own, known.peers.hellos(), is_leaving);
     if (!complete) return std::nullopt;
-    complete->limits.erase(quota_limit);  // its state may be larger already
+    complete->limits.erase(quota_limit);  // the cluster's state may already exceed the quota
     return raft::reconfigure{*std::move(complete)};
   }
   if (!known.wanted.is_empty() || planted(bug::features_come_unasked))

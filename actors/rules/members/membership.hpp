@@ -28,7 +28,7 @@ struct membership {
         reserve(own.reserve_at),
         stalled(own.election_timeout_ms, own.replace_after_ms) {}
 
-  /// `peer` has no connection to this member any more.
+  /// Records that `peer` has no connection to this member any more.
   void left(node_id peer) {
     peers.left(peer);
     newcomers.left(peer);
@@ -42,12 +42,13 @@ struct membership {
   wanted_settings wanted;
 };
 
-/// Forgets the wanted settings that are in the log or cannot be met; all, unless this member leads.
+/// Forgets the wanted settings that are in the log or cannot be met. A member that does not lead
+/// forgets all of them.
 void review_wanted(membership& known, const raft::core& core);
-/// What to do now; none: nothing, or it is not for this node to do.
+/// Returns the next change of members; nothing if none is due, or this node may not make it.
 [[nodiscard]] std::optional<raft::input> next_change(
     const membership& known, const raft::core& core);
-/// Why the member called `name` cannot leave now.
+/// Returns why the member called `name` cannot be removed now, or ok.
 [[nodiscard]] absl::Status check_removal(
     const membership& known, const raft::core& core, const std::string& name);
 

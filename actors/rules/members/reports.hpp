@@ -9,15 +9,15 @@
 
 namespace atomix::actors {
 
-/// What this member says of itself.
+/// Returns the hello that this member sends.
 [[nodiscard]] peer_hello own_hello(const membership& known, const raft::core& core);
-/// The members as the log names them, else as the operator did.
+/// Returns the members according to the log, or else the operator's list.
 [[nodiscard]] std::vector<known_member> list_members(
     const membership& known, const raft::core& core);
-/// According to the newest configuration.
+/// Returns the pending features according to the newest configuration.
 [[nodiscard]] pending_features find_pending_features(
     const membership& known, const raft::core& core);
-/// "n1 runs 0.3.0, n2 runs 0.3.0": this member and the connected ones.
+/// Lists the versions of this member and the connected ones: "n1 runs 0.3.0, n2 runs 0.3.0".
 [[nodiscard]] std::string programs_of(const connected_members& peers);
 /// Why there is no cluster yet, or no leader, as far as empty data directories are the reason.
 [[nodiscard]] std::string what_is_missing(const membership& known, const raft::core& core);

@@ -10,15 +10,15 @@
 
 namespace atomix::actors {
 
-/// Invariant: the index of the configuration that was heard only grows.
+/// Invariant: the index of the configuration that the leader reported only grows.
 class reserve_state {
  public:
   /// `noted_at` is the value of `note::reserve`.
   explicit reserve_state(index_t noted_at) : noted_at_(noted_at) {}
 
-  /// The leader has committed `c` at `index`. Returns false if that is no news.
+  /// Records that the leader has committed `c` at `index`. Returns false if that was already known.
   bool hear_configuration(index_t index, raft::configuration c);
-  /// The configuration that was heard, or the one in the log, whichever is newer.
+  /// Returns the configuration that the leader reported, or the one in the log, whichever is newer.
   [[nodiscard]] const raft::configuration& newest(const raft::core& core) const;
   /// The values for `note::reserve`, if they have changed.
   [[nodiscard]] std::optional<std::set<std::string>> update_note(const raft::core& core);

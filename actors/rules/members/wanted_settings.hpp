@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The features, quota and goal of balancing that clients have asked this leader for. Pure.
+/// \file The features, quota and balancing goal that clients have asked this leader for. Pure.
 #pragma once
 
 #include "actors/rules/balancing.hpp"
@@ -14,7 +14,7 @@
 
 namespace atomix::actors {
 
-/// A wish stays until the log has it, it cannot be met, or this member no longer leads.
+/// A request is kept until the log has it, it cannot be met, or this member no longer leads.
 class wanted_settings {
  public:
   void want(const std::set<std::string>& features) {
@@ -23,9 +23,9 @@ class wanted_settings {
   void want_quota(std::uint64_t bytes) { quota_ = bytes; }
   void want_goal(const balance_goal& goal) { goal_ = goal; }
   void forget_all() { *this = {}; }
-  /// Forgets what `c` has, and features that a member lacks.
+  /// Forgets the requests that `c` already meets, and features that a member lacks.
   void review(const raft::configuration& c, const pending_features& pending);
-  /// Writes the wishes that can be met to `c`. Requires: `c` is not of format 1.
+  /// Writes the requests that can be met to `c`. Requires: `c` is not of format 1.
   void apply(const pending_features& pending, raft::configuration& c) const;
 
   [[nodiscard]] bool has_features() const { return !features_.empty(); }
