@@ -12,7 +12,8 @@
 namespace atomix::checker {
 namespace {
 
-// "the register holds 0, 1 or 2": prints the common prefix once, and never splits a value.
+// Returns a text such as "the register holds 0, 1 or 2". It prints the common prefix once, and
+// never splits a value.
 std::string states_text(const model& m, const std::vector<value>& states) {
   std::vector<std::string> texts(states.size());
   std::transform(states.begin(), states.end(), texts.begin(), [&m](const value& state) {
@@ -67,7 +68,7 @@ std::vector<std::size_t> open_with(const part& p, std::size_t failing) {
   return open;
 }
 
-// The value that the operation read; null if it did not read a single written value.
+// Returns the value that the operation read; null if it did not read a single written value.
 const value* value_seen_by(const operation& op) {
   const bool refused = op.f == "cas" && op.result == value{false};
   if (op.known != certainty::ok || op.f == "txn" || refused) return nullptr;
@@ -113,7 +114,7 @@ void mention_failed(part_report& report, const history& h, const std::optional<v
     const bool tried = op.known == certainty::failed && op.key == failing.key
                        && op.call < failing.ret && (op.f != "add" || unknown)
                        && tried_to_write(op, *seen);
-    // A compare-and-set may have failed for a good reason.
+    // A failed compare-and-set may be legitimate, so other failed calls are preferred.
     if (tried && (last == nullptr || op.f != "cas" || last->f == "cas")) last = &op;
   }
   if (last != nullptr) leave_out(report, h, *last);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Is a history linearizable? The one header that users of the checker need.
+/// \file Checks whether a history is linearizable. This is the only header that users of the
+/// checker need.
 ///
 ///     const auto m = *checker::make_model("cas-register");
 ///     const checker::history h = *checker::read_history(text, "history.edn");
@@ -20,18 +21,18 @@
 
 namespace atomix::checker {
 
-/// What was found out about one independent part of a history. Numbers are those of operations in
-/// the history.
+/// The result for one independent part of a history. Numbers are those of operations in the
+/// history.
 struct part_report {
   std::optional<value> key;
   verdict answer = verdict::unknown;
   std::size_t operations = 0;
-  std::size_t configurations = 0;  ///< that the search met; 0 if a precheck was enough
-  /// An order that explains all results. If invalid: one of what returned before `failing`, if
-  /// known. If unknown: the longest beginning of one that the search met.
+  std::size_t configurations = 0;  ///< how many the search visited; 0 if a precheck was enough
+  /// If valid: an order that explains all results. If invalid: an order of the operations that
+  /// returned before `failing`, if known. If unknown: the longest prefix that the search found.
   std::vector<std::size_t> order;
-  /// If invalid: the operation that cannot be explained, one sentence that says why, what else it
-  /// speaks of, and what else was open then.
+  /// If invalid: the operation that cannot be explained, a sentence that says why, the other
+  /// operations that it names, and the operations that were open at the time.
   std::optional<std::size_t> failing;
   std::string explanation;
   std::vector<std::size_t> named;
@@ -39,13 +40,13 @@ struct part_report {
 };
 
 struct check_report {
-  verdict answer = verdict::valid;  ///< invalid if a part is, else unknown if a part is
+  verdict answer = verdict::valid;  ///< invalid if any part is, else unknown if any part is
   std::size_t configurations = 0;
   std::vector<part_report> parts;
 
   /// The first part with that answer; null if there is none.
   [[nodiscard]] const part_report* first(verdict wanted) const;
-  /// Of the first invalid part; empty if there is none.
+  /// The explanation of the first invalid part; empty if there is none.
   [[nodiscard]] std::string explanation() const;
 };
 

@@ -27,7 +27,8 @@ std::size_t end_of(const operation& op, std::size_t otherwise) {
   return op.ret == operation::never ? otherwise : op.ret;
 }
 
-/// The last that had returned before the failing one was called. What failed changed nothing.
+/// Returns the last operations that returned before the failing one was called. Failed ones changed
+/// nothing, and are skipped.
 std::vector<std::size_t> last_before(const history& h, const operation& failing) {
   std::vector<std::size_t> before;
   for (std::size_t i = 0; i < h.operations.size(); ++i) {
@@ -42,7 +43,7 @@ std::vector<std::size_t> last_before(const history& h, const operation& failing)
   return before;
 }
 
-/// What an operation that was still open was needed for: the one behind it in the order.
+/// For an operation that never returned: says which later operation in the order needs it.
 std::string use_of(const history& h, const part_report& part, std::size_t open) {
   if (h.operations[open].ret != operation::never) return {};
   auto i = std::find(part.order.begin(), part.order.end(), open);
@@ -52,8 +53,9 @@ std::string use_of(const history& h, const part_report& part, std::size_t open) 
   return i == part.order.end() ? std::string{} : "   needed for the " + describe(h.operations[*i]);
 }
 
-/// The failing one, those that its explanation names, the last that had returned before, and of
-/// those that were open first what earlier results need, then the latest.
+/// Returns the operations to draw: the failing one, those that its explanation names, the last that
+/// returned before it, and concurrent ones. Of these, those that earlier results need come first,
+/// then the latest.
 std::vector<std::size_t> shown(const history& h, const part_report& part) {
   std::vector<std::size_t> chosen{*part.failing};
   const auto choose = [&](std::size_t i) {
@@ -61,7 +63,7 @@ std::vector<std::size_t> shown(const history& h, const part_report& part) {
       chosen.push_back(i);
   };
   std::for_each(part.named.begin(), part.named.end(), choose);
-  // A proof needs no more than it names.
+  // A proof by a precheck needs only the operations that it names.
   const bool proof = part.order.empty() && !part.named.empty();
   const auto before = last_before(h, h.operations[*part.failing]);
   if (!proof) std::for_each(before.begin(), before.end(), choose);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file A picture in text of the operation that cannot be explained and of those around it.
+/// \file Draws, as text, the operation that cannot be explained and those around it.
 #pragma once
 
 #include "sim/checker/check.hpp"

@@ -19,8 +19,8 @@ struct modelled_part {
   std::optional<value> initial = {};  ///< what each of its objects holds at first
 };
 
-/// By model and initial value, in the order of their first operations. Operations that name none
-/// are in no part.
+/// Splits the history by model and initial value, in the order of first operations. Operations that
+/// name no model are in no part.
 [[nodiscard]] std::vector<modelled_part> split_by_model(const history& h);
 
 }  // namespace atomix::checker

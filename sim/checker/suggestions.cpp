@@ -11,7 +11,7 @@
 namespace atomix::checker {
 namespace {
 
-constexpr std::size_t argument_max = 1'000;  // what people copy from a terminal
+constexpr std::size_t argument_max = 1'000;  // bytes that a user can still copy from a terminal
 
 std::vector<value> seen_by(const operation& op) {
   if (op.f == "read") return {op.result};
@@ -32,7 +32,8 @@ bool contains_nil(const value& v) {
          || (items != nullptr && std::any_of(items->begin(), items->end(), contains_nil));
 }
 
-// Without such an operation both readings agree, and a second check is not needed.
+// Whether the strict and the lenient rules may differ on `op`. If no operation is like that, a
+// second check is not needed.
 bool may_be_read_otherwise(const operation& op) {
   return op.known == certainty::failed || (op.known == certainty::ok && contains_nil(op.result));
 }

@@ -13,8 +13,8 @@ namespace atomix::checker {
 /// Quoted for a POSIX shell.
 [[nodiscard]] std::string for_shell(std::string_view argument);
 
-/// Registers often hold something at first that histories do not tell. A sentence with the value
-/// for --init, which reads it back; empty if none explains everything.
+/// Registers often have an initial value that the history does not record. Returns a sentence that
+/// suggests a value for --init; empty if no value explains the history.
 [[nodiscard]] std::string suggest_initial_value(
     const history& h,
     const check_report& report,
@@ -24,12 +24,13 @@ namespace atomix::checker {
 /// The verdict of a history by the other of the two readings (`dialects.hpp`).
 struct other_reading {
   verdict answer = verdict::unknown;
-  std::string options;      ///< of `atomix check`, which select that reading
+  std::string options;      ///< the options of `atomix check` that select this reading
   std::string explanation;  ///< if it is invalid
 };
 
-/// Checks an invalid history by Knossos' rules, and a valid one by the strict rules. Nothing if
-/// that gives the same verdict, or none within `limits`. Requires: `answer` is the verdict of `h`.
+/// Checks an invalid history by Knossos' rules, and a valid one by the strict rules. Returns
+/// nothing if that gives the same verdict, or none within `limits`.
+/// Requires: `answer` is the verdict of `h`.
 [[nodiscard]] std::optional<other_reading> verdict_of_other_reading(
     history h, verdict answer, model& m, const search_limits& limits);
 

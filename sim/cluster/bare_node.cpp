@@ -25,7 +25,7 @@ void bare_node::crash() {
   fetched_.reset();
 }
 
-// As the recovery of a directory: a log without the last entry of the snapshot is outdated.
+// As in the recovery of a directory, a log that lacks the snapshot's last entry is outdated.
 void bare_node::start() {
   const raft::entry_id last = snapshot_.id;
   const std::vector<raft::entry> rest = read_from(last.index);
@@ -132,7 +132,7 @@ void bare_node::take_snapshot() {
   if (!older.index.is_none()) step(raft::snapshot_kept{{older, {}, {}, {}}});
 }
 
-// The log may have caught up meanwhile.
+// The log may have caught up during the fetch, and the snapshot is then dropped.
 void bare_node::finish_fetch() {
   const auto fetched = std::exchange(fetched_, std::nullopt);
   if (!fetched) return;

@@ -20,28 +20,28 @@ class bare_node {
  public:
   using sender = std::function<void(raft::outbound)>;
 
-  /// It does not run yet. `log` is on its disk, from index 1 on.
+  /// The node starts stopped. `log` is on its disk, from index 1 on.
   bare_node(
       raft::options options, std::vector<raft::entry> log, raft_properties& checks, sender send);
 
   /// Loses all that is not durable.
   void crash();
   void start();
-  /// Null if it does not run.
+  /// Null if the node is not running.
   [[nodiscard]] const raft::core* core() const { return core_ ? &*core_ : nullptr; }
   [[nodiscard]] bool leads() const;
 
-  // These do nothing if it does not run.
+  // These do nothing if the node is not running.
   void step(const raft::input& in);
   void tick();
   /// Completes the oldest save, and sends what has waited for it.
   void finish_save();
   void finish_loads();
   void report_applied();
-  /// Of what is committed. The log is cut at the snapshot before.
+  /// Takes a snapshot of what is committed, and cuts the log at the previous snapshot.
   void take_snapshot();
 
-  /// The leader whose snapshot it needs; none if it needs none, or fetches one.
+  /// The leader whose snapshot this node needs; none if it needs none, or is already fetching one.
   [[nodiscard]] node_id needs_snapshot_of() const { return fetched_ ? node_id{} : snapshot_from_; }
   [[nodiscard]] const raft::log_start& snapshot() const { return snapshot_; }
   void begin_fetch(const raft::log_start& snapshot) { fetched_ = snapshot; }
@@ -63,13 +63,13 @@ class bare_node {
   sender send_;
   std::uint64_t now_ms_ = 0;
 
-  // On its disk:
+  // The state on the node's disk:
   raft::hard_state state_;
   index_t log_behind_;
   std::vector<raft::entry> log_;
   raft::log_start snapshot_;
 
-  // Of one process:
+  // The state of one process, which a crash loses:
   std::optional<raft::core> core_;
   raft::log_start applied_;
   std::deque<open_save> saves_;

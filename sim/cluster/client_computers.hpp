@@ -20,19 +20,20 @@ class client_computers {
   virtual ~client_computers() = default;
 
   [[nodiscard]] virtual std::size_t clients() const = 0;
-  /// A new session of client `i`; an earlier one is forgotten by the caller.
+  /// Opens a new session for the client. The caller drops any earlier one.
   [[nodiscard]] virtual std::shared_ptr<actors::session> open_session(std::size_t client) = 0;
-  /// Its session, once expired, is followed by the next one without a call of `open_session`.
+  /// Whether the client opens a new session by itself after an expiry, without `open_session`.
   [[nodiscard]] virtual bool reopens_sessions(std::size_t /*client*/) const { return false; }
   [[nodiscard]] virtual process_id process_of_client(std::size_t client) const = 0;
   [[nodiscard]] virtual const std::string& name_of_client(std::size_t client) const = 0;
-  /// Where others reach it.
+  /// The host name at which other clients reach this one.
   [[nodiscard]] virtual std::string reachable_name_of_client(std::size_t client) const {
     return name_of_client(client);
   }
   /// What the clock of its computer shows, in milliseconds.
   [[nodiscard]] virtual std::uint64_t shown_to_client(std::size_t client) const = 0;
-  /// It is paused or stalled, or was a moment ago: it may not know yet that its session has ended.
+  /// Whether the client is paused or stalled, or just was, so that it may not know yet that its
+  /// session has ended.
   [[nodiscard]] virtual bool is_behind(std::size_t /*client*/) const { return false; }
 };
 

@@ -25,12 +25,12 @@ class client_pool final : public client_computers {
   void start(world& w, network& n);
   [[nodiscard]] computer& computer_of(std::size_t i) const { return clients_[i]->box; }
   [[nodiscard]] actors::session_options session_options(bool is_first_session) const;
-  /// None if it has none.
+  /// The session of client `i`; none if it has none.
   [[nodiscard]] session_id session_of(std::size_t i) const;
   /// Whether a client knows only some replicas, this one among them, and has not met the cluster
   /// yet. If the replica moved or were lost, nothing could tell that client where the cluster is.
   [[nodiscard]] bool depends_on(std::size_t replica) const;
-  /// It waits for its session to be opened.
+  /// Whether client `i` is waiting for its session to open.
   [[nodiscard]] bool is_connecting(std::size_t i) const;
 
   [[nodiscard]] std::size_t clients() const override { return clients_.size(); }
@@ -66,7 +66,7 @@ class client_pool final : public client_computers {
   const cluster_options& options_;
   const std::vector<actors::member>& servers_;
   std::vector<std::unique_ptr<client_state>> clients_;
-  std::string cluster_uuid_;  // the first that a client was told
+  std::string cluster_uuid_;  // the first UUID that any client was told
 };
 
 }  // namespace atomix::sim

@@ -107,7 +107,7 @@ actors::replica_setup cluster::setup_for(const actors::member& server) const {
   setup.directory = data_directory;
   setup.segment_bytes = options_.segment_bytes;
   setup.sessions = options_.sessions;
-  // Clients use at most half of it, so only a leak in the gateway reaches this limit.
+  // Clients use at most half of this limit, so only a leak in the gateway reaches it.
   setup.connection.bytes_max = 2 * options_.calls_bytes_max;
   setup.frame_bytes_max = options_.frame_bytes_max;
   setup.registry = machines();
@@ -137,7 +137,7 @@ actors::replica_setup cluster::setup_of(std::size_t replica) {
     if (absl::IsFailedPrecondition(why) && replicas_[replica]->leaves_cluster)
       return on_removed(replica);
     const bool harmed = replicas_[replica]->harm.current() && absl::IsDataLoss(why);
-    // A broken invariant is an exception, and has been found already.
+    // A broken invariant arrives as an exception, and is among the findings already.
     if (!harmed && !blames_device(why) && findings_.empty())
       findings_.add("log", absl::StrCat("fails: ", why.ToString()), computer_of(replica).name());
     on_failed(replica);
@@ -168,7 +168,7 @@ void cluster::start(std::size_t replica) {
   m.is_old = m.installed == program_age::older;
   m.ran_newer = m.ran_newer || !m.is_old;
   if (m.leaves_cluster && m.format == 1) network_.expect_refusals(m.box.id());
-  // Members dial its address under its former name.
+  // Other members still dial this address under the replica's former name.
   if (members_[replica].name != m.box.name()) network_.expect_refusals(m.box.id());
   m.worker = std::make_unique<disk_worker>(world_, m.box.id(), *m.media, m.manner);
   m.actor_world = actors::world{
@@ -198,7 +198,7 @@ void cluster::start(std::size_t replica) {
   }
   if (upgrade_if_too_old(replica, started.status())) return;
   if (m.harm.current()) return on_damage_found(replica, started.status());
-  // After a device error it is started again. Any other error is a violation.
+  // After a device error the replica is restarted. Any other error is a violation.
   if (!blames_device(started.status())) {
     findings_.add(
         "recovery", absl::StrCat("does not start: ", started.status().ToString()), m.box.name());
@@ -245,7 +245,7 @@ void cluster::end(std::size_t replica, ending how) {
   ++restarts_;
 }
 
-// Once for all that lose power at the same time.
+// Audits the disks once for all replicas that lose power at the same moment.
 void cluster::audit_soon() {
   if (std::exchange(audit_due_, true)) return;
   world_.after(0, process_id{}, [this] {
@@ -281,7 +281,7 @@ void cluster::record_power_loss(const replica_state& m, const disk_counts& befor
       m.box.name(), {0, world_.now(), world_.now(), torn > 0 ? "torn" : "lost", what});
 }
 
-// As `replica::stop`: a leader hands over first, and stops even if that fails.
+// As in `replica::stop`, a leader transfers its leadership first, and stops even if that fails.
 void cluster::stop(std::size_t replica) {
   replica_state& m = *replicas_[replica];
   const auto leave = [this, replica, &m, who = m.box.id()] {

@@ -59,93 +59,99 @@ class cluster {
   [[nodiscard]] computer& computer_of(std::size_t replica) { return replicas_[replica]->box; }
 
   // Processes.
-  /// Recovers the disk and joins. Requires: not running, not lost.
+  /// Starts the replica from its disk. Requires: not running, not lost.
   void start(std::size_t replica);
-  /// Unless it runs, is lost, or is held.
+  /// Starts the replica unless it is running, lost or held.
   void start_again(std::size_t replica);
-  /// Does nothing if it does not run.
+  /// Ends the replica's process. Does nothing if it is not running.
   void end(std::size_t replica, ending how);
   [[nodiscard]] bool is_running(std::size_t replica) const {
     return replicas_[replica]->box.is_running();
   }
   /// Stops all actors. Then objects that hold sessions may be destroyed, and then this one.
   void kill_all();
-  /// While it is held, it is not started again.
+  /// While a replica is held, it is not restarted.
   void hold(std::size_t replica, bool is_held) { replicas_[replica]->is_held = is_held; }
 
   // Programs.
   [[nodiscard]] const server_programs& programs() const { return programs_; }
-  /// For its next start. An older one that stops because it lacks a feature is replaced.
+  /// Chooses the program for the replica's next start. An older program that stops because it lacks
+  /// a feature is replaced.
   void install(std::size_t replica, program_age which);
-  /// It runs the older program.
+  /// Whether the replica runs the older program.
   [[nodiscard]] bool is_old(std::size_t replica) const { return replicas_[replica]->is_old; }
   [[nodiscard]] bool ever_ran_newer(std::size_t replica) const {
     return replicas_[replica]->ran_newer;
   }
-  /// Some replica got the older program after the newer one.
+  /// Whether any replica was rolled back from the newer program to the older one.
   [[nodiscard]] bool has_gone_back() const { return has_gone_back_; }
 
   // Disks.
   [[nodiscard]] disk_manner& manner_of(std::size_t replica) { return replicas_[replica]->manner; }
   [[nodiscard]] disk& disk_of(std::size_t replica) { return *replicas_[replica]->media; }
-  /// From now on the replica must refuse to start, and say why. Returns a description; none if the
-  /// log is too short or damaged already.
+  /// Damages the log. From now on the replica must refuse to start, and say why. Returns a
+  /// description; none if the log is too short or damaged already.
   [[nodiscard]] std::optional<std::string> damage_log(
       std::size_t replica, damage_kind how, prng chance, permanence lasts);
   /// Undoes temporary damage.
   void repair_log(std::size_t replica);
-  /// It never starts again; its disk still counts in checks of majorities. Requires: not running.
+  /// Marks the replica as lost. It never starts again, but its disk still counts in checks of
+  /// majorities.
+  /// Requires: not running.
   void lose(std::size_t replica) { replicas_[replica]->lost = true; }
-  /// Its disk is gone, or it has refused to start from a permanently damaged log.
+  /// Whether the replica's disk is gone, or it has refused to start from a permanently damaged log.
   [[nodiscard]] bool is_lost(std::size_t replica) const { return replicas_[replica]->lost; }
-  /// It is lost, or will be at its next start.
+  /// Whether the replica is lost, or will be at its next start.
   [[nodiscard]] bool is_doomed(std::size_t replica) const {
     return is_lost(replica) || replicas_[replica]->harm.is_permanent();
   }
 
   // Members (cluster_members.cpp).
-  /// All replicas are members, no change is under way, and a majority can do without one.
+  /// Whether all replicas are members, no change is under way, and a majority remains without one.
   [[nodiscard]] bool can_spare_one() const;
   /// While the operator is busy with the members, `can_spare_one` is false.
   void reserve_members(bool is_reserved) { are_members_reserved_ = is_reserved; }
-  /// Replaces its disk with an empty one. Requires: not running.
+  /// Replaces the replica's disk with an empty one. Requires: not running.
   void empty_disk(std::size_t replica);
-  /// The operator asks for its removal. `away` after the removal it joins again, with an empty
-  /// disk; but not before `end_removal`, or a late request could remove it once more.
+  /// Records that the operator asks for the replica's removal. It rejoins with an empty disk `away`
+  /// after the removal, but not before `end_removal`, or a late request could remove it again.
   void begin_removal(std::size_t replica, sim_duration away);
-  /// No request for its removal is under way any more. `is_refused`: it must stay a member.
+  /// Records that no request for the replica's removal is in flight any more. If `is_refused`, it
+  /// must stay a member.
   void end_removal(std::size_t replica, bool is_refused);
   /// As `can_spare_one`, and no disk depends on the present names.
   [[nodiscard]] bool may_rename() const;
-  /// A copy of a disk will be started later, under the present name of its replica.
+  /// Forbids renames, because a copy of a disk will be started later under its replica's current
+  /// name.
   void keep_names() { are_names_kept_ = true; }
-  /// It gets an empty disk and a new name in `members`, and will replace the member that it was.
-  /// Its computer keeps its name. Requires: not running.
+  /// The replica gets an empty disk and a new name in `members`, and will replace the member that
+  /// it was. Its computer keeps its name.
+  /// Requires: not running.
   void rename(std::size_t replica);
-  /// A removal was asked for, and may still take effect.
+  /// Whether the replica's removal was requested, and may still take effect.
   [[nodiscard]] bool is_leaving(std::size_t replica) const {
     return replicas_[replica]->leaves_cluster;
   }
-  /// A majority would stay at the addresses that clients know.
+  /// Whether a majority would stay at the addresses that clients know if this replica moved.
   [[nodiscard]] bool may_move(std::size_t replica) const;
-  /// It will start at another address, or at its first one again. Requires: not running.
+  /// The replica will start at another address, or at its first one again. Requires: not running.
   void move(std::size_t replica);
-  /// It runs from an earlier image of its disk, unchecked until it has a new number.
+  /// Gives the replica an earlier image of its disk. It is not checked until it has a new id.
   /// Requires: not running.
   void put_back(std::size_t replica, std::unique_ptr<disk> image);
-  /// It has its real disk again. Requires: not running, and `is_put_back`.
+  /// Gives the replica its real disk back. Requires: not running, and `is_put_back`.
   void undo_put_back(std::size_t replica);
   [[nodiscard]] bool is_put_back(std::size_t replica) const {
     return replicas_[replica]->real_media != nullptr;
   }
-  /// Until its disk or address changes, its list names only itself, and it must not found a
-  /// cluster.
+  /// Until its disk or address changes, the replica's list of members names only itself, and it
+  /// must not found a cluster.
   void list_only_itself(std::size_t replica);
-  /// Two members that are not connected, "n1 and n3"; empty if there are none.
+  /// Names two members that are not connected, as in "n1 and n3"; empty if there are none.
   [[nodiscard]] std::string disconnected_pair() const;
-  /// They are connected, for so long that `one` must know it.
+  /// Whether the two have been connected for so long that `one` must know it.
   [[nodiscard]] bool are_linked(node_id one, node_id other) const;
-  /// All replicas run, and each is connected to all others.
+  /// Whether all replicas run, and each is connected to all others.
   [[nodiscard]] bool are_all_linked() const;
 
   // State.
@@ -153,10 +159,10 @@ class cluster {
   /// The types that the replicas know.
   [[nodiscard]] const resources::machine_registry& machines() const { return programs_.machines(); }
   [[nodiscard]] node_id number_of(std::size_t replica) const { return replicas_[replica]->number; }
-  /// Requires: one of the replicas has or had this number.
+  /// Requires: one of the replicas has or had this id.
   [[nodiscard]] std::size_t replica_of(node_id node) const { return numbers_.at(node); }
   [[nodiscard]] const std::vector<actors::member>& members() const { return members_; }
-  /// Null if it does not run.
+  /// Null if the replica is not running.
   [[nodiscard]] actors::replica_actors* actors_of(std::size_t replica) const {
     return replicas_[replica]->actors.get();
   }
@@ -176,16 +182,17 @@ class cluster {
  private:
   struct replica_state {
     computer box;
-    std::string uuid = {};                        // of its data directory
-    node_id number = {};                          // that the others know it by
-    unsigned format = raft::format_with_members;  // that its data directory had at first
+    std::string uuid = {};  // of its data directory
+    node_id number = {};    // the id by which the others know it
+    // The format in which its data directory was created.
+    unsigned format = raft::format_with_members;
     std::unique_ptr<disk> media = {};
     std::unique_ptr<disk> real_media = {};  // while `media` is an earlier image
     disk_manner manner = {};
     disk_damage harm = {};
     bool lost = false;
     bool leaves_cluster = false;   // the leader was asked to remove it
-    bool is_removal_open = false;  // a request for that may be under way
+    bool is_removal_open = false;  // a request to remove it may be in flight
     std::string replaces = {};     // its former name
     bool joins = false;            // it was removed: the others do not know it any more
     sim_duration away = 0;         // between its removal and joining
@@ -197,7 +204,7 @@ class cluster {
     bool lists_only_itself = false;
     std::unique_ptr<replica_observer> observer = {};
     std::uint64_t starts = 0;
-    // Of one process; destroyed from the bottom up.
+    // These belong to one process, and are destroyed from the bottom up.
     actors::world actor_world = {};
     std::unique_ptr<disk_worker> worker = {};
     std::unique_ptr<actors::replica_actors> actors = {};
@@ -208,7 +215,7 @@ class cluster {
   [[nodiscard]] actors::replica_setup setup_of(std::size_t replica);
   void interrupt_start(replica_state& m);
   void start_after(std::size_t replica, sim_duration wait);
-  /// Drops `act` if the present process of the replica has ended by then.
+  /// Runs `act` after `wait`, unless the replica's current process has ended by then.
   void after_if_alive(std::size_t replica, sim_duration wait, action act);
   void stop(std::size_t replica);
   void on_failed(std::size_t replica);
@@ -237,7 +244,7 @@ class cluster {
   bool are_names_kept_ = false;
   bool has_gone_back_ = false;
   std::vector<actors::member> members_;
-  std::map<node_id, std::size_t> numbers_;      // all that a replica ever had
+  std::map<node_id, std::size_t> numbers_;      // the replica of each id that was ever used
   std::vector<std::unique_ptr<disk>> emptied_;  // replaced disks: the audit still reads them
   std::vector<std::unique_ptr<replica_state>> replicas_;
   client_pool clients_{findings_, options_, members_};

@@ -12,7 +12,7 @@
 namespace atomix::sim {
 namespace {
 
-/// Of 1 to `bits` bits, each number of them as often as any other.
+/// Returns a number of 1 to `bits` bits. All lengths are equally likely.
 std::uint64_t of_any_length(prng& chance, std::uint64_t bits) {
   const std::uint64_t length = chance.between(1, bits);
   return (chance.next() | (1ULL << 63U)) >> (64 - length);

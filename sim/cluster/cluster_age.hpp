@@ -21,23 +21,23 @@ namespace atomix::sim {
 [[nodiscard]] std::set<std::string> newest_features();
 
 struct cluster_age {
-  std::uint64_t term = 0;     ///< the last one that there was; 0: it is a new cluster
-  std::uint64_t time_ms = 0;  ///< log time at its end
+  std::uint64_t term = 0;     ///< the last term before the run; 0: a new cluster
+  std::uint64_t time_ms = 0;  ///< the log time at the start of the run
 
-  /// Numbers of any length that a cluster may live to see: 10^14 terms, 70 years.
+  /// Draws an age of any magnitude that a cluster may reach: up to 10^14 terms and 70 years.
   [[nodiscard]] static cluster_age draw(prng chance);
   struct founder {
     node_id number;
     raft::member_facts facts;
   };
-  /// Of a cluster that replicas with these machines have formed.
+  /// Returns the first configuration of a cluster that these founders form with these machines.
   [[nodiscard]] static raft::configuration first_configuration(
       const std::vector<founder>& founders,
       const resources::machine_registry& machines,
       const resources::session_limits& limits);
 
-  /// Leaves behind what a replica has of it: the same entries on all of them. The first one is
-  /// `first`, but a log of format 1 does not know its members.
+  /// Writes the aged log to a replica's disk; all replicas get the same entries. The first one
+  /// holds `first`, except in format 1, which does not record members.
   void leave_on(disk& media, const raft::log_options& log, const raft::configuration& first) const;
 };
 

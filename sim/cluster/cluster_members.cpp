@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The membership of the replicas: their numbers and links, removals, new disks and new addresses.
+// The membership of the replicas: their ids and links, removals, new disks and new addresses.
 #include "actors/rules/peer_hello.hpp"
 #include "sim/cluster/cluster.hpp"
 
@@ -13,7 +13,7 @@
 
 namespace atomix::sim {
 
-/// A log of format 1 knows its members by their names.
+/// A log of format 1 derives the ids of its members from their names.
 void cluster::register_node(replica_state& m) {
   register_node(m, actors::id_of(m.format == 1 ? m.box.name() : m.uuid));
 }
@@ -100,7 +100,7 @@ void cluster::undo_put_back(std::size_t replica) {
   m.observer->follow(m.number);
 }
 
-/// To the checks it is a new member, as after an emptied disk.
+/// The checks treat the replica as a new member, as after an emptied disk.
 void cluster::on_renumbered(std::size_t replica, node_id number) {
   replica_state& m = *replicas_[replica];
   if (m.real_media == nullptr) {
@@ -175,12 +175,13 @@ void cluster::move(std::size_t replica) {
   port = port == member_port ? member_port + 1 : member_port;
 }
 
-/// News of a connection may wait for `moment` in a mailbox, and longer after a pause.
+/// Whether the two have a connection that both know of. The notice of a connection may wait in a
+/// mailbox for `moment`, and longer after a pause.
 bool cluster::are_linked(node_id one, node_id other) const {
   constexpr sim_duration moment = 100 * millisecond;
-  if (!numbers_.contains(other)) return false;  // a server of the operator
+  if (!numbers_.contains(other)) return false;  // an extra server that the operator started
   const replica_state& m = *replicas_[replica_of(one)];
-  // The replica may have a new number.
+  // The replica may have a new id.
   if (m.number != one || replicas_[replica_of(other)]->number != other) return false;
   if (world_.now() < moment || !m.box.is_responsive()) return false;
   const host_id here = host_of_replica(replica_of(one));

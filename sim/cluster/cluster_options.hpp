@@ -38,27 +38,27 @@ struct cluster_options {
   raft::options timing;  ///< of every replica
   std::uint64_t session_timeout_ms = 5'000;
   std::uint64_t segment_bytes = 64U << 10U;  ///< of the replicas' logs
-  /// Clients have no more calls under way than replies are kept.
+  /// Clients keep no more calls in flight than the cluster caches replies.
   resources::session_limits sessions;
-  /// Under way, of each client.
+  /// The most bytes of calls that each client has in flight.
   std::uint64_t calls_bytes_max = actors::session_options{}.outstanding_bytes_max;
-  /// Requests, and answers, of one moment are cut into frames of so many bytes.
+  /// Batches of requests and of answers are cut into frames of this size.
   std::uint64_t frame_bytes_max = actors::session_options{}.frame_bytes_max;
-  /// Clocks run between one and one plus this share slower or faster. Units: parts per million.
+  /// The most by which a clock runs slow or fast. Units: parts per million.
   std::uint64_t drift_ppm = 1'000;
   cluster_age before;
   /// Replicas (bits) that clients do not know at first. Ignored if it names all of them.
   std::uint64_t untold = 0;
   std::uint64_t clients_reopen = 0;  ///< 1: clients open the next session by themselves
-  std::uint64_t format_1 = 0;        ///< 1: the log is one of programs that knew format 1 only
-  std::uint64_t blank = 0;  ///< 1: no disk holds anything, and the replicas form the cluster first
+  std::uint64_t format_1 = 0;        ///< 1: the log was written by programs that knew only format 1
+  std::uint64_t blank = 0;  ///< 1: all disks are empty, and the replicas form the cluster first
   /// Replicas (bits) that begin with an older program, without `newest_features` and, if
   /// the log is of format 1, without format 2. They are upgraded one after the other.
   std::uint64_t older_programs = 0;
   /// 1: the older program has earlier machines. It lacks nothing else, unless it is of format 1.
   std::uint64_t older_types = 0;
-  std::uint64_t upgrade_ms = 20'000;  ///< a replica runs the older program for at most so long
-  std::uint64_t rollbacks = 0;        ///< replicas (bits) that go back to it once
+  std::uint64_t upgrade_ms = 20'000;  ///< the longest time that a replica runs the older program
+  std::uint64_t rollbacks = 0;        ///< replicas (bits) that roll back to it once
   std::uint64_t finish = finish_soon;
   std::uint64_t compare_ms = 1'000;            ///< see `replica_setup::compare_every`
   std::uint64_t compared_bytes = 256U << 10U;  ///< see `replica_setup`
@@ -68,21 +68,23 @@ struct cluster_options {
   std::uint64_t container_entries = 0;         ///< see `operator_client`. 0: it writes none
   std::uint64_t tiny_limits = 0;               ///< 1: the replicas have the tiny types too
   std::uint64_t machine_thread = 0;            ///< 1: see `replica_options`
-  std::uint64_t member_readers = 0;  ///< bits: these clients read at a replica, each at another one
-  std::uint64_t access_rules = 0;    ///< not 0: TLS, and see `rule_administrator`
-  std::uint64_t storage_steps = 0;   ///< of the storage drill. 0: there is none
-  std::uint64_t core_rounds = 0;     ///< of the core drill. 0: there is none
-  std::uint64_t scripted_drill = 0;  ///< `drill_of_kinds`, `drill_of_reads`, or 0 for none
-  std::uint64_t audit_rounds = 0;    ///< of the audit after the run. 0: there is none
-  std::uint64_t starts_until_cut = 0;  ///< one start in so many loses power. 0: none
-  sim_duration grain = 1;              ///< time passes in steps of so much
-  sim_duration step = 0;               ///< what a step of an actor takes, about
+  /// Clients (bits) that read at a replica, each at a different one.
+  std::uint64_t member_readers = 0;
+  /// Not 0: the run has TLS and access rules; see `rule_administrator`.
+  std::uint64_t access_rules = 0;
+  std::uint64_t storage_steps = 0;     ///< of the storage drill. 0: there is none
+  std::uint64_t core_rounds = 0;       ///< of the core drill. 0: there is none
+  std::uint64_t scripted_drill = 0;    ///< `drill_of_kinds`, `drill_of_reads`, or 0 for none
+  std::uint64_t audit_rounds = 0;      ///< rounds of the audit after the run; 0: no audit
+  std::uint64_t starts_until_cut = 0;  ///< one in this many starts loses power. 0: none
+  sim_duration grain = 1;              ///< time passes in steps of this size
+  sim_duration step = 0;               ///< about how long a step of an actor takes
   bool disks_lie = false;              ///< for tests of the checks, see `disk_manner::lies`
   bool clients_have_timers = true;     ///< see `run_options`; not in scenario files
 
   /// Whether the cluster may begin without some features.
   [[nodiscard]] bool has_upgrade() const { return older_programs != 0 || format_1 != 0; }
-  /// Tenants need all features.
+  /// Whether the run has access rules. Tenants need all features, so an upgrade rules them out.
   [[nodiscard]] bool has_rules() const { return access_rules != 0 && !has_upgrade(); }
 };
 

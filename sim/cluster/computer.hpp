@@ -34,12 +34,13 @@ class computer {
 
   [[nodiscard]] const std::string& name() const { return name_; }
   [[nodiscard]] host_id host() const { return host_; }
-  /// Its own generator: what happens to other computers does not shift what it draws.
+  /// The computer's own generator, so that what happens to other computers does not change its
+  /// numbers.
   [[nodiscard]] prng& chance() { return chance_; }
-  /// What its clock is when a process starts.
+  /// The clock with which a process on this computer starts.
   [[nodiscard]] const local_clock& clock_at_start() const { return clock_; }
 
-  /// `watcher` hears what happens to the process. Null: nobody does.
+  /// `watcher` is told what happens to the process. It may be null.
   void watch(std::function<void(computer_event)> watcher) { watcher_ = std::move(watcher); }
   void announce(computer_event what) const {
     if (watcher_) watcher_(what);
@@ -47,41 +48,41 @@ class computer {
   [[nodiscard]] bool is_paused() const { return is_paused_; }
   [[nodiscard]] bool is_stalled() const { return stalls_ != 0; }
 
-  /// Switches it on and starts a process. Requires: none runs.
+  /// Switches the computer on and starts a process. Requires: no process runs.
   void start();
   /// Stops all actors and connections. Peers are told only if the kernel is alive.
   void kill(bool kernel_alive);
   /// Kills and destroys the process. Requires: all handles to its actors are gone.
   void end(bool kernel_alive);
-  /// It comes back with another clock.
+  /// Switches the computer off. It comes back with another clock.
   void switch_off();
 
   [[nodiscard]] bool is_running() const { return process_ != nullptr; }
   [[nodiscard]] bool runs(process_id who) const { return is_running() && id() == who; }
-  // These four require that it runs.
+  // These four require a running process.
   [[nodiscard]] process_id id() const { return process_->id(); }
   [[nodiscard]] caf::actor_system& system() const { return process_->system(); }
   [[nodiscard]] std::shared_ptr<alarm_clock> timer() const { return process_->timer(); }
   [[nodiscard]] endpoint* port() const { return port_.get(); }
 
-  // These do nothing if it does not run.
+  // These do nothing if no process runs.
   void pause();
   void unpause();
   /// As `unpause`, but its clock has been stopped too, as in a frozen virtual machine.
   void thaw();
-  /// Its event loop stalls, until each of these calls has had its `unstall`.
+  /// Stalls the event loop until each call of `stall` has had its `unstall`.
   void stall();
   void unstall();
   void jump_clock(sim_duration by);
   void set_clock_rate(std::uint64_t rate_ppm);
 
-  /// It is paused or stalled, and has work waiting.
+  /// Whether the process is paused or stalled, and has work waiting.
   [[nodiscard]] bool is_held_up() const { return is_running() && world_.is_held_up(id()); }
-  /// It runs, and has no work left from a pause or a stall.
+  /// Whether the process runs, and has no work left from a pause or a stall.
   [[nodiscard]] bool is_responsive() const { return is_running() && !world_.is_behind(id()); }
-  /// What its clock shows; 0 if it does not run.
+  /// The time on the process's clock; 0 if no process runs.
   [[nodiscard]] std::uint64_t clock_ms() const;
-  /// Pauses count too: to the process they look like jumps.
+  /// The number of clock jumps. Pauses count too, because they look like jumps to the process.
   [[nodiscard]] std::uint64_t clock_jumps() const { return clock_jumps_; }
 
  private:

@@ -19,7 +19,7 @@
 namespace atomix::sim {
 namespace {
 
-/// Node `i` has the number i + 1. A removed node goes on running, and a new member is a new node.
+/// Node `i` has the id i + 1. A removed node goes on running, and a new member is a new node.
 class core_drill {
  public:
   core_drill(prng chance, const line_reader& trace) : chance_(chance) {
@@ -61,7 +61,7 @@ class core_drill {
   struct envelope {
     node_id from;
     raft::outbound message;
-    std::uint64_t due = 0;  // a round
+    std::uint64_t due = 0;  // the round in which it is due
   };
 
   static constexpr std::size_t nodes_max = 8;
@@ -72,7 +72,7 @@ class core_drill {
   }
   [[nodiscard]] bare_node& node_of(node_id id) { return nodes_[id.value() - 1]; }
   [[nodiscard]] node_id any_node() { return node_id{chance_.between(1, nodes_.size())}; }
-  /// A leader, if there is one, in half of the cases.
+  /// Returns the leader in half of the cases, if there is one, and otherwise any node.
   [[nodiscard]] node_id victim() {
     const auto leader = std::ranges::find_if(nodes_, &bare_node::leads);
     const bool is_hit = chance_.chance(1, 2) && leader != nodes_.end();
@@ -203,7 +203,7 @@ class core_drill {
     if (!sender.is_none()) node.begin_fetch(node_of(sender).snapshot());
   }
 
-  /// All members of a leader have committed its whole log.
+  /// Whether there is a leader, and all its members have committed its whole log.
   [[nodiscard]] bool is_at_rest() {
     const auto leader = std::ranges::find_if(nodes_, &bare_node::leads);
     if (leader == nodes_.end() || !leader->core()->is_settled()) return false;
@@ -238,8 +238,8 @@ class core_drill {
   bool is_healed_ = false;
   std::uint64_t round_ = 0;
   std::uint64_t requests_ = 0;
-  std::uint64_t lost_percent_ = 0;  // of all messages
-  // Sets of nodes, as bits by number:
+  std::uint64_t lost_percent_ = 0;  // share of all messages that are lost
+  // Sets of nodes, with one bit for each id:
   std::uint64_t apart_ = 0;  // one side of a partition
   std::uint64_t slow_disks_ = 0;
 };

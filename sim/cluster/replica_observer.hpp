@@ -16,22 +16,23 @@ namespace atomix::sim {
 
 class replica_observer final : public actors::core_observer {
  public:
-  /// `renumbered` hears that the replica has a new number, before `checks` see it.
+  /// `renumbered` is called when the replica has a new id, before `checks` see it.
   replica_observer(actors::core_observer& checks, std::function<void(node_id)> renumbered)
       : checks_(checks), renumbered_(std::move(renumbered)) {}
 
-  /// The replica has this number, and all its steps count.
+  /// Sets the replica's id, and passes all its steps on.
   void follow(node_id number) {
     number_ = number;
     is_muted_ = false;
     on_founding_ = nullptr;
   }
-  /// Its steps do not count until it has another number.
+  /// Ignores the replica's steps until it has another id.
   void mute() { is_muted_ = true; }
-  /// The log of a second cluster is not compared with the first: clients must not see it.
+  /// If the replica founds a second cluster, mutes it and calls `then`. That log is not compared
+  /// with the first cluster's, and clients must not see it.
   void mute_if_founding(std::function<void()> then) { on_founding_ = std::move(then); }
 
-  /// `then` hears that a machine has done so many queries and tasks.
+  /// `then` is told how many queries and tasks the machines have run.
   void on_work(std::function<void(std::size_t queries, std::size_t tasks)> then) {
     on_work_ = std::move(then);
   }

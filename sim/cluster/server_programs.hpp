@@ -14,10 +14,10 @@ namespace atomix::sim {
 
 struct program_machines {
   resources::machine_registry newer = resources::builtin_machines();
-  std::optional<resources::machine_registry> older = {};  ///< none: the same
+  std::optional<resources::machine_registry> older = {};  ///< none: the same as `newer`
 };
 
-/// That of a server with these options; none without TLS.
+/// Returns the certificate of a server with these options; none without TLS.
 [[nodiscard]] certificate certificate_for(const actors::replica_setup& setup);
 
 enum class program_age : std::uint8_t { newer, older };
@@ -28,9 +28,9 @@ class server_programs {
 
   [[nodiscard]] const resources::machine_registry& machines() const { return newer_; }
   [[nodiscard]] const resources::machine_registry& older_machines() const { return older_; }
-  /// Of the newer program, as the log names them.
+  /// The features of the newer program, as the log names them.
   [[nodiscard]] const std::set<std::string>& features() const { return features_; }
-  /// Those that the older program lacks. Empty if no replica runs it.
+  /// The features that the older program lacks. Empty if no replica runs it.
   [[nodiscard]] const std::set<std::string>& added_features() const { return added_; }
 
   void make_older(actors::replica_setup& setup) const;

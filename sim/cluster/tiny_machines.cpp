@@ -39,7 +39,7 @@ class tiny_machine_host final : public resources::machine_host {
     return usual_->walk_saved(walk);
   }
   [[nodiscard]] std::string state_shape() const override { return usual_->state_shape(); }
-  // Without `read`, it is loaded in one piece, as the hosts of users' tests are.
+  // This host has no `read`, so it is loaded in one piece, like the hosts of users' tests.
   [[nodiscard]] bool load(std::string_view saved) override { return usual_->load(saved); }
 
  private:

@@ -10,9 +10,9 @@
 
 namespace atomix::sim {
 
-/// "tiny queue" for "queue".
+/// Returns the name of the tiny type, such as "tiny queue" for "queue".
 [[nodiscard]] std::string tiny_type_of(std::string_view type);
-/// Adds those of the types that have limits.
+/// Adds a tiny variant of each type that has limits.
 [[nodiscard]] resources::machine_registry with_tiny_types(resources::machine_registry machines);
 
 }  // namespace atomix::sim

@@ -161,7 +161,7 @@ class damage_trial {
     return expect_refusal(absl::StatusCode::kDataLoss, "a log that was cut, and no snapshot,");
   }
 
-  /// The next segment proves that this one had records.
+  /// Erases the last segment, if the existence of a later one proves that it had records.
   std::string erase_last_segment() {
     if (log_.last_file == log_.current) return {};
     const std::string name = raft::segment_name(log_.current);
@@ -174,7 +174,8 @@ class damage_trial {
     const std::string& name = names[chance_.below(names.size())];
     const bool is_snapshot = !raft::snapshots_among({name}).empty();
     const bool is_newest = name == raft::snapshot_name(model_.newest_snapshot().id.index);
-    // No record shows yet that the log has begun anew after this snapshot.
+    // No record shows yet that the log has restarted after this snapshot, so damage would go
+    // unnoticed.
     if (is_newest && log_.is_outdated) return {};
     const bool has_last_batch = log_.last_batch && raft::sequence_of(name) == log_.current;
     const std::string how = has_last_batch ? damage_last_segment(name) : damage_anywhere(name);
@@ -189,7 +190,7 @@ class damage_trial {
     return problem.empty() ? "" : absl::StrCat("with ", how, " of ", name, " ", problem);
   }
 
-  // These two return a description; empty if the file is as before.
+  // These two return a description of the damage; empty if the file is unchanged.
 
   /// Damage of the last batch looks like a torn write. Format 1 does not count its segments.
   std::string damage_last_segment(const std::string& name) {
@@ -229,7 +230,7 @@ class damage_trial {
 
   const drilled_directory& directory_;
   const storage_model& model_;
-  const raft::scanned_log log_;  // before the damage
+  const raft::scanned_log log_;  // the log as it was before the damage
   prng chance_;
   std::unique_ptr<disk> copy_;
   raft::log_options options_;

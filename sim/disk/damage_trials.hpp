@@ -20,7 +20,7 @@ struct drilled_directory {
   const storage_model& model;
 };
 
-/// One trial. Returns the violation; empty if there is none.
+/// Runs one trial. Returns the violation; empty if there is none.
 [[nodiscard]] std::string try_damage(const drilled_directory& directory, prng chance);
 
 }  // namespace atomix::sim

@@ -54,7 +54,7 @@ class disk::open_file final : public raft::file {
   std::uint64_t life_;
 };
 
-/// It may outlive the disk: work that a process has left behind holds its log.
+/// A lock may outlive the disk, because unfinished work of an ended process holds the log.
 class disk::held_lock final : public raft::directory_lock {
  public:
   held_lock(std::shared_ptr<std::set<std::string>> locks, std::string directory)
@@ -283,7 +283,7 @@ void disk::complete_syncs() {
 }
 
 void disk::crash() {
-  // Of its own for each crash: what one of them tears does not shift what the next one does.
+  // Each crash has its own random stream, so that what one tears does not affect the next.
   prng chance = crashes_.fork();
   const auto happened = static_cast<std::size_t>(chance.below(in_flight_.size() + 1));
   counts_.cut_off += in_flight_.size() - happened;
@@ -293,7 +293,7 @@ void disk::crash() {
 }
 
 void disk::kill() {
-  // The sync that the process died in is not known to have ended.
+  // A sync during which the process died must not count as completed.
   std::size_t count = in_flight_.size();
   while (count > 0 && is_sync(in_flight_[count - 1].kind))
     --count;

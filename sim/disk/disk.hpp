@@ -20,16 +20,16 @@
 
 namespace atomix::sim {
 
-/// What was done and what became of it, since the disk was made.
+/// Statistics of a disk since it was made.
 struct disk_counts {
   std::uint64_t writes = 0;
   std::uint64_t bytes = 0;  ///< written
   std::uint64_t syncs = 0;
   std::uint64_t failed_writes = 0;
   std::uint64_t failed_syncs = 0;
-  std::uint64_t pages_lost = 0;  ///< in power cuts; they hold again what was synced
-  std::uint64_t pages_torn = 0;  ///< in power cuts; they hold some of each
-  std::uint64_t cut_off = 0;  ///< operations under way when the process ended that never happened
+  std::uint64_t pages_lost = 0;  ///< in power cuts; they revert to their synced content
+  std::uint64_t pages_torn = 0;  ///< in power cuts; they mix old and new sectors
+  std::uint64_t cut_off = 0;     ///< operations in flight that the end of the process cancelled
   std::uint64_t reads_refused = 0;
 };
 
@@ -37,7 +37,7 @@ struct disk_counts {
 ///
 /// Model: writes go to the cache, in order. What a process does between two `complete_syncs` is
 /// work in flight: `crash` cuts it at a random point. Syncs before the cut took effect; what was
-/// written before the cut without a sync behind it is kept, lost or torn page by page, at 512-byte
+/// written before the cut without a later sync is kept, lost or torn page by page, at 512-byte
 /// borders; what comes after the cut never happened. After a failed sync the pages it concerned
 /// look clean: no later sync makes them durable unless they are written again. Directories
 /// themselves are durable at once; names in them only after `sync_directory`.
@@ -46,7 +46,7 @@ class disk final : public raft::file_system {
   explicit disk(prng chance);
   ~disk() override;
 
-  /// Everything that was synced up to now is durable: the virtual time of those jobs has passed.
+  /// Makes all syncs so far durable, because the virtual time of their jobs has passed.
   void complete_syncs();
   /// Power cut. Open files and locks of the process die: every later call on them is refused and
   /// changes nothing. The next process finds what the media hold.
@@ -59,31 +59,32 @@ class disk final : public raft::file_system {
   void fail_next_sync(absl::Status error, std::size_t after = 0);
   /// Lets `after` writes pass, then fails one with `error`; a random part of it may be written.
   void fail_next_write(absl::Status error, std::size_t after = 0);
-  /// Files together may take `limit` bytes; writes beyond get resource_exhausted.
+  /// Limits the total size of all files. Writes beyond it fail with resource_exhausted.
   void space_bytes(std::uint64_t limit) { space_bytes_ = limit; }
-  /// The same, and `space` tells of it.
+  /// Like `space_bytes`, but `space` also reports the size.
   void set_size(std::uint64_t bytes) { size_ = space_bytes_ = bytes; }
   [[nodiscard]] std::uint64_t used_bytes() const;
-  /// A disk that holds what these media hold for certain, whatever happens: all that was synced.
+  /// Returns a disk that holds only what is certain to survive: all that was synced.
   [[nodiscard]] std::unique_ptr<disk> copy_of_media() const;
-  /// Differs after each change of what `copy_of_media` holds.
+  /// A number that changes whenever the result of `copy_of_media` would.
   [[nodiscard]] std::uint64_t media_version() const { return media_version_; }
-  /// A disk that holds what `crash` could leave of this one now.
+  /// Returns a disk that holds what `crash` could leave of this one now.
   [[nodiscard]] std::unique_ptr<disk> copy_after_crash(prng chance) const;
   /// Whether the media hold a file of that name.
   [[nodiscard]] bool has_durable(const std::string& path) const { return durable_.contains(path); }
-  /// What the media hold there. Requires: the file's name is durable.
+  /// Reads the durable bytes of a file. Requires: the file's name is durable.
   [[nodiscard]] std::string media_of(
       const std::string& path, std::uint64_t offset, std::size_t size) const;
-  /// Bytes turn into others by themselves, on the media and in the cache. Requires: the file's name
-  /// is durable, and nobody is writing these bytes.
+  /// Corrupts bytes, on the media and in the cache.
+  /// Requires: the file's name is durable, and no write to these bytes is in flight.
   void overwrite(const std::string& path, std::uint64_t offset, std::string_view bytes);
-  /// Whether that has happened to this disk, or to the one that it is a copy of.
+  /// Whether `overwrite` was called on this disk, or on the one that it is a copy of.
   [[nodiscard]] bool was_altered() const { return was_altered_; }
-  /// The sector there cannot be read any more, until `find_sectors`. A copy of the media can.
+  /// Makes the sector at `offset` unreadable until `find_sectors`. It stays readable in a copy of
+  /// the media.
   void lose_sector(const std::string& path, std::uint64_t offset) { lost_.insert({path, offset}); }
   void find_sectors() { lost_.clear(); }
-  /// Faults that were due but have not come do not come any more; there is room again.
+  /// Cancels the planned faults that have not happened yet, and lifts the limit on space.
   void forget_faults();
   [[nodiscard]] const disk_counts& counts() const { return counts_; }
 
@@ -126,24 +127,24 @@ class disk final : public raft::file_system {
   void end_process();
   static void apply(names& in, const operation& change);
 
-  prng chance_;   // how much of a failing write is written
-  prng crashes_;  // a generator for each
+  prng chance_;   // decides how much of a failing write is written
+  prng crashes_;  // seeds a generator for each crash
   disk_counts counts_;
   bool was_altered_ = false;
   std::uint64_t media_version_ = 0;
-  std::uint64_t life_ = 0;  // which process may use its files
+  std::uint64_t life_ = 0;  // identifies the process that may use open files
   std::uint64_t space_bytes_ = ~std::uint64_t{0};
   std::uint64_t size_ = 0;  // 0: not known
   planned_fault sync_fault_;
   planned_fault write_fault_;
-  std::set<std::pair<std::string, std::uint64_t>> lost_;  // sectors: file and offset
+  std::set<std::pair<std::string, std::uint64_t>> lost_;  // unreadable sectors: file and offset
   std::set<std::string> directories_;
-  // Of the present process.
+  // The directory locks of the current process.
   std::shared_ptr<std::set<std::string>> locks_ = std::make_shared<std::set<std::string>>();
-  names cached_;                           // as processes see it
-  names durable_;                          // as the media hold it
+  names cached_;                           // the file names as processes see them
+  names durable_;                          // the file names as the media hold them
   std::vector<operation> in_flight_;       // since `complete_syncs`
-  std::vector<operation> unsynced_names_;  // older ones, not durable yet
+  std::vector<operation> unsynced_names_;  // older changes of names that are not durable yet
 };
 
 }  // namespace atomix::sim

@@ -30,20 +30,20 @@ enum class operation_kind : std::uint8_t {
 struct disk::operation {
   operation_kind kind = operation_kind::write;
   inode_ref target = {};
-  std::uint64_t offset = 0;  // truncate: the new size
+  std::uint64_t offset = 0;  // for a truncate: the new size
   std::string data = {};
   std::string path = {};
-  std::string to = {};     // rename
-  bool abandoned = false;  // a sync of it failed: it looks clean and is not
+  std::string to = {};     // for a rename: the new name
+  bool abandoned = false;  // its sync failed, so it looks clean but is not durable
 };
 
 struct disk::inode {
   pages cache;
   pages media;
   pages settled;                    // what the cache held after `unsynced`; unused without any
-  std::vector<operation> unsynced;  // in `cache` for certain, in `media` not
-  std::size_t synced = 0;           // so many of them are covered by a sync
-  bool touched = false;             // is in the list of those to settle
+  std::vector<operation> unsynced;  // certainly in `cache`, but not in `media`
+  std::size_t synced = 0;           // how many of `unsynced` a sync covers
+  bool touched = false;             // it is in the list of inodes to settle
 };
 
 }  // namespace atomix::sim

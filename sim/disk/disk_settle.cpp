@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What becomes durable, and what a power cut leaves of the rest.
+// Decides which writes become durable, and what a power cut leaves of the others.
 #include "sim/disk/disk_operation.hpp"
 
 #include <algorithm>
@@ -23,7 +23,7 @@ void apply_data(pages& to, const Operation& change) {
   }
 }
 
-/// All that no earlier sync covers looks clean from now on.
+/// Marks all writes that no earlier sync covers as clean, although they never reached the media.
 template <class Inode>
 void abandon_unsynced(Inode& file) {
   for (std::size_t i = file.synced; i < file.unsynced.size(); ++i)
@@ -38,8 +38,8 @@ void disk::apply(names& in, const operation& change) {
   if (change.kind == operation_kind::rename) in[change.to] = change.target;
 }
 
-/// Lets the first `count` operations in flight take effect and forgets the rest. `all_of_it`: there
-/// is no rest, so that the cache shows the state after the last one.
+/// Applies the first `count` operations in flight, and drops the rest. `all_of_it` says that there
+/// is no rest, so the cache already shows the resulting state.
 void disk::carry_out(std::size_t count, bool all_of_it) {
   ++media_version_;
   std::vector<inode_ref> touched;
@@ -56,7 +56,7 @@ void disk::carry_out(std::size_t count, bool all_of_it) {
         if (!all_of_it && file->unsynced.empty()) file->settled = file->media;
         if (!all_of_it) apply_data(file->settled, done);
         file->unsynced.push_back(std::move(done));
-        file->unsynced.back().target = nullptr;  // its own: a circle would never be freed
+        file->unsynced.back().target = nullptr;  // a reference to its own file would never be freed
         break;
       case operation_kind::sync:
         file->synced = file->unsynced.size();
@@ -122,7 +122,7 @@ void disk::lose_unsynced(prng& chance) {
   }
 }
 
-/// Old, new, or torn, page by page: nothing orders what the cache writes back.
+/// Leaves each page old, new or torn, because the cache writes pages back in any order.
 void disk::tear(inode& file, prng& chance) {
   if (file.unsynced.empty()) return;
   file.unsynced.clear();

@@ -59,7 +59,7 @@ void disk_worker::start_next(actors::disk_lane lane) {
       });
 }
 
-// For the record of the run, if there is one.
+// Adds the disk work to the record of the run, if there is one.
 void disk_worker::tell_work(const disk_counts& before, sim_duration latency) const {
   recorder* const record = world_.recording();
   if (record == nullptr) return;
@@ -98,7 +98,7 @@ sim_duration disk_worker::draw_latency(actors::disk_lane lane, std::uint64_t wri
   if (chance_.chance(1, 300)) latency += 20 * millisecond;
   if (lane != actors::disk_lane::log) latency *= 4;
   latency += written_bytes * second / manner_.bytes_per_second;
-  // However slow it is, what was begun ends: before the fault-free time is judged.
+  // The latency is capped, so that even the slowest work ends before the fault-free window begins.
   const sim_duration least = lane == actors::disk_lane::log ? manner_.sync_takes : 0;
   return std::min(least + latency * manner_.slower, longest_latency);
 }

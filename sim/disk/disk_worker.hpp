@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What runs a simulated node's disk work: at once for the node's data, but virtual time
-/// passes before data is durable and the caller is told.
+/// \file Runs a simulated node's disk work. The data changes at once, but virtual time passes
+/// before it is durable and the caller is told.
 #pragma once
 
 #include "actors/base/world.hpp"
@@ -19,13 +19,13 @@ namespace atomix::sim {
 /// How fast, and how honest, a node's disk is. Changed by faults while the node runs.
 struct disk_manner {
   std::uint64_t slower = 1;     ///< latencies are multiplied by it
-  sim_duration sync_takes = 0;  ///< at least, for the log
+  sim_duration sync_takes = 0;  ///< the least time of a sync of the log
   /// The disk says that it synced and did not. Breaks Raft's assumptions: checks must notice. Never
   /// drawn by a fault plan.
   bool lies = false;
   bool has_tiny_steps = false;                   ///< snapshots are written under `tiny_limits`
   std::function<void()> on_job = nullptr;        ///< called when a job begins
-  std::uint64_t bytes_per_second = 500'000'000;  ///< of writes; divided by `slower`
+  std::uint64_t bytes_per_second = 500'000'000;  ///< the write speed; divided by `slower`
 };
 
 /// The disk worker of one process. Jobs of a lane follow one another; lanes do not wait for each

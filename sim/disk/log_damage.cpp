@@ -28,8 +28,8 @@ std::string path_of(std::uint64_t sequence) {
   return data_path(raft::segment_name(sequence));
 }
 
-/// A byte of some entry anywhere; or of whatever stands in the last segment before the last batch:
-/// its header, votes, entries that were replaced.
+/// Returns a byte of any entry, or of anything in the last segment before the last batch: its
+/// header, votes, or replaced entries.
 std::optional<record_place> draw_byte(const raft::scanned_log& log, prng& chance) {
   const raft::byte_range& last = *log.last_batch;
   if (last.begin > 0 && chance.chance(1, 3))
@@ -71,7 +71,8 @@ std::optional<damage> damage::inflict(disk& media, damage_kind kind, prng chance
           absl::StrCat("a bit of ", hit->path, " at offset ", hit->offset, " is flipped")};
     }
     case damage_kind::stray_write: {
-      // Both in the last segment before the last batch: the one lacks what the other one got.
+      // Both sectors are in the last segment, before the last batch. The data of one lands in the
+      // other.
       const std::uint64_t count = last.begin / sector;
       if (count < 2) return std::nullopt;
       const std::uint64_t meant = chance.below(count) * sector;
@@ -88,7 +89,7 @@ std::optional<damage> damage::inflict(disk& media, damage_kind kind, prng chance
           absl::StrCat("the write for offset ", meant, " of ", path, " went to offset ", met)};
     }
     case damage_kind::bad_sector:
-      // Where nothing is written any more: a write would make it readable.
+      // Only a sector that is not written any more, because a write would make it readable again.
       if (hit->path == path_of(last.sequence) && begin + sector > last.begin) return std::nullopt;
       media.lose_sector(hit->path, begin);
       return damage{
@@ -120,7 +121,7 @@ absl::StatusOr<raft::scanned_log> recover_copy(const disk& d, const damage* harm
   if (harm != nullptr) harm->mend(*copy);
   raft::scanned_log nothing;
   const std::vector<std::string> names = data_files(*copy);
-  if (names.empty()) return nothing;  // never started
+  if (names.empty()) return nothing;  // the replica has never started
   auto owner = raft::read_identity(*copy, data_directory);
   if (!owner.ok()) return owner.status();
   if (!owner->has_value()) return nothing;  // nothing was promised yet

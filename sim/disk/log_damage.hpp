@@ -27,15 +27,15 @@ enum class damage_kind : std::uint8_t {
 
 class damage {
  public:
-  /// None if the log is too short, or cannot be read anyway.
+  /// Damages the log. Returns nothing if it is too short, or already unreadable.
   [[nodiscard]] static std::optional<damage> inflict(disk& media, damage_kind kind, prng chance);
-  /// The log does not need that file any more: a snapshot stands for it.
+  /// Whether the log no longer needs the damaged file, because a snapshot covers it.
   [[nodiscard]] bool is_gone(const disk& media) const;
-  /// Undoes it; also on a copy of the disk.
+  /// Undoes the damage. It also works on a copy of the disk.
   void mend(disk& media) const;
   /// False if the bytes are only unreadable.
   [[nodiscard]] bool alters_bytes() const { return !pieces_.empty(); }
-  /// "a bit of /data/00000001.log at offset 311 is flipped".
+  /// A description, such as "a bit of /data/00000001.log at offset 311 is flipped".
   [[nodiscard]] const std::string& words() const { return words_; }
 
  private:
@@ -48,14 +48,14 @@ class damage {
       : path_(std::move(path)), pieces_(std::move(pieces)), words_(std::move(words)) {}
 
   std::string path_;
-  std::vector<piece> pieces_;  // that hold other bytes now
+  std::vector<piece> pieces_;  // the pieces that hold other bytes now
   std::string words_;
 };
 
 inline constexpr const char* data_directory = "/data";  ///< of each replica, on its own disk
 
-/// What the next process would recover; if there were no `harm` (null: there is none). Errors:
-/// those of `raft::scan_log`.
+/// Returns what the next process would recover if `harm` were undone; `harm` may be null.
+/// Errors: those of `raft::scan_log`.
 [[nodiscard]] absl::StatusOr<raft::scanned_log> recover_copy(const disk& d, const damage* harm);
 
 }  // namespace atomix::sim

@@ -23,7 +23,7 @@ class pages {
   [[nodiscard]] std::string read(std::uint64_t offset, std::size_t size) const;
 
   [[nodiscard]] std::size_t count() const { return pages_.size(); }
-  /// False if page `i` is the very same, or zeros, in both.
+  /// False if both files share page `i`, or it is zeros in both.
   [[nodiscard]] bool may_differ(const pages& other, std::size_t i) const;
   /// Takes sector `sector` of page `i` from `other`; grows to hold it.
   void take_sector(const pages& other, std::size_t i, std::size_t sector);
@@ -32,11 +32,11 @@ class pages {
   [[nodiscard]] const page* at(std::size_t i) const {
     return i < pages_.size() ? pages_[i].get() : nullptr;
   }
-  /// Page `i` as this file's own.
+  /// Returns page `i` for writing, and copies it first if it is shared.
   page& own(std::size_t i);
 
   std::vector<std::shared_ptr<page>> pages_;  // null: zeros
-  std::uint64_t size_ = 0;                    // bytes behind it, in its last page, are zeros
+  std::uint64_t size_ = 0;                    // bytes beyond it in the last page are zeros
 };
 
 }  // namespace atomix::sim

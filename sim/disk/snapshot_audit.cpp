@@ -27,7 +27,7 @@ std::string audit_snapshots(const disk& media) {
   const index_t begin = found->log.index.start();
   const index_t newest = found->snapshots.newest.id.index;
   const index_t older = found->snapshots.older.id.index;
-  // After an installed snapshot the log begins anew: there, or for a moment one entry earlier.
+  // After a snapshot is installed, the log restarts at its index, or briefly one entry earlier.
   const bool is_installed = begin == newest || found->log.is_outdated;
   if (begin <= older || is_installed) return {};
   return absl::StrCat(

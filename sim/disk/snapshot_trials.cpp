@@ -37,7 +37,7 @@ bool has_parts(disk& media, const std::vector<std::string>& parts) {
   return end.ok() && !end->has_value();
 }
 
-/// As a client that saves a backup: in pieces of any size.
+/// Checks the bytes in pieces of random sizes, as a client does that saves a backup.
 bool passes_stream_check(std::string_view bytes, prng& chance) {
   raft::snapshot_stream_check check;
   for (const std::size_t most = bytes.size() / 4 + 1; !bytes.empty();) {
@@ -59,7 +59,7 @@ std::string damage_snapshot_bytes(std::string& bytes, prng& chance) {
   return absl::StrCat("a wrong size of ", bytes.size(), " bytes");
 }
 
-/// Sets the version, or the codec, of a file of one block.
+/// Raises the version or the codec of a one-block file, as a newer program would write it.
 std::string of_newer_program(std::string bytes, prng& chance) {
   bytes[chance.chance(1, 2) ? layout::magic.size() : layout::header_bytes + layout::at_codec] = 2;
   const std::string_view all = bytes;
@@ -70,7 +70,7 @@ std::string of_newer_program(std::string bytes, prng& chance) {
   return bytes;
 }
 
-/// Empty if it is refused or has the snapshot.
+/// Returns what is wrong with a restored directory; empty if it is refused or has the snapshot.
 std::string check_restored(const disk& media, const raft::log_options& options) {
   raft::opened_log found;
   const absl::Status opened = raft::log::open(*media.copy_of_media(), options, found).status();

@@ -15,14 +15,15 @@ namespace atomix::sim {
 
 /// The description of a snapshot that ends with this entry.
 [[nodiscard]] raft::log_start snapshot_start(raft::entry_id last);
-/// Writes it into the data directory as a replica does.
+/// Writes a snapshot into the data directory as a replica does.
 [[nodiscard]] absl::Status write_snapshot(
     disk& media, const raft::log_start& start, const std::vector<std::string>& parts);
 
-/// A snapshot returns its parts, and both of its readers notice damage. A large one has several
-/// blocks.
+/// Checks that a snapshot returns its parts, and that both readers notice damage. A large one has
+/// several blocks.
 [[nodiscard]] std::string try_snapshot_file(prng chance, bool is_large);
-/// A restore that loses power can be repeated, and its directory never starts without the snapshot.
+/// Checks that a restore that loses power can be repeated, and that its directory never starts
+/// without the snapshot.
 [[nodiscard]] std::string try_restore(prng chance, raft::log_options options);
 
 }  // namespace atomix::sim

@@ -142,7 +142,7 @@ class storage_drill {
     while (batches.size() < count) {
       raft::save_batch batch = draw_batch();
       if (batches.size() == restart_at) batch.begins_behind = model_.newest_snapshot().id.index;
-      // Of the batches before the restart, only term and vote count.
+      // Of the batches before the log's restart, only the term and the vote survive.
       const bool is_dropped = restart_at < count && batches.size() < restart_at;
       model_.append(is_dropped ? raft::save_batch{batch.state_changed, batch.state, {}} : batch);
       batches.push_back(std::move(batch));
@@ -154,7 +154,7 @@ class storage_drill {
 
   absl::Status take_snapshot() {
     const std::uint64_t first = model_.newest_snapshot().id.index.value() + 1;
-    // Clusters of format 1 take none.
+    // Clusters of format 1 take no snapshots.
     const auto owner = raft::read_identity(media_, data_directory);
     const bool is_format_1 = owner.ok() && owner->value_or(raft::identity{}).format == 1;
     if (first > model_.last().index.value() || is_format_1) return append();
@@ -163,7 +163,8 @@ class storage_drill {
         model_.find(index_t{chance_.between(first, model_.last().index.value())})->id);
   }
 
-  /// Its last entry is before, at or after the end of the log, and the log does not hold it.
+  /// Installs a snapshot whose last entry is not in the log. Its index is before, at or after the
+  /// log's end.
   absl::Status install_snapshot() {
     doing_ = "install a snapshot";
     const std::uint64_t first = model_.newest_snapshot().id.index.value() + 1;
@@ -212,7 +213,8 @@ class storage_drill {
     if (bytes > bytes_max) note(what + " returns more than was asked for");
   }
 
-  /// The state that was recovered; null, and a violation, if it is neither.
+  /// Returns the model that equals the recovered state, `model_` or `before_`. If neither does,
+  /// reports a violation and returns null.
   const storage_model* match(const raft::recovered_state& found, const char* when) {
     const std::string difference = model_.difference(found, model_.newest_snapshot());
     if (difference.empty()) return &model_;
@@ -275,12 +277,12 @@ class storage_drill {
   storage_model model_;
   storage_model before_;
   std::unique_ptr<raft::log> log_;
-  index_t kept_behind_;          // later entries can be read
+  index_t kept_behind_;          // the entries after this index can be read
   bool is_restart_due_ = false;  // the log has not been told of an installed snapshot
   bool is_cut_due_ = false;
-  bool has_disk_failed_ = false;  // since the start
-  bool survives_errors_ = false;  // the last operation
-  bool has_many_calls_ = false;   // the last operation
+  bool has_disk_failed_ = false;  // since the log was last opened
+  bool survives_errors_ = false;  // the log stays usable if the last operation failed
+  bool has_many_calls_ = false;   // the last operation makes many file calls
   std::uint64_t step_ = 0;
   const char* doing_ = "";
   std::string violation_;

@@ -59,7 +59,7 @@ std::string random_bytes(prng& chance, std::size_t size) {
 
 std::string alter_bytes(std::string& bytes, std::size_t end, prng& chance) {
   constexpr std::size_t sector = pages::sector_bytes;
-  // Headers are short, and most of the comparisons are about them.
+  // Favour the header: it is short, but most of the checks concern it.
   const std::size_t at = chance.below(chance.chance(1, 4) ? std::min<std::size_t>(end, 176) : end);
   if (chance.chance(2, 3)) {
     bytes[at] = static_cast<char>(static_cast<unsigned char>(bytes[at]) ^ (1U << chance.below(8)));

@@ -19,10 +19,10 @@ namespace atomix::sim {
 [[nodiscard]] std::vector<std::string> data_files(disk& media);
 /// Empty if there is no such file.
 [[nodiscard]] std::string read_data_file(disk& media, const std::string& name);
-/// The name of the first segment of the log, if the second one begins at `index` or before.
+/// Returns the name of the first segment of the log, if the second one begins at `index` or before.
 /// Otherwise empty.
 [[nodiscard]] std::string segment_before(disk& media, index_t index);
-/// Creates or replaces it.
+/// Creates or replaces the file.
 void write_data_file(disk& media, const std::string& name, std::string_view bytes);
 
 [[nodiscard]] std::string random_bytes(prng& chance, std::size_t size);

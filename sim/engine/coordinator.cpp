@@ -64,7 +64,7 @@ void actor_timers::arm() {
 }
 
 void actor_timers::wake_at(sim_time due) {
-  // An event that was posted for a later timer is overtaken by this one and will do nothing.
+  // This event supersedes one that was posted for a later timer, which will then do nothing.
   armed_ = due;
   world_.at(due, owner_, [this, number = ++wakes_] {
     if (number == wakes_) wake();
@@ -137,7 +137,7 @@ void coordinator::kill_all() {
     killed_ = true;
     left_ = world_.end_process(owner_);
   }
-  // Finishing one actor may wake others, but nobody runs any more: their wake-ups end in `left_`.
+  // Finishing one actor may wake others, but no actor runs any more: their wake-ups end in `left_`.
   for (std::size_t i = 0; i < seen_.size(); ++i) {
     const auto alive = caf::actor_cast<caf::strong_actor_ptr>(seen_[i]);
     if (!alive) continue;

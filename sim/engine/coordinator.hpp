@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The scheduler and clock of one simulated process: hands its actors to the world, which
-/// decides who runs. The twin of the reactor of production.
+/// decides which one runs. The twin of the reactor of production.
 #pragma once
 
 #include "sim/engine/local_clock.hpp"
@@ -34,7 +34,7 @@ class actor_timers final : public caf::detail::simple_actor_clock {
   void schedule_message(
       time_point t, caf::group target, caf::strong_actor_ptr sender, caf::message content) override;
 
-  /// The moment at which the next timer is due has moved.
+  /// Call this when the time of the next timer has changed.
   void rearm() {
     armed_ = ~sim_time{0};
     arm();
@@ -49,8 +49,8 @@ class actor_timers final : public caf::detail::simple_actor_clock {
   world& world_;
   process_id owner_;
   const local_clock& time_;
-  sim_time armed_ = ~sim_time{0};  // when our next event comes
-  std::uint64_t wakes_ = 0;        // number of that event; earlier ones are void
+  sim_time armed_ = ~sim_time{0};  // when the scheduled event of the world fires
+  std::uint64_t wakes_ = 0;        // the number of that event; earlier ones are ignored
 };
 
 /// Installed as the scheduler module of the process's actor system.
@@ -67,8 +67,8 @@ class coordinator final : public caf::scheduler::abstract_coordinator, public ac
   void stop() override;
   void clock_changed() { timers_.rearm(); }
 
-  /// The process is killed: no actor runs another message, each loses its state and behaviour (so
-  /// that handles that point in circles are freed), every timer is gone.
+  /// Kills the process: no actor runs another message, each loses its state and behaviour (so that
+  /// cycles of handles are freed), every timer is gone.
   /// Requires: between two steps.
   void kill_all();
 
@@ -85,7 +85,7 @@ class coordinator final : public caf::scheduler::abstract_coordinator, public ac
   actor_timers timers_;
   unit unit_;
   std::vector<caf::weak_actor_ptr> seen_;  // by actor id: every actor that was ever launched
-  std::vector<caf::resumable*> left_;      // became runnable after the end
+  std::vector<caf::resumable*> left_;      // actors that became runnable after the end
   bool killed_ = false;
 };
 

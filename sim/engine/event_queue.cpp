@@ -37,7 +37,7 @@ void event_queue::push(event e) {
 
 event event_queue::pop() {
   std::size_t slot = 0;
-  // What the heap has for the present was pushed before the present came.
+  // Heap entries that are due now come first: they were pushed before those in `present_`.
   if (!present_.empty() && (heap_.empty() || time_of(heap_.front()) > last_at_)) {
     slot = present_.front();
     present_.pop_front();

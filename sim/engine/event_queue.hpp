@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What will happen in the simulated world, ordered by time, then by when it was decided.
+/// \file The future events of the simulated world, ordered by time, then by when they were
+/// scheduled.
 #pragma once
 
 #include "sim/engine/time.hpp"
@@ -25,7 +26,7 @@ struct event {
 /// which is a third of all. The actions themselves stay where they are.
 class event_queue {
  public:
-  /// Requires: not before the last event popped.
+  /// Requires: `e` is not earlier than the last event popped.
   void push(event e);
   /// Requires: not empty.
   [[nodiscard]] event pop();
@@ -37,7 +38,7 @@ class event_queue {
   [[nodiscard]] std::size_t size() const { return heap_.size() + present_.size(); }
 
  private:
-  // Time, then what was pushed before, then its slot, in one number: comparing takes no branch.
+  // Packs time, sequence number and slot into one number, so that a comparison needs no branch.
   __extension__ using key = unsigned __int128;
   static constexpr unsigned slot_bits = 24;
 
@@ -46,7 +47,8 @@ class event_queue {
   [[nodiscard]] std::size_t store(event e);
 
   std::vector<key> heap_;
-  std::deque<std::size_t> present_;  // slots of what was pushed for `last_at_` after it had come
+  // Slots of events that were pushed for `last_at_` after that time had come.
+  std::deque<std::size_t> present_;
   sim_time last_at_ = 0;
   std::vector<event> slots_;
   std::vector<std::size_t> free_;  // slots without an event

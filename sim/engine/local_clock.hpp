@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The monotonic clock of one simulated computer: somewhere else than virtual time, and a
-/// little faster or slower.
+/// \file The monotonic clock of one simulated computer: offset from virtual time, and a little
+/// faster or slower.
 #pragma once
 
 #include "sim/engine/time.hpp"
@@ -10,8 +10,8 @@
 
 namespace atomix::sim {
 
-/// local = offset + rate * virtual, rounded down; both may change on the way. It never goes back,
-/// as monotonic clocks do not. Units: virtual time up to five hours.
+/// local = offset + rate * virtual, rounded down; both may change on the way. It never goes back.
+/// Units: virtual time up to five hours.
 class local_clock {
  public:
   local_clock() = default;
@@ -27,19 +27,19 @@ class local_clock {
     return global_base_ + ((shown - local_base_) * one + rate_ppm_ - 1) / rate_ppm_;
   }
 
-  /// From `now` on it shows `by` more.
+  /// Makes the clock jump ahead by `by` at `now`.
   void jump(sim_time now, sim_duration by) {
     local_base_ = local(now) + by;
     global_base_ = now;
   }
-  /// From `now` on it goes on from what it showed at `since`, or when it was last changed after
-  /// that, as that of a virtual machine that was frozen. Requires: nobody has looked at it between
-  /// the two.
+  /// Makes the clock resume at `now` from what it showed at `since`, or at its last change after
+  /// that, as in a frozen virtual machine.
+  /// Requires: it was not read in between.
   void stand_still(sim_time since, sim_time now) {
     local_base_ = local(std::max(since, global_base_));
     global_base_ = now;
   }
-  /// From `now` on it runs at this rate. Requires: not 0.
+  /// Sets the rate from `now` on. Requires: `rate_ppm` is not 0.
   void set_rate(sim_time now, std::uint64_t rate_ppm) {
     jump(now, 0);
     rate_ppm_ = rate_ppm;

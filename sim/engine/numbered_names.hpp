@@ -7,7 +7,7 @@
 
 namespace atomix::sim {
 
-/// "n1", "n2", ... for the prefix "n".
+/// Returns "n1", "n2", ... for the prefix "n".
 [[nodiscard]] inline std::vector<std::string> numbered_names(
     const char* prefix, std::size_t count) {
   std::vector<std::string> names;

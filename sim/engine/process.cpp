@@ -25,7 +25,7 @@ process::process(world& w, std::string name, local_clock time)
       parts_(std::make_unique<parts>()) {
   parts* const p = parts_.get();
   p->timer = std::make_shared<process_timer>(w, id_, time_);
-  // CAF's group manager looks at the policy's name: with this one it does not wait for threads.
+  // CAF's group manager does not wait for threads if the policy has this name.
   p->config.set("scheduler.policy", caf::atom("testing"));
   p->config.module_factories.push_back(
       [this, &w, p](caf::actor_system& system) -> caf::actor_system::module* {

@@ -24,21 +24,23 @@ class process {
   process(world& w, std::string name, local_clock time);
   process(const process&) = delete;
   process& operator=(const process&) = delete;
-  /// Kills if that has not been done. Handles to its actors must be gone.
+  /// Kills the process if it is still alive. All handles to its actors must be gone.
   ~process();
 
   [[nodiscard]] process_id id() const { return id_; }
   [[nodiscard]] caf::actor_system& system();
-  /// Its clock leaps ahead; timers that are due by then fire.
+  /// Makes the process's clock jump ahead. Timers that are then due fire.
   void jump_clock(sim_duration by);
   void set_clock_rate(std::uint64_t rate_ppm);
-  /// Its clock has stood still since then. Requires: it was paused all that time.
+  /// Makes the clock act as if it had stood still since `since`.
+  /// Requires: the process was paused all that time.
   void hold_clock(sim_time since);
   [[nodiscard]] const local_clock& clock() const { return time_; }
   /// For `actors::world::timer`.
   [[nodiscard]] std::shared_ptr<alarm_clock> timer() const;
-  /// Ends it abruptly: no actor does anything any more. Then handles to actors may be dropped, then
-  /// this object. Requires: between two steps of the world.
+  /// Ends the process abruptly: no actor does anything any more. Then handles to actors may be
+  /// dropped, then this object.
+  /// Requires: between two steps of the world.
   void kill();
 
  private:

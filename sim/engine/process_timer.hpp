@@ -33,7 +33,7 @@ class process_timer final : public alarm_clock {
   void call_aside(std::function<void()> work) override {
     if (world_ != nullptr) world_->after(0, owner_, std::move(work));
   }
-  /// The process has ended. Handles may outlive it, and its world.
+  /// Call this when the process has ended. Handles may outlive both it and its world.
   void stop() {
     last_ms_ = now_ms();
     world_ = nullptr;

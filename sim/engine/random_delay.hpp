@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file How long something takes, if nobody knows.
+/// \file Random durations.
 #pragma once
 
 #include "sim/engine/time.hpp"
@@ -8,7 +8,8 @@
 
 namespace atomix::sim {
 
-/// Exponentially distributed around `mean`, in integers: equal on every computer. At most 64 means.
+/// Draws an exponentially distributed duration, at most 64 times `mean`. It uses integers, so every
+/// computer gets the same result.
 [[nodiscard]] sim_duration draw_exponential(prng& chance, sim_duration mean);
 
 }  // namespace atomix::sim

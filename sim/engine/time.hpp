@@ -14,7 +14,7 @@ inline constexpr sim_duration microsecond = 1'000;
 inline constexpr sim_duration millisecond = 1'000 * microsecond;
 inline constexpr sim_duration second = 1'000 * millisecond;
 
-/// "12.345678s".
+/// Formats a time as "12.345678s".
 [[nodiscard]] std::string show_time(sim_time at);
 
 }  // namespace atomix::sim

@@ -12,7 +12,7 @@ namespace atomix::sim {
 
 /// The world begins at 2020-01-01T00:00:00Z.
 inline constexpr std::uint64_t first_time_of_day_ms = 1'577'836'800'000;
-/// No server's time of day is further from the true one.
+/// The most by which a server's time of day differs from the true one.
 inline constexpr std::uint64_t time_of_day_error_ms_max = 300;
 
 [[nodiscard]] constexpr std::uint64_t time_of_day_ms_at(sim_time at) {

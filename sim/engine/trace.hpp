@@ -53,7 +53,7 @@ class trace {
  public:
   static constexpr std::uint64_t checkpoint_every = 1'024;
 
-  /// Adds to the hash.
+  /// Adds an event to the hash only.
   void add(const trace_stamp& stamp, std::uint64_t fingerprint);
   /// Adds to the hash and to the text. `text` is only called if the text is needed.
   template <class Text>
@@ -62,13 +62,13 @@ class trace {
     if (is_marking()) marks_.back().what = line(stamp, text());
     if (is_read()) print(stamp, text());
   }
-  /// Adds to the text.
+  /// Adds a line to the text only.
   void print(const trace_stamp& stamp, std::string text) const;
   [[nodiscard]] std::uint64_t hash() const { return hash_; }
 
   /// `reader` gets each line from now on.
   void read(std::function<void(const std::string&)> reader) { reader_ = std::move(reader); }
-  /// The same without formatting, for the recorder.
+  /// Like `read`, but without formatting, for the recorder.
   void listen(std::function<void(trace_kind, process_id, std::string)> listener) {
     listener_ = std::move(listener);
   }
@@ -83,7 +83,7 @@ class trace {
 
  private:
   [[nodiscard]] static std::string line(const trace_stamp& stamp, const std::string& text);
-  /// The last event gets a mark.
+  /// Whether the last event gets a mark.
   [[nodiscard]] bool is_marking() const {
     return marked_ && (count_ - 1) / checkpoint_every == *marked_;
   }

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What the checks of a run found. A finding is a value: the run goes on, or stops, as its
-/// owner likes.
+/// \file What the checks of a run found. A finding is a value, not an exception.
 #pragma once
 
 #include "sim/engine/world.hpp"
@@ -17,7 +16,7 @@ struct violation {
   std::string sentence;                   ///< what was seen
   sim_time at = 0;                        ///< when it was found
   std::string where;                      ///< node or client
-  std::optional<sim_time> happened = {};  ///< if it was judged later
+  std::optional<sim_time> happened = {};  ///< when it happened, if it was found later
   [[nodiscard]] sim_time moment() const { return happened.value_or(at); }
 };
 
@@ -25,8 +24,8 @@ class findings {
  public:
   explicit findings(world& w) : world_(w) {}
 
-  /// Only the first few are kept: one broken promise breaks many others.
-  /// `happened`: when, if not now.
+  /// Records a violation. Only the first few are kept, because one causes many others. `happened`
+  /// is its time, if that is not now.
   void add(
       std::string property,
       std::string sentence,
@@ -37,7 +36,7 @@ class findings {
     });
     if (found_.size() < kept)
       found_.push_back({std::move(property), std::move(sentence), world_.now(), where, happened});
-    // What comes after a violation explains nothing.
+    // Halt, because what follows a violation explains nothing.
     world_.halt();
   }
   [[nodiscard]] world& where() const { return world_; }

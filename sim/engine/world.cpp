@@ -71,10 +71,10 @@ void world::unpause(process_id who) {
   process_entry& paused = entry(who);
   if (paused.paused) paused.slept += now_ - paused.paused_at;
   paused.paused = false;
-  // One turn for each event that was held. What else is due now comes after them, see `step`.
+  // Schedule one turn for each held event. Other events that are due now follow them: see `step`.
   for (std::size_t i = 0; i < paused.held_events.size(); ++i)
     at(now_, who, {});
-  // As often as not: with few of them a reactor runs actors in between.
+  // In half of the cases the held events all come first. A real reactor may run actors in between.
   paused.reads_held_events = !paused.held_events.empty() && paused.pick.chance(1, 2);
   if (paused.can_run()) set_ready(who);
   catch_up(who, paused.pauses);
@@ -95,7 +95,8 @@ void world::unstall(process_id who) {
   if (!one.paused) catch_up(who, one.pauses);
 }
 
-// Behind the events that were held for it. Of several pauses the last one counts.
+// Marks the process as caught up, after the events that were held for it. Only the last of several
+// pauses counts.
 void world::catch_up(process_id who, std::uint64_t pause) {
   at(now_, who, [this, who, pause] {
     process_entry& late = entry(who);
@@ -134,7 +135,7 @@ void world::after_actor_steps(std::uint64_t count, action what) {
 void world::interrupt() {
   for (interruption& each : interruptions_)
     --each.steps_left;
-  // What is run may ask for more.
+  // An interruption may add further ones while it runs.
   for (std::size_t i = 0; i < interruptions_.size();) {
     if (interruptions_[i].steps_left != 0) {
       ++i;
@@ -173,7 +174,7 @@ void world::run_one_actor(process_id who) {
   ++actor_steps_;
   ++steps_at_this_moment_;
   mix(trace_kind::actor, who, index);
-  static_cast<void>(take_visits());  // of checks
+  static_cast<void>(take_visits());  // discard the visits that checks have made
   running_ = who;
   is_in_actor_step_ = true;
   next.runner->resume(next.what);
@@ -214,7 +215,7 @@ void world::keep_busy(process_id who) {
 
 bool world::step() {
   if (!ready_.empty()) {
-    // Of what comes at one moment a reactor may read some before an actor runs, or all.
+    // Of the events of one moment, a real reactor may read some or all before it runs an actor.
     const bool more_comes = grain_ > 1 && !queue_.empty() && queue_.next_at() <= now_;
     const process_id next = next_to_run();
     if (!more_comes || entry(next).pick.chance(1, 2)) {

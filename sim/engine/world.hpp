@@ -54,18 +54,19 @@ class world {
   /// A generator for one life of a computer: depends on its name and on how often it has lived.
   [[nodiscard]] prng chance_of_life(process_id who, std::string_view purpose) const;
   [[nodiscard]] bool is_alive(process_id who) const;
-  /// Makes it a user's process. `environment` stays until the process ends.
+  /// Marks the process as a user's. `environment` must live until the process ends.
   void set_environment(process_id who, program_environment& environment) {
     entry(who).environment = &environment;
   }
-  /// Null for a process that is no user's, or has ended.
+  /// Null for a process that is not a user's, or has ended.
   [[nodiscard]] program_environment* environment_of(process_id who) const {
     return entry(who).environment;
   }
   /// Drops the process's events, now and later. Its runnable actors are handed back: the caller
   /// owns one reference of each.
   [[nodiscard]] std::vector<caf::resumable*> end_process(process_id who);
-  /// A paused process runs nothing and hears nothing until `unpause`; then all of it at once.
+  /// A paused process runs nothing and receives nothing until `unpause`; then everything arrives at
+  /// once.
   void pause(process_id who);
   void unpause(process_id who);
   /// The actors of a stalled process do not run until `unstall`: their messages queue up. Its
@@ -73,72 +74,75 @@ class world {
   void stall(process_id who);
   void unstall(process_id who);
   [[nodiscard]] bool is_stalled(process_id who) const { return entry(who).stalled; }
-  /// Requires: it is stalled.
+  /// Requires: the process is stalled.
   [[nodiscard]] sim_time stalled_since(process_id who) const { return entry(who).stalled_at; }
-  /// A time that goes on while it is not paused; to compare within one life.
+  /// A clock that runs only while the process is not paused. Compare its values only within one
+  /// life.
   [[nodiscard]] sim_time time_awake(process_id who) const {
     const process_entry& one = entry(who);
     return (one.paused ? one.paused_at : now_) - one.slept;
   }
-  /// It is paused or stalled, or was and has not done yet what came meanwhile.
+  /// Whether the process is paused or stalled, or has not yet caught up with what arrived
+  /// meanwhile.
   [[nodiscard]] bool is_behind(process_id who) const { return entry(who).behind; }
-  /// Whether it would do something now if it were not paused or stalled.
+  /// Whether the process would do something now if it were not paused or stalled.
   [[nodiscard]] bool is_held_up(process_id who) const;
 
   /// From now on events happen at multiples of this only, so that many coincide.
   /// Requires: at least 1.
   void set_grain(sim_duration grain) { grain_ = grain; }
-  /// From now on a process is busy for about so long with each step of an actor. What arrives
+  /// From now on a process is busy for about this long with each step of an actor. What arrives
   /// meanwhile queues up, so that more of its actors have something to do at once.
   void set_step_time(sim_duration each) { step_time_ = each; }
-  /// The actor that runs works for so long. Its process does nothing else meanwhile.
+  /// Charges `time` to the running actor. Its process does nothing else meanwhile.
   void spend(sim_duration time) { spent_ += time; }
-  /// The same for a blocking call. Outside the step of an actor it takes no time.
+  /// Like `spend`, for a blocking call. Outside the step of an actor it takes no time.
   void block_for(sim_duration time) { spent_ += is_in_actor_step_ ? time : 0; }
   /// The end of the last step in which the process spent time.
   [[nodiscard]] sim_time blocked_until(process_id who) const { return entry(who).blocked_until; }
-  /// Of one element that a machine visits: see `note_visits`.
+  /// Sets the time that a machine takes to visit one element: see `note_visits`.
   void set_visit_time(sim_duration each) { visit_time_ = each; }
-  /// What the visits in this step have taken, since the last call.
+  /// Returns the time of the visits in this step since the last call.
   [[nodiscard]] sim_duration take_time_of_visits() const;
   /// Runs `work` as another thread of the process would: returns its time, and does not spend it.
   [[nodiscard]] sim_duration time_apart(const std::function<void()>& work);
-  /// `now`, and what the actor that runs has spent.
+  /// `now` plus the time that the running actor has spent.
   [[nodiscard]] sim_time now_for_actor() const { return now_ + spent_; }
-  /// Time was spent, and the actors of the process have not come to rest since. Its timers wait for
-  /// that, as those of a reactor do.
+  /// Whether the process has spent time, and its actors have not become idle since. Its timers wait
+  /// for that, as those of a reactor do.
   [[nodiscard]] bool is_in_turn(process_id who) const { return entry(who).steps_in_turn != 0; }
   /// Runs `what` at that moment (now, if it has passed) unless `owner` has ended by then.
   void at(sim_time when, process_id owner, action what);
   void after(sim_duration wait, process_id owner, action what) {
     at(now_ + wait, owner, std::move(what));
   }
-  /// Runs `what` between two steps, once `count` more actors have run (the one that asks for it, if
-  /// any, counts). So crashes come in the middle of things as well, but not of a step: an actor
-  /// that runs must not be destroyed.
+  /// Runs `what` between two steps, once `count` more actors have run (including the caller, if it
+  /// is one). So a crash can interrupt a sequence of steps, but not a step: an actor that runs must
+  /// not be destroyed.
   void after_actor_steps(std::uint64_t count, action what);
-  /// `what` is null for a runner that is no scheduler of actors.
+  /// `what` is null for a runner that does not schedule actors.
   void make_runnable(process_id who, actor_runner& runner, caf::resumable* what);
 
-  /// One actor that may run, picked by noise; if there is none, the next event.
+  /// Runs one randomly chosen runnable actor, or else the next event.
   /// Returns false if nothing will ever happen again.
   bool step();
-  /// Steps until `end`; time stands at `end` afterwards unless `stuck` or `halted`.
+  /// Runs until `end`. Afterwards the time is `end`, unless `stuck` or `halted`.
   void run_until(sim_time end);
-  /// Whose actor or event runs at this moment; none between steps.
+  /// The process whose actor or event is running; none between steps.
   [[nodiscard]] process_id running() const { return running_; }
-  /// Disk work is done by helper threads of a process, in an event of the world.
+  /// Runs `work` on behalf of a process. Its helper threads do disk work this way, inside an event
+  /// of the world.
   void run_for(process_id who, const std::function<void()>& work) {
     const process_id before = std::exchange(running_, who);
     work();
     running_ = before;
   }
-  /// Nothing happens any more: `run_until` returns after the present step.
+  /// Stops the world: `run_until` returns after the current step.
   void halt() { halted_ = true; }
-  /// Halts once so many events and steps of actors have happened.
+  /// Halts once `count` events and steps of actors have happened.
   void halt_at(std::uint64_t count) { halt_at_ = count; }
   [[nodiscard]] bool halted() const { return halted_; }
-  /// Actors go on for ever without time passing.
+  /// Whether the actors keep running without any time passing.
   [[nodiscard]] bool stuck() const { return steps_at_this_moment_ > stuck_after; }
 
   [[nodiscard]] sim::trace& trace() { return trace_; }
@@ -179,29 +183,30 @@ class world {
     actor_runner* runner;
     caf::resumable* what;
   };
-  /// Who runs next is noise of each process's own: how far one has come does not shift what another
-  /// one draws.
+  /// Each process has its own generator for scheduling, so that the progress of one does not change
+  /// what another draws.
   struct process_entry {
     std::string name;
-    std::uint64_t life = 0;  // of that name, from 1
+    std::uint64_t life = 0;  // counts the lives of that name, from 1
     prng pick{0};
-    std::uint64_t turn = 0;  // among processes that can run the one with the smallest is next
+    std::uint64_t turn = 0;  // the runnable process with the smallest turn is next
     bool alive = true;
     bool paused = false;
     bool stalled = false;
     bool behind = false;
-    std::uint64_t pauses = 0;  // and stalls
+    std::uint64_t pauses = 0;  // counts pauses and stalls
     sim_time stalled_at = 0;
     sim_time paused_at = 0;
-    sim_duration slept = 0;  // before that
+    sim_duration slept = 0;  // the total length of earlier pauses
     bool busy = false;
     sim_time blocked_until = 0;
     program_environment* environment = nullptr;
-    unsigned steps_in_turn = 0;      // that may still come before its timers
+    unsigned steps_in_turn = 0;      // the steps that may still run before its timers
     std::deque<action> held_events;  // in the order in which they were due
-    /// These come before any actor runs: after a pause a reactor reads all sockets first.
+    /// Held events come before any actor runs, because after a pause a reactor first reads all
+    /// sockets.
     bool reads_held_events = false;
-    std::vector<runnable> actors;  // with messages
+    std::vector<runnable> actors;  // the actors that have messages
     [[nodiscard]] bool can_run() const {
       return alive && !paused && !stalled && !busy && !reads_held_events && !actors.empty();
     }
@@ -246,7 +251,7 @@ class world {
   bool halted_ = false;
   std::uint64_t halt_at_ = ~std::uint64_t{0};
   sim::trace trace_;
-  recorder* recorder_ = nullptr;  // a class above this folder
+  recorder* recorder_ = nullptr;  // defined in a higher layer
 };
 
 }  // namespace atomix::sim

@@ -45,7 +45,7 @@ void fault_actions::slow_handshakes(const fault& f) {
   undo_later(f, has_changed(network_.greetings().count()), [this] { set_handshake_cost(0); });
 }
 
-// As when all pods restart, and each gets the address that another one had.
+// Swaps the replicas' addresses, as when all pods restart and each gets another one's address.
 void fault_actions::swap_addresses(const fault& f) {
   const std::size_t count = cluster_.replicas();
   if (count < 2) return;

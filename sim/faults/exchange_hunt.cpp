@@ -58,7 +58,7 @@ void exchange_hunt::on_frame(const arriving_frame& frame) {
   restart(*kind, ".asker", asker, millisecond);
 }
 
-/// A few steps of actors later, so that the work on the request may have begun.
+/// Restarts the replica a few actor steps later, so that the work on the request may have begun.
 void exchange_hunt::restart(
     exchange kind, const char* side, std::size_t replica, sim_duration down) {
   ++restarts_[absl::StrCat(std::string{to_string(kind)}, side)];

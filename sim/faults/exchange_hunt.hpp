@@ -21,9 +21,9 @@ class exchange_hunt final : public frame_watcher {
   exchange_hunt(world& w, network& n, cluster& c, fault_actions& actions);
   ~exchange_hunt() override;
 
-  /// Hunts until `f` ends, in place of an earlier fault.
+  /// Hunts until `f` ends, and replaces any earlier fault of this kind.
   void begin(const fault& f);
-  /// How often each side of each exchange was restarted, by names such as "vote.asker".
+  /// Returns how often each side of each exchange was restarted, by names such as "vote.asker".
   [[nodiscard]] const std::map<std::string, std::uint64_t>& restarts() const { return restarts_; }
 
  private:

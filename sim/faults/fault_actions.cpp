@@ -122,7 +122,7 @@ void fault_actions::change_links(
   for (const auto& [from, to] : pairs)
     network_.paths().set_quality(from, to, quality);
   const auto what = quality.harms_frames() ? &link_counts::harmed : &link_counts::carried;
-  // If two such faults overlap, the first to end ends both. So it is for disks and clocks, too.
+  // If two such faults overlap, the first to end ends both. The same holds for disks and clocks.
   undo_later(f, has_changed_on(network_.paths(), pairs, what), [this, pairs] {
     for (const auto& [from, to] : pairs)
       network_.paths().reset_quality(from, to);
@@ -158,7 +158,7 @@ void fault_actions::crash_at_point(const fault& f, std::size_t replica, std::str
   effects_.count_fired(f.kind);
   const ending how = f.detail % 2 == 0 ? ending::power_loss : ending::killed;
   describe(f, replica, absl::StrCat(ending_words(how), " at the fault point ", std::string{point}));
-  // The present step ends first; what it still writes or sends is cut off with the process.
+  // The current step ends first. Its writes and messages are cut off with the process.
   world_.after_actor_steps(
       1, [this, kind = f.kind, replica, how] { end_replica(kind, replica, how); });
   restart(replica, f.duration);
@@ -215,7 +215,7 @@ void fault_actions::change_clock(const fault& f) {
   const std::size_t replica = replica_of(f);
   computer& m = cluster_.computer_of(replica);
   if (!m.is_running()) return;
-  const bool leads = cluster_.leader() == replica;  // then its clock is the log time
+  const bool leads = cluster_.leader() == replica;  // a leader's clock drives the log time
   if (f.kind == fault_kind::clock_jump) {
     const std::uint64_t by_ms = clock_step_of(f).by / millisecond;
     effects_.open(f.kind, [leads] { return leads; });

@@ -40,7 +40,7 @@ class fault_actions {
   void open_half(const fault& f, host_id host);
   /// Ends the replica, if it runs, and starts it again after the fault.
   void crash(const fault& f, std::size_t replica, ending how);
-  /// The same, right after the present step, which has reached this fault point.
+  /// Like `crash`, right after the current step, which has reached this fault point.
   void crash_at_point(const fault& f, std::size_t replica, std::string_view point);
   void pause(const fault& f);
   void pause_client(const fault& f);
@@ -53,9 +53,9 @@ class fault_actions {
   void fail_disk(const fault& f);
   void fill_disk(const fault& f);
 
-  /// Ends it now. The fault has mattered if the replica led, or lost writes.
+  /// Ends the replica now. The fault counts as having mattered if the replica led, or lost writes.
   void end_replica(fault_kind kind, std::size_t replica, ending how);
-  /// After `heal`, only replicas of the core are started.
+  /// Restarts the replica later. After `heal`, only replicas of the core are started.
   void restart(std::size_t replica, sim_duration after);
   /// Counts the fault, and undoes it after its duration.
   void undo_later(const fault& f, condition mattered, action undo);
@@ -67,13 +67,13 @@ class fault_actions {
     describe(
         to_string(f.kind), f.duration, {{cluster_.host_of_replica(replica)}, std::move(words)});
   }
-  /// The replica leads or asks for votes, so the rate of its clock matters now.
+  /// Records that the replica leads or asks for votes, so that the rate of its clock matters now.
   void note_active(std::size_t replica) { active_[replica] = world_.now(); }
 
   /// The core is the majority that `heal` heals (bits, by replica). The others stay down, if bit
   /// 32 + replica is set, or else cut off.
   void set_core(std::uint64_t core) { core_ = core; }
-  /// A replica whose log or disk is lost is not in the core.
+  /// Whether the replica is in the core. One whose log or disk is lost is not.
   [[nodiscard]] bool in_core(std::size_t replica) const {
     return ((core_ >> replica) & 1U) != 0 && !cluster_.is_doomed(replica);
   }
@@ -100,7 +100,7 @@ class fault_actions {
   fault_effects effects_;
   std::map<std::size_t, sim_time> active_;  // when each replica last led or asked for votes
   host_pairs blocked_;                      // once for each partition that blocks a pair
-  std::vector<fault> client_pauses_;        // as they happened
+  std::vector<fault> client_pauses_;        // as they were carried out
   std::uint64_t core_ = 0;
   bool is_healed_ = false;
 };

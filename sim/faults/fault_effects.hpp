@@ -32,8 +32,8 @@ class fault_effects {
 
   [[nodiscard]] const fault_counts& fired() const { return fired_; }
   [[nodiscard]] const fault_counts& mattered() const { return mattered_; }
-  /// The fired faults without those that were opened and never mattered. A crash always changes
-  /// something, also if it loses no write.
+  /// The counts of fired faults, without those that were opened and never mattered. A crash always
+  /// counts, even if it loses no write.
   [[nodiscard]] const fault_counts& effective() const { return effective_; }
 
  private:

@@ -15,7 +15,8 @@ bool lets_calls_pass(const fault& f) {
          || f.kind == fault_kind::interrupted_exchange;
 }
 
-/// The longest time after `from` without a fault. One that waits for a probe counts from its start.
+/// Returns the longest time after `from` without a fault. A fault that waits for a probe counts
+/// from its start.
 sim_duration longest_gap(const fault_plan& plan, sim_time from, sim_time end) {
   sim_duration longest = 0;
   for (const fault& f : plan.faults) {

@@ -57,7 +57,7 @@ void fault_injector::start(const fault& planned, std::optional<host_id> source) 
   if (!needs_processes(f.kind)) begin(f);
 }
 
-// In an event of its own, so that all faults of one moment see the same leader.
+// Starts the fault in an event of its own, so that all faults of one moment see the same leader.
 void fault_injector::start_at_leader(const fault& f) {
   if (const auto leader = cluster_.leader()) {
     without_leader_.erase(without_leader_.find(f.start));
@@ -91,7 +91,7 @@ fault fault_injector::aimed(fault f, std::optional<host_id> source) const {
       replica_for(f.lasting && f.detail % 2 == 1 ? fault_aim::leader : f.aim, source);
   if (!replica) return f;
   f.target = *replica;
-  // The group of other kinds is a side of a partition, or unused.
+  // For other kinds, `group` is one side of a partition, or unused.
   const bool hits_group = f.kind == fault_kind::killed || f.kind == fault_kind::power_loss
                           || f.kind == fault_kind::partial;
   if (hits_group || f.lasting) f.group = std::uint64_t{1} << *replica;
@@ -219,7 +219,7 @@ void fault_injector::reached(std::string_view point) {
     return cluster_.computer_of(each.first).runs(world_.running());
   });
   if (here == armed_.end()) return;
-  // At one point in four, so that it is not always the same point.
+  // Crash at one fault point in four, so that it is not always the first.
   prng which{here->second.planned.detail + ++here->second.passed};
   if (!which.chance(1, 4)) return;
   actions_.crash_at_point(here->second.planned, here->first, point);

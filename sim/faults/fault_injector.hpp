@@ -30,8 +30,8 @@ class fault_injector final : public fault_point_listener, public step_watcher {
   fault_injector(world& w, network& n, cluster& c, fault_actions& actions, fault_operator& o);
   ~fault_injector() override;
 
-  /// Schedules its faults, except those that aim at users' computers or wait for a tag. None begins
-  /// after `fault_actions::heal`.
+  /// Schedules the plan's faults, except those that aim at users' computers or wait for a tag. None
+  /// begins after `fault_actions::heal`.
   void play(const fault_plan& plan);
   void start_now(const fault& f) { start(f, std::nullopt); }
 
@@ -42,7 +42,8 @@ class fault_injector final : public fault_point_listener, public step_watcher {
 
   void reached(std::string_view point) override;
   void stepped(const raft::status& now, const raft::effects& out) override;
-  /// How often each fault point was reached, and each exchange between members was interrupted.
+  /// Returns how often each fault point was reached, and each exchange between members was
+  /// interrupted.
   [[nodiscard]] std::map<std::string, std::uint64_t> points() const;
 
  private:
@@ -52,10 +53,10 @@ class fault_injector final : public fault_point_listener, public step_watcher {
   };
   struct armed {
     fault planned;
-    std::uint64_t passed = 0;  // fault points since
+    std::uint64_t passed = 0;  // the fault points passed since it was armed
   };
 
-  /// `source` has reached the probe that the fault waited for.
+  /// Starts a fault. `source` is the host that has reached the probe that the fault waited for.
   void start(const fault& planned, std::optional<host_id> source);
   [[nodiscard]] std::optional<std::size_t> replica_for(
       fault_aim aim, std::optional<host_id> source) const;
@@ -81,7 +82,7 @@ class fault_injector final : public fault_point_listener, public step_watcher {
   std::multiset<sim_time> without_leader_;
   std::function<void(const fault&)> share_;
   fault_point_listener* listener_before_;
-  std::vector<passed_point> points_;    // a dozen, reached a thousand times a second
+  std::vector<passed_point> points_;    // about a dozen, each reached a thousand times a second
   std::map<std::size_t, armed> armed_;  // replicas that will crash at a fault point
 };
 

@@ -21,7 +21,7 @@ std::string text_of(std::string_view s) {
   return std::string{s};
 }
 
-/// How a kind is called, and how long it lasts. Units: milliseconds.
+/// The name of a kind of fault, and the range of its duration in milliseconds.
 struct known_kind {
   fault_kind kind;
   std::string_view name;
@@ -121,7 +121,8 @@ std::uint64_t draw_up_to(prng& chance, std::size_t most, std::size_t replicas) {
   return group;
 }
 
-// Up to a minority, as a rule; now and then more, which costs availability but never safety.
+// Draws a set of replicas. It is usually a minority; a larger one costs availability but never
+// safety.
 std::uint64_t draw_group(prng& chance, std::size_t replicas) {
   const std::size_t most =
       chance.chance(1, 8) ? replicas : std::max<std::size_t>(1, (replicas - 1) / 2);
@@ -134,18 +135,19 @@ fault_kind draw_kind(prng& chance, const std::set<fault_kind>& allowed) {
   return *any;
 }
 
-/// The majority that is left must be enough to take others in.
+/// Drops membership changes if some kind loses replicas permanently: the remaining majority could
+/// not admit new members.
 std::vector<fault_kind> that_go_together(std::vector<fault_kind> kinds) {
   if (std::any_of(kinds.begin(), kinds.end(), costs_replicas))
     std::erase_if(kinds, changes_members);
   return kinds;
 }
 
-/// Half of all kinds; of many in one run of eight one or two alone: among many each is excused, or
-/// mended, by some other.
+/// Draws about half of the allowed kinds. If many are allowed, one run in eight gets only one or
+/// two, because among many faults one may mask or repair the effect of another.
 std::vector<fault_kind> draw_kinds(prng& chance, const std::set<fault_kind>& allowed) {
   std::vector<fault_kind> kinds;
-  prng other = chance;  // which of the rest it is does not depend on this
+  prng other = chance;  // a copy, so that the other draws do not depend on this one
   static_cast<void>(other.next());
   if (allowed.size() > 4 && other.chance(1, 8)) {
     std::set<fault_kind> few{draw_kind(other, allowed), draw_kind(other, allowed)};
@@ -160,8 +162,7 @@ std::vector<fault_kind> draw_kinds(prng& chance, const std::set<fault_kind>& all
   return that_go_together(std::move(kinds));
 }
 
-/// From the beginning on, when everybody is one; not among others, which most runs have in their
-/// middle.
+/// This fault begins at time 0, when all clients are new, and so before most other faults.
 std::optional<fault> draw_newcomers(prng chance, const plan_limits& limits) {
   if (!limits.kinds.contains(fault_kind::hunted_newcomer)) return std::nullopt;
   if (limits.kinds.size() > 1 && !chance.chance(1, 6)) return std::nullopt;
@@ -172,7 +173,7 @@ std::optional<fault> draw_newcomers(prng chance, const plan_limits& limits) {
   return f;
 }
 
-/// Beside the other faults, in a quarter of the runs; in all, if a few kinds were chosen.
+/// Adds client stalls to a quarter of the runs, or to all if only a few kinds are allowed.
 void draw_stalls(prng chance, const plan_limits& limits, fault_plan& plan) {
   if (!limits.kinds.contains(fault_kind::client_stalled)) return;
   if (limits.kinds.size() > 4 && !chance.chance(1, 4)) return;
@@ -183,7 +184,8 @@ void draw_stalls(prng chance, const plan_limits& limits, fault_plan& plan) {
   std::ranges::stable_sort(plan.faults, {}, &fault::start);
 }
 
-/// Beside the other faults, each kind once in some of the runs; in all, if a few were chosen.
+/// Adds each kind of connection fault once to some of the runs, or to all if only a few kinds are
+/// allowed.
 void draw_connecting_faults(prng chance, const plan_limits& limits, fault_plan& plan) {
   constexpr sim_time earliest = 500 * millisecond;
   for (const fault_kind kind : limits.kinds) {
@@ -197,8 +199,9 @@ void draw_connecting_faults(prng chance, const plan_limits& limits, fault_plan& 
   std::ranges::stable_sort(plan.faults, {}, &fault::start);
 }
 
-/// Of all kinds, half of the runs have an operator, who does a third of what operators do. A
-/// shorter list of kinds was chosen on purpose: then every run has one.
+/// Adds the operator's actions. If all kinds are allowed, half of the runs have an operator, who
+/// uses a third of the actions. A shorter list of kinds was chosen on purpose, so then every run
+/// has one.
 void draw_operator(prng chance, const plan_limits& limits, fault_plan& plan) {
   if (limits.kinds.size() == all_fault_kinds().size() && chance.chance(1, 2)) return;
   std::set<fault_kind> allowed = limits.kinds;
@@ -351,7 +354,7 @@ void draw_accidents(prng chance, const plan_limits& limits, fault_plan& plan) {
   std::erase_if(allowed, needs_operator);
   const std::vector<fault_kind> kinds = draw_kinds(chance, allowed);
   if (kinds.empty()) return;
-  // Some runs are calm, some are not: mean pause between faults, evenly on a scale of magnitudes.
+  // The mean pause between faults is drawn on a logarithmic scale, so that some runs are calm.
   const sim_duration pause = (std::uint64_t{250} << chance.below(5)) * millisecond;
   sim_time at = chance.between(200, 1'500) * millisecond;
   while (at < limits.duration) {

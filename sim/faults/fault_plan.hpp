@@ -21,22 +21,22 @@ namespace atomix::sim {
 
 enum class fault_kind : std::uint8_t {
   halves,            ///< partition into two groups, clients on either side
-  isolated,          ///< one replica hears and is heard by nobody
-  isolated_leader,   ///< the same for the leader at that moment
-  one_way,           ///< one replica is heard but hears nothing, or the other way round
+  isolated,          ///< one replica is cut off from all other hosts
+  isolated_leader,   ///< the current leader is cut off from all other hosts
+  one_way,           ///< one replica can send but not receive, or the other way round
   bridge,            ///< two groups that only one replica joins
   ring,              ///< each replica reaches its two neighbours only
-  chain,             ///< the same, but the ends do not meet
-  star,              ///< replicas reach each other through none but one
+  chain,             ///< like `ring`, but the ends do not meet
+  star,              ///< replicas reach only one central replica
   leader_sees_few,   ///< the leader at that moment reaches some of the replicas only
-  partial,           ///< links of some replicas to others are cut, each way for itself
+  partial,           ///< some links between replicas are cut, each direction separately
   client_cut,        ///< one client reaches no replica
   clients_cut,       ///< no client reaches any replica
   half_open,         ///< one replica's connections are gone at one end, and the other does not know
-  clogged,           ///< what one replica sends and should hear arrives when the fault ends
+  clogged,           ///< all traffic of one replica is held back until the fault ends
   killed,            ///< processes of some replicas are killed and started again
   power_loss,        ///< computers of some replicas lose power and come back
-  blackout,          ///< all of them lose power at once
+  blackout,          ///< all replicas lose power at once
   struck,            ///< a replica ends at the next fault point that it reaches
   stopped,           ///< one replica is shut down normally and started again
   paused,            ///< one replica's process is suspended
@@ -44,15 +44,15 @@ enum class fault_kind : std::uint8_t {
   clock_rate,        ///< one replica's clock runs at half to twice the speed
   lossy,             ///< frames are lost, repeated, reordered everywhere
   corrupting,        ///< bits flip on the way
-  slow_link,         ///< all that one replica sends and hears takes long
+  slow_link,         ///< all traffic of one replica is slow
   slow_disk,         ///< one replica's disk takes long
-  failed_sync,       ///< one replica's next sync fails, if it comes in time
-  failed_write,      ///< one replica's next write fails, in part, if it comes in time
+  failed_sync,       ///< one replica's next sync fails, if it comes during the fault
+  failed_write,      ///< one replica's next write partly fails, if it comes during the fault
   full_disk,         ///< one replica's disk has no more room
   hunted_leader,     ///< each new leader is struck, one after the other, for a while
-  hunted_candidate,  ///< the same for candidates
+  hunted_candidate,  ///< each candidate is struck, one after the other, for a while
   bit_rot,           ///< a bit flips in the middle of one replica's log
-  stray_write,       ///< a sector in the middle of one replica's log got what was meant for another
+  stray_write,       ///< a misdirected write hits a sector in the middle of one replica's log
   bad_sector,        ///< a sector in the middle of one replica's log cannot be read
   lost_disk,         ///< one replica's computer is lost, with its disk
   client_paused,     ///< one client's process is suspended
@@ -68,7 +68,7 @@ enum class fault_kind : std::uint8_t {
   stale_dns,        ///< each replica's name leads to another replica, and all connect again
   dns_outage,       ///< no name server answers for the replicas, and one of them is dialled again
   interrupted_exchange,  ///< members restart between a request and its answer
-  // The operator's.
+  // Faults that the operator carries out.
   slow_disks,          ///< all disks take about an election timeout for each sync
   damaged_snapshot,    ///< the leader's snapshot is damaged, and a follower needs it
   disk_put_back,       ///< a follower's disk is put back to an earlier image
@@ -81,13 +81,13 @@ enum class fault_kind : std::uint8_t {
   older_program,       ///< a server that lacks a feature joins, or starts from a copied disk
   inspection,          ///< after the faults: as many members fail as `status` says may
   restored_backup,     ///< a backup is saved; in the end the cluster is lost, and it is restored
-  recovered_disk,      ///< the same with the disk of one member, and a recovery
+  recovered_disk,      ///< like `restored_backup`, with one member's disk and a recovery
   transferred_leader,  ///< the leader is asked to hand over, again and again while the fault lasts
   replaced_member,     ///< a server with another name takes the place of a replica
   maintenance,         ///< after the faults: transfers, removals and replacements must succeed
   late_keep_alive,     ///< after the faults: a keep-alive arrives when its session is just overdue
   greedy_client,       ///< after the faults: one client sends many slow commands and queries
-  // Of users' processes, on the computer of one client.
+  // Faults of users' processes, on the computer of one client.
   process_killed,
   process_stopped,
   process_power_loss,
@@ -95,21 +95,22 @@ enum class fault_kind : std::uint8_t {
   process_failed_write,
   process_full_disk,
   process_slow_disk,
-  // Only in plan files.
+  // These kinds occur only in plan files.
   cut,  ///< `group` does not reach `others`; nor the other way round, if `detail` is 0
 };
-/// Those that every run can draw.
+/// The kinds that every run can draw.
 [[nodiscard]] const std::vector<fault_kind>& all_fault_kinds();
-/// With those of processes and of plan files.
+/// All kinds, including those of processes and of plan files.
 [[nodiscard]] const std::vector<fault_kind>& known_fault_kinds();
 [[nodiscard]] std::string_view to_string(fault_kind kind);
-/// Faults that destroy a replica: rare, or all others would meet small clusters only.
+/// Whether the fault destroys a replica. Such faults are rare, or the others would mostly meet
+/// small clusters.
 [[nodiscard]] constexpr bool costs_replicas(fault_kind kind) {
   return kind == fault_kind::bit_rot || kind == fault_kind::stray_write
          || kind == fault_kind::bad_sector || kind == fault_kind::lost_disk;
 }
 
-/// Faults that replace or move members, or need all of them.
+/// Whether the fault replaces or moves members, or needs all of them.
 [[nodiscard]] constexpr bool changes_members(fault_kind kind) {
   return kind == fault_kind::emptied_disk || kind == fault_kind::removed_member
          || kind == fault_kind::moved_member || kind == fault_kind::damaged_snapshot
@@ -118,7 +119,8 @@ enum class fault_kind : std::uint8_t {
          || kind == fault_kind::replaced_member || kind == fault_kind::maintenance
          || kind == fault_kind::late_keep_alive;
 }
-/// Faults of names, handshakes, bandwidth and exchanges. They are drawn beside the others.
+/// Whether `kind` is a fault of names, handshakes, bandwidth or exchanges. These are drawn beside
+/// the others.
 [[nodiscard]] constexpr bool is_of_connecting(fault_kind kind) {
   return kind >= fault_kind::thin_link && kind <= fault_kind::interrupted_exchange;
 }
@@ -138,20 +140,23 @@ enum class fault_kind : std::uint8_t {
          || kind == fault_kind::client_stalled || needs_processes(kind);
 }
 
-/// "all", "none", or names separated by commas. Errors: invalid_argument, with the names there are.
+/// Parses "all", "none", or names separated by commas.
+/// Errors: invalid_argument, with the valid names.
 [[nodiscard]] absl::StatusOr<std::set<fault_kind>> parse_fault_kinds(std::string_view text);
 
 /// Which host a fault hits. It is `fault::target` if there is no such host when the fault begins.
 enum class fault_aim : std::uint8_t {
   target,
   leader,
-  source,     ///< the one that reached the probe; the leader, if a client cannot have this fault
+  /// The host that reached the probe; the leader if that is a client and this fault does not apply
+  /// to clients.
+  source,
   successor,  ///< the replica that a leader last began to hand over to
   learner,    ///< the replica that was last seen without a vote
   role,       ///< replicas are counted from the leader on: see `counted_from`
   hosts,      ///< `group` and `others` hold computers of users: see node_fault_plan.hpp
 };
-/// A fault that aims at a role waits so long for a leader.
+/// A fault that aims at a role waits this long for a leader.
 inline constexpr sim_duration wait_for_leader = 5 * second;
 /// In the order of `fault_aim`.
 [[nodiscard]] const std::vector<std::string>& fault_aim_names();
@@ -161,18 +166,18 @@ struct fault_trigger {
   probe at = {};
   std::uint64_t skip = 0;   ///< how often the probe is reached before that moment
   sim_duration delay = 0;   ///< from that moment to the fault
-  sim_duration length = 0;  ///< of the fault, at most
+  sim_duration length = 0;  ///< the longest duration of the fault
   friend bool operator==(const fault_trigger&, const fault_trigger&) = default;
 };
 
 /// The tags that a fault aims at: see `context::tag`. Empty: none.
 struct fault_tags {
-  /// For `of_group`: one node, with the tag that the fewest nodes have.
+  /// A value for `of_group` that selects one node with the tag that the fewest nodes have.
   static constexpr std::string_view any = "*";
 
   std::string of_group;   ///< only the hosts of `group` that have this tag when the fault begins
   std::string of_others;  ///< the same for `others`
-  std::string awaited;    ///< the trigger is no probe, but that a node gets this tag
+  std::string awaited;    ///< if set, the trigger is that a node gets this tag, and not a probe
   friend bool operator==(const fault_tags&, const fault_tags&) = default;
 };
 
@@ -181,7 +186,7 @@ struct fault {
   sim_time start = 0;
   sim_duration duration = 0;
   std::size_t target = 0;    ///< replica or client, modulo how many there are
-  std::uint64_t group = 0;   ///< bits: who is in (hosts of a partition, replicas that crash)
+  std::uint64_t group = 0;   ///< bits: the hosts of a partition, or the replicas that crash
   std::uint64_t detail = 0;  ///< what else was drawn: strength, direction, steps before a crash
   bool lasting = false;      ///< it never ends, and hits only a minority
   fault_aim aim = fault_aim::target;
@@ -195,34 +200,34 @@ struct fault {
   friend bool operator==(const fault&, const fault&) = default;
 };
 
-/// `f`, whose replica 0 stands for the leader, with the real positions.
+/// Returns `f` with real replica numbers. In `f`, replica 0 stands for the leader.
 [[nodiscard]] fault counted_from(std::size_t leader, fault f, std::size_t replicas);
 
 struct fault_plan {
   std::vector<fault> faults;  ///< by start
   /// Whether some replica's clock jumps or runs at another speed.
   [[nodiscard]] bool bends_clocks() const;
-  /// When the last one ends, of those that do not last; none if one destroys a replica.
+  /// When the last temporary fault ends; none if a fault destroys a replica.
   [[nodiscard]] std::optional<sim_time> end() const;
 };
 
 struct plan_limits {
-  sim_duration duration = 0;  ///< no fault starts or lasts beyond
+  sim_duration duration = 0;  ///< no fault starts or lasts beyond this time
   std::size_t replicas = 5;
   std::size_t clients = 3;
   std::set<fault_kind> kinds;
 };
 
-/// Whether a majority of the replicas is not hindered by `f`, in nothing among themselves and with
+/// Whether `f` leaves a majority of the replicas unhindered, both among themselves and towards
 /// clients.
 [[nodiscard]] bool spares_majority(const fault& f, std::size_t replicas);
 
-/// One of this kind that starts `at`. Requires: that is within the limits.
+/// Draws a fault of this kind that starts at `at`. Requires: `at` is within the limits.
 [[nodiscard]] fault draw_fault(
     prng& chance, fault_kind kind, sim_time at, const plan_limits& limits);
 
-/// One that hinders a minority from `start` on until the end. None if no such kind is allowed, or
-/// there is no minority.
+/// Draws a fault that hinders a minority from `start` until the end. Returns nothing if no such
+/// kind is allowed, or there is no minority.
 [[nodiscard]] std::optional<fault> draw_lasting_fault(
     prng chance, const plan_limits& limits, sim_time start);
 

@@ -21,7 +21,8 @@ class fault_triggers final : public probe_listener {
   fault_triggers(world& w, cluster& c, starter start);
   ~fault_triggers() override;
 
-  /// Drops the fault if its probe is not reached before it ends. Requires: it has a trigger.
+  /// Holds the fault until its probe is reached, and drops it if its time ends first.
+  /// Requires: it has a trigger.
   void wait_for(const fault& f);
   void reached(probe what) override;
 
@@ -31,7 +32,7 @@ class fault_triggers final : public probe_listener {
     fault_trigger trigger;  // `skip` counts down
   };
 
-  /// None if the running process is no replica or client of the cluster.
+  /// Returns the host of the running process, or nothing unless that is a replica or a client.
   [[nodiscard]] std::optional<host_id> running_host() const;
   void fire(const waiting_fault& w, host_id source);
 

@@ -9,14 +9,14 @@
 namespace atomix::sim {
 namespace {
 
-/// More are counted: nobody reads so many.
+/// Further links are only counted, because a longer list is unreadable.
 constexpr std::size_t links_named = 6;
 
 bool has_pair(const host_pairs& pairs, host_id from, host_id to) {
   return std::find(pairs.begin(), pairs.end(), std::pair{from, to}) != pairs.end();
 }
 
-/// `one` and these others cannot talk, either way.
+/// Describes that `one` and the `others` cannot reach each other in either direction.
 std::string words_of_both_ways(
     host_id one, const std::vector<host_id>& others, const host_counts& hosts) {
   if (others.size() + 1 == hosts.all()) return "is cut off from all hosts";
@@ -31,10 +31,10 @@ std::string words_of_both_ways(
   return "reaches no replica but " + names_of(left, hosts);
 }
 
-/// All that is cut is a link of `one`.
+/// Describes `cut`, in which every link begins or ends at `one`.
 std::string words_around(host_id one, const host_pairs& cut, const host_counts& hosts) {
-  std::vector<host_id> unheard;  // by `one`
-  std::vector<host_id> deaf;     // to it
+  std::vector<host_id> unheard;  // hosts that `one` does not hear
+  std::vector<host_id> deaf;     // hosts that do not hear `one`
   for (host_id other = 0; other < hosts.all(); ++other) {
     if (has_pair(cut, other, one)) unheard.push_back(other);
     if (has_pair(cut, one, other)) deaf.push_back(other);

@@ -13,16 +13,16 @@
 namespace atomix::sim {
 
 struct told_fault {
-  std::vector<host_id> who;  ///< goes before `words`; nobody: they say all
+  std::vector<host_id> who;  ///< the subject of `words`; empty: `words` stand alone
   std::string words;         ///< "receives nothing", "cut from n2", "n1 c1 | n2 n3"
 };
 
-/// "n1, c2".
+/// Returns the hosts' names, as in "n1, c2".
 [[nodiscard]] std::string names_of(const std::vector<host_id>& who, const host_counts& hosts);
-/// `cut`: what the partition `f` blocks, not empty.
+/// Describes the partition `f`. `cut` is what it blocks, and is not empty.
 [[nodiscard]] told_fault words_of_cut(
     const fault& f, const host_pairs& cut, const host_counts& hosts);
-/// The links `worse` are as bad as `quality` for as long as `f` lasts.
+/// Describes that the links `worse` have the bad `quality` while `f` lasts.
 [[nodiscard]] told_fault words_of_links(
     const fault& f, const host_pairs& worse, const link_quality& quality);
 

@@ -23,7 +23,7 @@ duration_range period_of(const plan_step& step) {
   return step.every.value_or(duration_range{usual, usual});
 }
 
-// None: until the end of the run.
+// Returns how often the step is repeated; nothing if it repeats until the end of the run.
 std::optional<std::size_t> rounds_of(const plan_step& step, const plan_world& w) {
   if (step.times) return step.times;
   for (const plan_target& t : targets_of(step))
@@ -137,7 +137,8 @@ std::string mistake_in_step(const plan_step& step, const plan_world& w) {
   return mistake_in_lists(step, w);
 }
 
-// A server that is down cannot be hit again, so its first fault must last for both.
+// Merges overlapping outages of a server. One that is down cannot be hit again, so its first fault
+// must last for both.
 void join_outages(std::vector<fault>& by_start) {
   std::map<std::size_t, fault*> last;
   for (fault& f : by_start) {

@@ -9,7 +9,7 @@
 
 namespace atomix::sim {
 
-/// Those that can be brought about on real processes, without privileges.
+/// The kinds that can be injected into real processes without privileges.
 [[nodiscard]] const std::set<fault_kind>& real_fault_kinds();
 
 struct plan_world {
@@ -18,7 +18,7 @@ struct plan_world {
   std::size_t clients = 0;
   sim_duration time = 0;
   bool is_real = false;
-  bool has_processes = false;  ///< of a user, on the computers of the clients
+  bool has_processes = false;  ///< a user's processes run on the computers of the clients
   bool has_cluster = true;     ///< without one, `servers` and `clients` are 0
   std::vector<user_node> nodes = {};
 
@@ -28,13 +28,13 @@ struct plan_world {
 
 class fitted_plan {
  public:
-  /// Errors: invalid_argument – a step can hit nobody, or this world lacks its fault.
+  /// Errors: invalid_argument – a step has no possible target, or this world lacks its fault.
   [[nodiscard]] static absl::StatusOr<std::shared_ptr<const fitted_plan>> fit(
       absl::StatusOr<plan_file> file, plan_world world);
 
-  /// With all its sizes.
+  /// The world, with all its sizes filled in.
   [[nodiscard]] const plan_world& world() const { return world_; }
-  /// Both worlds get the same faults from the same `chance`.
+  /// Draws the faults. The simulator and real runs get the same ones from the same `chance`.
   [[nodiscard]] fault_plan faults(prng chance) const;
 
  private:
@@ -45,7 +45,8 @@ class fitted_plan {
   plan_world world_;
 };
 
-/// Why a run with faults that found no leader says little; empty if there are none.
+/// Explains that a run is inconclusive because these faults found no leader; empty if there are
+/// none.
 [[nodiscard]] std::string missed_steps_text(const std::multiset<sim_time>& starts);
 
 }  // namespace atomix::sim

@@ -72,7 +72,7 @@ void leader_hunt::hunt_client(const raft::effects& out) {
   const session_id session = cluster_.all_clients().session_of(fault_.target % cluster_.clients());
   if (session.is_none() || !carries_a_command(out, session)) return;
   const fault pause = fault_.with_duration(end_ - world_.now());
-  end_ = world_.now();  // only once
+  end_ = world_.now();  // the hunt strikes only once
   actions_.schedule(0, [&actions = actions_, pause] { actions.pause_client(pause); });
 }
 
@@ -95,7 +95,7 @@ void leader_hunt::strike_newcomer(const fault& one) {
   const fault pause = one.with_duration(chance_.between(300, 2'000) * millisecond);
   const fault cut = one.with_duration(one.duration - pause.duration);
   const host_pairs pairs = pairs_around(cluster_.host_of_client(one.target), actions_.hosts());
-  // The client wakes, and first handles what has waited for it.
+  // The client wakes, and handles its queued input before the partition begins.
   const auto after_pause = [&actions = actions_, cut, pairs] {
     actions.schedule(microsecond, [&actions, cut, pairs] { actions.partition(cut, pairs); });
   };
@@ -156,7 +156,7 @@ void leader_hunt::strike_candidate(const fault& one) {
   }
 }
 
-/// Between two steps: at once, or when some of its messages have arrived.
+/// Strikes between two steps: at once, or after some of the target's messages have arrived.
 void leader_hunt::strike_process(fault one, std::optional<ending> how) {
   const std::uint64_t waits = chance_.below(2);
   const sim_duration wait = waits * chance_.between(50, 3'000) * microsecond;
@@ -166,7 +166,7 @@ void leader_hunt::strike_process(fault one, std::optional<ending> how) {
   });
 }
 
-/// Their votes take so long to save that they arrive when the candidate is in a later term.
+/// Slows the voters' disks, so that their votes arrive when the candidate is in a later term.
 void leader_hunt::slow_down_voters(const fault& one) {
   const std::uint64_t slower = chance_.between(1'000, 8'000);
   std::vector<std::size_t> voters;
@@ -175,8 +175,8 @@ void leader_hunt::slow_down_voters(const fault& one) {
   actions_.slow_disks(one.with_duration(chance_.between(5, 50) * millisecond), voters, slower);
 }
 
-/// Within the step, so that the messages of this step are dropped already. The target is cut off
-/// from all hosts; or it only receives; or it reaches only the clients and one replica.
+/// Cuts the links within the current step, so that its messages are dropped too. The target is cut
+/// off from all hosts; or it only receives; or it reaches only the clients and one replica.
 void leader_hunt::cut_off(const fault& one) {
   const host_id host = cluster_.host_of_replica(one.target);
   const host_id spared = cluster_.host_of_replica(chance_.below(cluster_.replicas()));

@@ -15,7 +15,7 @@ class leader_hunt {
   leader_hunt(world& w, cluster& c, fault_actions& actions, const fault& f);
 
   [[nodiscard]] bool is_over() const { return end_ <= world_.now(); }
-  /// Within each step of the core of a replica that is no follower.
+  /// Called within each step of the core of a replica that is not a follower.
   void stepped(std::size_t replica, const raft::status& now, const raft::effects& out);
 
  private:
@@ -37,8 +37,9 @@ class leader_hunt {
   fault fault_;
   sim_time end_;
   prng chance_;
-  std::map<std::size_t, sim_time> struck_;  // replicas or clients, and until when
-  std::map<std::size_t, term_t> terms_;     // in which each replica was last seen in the role
+  // The replicas or clients that were struck, and until when.
+  std::map<std::size_t, sim_time> struck_;
+  std::map<std::size_t, term_t> terms_;  // the term in which each replica last had the hunted role
 };
 
 }  // namespace atomix::sim

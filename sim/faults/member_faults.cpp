@@ -5,7 +5,7 @@
 
 namespace atomix::sim {
 
-/// The first replica from `first` on whose loss leaves a majority in the core.
+/// Returns the first replica from `first` on whose loss leaves a majority in the core.
 std::optional<std::size_t> member_faults::expendable(std::size_t first) const {
   const std::size_t count = cluster_.replicas();
   // A scenario that was written by hand may change members at the same time.
@@ -25,8 +25,8 @@ std::optional<std::size_t> member_faults::expendable(std::size_t first) const {
   return std::nullopt;
 }
 
-/// Either while the computer is off, or while it runs. Then it finds the damage when it reads the
-/// log for a lagging follower, or when it is restarted at the end of the fault.
+/// Damages the log while the computer is off, or while it runs. A running replica finds the damage
+/// when it reads the log for a lagging follower, or when it is restarted at the end of the fault.
 void member_faults::damage_log(const fault& f, damage_kind how) {
   const bool is_temporary = how == damage_kind::bad_sector && f.detail % 4 >= 2;
   const auto found = is_temporary ? std::optional{actions_.replica_of(f)} : expendable(f.target);
@@ -53,7 +53,7 @@ void member_faults::damage_log(const fault& f, damage_kind how) {
 }
 
 void member_faults::lose_disk(const fault& f) {
-  // The leader if possible: the loss of a follower changes little.
+  // Prefer the leader, because the loss of a follower changes little.
   const auto found = expendable(cluster_.leader().value_or(f.target));
   if (!found || cluster_.is_lost(*found)) return;
   actions_.effects().count_fired(f.kind);

@@ -12,7 +12,7 @@ std::uint64_t draw_one_of(prng& chance, std::uint64_t hosts) {
   return bit_of(all[chance.below(all.size())]);
 }
 
-// Up to a minority, as a rule; now and then more.
+// Draws a subset of `hosts`. It is usually a minority, and sometimes more.
 std::uint64_t draw_some_of(prng& chance, std::uint64_t hosts) {
   const auto count = static_cast<std::uint64_t>(std::popcount(hosts));
   const std::uint64_t most =
@@ -32,7 +32,8 @@ bool fault_pools::pool::takes(fault_kind kind) const {
       halves, isolated, isolated_leader, one_way, bridge, ring, chain, star, leader_sees_few,
       partial, half_open, clogged, lossy, corrupting, slow_link, clock_jump, clock_rate, slow_disk,
       failed_sync, failed_write, full_disk};
-  // For processes on the computers of clients these have other names: "process-killed".
+  // For processes on the computers of clients, these kinds have other names, such as
+  // "process-killed".
   static const std::set<fault_kind> of_processes{
       killed, power_loss, blackout, struck, stopped, paused, hunted_leader};
   // clang-format on

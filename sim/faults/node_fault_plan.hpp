@@ -15,7 +15,8 @@
 
 namespace atomix::sim {
 
-/// Users' computers that are alike to faults: the nodes of a role, or all clients with processes.
+/// Groups of users' computers that faults treat alike: the nodes of a role, or all clients with
+/// processes.
 class fault_pools {
  public:
   /// `has_processes`: users' processes run on the computers of the clients.
@@ -23,7 +24,7 @@ class fault_pools {
 
   /// Whether a drawn fault of this kind can hit one of them.
   [[nodiscard]] bool can_hit(fault_kind kind) const;
-  /// `drawn`, aimed at some of them. Requires: `can_hit(drawn.kind)`.
+  /// Returns `drawn`, aimed at some of these computers. Requires: `can_hit(drawn.kind)`.
   [[nodiscard]] fault aim(prng& chance, const fault& drawn) const;
   /// Adds faults of those `limits.kinds` that can hit them.
   void add_faults(prng chance, plan_limits limits, fault_plan& plan) const;
@@ -45,7 +46,7 @@ class fault_pools {
 /// What a `clock_jump` does to a user's computer.
 struct clock_step {
   sim_duration by = 0;
-  bool is_back = false;  ///< only the time of day changes. Else both clocks leap ahead
+  bool is_back = false;  ///< true: only the time of day goes back; false: both clocks jump ahead
 };
 [[nodiscard]] clock_step clock_step_of(const fault& f);
 /// The speed of a clock under `clock_rate`. Units: parts per million.

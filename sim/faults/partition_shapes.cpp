@@ -34,7 +34,8 @@ bool is_in(std::uint64_t group, host_id host) {
   return (group & bit_of(host)) != 0;
 }
 
-// A ring, a chain, or a star around `middle`, of the hosts `among`, whose numbers are consecutive.
+// Returns the links to cut so that the hosts `among` form a ring, a chain, or a star around
+// `middle`. Their numbers are consecutive.
 host_pairs figure_of(
     fault_kind kind, std::uint64_t among, host_id middle, const host_counts& hosts) {
   const auto count = static_cast<std::size_t>(std::popcount(among));
@@ -46,7 +47,7 @@ host_pairs figure_of(
   });
 }
 
-// Of a quarter, half or three quarters of their links, one way or the other.
+// Returns a random quarter, half or three quarters of the one-way links between the hosts `among`.
 host_pairs some_of(const fault& f, std::uint64_t among, const host_counts& hosts) {
   prng chance{(f.target << 8U) ^ f.detail};
   const std::uint64_t quarters = 1 + f.detail % 3;

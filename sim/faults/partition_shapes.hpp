@@ -12,19 +12,19 @@
 
 namespace atomix::sim {
 
-/// From, to.
+/// Directed pairs of hosts: sender, receiver.
 using host_pairs = std::vector<std::pair<host_id, host_id>>;
 
-/// What the partition `f` blocks; `leader` is a replica that leads now, if one is known. Nothing if
-/// the fault is no partition, or its shape cuts nobody off. Its tags do not count.
+/// Returns the pairs that the partition `f` blocks, ignoring its tags. `leader` is the current
+/// leader, if known. The result is empty if `f` is not a partition, or cuts no host off.
 [[nodiscard]] host_pairs blocked_by(
     const fault& f, const host_counts& hosts, std::optional<host_id> leader);
-/// All that `one` sends and hears.
+/// Returns all pairs with `one` as sender or receiver.
 [[nodiscard]] host_pairs pairs_around(host_id one, const host_counts& hosts);
-/// All that the hosts of `group` send and hear.
+/// Returns all pairs with a host of `group` as sender or receiver.
 [[nodiscard]] host_pairs pairs_of_group(std::uint64_t group, const host_counts& hosts);
 [[nodiscard]] host_pairs all_pairs(const host_counts& hosts);
-/// The host that is in all of them, if there is one.
+/// Returns the host that is in all of the pairs, if there is one.
 [[nodiscard]] std::optional<host_id> common_host(const host_pairs& pairs);
 
 }  // namespace atomix::sim

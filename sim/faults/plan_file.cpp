@@ -227,7 +227,7 @@ absl::Status plan_error(const std::string& path, std::size_t line, const std::st
 absl::StatusOr<plan_file> parse_plan(std::string text, const std::string& path) {
   if (text.size() > plan_bytes_max) return plan_error(path, 1, "a plan has at most 64 KiB");
   text = without_byte_order_mark(std::move(text));
-  // Only comments have other characters than ASCII, in whatever encoding.
+  // Only comments may contain non-ASCII bytes. They are replaced, so that any encoding is accepted.
   std::ranges::replace_if(text, [](char c) { return static_cast<unsigned char>(c) > 127; }, '?');
   plan_file plan;
   plan.path = path;

@@ -13,7 +13,7 @@
 
 namespace atomix::sim {
 
-/// A duration is drawn between both.
+/// The bounds between which a duration is drawn.
 struct duration_range {
   sim_duration least = 0;
   sim_duration most = 0;
@@ -21,7 +21,8 @@ struct duration_range {
 
 /// A name in a plan: "n2", "leader", "any-client", "primary".
 struct plan_target {
-  /// The last three are a user's. `resolve_names` turns each `unknown` into one of the other two.
+  /// The last three refer to a user's nodes. `resolve_names` turns each `unknown` into `nodes` or
+  /// `tagged`.
   enum class among : std::uint8_t { servers, leader, followers, clients, nodes, tagged, unknown };
   enum class pick : std::uint8_t { one, any, each, all };
 
@@ -59,7 +60,7 @@ struct plan_step {
   std::optional<duration_range> every;
   std::optional<std::size_t> times;
   std::string when;                     ///< each round waits until a node gets this tag
-  std::optional<duration_range> after;  ///< and then for so long
+  std::optional<duration_range> after;  ///< the further delay after the tag
 
   [[nodiscard]] duration_range start() const {
     const sim_time usual = when.empty() ? 2 * second : 0;
@@ -76,10 +77,10 @@ struct plan_file {
   std::vector<plan_step> steps;
 };
 
-/// Names in plans, and tags, are compared in this form: in lower case, with '-' for '_'.
+/// Normalizes a name or a tag for comparison: lower case, with '-' for '_'.
 [[nodiscard]] std::string spelled(std::string_view word);
 
-/// "PATH, line N: `what`".
+/// Returns the error "PATH, line N: `what`".
 [[nodiscard]] absl::Status plan_error(
     const std::string& path, std::size_t line, const std::string& what);
 

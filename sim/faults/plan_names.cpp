@@ -10,7 +10,8 @@ namespace {
 
 constexpr std::string_view tag_prefix = "tag:";
 
-// For the role "server": "server", "servers", "any-server", "each-server", "server1", ...
+// Returns the names of users' nodes. The role "server" gives "server", "servers", "any-server",
+// "each-server", "server1", and so on.
 std::vector<plan_target> names_of_nodes(const plan_world& w) {
   using pick = plan_target::pick;
   std::vector<plan_target> all;
@@ -44,7 +45,7 @@ std::string known_names(const plan_world& w) {
   return w.has_tags() ? text + (w.has_cluster ? ", " : "") + "and tags" : text;
 }
 
-// "server7", where there are three.
+// Whether `name` looks like a node's, such as "server7" where there are only three.
 bool is_like_a_node(const std::string& name, const plan_world& w) {
   const std::string stem = name.substr(0, name.find_last_not_of("0123456789") + 1);
   return std::ranges::any_of(w.nodes, [&](const user_node& n) { return spelled(n.role) == stem; });

@@ -6,8 +6,9 @@
 
 namespace atomix::sim {
 
-/// Afterwards no target is `unknown`. Users' nodes and roles come before the names of the cluster,
-/// and those before tags. Errors: invalid_argument – a name means nobody; with those that exist.
+/// Resolves all `unknown` targets. Users' nodes and roles take precedence over the names of the
+/// cluster, and those over tags.
+/// Errors: invalid_argument – a name matches nothing; the text lists the valid ones.
 [[nodiscard]] absl::Status resolve_names(plan_file& file, const plan_world& w);
 
 }  // namespace atomix::sim

@@ -43,7 +43,8 @@ class step_round {
   using among = plan_target::among;
   using pick = plan_target::pick;
 
-  // Several draws of one round give different hosts, as far as there are any.
+  // Returns the hosts of a target. Random picks in one round differ, as long as there are enough
+  // hosts.
   std::uint64_t hosts_of(const plan_target& t) {
     const auto [first, count] = span_of(t, world_);
     if (t.which == pick::all) return bits_of(first, count);
@@ -78,7 +79,7 @@ class step_round {
       if (t.hosts != among::clients) continue;
       f.kind = step_.action.of_client.value_or(f.kind);
       f.target -= world_.servers;
-      if (f.kind == fault_kind::client_paused) f.detail = 1;  // at once
+      if (f.kind == fault_kind::client_paused) f.detail = 1;  // the pause begins at once
     }
   }
 
@@ -100,7 +101,7 @@ class step_round {
     if (!std::has_single_bit(lists[0] | lists[1])) cut(lists[0], lists[1]);
   }
 
-  // Two hosts that are named reach each other only if a list has both.
+  // Two listed hosts can reach each other only if one list contains both.
   void partition(const std::vector<std::uint64_t>& lists) {
     const auto reached_by = [&lists](std::uint64_t hosts) {
       std::uint64_t all = 0;

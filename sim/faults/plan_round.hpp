@@ -15,9 +15,9 @@ struct host_span {
 /// The hosts among which the target picks. For a role of the cluster, the leader counts as host 0.
 [[nodiscard]] host_span span_of(const plan_target& t, const plan_world& w);
 [[nodiscard]] std::vector<plan_target> targets_of(const plan_step& step);
-/// Whether it names the cluster's leader or its followers.
+/// Whether the target names the cluster's leader or its followers.
 [[nodiscard]] bool is_role(const plan_target& t);
-/// Whether it names users' nodes, or a tag.
+/// Whether the target names users' nodes, or a tag.
 [[nodiscard]] bool is_of_user(const plan_target& t);
 
 struct plan_round {

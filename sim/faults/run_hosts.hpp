@@ -21,7 +21,7 @@ struct user_node {
   std::string name;
   std::string role;
   bool has_faults = true;        ///< drawn faults aim at it
-  bool has_disk_damage = false;  ///< also those that destroy what it has synced
+  bool has_disk_damage = false;  ///< faults may also destroy what it has synced
 };
 
 struct host_counts {
@@ -31,7 +31,7 @@ struct host_counts {
 
   [[nodiscard]] std::size_t all() const { return first_node() + nodes.size(); }
   [[nodiscard]] host_id first_node() const { return replicas + clients; }
-  /// "n1", "c2", "server3".
+  /// Returns the host's name, such as "n1", "c2" or "server3".
   [[nodiscard]] std::string name_of(host_id host) const {
     if (host >= first_node()) return nodes[host - first_node()].name;
     return host < replicas ? "n" + std::to_string(host + 1)
@@ -43,12 +43,12 @@ struct host_counts {
   return std::uint64_t{1} << host;
 }
 
-/// The hosts from `first` on.
+/// Returns the bits of `count` hosts from `first` on.
 [[nodiscard]] constexpr std::uint64_t bits_of(host_id first, std::size_t count) {
   return (bit_of(count) - 1) << first;
 }
 
-/// In ascending order.
+/// Lists the hosts in a set of bits, in ascending order.
 [[nodiscard]] inline std::vector<host_id> hosts_in(std::uint64_t bits) {
   std::vector<host_id> all;
   for (host_id host = 0; bits != 0; ++host, bits >>= 1U)

@@ -14,13 +14,13 @@ namespace atomix::sim {
 struct checked_calls {
   checker::verdict answer = checker::verdict::valid;
   std::size_t objects = 0;
-  std::size_t calls = 0;          ///< that some model knows
+  std::size_t calls = 0;          ///< the calls that some model knows
   std::size_t without_model = 0;  ///< calls that users recorded, and that no model was given for
   bool has_misfit = false;        ///< a model refused a call or threw; `answer` is not valid
 
-  /// Adds other objects. The worse answer counts.
+  /// Merges the results for other objects. The worse verdict wins.
   void add(const checked_calls& other);
-  /// "linearizable, 304 calls of 6 objects".
+  /// Returns a summary such as "linearizable, 304 calls of 6 objects".
   [[nodiscard]] std::string to_string() const;
 };
 

@@ -74,7 +74,7 @@ void client_history::add_return(std::size_t position, const absl::StatusOr<outco
   call.index = answer->index;
   call.result = answer->result;
   s.seen = std::max(s.seen, call.index);
-  // What a weaker query shows was committed before it returned, too.
+  // Whatever a weaker query shows was also committed before the query returned.
   if (call.index <= told_) return;
   told_ = call.index;
   told_first_ = position;
@@ -89,7 +89,8 @@ void client_history::add_event(std::size_t session, recorded_event heard) {
   s.events.push_back(std::move(heard));
 }
 
-// Clients that are idle, or still wait for the first election, are no reason.
+// Describes a long time without a successful call. Clients that are idle, or still wait for the
+// first election, do not count.
 std::string client_history::lack_of_successes(sim_time end) const {
   constexpr sim_duration usual_wait = 3 * second;
   std::vector<sim_time> told{0, end};

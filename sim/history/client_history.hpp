@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What the clients of a run asked and heard: every call of every session, in one order.
-/// Plain data, written by `recording_invoker` while the run goes on, judged by `log_order_check`
-/// when it is over.
+/// \file The history of a run's clients: every call of every session, in one order. Plain data,
+/// written by `recording_invoker` while the run goes on, judged by `log_order_check` when it is
+/// over.
 #pragma once
 
 #include "sim/engine/time.hpp"
@@ -29,7 +29,7 @@ namespace atomix::sim {
 
 struct recorded_call {
   std::size_t session = 0;    ///< position in `client_history::sessions`
-  std::uint64_t process = 0;  ///< has one call at a time; another one after an unknown outcome
+  std::uint64_t process = 0;  ///< makes one call at a time; a new one follows an unknown outcome
   bool is_query = false;
   consistency level = consistency::atomic;  ///< of a query
   resource_name resource;
@@ -37,8 +37,8 @@ struct recorded_call {
   sim_time called = 0;
   std::uint64_t call_order = 0;  ///< calls, returns and events are numbered together
   index_t floor;                 ///< highest index that any client had been told before the call
-  std::size_t floor_from = 0;    ///< the call that was told so, if `floor` is not none
-  index_t session_floor;         ///< the same, by this session
+  std::size_t floor_from = 0;    ///< the call that was told `floor`, unless that is none
+  index_t session_floor;         ///< the highest index that this session had been told
 
   bool returned = false;
   certainty outcome = certainty::unknown;
@@ -57,7 +57,7 @@ struct recorded_event {
   std::string event;
   std::uint64_t order = 0;  ///< see `recorded_call::call_order`
   sim_time at = 0;
-  bool wanted = true;  ///< false: nobody listens, and the cluster knew that at this index
+  bool wanted = true;  ///< false: no listener was left, and the cluster knew that at this index
 };
 
 /// The resource of each command that succeeded, by its index.
@@ -66,7 +66,8 @@ using client_writes = std::map<index_t, std::string>;
 /// A call of `events_handled` that succeeded.
 struct recorded_barrier {
   std::size_t session = 0;  ///< position in `client_history::sessions`
-  client_writes covers;     ///< answered before the call, also in earlier sessions
+  /// The client's writes that were answered before the call, in any of its sessions.
+  client_writes covers;
   index_t index;            ///< of the answer
   std::uint64_t order = 0;  ///< of the last call, return or event before the answer
   sim_time at = 0;
@@ -74,16 +75,17 @@ struct recorded_barrier {
 
 struct recorded_session {
   std::size_t client = 0;
-  session_id id;  ///< none: it never heard of having one
+  session_id id;  ///< none: the client never learned its id
   session_state state = session_state::connecting;
   sim_time state_since = 0;
   std::vector<std::pair<sim_time, session_state>> states;  ///< by time, from the first one told
-  std::optional<sim_time> left;                            ///< when its client closed it first
-  std::uint64_t left_order = 0;                            ///< of the last call before that
-  // By its client's clock, if that is known:
+  std::optional<sim_time> left;                            ///< when its client first closed it
+  std::uint64_t left_order = 0;  ///< the order of the last call before the client left
+  // These two are by its client's clock, if that is known.
   std::uint64_t state_since_ms = 0;
   std::uint64_t left_ms = 0;
-  /// It may end at any time, by a test or with its process. Only its answers are checked.
+  /// The session may end at any time, through a test or with its process. Only its answers are
+  /// checked.
   bool is_disturbed = false;
   index_t seen;
   std::vector<std::size_t>
@@ -98,7 +100,8 @@ class client_history {
   client_history(const client_history&) = delete;
   client_history& operator=(const client_history&) = delete;
 
-  /// What the clock of each client shows, in milliseconds. Null: nobody knows.
+  /// Sets the function that reads each client's clock, in milliseconds. Null: the clocks are
+  /// unknown.
   void know_clocks(std::function<std::uint64_t(std::size_t client)> shown) {
     shown_ = std::move(shown);
   }
@@ -112,10 +115,10 @@ class client_history {
   void add_return(std::size_t position, const absl::StatusOr<outcome>& answer);
   void add_event(std::size_t session, recorded_event heard);
   void add_barrier(std::size_t session, client_writes covers, index_t index);
-  /// A client calls `events_handled` of a resource of this type.
+  /// Records that a client calls `events_handled` on a resource of this type.
   void add_barrier_type(const std::string& type) { barrier_types_.insert(type); }
   void add_claim(store_claim made) { claims_.push_back(std::move(made)); }
-  /// Nothing is written down any more: what ends because the run does is no news.
+  /// Stops recording, so that calls that fail only because the run ends are left out.
   void close() { closed_ = true; }
 
   [[nodiscard]] const std::vector<recorded_call>& calls() const { return calls_; }
@@ -130,9 +133,9 @@ class client_history {
     return clients_[session.client];
   }
   [[nodiscard]] sim_time now() const { return now_(); }
-  /// Expires with this history. A user's test may keep a handle for longer.
+  /// Returns a token that expires with this history. A user's test may keep a handle for longer.
   [[nodiscard]] std::weak_ptr<void> life() const { return life_; }
-  /// Why the calls until `end` show too little for a verdict; empty if they do not.
+  /// Explains why the calls until `end` are too few for a verdict; empty if they suffice.
   [[nodiscard]] std::string lack_of_successes(sim_time end) const;
 
  private:
@@ -160,7 +163,7 @@ class client_history {
   bool closed_ = false;
   std::shared_ptr<void> life_ = std::make_shared<bool>();
   index_t told_;                // highest index that any client was told
-  std::size_t told_first_ = 0;  // the call that was
+  std::size_t told_first_ = 0;  // the first call that was told `told_`
 };
 
 }  // namespace atomix::sim

@@ -13,15 +13,16 @@
 namespace atomix::sim {
 namespace {
 
-/// No call waits longer. A client that has lost an answer asks again after 2 s.
+/// The longest wait for a call without faults. A client that has lost an answer asks again after 2
+/// s.
 constexpr sim_duration promptness = 1'500 * millisecond;
-/// Calls under way come first.
+/// A close waits for the calls in progress first.
 constexpr sim_duration time_for_closing = 2 * promptness;
-/// A leader looks at every tick whether something is due.
+/// How late an expiry may be. A leader checks at every tick whether something is due.
 constexpr sim_duration punctuality = 300 * millisecond;
-/// Clients send one after a quarter of the timeout.
+/// Clients send a keep-alive after a quarter of the timeout.
 constexpr sim_duration time_for_keep_alive = 2 * second;
-constexpr std::uint64_t far_ms = 3'600'000;  // behind the end of any history
+constexpr std::uint64_t far_ms = 3'600'000;  // beyond the end of any history
 
 }  // namespace
 
@@ -46,7 +47,7 @@ void fault_free_checks::follow(
        {}});
 }
 
-// However long the cluster was without a leader before.
+// An awaited time of day must be logged in time, however long the cluster was without a leader.
 void fault_free_checks::follow_time_of_day(
     const committed_entry& last, sim_time next, std::optional<std::uint64_t> awaited) {
   if (std::exchange(awaited_, awaited) != awaited) awaited_since_ = last.at;
@@ -66,7 +67,7 @@ void fault_free_checks::follow_time_of_day(
        {}});
 }
 
-// Until the leader is struck, the others hear from it what time it is, though nothing is written.
+// Until the leader is struck, followers learn the log time from it, even if nothing is written.
 void fault_free_checks::follow_time(const committed_entry& last, const committed_entry& e) {
   const sim_time since = std::max(last.at, quiet_.begin);
   const bool is_first = e.entry.kind == raft::entry_kind::term_start && e.at > quiet_.blow;
@@ -102,7 +103,8 @@ void fault_free_checks::check_calls() {
   }
 }
 
-// Clients go after a second, whatever the cluster says: what counts is how the log has it.
+// Checks that closed sessions end in the log. Clients stop waiting after a second, whatever the
+// cluster answers, so only the log shows it.
 void fault_free_checks::check_closings(const std::map<session_id, reference_session>& sessions) {
   for (const recorded_session& s : book_.sessions()) {
     const auto log = sessions.find(s.id);
@@ -122,7 +124,8 @@ void fault_free_checks::check_closings(const std::map<session_id, reference_sess
   }
 }
 
-// Who has lived on until here has been heard since.
+// Whether a session may expire at `at`. One that survives the start of the fault-free window has
+// been renewed in it.
 bool fault_free_checks::may_expire(sim_duration timeout, sim_time at) const {
   const sim_duration heard = std::min(timeout, timeout / 4 + time_for_keep_alive);
   if (at <= quiet_.begin + heard || at > quiet_.end) return true;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What must go well by itself while there are no faults: calls are answered at once,
-/// what is due happens, sessions live. Elsewhere a fault may always be the reason why not, and
-/// repetitions hide what got lost without one.
+/// \file Checks progress in the fault-free window: calls are answered at once, deadlines are met,
+/// and sessions stay alive. At other times a fault may be the excuse, and retries hide what was
+/// lost without one.
 #pragma once
 
 #include "sim/engine/time.hpp"
@@ -17,17 +17,18 @@
 
 namespace atomix::sim {
 
-/// Part of `log_order_check`. References outlive it.
+/// Part of `log_order_check`. The constructor's arguments must outlive it.
 class fault_free_checks {
  public:
   fault_free_checks(const client_history& book, const fault_free_window& quiet)
       : book_(book), quiet_(quiet) {}
 
-  /// `last` has been applied, and nothing else was committed before `next`.
+  /// Checks the time after `last` was applied, in which nothing else was committed until `next`.
   void follow(const committed_entry& last, sim_time next, const reference_replay& replayed);
-  /// `e` has been committed right behind `last`. Requires: clocks are trusted.
+  /// Checks the log time of `e`, which was committed right after `last`.
+  /// Requires: clocks are trusted.
   void follow_time(const committed_entry& last, const committed_entry& e);
-  /// Ensures: one of each kind at most.
+  /// Returns the violations, at most one of each kind.
   [[nodiscard]] std::vector<history_violation> take_violations(
       const std::map<session_id, reference_session>& sessions);
 

@@ -24,10 +24,10 @@ namespace atomix::sim {
 namespace {
 
 constexpr std::size_t findings_max = 5;
-/// Hashing all machines costs more than the replay does: the states behind every so many entries.
+/// Hashing all machines costs more than the replay, so states are compared only at this interval.
 constexpr std::uint64_t entries_between_states = 64;
-/// A leader has applied what it has committed, and says so once more at most for what else was on
-/// its way.
+/// A leader soon applies what it has committed. Until then it may end the same session again, for
+/// requests that were already on their way.
 constexpr sim_duration time_to_apply = 1 * second;
 constexpr std::ptrdiff_t given_up_late_max = 64;
 
@@ -84,7 +84,7 @@ class log_order_check {
   }
 
  private:
-  // Each query is asked again where the client was told that it had been answered.
+  // Replays the log, and repeats each query at the index that its client was told.
   void replay() {
     std::multimap<index_t, std::size_t> asked;
     for (std::size_t i = 0; i < book_.calls().size(); ++i) {
@@ -171,7 +171,7 @@ class log_order_check {
   // refused before they left the client.
   void check_commands(const recorded_session& s, const reference_session& log) {
     std::size_t next = 0;
-    index_t own;  // of the last command of this session
+    index_t own;  // the index of this session's last command
     for (const std::size_t position : s.calls) {
       const recorded_call& call = book_.calls()[position];
       if (call.is_query) {
@@ -252,7 +252,8 @@ class log_order_check {
         call.floor_from);
   }
 
-  // Once is enough. A leader may say so again with what is on its way already, not for ever.
+  // Checks that a session is not ended again and again. A leader may repeat the entry only for
+  // requests that were already on their way.
   void check_let_go() {
     for (const auto& [id, s] : replayed_.sessions()) {
       const auto late = given_up_late(s);
@@ -315,7 +316,7 @@ class log_order_check {
   fault_free_checks quiet_;
   const resources::machine_registry& machines_;
   const replica_states* states_;
-  index_t next_state_;  // the first one to look at again
+  index_t next_state_;  // the next index at which states are compared
   bool wrong_state_ = false;
   passing_time time_{around_.clocks_trusted, around_.drift_ppm};
   bool wrong_time_ = false;

@@ -3,8 +3,8 @@
 /// in that order, and the order respects real time, the history is linearizable; nothing has to be
 /// searched for. A replay of the log says what each call must have been answered.
 ///
-/// The replay runs the machines of the replicas, so these are compared with their specifications:
-/// one that is wrong everywhere alike fits its own log.
+/// The replay runs the machines of the replicas, so these are compared with their specifications: a
+/// machine with the same bug everywhere would fit its own log.
 ///
 /// It asks for more than linearizability of each resource: the order is one for all of them, and
 /// the index that a client is told must be the one its answer belongs to.
@@ -29,37 +29,38 @@ namespace atomix::sim {
 
 struct committed_entry {
   raft::entry entry;
-  sim_time at = 0;  ///< when the first node said so
+  sim_time at = 0;  ///< when the first node committed it
 };
 
 /// Whether what travels over one connection keeps its order and is whole, as with TCP; or whether
 /// frames may get lost, or overtake each other, within one.
 enum class frame_order : std::uint8_t { kept, may_break };
 
-/// What the world promised to those who are judged.
+/// The assumptions under which a history is judged.
 struct circumstances {
   sim_time now = 0;  ///< the end of the history
   frame_order frames = frame_order::kept;
-  /// Clocks kept to the speed that sessions rely on: a client knows that its session is over before
-  /// the cluster ends it, as it gives up after nine tenths of the timeout.
+  /// True if clocks kept to the speed that sessions rely on. A client then knows that its session
+  /// is over before the cluster ends it, as it gives up after nine tenths of the timeout.
   bool clocks_trusted = false;
-  /// Whether that client stood still then, and could know nothing of the end of its session.
+  /// Whether the client was paused at that time, and so could not know of the end of its session.
   std::function<bool(std::size_t client, sim_time at)> stood_still = {};
-  /// Then calls are answered at once, sessions live, and what is due happens.
+  /// In this window calls must be answered at once, sessions stay alive, and deadlines are met.
   fault_free_window quiet = {};
-  /// How late a client may have had its turn, at the most. Nobody knows when that was.
+  /// The longest delay that a client may have suffered, at unknown times.
   sim_duration client_lag = 0;
   /// How far clocks that are trusted may differ from real time. Units: parts per million.
   std::uint64_t drift_ppm = 10'000;
 };
 
-/// What replicas had after some of the entries.
+/// The states that replicas had after some of the entries.
 using replica_states = std::map<index_t, actors::applied_state>;
 
 /// What else is known of replicas.
 struct replicas_seen {
-  resources::machine_registry machines = resources::builtin_machines();  ///< that they know
-  const replica_states* states = nullptr;                                ///< null: none was seen
+  /// The types that they know.
+  resources::machine_registry machines = resources::builtin_machines();
+  const replica_states* states = nullptr;  ///< null: no state was observed
 };
 
 /// `log` is complete and in order, from index 1. Replicas are judged as well: sessions must live as
@@ -73,7 +74,7 @@ struct replicas_seen {
 
 /// Where each call of a history took effect (none: not known, or never), and where sessions ended.
 struct call_places {
-  std::vector<index_t> calls;  ///< by position in `client_history::calls`
+  std::vector<index_t> calls;  ///< the index of each call, by position in `client_history::calls`
   std::map<session_id, index_t> ended;
 };
 
@@ -82,7 +83,7 @@ struct judgement {
   call_places places;
 };
 
-/// Both by one replay.
+/// Returns the violations and the places of the calls from one replay.
 [[nodiscard]] judgement judge_and_place(
     const client_history& book,
     const std::vector<committed_entry>& log,

@@ -10,7 +10,7 @@
 namespace atomix::sim {
 namespace {
 
-/// The core knows the time of its last tick.
+/// The tolerance for log time: the core only knows the time of its last tick.
 std::uint64_t two_ticks_ms() {
   return 2 * raft::options{}.tick_ms;
 }
@@ -35,7 +35,7 @@ std::optional<history_violation> passing_time::follow(const raft::entry& e, sim_
     return object(absl::StrCat("after an entry with ", before.value(), " ms: time went back"));
   if (!begin_) begin_ = at;
   if (at == *begin_) begin_time_ = e.time;
-  // Within a term the leader's clock is looked at (`leaders_time`).
+  // Within a term, `leaders_time` checks the time against the leader's clock.
   if (e.kind != raft::entry_kind::term_start || !clocks_trusted_) return std::nullopt;
   const std::uint64_t real_ms = at / millisecond;
   const log_time latest =
@@ -119,7 +119,8 @@ void leaders_time::check(const node_facts& leader, const raft::entry& e, std::ui
       leader.name);
 }
 
-/// What a leader counted belongs to its log: it may be ahead of what another one wrote meanwhile.
+/// Checks the time of a term's first entry. It continues the time of the leader's own log, which
+/// may be ahead of what another leader wrote meanwhile.
 void leaders_time::check_start(const node_facts& leader, const raft::entry& first) {
   const auto counted = counted_.find(leader.last.term);
   log_time least = leader.last_time;

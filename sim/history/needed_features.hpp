@@ -10,7 +10,7 @@
 
 namespace atomix::sim {
 
-/// The type, and its versions up to the one that has added the operation.
+/// Returns the features of the type, and of its versions up to the one that added the operation.
 [[nodiscard]] std::set<std::string> features_needed_by(
     const resources::machine_registry& machines,
     const std::string& type,

@@ -13,8 +13,8 @@
 namespace atomix::sim {
 namespace {
 
-// Holders of locks and candidates are told of what concerns them unasked; what machines of users
-// do is theirs.
+// Whether this type sends events only to subscribers. Lock holders and candidates get events
+// unasked, and users' machines may do anything.
 bool tells_who_asked(std::string_view type) {
   return type == value<std::string>::type_name || type == counter::type_name
          || type == map<std::string, std::string>::type_name;
@@ -36,7 +36,7 @@ recording_invoker::recording_invoker(
       client_(client),
       reopens_(reopens),
       numbers_(std::make_shared<session_numbers>(session_numbers{book.add_session(client)})) {
-  // The session outlives its watchers: they are dropped with its end.
+  // The session outlives its watchers, because it drops them when it ends.
   session_->watch_state([&to = book_,
                          client,
                          reopens,
@@ -76,7 +76,7 @@ void recording_invoker::command(
 void recording_invoker::query(
     const resource_name& resource, std::string operation, consistency level, completion done) {
   if (book_life_.expired()) return done(run_has_ended());
-  // It asks about clients, not about the state of the cluster.
+  // This query is about clients, not about the state of the cluster.
   if (operation == until_events_are_handled) {
     book_.add_barrier_type(resource.type);
     return session_->query(resource, std::move(operation), level, record_barrier(std::move(done)));
@@ -137,7 +137,8 @@ completion recording_invoker::record_barrier(completion done) {
   };
 }
 
-// Before the first call to it: no event of a resource comes without one.
+// Registers for the events of a resource. This precedes the first call, without which no event
+// comes.
 const std::shared_ptr<recording_invoker::listener_set>& recording_invoker::hear(
     const std::string& resource) {
   std::shared_ptr<listener_set>& of = audiences_[resource];

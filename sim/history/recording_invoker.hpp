@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Stands between handles and a session and writes down what passes. Changes nothing.
+/// \file An invoker between handles and a session that records all calls and events, and changes
+/// nothing.
 #pragma once
 
 #include "actors/session/session.hpp"
@@ -17,7 +18,7 @@
 
 namespace atomix::sim {
 
-/// Writes each session of the client down as one of its own. Keeps it alive, as a handle would.
+/// Records each of the client's sessions separately. It keeps the session alive, as a handle would.
 /// Used by one thread; `book` outlives the session's actor.
 class recording_invoker final : public invoker {
  public:
@@ -58,25 +59,25 @@ class recording_invoker final : public invoker {
   void disturb() { book_.disturb(numbers_->present); }
 
  private:
-  /// Who listens to a resource in this session, and what the cluster knows of it.
+  /// The listeners of a resource in this session, and what the cluster knows of them.
   struct listener_set {
-    bool asked_for = false;     // events come to those only who have asked for them
-    std::size_t listening = 0;  // handles
-    std::size_t under_way = 0;  // commands, by which they ask for events and ask no more
-    bool refused = false;       // one of them
-    index_t told;               // where the last of the others took effect
+    bool asked_for = false;     // true: events go only to sessions that have subscribed
+    std::size_t listening = 0;  // the number of handles that listen
+    std::size_t under_way = 0;  // pending commands that subscribe or unsubscribe
+    bool refused = false;       // one of those commands was refused
+    index_t told;               // the index of the last one that succeeded
     [[nodiscard]] bool wants(index_t event) const {
       return !asked_for || listening != 0 || under_way != 0 || refused || event <= told;
     }
   };
 
-  /// Positions in the book.
+  /// Positions in `client_history::sessions`.
   struct session_numbers {
     std::size_t present = 0;
-    std::optional<std::size_t> next = {};  // once a call was made for it
+    std::optional<std::size_t> next = {};  // the next session, once a call was made for it
   };
 
-  /// Of the session that gets a call that is made now.
+  /// Returns the position of the session that would get a call made now.
   [[nodiscard]] std::size_t number_for_call();
   [[nodiscard]] completion record(
       recorded_call call, const std::string& operation, completion done);
@@ -90,9 +91,9 @@ class recording_invoker final : public invoker {
   bool reopens_;
   std::shared_ptr<session_numbers> numbers_;
   std::shared_ptr<client_writes> writes_ = std::make_shared<client_writes>();
-  // Of all resources whose events are written down. The session may outlive this.
+  // The listeners of each resource whose events are recorded. The session may outlive this object.
   std::map<std::string, std::shared_ptr<listener_set>> audiences_;
-  std::map<listener_id, std::shared_ptr<listener_set>> handles_;  // that listen
+  std::map<listener_id, std::shared_ptr<listener_set>> handles_;  // the handles that listen
 };
 
 }  // namespace atomix::sim

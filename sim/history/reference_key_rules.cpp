@@ -13,7 +13,7 @@
 namespace atomix::sim {
 namespace {
 
-// No key that begins with `prefix` is as high as this. The simulator's keys are shorter.
+// Returns a key above all that begin with `prefix`. The simulator's keys are shorter.
 std::string above_all_with(const std::string& prefix) {
   return prefix + std::string(16, '\xff');
 }
@@ -64,7 +64,8 @@ class key_rights {
     return cover(least, request.key(), request.range_end());
   }
 
-  // One rule must cover a whole range. For one that ends before it begins, only its bounds count.
+  // One rule must cover a whole range. For a range that ends before it begins, only its bounds
+  // count.
   [[nodiscard]] bool cover(
       access_level least, const std::string& key, const std::string& end) const {
     return std::ranges::any_of(rights_, [&](const auto& right) {

@@ -17,7 +17,7 @@ struct store_call {
   std::string_view operation;
 };
 
-/// `rules`: the levels of the caller, by prefix.
+/// `rules` are the levels of the caller, by prefix.
 [[nodiscard]] bool key_rules_admit(
     const std::map<std::string, access_level>& rules, const store_call& call);
 

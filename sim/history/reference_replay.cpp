@@ -23,7 +23,7 @@ namespace {
 constexpr std::uint64_t timeout_ms_min = 500;
 constexpr std::uint64_t timeout_ms_max = 3'600'000;
 
-// The first programs had five types, and those of their users.
+// Whether programs of format 1 knew this type: five built-in types, and those of their users.
 bool exists_in_format_1(const std::string& type) {
   static const std::set<std::string> first{"value", "counter", "map", "lock", "election"};
   static const resources::machine_registry catalog = resources::builtin_machines();
@@ -102,8 +102,9 @@ void reference_replay::tell_time_of_day(std::uint64_t ms) {
   }
 }
 
-// Time stood still for the cluster, not for its clients: each session gets a full timeout. Who has
-// had one, and gives no sign of life, is closed by the leader in spite of those that follow.
+// Gives each session a full timeout, because time stood still for the cluster but not for its
+// clients. A session that stays silent after its first grace period is closed by the leader,
+// despite later ones.
 void reference_replay::grant_grace() {
   for (auto& [id, s] : alive_) {
     s.deadline = std::max(s.deadline, later(now_, s.timeout_ms));
@@ -132,7 +133,7 @@ void reference_replay::end_session(session_id session) {
   }
 }
 
-// One whose client did not take its events lives on until its time has run out, but does nothing.
+// A session whose client did not take its events stays until it expires, but does nothing.
 void reference_replay::close(const log::CloseSession& c) {
   const session_id session{c.session()};
   const auto found = alive_.find(session);
@@ -160,7 +161,7 @@ void reference_replay::keep(const log::KeepAlive& k) {
   const session_id session{k.session()};
   if (!touch(session)) return;
   reference_session& s = sessions_[session];
-  if (k.sent_ms() < s.kept_ms) return;  // overtaken on its way
+  if (k.sent_ms() < s.kept_ms) return;  // a later keep-alive has overtaken it
   s.kept = applied_;
   s.kept_ms = k.sent_ms();
 }
@@ -179,8 +180,8 @@ void reference_replay::open(const log::OpenSession& o) {
   sessions_[id].principal = actors::session_token::principal_in(o.token());
 }
 
-// The first one that follows the last of its session counts; what comes again, or too early, does
-// nothing.
+// Applies a command only if it has the session's next sequence number. Duplicates and early
+// commands do nothing.
 void reference_replay::carry_out(const log::Command& c) {
   const session_id session{c.session()};
   if (!touch(session)) return;
@@ -314,7 +315,7 @@ void reference_replay::publish(session_id to, reference_event event) {
     sessions_[to].events.push_back(std::move(event));
 }
 
-/// Those called `name`, or all; by name.
+/// Lists the resources called `name`, or all of them, sorted by name.
 resources::query_result reference_replay::list(const std::string& name) const {
   std::map<std::string, std::string> types;
   for (const auto& r : resources_) {

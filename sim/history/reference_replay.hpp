@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What the replicated state machine must do with a log, written once more and as simply as
-/// possible: one entry at a time, sessions and exactly-once by the book (thesis 6.3), a fresh
-/// machine per resource. Shares the machines with the replicas and nothing of what is around them;
-/// and each machine of the catalog is held to its specification (`sim/resources/`).
+/// \file A reference implementation of the applier, as simple as possible: one entry at a time,
+/// sessions and exactly-once by the book (thesis 6.3), a fresh machine per resource. It shares only
+/// the machines with the replicas, and each built-in machine is compared with its specification
+/// (`sim/resources/`).
 #pragma once
 
 #include "actors/rules/core_observer.hpp"
@@ -49,12 +49,12 @@ struct reference_session {
   std::string principal;                    ///< empty without TLS
   std::vector<reference_command> commands;  ///< by sequence - 1
   std::vector<reference_event> events;
-  index_t ended;                  ///< none: lives
-  bool expired = false;           ///< its time was over, if only by what leaders go by
-  bool let_go = false;            ///< its client did not take its events
-  index_t kept;                   ///< the last word that its client lives
+  index_t ended;                  ///< the index at which it ended; none: it is alive
+  bool expired = false;           ///< it timed out, or a leader closed it as overdue
+  bool let_go = false;            ///< it was ended because its client did not take its events
+  index_t kept;                   ///< the last entry that kept it alive
   std::uint64_t kept_ms = 0;      ///< when that was sent, by its client's clock
-  std::vector<index_t> given_up;  ///< where it was let go, and again
+  std::vector<index_t> given_up;  ///< the entries that let it expire; there may be several
 };
 
 class reference_replay {
@@ -65,8 +65,8 @@ class reference_replay {
   /// Requires: `e` follows the entry before.
   void apply(const raft::entry& e);
   [[nodiscard]] index_t applied() const { return applied_; }
-  /// What a query of the resource with that name is answered now; one without a type: which there
-  /// are.
+  /// Returns the answer that a query of the named resource gets now. A query without a type lists
+  /// the resources.
   [[nodiscard]] resources::query_result query(
       session_id session,
       const std::string& name,
@@ -78,17 +78,17 @@ class reference_replay {
     const resource* const r = find(name);
     return r != nullptr && r->machine.also_allows(operation, result);
   }
-  /// All revisions of that store.
+  /// Returns all revisions of the store.
   [[nodiscard]] const specified_keys& keys_of(const std::string& store);
-  /// When a session ends, or something in a resource has its time, if no other entry comes.
+  /// The earliest deadline of any session or resource, if no other entry comes.
   [[nodiscard]] std::optional<log_time> next_deadline() const;
-  /// The earliest one that a resource awaits.
+  /// The earliest time of day that any resource awaits.
   [[nodiscard]] std::optional<std::uint64_t> awaited_time_of_day() const;
-  /// How many sessions live.
+  /// The number of live sessions.
   [[nodiscard]] std::size_t living() const { return alive_.size(); }
-  /// Of all machines, as `actors::applied_state::resources`.
+  /// The hash of all machines, as in `actors::applied_state::resources`.
   [[nodiscard]] std::uint64_t hash_of_resources() const { return hash_of_resources_; }
-  /// Where a machine first did something else than its specification, if one did.
+  /// The first place where a machine differed from its specification.
   struct disagreement {
     index_t index;
     std::string resource;
@@ -96,7 +96,7 @@ class reference_replay {
   };
   [[nodiscard]] const std::optional<disagreement>& disagrees() const { return disagrees_; }
   [[nodiscard]] const reference_rules& rules() const { return rules_; }
-  /// Every session that ever was.
+  /// All sessions, including those that have ended.
   [[nodiscard]] const std::map<session_id, reference_session>& sessions() const {
     return sessions_;
   }
@@ -106,8 +106,8 @@ class reference_replay {
     std::uint64_t timeout_ms = 0;
     std::string token;
     log_time deadline;
-    log_time due;         // the leader closes it then: one new leader grants it more time, not each
-    bool graced = false;  // that one came
+    log_time due;           // when a leader closes it; only the first leader change extends this
+    bool graced = false;    // that first leader change has happened
     bool expiring = false;  // nothing keeps it alive any more
   };
   struct resource {
@@ -132,15 +132,15 @@ class reference_replay {
   void open(const log::OpenSession& o);
   void carry_out(const log::Command& c);
   void perform(session_id session, const log::Command& c, reference_command& answer);
-  /// Null: the command has its answer already.
+  /// Creates the command's resource. Returns null if the command already has its answer.
   [[nodiscard]] resource* create(
       session_id session, const log::Command& c, reference_command& answer);
   void remove(resource& r);
-  // These five in reference_replay_rules.cpp.
+  // These five are defined in reference_replay_rules.cpp.
   [[nodiscard]] const std::string& principal_of(session_id session, const log::Command& c) const;
   /// `own` while the rules are not enforced in log order.
   [[nodiscard]] access_level level_of(session_id session, const log::Command& c) const;
-  /// Only rules for some keys of a store admit the command.
+  /// Whether the command is admitted only by rules for some keys of a store.
   [[nodiscard]] bool is_tenant(session_id session, const log::Command& c) const;
   [[nodiscard]] bool is_permitted(access_level level, const log::Command& c) const;
   void change_rules(resource& r, const reference_command& c);
@@ -156,13 +156,14 @@ class reference_replay {
   void note(const std::string& name, const specified_machine& machine);
 
   resources::machine_registry registry_;
-  std::optional<std::set<std::string>> features_;  // that are on; none: the log is of format 1
+  // The features that are on; none: the log is of format 1.
+  std::optional<std::set<std::string>> features_;
   std::map<session_id, live_session> alive_;
   std::map<session_id, reference_session> sessions_;
   std::vector<std::unique_ptr<resource>> resources_;  // in the order in which they were made
   reference_rules rules_;
   std::uint64_t resources_made_ = 0;
-  std::uint64_t used_revision_ = 0;  // by stores that were deleted
+  std::uint64_t used_revision_ = 0;  // the highest revision of any deleted store
   std::uint64_t hash_of_resources_ = 0;
   index_t applied_;
   log_time now_;

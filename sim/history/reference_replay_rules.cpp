@@ -28,14 +28,14 @@ bool reference_replay::is_tenant(session_id session, const log::Command& c) cons
 bool reference_replay::is_permitted(access_level level, const log::Command& c) const {
   if (level == access_level::own) return true;
   const auto sample = make(c.type());
-  if (sample == nullptr) return true;  // it fails for that reason
+  if (sample == nullptr) return true;  // the command fails for its unknown type
   if (c.operation().empty()) return false;
   if (level == access_level::write) return true;
   return sample->only_reads(c.operation())
          && (level == access_level::read || sample->undoes(c.operation()));
 }
 
-// The machine of the rules says whether it takes the change.
+// The state machine of the access rules decides whether the change is accepted.
 void reference_replay::change_rules(resource& r, const reference_command& c) {
   namespace proto = resources::access::proto;
   using commands = resources::access::machine::commands;

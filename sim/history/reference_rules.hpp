@@ -14,7 +14,7 @@ namespace atomix::sim {
 
 class reference_rules {
  public:
-  /// Requires, for both: `at` is behind all earlier changes.
+  /// Requires, for both: `at` is after all earlier changes.
   void set(index_t at, const access_rule& rule) {
     table next = versions_.rbegin()->second;
     next[{rule.principal, rule.prefix}] = rule.level;
@@ -23,7 +23,7 @@ class reference_rules {
   }
   void clear(index_t at) { versions_[at] = {}; }
 
-  /// When the entry `at` has been applied.
+  /// Returns the principal's access once the entry `at` has been applied.
   [[nodiscard]] access_level after(
       index_t at, const std::string& principal, const std::string& resource) const {
     const table& rules = std::prev(versions_.upper_bound(at))->second;
@@ -34,7 +34,7 @@ class reference_rules {
     }
     return highest;
   }
-  /// The levels of one principal by prefix, when the entry `at` has been applied.
+  /// Returns the levels of one principal by prefix, after the entry `at` has been applied.
   [[nodiscard]] std::map<std::string, access_level> of(
       index_t at, const std::string& principal) const {
     std::map<std::string, access_level> own;
@@ -42,11 +42,11 @@ class reference_rules {
       if (key.first == principal) own[key.second] = level;
     return own;
   }
-  /// Whether no entry behind `first`, up to `last`, has set or cleared rules.
+  /// Whether no entry after `first`, up to `last`, has set or cleared rules.
   [[nodiscard]] bool are_unchanged(index_t first, index_t last) const {
     return versions_.upper_bound(first) == versions_.upper_bound(std::max(first, last));
   }
-  /// Requires: `at` is not none.
+  /// Returns the principal's access just before the entry `at`. Requires: `at` is not none.
   [[nodiscard]] access_level before(
       index_t at, const std::string& principal, const std::string& resource) const {
     return after(index_t{at.value() - 1}, principal, resource);

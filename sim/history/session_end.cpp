@@ -16,7 +16,7 @@ namespace {
 /// Clients and servers count in whole milliseconds.
 constexpr sim_duration milliseconds_rounded = 2 * millisecond;
 constexpr std::uint64_t time_to_close_ms = 500;
-/// Between the ring of a client's timer, or the end of its sleep, and its turn.
+/// The time from a client's timer firing, or the end of its pause, until its code runs.
 constexpr std::uint64_t time_to_wake_ms = 50;
 
 class end_of_session {
@@ -43,8 +43,8 @@ class end_of_session {
   }
 
  private:
-  // Who closes a session says so to every server that takes it up, right behind the word that it
-  // lives: others wait for what it holds.
+  // A client that closes its session must repeat the close at every server that it attaches to,
+  // right after the keep-alive, because others wait for what the session holds.
   void check_closing() {
     const bool closed = !log_.ended.is_none() && !log_.expired;
     if (closed || log_.let_go || !s_.left || log_.kept_ms <= s_.left_ms + 1) return;
@@ -62,7 +62,7 @@ class end_of_session {
             show_time(*s_.left)));
   }
 
-  // Nobody else may close a session whose time is not over.
+  // Only its own client may close a session that has not timed out.
   void check_wish() {
     if (log_.ended.is_none() || log_.expired || s_.left) return;
     object(
@@ -73,8 +73,8 @@ class end_of_session {
             log_.ended.value()));
   }
 
-  // A client counts from when it sent the last word that the log holds, not from when it was told
-  // so, and leaves a tenth of the timeout for clocks that differ.
+  // A client must count its timeout from when it sent its last message in the log, not from the
+  // answer, and must leave a tenth of it for clock drift.
   void check_patience() {
     const std::uint64_t patience_ms = log_.timeout_ms - log_.timeout_ms / 10;
     if (s_.state != session_state::expired || log_.kept_ms == 0) return;
@@ -94,7 +94,8 @@ class end_of_session {
             patience_ms));
   }
 
-  // Who believes in a session that has expired may hold, in its eyes, what others were given.
+  // A client that still trusts an expired session may believe that it holds what others were
+  // granted.
   void check_answers(sim_time over) {
     const auto heard = std::find_if(s_.calls.begin(), s_.calls.end(), [&](std::size_t position) {
       const recorded_call& call = book_.calls()[position];

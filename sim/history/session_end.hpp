@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Whether a session ended as it had to: for the cluster, which gives away what it held, and
-/// for its client, who must not believe in it any more by then.
+/// \file Checks that a session ended correctly: when the cluster gives away what it held, its
+/// client must no longer rely on it.
 #pragma once
 
 #include "sim/history/client_history.hpp"
@@ -12,7 +12,7 @@
 
 namespace atomix::sim {
 
-/// `log` is what the log has of the session that its client knows as `s`.
+/// `s` is the client's record of the session, and `log` is what the log says of it.
 [[nodiscard]] std::vector<history_violation> judge_end(
     const client_history& book,
     const recorded_session& s,

@@ -12,10 +12,11 @@
 namespace atomix::sim {
 namespace {
 
-/// A session that is in touch has heard of everything that is older than this.
+/// A connected session must have received all events that are older than this.
 constexpr sim_duration event_patience = 12 * second;
 
-// At its end a session hands out what answers it has; events are of no use any more.
+// Whether the call was answered as its session ended. The session then delivers the answers that it
+// has, but no events.
 bool came_at_the_end(const recorded_session& s, const recorded_call& call) {
   const bool over = s.state == session_state::expired || s.state == session_state::closed;
   return over && call.returned_at == s.state_since;
@@ -87,9 +88,9 @@ class events_of_session {
             show_time(at)));
   }
 
-  // A client that is told of a command or query at some index has heard all events of earlier ones,
-  // and none of a later one. A reply does not say how many came before it: the order within the
-  // connection does. Where that breaks, an early event may come late, but it comes: see
+  // A client that gets an answer at some index must have received all events of earlier indexes,
+  // and none of later ones. Replies do not count the events before them; only the order within the
+  // connection ensures this. If that breaks, an early event may come late, but it still comes: see
   // `check_missing`.
   void check_order() {
     for (const std::size_t position : heard_.calls) {
@@ -127,7 +128,8 @@ class events_of_session {
     }
   }
 
-  // Otherwise the cluster keeps, and sends, what nobody hears.
+  // Checks that every event had a listener. Otherwise the cluster keeps and sends events for
+  // nothing.
   void check_wanted() {
     const auto idle = std::find_if(
         heard_.events.begin(), heard_.events.end(), [](const auto& e) { return !e.wanted; });

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Whether a session heard what it was to hear: the events that the log has for it, all of
-/// them, in order, each before whatever was told later; and nothing that it does not ask for any
-/// more.
+/// \file Checks that a session received its events: all that the log has for it, in order, each
+/// before any later reply, and none after it has unsubscribed.
 #pragma once
 
 #include "sim/history/client_history.hpp"
@@ -13,7 +12,7 @@
 
 namespace atomix::sim {
 
-/// `due` is what the log has of the session that heard `heard`.
+/// `heard` is the client's record of the session, and `due` is what the log says of it.
 [[nodiscard]] std::vector<history_violation> judge_events(
     const client_history& book,
     const recorded_session& heard,

@@ -24,7 +24,7 @@ void appended_entries::stepped(
   if (const auto* asked = std::get_if<raft::propose>(&in))
     node.waiting += commands_among(asked->proposals);
   node.waiting -= std::min(node.waiting, commands_among(out.save.entries));
-  // Commands wait only for the end of a transfer of leadership.
+  // Commands may wait only for the end of a leadership transfer.
   if (node.waiting == 0 || !now.successor.is_none()) return;
   findings_.add(
       "accepted commands are appended",

@@ -27,7 +27,7 @@ class appended_entries {
  private:
   struct node_facts {
     std::string name;
-    term_t leads;             // none: it does not
+    term_t leads;             // the term in which it leads; none: it does not lead
     std::size_t waiting = 0;  // commands that it has accepted in that term, and not appended
   };
 

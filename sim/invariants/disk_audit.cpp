@@ -10,7 +10,7 @@ namespace atomix::sim {
 namespace {
 
 bool holds_entry(const raft::recovered_state& kept, const raft::entry_id& id) {
-  // What a snapshot stands for was committed: nothing else can be there.
+  // Entries that a snapshot covers were committed, so no other entry can be at that index.
   if (id.index <= kept.start.id.index) return true;
   const raft::entry* const found = kept.find(id.index);
   return found != nullptr && found->id == id;
@@ -75,7 +75,7 @@ void disk_audit::check_contents(
     for (std::size_t i = 0; i < log.size(); ++i) {
       const index_t index = log[i].entry.id.index;
       const raft::entry* const kept = found->find(index);
-      // What snapshots hold is compared whenever a node goes on from one.
+      // The content of snapshots is compared elsewhere, whenever a node starts from one.
       const bool is_in_snapshot = index <= found->start.id.index;
       if (is_in_snapshot || (kept != nullptr && is_same_entry(*kept, log[i].entry)))
         holding[i].insert(id);

@@ -32,12 +32,13 @@ class disk_audit {
     nodes_[id].read_version.reset();
   }
 
-  /// Every node's promises; and a majority of the disks of `members`, with those of nodes that are
-  /// down, hold the log up to `last`.
+  /// Checks every node's promises, and that a majority of the disks of `members`, including nodes
+  /// that are down, hold the log up to `last`.
   void check(const raft::entry_id& last, const raft::configuration& members);
-  /// The promises of one node.
+  /// Checks the promises of one node.
   void look_at(node_id id);
-  /// A majority holds each of these entries, byte by byte. Requires: it is all that was committed.
+  /// Checks that a majority holds each of these entries, byte by byte.
+  /// Requires: `log` is all that was committed.
   void check_contents(const std::vector<committed_entry>& log, const raft::configuration& members);
 
  private:
@@ -45,11 +46,13 @@ class disk_audit {
     std::string name;
     const disk* media = nullptr;
     std::optional<damage> harm;
-    std::optional<std::uint64_t> read_version = {};  // of the media, when they held `kept`
+    // The version of the media from which `kept` was read.
+    std::optional<std::uint64_t> read_version = {};
     raft::recovered_state kept = {};
   };
 
-  /// Null, and a finding, if it cannot be recovered. Reads the media only if they have changed.
+  /// Recovers the node's disk. If that fails, it adds a finding and returns null. Reads the media
+  /// only if they have changed.
   [[nodiscard]] const raft::recovered_state* recover(node& n);
   void check_promises(node_id id, const raft::recovered_state& kept);
   void check_majority(

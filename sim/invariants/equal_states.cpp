@@ -80,7 +80,7 @@ void equal_states::keep_copy(const actors::applied_resource& r) {
     copied_bytes_ -= copies_.extract(copied_.front()).mapped().size();
 }
 
-// The hash tells which program and version have saved it.
+// Tries all programs and versions; the hash shows which one saved the copy.
 std::unique_ptr<resources::machine_host> equal_states::load_copy(
     const actors::applied_resource& like, std::uint64_t share) const {
   const auto copy = copies_.find(share);

@@ -23,11 +23,11 @@ class equal_states {
  public:
   struct witness {
     std::string name;
-    index_t snapshot;  ///< the last one that its process has loaded; none: no snapshot
+    index_t snapshot;  ///< the last snapshot that its process has loaded; none: no snapshot
   };
   using resource_list = std::vector<actors::applied_resource>;
 
-  /// The types of all programs that the nodes run. They must outlive this.
+  /// Sets the types of all programs that the nodes run. They must outlive this object.
   void know_machines(std::vector<const resources::machine_registry*> all) {
     programs_ = std::move(all);
   }
@@ -35,7 +35,7 @@ class equal_states {
   /// How the state differs from that of the first node at this index; empty if it does not.
   [[nodiscard]] std::string compare(
       witness who, const actors::applied_state& now, const resource_list& all);
-  /// As the first node had them.
+  /// The state at each index, as the first node to reach it had it.
   [[nodiscard]] const std::map<index_t, actors::applied_state>& states() const { return states_; }
 
  private:
@@ -47,7 +47,7 @@ class equal_states {
 
   void keep_copies(const resource_list& all);
   void keep_copy(const actors::applied_resource& r);
-  /// Null if the copy is gone, or there never was one.
+  /// Loads the saved copy of a resource. Returns null if it is gone, or never existed.
   [[nodiscard]] std::unique_ptr<resources::machine_host> load_copy(
       const actors::applied_resource& like, std::uint64_t share) const;
   [[nodiscard]] std::string differing_field(
@@ -59,9 +59,9 @@ class equal_states {
   std::map<index_t, actors::applied_state> states_;
   std::map<index_t, first_report> first_reports_;
   std::shared_ptr<const hash_shares> last_shares_;
-  std::uint64_t last_hash_ = 0;                  // their sum
+  std::uint64_t last_hash_ = 0;                  // the sum of the last shares
   std::map<std::uint64_t, std::string> copies_;  // by share
-  std::deque<std::uint64_t> copied_;             // these shares, the oldest first
+  std::deque<std::uint64_t> copied_;             // the keys of `copies_`, the oldest first
   std::size_t copied_bytes_ = 0;
   std::set<std::uint64_t> not_copied_;  // resources that are too large, or cannot be saved
 };

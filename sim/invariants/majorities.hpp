@@ -11,8 +11,8 @@
 
 namespace atomix::sim {
 
-/// More than half of the voters satisfy `holds`, and in a joint configuration of the outgoing ones
-/// too (thesis 4.3).
+/// Whether more than half of the voters satisfy `holds`, and in a joint configuration of the
+/// outgoing ones too (thesis 4.3).
 [[nodiscard]] bool is_majority(
     const raft::configuration& c, absl::FunctionRef<bool(node_id)> holds);
 /// `held` says up to which index each node has the log.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// How leaders are held on to (thesis 4.2.3, 9.6): by those who follow, who vote, and who lead.
+// The checks that followers, voters and leaders stick to a leader (thesis 4.2.3, 9.6).
 #include "sim/invariants/majorities.hpp"
 #include "sim/invariants/quorum_properties.hpp"
 #include "sim/recording/wire_words.hpp"
@@ -15,7 +15,7 @@
 namespace atomix::sim {
 namespace {
 
-/// Also of one that led an earlier term, and now leads again, old messages may still come.
+/// Whether `m` comes from the leader of `term`. Old messages of its earlier terms may still arrive.
 bool is_sign_of_leader(const raft::message& m, term_t term) {
   const auto* append = std::get_if<raft::append_request>(&m);
   const auto* beat = std::get_if<raft::heartbeat>(&m);
@@ -59,7 +59,7 @@ std::string quorum_properties::names_of(const std::set<node_id>& who) const {
   return names.empty() ? "nobody" : names;
 }
 
-/// A candidate could have won when a majority was asked (thesis 9.6).
+/// A node may begin a campaign only after a majority has granted its pre-vote (thesis 9.6).
 void quorum_properties::check_campaign(
     node_facts& node, const raft::status& now, const raft::input& in) {
   const auto* got = std::get_if<raft::received>(&in);
@@ -86,7 +86,7 @@ void quorum_properties::check_campaign(
       node);
 }
 
-/// A leader is taken for lost when it is silent for long, or when the connection to it breaks.
+/// A follower may give up its leader only after a long silence, or when their connection breaks.
 void quorum_properties::check_forgotten(
     const node_facts& node, const raft::status& now, const raft::input& in) {
   if (node.follows.is_none() || !now.leader.is_none() || now.state.term != node.term) return;
@@ -103,8 +103,9 @@ void quorum_properties::check_forgotten(
       node);
 }
 
-/// Whether less than a timeout can have passed for the node. Of a leap a node counts two heartbeats
-/// at most, and one more of the leap after which it heard; and its clock may run twice as fast.
+/// Whether the node must have counted less than an election timeout since `then`. It counts a clock
+/// leap as at most two heartbeats, and one more for a leap before `then`. Its clock may run twice
+/// as fast.
 bool quorum_properties::has_just_heard(node_id self, const waking& then) const {
   if (waking_ == nullptr) return false;
   const waking now = waking_(self);
@@ -114,7 +115,7 @@ bool quorum_properties::has_just_heard(node_id self, const waking& then) const {
   return 2 * since + leapt < election_ticks_;
 }
 
-/// A leader that was stopped still leads when it wakes, unless another node says otherwise.
+/// A leader that was paused must still lead when it wakes, unless another node says otherwise.
 void quorum_properties::check_stepped_down(
     const node_facts& node, const raft::status& now, const raft::input& in) {
   const bool by_itself = node.leads && now.role != raft::role_name::leader
@@ -141,7 +142,7 @@ void quorum_properties::follow_leader(
   if (const auto* passed = std::get_if<raft::tick>(&in)) node.quiet += passed->count;
   const auto* got = std::get_if<raft::received>(&in);
   if (got == nullptr || got->from != node.follows) return;
-  // Its request for a vote may arrive late, and is granted again.
+  // The leader's own vote request may arrive late, and is then granted again.
   const auto* asked = std::get_if<raft::vote_request>(&got->body);
   const bool is_voted_for =
       asked != nullptr && asked->kind == raft::ballot::vote && grants_vote(out, got->from);
@@ -150,7 +151,8 @@ void quorum_properties::follow_leader(
   if (waking_ != nullptr) node.heard_at = waking_(now.self);
 }
 
-/// Who leads, or hears its leader, leaves others that ask for votes in a new term alone.
+/// Whether the node must ignore a vote request for a new term, because it leads or hears its
+/// leader.
 bool quorum_properties::sticks_to_leader(
     const node_facts& node, node_id asking, const raft::vote_request& asked) const {
   const bool is_wanted = asked.handed_over && handed_over_.contains({asked.term, asking});
@@ -159,9 +161,9 @@ bool quorum_properties::sticks_to_leader(
   return !node.follows.is_none() && node.follows != asking && node.quiet < election_ticks_;
 }
 
-/// Both kinds of ballot go to logs only that are at least as recent (thesis 3.6.1), and to nobody
-/// as long as there is a leader. Only then may who asks be left without an answer: a majority that
-/// keeps silent makes an election take as long as one that was lost.
+/// Votes and pre-votes may go only to a log that is at least as recent (thesis 3.6.1), and to no
+/// candidate while there is a leader. Only then may a request stay unanswered, because a silent
+/// majority makes an election take as long as a lost one.
 void quorum_properties::check_ballot(
     const raft::status& now, const raft::received& in, const raft::effects& out) {
   const auto* asked = std::get_if<raft::vote_request>(&in.body);
@@ -195,8 +197,8 @@ void quorum_properties::check_ballot(
       node);
 }
 
-/// Every term has a candidate (thesis 3.4): pre-votes raise none (9.6). Of terms in
-/// which nodes start, only those know who did that were there.
+/// Every term must have a candidate (thesis 3.4); pre-votes raise no term (9.6). The term in which
+/// a node starts is exempt, because its campaign may not have been observed.
 void quorum_properties::check_term(const node_facts& node, const raft::status& now) {
   const term_t term = now.state.term;
   const bool asks = now.role == raft::role_name::candidate || now.role == raft::role_name::leader;
@@ -224,7 +226,7 @@ void quorum_properties::check_patience(
             *node.voted),
         node);
   }
-  // Whose leader is lost need not wait.
+  // A node that has lost its leader need not wait.
   if (!follows || std::holds_alternative<raft::peer_lost>(in)) node.voted.reset();
   const auto* got = std::get_if<raft::received>(&in);
   const auto* asked = got == nullptr ? nullptr : std::get_if<raft::vote_request>(&got->body);
@@ -233,8 +235,8 @@ void quorum_properties::check_patience(
     node.voted = 0;
 }
 
-/// Two that ask at one pace split the votes again and again: each waits for a time drawn anew
-/// (thesis 3.4), from a quarter to a half of the timeout.
+/// Two candidates with the same pace would split the votes again and again. So each must draw its
+/// wait anew (thesis 3.4), from a quarter to a half of the timeout.
 void quorum_properties::check_pace(
     node_facts& node, const raft::status& now, const raft::input& in, const raft::effects& out) {
   const auto* passed = std::get_if<raft::tick>(&in);

@@ -24,7 +24,7 @@ std::size_t count_terms(std::vector<term_t> log) {
   return static_cast<std::size_t>(std::unique(log.begin(), log.end()) - log.begin());
 }
 
-/// Up to where two logs are one: by log matching, those before an entry of both are.
+/// Returns the last index at which two logs agree. By log matching, all earlier entries agree too.
 index_t agreement(const std::vector<term_t>& one, const std::vector<term_t>& other) {
   std::size_t agreed = 0;
   std::size_t beyond = std::min(one.size(), other.size()) + 1;
@@ -59,7 +59,7 @@ void quorum_properties::stepped(
   // The only voter campaigns in its very first step, which does not change its members.
   if (std::holds_alternative<raft::tick>(in) && now.role == raft::role_name::candidate)
     follow_members(node, after);
-  // Of what it knew before this step.
+  // The ballot is checked against what the node knew before this step.
   if (got != nullptr && !after.members().voters.empty()) check_ballot(now, *got, out);
   check_lost(node, now, in);
   check_forgotten(node, now, in);
@@ -114,7 +114,7 @@ void quorum_properties::follow_log(
       node.log.push_back(after.term_at(i));
     return;
   }
-  // Of what a snapshot stands for, only the term of the last entry is known.
+  // Of the entries that a snapshot covers, only the term of the last one is known.
   if (!out.save.begins_behind.is_none()) {
     node.log.assign(static_cast<std::size_t>(out.save.begins_behind.value()), term_t{});
     node.log.back() = after.term_at(out.save.begins_behind);
@@ -139,7 +139,8 @@ void quorum_properties::hear(node_id self, node_facts& node, const raft::receive
   if (vote->term == node.term) node.ballots.insert(in.from);
 }
 
-/// A node that takes a peer for lost gives up a leader, or stops sending to a follower.
+/// Checks that a peer is reported lost only if its link is down. The node then gives up a leader,
+/// or stops sending to a follower.
 void quorum_properties::check_lost(
     const node_facts& node, const raft::status& now, const raft::input& in) {
   const auto* lost = std::get_if<raft::peer_lost>(&in);
@@ -158,14 +159,15 @@ void quorum_properties::follow_way_back(node_facts& leader, const raft::effects&
   }
 }
 
-/// Each refusal says how far to go back: a term of one of the two logs at least (thesis 3.5), not
-/// an entry. A node that was away for long would need as many round trips as it misses entries.
+/// Each refusal must move the leader back by at least a term of one of the two logs (thesis 3.5),
+/// not by one entry. Otherwise a node that was away for long would need a round trip for each
+/// missed entry.
 void quorum_properties::check_way_back(node_facts& leader, const raft::received& in) {
   const auto* ack = std::get_if<raft::append_reply>(&in.body);
   if (ack == nullptr || ack->term != leader.term) return;
   way_back& back = leader.refused[in.from];
   if (ack->accepted) return void(back = {});
-  // Others were sent before it knew: they are refused in any order.
+  // Other refusals answer appends that were sent before the leader knew, and come in any order.
   if (back.steps != 0 && (ack->index >= back.at || ack->index != back.asked)) return;
   ++back.steps;
   back.at = back.asked = ack->index;
@@ -182,8 +184,8 @@ void quorum_properties::check_way_back(node_facts& leader, const raft::received&
       leader);
 }
 
-/// And no refusal sends the leader back to where the logs agree: it would send again, and mostly
-/// read from its disk, what the other has.
+/// A refusal must not send the leader back into the part where the logs agree. It would resend,
+/// mostly from its disk, entries that the follower has.
 void quorum_properties::check_hint(
     const node_facts& node, const raft::received& in, const raft::effects& out) {
   const auto* append = std::get_if<raft::append_request>(&in.body);
@@ -288,7 +290,7 @@ void quorum_properties::check_majority(node_id self, std::uint64_t ticks) {
       leader);
 }
 
-/// Whatever would remind a leader later may never come.
+/// A leader must commit as soon as a majority holds an entry, because no later input may come.
 void quorum_properties::check_prompt(
     node_facts& leader, const raft::status& now, const raft::input& in) {
   const auto* got = std::get_if<raft::received>(&in);
@@ -318,7 +320,7 @@ void quorum_properties::check_prompt(
       leader);
 }
 
-/// Thesis 4.3.
+/// In a joint configuration, a commit needs majorities of both sets (thesis 4.3).
 void quorum_properties::check_joint_commit(node_facts& leader, const raft::status& now) {
   const index_t at = leader.joint_at;
   if (!at.is_none() && at <= now.commit) {
@@ -347,8 +349,8 @@ bool quorum_properties::could_win(const node_facts& candidate) const {
   });
 }
 
-/// A node without the last committed entry could not win an election now, whatever is lost on the
-/// way: a majority has longer or newer logs.
+/// Checks that a node without the last committed entry could not win an election now, whatever
+/// messages are lost: a majority must have longer or newer logs.
 void quorum_properties::committed(node_id leader, const raft::entry_id& last) {
   const auto slot = static_cast<std::size_t>(last.index.value() - 1);
   for (const auto& [id, candidate] : nodes_) {

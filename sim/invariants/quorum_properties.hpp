@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What rests on majorities, across all nodes: leaders are elected by one, do not lead for
-/// long without one (thesis 6.2), commit only what no election that might follow could lose
-/// (3.6.2), and let reads see all that was committed when they came, which a majority must have
-/// confirmed since (6.4), and cannot be deposed by a node with a bad connection (4.2.3, 9.6). And
-/// what keeps a majority at work: peers are lost only if they are, who is behind is caught up with
-/// by terms (3.5), what a majority holds is committed at once, and terms go by no faster than
-/// a node can be elected (3.4). Majorities are those of the configuration that a node goes by.
+/// \file Checks, across all nodes, the properties that rest on majorities. A majority is one of the
+/// configuration that the node uses.
+/// Safety:
+/// - A leader is elected by a majority, and does not lead for long without one (thesis 6.2).
+/// - It commits only what no later election could lose (3.6.2).
+/// - A read sees all that was committed when it came, and a majority confirms it afterwards (6.4).
+/// - A node with a bad connection cannot depose a leader (4.2.3, 9.6).
+/// Progress:
+/// - A peer is reported as lost only if it is.
+/// - The search for a lagging follower's log goes back by whole terms (3.5).
+/// - What a majority holds is committed at once.
+/// - Terms do not pass faster than a node can be elected (3.4).
 #pragma once
 
 #include "sim/engine/violations.hpp"
@@ -29,26 +34,26 @@ class quorum_properties {
   explicit quorum_properties(findings& f) : findings_(f) {}
 
   void add_node(node_id id, std::string name) { nodes_[id].name = std::move(name); }
-  /// For about so many of its ticks a leader goes on without a majority, and a follower takes
-  /// a leader that it does not hear for alive. No more than a heartbeat's are counted together.
+  /// Sets the timing. A leader may go on without a majority, and a follower may trust a silent
+  /// leader, for about `ticks`. At most `heartbeat` ticks are counted at once.
   void know_election_ticks(unsigned ticks, unsigned heartbeat = raft::options{}.heartbeat_ticks) {
     election_ticks_ = ticks;
     heartbeat_ticks_ = heartbeat;
   }
-  /// What a node has been through: what it has not heard in its sleep it may not hold against
-  /// others.
+  /// How long a node has been running. Silence while it was paused must not count against others.
   struct waking {
-    sim_time awake = 0;       ///< goes on while it is not stopped
-    std::uint64_t leaps = 0;  ///< of its clock, as it was stopped or bent
+    sim_time awake = 0;       ///< a time that advances only while the node is not paused
+    std::uint64_t leaps = 0;  ///< the number of its clock's jumps, by pauses or by faults
   };
   void know_waking(std::function<waking(node_id)> ask) { waking_ = std::move(ask); }
-  /// Whether two nodes are connected, each with the other, and have been for a moment.
+  /// Sets the function that says whether two nodes have been connected both ways for a moment.
   void know_links(std::function<bool(node_id, node_id)> linked) { linked_ = std::move(linked); }
   void restarted(node_id id);
-  /// It never comes back.
+  /// Records that the node never comes back.
   void gone(node_id id) { nodes_[id].gone = true; }
 
-  /// `now`: what `after` shows. `committed`: up to where any node has committed before this step.
+  /// `now` is the status of `after`. `committed` is the highest index that any node had committed
+  /// before this step.
   void stepped(
       const raft::core& after,
       const raft::status& now,
@@ -61,45 +66,46 @@ class quorum_properties {
  private:
   struct asked_read {
     index_t committed;           // when it came
-    std::uint64_t rounds_begun;  // before it came: they confirm nothing about it
+    std::uint64_t rounds_begun;  // the read rounds begun before it came, which cannot confirm it
   };
-  /// How a leader looks for the place where a log matches its own.
+  /// A leader's search for the place where a follower's log matches its own.
   struct way_back {
     std::size_t steps = 0;
-    index_t at;     // the lowest that was refused
-    index_t asked;  // for which it has asked since, if that is lower
+    index_t at;     // the lowest index that was refused
+    index_t asked;  // the index that the leader has tried since, if that is lower
   };
-  /// How long a node waits from one pre-vote to the next while nobody else does anything.
+  /// The intervals between a node's pre-votes while no other node acts.
   struct pace {
-    std::uint64_t ticks = 0;  // since the last one
-    std::uint64_t last = 0;   // between the two before
-    unsigned repeated = 0;    // in a row
+    std::uint64_t ticks = 0;  // since the last pre-vote
+    std::uint64_t last = 0;   // the previous interval
+    unsigned repeated = 0;    // equal intervals in a row
   };
   struct node_facts {
     std::string name;
     bool gone = false;            // it never comes back: its disk was emptied
-    raft::configuration members;  // that it goes by
+    raft::configuration members;  // the configuration that it uses
     raft::entry_id configured_by;
-    bool fresh = true;  // `log` is that of its last life
+    bool fresh = true;  // it has restarted, and `log` is still that of its last life
     bool leads = false;
     term_t term;
     std::vector<term_t> log;      // terms of its entries, by index - 1; as in memory, if it is down
-    std::set<node_id> ballots;    // that came for the present term
-    std::set<node_id> pre_votes;  // that came for the next one
+    std::set<node_id> ballots;    // the votes that it got for the current term
+    std::set<node_id> pre_votes;  // the pre-votes that it got for the next term
     node_id follows;
-    std::uint64_t quiet = 0;             // ticks since it heard of whom it follows
-    waking heard_at;                     // when it did
-    std::optional<std::uint64_t> voted;  // for another, so many ticks ago, and follows since
+    std::uint64_t quiet = 0;  // ticks since it last heard from its leader
+    waking heard_at;          // its `waking` at that time
+    // Ticks since it voted for another node, if it has followed since.
+    std::optional<std::uint64_t> voted;
     pace asks;
-    // Of a leader:
-    std::map<std::uint64_t, asked_read> reads;   // that are not granted yet
-    std::uint64_t round = 0;                     // the last one it began
-    std::map<node_id, std::uint64_t> confirmed;  // the last one that each has confirmed
-    std::map<node_id, std::uint64_t> silence;    // ticks since it heard of each
-    std::map<node_id, waking> heard;             // when it did
-    std::map<node_id, way_back> refused;         // by those whose logs are not found to match yet
-    std::map<node_id, index_t> held;             // what each has on its disk, as it was told
-    index_t joint_at;  // of its joint configuration, until that is committed
+    // The remaining fields are for a leader.
+    std::map<std::uint64_t, asked_read> reads;   // the reads that are not granted yet
+    std::uint64_t round = 0;                     // the last read round that it began
+    std::map<node_id, std::uint64_t> confirmed;  // the last round that each follower has confirmed
+    std::map<node_id, std::uint64_t> silence;    // ticks since it heard from each follower
+    std::map<node_id, waking> heard;             // its `waking` at that time
+    std::map<node_id, way_back> refused;         // for the followers whose logs do not match yet
+    std::map<node_id, index_t> held;             // what each follower has reported as durable
+    index_t joint_at;  // the index of its joint configuration, until that is committed
     raft::configuration joint;
     [[nodiscard]] raft::entry_id last() const {
       return {log.empty() ? term_t{} : log.back(), index_t{log.size()}};
@@ -135,7 +141,7 @@ class quorum_properties {
   void check_joint_commit(node_facts& leader, const raft::status& now);
   [[nodiscard]] bool could_win(const node_facts& candidate) const;
   static void follow_members(node_facts& node, const raft::core& after);
-  /// How many of others a node must have on its side.
+  /// How many other voters a node needs for a majority.
   [[nodiscard]] static std::size_t others_needed(const node_facts& node) {
     return node.members.voters.size() / 2;
   }
@@ -146,12 +152,12 @@ class quorum_properties {
 
   findings& findings_;
   std::map<node_id, node_facts> nodes_;
-  std::set<term_t> campaigns_;                        // that had a candidate, and the first one
+  std::set<term_t> campaigns_;  // the terms that had a candidate, and the first term
   std::set<std::pair<term_t, node_id>> handed_over_;  // elections that a leader asked for
-  unsigned election_ticks_ = 0;                       // 0: nobody asks
+  unsigned election_ticks_ = 0;                       // 0: the checks of timing are off
   unsigned heartbeat_ticks_ = 0;
-  std::function<waking(node_id)> waking_;         // null: nobody asks
-  std::function<bool(node_id, node_id)> linked_;  // null: nobody asks
+  std::function<waking(node_id)> waking_;         // null: not known
+  std::function<bool(node_id, node_id)> linked_;  // null: not known
 };
 
 }  // namespace atomix::sim

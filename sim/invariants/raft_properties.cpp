@@ -17,9 +17,9 @@
 namespace atomix::sim {
 namespace {
 
-// Reading the media is too dear for every promise; votes and the first acknowledgements of a term
-// are few. What it costs grows with the log, and with that the way to the next time: at first there
-// is none.
+// Reading the media for every promise costs too much. Votes and the first acknowledgements of a
+// term are always audited. The interval between other audits grows with the log, as their cost
+// does.
 constexpr std::uint64_t audit_growth = 4;
 
 std::uint64_t fingerprint_of(const raft::entry& e) {
@@ -49,7 +49,7 @@ void raft_properties::restarted(node_id id) {
   quorums_.restarted(id);
   node_facts& node = nodes_[id];
   node.role = raft::role_name::follower;
-  node.term = {};  // what it knew but had not made durable is lost, rightly
+  node.term = {};  // the node may lose a term that it had not made durable
   node.last = {};
   node.committed = {};
   node.applied = {};
@@ -60,7 +60,7 @@ void raft_properties::started(const raft::status& now) {
   went_on_from(now.self, {term_t{}, now.commit});
 }
 
-/// The node has the state of a snapshot: all of that was committed.
+/// The node starts from a snapshot, so all entries up to `last` must have been committed.
 void raft_properties::went_on_from(node_id id, const raft::entry_id& last) {
   node_facts& node = nodes_[id];
   node.committed = last.index;
@@ -109,7 +109,8 @@ void raft_properties::stepped(
   const index_t before = committed();
   saw_committed(now.self, now.state.term, out.committed);
   if (committed() == before) return;
-  // Within a step that changes the members some entries may be committed before, and some after.
+  // A step that changes the members may commit some entries under the old ones, and some under the
+  // new.
   const bool changes = std::any_of(saved.begin(), saved.end(), [](const raft::entry& e) {
     return e.kind == raft::entry_kind::configuration;
   });
@@ -123,7 +124,7 @@ void raft_properties::stepped(
   if (audit_ != nullptr && is_due(commits_)) audit_->check(last_committed(), committed_under_);
 }
 
-// Promises count where they arrive: one that a crash cut off before it was durable was never given.
+// A promise counts when it arrives. One that a crash cut off before it was durable was never given.
 void raft_properties::saw_message(
     const raft::core& after, const raft::status& now, const raft::received& in) {
   if (const auto* vote = std::get_if<raft::vote_reply>(&in.body)) {
@@ -132,7 +133,7 @@ void raft_properties::saw_message(
     promises_.voted(in.from, now.self, vote->term);
     if (audit_ != nullptr) audit_->look_at(in.from);
   }
-  // A candidate has voted for itself: in its next life it may not vote for another.
+  // A candidate has voted for itself, so after a restart it must not vote for another in that term.
   const auto* asks = std::get_if<raft::vote_request>(&in.body);
   if (asks != nullptr && asks->kind == raft::ballot::vote) {
     promises_.voted(in.from, in.from, asks->term);
@@ -142,7 +143,7 @@ void raft_properties::saw_message(
   const bool counts = ack != nullptr && ack->accepted && now.role == raft::role_name::leader
                       && ack->term == now.state.term;
   if (!counts) return;
-  // The first one in a term is about entries that may have replaced others.
+  // The first acknowledgement in a term covers entries that may have replaced others.
   const bool first = promises_.of(in.from).ack_term < ack->term;
   const term_t acknowledged = after.term_at(ack->index);
   if (!acknowledged.is_none())
@@ -232,7 +233,7 @@ void raft_properties::saw_leader(node_id id, term_t term) {
       node);
 }
 
-/// Thesis 4.1.
+/// Only one membership change may be uncommitted at a time (thesis 4.1).
 void raft_properties::check_one_change(const raft::core& after, const raft::status& now) {
   node_facts& node = nodes_[now.self];
   const index_t before = std::exchange(node.configured, after.configured_by().index);
@@ -243,7 +244,8 @@ void raft_properties::check_one_change(const raft::core& after, const raft::stat
       node);
 }
 
-/// Clients are sent there, and its word is followed (thesis 3.3).
+/// The leader that a node names must lead its term: clients are sent there, and its entries are
+/// accepted (thesis 3.3).
 void raft_properties::check_known_leader(const raft::status& now) {
   if (now.leader.is_none()) return;
   const auto led = leaders_.find(now.state.term);
@@ -294,8 +296,8 @@ void raft_properties::know(node_id id, const raft::entry& e, term_t before) {
       if (k.only != id) k.only = {};
       return;
     }
-    // Who forms a cluster may fail to write that down. Nobody has heard of it: it forms another
-    // one.
+    // A founder may fail to save its first entry. No other node has heard of it, so it founds
+    // again.
     const bool is_founding = slot == 0 && e.kind == raft::entry_kind::configuration;
     if (is_founding && k.only == id) {
       k.fingerprint = fingerprint;
@@ -367,7 +369,7 @@ void raft_properties::machine_threw(node_id id, index_t index, const std::string
   add("machines do not throw", absl::StrCat("at index ", index.value(), ", ", text), nodes_[id]);
 }
 
-// A real difference at that index has ended the run before.
+// A real difference at that index would have ended the run already.
 void raft_properties::found_difference(node_id id, const std::string& text) {
   if (findings_.empty()) add("reported differences exist", "reports that " + text, nodes_[id]);
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file What no single node can see: the five properties of thesis figure 3.2 across all nodes,
 /// plus "one vote per term", "nothing committed is forgotten" and equal machines at equal index.
-/// Checked after every step of every core, in constant amortised time. Passes on what promises and
-/// majorities are about.
+/// Checked after every step of every core, in constant amortised time. It also feeds the checks of
+/// promises and of majorities.
 #pragma once
 
 #include "actors/base/world.hpp"
@@ -29,7 +29,7 @@
 
 namespace atomix::sim {
 
-/// Told of every step of every core, within it.
+/// Is called within every step of every core.
 class step_watcher {
  public:
   step_watcher() = default;
@@ -52,14 +52,15 @@ class raft_properties final : public actors::core_observer {
   explicit raft_properties(findings& f)
       : findings_(f), promises_(f), quorums_(f), needless_(f), appended_(f), times_(f) {}
 
-  /// `lane`: of its machine, in the record of the run.
+  /// `lane` is the lane of the node's computer in the record of the run.
   void add_node(node_id id, const std::string& name, std::size_t lane);
   void add_node(node_id id, const std::string& name) { add_node(id, name, nodes_.size()); }
-  /// Its disk was emptied: it never comes back.
+  /// Records that the node never comes back, because its disk was emptied.
   void gone(node_id id) { quorums_.gone(id); }
-  /// Promises are also looked for on the media, now and then at the moment when they arrive.
+  /// Sets the audit that also checks promises on the media, now and then at the moment when they
+  /// arrive.
   void audit_by(disk_audit& audit) { audit_ = &audit; }
-  /// Null: nobody.
+  /// Sets the watcher of steps; it may be null.
   void watch_by(step_watcher* watcher) { watcher_ = watcher; }
   /// `check` sees each step. Null: there is none.
   void also_check(std::function<void(const core_step&)> check) { other_check_ = std::move(check); }
@@ -95,7 +96,7 @@ class raft_properties final : public actors::core_observer {
   void machine_threw(node_id id, index_t index, const std::string& text) override;
   void found_difference(node_id id, const std::string& text) override;
 
-  // The same as facts, so that tests can tell contradictory ones.
+  // The same checks, fed with single facts, so that tests can supply contradictory ones.
   void saw_status(const raft::status& now, const raft::effects& out);
   void saw_leader(node_id id, term_t term);
   void saw_vote(node_id voter, node_id candidate, term_t term);
@@ -108,14 +109,15 @@ class raft_properties final : public actors::core_observer {
   [[nodiscard]] raft::entry_id last_committed() const {
     return golden_.empty() ? raft::entry_id{} : raft::entry_id{golden_.back().term, committed()};
   }
-  /// Under which the last committed entry was; without voters: not known for certain.
+  /// The configuration under which the last entry was committed; without voters if that is not
+  /// certain.
   [[nodiscard]] const raft::configuration& committed_under() const { return committed_under_; }
-  /// The entry that brought it.
+  /// The index of the entry that holds that configuration.
   [[nodiscard]] index_t committed_by() const { return committed_by_.index; }
   [[nodiscard]] const promises& given() const { return promises_; }
-  /// What was committed, from index 1, as the first node that said so had it.
+  /// The committed log from index 1, as the first node to commit each entry had it.
   [[nodiscard]] const std::vector<committed_entry>& log() const { return log_; }
-  /// The state after every index at which some node has looked, as the first of them had it.
+  /// The state at every index that some node has reported, as the first of them had it.
   [[nodiscard]] const replica_states& states() const { return states_.states(); }
   [[nodiscard]] index_t applied_by(node_id node) const;
 
@@ -127,28 +129,29 @@ class raft_properties final : public actors::core_observer {
     term_t term;
     raft::entry_id last;
     index_t configured;  // the entry with its configuration
-    index_t committed;   // in this life
+    index_t committed;   // the highest commit index of this process
     index_t applied;
-    index_t snapshot;                 // that it has loaded last, in this life
-    std::map<term_t, node_id> votes;  // that arrived, in all lives
+    index_t snapshot;                 // the last snapshot that this process has loaded
+    std::map<term_t, node_id> votes;  // its votes that have arrived, in all its lives
   };
   /// What all nodes agreed on at one index.
   struct golden_entry {
     term_t term;
-    term_t committed_in;  // term of the first node that said so
+    term_t committed_in;  // the term of the first node that committed it
     std::uint64_t fingerprint = 0;
-    node_id committed_by;  // the first
+    node_id committed_by;  // the first node that committed it
   };
   struct known_entry {
     term_t term;
     term_t before;  // term of the entry before it
     std::uint64_t fingerprint = 0;
-    node_id only;  // whom it was given to save; none: several, or it is on a disk
+    // The only node that was given it to save; none: several were, or it is on a disk.
+    node_id only;
   };
 
   void went_on_from(node_id id, const raft::entry_id& last);
   void saw_message(const raft::core& after, const raft::status& now, const raft::received& in);
-  /// Counts one more promise; whether the media are read for it.
+  /// Counts one more promise, and returns whether the media are to be read for it.
   [[nodiscard]] bool is_due(std::uint64_t& since_last) const;
   void remark(const raft::status& now, const raft::input& in, const raft::effects& out) const;
   void check_one_change(const raft::core& after, const raft::status& now);
@@ -166,13 +169,13 @@ class raft_properties final : public actors::core_observer {
   disk_audit* audit_ = nullptr;
   step_watcher* watcher_ = nullptr;
   std::function<void(const core_step&)> other_check_;
-  // How many there were since the media were read for one.
+  // The acknowledgements and commits since the media were last read for one.
   std::uint64_t acknowledged_ = 0;
   std::uint64_t commits_ = 0;
   std::map<node_id, node_facts> nodes_;
   std::map<term_t, node_id> leaders_;
   raft::configuration committed_under_;
-  raft::entry_id committed_by_;                  // the entry that brought it
+  raft::entry_id committed_by_;                  // the entry that holds that configuration
   std::vector<golden_entry> golden_;             // by index - 1
   std::vector<committed_entry> log_;             // by index - 1
   std::vector<std::vector<known_entry>> known_;  // by index - 1: every entry ever saved there

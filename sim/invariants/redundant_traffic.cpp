@@ -60,9 +60,9 @@ void redundant_traffic::check_sizes(const node_facts& leader, const raft::effect
   }
 }
 
-/// A heartbeat's answer shows that the other side lives: what it has not acknowledged since the
-/// heartbeat before may be lost, and what was under way on a connection that broke is. Reads, which
-/// send heartbeats too, show nothing of the kind.
+/// Checks that a leader repeats entries only if they may be lost. That holds for entries that were
+/// in flight on a broken connection, and for those that a follower has not acknowledged since the
+/// previous heartbeat although it answers. Heartbeats that reads have caused do not count.
 void redundant_traffic::check_repetitions(
     node_facts& leader, const raft::input& in, const raft::effects& out) {
   if (std::holds_alternative<raft::tick>(in)) {

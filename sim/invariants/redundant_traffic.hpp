@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What leaders do in vain: no answer is wrong for it, but under load it is what makes a
-/// cluster fall over. A heartbeat's answer has what is not acknowledged sent again, once for
-/// each that was due and not for those of reads; entries that only carry time are written when
-/// something is due; and appends stay as small as they are meant to be.
+/// \file Checks that leaders send no redundant traffic, which gives no wrong answers but overloads
+/// a cluster. Unacknowledged entries are resent at most once per timed heartbeat, and not for the
+/// heartbeats of reads. Entries that only carry time are written only when something is due.
+/// Appends keep their size limit.
 #pragma once
 
 #include "sim/engine/violations.hpp"
@@ -23,19 +23,20 @@ class redundant_traffic {
   explicit redundant_traffic(findings& f) : findings_(f) {}
 
   void add_node(node_id id, std::string name) { nodes_[id].name = std::move(name); }
-  /// What an append may carry, but for its last entry.
+  /// Sets the most bytes that an append may carry, not counting its last entry.
   void know_append_bytes(std::size_t most) { append_bytes_max_ = most; }
   void restarted(node_id id);
-  /// `now`: what the core shows after the step.
+  /// `now` is the core's status after the step.
   void stepped(const raft::status& now, const raft::input& in, const raft::effects& out);
 
  private:
   struct node_facts {
     std::string name;
-    term_t leads;                             // none: does not
-    std::map<node_id, std::size_t> repeated;  // to each, since the last heartbeat that was due
-    log_time wanted;                          // the machines wait for it; none: for nothing
-    std::optional<log_time> last_time;        // of its log, once it has written to it
+    term_t leads;  // the term in which it leads; none: it does not lead
+    // Resends to each follower since the last timed heartbeat.
+    std::map<node_id, std::size_t> repeated;
+    log_time wanted;                    // the deadline that the machines wait for, if any
+    std::optional<log_time> last_time;  // the time of its last entry, once it has written one
   };
 
   void check_repetitions(node_facts& leader, const raft::input& in, const raft::effects& out);

@@ -81,7 +81,8 @@ void datagram_network::send(place from, const net::address& remote, std::string_
     return is_hit;
   };
   sim_duration delay = links_.delay(from.first, to.first, chance);
-  if (is_harmed(quality.corrupt_ppm)) return drop(message_fate::corrupted);  // by UDP's checksum
+  // UDP's checksum drops it.
+  if (is_harmed(quality.corrupt_ppm)) return drop(message_fate::corrupted);
   if (is_harmed(quality.lost_ppm)) return drop(message_fate::lost);
   if (is_harmed(quality.reordered_ppm)) delay <<= chance.between(1, 6);
   post(from, to, delay, bytes, message_fate::arrived);
@@ -95,7 +96,8 @@ void datagram_network::post(
   const sim_time at = world_.now_for_actor() + std::min(delay, longest_delay);
   const std::uint64_t arrow = draw(from, to, at, bytes);
   const auto found = ports_.find(to);
-  // A paused process reads it later. Without a process, one may open the port meanwhile.
+  // A paused process reads the datagram later. If the port is closed, a process may open it
+  // meanwhile.
   const process_id reader = found == ports_.end() ? process_id{} : found->second->process();
   world_.at(at, reader, [this, from, to, content = std::string{bytes}, arrow, fate]() mutable {
     if (!ports_.contains(to)) return;

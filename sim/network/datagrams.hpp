@@ -28,7 +28,7 @@ class datagram_network {
 
     [[nodiscard]] absl::StatusOr<std::unique_ptr<net::datagram_port>> bind(
         const net::address& local, receiver on_datagram) override;
-    /// The process has died: it sends nothing any more.
+    /// Called when the process has died. The endpoint then sends nothing.
     void detach() { is_detached_ = true; }
 
    private:
@@ -50,7 +50,7 @@ class datagram_network {
   void send(place from, const net::address& remote, std::string_view bytes);
   void post(place from, place to, sim_duration delay, std::string_view bytes, message_fate fate);
   void arrive(place from, place to, std::string bytes);
-  /// For the record of the run, if there is one.
+  /// These add to the record of the run, if there is one.
   std::uint64_t draw(place from, place to, sim_time at, std::string_view bytes);
   void draw_end(std::uint64_t arrow, message_fate fate);
 

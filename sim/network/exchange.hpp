@@ -12,7 +12,7 @@
 namespace atomix::sim {
 
 enum class exchange : std::uint8_t {
-  // Each of these is a part of normal work.
+  // These exchanges are part of normal work.
   append,
   heartbeat,
   read_index,
@@ -32,7 +32,7 @@ inline constexpr std::size_t exchanges = static_cast<std::size_t>(exchange::snap
 [[nodiscard]] constexpr bool is_frequent(exchange kind) {
   return kind < exchange::hello;
 }
-/// "pre-vote"
+/// Returns a name such as "pre-vote".
 [[nodiscard]] std::string_view to_string(exchange kind);
 /// Returns none for an answer, for a frame of another protocol, and for `Members`: that has no
 /// answer and goes to reserves, which only the drill of kinds has.

@@ -26,7 +26,7 @@ void handshakes::add(host_id host, waiter next) {
   if (!at.is_busy) serve_next(host);
 }
 
-// One who has left before its turn costs nothing.
+// A client that has left before its turn costs no time.
 void handshakes::serve_next(host_id host) {
   queue& at = queues_[host];
   while (!at.waiting.empty() && !at.waiting.front().is_waiting())

@@ -26,15 +26,15 @@ class handshakes {
 
   handshakes(world& w, findings& f) : world_(w), findings_(f) {}
 
-  /// With 0, all who wait at `host` get in at once.
+  /// Sets the time of a handshake at `host`. With 0, all waiting callers get in at once.
   void set_cost(host_id host, sim_duration each);
   [[nodiscard]] sim_duration cost_at(host_id host) const;
   /// Calls `finish` after the handshake, if the process still waits. Requires: there is a cost.
   void add(host_id host, waiter next);
-  /// `process` has closed a connection that was waiting at `host`.
+  /// Records that `process` has closed a connection that was waiting at `host`.
   void note_given_up(host_id host, process_id process, sim_duration after);
   void note_opened(process_id process);
-  /// How many have waited so far.
+  /// The number of handshakes that have waited so far.
   [[nodiscard]] const std::uint64_t& count() const { return count_; }
 
  private:

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file How well each host hears each other one: delay, loss, repetition, partitions, power.
+/// \file The quality of the link from each host to each other one: delay, loss, repetition,
+/// partitions, power.
 #pragma once
 
 #include "sim/engine/world.hpp"
@@ -29,7 +30,8 @@ struct link_quality {
   std::uint32_t repeated_ppm = 0;
   std::uint32_t reordered_ppm = 0;  ///< take a delay of their own instead of queueing
   std::uint32_t corrupt_ppm = 0;    ///< a bit flips; the frame's checksum notices
-  /// Of each connection that is no channel, before the time `thin_until`. 0: any number.
+  /// The bandwidth of each connection other than channels, until the time `thin_until`. 0:
+  /// unlimited.
   std::uint64_t bytes_per_second = 0;
   sim_time thin_until = 0;
   [[nodiscard]] bool harms_frames() const {
@@ -44,7 +46,8 @@ struct link_counts {
   std::uint64_t harmed = 0;  ///< lost, repeated, overtaken, altered
 };
 
-/// Every ordered pair of hosts. Faults may overlap: a pair is open when nobody blocks it any more.
+/// Every ordered pair of hosts. Faults may overlap: a pair is open when no fault blocks it any
+/// more.
 class links {
  public:
   explicit links(const world& w) : chance_(w.chance_for("links")) {}
@@ -54,8 +57,8 @@ class links {
   /// The host called `name`, or `hosts()`.
   [[nodiscard]] host_id find(const std::string& name) const;
   [[nodiscard]] const std::string& name_of(host_id host) const { return names_[host]; }
-  /// Hosts share the ports of 127.0.0.1, as processes on one computer do. This one has its own,
-  /// and can listen only at its own addresses.
+  /// Hosts share the ports of 127.0.0.1, as processes on one computer do. This call gives `host`
+  /// its own, and can listen only at its own addresses.
   void set_apart(host_id host) { apart_[host] = true; }
   [[nodiscard]] bool is_apart(host_id host) const { return apart_[host]; }
   /// Errors: invalid_argument – the host is apart, and `local` names another one.
@@ -81,23 +84,23 @@ class links {
 
   [[nodiscard]] link_counts& counts(host_id from, host_id to) { return direction(from, to).counts; }
 
-  /// Noise for the next thing that happens in this direction, a generator of its own: a fault here
-  /// changes what is drawn, not what the things after it draw.
+  /// Returns a fresh generator for the next event in this direction. So a fault changes what that
+  /// event draws, but not what later ones draw.
   [[nodiscard]] prng noise(host_id from, host_id to);
-  /// The time that something takes now in this direction.
+  /// Draws the delay of a message that is sent now in this direction.
   [[nodiscard]] sim_duration delay(host_id from, host_id to, prng& noise) const;
   [[nodiscard]] sim_duration delay(host_id from, host_id to) {
     prng own = noise(from, to);
     return delay(from, to, own);
   }
-  /// Everything takes equally long, and reads find whole writes.
+  /// While it is calm, all delays are equal, and each read gets whole writes.
   void set_calm(bool calm) { calm_ = calm; }
   [[nodiscard]] bool calm() const { return calm_; }
 
  private:
   struct direction_state {
-    std::uint64_t key = 0;    // of its noise
-    std::uint64_t count = 0;  // of things that drew noise
+    std::uint64_t key = 0;    // seeds its generators
+    std::uint64_t count = 0;  // the number of generators handed out
     int blocks = 0;
     bool special = false;
     link_quality quality;
@@ -113,7 +116,7 @@ class links {
   std::map<std::string, host_id> by_name_;
   std::vector<std::string> names_;
   std::vector<bool> apart_;
-  std::vector<std::uint8_t> up_;                          // not bits: every message reads two
+  std::vector<std::uint8_t> up_;  // bytes and not bits, for speed: every message reads two
   std::vector<std::vector<direction_state>> directions_;  // [from][to]
 };
 

@@ -10,10 +10,10 @@ namespace atomix::sim {
 
 class name_service {
  public:
-  /// The address that `name` has in the DNS has passed to the host called `other`.
+  /// Makes `name` resolve to the host called `other`, as a stale DNS record does.
   void mislead(const std::string& name, const std::string& other) { stale_[name] = other; }
   void update_all() { stale_.clear(); }
-  /// No name server answers for these names.
+  /// Makes look-ups of these names fail.
   void set_outage(std::set<std::string> names) { unanswered_ = std::move(names); }
 
   [[nodiscard]] bool answers(const std::string& name) const { return !unanswered_.contains(name); }

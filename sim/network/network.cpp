@@ -11,7 +11,7 @@ namespace atomix::sim {
 namespace {
 
 constexpr sim_duration dial_patience = 1 * second;
-// As `net::tcp_options::keep_alive` has it, with a second for each of three probes.
+// The values of `net::tcp_options::keep_alive`, with a second for each of three probes.
 constexpr sim_duration keep_alive_idle = 10 * second;
 constexpr sim_duration keep_alive_patience = 3 * second;
 
@@ -106,7 +106,7 @@ net::connection_id network::dial(
   connections_.push_back(std::move(made));
   ++counts_.connections;
 
-  // As TCP does, a process falls back on the last answer of the DNS.
+  // Like the TCP transport, a process falls back on the last answer of the DNS.
   const name_service no_faults;
   const name_service& names = owner.is_operators_ ? no_faults : names_;
   const bool is_answered = names.answers(remote.host);
@@ -180,11 +180,11 @@ void network::arrive_dial(end_ref from, const net::address& remote) {
     });
     s->is_dialling = false;
     s->handler->opened(from.id(), remote.to_string());
-    flush(from);  // what was sent while it was dialled
+    flush(from);  // sends what was queued during the dial
   });
 }
 
-// A host that has a cost itself is a member.
+// Only members have a handshake cost. Their own dials skip the queue.
 void network::await_handshake(end_ref from, host_id to, const net::address& remote) {
   side& dialled = *find(from);
   dialled.has_shaken_hands = true;
@@ -211,7 +211,7 @@ void network::resume_accepting(const endpoint& owner) {
   }
 }
 
-// They find what is there then: the listener, or nobody.
+// Retries the queued dials. Each finds the listener, or a closed port.
 void network::arrive_queue(listener& at) {
   for (const end_ref from : std::exchange(at.queue, {})) {
     world_.after(0, process_id{}, [this, from, to = at.local] { arrive_dial(from, to); });
@@ -312,7 +312,8 @@ void network::forget_if_over(std::uint64_t number) {
   world_.after(keep_alive_idle, process_id{}, [this, left] { keep_alive(left); });
 }
 
-/// One end is gone, and the other has not been told. Kernels do not stand still with processes.
+/// Runs TCP keep-alive for a connection whose other end is gone without notice. The kernel does
+/// this even while the process is paused.
 void network::keep_alive(end_ref end) {
   const side* const left = find_open(end);
   if (left == nullptr) return;

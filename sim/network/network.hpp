@@ -2,9 +2,9 @@
 /// \file The simulated network: connections between processes on hosts, over links that may fail.
 ///
 /// Without faults a connection behaves like TCP. Frames, never bytes within one, are what gets
-/// lost, repeated or overtaken. A peer whose process was killed is heard of (its kernel resets the
-/// connection), one whose host lost power is not: the connection stays half-open until somebody
-/// sends into it, or the kernel does (keep-alive). What a partition swallows is gone; the
+/// lost, repeated or overtaken. A peer whose process was killed is noticed (its kernel resets the
+/// connection), but one whose host lost power is not: the connection stays half-open until the
+/// other end sends into it, or the kernel does (keep-alive). What a partition swallows is gone; the
 /// connection may die of it after 1-3 s. Users' channels always behave like TCP: a fault makes
 /// their messages late, or breaks the connection.
 #pragma once
@@ -39,8 +39,9 @@ class endpoint;
 
 /// What a certificate says. Nothing is encrypted or signed.
 struct certificate {
-  std::string name;       ///< empty: there is none
-  std::string host = {};  ///< where it is good for a server; empty: it is for clients only
+  std::string name;  ///< empty: there is none
+  /// The host for which it is valid as a server; empty: it is for clients only.
+  std::string host = {};
 };
 
 struct network_counts {
@@ -53,17 +54,17 @@ struct network_counts {
   std::uint64_t connections_broken = 0;
   std::uint64_t deliveries = 0;
   std::uint64_t half_open_met = 0;  ///< something was sent to an end that `open_half` had lost
-  std::uint64_t dials_misled = 0;   ///< by the DNS
+  std::uint64_t dials_misled = 0;   ///< dials that the DNS led to the wrong host
   std::uint64_t lookups_failed = 0;
 };
 
 /// All connections of a world. Outlives the endpoints.
 class network {
  public:
-  /// Bytes that nothing altered are understood by their reader, and nobody is refused who was
-  /// heard whole: anything else is a finding.
+  /// The network adds a finding if a reader cannot parse unaltered bytes, or refuses a caller whose
+  /// frames arrived intact.
   network(world& w, findings& f) : world_(w), findings_(f), links_(w), handshakes_(w, f) {
-    connections_.emplace_back();  // 0 is none's number
+    connections_.emplace_back();  // connection number 0 means none
   }
   network(const network&) = delete;
   network& operator=(const network&) = delete;
@@ -72,22 +73,22 @@ class network {
   [[nodiscard]] name_service& names() { return names_; }
   [[nodiscard]] handshakes& greetings() { return handshakes_; }
   [[nodiscard]] const network_counts& counts() const { return counts_; }
-  /// Some connection of `host` outlived a partition that had swallowed a part of what it carried.
+  /// Whether a connection of `host` outlived a partition that swallowed some of its data.
   [[nodiscard]] bool has_gaps(host_id host) const { return gaps_.contains(host); }
 
-  /// Since `then` at the latest there is a connection from `one` on which `other` has been greeted
-  /// as the node `meant`; it is whole, at both ends.
+  /// Whether `one` has had, since `then` at the latest, a connection that is intact at both ends
+  /// and on which it greeted `other` as the node `meant`.
   [[nodiscard]] bool are_linked(host_id one, host_id other, sim_time then, node_id meant) const;
-  /// There is a whole connection on which it would have been, had nothing been lost. While neither
-  /// has anything to say it stays like that.
+  /// Whether there is an intact connection on which that greeting was lost. It stays like that
+  /// while neither side has anything to send.
   [[nodiscard]] bool is_greeting_lost(host_id one, host_id other, node_id meant) const;
 
-  /// For all endpoints that are attached from now on.
+  /// Sets the certificate for all endpoints that are attached from now on.
   void set_default_certificate(certificate shown) { default_certificate_ = std::move(shown); }
-  /// That process may refuse others, and be refused.
+  /// Allows that process to refuse others, and to be refused.
   void expect_refusals(process_id process) { refusals_.expect_refusals(process); }
   [[nodiscard]] refusal_check& refusals() { return refusals_; }
-  /// `server` gets nothing from the clients on `hosts` that accept any cluster.
+  /// Keeps from `server` all traffic of those clients on `hosts` that accept any cluster.
   void keep_newcomers_from(process_id server, std::set<host_id> hosts) {
     kept_from_[server] = std::move(hosts);
   }
@@ -100,7 +101,8 @@ class network {
 
   /// The transport of one process on `host`.
   [[nodiscard]] std::unique_ptr<endpoint> attach(host_id host, process_id process);
-  /// The process is gone. With `kernel_alive` the other ends are told, else they find out.
+  /// Removes the endpoint of a process that has ended. With `kernel_alive` the other ends are told;
+  /// otherwise they find out later.
   void detach(endpoint& gone, bool kernel_alive);
   /// Every connection of `host` is lost at one end (`which` picks, bit by bit), and the other end
   /// is not told. Returns how many there were.
@@ -131,11 +133,12 @@ class network {
     bool breaking = false;            // a retransmission timer is running
     bool misses = false;              // something on its way to this end was swallowed
     bool altered = false;             // a bit flipped on its way to this end
-    bool disordered = false;          // or a frame was lost, repeated or overtaken
+    bool disordered = false;          // a frame to this end was lost, repeated or overtaken
     bool is_deaf = false;             // see `keep_newcomers_from`
-    std::optional<net::frame> hello;  // the last one that has arrived
+    std::optional<net::frame> hello;  // the last hello that has arrived
     std::optional<sim_time> greeted;  // when the other side said which node it is
-    node_id meant;               // by that greeting: a host may be dialled for its old number, too
+    // The node that the greeting addressed; a host may also be dialled for its old id.
+    node_id meant;
     sim_time next_delivery = 0;  // bytes on their way to this end do not arrive before
   };
   struct connection {
@@ -156,7 +159,8 @@ class network {
     bool is_paused = false;
     std::vector<end_ref> queue;  // dialled while it was paused
   };
-  /// From `one`, whole at both ends.
+  /// Whether `one` has dialled a connection to `other` that is intact at both ends and satisfies
+  /// `is_such`.
   [[nodiscard]] bool has_connection(
       host_id one, host_id other, absl::FunctionRef<bool(const side& accepted)> is_such) const;
   static end_ref ref_of(net::connection_id id) {
@@ -166,7 +170,7 @@ class network {
   /// `links::hosts()` if there is none of that name.
   [[nodiscard]] host_id host_at(host_id from, const net::address& remote) const;
 
-  // What endpoints do.
+  // The operations of endpoints.
   absl::StatusOr<net::address> listen(
       endpoint& owner, const net::address& local, net::connection_handler& handler);
   void stop_listening(const endpoint& owner, const net::address& bound);
@@ -177,7 +181,7 @@ class network {
   void pause_accepting(const endpoint& owner);
   void resume_accepting(const endpoint& owner);
 
-  // What happens later.
+  // The events that these operations schedule.
   void arrive_dial(end_ref from, const net::address& remote);
   void await_handshake(end_ref from, host_id to, const net::address& remote);
   void arrive_queue(listener& at);
@@ -190,7 +194,7 @@ class network {
   [[nodiscard]] std::size_t unsent_bytes(end_ref from);
   void post_delivery(end_ref to, sim_time at, std::string bytes, message_fate fate);
   void arrive(end_ref to, std::string bytes, std::uint64_t arrow, message_fate fate);
-  // For the record of the run, if there is one.
+  // These add to the record of the run, if there is one.
   std::uint64_t draw(end_ref to, sim_time at, std::string_view bytes);
   void draw_dropped(end_ref to, std::string_view bytes, message_fate fate);
   void draw_end(std::uint64_t arrow, message_fate fate);
@@ -220,8 +224,9 @@ class network {
   name_service names_;
   handshakes handshakes_;
   network_counts counts_;
-  std::vector<std::unique_ptr<connection>> connections_;  // by number; those that are over: null
-  std::set<std::uint64_t> half_open_;                     // numbers of connections
+  // By number; null once a connection is over.
+  std::vector<std::unique_ptr<connection>> connections_;
+  std::set<std::uint64_t> half_open_;  // numbers of connections
   std::set<host_id> gaps_;
   refusal_check refusals_;
   std::map<process_id, std::set<host_id>> kept_from_;
@@ -254,16 +259,17 @@ class endpoint final : public net::transport {
   [[nodiscard]] std::vector<std::string> member_defects(
       net::connection_id connection, const std::string& host) const override;
 
-  /// Checks compare the operator's answers with the replica that was asked, so no fault of the DNS
-  /// concerns it. Its questions have short deadlines, so it may leave a queue of handshakes.
+  /// Marks this as the operator's endpoint. DNS faults do not affect it, because checks compare its
+  /// answers with the replica that was asked. Its questions have short deadlines, so it may leave a
+  /// queue of handshakes.
   void use_for_operator() { is_operators_ = true; }
-  /// On its later connections.
+  /// Sets the certificate for the endpoint's later connections.
   void show(certificate own) { shown_ = std::move(own); }
 
-  /// The names of all hosts that it has dialled.
+  /// The names of all hosts that this endpoint has dialled.
   [[nodiscard]] const std::set<std::string>& dialled() const { return dialled_; }
 
-  /// The process ends now, see `network::detach`. Again: nothing.
+  /// Detaches the endpoint, see `network::detach`. A second call does nothing.
   void detach_now(bool kernel_alive) {
     if (!detached_) network_.detach(*this, kernel_alive);
   }
@@ -277,7 +283,7 @@ class endpoint final : public net::transport {
   bool detached_ = false;
   bool is_operators_ = false;
   std::set<std::string> dialled_;
-  std::set<std::string> looked_up_;  // successfully
+  std::set<std::string> looked_up_;  // the names that it has resolved successfully
 };
 
 }  // namespace atomix::sim

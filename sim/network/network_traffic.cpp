@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// How bytes travel: leaving at the end of a moment, harmed on the way, cut into frames on arrival.
+// How bytes travel: they leave at the end of a moment, may be damaged on the way, and are split
+// into frames on arrival.
 #include "sim/network/network.hpp"
 #include "sim/recording/recorder.hpp"
 
@@ -19,7 +20,7 @@ namespace {
 
 constexpr std::uint64_t million = 1'000'000;
 
-/// Size of the frame that `bytes` begins with. Frames are sent whole.
+/// Returns the size of the frame that `bytes` begins with. Frames are sent whole.
 std::size_t first_frame_size(std::string_view bytes) {
   std::uint32_t length = 0;
   if (bytes.size() < net::frame_header_bytes) return bytes.size();
@@ -32,7 +33,8 @@ bool is_of_channel(std::string_view bytes) {
   return bytes.size() > 4 && bytes[4] == static_cast<char>(net::frame_type::user_message);
 }
 
-/// Requires: whole frames that nothing has altered. The parser would only check that.
+/// Splits `bytes` without the cost of a parser.
+/// Requires: they are whole frames that no fault has altered.
 std::vector<net::frame> frames_in(std::string bytes) {
   const shared_bytes all{std::move(bytes)};
   std::vector<net::frame> frames;
@@ -46,7 +48,7 @@ std::vector<net::frame> frames_in(std::string bytes) {
 }
 
 void flip_a_bit(std::string& frame, prng& chance) {
-  // Every other time in the header, where a parser has the least to go by.
+  // Half of the flips hit the header, where a parser has the least means to detect them.
   const std::size_t header = std::min(net::frame_header_bytes, frame.size());
   const std::size_t at = chance.below(chance.chance(1, 2) ? header : frame.size());
   const auto bit = static_cast<unsigned>(chance.below(8));
@@ -67,7 +69,7 @@ void network::send(endpoint& owner, net::connection_id id, std::string frames) {
   }
   if (sender->flush_posted) return;
   sender->flush_posted = true;
-  // Actors run before events: whatever else is sent at this moment leaves in the same write.
+  // Actors run before events, so whatever else is sent at this moment leaves in the same write.
   world_.at(world_.now(), sender->process, [this, id] { flush_after_step(ref_of(id)); });
 }
 
@@ -127,7 +129,8 @@ void network::transmit(end_ref from, std::string bytes) {
   post_delivery(from.other(), receiver.next_delivery, std::move(bytes), message_fate::arrived);
 }
 
-// Each frame arrives when its last byte does. Until then the reader sees that bytes are coming.
+// Each frame arrives when its last byte does. Until then the reader only sees that bytes are
+// arriving.
 void network::send_slowly(end_ref from, std::string_view bytes) {
   constexpr sim_duration between_reads = 50 * millisecond;
   const end_ref to = from.other();
@@ -151,8 +154,8 @@ void network::send_slowly(end_ref from, std::string_view bytes) {
   }
 }
 
-// TCP sends a lost packet again, each time after twice as long, and all that follows waits for it.
-// A flipped bit that its checksum misses breaks the connection. Returns the added delay.
+// TCP retransmits a lost packet with doubling timeouts, and all later bytes wait for it. A flipped
+// bit that its checksum misses breaks the connection. Returns the added delay.
 sim_duration network::harm_channel(end_ref from, std::string& bytes) {
   constexpr sim_duration first_timeout = 200 * millisecond;
   constexpr sim_duration longest_delay = 3 * second;
@@ -178,7 +181,7 @@ void network::send_frames_apart(end_ref from, std::string_view bytes) {
   const side& sender = *find(from);
   side& receiver = *find(from.other());
   const link_quality& quality = links_.quality(sender.host, receiver.host);
-  // Frames that take a way of their own still come after the opening of the connection.
+  // Even reordered frames arrive after the connection has opened.
   const sim_time opening = receiver.next_delivery;
   std::string in_order;
   while (!bytes.empty()) {
@@ -245,7 +248,7 @@ void network::draw_dropped(end_ref to, std::string_view bytes, message_fate fate
 
 void network::post_delivery(end_ref to, sim_time at, std::string bytes, message_fate fate) {
   const std::uint64_t arrow = draw(to, at, bytes);
-  // Owned by the receiving process if it is still there. If it is not, its host answers.
+  // The event belongs to the receiving process if that is alive. Otherwise its host answers.
   const side& receiver = *find(to);
   const process_id owner = receiver.owner == nullptr ? process_id{} : receiver.process;
   const process_id judge = world_.is_alive(receiver.process) ? owner : process_id{};
@@ -280,7 +283,7 @@ void network::arrive(end_ref to, std::string bytes, std::uint64_t arrow, message
   });
   if (sender.is_channel && !receiver->altered)
     return receiver->handler->received(to.id(), frames_in(std::move(bytes)));
-  // One time in eight several reads find the parts of what was one write.
+  // In one case of eight, a single write is split over several reads.
   prng chance = links_.noise(sender.host, receiver->host);
   std::string_view rest = bytes;
   std::uint64_t cuts = links_.calm() || !chance.chance(1, 8) ? 0 : chance.between(1, 4);
@@ -366,7 +369,7 @@ void network::watch_for_break(end_ref from) {
     side* const waiting = find_open(from);
     if (waiting == nullptr) return;
     waiting->breaking = false;
-    // Every other time the kernel is more patient than we are, and the connection stays.
+    // In half of the cases the kernel waits longer than the product does, and the connection stays.
     if (links_.passes(waiting->host, to) || patient) return;
     ++counts_.connections_broken;
     tell_closed(from, 0, absl::UnavailableError("The other side does not answer any more."));

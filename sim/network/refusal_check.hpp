@@ -14,13 +14,13 @@ namespace atomix::sim {
 
 class refusal_check {
  public:
-  /// That process may refuse others, and be refused.
+  /// Allows `process` to refuse others, and to be refused.
   void expect_refusals(process_id process) { strangers_.insert(process); }
-  /// A member's log has a configuration with these features.
+  /// Records that a member's log has a configuration with these features.
   void note_features(const std::set<std::string>& on) { features_.insert(on.begin(), on.end()); }
   void note_server_hello(process_id sender, const net::frame& hello);
 
-  /// Returns the reason that the refusal gives if it is not true, or no reason to refuse.
+  /// Returns the refusal's reason if that is untrue, or does not justify a refusal.
   /// `hello` is the last one that the refusing process has got on this connection.
   [[nodiscard]] std::optional<std::string> wrong_reason(
       process_id refusing,
@@ -34,7 +34,8 @@ class refusal_check {
 
   std::set<process_id> strangers_;
   std::set<std::string> features_;
-  std::set<std::string> uuids_of_members_;  // of clusters, as their hellos have named them
+  // The UUIDs of clusters, as members' hellos have named them.
+  std::set<std::string> uuids_of_members_;
   std::set<std::string> uuids_of_strangers_;
 };
 

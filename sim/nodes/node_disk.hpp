@@ -31,17 +31,19 @@ class node_disk {
   /// Calls `then` once, in the blocking call or background job after the next `skip` ones.
   /// Null: nothing is called.
   void at_call(std::uint64_t skip, std::function<void(bool is_blocking)> then);
-  /// The power fails now. The program goes on with a disk that is thrown away at `end_life`.
+  /// Cuts the power in the middle of a step. The program goes on with a disk that is thrown away at
+  /// `end_life`.
   void cut_power_in_step();
   void end_life(bool has_power);
 
   // These two require that no process runs, and that the last one lost its power.
   void replace();
-  /// `kind` is bit_rot, stray_write or bad_sector. Returns what happened; empty without any data.
+  /// Damages the disk: `kind` is bit_rot, stray_write or bad_sector. Returns a description; empty
+  /// if the disk has no data.
   [[nodiscard]] std::string damage(fault_kind kind);
 
-  /// Errors, lack of space and slowness end then, also for a program that keeps making blocking
-  /// calls, so that no event of the world can end them.
+  /// Ends errors, lack of space and slowness after `wait`. This works even if the program keeps
+  /// making blocking calls, so that no event of the world can run.
   void end_faults_after(sim_duration wait) { faults_end_ = world_.now() + wait; }
   /// Ends all faults. Flipped bits stay.
   void heal();

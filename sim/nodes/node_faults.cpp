@@ -81,7 +81,8 @@ void node_faults::hit(user_process& one, fault_kind effect, const fault& f) {
 }
 
 void node_faults::describe(const user_process& one, const fault& f, std::string words) const {
-  const bool is_replica = one.host() < actions_.hosts().replicas;  // which has told of it
+  // A replica's fault is described elsewhere.
+  const bool is_replica = one.host() < actions_.hosts().replicas;
   if (!is_replica)
     actions_.describe(to_string(f.kind), f.duration, {{one.host()}, std::move(words)});
 }
@@ -98,7 +99,7 @@ bool node_faults::hold_down(user_process& one, const fault& f) {
   return was_up;
 }
 
-// Half of the crashes wait for a file call: a random moment would hardly ever be in one.
+// Half of the crashes wait for a file call: a random moment would hardly ever hit one.
 void node_faults::take_down(user_process& one, ending how, const fault& f) {
   const char* const words = how == ending::power_loss ? "loses power"
                             : how == ending::killed   ? "killed"
@@ -131,7 +132,7 @@ void node_faults::strike(user_process& one, const fault& f) {
   actions_.schedule(f.duration, [&one] { one.storage().at_call(0, nullptr); });
 }
 
-// More than half of a role stays.
+// Loses a process permanently, but only if more than half of its role remains.
 void node_faults::lose(user_process& one, const fault& f) {
   int margin = 0;
   for (const user_process* each : processes_.on(~std::uint64_t{0})) {

@@ -14,8 +14,8 @@ class node_faults {
 
   /// Requires: between two steps; `f.aim` is `hosts`, and its tags have been resolved.
   void begin(const fault& f);
-  /// A fault of the cluster begins. Those of the kinds `process-...` hit the processes on a
-  /// client's computer. Programs that embed a replica share the faults of its disk and clock.
+  /// Called when a fault of the cluster begins. Faults of the kinds `process-...` hit the processes
+  /// on a client's computer. Programs that embed a replica share the faults of its disk and clock.
   void on_cluster_fault(const fault& f);
 
  private:
@@ -28,7 +28,7 @@ class node_faults {
   void suspend(user_process& one, const fault& f);
   void change_clock(user_process& one, const fault& f);
   void harm_disk(user_process& one, fault_kind effect, const fault& f);
-  /// Returns false if another fault holds it down already.
+  /// Keeps the process down for the fault. Returns false if another fault already does.
   bool hold_down(user_process& one, const fault& f);
   void count(const user_process& one, const fault& f, std::string words);
   void describe(const user_process& one, const fault& f, std::string words) const;

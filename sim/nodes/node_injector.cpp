@@ -10,7 +10,7 @@
 namespace atomix::sim {
 namespace {
 
-// The tag without which a step of a plan hits nobody. Drawn faults have none.
+// Returns the tag that a host must have for this step of a plan to hit it. Drawn faults have none.
 std::string needed_tag(const fault& f) {
   if (f.trigger) return f.tags.awaited;
   if (f.tags.of_group == fault_tags::any) return {};
@@ -54,7 +54,8 @@ void node_injector::strike_off(const fault& f) {
   if (found != last) missed_.erase(found);
 }
 
-// Hosts that are on both sides count for the first one.
+// Starts `f` at the hosts that hold its tags. A host that is on both sides counts for the first
+// one.
 void node_injector::start_at_holders(const fault& f) {
   fault placed = f;
   placed.tags = {};
@@ -65,7 +66,7 @@ void node_injector::start_at_holders(const fault& f) {
   placed.others &= ~placed.group;
   if (placed.group != 0 && (placed.others != 0 || f.others == 0)) {
     strike_off(f);
-    // In an event of its own, so that all faults of one moment see the same tags.
+    // Begin in an event of its own, so that all faults of one moment see the same tags.
     return hooks_.after(0, [this, placed] { hooks_.begin(placed); });
   }
   if (!needed_tag(f).empty() && hooks_.now() < f.start + wait_for_leader)
@@ -93,7 +94,7 @@ void node_injector::fire(const fault& waiting, host_id host) {
   due.start = hooks_.now() + trigger.delay;
   due.trigger.reset();
   due.tags.awaited.clear();
-  if (due.tags.of_group == waiting.tags.awaited) {  // that node, whatever it has become since
+  if (due.tags.of_group == waiting.tags.awaited) {  // that node, even if its tags have changed
     due.tags.of_group.clear();
     due.group = bit_of(host);
     due.others &= ~due.group;

@@ -12,7 +12,7 @@
 
 namespace atomix::sim {
 
-/// It knows time only through `after`, so real runs use it too.
+/// The injector knows time only through `after`, so real runs use it too.
 class node_injector {
  public:
   struct hooks {
@@ -20,7 +20,7 @@ class node_injector {
     /// Runs the function after that time, between two steps, unless the faults have ended by then.
     std::function<void(sim_duration, std::function<void()>)> after;
     /// Gets a fault that is due now, without tags and trigger. Its aim need not be `hosts`. A
-    /// `hunted_leader` comes before each blow of a hunt, and only needs to be counted.
+    /// `hunted_leader` comes before each strike of a hunt, and only needs to be counted.
     std::function<void(const fault&)> begin;
   };
 
@@ -30,14 +30,15 @@ class node_injector {
   ~node_injector() { tags_.listen(nullptr); }
 
   void play(const fault_plan& plan);
-  /// Why the run says little: a step of a plan has hit nobody. Empty if there is none.
+  /// Explains that the run is inconclusive because a step of its plan had no target. Empty if all
+  /// had one.
   [[nodiscard]] std::string missed_step() const;
 
  private:
   struct hunt {
     fault planned;
     prng chance;
-    std::map<host_id, sim_time> struck = {};  // and until when
+    std::map<host_id, sim_time> struck = {};  // the hosts that were struck, and until when
   };
 
   void start(const fault& f);
@@ -49,7 +50,7 @@ class node_injector {
 
   node_tags& tags_;
   hooks hooks_;
-  std::list<fault> waiting_;  // for a tag; `skip` counts down
+  std::list<fault> waiting_;  // faults that wait for a tag; `skip` counts down
   std::list<hunt> hunts_;
   std::multimap<sim_time, std::string> missed_;  // planned starts, and the tags that they lack
 };

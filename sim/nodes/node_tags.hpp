@@ -16,7 +16,7 @@ namespace atomix::sim {
 /// Tags are compared as plans spell them.
 class node_tags {
  public:
-  /// `listener` hears of each host that gets a tag, in the step of its program.
+  /// `listener` is called for each host that gets a tag, in the step of its program.
   void listen(std::function<void(host_id, const std::string& tag)> listener) {
     listener_ = std::move(listener);
   }
@@ -49,7 +49,7 @@ class node_tags {
   }
 
  private:
-  // Among equals, the host that got a tag last.
+  // Returns the host of `group` with the rarest tag; among equals, the one that got a tag last.
   [[nodiscard]] std::uint64_t with_rarest_tag(std::uint64_t group) const {
     std::map<std::pair<int, std::uint64_t>, host_id> ranked;
     for (const auto& [tag, hosts] : holders_) {

@@ -40,8 +40,8 @@ void process_environment::release_up_to(sim_time due) {
   }
 }
 
-// A call must not seem shorter than it was. So its outcome waits for the blocking calls before it,
-// and stays unknown if the process dies meanwhile.
+// A call must not seem shorter than it was. So its outcome is recorded after the blocking calls
+// before it, and stays unknown if the process dies meanwhile.
 observed process_environment::begin_call(
     std::string_view object, const std::string& f, const checker::value& argument) {
   return observed{[&w = parts_.world,
@@ -60,7 +60,8 @@ void process_environment::on_sometimes(std::string_view claim, bool holds) {
   parts_.system.on_sometimes(claim, holds);
 }
 
-// Half of the runs never take a path. In the others all nodes take it equally often.
+// In half of the runs a rare path is never taken. In the others, all nodes take it with the same
+// probability.
 bool process_environment::rarely(std::string_view name) {
   world& w = parts_.world;
   auto found = rare_paths_.find(name);

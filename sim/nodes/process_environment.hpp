@@ -25,12 +25,12 @@ class process_environment final : public actors::program_observer, public progra
       std::function<void(const std::string& tag, bool is_set)> on_tag);
 
   void step_time_of_day_back(sim_duration by) { day_ahead_ -= by; }
-  /// From now on `rarely` is false.
+  /// Makes `rarely` return false from now on.
   void heal() { is_healed_ = true; }
   /// Calls `act` when the blocking calls that the program has made so far have taken their time.
   /// All of these keep their order.
   void when_unblocked(std::function<void()> act);
-  /// Calls at once what `when_unblocked` still holds back: the program ends.
+  /// Runs at once all that `when_unblocked` still holds back. Call it when the program ends.
   void release_held_back() { release_up_to(~sim_time{0}); }
 
   [[nodiscard]] observed begin_call(
@@ -60,7 +60,7 @@ class process_environment final : public actors::program_observer, public progra
   process_parts parts_;
   const process_program& program_;
   const process& owner_;
-  sim_time day_ahead_;  // of the monotonic clock
+  sim_time day_ahead_;  // the time of day minus the monotonic clock
   std::function<void(const std::string&, bool)> on_tag_;
   prng chance_;
   prng c_generator_ = chance_.fork();

@@ -26,7 +26,7 @@ class program_alarm final : public actors::loop_alarm, private actor_runner {
     });
   }
 
-  /// The program looks at its clock, and sets the alarm again.
+  /// Wakes the program, so that it reads its clock and sets the alarm again.
   void on_clock_changed() {
     armed_ = ~sim_time{0};
     wake();
@@ -48,7 +48,7 @@ class program_alarm final : public actors::loop_alarm, private actor_runner {
   world& world_;
   const process& owner_;
   sim_time armed_ = ~sim_time{0};  // by the process's clock
-  std::uint64_t events_ = 0;       // only the newest one counts
+  std::uint64_t events_ = 0;       // numbers the scheduled events; only the newest one counts
   bool is_runnable_ = false;
 };
 

@@ -14,7 +14,7 @@
 
 namespace atomix::sim {
 
-// Destroyed from the bottom up.
+// The parts of one incarnation of the process. They are destroyed in reverse order.
 struct user_process::life {
   std::unique_ptr<process> host;
   std::unique_ptr<endpoint> port;
@@ -302,7 +302,8 @@ void user_process::step_clock(const clock_step& step) {
 void user_process::set_clock_rate(std::uint64_t rate_ppm) {
   world& w = parts_.world;
   if (!is_running()) return clock_.set_rate(w.now(), rate_ppm);
-  // A slower clock must not show less than the program has seen in its last blocking call.
+  // A slower clock must not show an earlier time than the program has seen in its last blocking
+  // call.
   const sim_time seen_at = std::max(w.now(), w.blocked_until(life_->host->id()));
   const sim_time seen = life_->host->clock().local(seen_at);
   life_->host->set_clock_rate(rate_ppm);

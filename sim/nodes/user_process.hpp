@@ -27,7 +27,7 @@ struct process_place {
   node_address self;
 };
 
-/// It runs while the run wants it to, and no fault holds it down.
+/// A user's process. It runs while the run wants it to, and no fault holds it down.
 /// Requires, for all calls: between two steps of the world.
 class user_process {
  public:
@@ -40,40 +40,41 @@ class user_process {
   user_process& operator=(const user_process&) = delete;
   ~user_process();
 
-  /// The run wants it to run. One that is stopping starts again at its end.
+  /// Makes the process run. If it is stopping, it starts again once it has ended.
   void start();
-  /// It stays down until `start`.
+  /// Ends the process, which stays down until `start`.
   void end(ending how);
   void on_computer_event(computer_event what);
 
   // Faults.
-  /// It does not start until each of these calls has had its `release`. It need not end.
+  /// Keeps the process from starting until each call has had its `release`. It does not end a
+  /// running process.
   void hold_down() { ++holds_; }
   void release();
   [[nodiscard]] bool is_held_down() const { return holds_ != 0; }
-  /// It starts again at once, unless it is held down.
+  /// Ends the process, which starts again at once unless it is held down.
   void crash(ending how);
-  /// The same in the file call after the next `skip` ones. `before` is called first.
+  /// Like `crash`, in the file call after the next `skip` ones. `before` is called first.
   void crash_at_file_call(ending how, std::uint64_t skip, std::function<void()> before);
-  // These do nothing if it does not run.
+  // These do nothing if the process is not running.
   void pause();
-  /// `has_clock_stood`: as in a frozen virtual machine.
+  /// With `has_clock_stood`, its clock has stopped too, as in a frozen virtual machine.
   void unpause(bool has_clock_stood = false);
   void stall();
   void unstall();
   void step_clock(const clock_step& step);
-  /// Also for its later lives.
+  /// Sets the clock's rate, also for later lives.
   void set_clock_rate(std::uint64_t rate_ppm);
   /// Ends all faults.
   void heal();
 
   [[nodiscard]] bool is_running() const { return life_ != nullptr; }
-  /// The run wants it to run, whatever the faults do to it meanwhile.
+  /// Whether the run wants the process to run, whatever faults do to it meanwhile.
   [[nodiscard]] bool is_wanted() const { return is_wanted_; }
-  /// It is paused or stalled, and has work waiting.
+  /// Whether the process is paused or stalled, and has work waiting.
   [[nodiscard]] bool is_held_up() const;
-  /// It is not wanted, or has run for a while without an error. One that runs after the faults has
-  /// returned ok.
+  /// Whether the process is not wanted, or has run for a while without an error. A process that
+  /// runs after the faults must have returned ok.
   [[nodiscard]] bool is_settled() const;
   [[nodiscard]] std::string name() const { return place_.computer.name() + " " + program_.name; }
   [[nodiscard]] host_id host() const { return place_.computer.host(); }
@@ -105,7 +106,7 @@ class user_process {
   process_place place_;
   process_health health_;
   node_disk disk_;
-  local_clock clock_;       // between two lives
+  local_clock clock_;       // its clock between two lives
   sim_time day_ahead_ = 0;  // the time of day minus `clock_`, between two lives
   unsigned holds_ = 0;
   bool has_power_ = false;

@@ -33,7 +33,7 @@ user_processes::~user_processes() {
     box->watch(nullptr);
 }
 
-// The processes of one computer have ports of their own.
+// Each process on a computer gets its own port.
 void user_processes::add(const process_program& program, computer& box, std::size_t caller) {
   constexpr std::size_t first_port = 7000;
   const auto port = static_cast<std::uint16_t>(first_port + on(bit_of(box.host())).size());

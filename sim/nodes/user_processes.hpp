@@ -13,7 +13,7 @@
 
 namespace atomix::sim {
 
-/// Those that embed a replica start, end and pause with it.
+/// Processes that embed a replica start, end and pause with it.
 class user_processes {
  public:
   /// Requires: no replica runs yet, and the network has only the hosts of the cluster. The clients
@@ -26,12 +26,13 @@ class user_processes {
   void start();
   /// Ends all faults, and starts the programs that run after them.
   void heal();
-  /// Asks all to stop, for good.
+  /// Asks all processes to stop permanently.
   void stop();
-  /// The name of one that has not come up yet, or after `stop` has not ended; else empty.
+  /// Returns the name of a process that has not come up yet, or has not ended after `stop`; else
+  /// empty.
   [[nodiscard]] std::string unsettled() const;
 
-  /// Those on these hosts.
+  /// Returns the processes on these hosts.
   [[nodiscard]] std::vector<user_process*> on(std::uint64_t hosts);
   [[nodiscard]] node_tags& tags() { return shared_.tags; }
 

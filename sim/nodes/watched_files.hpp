@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file A file system that passes all calls on, and tells of each.
+/// \file A file system that passes all calls on, and reports each.
 #pragma once
 
 #include "raft/storage/file_system.hpp"

@@ -31,7 +31,7 @@ class cluster_operator final : public fault_operator {
 
   /// Also checks the bounds that need requests to the replicas, and machines that have snapshots.
   void monitor(const fault_free_window& quiet);
-  /// When a long transfer of a snapshot last got on. 0: there was none.
+  /// Returns when a long transfer of a snapshot last made progress; 0 if there was none.
   [[nodiscard]] sim_time last_long_transfer() const { return context_.last_long_transfer(); }
 
   void begin(const fault& f) override;
@@ -41,11 +41,11 @@ class cluster_operator final : public fault_operator {
   }
 
   // These let the world run, if the plan asks for them.
-  /// Right after the faults are healed.
+  /// Call this right after the faults are healed.
   void after_faults();
-  /// All replicas have caught up.
+  /// Call this when all replicas have caught up.
   void after_calm();
-  /// The history has been checked, so the cluster may be destroyed.
+  /// Call this when the history has been checked, so that the cluster may be destroyed.
   void after_judgement();
 
  private:
@@ -72,7 +72,7 @@ class cluster_operator final : public fault_operator {
   std::optional<fault> inspection_;
   std::optional<fault> late_damage_;
   bool has_slowed_disks_ = false;
-  std::optional<fault> disaster_;  // the first one counts
+  std::optional<fault> disaster_;  // only the first such fault counts
   std::unique_ptr<backup_download> backup_;
   std::unique_ptr<disk> image_;
 };

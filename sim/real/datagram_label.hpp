@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What stands before a datagram between a program and the relay.
+/// \file The header of a datagram between a program and the relay.
 #pragma once
 
 #include "sim/real/run_addresses.hpp"
@@ -35,7 +35,7 @@ struct datagram_label {
     return packet.append(bytes);
   }
 
-  /// Takes the label off `packet`. None: it has no label that names one of `hosts`.
+  /// Removes the label from `packet`. Returns nothing if it has no label that names one of `hosts`.
   [[nodiscard]] static std::optional<datagram_label> take(
       std::string& packet, const host_counts& hosts) {
     datagram_label label;

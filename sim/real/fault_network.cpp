@@ -19,7 +19,7 @@ struct fault_network::parts {
   parts(std::size_t hosts, std::uint64_t seed) : paths(hosts, seed) {}
 
   network_paths paths;
-  std::vector<tcp::acceptor> doors;  // of the members, then that of the programs
+  std::vector<tcp::acceptor> doors;  // the members' ports, then the one for the programs
   std::vector<net::address> fronts;
   std::optional<datagram_relay> relay;
   std::vector<std::shared_ptr<proxied_connection>> connections;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file A network of loopback connections that fails on demand: in front of each member stands a
-/// proxy whose address all others dial. Who dials is known by its hello, so every direction
-/// between two hosts can be cut, slowed down or harmed by itself. A user's run has one more proxy
-/// for all connections of its programs, and a relay for their datagrams.
+/// \file A network of loopback connections that fails on demand: each member is behind a proxy,
+/// whose address all others dial. The caller is identified by its hello, so every direction between
+/// two hosts can be cut, slowed down or harmed by itself. A user's run has one more proxy for all
+/// connections of its programs, and a relay for their datagrams.
 #pragma once
 
 #include "sim/real/run_addresses.hpp"
@@ -25,15 +25,17 @@
 
 namespace atomix::sim::real {
 
-/// As in `host_counts`. Clients that do not say who they are count as the first client.
+/// A host number, as in `host_counts`. Clients that do not identify themselves count as the first
+/// client.
 using host_pair = std::pair<host_id, host_id>;  // from, to
 
-/// What happens to bytes in one direction. Chances are of each piece that is read.
+/// What happens to bytes in one direction. The chances apply to each piece that is read.
 struct link_harm {
   std::chrono::milliseconds delay{0};
-  std::uint32_t flipped_per_thousand = 0;  ///< a bit of it is wrong
+  std::uint32_t flipped_per_thousand = 0;  ///< one bit of the piece is flipped
   std::uint32_t broken_per_thousand = 0;   ///< the connection is reset instead
-  /// A datagram is lost. With the same chance it is late, and it is repeated.
+  /// The chance that a datagram is lost. The same chance applies to being late, and to being
+  /// repeated.
   std::uint32_t unreliable_per_thousand = 0;
 };
 
@@ -53,7 +55,7 @@ struct network_counts {
   std::uint64_t flips = 0;
 };
 
-/// Runs on a thread of its own; thread-safe. What is cut loses nothing, as with TCP: bytes wait,
+/// Runs on a thread of its own; thread-safe. A cut path loses nothing, as with TCP: bytes wait,
 /// connections are accepted and lead nowhere, until the cut ends or one side gives up.
 class fault_network {
  public:
@@ -68,22 +70,22 @@ class fault_network {
   [[nodiscard]] const std::vector<net::address>& fronts() const;
   /// Absent without `has_programs`.
   [[nodiscard]] const std::optional<run_addresses>& computers() const;
-  /// Where each member listens in truth. Connections wait until this is known.
+  /// Sets where each member really listens. Connections wait until this is known.
   void lead_to(std::vector<net::address> members);
 
-  /// Blocks count: a direction is open when nobody blocks it any more.
+  /// Blocks are counted: a direction is open when each `block` has had its `unblock`.
   void block(std::vector<host_pair> pairs);
   void unblock(std::vector<host_pair> pairs);
   void harm(std::vector<host_pair> pairs, link_harm how);
   /// Resets all connections between the two of each pair.
   void reset(std::vector<host_pair> pairs);
-  /// What the other end sends is swallowed for so long, then answered with a reset. Returns
-  /// whether there was a connection.
+  /// Closes one end of a member's connections. What the other end sends is swallowed for `silence`,
+  /// then answered with a reset. Returns whether there was a connection.
   bool lose_end(host_id member, lost_end which, std::chrono::milliseconds silence);
   /// Nothing is cut or harmed any more; connections that lost an end are reset.
   void heal();
   [[nodiscard]] network_counts counts() const;
-  /// The sums since the start.
+  /// Returns the effects on these pairs since the start.
   [[nodiscard]] path_effects effects_on(const std::vector<host_pair>& pairs) const;
 
  private:

@@ -43,7 +43,7 @@ void exit_on_error(const absl::Status& result) {
   ::_exit(1);
 }
 
-// One process of the run, for the programs in it.
+// What the programs in one process of the run know of their computer.
 struct own_computer {
   launch::local_process self;
   computer_routes routes;
@@ -174,7 +174,7 @@ forking_launcher::forking_launcher(const system_description& about, const host_c
   try {
     if (first_copy_ == 0) serve(about, hosts);
   } catch (...) {
-    std::terminate();  // a copy must not go on with the tests
+    std::terminate();  // the forked child must not continue with the tests
   }
 }
 

@@ -17,7 +17,8 @@ namespace {
 
 constexpr std::chrono::seconds check_time_max{20};
 
-/// Whether who believed in a session that was over would see the same.
+/// Whether clock errors could explain `v`: a client that trusts an expired session would cause it
+/// too.
 bool rests_on_clocks(const sim::violation& v) {
   constexpr std::array<std::string_view, 4> properties{
       "mutual exclusion", "believed grants", "lock", "election"};
@@ -26,7 +27,7 @@ bool rests_on_clocks(const sim::violation& v) {
 
 }  // namespace
 
-// Without the log nobody knows which sessions have ended: those that are not known to live may
+// Without the log it is unknown which sessions have ended, so any that is not known to be alive may
 // have.
 judgement::judgement(const sim::client_history& book, bool clocks_trusted, torture_report& report)
     : book_(book), clocks_trusted_(clocks_trusted), report_(report) {
@@ -62,7 +63,7 @@ void judgement::check_log(
   if (!on_disk.ok()) return violated("durability", std::string{on_disk.status().message()});
   auto agreed = committed_part(*on_disk, committed);
   if (absl::IsFailedPrecondition(agreed.status())) {
-    // The beginning is in a snapshot.
+    // The beginning of the log is in a snapshot, so the log cannot be replayed.
     report_.doubts.emplace_back(agreed.status().message());
     return;
   }
@@ -71,7 +72,8 @@ void judgement::check_log(
   for (std::size_t i = 0; i < agreed->size(); ++i)
     (*agreed)[i].at = told[i];
   report_.log_entries = agreed->size();
-  // Calls of other processes are not in the history. But log time passes only under a leader.
+  // Calls of other processes are not in the history, so judge progress by the log time, which
+  // passes only under a leader.
   const sim_time led = agreed->empty() ? 0 : agreed->back().entry.time.value() * sim::millisecond;
   if (!has_all_calls_ && led + end_of_faults_ / 10 * 9 < now)
     report_.doubts.emplace_back("there was no leader for nine tenths of the time with faults");
@@ -111,7 +113,8 @@ void judgement::add_own_calls(sim::run_record& out, system_under_test& system) {
     report_.doubts.push_back(std::move(doubt));
 }
 
-// When entries were committed only the members know. A client was told of a later one by then.
+// Returns an upper bound for the commit time of each entry: when a client was first told of it or
+// of a later one. Only the members know the exact times.
 std::vector<sim::sim_time> judgement::times_told(std::size_t entries, sim::sim_time now) const {
   std::vector<sim::sim_time> told(entries, now);
   for (const sim::recorded_call& c : book_.calls()) {

@@ -18,30 +18,32 @@
 
 namespace atomix::sim::real {
 
-/// Adds to a report. The book is closed.
+/// Runs the checks, and adds their results to a report. Requires: the history is closed.
 class judgement {
  public:
   using logs = std::vector<std::vector<raft::entry>>;
 
   judgement(const sim::client_history& book, bool clocks_trusted, torture_report& report);
 
-  /// The longest time in which nobody was told of a success.
+  /// Measures the longest time in which no call succeeded.
   void measure_silence(sim_time end_of_faults);
-  /// All of it at once, by the order of the log. All members had the entries up to `committed`.
+  /// Checks all calls at once by the order of the log. All members had the entries up to
+  /// `committed`.
   void check_log(
       const absl::StatusOr<logs>& on_disk,
       std::uint64_t committed,
       sim::sim_time now,
       const replicas_seen& replicas = {});
-  /// Each object by itself: is there an order that explains all answers? Fills in the calls of
+  /// Checks each object separately for an order that explains all answers. Fills in the calls of
   /// `record`, which has its lanes. Places of calls are known if the log was checked before.
   void check_calls(sim::run_record& out, const more_words& words = {});
   /// Adds the calls that users' programs have recorded, and their verdict. Requires: `check_calls`
   /// and `system.judge` have run.
   void add_own_calls(sim::run_record& out, system_under_test& system);
-  /// Users' processes make calls too. Then only the log can explain the answers in the book.
+  /// Declares that users' processes make calls too. Then only the log can explain the recorded
+  /// answers.
   void expect_other_callers() { has_all_calls_ = false; }
-  /// What must not be taken for a violation, and what must not be taken for none.
+  /// If this process was stalled too long, turns the violations that rest on clocks into doubts.
   void weigh();
 
  private:

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What the members of a cluster have on their disks when it is over.
+/// \file What the members of a cluster have on their disks when the run is over.
 #pragma once
 
 #include "sim/history/log_order_check.hpp"
@@ -15,7 +15,7 @@
 
 namespace atomix::sim::real {
 
-/// The log in a data directory that nobody uses, read by the code that recovers it.
+/// Reads the log of an unused data directory with the real recovery code.
 [[nodiscard]] absl::StatusOr<std::vector<raft::entry>> read_log(
     const std::string& directory, const std::string& member);
 

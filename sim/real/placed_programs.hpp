@@ -21,7 +21,7 @@ struct placed_program {
   return !program.is_role && program.embeds_replica == (host < hosts.replicas);
 }
 
-/// In the order of the simulator's `context::hosts`.
+/// Returns the programs of all computers, in the order of the simulator's `context::hosts`.
 [[nodiscard]] inline std::vector<placed_program> place_programs(
     const system_under_test& system, const host_counts& hosts) {
   std::vector<placed_program> all;

@@ -37,7 +37,7 @@ std::string event_field(std::string_view text) {
   return "\t" + absl::CEscape({text.data(), text.size()});
 }
 
-// What EDN cannot read back, such as a keyword with a space, counts as its text.
+// A value that EDN cannot read back, such as a keyword with a space, is kept as a string.
 checker::value value_in_event(const std::string& text) {
   return checker::parse_value(text).value_or(checker::value{text});
 }
@@ -110,7 +110,7 @@ void event_reader::read() {
   file_.clear();
 }
 
-// A kill may cut a line off. The next one then follows its remains.
+// A kill may cut a line off. The next line then follows the fragment.
 void event_reader::on_line(const std::string& line) {
   std::vector<std::string> fields = absl::StrSplit(line, '\t');
   event e;
@@ -146,7 +146,7 @@ void event_reader::on_event(known_process& p, const event& e) {
   on_result(p, e);
 }
 
-// Tags end with a life, and its open calls stay unknown.
+// Tags end with their process, and its open calls keep an unknown outcome.
 void event_reader::on_life(known_process& p, bool is_running) {
   p.is_running = is_running;
   while (!p.tags.empty())
@@ -198,7 +198,7 @@ recorder* event_reader::lane_of(const known_process& p) const {
   return p.place.program.is_role ? findings_.where().recording() : nullptr;
 }
 
-// One that was killed has not told of that, and is starting now.
+// A process that was killed could not report that, and is starting again now.
 void event_reader::on_healed() {
   for (auto& [name, p] : processes_) {
     p.health.on_healed();

@@ -15,7 +15,8 @@
 
 namespace atomix::sim::real {
 
-/// Of one program on one computer. Each event is in the file when its function returns.
+/// Writes the events of one program on one computer. Each event is in the file when its function
+/// returns.
 class event_writer final : public actors::program_observer {
  public:
   event_writer(
@@ -44,12 +45,13 @@ class event_writer final : public actors::program_observer {
   int file_;
   std::string prefix_;
   std::uint64_t calls_ = 0;
-  std::set<std::string, std::less<>> claims_;  // of `sometimes`: written at least once
+  // The claims of `sometimes` that were written at least once.
+  std::set<std::string, std::less<>> claims_;
 };
 
 class event_reader {
  public:
-  /// References are kept.
+  /// The arguments must outlive the reader.
   event_reader(
       const std::string& directory,
       const host_counts& hosts,
@@ -75,7 +77,7 @@ class event_reader {
     bool is_running = false;
     bool has_succeeded = false;
     std::set<std::string> tags = {};
-    std::map<std::string, observed> open_calls = {};  // by number
+    std::map<std::string, observed> open_calls = {};  // by the call's number
   };
 
   void on_line(const std::string& line);
@@ -89,7 +91,7 @@ class event_reader {
   [[nodiscard]] recorder* lane_of(const known_process& p) const;
 
   std::fstream file_;
-  std::string partial_;  // a line without its end
+  std::string partial_;  // an incomplete line
   findings& findings_;
   system_under_test& system_;
   std::map<std::string, known_process> processes_;  // by computer and program

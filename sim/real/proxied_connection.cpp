@@ -17,7 +17,7 @@ using asio::ip::tcp;
 
 namespace {
 
-// As much as a kernel would take in before the sender has to wait.
+// About as much as a kernel buffers before the sender has to wait.
 constexpr std::size_t waiting_bytes_max = std::size_t{512} << 10U;
 constexpr std::chrono::seconds routed_dial_timeout{2};
 
@@ -88,7 +88,7 @@ void proxied_connection::arrived(lane& l, std::string_view bytes) {
     }
     p.due += harm.delay;
   }
-  // What was sent later never overtakes.
+  // Later bytes never overtake earlier ones.
   if (!l.waiting.empty()) p.due = std::max(p.due, l.waiting.back().due);
   l.waiting_bytes += p.bytes.size();
   l.waiting.push_back(std::move(p));
@@ -207,8 +207,8 @@ void proxied_connection::written(lane& l) {
   read(l);
 }
 
-// The end that this lane comes from is gone. The other one hears of it when all that was said
-// before has arrived, and not while the way is cut.
+// Handles the loss of this lane's sender. The receiver learns of it after all earlier bytes have
+// arrived, and not while the path is cut.
 void proxied_connection::failed(lane& l) {
   l.ended = true;
   lane& back = &l == &to_member_ ? to_dialler_ : to_member_;
@@ -258,7 +258,7 @@ bool proxied_connection::lose_end(
   lane& to_lost = at_member ? to_member_ : to_dialler_;
   std::error_code ignored;
   from_lost.forgotten = from_lost.ended = true;
-  // A piece that is being written is still looked at.
+  // A piece that is being written is still in use, so it stays.
   while (from_lost.waiting.size() > (from_lost.writing ? 1U : 0U))
     from_lost.waiting.pop_back();
   to_lost.deaf = true;

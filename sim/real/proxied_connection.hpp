@@ -29,15 +29,16 @@ class proxied_connection : public std::enable_shared_from_this<proxied_connectio
       network_paths& paths, asio::ip::tcp::socket dialler, std::optional<host_id> member);
 
   void start();
-  /// The paths have changed.
+  /// Call this when the paths have changed.
   void poke();
   [[nodiscard]] bool is_over() const { return over_; }
-  /// Whether it joins these two hosts.
+  /// Whether the connection joins these two hosts.
   [[nodiscard]] bool joins(host_id one, host_id other) const;
   void reset();
-  /// Returns false if it has no two ends to begin with.
+  /// Drops one end, as `fault_network::lose_end` says. Returns false if the connection does not
+  /// have both ends.
   bool lose_end(host_id member, lost_end which, std::chrono::milliseconds silence);
-  /// If one end was lost.
+  /// Resets the connection if it has lost one end.
   void reset_if_half();
 
  private:
@@ -89,7 +90,8 @@ class proxied_connection : public std::enable_shared_from_this<proxied_connectio
   bool dialling_ = false;
   bool joined_ = false;
   bool over_ = false;
-  asio::steady_timer silence_;  // of a lost end, or of a routed dial on a cut path
+  // Times the silence of a lost end, or of a routed dial on a cut path.
+  asio::steady_timer silence_;
 };
 
 }  // namespace atomix::sim::real

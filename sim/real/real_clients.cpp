@@ -14,7 +14,7 @@ namespace atomix::sim::real {
 namespace {
 
 constexpr std::uint64_t session_timeout_ms = 5'000;
-/// How exactly planned calls are on time.
+/// The precision with which planned calls start.
 constexpr std::chrono::milliseconds beat{2};
 
 }  // namespace
@@ -53,7 +53,8 @@ real_clients::~real_clients() {
 }
 
 std::uint64_t real_clients::shown_to_client(std::size_t /*client*/) const {
-  const auto since = actors::reactor_clock{}.now().time_since_epoch();  // by which sessions count
+  // The clock that sessions use.
+  const auto since = actors::reactor_clock{}.now().time_since_epoch();
   return static_cast<std::uint64_t>(
       std::chrono::duration_cast<std::chrono::milliseconds>(since).count());
 }
@@ -140,8 +141,8 @@ void real_clients::on_node(host_id host, std::string_view state) {
   });
 }
 
-// Calls that are under way hear that they come to nothing when their actors end, while the
-// programs that made them are still there.
+// Ends the actors first, so that calls in progress fail while the programs that made them still
+// exist.
 void real_clients::end() {
   if (runtime_ == nullptr) return;
   ending_ = true;
@@ -176,7 +177,7 @@ net::transport& real_clients::route_of(std::size_t client, net::transport& tcp) 
 std::shared_ptr<actors::session> real_clients::open_session(std::size_t client) {
   actors::session_options options;
   options.servers = servers_;
-  // Each begins with another one.
+  // Each client begins with a different server.
   std::rotate(
       options.servers.begin(),
       options.servers.begin() + static_cast<std::ptrdiff_t>(client % servers_.size()),

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The simulator's workload with real sessions: the same programs, run by the calendar of a
-/// world whose time is the real one.
+/// \file The simulator's workload with real sessions: the same programs, scheduled by a world that
+/// follows real time.
 #pragma once
 
 #include "actors/runtime/runtime.hpp"
@@ -29,13 +29,13 @@
 
 namespace atomix::sim::real {
 
-/// All sessions live on one thread, and the world is carried on there. The functions may be called
-/// from any other thread.
+/// All sessions live on one thread, and the world runs there. The functions may be called from any
+/// other thread.
 class real_clients final : public sim::client_computers {
  public:
   using clock = std::chrono::steady_clock;
 
-  /// `zero` is the start of the run. References are kept.
+  /// `zero` is the start of the run. The other arguments must outlive this object.
   real_clients(
       const fault_network& network,
       const torture_options& options,
@@ -45,11 +45,11 @@ class real_clients final : public sim::client_computers {
   ~real_clients() override;
 
   void start();
-  /// No new operations; `at_rest` once all have ended.
+  /// Starts no new operations. `at_rest` turns true once all have ended.
   void stop();
-  /// Last reads; `at_rest` again once they have succeeded.
+  /// Starts the final reads. `at_rest` turns true again once they have succeeded.
   void check_outcome();
-  /// Users' processes were asked to stop; `at_rest` again once they have.
+  /// Call this when users' processes were asked to stop. `at_rest` turns true again once they have.
   void expect_last_stop();
   [[nodiscard]] bool at_rest();
   [[nodiscard]] std::string not_at_rest();
@@ -59,24 +59,24 @@ class real_clients final : public sim::client_computers {
   [[nodiscard]] tag_changes& tags() { return events_.tags(); }
   /// For the report: a fault has made a user's node "serving", "paused" or "down".
   void on_node(host_id host, std::string_view state);
-  /// Nothing is written down any more, and the sessions are gone. After that `book`, `found` and
-  /// `counts` may be read.
+  /// Stops recording, and destroys the sessions. After that `book`, `found` and `counts` may be
+  /// read.
   void end();
 
   [[nodiscard]] const sim::client_history& book() const { return book_; }
   [[nodiscard]] system_under_test& system() { return *system_; }
-  /// Until the end, and by what has judged the run since.
+  /// The violations found until `end`, and by the checks since.
   [[nodiscard]] std::vector<sim::violation> found() const {
     return is_users_ ? findings_.all() : found_;
   }
   [[nodiscard]] const sim::workload_counts& counts() const { return workload_->counts(); }
-  /// Lanes, and what clients were told of their sessions. Once.
+  /// Writes the lanes, and the session states that clients saw, into the record. Call it once.
   void write_down(sim::run_record& into);
-  /// The longest time in which this process did nothing, though it wanted to.
+  /// The longest time for which this process was stalled.
   [[nodiscard]] std::chrono::milliseconds longest_stall() const {
     return std::chrono::milliseconds{stall_ms_.load()};
   }
-  /// After a stall that long, clients may have believed in sessions that were over.
+  /// Whether no stall was so long that clients may have relied on sessions that were over.
   [[nodiscard]] bool clocks_trusted() const { return longest_stall() < stall_max; }
 
   [[nodiscard]] std::size_t clients() const override { return names_.size(); }
@@ -94,7 +94,8 @@ class real_clients final : public sim::client_computers {
     return "127.0.0.1";
   }
   [[nodiscard]] std::uint64_t shown_to_client(std::size_t client) const override;
-  /// Each session that changes and call that ends, as a line; before `start`.
+  /// Passes `reader` a line for each change of a session and each call that ends. Call it before
+  /// `start`.
   void read_trace(std::function<void(const std::string&)> reader) {
     world_.trace().read(std::move(reader));
   }
@@ -123,7 +124,7 @@ class real_clients final : public sim::client_computers {
   std::unique_ptr<sim::system_under_test> system_ = about_.begin(findings_);
   event_reader events_;
   sim::client_history book_;
-  std::vector<sim::violation> found_;  // before the end
+  std::vector<sim::violation> found_;  // the violations found before `end`
   std::unique_ptr<actors::runtime> runtime_;
   std::unique_ptr<sim::workload> workload_;
   std::atomic<bool> ending_{false};

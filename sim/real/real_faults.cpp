@@ -55,7 +55,7 @@ void real_faults::start_now(const fault& f) {
   begin_at_leader(f);
 }
 
-// Behind the other faults of this moment, so that all of them see the same leader.
+// Starts after the other faults of this moment, so that all of them see the same leader.
 void real_faults::begin_at_leader(const fault& f) {
   if (healed_) return;
   if (const auto found = leader()) {
@@ -90,7 +90,7 @@ void real_faults::begin(const fault& f) {
     case fault_kind::hunted_leader:
       ++fired_[f.kind];
       return;
-    case fault_kind::power_loss:  // only in a hunt for tags, where a kill stands in for it
+    case fault_kind::power_loss:  // only in a hunt for tags, where a kill replaces it
       return begin({fault_kind::killed, f.start, f.duration, 0, f.group, 0, false, f.aim});
     case fault_kind::killed:
     case fault_kind::process_killed:
@@ -143,7 +143,7 @@ void real_faults::partition(const fault& f) {
   network_.block(pairs);
   after(f.duration, [this, pairs, f] {
     if (healed_) return;
-    // Some networks forget their connections meanwhile; others deliver in the end.
+    // Some partitions reset their connections; the others deliver the data in the end.
     if (f.kind != fault_kind::clogged && f.detail % 4 >= 2) network_.reset(pairs);
     network_.unblock(pairs);
   });
@@ -164,7 +164,7 @@ void real_faults::harm_links(const fault& f) {
   }
   watch_links(f, {concerned_by(pairs), {}}, {f.kind, pairs, &path_effects::harmed});
   network_.harm(pairs, how);
-  // Of two that overlap the first to end ends both.
+  // If two such faults overlap, the first to end ends both.
   after(f.duration, [this, pairs] { network_.harm(pairs, {}); });
 }
 
@@ -195,7 +195,7 @@ void real_faults::end_members(const fault& f, int signal) {
   std::vector<host_id> ended;
   for (const host_id i : hosts_in(group_of(f))) {
     member& m = members_[i];
-    // One that stands still hears of no signal but this.
+    // A paused process reacts to no signal but SIGKILL.
     if (!m.exists || (m.paused && signal != SIGKILL)) continue;
     if (m.down && f.aim != fault_aim::hosts) continue;
     m.down_until = std::max(m.down_until, now_ + f.duration);

@@ -20,14 +20,14 @@
 
 namespace atomix::sim::real {
 
-/// Used by one thread, the one that started the cluster. Times are those of the run. The place of a
-/// process in the cluster is its host.
+/// Used by one thread, the one that started the cluster. Times are those of the run. A process's
+/// index in the cluster is its host number.
 class real_faults {
  public:
   struct hooks {
     /// Gets each fault that begins, and the hosts that it concerns; none: all.
     std::function<void(sim_time, const fault&, const told_fault&)> on_fault;
-    /// The process is "serving", "paused" or "down" from now on.
+    /// Is told when a process becomes "serving", "paused" or "down".
     std::function<void(sim_time, host_id, const char* state)> on_state;
     std::function<bool(host_id)> runs_program;
   };
@@ -41,19 +41,19 @@ class real_faults {
   /// Starts the process of a user's computer, unless it has been started before.
   void launch(host_id host);
   void play(const fault_plan& plan);
-  /// Does what is due, and says when something will be next.
+  /// Carries out what is due, and returns when the next action is.
   std::optional<sim_time> run(sim_time now);
   void on_tag(const tag_change& change);
-  /// The calm: all processes run and reach each other. One that is still stopping starts later.
+  /// Ends all faults, so that all processes run and reach each other. A process that is still
+  /// stopping starts later.
   void heal();
   /// The name of a process that is down; empty if there is none.
   [[nodiscard]] std::string one_down() const;
-  /// Processes that ended though nobody told them to, each with its exit code, or could not be
-  /// started.
+  /// Returns the processes that ended unasked, each with its exit code, or could not be started.
   [[nodiscard]] std::vector<trouble> troubles();
   /// In a user's run, a fault of the network counts at its end, if it has hit any traffic.
   [[nodiscard]] const std::map<fault_kind, std::uint64_t>& fired() const { return fired_; }
-  /// Why the run says little: a step has hit nobody. Empty if there is none.
+  /// Explains that the run is inconclusive because a step had no target. Empty if all had one.
   [[nodiscard]] std::string missed_step() const;
 
  private:
@@ -99,7 +99,7 @@ class real_faults {
   node_injector injector_;
   sim_time now_ = 0;
   bool healed_ = false;
-  std::map<std::uint64_t, link_fault> link_faults_;  // that last, by number
+  std::map<std::uint64_t, link_fault> link_faults_;  // the active ones, by number
   std::uint64_t link_fault_count_ = 0;
   std::map<fault_kind, std::uint64_t> fired_;
   std::vector<trouble> troubles_;

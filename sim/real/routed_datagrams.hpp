@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Leads the datagrams of one computer through the relay. Programs see the names and ports of
-/// each other, not those of the relay.
+/// \file Routes the datagrams of one computer through the relay. Programs see the names and ports
+/// of each other, not those of the relay.
 #pragma once
 
 #include "sim/real/run_addresses.hpp"

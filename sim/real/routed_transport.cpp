@@ -24,7 +24,8 @@ class routed_transport final : public net::transport, private net::connection_ha
     net::address shown{local.host, bound->port};
     listeners_.emplace(shown, *bound);
     if (routes_.is_node() || !is_wildcard(local)) return shown;
-    // All addresses include the shared loopback. The first computer to ask gets the port there.
+    // A wildcard address includes the shared loopback. The first computer to ask gets the port
+    // there.
     if (const auto shared = tcp_.listen({"127.0.0.1", shown.port}, handler); shared.ok())
       listeners_.emplace(shown, *shared);
     return shown;
@@ -64,7 +65,7 @@ class routed_transport final : public net::transport, private net::connection_ha
     net::connection_handler* handler;
     std::string remote;
     std::string route;       // empty: there is no such computer, and the proxy refuses it
-    std::string early = {};  // sent before it was open
+    std::string early = {};  // bytes that were sent before the connection opened
     bool is_open = false;
   };
 
@@ -100,7 +101,8 @@ class routed_transport final : public net::transport, private net::connection_ha
   net::transport& tcp_;
   computer_routes routes_;
   std::function<void()> before_frames_;
-  std::multimap<net::address, net::address> listeners_;  // as shown, and as bound
+  // From the address that programs see to the real one.
+  std::multimap<net::address, net::address> listeners_;
   std::map<net::connection_id, dialled> dialled_;
 };
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Leads the connections of one computer through the proxy. A connection begins with a frame
+/// \file Routes the connections of one computer through the proxy. A connection begins with a frame
 /// that names its two ends. The proxy answers with a frame when it has reached the other end, so a
 /// dial fails if nothing listens there or the path is cut.
 #pragma once
@@ -18,7 +18,7 @@ struct connection_route {
   host_id from = 0;
   host_port to;
 };
-/// None: `first` names no two of these hosts.
+/// Parses the first frame. Returns nothing unless it names two of these hosts.
 [[nodiscard]] std::optional<connection_route> route_in(
     const net::frame& first, const host_counts& hosts);
 

@@ -30,12 +30,12 @@ class run_addresses {
   [[nodiscard]] const host_counts& hosts() const { return hosts_; }
   /// Where the proxy takes connections to any computer.
   [[nodiscard]] net::address door() const { return {"127.0.0.1", door_}; }
-  /// Where it takes datagrams.
+  /// Where the proxy takes datagrams.
   [[nodiscard]] net::address relay() const;
 
-  /// What sockets use.
+  /// Returns the numeric address that sockets use.
   [[nodiscard]] net::address number_of(host_port at) const;
-  /// What programs see.
+  /// Returns the named address that programs see.
   [[nodiscard]] net::address name_of(host_port at) const;
   [[nodiscard]] std::optional<host_id> host_numbered(const std::string& number) const;
   [[nodiscard]] std::optional<host_id> host_named(const std::string& name) const;
@@ -64,7 +64,7 @@ class computer_routes {
 
   /// Errors: invalid_argument – a node asks for an address that is not its own.
   [[nodiscard]] absl::StatusOr<net::address> to_bind(const net::address& local) const;
-  /// None: it is no computer of the run.
+  /// Returns nothing if `remote` is not a computer of the run.
   [[nodiscard]] std::optional<host_port> route_to(const net::address& remote) const;
 
  private:

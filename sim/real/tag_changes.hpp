@@ -28,7 +28,7 @@ class tag_changes {
     added_.notify_one();
   }
 
-  /// Waits for the first one, for at most `patience`.
+  /// Takes all waiting changes. If there is none, it waits for at most `patience`.
   [[nodiscard]] std::vector<tag_change> take(std::chrono::nanoseconds patience) {
     std::unique_lock lock{mutex_};
     added_.wait_for(lock, patience, [this] { return !waiting_.empty(); });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file A run with real processes as reports show it: calls, faults, who was down or stood still.
-/// What went on inside the servers nobody has seen.
+/// \file A run with real processes as reports show it: calls, faults, and which processes were down
+/// or paused. It knows nothing of what went on inside the servers.
 #pragma once
 
 #include "sim/engine/time.hpp"
@@ -22,10 +22,10 @@ class torture_record {
       : states_(members, {0, "serving"}), are_clients_one_host_(are_clients_one_host) {}
 
   void fault(sim::sim_time at, const sim::fault& f, const told_fault& told);
-  /// From now on the member is "serving", "paused" or "down".
+  /// Records that the member is "serving", "paused" or "down" from now on.
   void member(sim::sim_time at, std::size_t which, const std::string& state);
 
-  /// Adds what it knows to a record that has its lanes.
+  /// Adds the faults and states to a record that already has its lanes.
   void fill(sim::run_record& out, sim::sim_time end);
 
  private:

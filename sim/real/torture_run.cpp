@@ -31,9 +31,9 @@ using torture_clock = real_clients::clock;
 
 constexpr milliseconds start_patience{30'000};
 constexpr milliseconds calm_patience{30'000};
-/// How late the end of something may be noticed.
+/// The polling interval: how late the end of something may be noticed.
 constexpr milliseconds glance{20};
-/// Users' nodes go on without faults for so long, so that their last calls show what was lost.
+/// Users' nodes go on without faults for this long, so that their last calls show what was lost.
 constexpr sim_duration last_calls_of_nodes = 3 * second;
 
 class one_run {
@@ -265,10 +265,10 @@ class one_run {
     }
   }
 
-  // What is certainly committed when all have the same.
+  // Waits until all members are in sync, and returns their commit index.
   std::optional<std::uint64_t> settle() {
     if (options_.members == 0) return std::nullopt;
-    // After a finding, users' processes go on writing.
+    // After a violation, users' processes keep writing, so the members would never be in sync.
     if (options_.about != nullptr && !clients_->found().empty()) return std::nullopt;
     if (!report_.violations.empty() || !report_.doubts.empty()) return std::nullopt;
     const auto leader = cluster_->wait_until_in_sync(calm_patience);

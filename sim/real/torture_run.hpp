@@ -24,8 +24,9 @@ namespace atomix::sim::real {
 
 struct torture_options {
   std::uint64_t seed = 1;
-  std::chrono::milliseconds time{20'000};  ///< with faults and calls; a calm end follows
-  std::size_t members = 3;                 ///< 0, like `clients`: a user's run without a cluster
+  /// The time with faults and calls; a fault-free period follows.
+  std::chrono::milliseconds time{20'000};
+  std::size_t members = 3;  ///< 0, with `clients` also 0: a user's run without a cluster
   std::size_t clients = 4;
   std::set<sim::fault_kind> faults;
   std::string directory;  ///< for data, logs, histories; empty: a temporary one
@@ -33,10 +34,11 @@ struct torture_options {
   std::shared_ptr<launch::process_launcher> launcher;
   std::shared_ptr<const system_description> about;  ///< null: the catalog
   std::shared_ptr<const fitted_plan> plan;          ///< null: faults are drawn from `faults`
-  std::shared_ptr<const fitted_plan> steps;         ///< of a user's test, beside the other faults
-  std::string name = "atomix-torture";              ///< of its reports
-  std::string command;                              ///< repeats the run
-  std::function<void(const std::string&)> trace;    ///< called from several threads, one at a time
+  /// The steps of a user's test, in addition to the other faults.
+  std::shared_ptr<const fitted_plan> steps;
+  std::string name = "atomix-torture";            ///< of its reports
+  std::string command;                            ///< repeats the run
+  std::function<void(const std::string&)> trace;  ///< called from several threads, one at a time
   std::function<bool()> interrupted;
 
   /// In a user's run each client is a host. Otherwise all clients together are one.
@@ -62,9 +64,9 @@ struct torture_report {
   std::map<sim::fault_kind, std::uint64_t> fired;
   network_counts network;
   sim::checked_calls checked;
-  std::uint64_t log_entries = 0;  ///< that explain the answers
+  std::uint64_t log_entries = 0;  ///< the number of entries that explain the answers
   std::chrono::milliseconds longest_stall{0};
-  sim::sim_duration longest_silence = 0;  ///< in which no call was acknowledged
+  sim::sim_duration longest_silence = 0;  ///< the longest time in which no call succeeded
   sim::sim_time silent_from = 0;
   std::string kept_in;  ///< where logs and data are, if something was found
   std::string page;     ///< to open in a browser, if something was found or it was asked for
@@ -75,7 +77,8 @@ struct torture_report {
   }
 };
 
-/// Starts processes; the calling thread must stay until it returns, for they end with it.
+/// Runs one test on real processes. They end with the calling thread, so that must live until this
+/// returns.
 [[nodiscard]] torture_report torture(const torture_options& options);
 
 }  // namespace atomix::sim::real

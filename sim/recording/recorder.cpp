@@ -55,7 +55,7 @@ void recorder::ended(std::size_t lane) {
   states_[lane].tags.clear();
   states_[lane].is_down = true;
   states_[lane].is_paused = false;
-  states_[lane].role = "follower";  // what it will be when it comes back
+  states_[lane].role = "follower";  // its role after the restart
   show_role(lane);
 }
 
@@ -138,7 +138,7 @@ void recorder::clock_point_of(std::size_t lane) {
 }
 
 void recorder::line(trace_kind kind, process_id who, std::string text) {
-  // Arrows say more about what arrived.
+  // Frames are recorded as arrows, which say more.
   if (kind == trace_kind::frames || is_over()) return;
   const auto at = who.is_none() ? by_name_.end() : by_name_.find(world_.name_of(who));
   const std::size_t lane = at == by_name_.end() ? ~std::size_t{0} : at->second;
@@ -167,7 +167,7 @@ void recorder::fill(run_record& record) {
   record.faults = std::move(faults_);
   record.clocks = std::move(clocks_);
   record.calm_from = healed_at_;
-  // What is still on its way is not lost.
+  // A message that is still on its way does not count as lost.
   for (message_arrow& m : record.messages) {
     if (m.fate == message_fate::unread && m.arrived >= world_.now()) m.fate = message_fate::arrived;
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Writes a run down for its report, as the parts of the run tell it. Listens only: draws no
-/// noise and puts nothing on the calendar, so a run goes the same way whether it is written down or
-/// not. Without one nothing is spent but a comparison at each place that would tell.
+/// \file Records a run for its report. It only listens: it draws no random numbers and schedules no
+/// events, so a run is the same with or without it. Without a recorder, each place that would
+/// report costs one comparison.
 #pragma once
 
 #include "sim/engine/local_clock.hpp"
@@ -21,12 +21,13 @@
 
 namespace atomix::sim {
 
-/// How many of what there is most of are kept: the newest, as a run ends soon after a violation.
+/// How many of the most frequent items are kept. The newest are kept, because a run ends soon after
+/// a violation.
 struct recorder_limits {
   std::size_t messages = 60'000;
   std::size_t disk = 40'000;
   std::size_t lines = 60'000;
-  std::size_t entries = 20'000;  ///< places of the log
+  std::size_t entries = 20'000;  ///< indices of the log
   std::size_t roles = 20'000;
   /// Later messages, lines and disk operations are not kept.
   sim_time until = ~sim_time{0};
@@ -41,7 +42,7 @@ class recorder {
   /// Adds the lane of a user's node, which is down until it has `started`.
   void add_node(const std::string& name);
 
-  /// From now on the core is this; a process that is down or paused keeps it for later.
+  /// Records the core's role from now on. A process that is down or paused keeps it for later.
   void role(std::size_t lane, std::string_view role, std::uint64_t term);
   /// The node has these tags from now on, separated by commas. They end with it.
   void tagged(std::size_t lane, const std::string& tags);
@@ -49,7 +50,8 @@ class recorder {
   void started(std::size_t lane);
   void paused(std::size_t lane, bool is_paused);
 
-  /// `bytes` left; what comes of them is told by `met`, or nobody was there to read them.
+  /// Records that `bytes` were sent, and returns the message's number. `met` records its fate;
+  /// without that it counts as unread.
   [[nodiscard]] std::uint64_t sent(
       std::size_t from, std::size_t to, sim_time arrives, std::string_view bytes);
   /// As `sent`, for bytes without frames.
@@ -57,28 +59,29 @@ class recorder {
       std::size_t from, std::size_t to, sim_time arrives, std::string_view bytes);
   void met(std::uint64_t message, message_fate fate);
 
-  /// By the computer called `name`; sets the lane.
+  /// Records disk work of the computer called `name`, and sets the mark's lane.
   void disk_worked(const std::string& name, disk_mark mark);
-  /// Begins now. Returns its number, for who knows its end only later.
+  /// Records a fault that begins now. Returns its number, for callers that learn its end only
+  /// later.
   std::size_t fault(fault_band band);
-  /// Faults that were to last longer end now.
+  /// Ends now all recorded faults that were to last longer.
   void healed();
-  /// The lane's clock is this from now on; `fresh`: the computer was switched on.
+  /// Records the lane's clock from now on. `fresh` says that the computer was switched on.
   void clock(std::size_t lane, const local_clock& now, bool fresh);
 
   void line(trace_kind kind, process_id who, std::string text);
   [[nodiscard]] recorder_log& log() { return log_; }
 
-  /// Operations of users' types have these words from now on.
+  /// Sets how operations of users' types are described.
   void speak_also(const more_words& more) {
     more_ = more;
     log_.speak_also(more);
   }
 
-  /// Messages of users' programs have these words from now on.
+  /// Sets how messages of users' programs are described.
   void describe_messages(message_describer words) { user_words_ = std::move(words); }
 
-  /// Everything so far, and what was left out. May be called once.
+  /// Writes everything into `record`, with a note of what was left out. May be called once.
   void fill(run_record& record);
 
  private:

@@ -10,7 +10,7 @@
 namespace atomix::sim {
 namespace {
 
-/// The first time counts.
+/// Records `at` for `lane`, unless it has a time already.
 void note_time(std::vector<std::optional<sim_time>>& times, std::size_t lane, sim_time at) {
   if (times.size() <= lane) times.resize(lane + 1);
   if (!times[lane]) times[lane] = at;
@@ -33,7 +33,7 @@ std::size_t recorder_log::number_of(slot& s, const raft::entry& e) const {
   return s.versions.size() - 1;
 }
 
-/// From now on the lane has this version there, or nothing.
+/// Records that from `at` on the lane holds `version` in this slot. The version may be `nothing`.
 void recorder_log::hold(slot& s, std::size_t lane, std::size_t version, sim_time at) {
   if (s.held.size() <= lane) s.held.resize(lane + 1, nothing);
   const std::size_t before = std::exchange(s.held[lane], version);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The replicated log as all replicas together had it: every entry that any of them ever
-/// saved, who holds what, and who knew of what when that it was committed. Part of `recorder`.
+/// saved, which replica holds which, and when each learned that it was committed. Part of
+/// `recorder`.
 #pragma once
 
 #include "sim/report/record.hpp"
@@ -19,7 +20,7 @@
 
 namespace atomix::sim {
 
-/// The last so many of what was added. Numbers count from 0 and stay.
+/// Keeps only the newest items. Their numbers count from 0, and never change.
 template <class T>
 class newest {
  public:
@@ -33,7 +34,7 @@ class newest {
     items_.push_back(std::move(item));
     return dropped_ + items_.size() - 1;
   }
-  /// Null if it is gone.
+  /// Returns the item, or null if it was dropped.
   [[nodiscard]] T* find(std::uint64_t number) {
     const bool known = number >= dropped_ && number - dropped_ < items_.size();
     return known ? &items_[static_cast<std::size_t>(number - dropped_)] : nullptr;
@@ -52,10 +53,11 @@ class recorder_log {
  public:
   explicit recorder_log(std::size_t most) : slots_(most) {}
 
-  /// The replica saved these, contiguous; whatever it held from there on is gone.
+  /// Records that the replica saved these contiguous entries, which replace all that it held from
+  /// there on.
   void saved(std::size_t lane, const std::vector<raft::entry>& entries, sim_time at);
   void committed(std::size_t lane, const raft::entry& e, sim_time at);
-  /// Operations of users' types have these words.
+  /// Sets how operations of users' types are described.
   void speak_also(more_words more) { more_ = std::move(more); }
   void fill(run_record& record);
   [[nodiscard]] std::uint64_t dropped() const { return slots_.dropped(); }
@@ -64,7 +66,7 @@ class recorder_log {
   static constexpr std::size_t nothing = ~std::size_t{0};
   struct version {
     term_t term;
-    std::uint32_t check = 0;  // of its content
+    std::uint32_t check = 0;  // a checksum of its content
     std::string text;
     // By lane.
     std::vector<std::optional<sim_time>> saved;

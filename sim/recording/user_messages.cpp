@@ -16,7 +16,7 @@ namespace {
 constexpr std::size_t message_text_max = 200;  // bytes
 constexpr std::size_t message_hex_max = 24;
 
-/// The beginning of `text`, cut between two characters.
+/// Returns the beginning of `text`, cut between two characters.
 std::string_view head_of_message(std::string_view text) {
   std::size_t size = 0;
   while (size < std::min(text.size(), message_text_max))

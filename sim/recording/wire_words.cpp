@@ -16,9 +16,10 @@
 namespace atomix::sim {
 namespace {
 
-constexpr std::size_t listed_parts_max = 8;  // of one write; more are counted
+// Parts listed for one write; further ones are only counted.
+constexpr std::size_t listed_parts_max = 8;
 
-/// Joins what there is, up to a limit.
+/// Joins up to `listed_parts_max` texts with commas, and counts the rest.
 class part_list {
  public:
   void add(const std::string& text) {

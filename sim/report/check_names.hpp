@@ -6,7 +6,7 @@
 
 namespace atomix::sim {
 
-/// The name that programs and files know a check by: the one it had first.
+/// Returns a check's original name, by which programs and files know it.
 std::string_view first_name_of(std::string_view check);
 
 }  // namespace atomix::sim

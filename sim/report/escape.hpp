@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file How text of a run, which may hold anything, is written into other languages.
+/// \file Escapes the text of a run, which may hold any bytes, for JSON, EDN, HTML and the shell.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +8,7 @@
 
 namespace atomix::sim {
 
-/// A JSON string with its quotes. Safe inside <script>: has no `<`, `>` or `&`. What is no UTF-8 is
+/// A JSON string with its quotes. Safe inside <script>: has no `<`, `>` or `&`. Invalid UTF-8 is
 /// replaced by U+FFFD.
 [[nodiscard]] std::string json_string(std::string_view text);
 
@@ -27,13 +27,13 @@ namespace atomix::sim {
 /// Text of an HTML element or of an attribute in double quotes.
 [[nodiscard]] std::string html_text(std::string_view text);
 
-/// On one line: line ends and other control characters become spaces.
+/// Returns `text` on one line: line ends and other control characters become spaces.
 [[nodiscard]] std::string one_line(std::string_view text);
 
-/// 16 digits.
+/// Formats the number as 16 hexadecimal digits.
 [[nodiscard]] std::string hexadecimal(std::uint64_t number);
 
-/// One word of a POSIX shell.
+/// Quotes `word` as one word for a POSIX shell.
 [[nodiscard]] std::string shell_word(const std::string& word);
 
 }  // namespace atomix::sim

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What clients saw, in Jepsen's words (EDN): for its checkers, and for ours.
+/// \file What clients saw, in Jepsen's format (EDN): for its checkers, and for ours.
 #pragma once
 
 #include "sim/report/record.hpp"
@@ -10,17 +10,17 @@
 
 namespace atomix::sim {
 
-/// One map a line, by time, `:index` counts lines:
+/// Writes one map per line, sorted by time. `:index` counts the lines:
 ///
 ///     {:process 3, :type :invoke, :f :acquire, :value nil, :time 12000, :index 0, :key "lock",
 ///      :model :lock}
 ///
 /// Completions are `:ok`, `:fail` or `:info`; a call that never returned has none. Their value is
-/// what was answered, or else what was asked, with an `:error` where there was one. `:key` tells
-/// the object, `:model` what checks it (`atomix check`); `:log-index` is the place in the log.
-/// `:init` is what the object holds at first, where that is not what its model begins with.
+/// the result, or else the argument, with an `:error` where there was one. `:key` names the object,
+/// `:model` what checks it (`atomix check`); `:log-index` is the place in the log. `:init` is what
+/// the object holds at first, where that is not what its model begins with.
 /// Faults are operations of the process `:nemesis`. At one moment, completions of earlier calls
-/// come first unless the record knows better.
+/// come first unless the record gives their order.
 void write_history(const run_record& record, text_sink& out);
 
 /// A line about a call in such a history.
@@ -30,10 +30,11 @@ struct history_line {
   bool completion = false;
 };
 
-/// Those of all calls, in the order in which the history has them.
+/// Returns the lines of all calls, in the order of the history.
 [[nodiscard]] std::vector<history_line> history_lines(const std::vector<call_bar>& calls);
 
-/// `{:valid? false, :seed 42, ..., :checks {:election-safety {:valid? false, ...}}}`.
+/// Writes the verdict: `{:valid? false, :seed 42, ..., :checks {:election-safety {:valid? false,
+/// ...}}}`.
 void write_results(const run_record& record, text_sink& out);
 
 }  // namespace atomix::sim

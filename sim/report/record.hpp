@@ -63,8 +63,8 @@ struct fault_band {
   std::string kind;
   sim_time from = 0;
   sim_time to = 0;
-  std::vector<std::size_t> lanes;  ///< that it concerns; empty: all
-  std::string label;               ///< goes on after their names: "receives nothing"
+  std::vector<std::size_t> lanes;  ///< the lanes that it concerns; empty: all
+  std::string label;               ///< follows their names, as in "receives nothing"
 };
 
 /// How far a lane's clock is from virtual time, from this moment to its next point.
@@ -83,12 +83,14 @@ struct call_bar {
   std::string caller;       ///< the name of its lane
   bool has_result = false;  ///< false: the answer says only that the call took effect
   std::string error = {};   ///< what the caller was told if not ok
-  std::optional<checker::value> initial = {};  ///< of the object, if not that of its model
-  std::optional<std::uint64_t> order = {};     ///< place in the linearization of its object
-  bool impossible = false;                     ///< no order of calls explains this one
-  std::string why = {};                        ///< one sentence about that
-  std::optional<std::size_t> proof = {};       ///< if impossible: the call that it contradicts
-  bool implied = false;  ///< nobody called: what the end of a session does. In the history only
+  /// The object's initial value, if it is not the model's default.
+  std::optional<checker::value> initial = {};
+  std::optional<std::uint64_t> order = {};  ///< place in the linearization of its object
+  bool impossible = false;                  ///< no order of calls explains this one
+  std::string why = {};                     ///< one sentence that says why it is impossible
+  std::optional<std::size_t> proof = {};    ///< if impossible: the call that it contradicts
+  /// Not a real call, but the effect of a session's end; only in the history.
+  bool implied = false;
 
   [[nodiscard]] const std::string& object() const { return *op.key->as<std::string>(); }
   [[nodiscard]] bool is_ok() const { return op.known == checker::certainty::ok; }
@@ -118,10 +120,10 @@ struct log_entry {
   std::uint64_t index = 0;
   std::uint64_t term = 0;
   std::string text;
-  // By lane; may be short.
-  std::vector<std::optional<sim_time>> saved;      ///< since when it holds this
-  std::vector<std::optional<sim_time>> replaced;   ///< since when no more
-  std::vector<std::optional<sim_time>> committed;  ///< since when it knows that it is
+  // These three are indexed by lane, and may be shorter than the list of lanes.
+  std::vector<std::optional<sim_time>> saved;      ///< when each lane saved this entry
+  std::vector<std::optional<sim_time>> replaced;   ///< when it was replaced there
+  std::vector<std::optional<sim_time>> committed;  ///< when each lane learned that it is committed
 };
 
 struct reported_violation {
@@ -145,19 +147,20 @@ struct run_record {
   std::vector<message_arrow> messages;
   std::vector<disk_mark> disk;
   std::vector<fault_band> faults;
-  std::optional<sim_time> calm_from;  ///< when all faults ended but those that last for good
+  std::optional<sim_time> calm_from;  ///< when all faults ended, except permanent ones
   std::vector<clock_point> clocks;
   std::vector<call_bar> calls;
   std::vector<log_line> log;
   std::vector<log_entry> entries;
-  std::string plan;                               ///< text
+  std::string plan;                               ///< the fault plan as text
   std::map<std::string, std::string> statistics;  ///< name to value, both as they are shown
   std::string planted;                            ///< the bug that was planted, in a sentence
   std::string repro;                              ///< JSON, may be empty
   std::string repro_size;                         ///< "3 replicas, 1 client, 2 faults"
   std::string repro_report;           ///< relative path of the report of the repro, if any
   std::vector<std::string> left_out;  ///< what was too much to keep: "the first 90 messages"
-  /// Calls that begin before this moment, or after the next one, are in the history only.
+  /// Calls that begin before `calls_shown_from` or after `calls_shown_until` appear only in the
+  /// history.
   sim_time calls_shown_from = 0;
   sim_time calls_shown_until = ~sim_time{0};
 };

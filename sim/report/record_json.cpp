@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The other side is page/record.js: change a row in both places.
+// page/record.js reads these rows, so change both files together.
 #include "sim/report/escape.hpp"
 #include "sim/report/timeline.hpp"
 
@@ -35,7 +35,7 @@ class text_table {
   std::deque<std::string_view> texts_;                    // the keys of `numbers_`
 };
 
-/// `"name":[[...],[...]]`, a row for each item.
+/// Writes `"name":[[...],[...]]`, with a row for each item.
 template <class Items, class Row>
 void write_rows(text_sink& out, std::string_view name, const Items& items, Row row) {
   out.write("\"");
@@ -59,7 +59,7 @@ std::string row_of(const std::string& first, const Parts&... rest) {
 }
 
 void write_head(const run_record& r, text_sink& out) {
-  // 64-bit numbers as text: JavaScript's numbers end at 2^53.
+  // 64-bit numbers are written as strings, because JavaScript's numbers are exact only up to 2^53.
   out.write("\"seed\":\"" + show(r.seed) + "\",\"hash\":\"" + hexadecimal(r.trace_hash) + "\",\n");
   out.write("\"title\":" + json_string(r.title) + ",\n\"command\":" + json_string(r.command));
   out.write(",\n\"build\":" + json_string(r.build) + ",\n\"plan\":" + json_string(r.plan));
@@ -112,14 +112,15 @@ void write_world(const run_record& r, text_table& texts, text_sink& out) {
   });
 }
 
-// A read of a large set would fill the page; the history has all of it.
+// Returns the text of `v`, shortened. A read of a large set would fill the page, and the history
+// has all of it.
 std::string shown_value(const checker::value& v) {
   constexpr std::size_t bytes_max = 1'000;
   const std::string text = checker::to_text(v);
   return text.size() <= bytes_max ? text : text.substr(0, bytes_max) + "...";
 }
 
-/// The position in `OUTCOMES` of page/words.js.
+/// Returns the position in `OUTCOMES` of page/words.js.
 std::uint64_t outcome_number(const call_bar& c) {
   return c.is_open() ? 3 : static_cast<std::uint64_t>(c.op.known);
 }
@@ -141,7 +142,7 @@ std::string call_row(const call_bar& c, std::size_t lane, text_table& texts) {
       texts.number(c.error));
 }
 
-/// Positions in the record, of those that are in the page.
+/// Returns the positions in the record of the calls that the page shows.
 std::vector<std::size_t> shown_calls(const run_record& record) {
   std::vector<std::size_t> shown;
   for (std::size_t i = 0; i < record.calls.size(); ++i) {

@@ -30,7 +30,7 @@ absl::Status check_part(const std::string& what, const std::string& part) {
       + "\": choose one without slashes that is not \"latest\".");
 }
 
-/// A link is replaced in one step: a reader finds the old one or the new one.
+/// Replaces the link atomically, so that a reader finds the old one or the new one.
 absl::Status point(const fs::path& link, const fs::path& target, const std::string& stamp) {
   std::error_code error;
   const fs::file_status old = fs::symlink_status(link, error);
@@ -86,7 +86,7 @@ absl::Status write_files(const run_record& record, const fs::path& folder) {
     status.Update(write_file(folder / "repro.json", text(record.repro)));
     return status;
   }
-  std::error_code error;  // of an earlier report at this place; none is no error
+  std::error_code error;  // ignored: there may be no earlier report to remove
   if (fs::remove(folder / "repro.json", error); error)
     status.Update(failure("remove", (folder / "repro.json").string(), error));
   return status;

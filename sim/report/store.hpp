@@ -9,8 +9,8 @@
 ///     DIR/NAME/STAMP/repro.json     the run cut down to what matters, if there is one
 ///     DIR/NAME/latest, DIR/latest   links to the newest
 ///
-/// A function of the record: the same run gives the same bytes. Not safe against two writers of
-/// one and the same STAMP.
+/// Where a report is written. The same run gives the same bytes. Two writers must not use the same
+/// STAMP.
 #pragma once
 
 #include "sim/report/record.hpp"
@@ -22,9 +22,9 @@
 namespace atomix::sim {
 
 struct report_place {
-  std::string directory;            ///< is made, with its parents
-  std::string name = "atomix-sim";  ///< one part of a path; of the kind of runs
-  std::string stamp = {};           ///< one part of a path; of the run; empty: "seed-SEED"
+  std::string directory;            ///< created with its parents
+  std::string name = "atomix-sim";  ///< one component of the path, for the kind of run
+  std::string stamp = {};           ///< one component of the path, for this run; empty: "seed-SEED"
   /// Where the report of `record` ends up.
   [[nodiscard]] std::string path_of(const run_record& record) const;
 };

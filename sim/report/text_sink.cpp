@@ -32,7 +32,7 @@ void file_sink::flush() {
   while (status_.ok() && !rest.empty()) {
     const ssize_t n = ::write(fd_, rest.data(), rest.size());
     if (n < 0 && errno == EINTR) continue;
-    // A regular file takes at least one byte or says why not.
+    // A write to a regular file takes at least one byte, or fails.
     if (n <= 0) {
       status_ = file_error("write to", path_, n < 0 ? errno : ENOSPC);
     } else {

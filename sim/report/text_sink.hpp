@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Where the text of a report goes: a file, or a string in tests. Errors wait until the end,
-/// so that writers read like what they write.
+/// \file Where the text of a report goes: a file, or a string in tests. Errors are reported only at
+/// the end, which keeps the writers simple.
 #pragma once
 
 #include <absl/status/status.h>
@@ -48,7 +48,8 @@ class file_sink final : public text_sink {
   int fd_ = -1;
 };
 
-/// What happened to which path, why, and what to do about it. `error` is one of errno's.
+/// Returns an error that says what failed on which path, why, and what to do. `error` is an errno
+/// value.
 [[nodiscard]] absl::Status file_error(std::string_view verb, const std::string& path, int error);
 
 }  // namespace atomix::sim

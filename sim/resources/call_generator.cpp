@@ -10,7 +10,7 @@
 namespace atomix::sim {
 namespace {
 
-/// One of them is empty: that is a text like any other, and not none.
+/// One value is empty, because an empty string must not be confused with an absent one.
 constexpr const char* common_values[] = {"", "a", "b"};
 
 }  // namespace
@@ -47,7 +47,7 @@ std::chrono::milliseconds call_generator::draw_time_to_live(prng& chance) const 
   if (!has_everything() || chance.chance(1, 2)) return {};
   const auto ms = static_cast<std::int64_t>(chance.between(1, 2'000));
   if (ms % 32 == 1) return std::chrono::milliseconds{-1};
-  // Some last for more milliseconds than 32 bits hold, some beyond the end of time.
+  // Some durations need more than 32 bits of milliseconds, and some are the largest possible.
   if (ms % 32 == 0) return std::chrono::milliseconds{std::numeric_limits<std::int64_t>::max()};
   return std::chrono::milliseconds{ms % 4 == 0 ? ms + (std::int64_t{1} << 32U) : ms};
 }

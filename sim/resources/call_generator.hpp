@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What a client does with one resource: calls at random through the public handle, with
-/// everything that the handle can do. The specification knows what the machine must answer; each
-/// call says what the handle must send and return (`calls_of.hpp`).
+/// \file Makes random calls to one resource through its public handle, and uses all that the handle
+/// can do. The specification knows what the machine must answer; each call says what the handle
+/// must send and return (`calls_of.hpp`).
 #pragma once
 
 #include "sim/engine/time.hpp"
@@ -40,21 +40,22 @@ class calling_client {
   calling_client& operator=(const calling_client&) = delete;
   virtual ~calling_client() = default;
 
-  /// Each call is told when it begins and when it ends. The client draws the next one when all have
+  /// Each call reports when it begins and when it ends. The client draws the next one when all have
   /// ended.
   virtual void call_began() = 0;
   virtual void call_ended(const absl::Status& how) = 0;
   virtual void after(sim_duration delay, std::function<void()> then) = 0;
   [[nodiscard]] virtual sim_time present_time() = 0;
-  /// Something was seen that must not be.
+  /// Reports a violation.
   virtual void report(const std::string& check, const std::string& sentence) = 0;
 
   [[nodiscard]] virtual bool is_connected() const = 0;
-  /// It closes its session: another one comes.
+  /// Whether the client is closing its session, after which it opens another one.
   [[nodiscard]] virtual bool is_leaving() const = 0;
-  /// It does, or the session has ended, or its deadline was seen to pass.
+  /// Whether the client is closing its session, the session has ended, or its deadline was seen to
+  /// pass.
   [[nodiscard]] virtual bool is_without_session() const = 0;
-  /// Its event loop handles nothing at the moment.
+  /// Whether the client's event loop is stalled.
   [[nodiscard]] virtual bool is_stalled() = 0;
 };
 
@@ -80,24 +81,24 @@ void wait_for_call(calling_client& by, const future<T>& call, const inspection<T
 }
 
 enum class repertoire : std::uint8_t {
-  modelled,    ///< calls that a model of the checker understands, on a resource that stays
-  everything,  ///< times to live too, on a resource that is deleted and taken for others
+  modelled,  ///< only calls that a model of the checker understands; the resource is never deleted
+  everything,  ///< also times to live; the resource is deleted, and its name used for other types
 };
 
 /// What the clients of one resource tell each other outside the cluster, to check what it says.
 using client_notes = std::set<std::string>;
 
-/// References outlive the generator.
+/// What a generator is given. The references must outlive it.
 struct generator_parts {
-  std::string resource;  ///< its name
-  std::string client;    ///< whose calls they are
+  std::string resource;  ///< the name of the resource
+  std::string client;    ///< the name of the calling client
   std::string host;      ///< where others reach that client
   repertoire calls = repertoire::everything;
-  exclusive_holders& holders;  ///< of all clients; for `modelled`
-  grant_beliefs& beliefs;      ///< of all clients
-  client_notes& notes;         ///< of all clients
+  exclusive_holders& holders;  ///< shared by all clients; for `modelled`
+  grant_beliefs& beliefs;      ///< shared by all clients
+  client_notes& notes;         ///< shared by all clients
   calling_client& by;
-  prng noise{0};  ///< for what happens between the planned calls
+  prng noise{0};  ///< randomness for what happens between the planned calls
   claim_sink claim = {};
 };
 
@@ -108,17 +109,17 @@ class call_generator {
   call_generator& operator=(const call_generator&) = delete;
   virtual ~call_generator() = default;
 
-  /// Takes a handle of a new session.
+  /// Creates a handle in a new session.
   virtual void bind(const std::shared_ptr<invoker>& session) = 0;
-  /// Drops it; calls under way still end.
+  /// Drops the handle. Calls in flight still end.
   virtual void unbind() = 0;
 
   /// Begins a call, or a few at once.
   virtual void call(prng& chance) = 0;
-  /// Begins to give back what it holds. False if there is nothing.
+  /// Begins to release what the client holds. Returns false if it holds nothing.
   virtual bool let_go() { return false; }
-  /// When all is over: ends with an error until all listeners, workers, caches and consumers are
-  /// registered again, and until `look` succeeds.
+  /// The final read of a run. It fails until all listeners, workers, caches and consumers are
+  /// registered again, and `look` succeeds.
   void read_outcome();
 
   // Calls that all handles have:
@@ -127,18 +128,19 @@ class call_generator {
   /// Replaces the handle by a copy that `with` makes, and at times `temporary`.
   virtual void change_default_level(prng& chance) = 0;
 
-  /// Empty if nobody can listen to a resource of this type.
+  /// Subscribes a listener. The result is empty if this type has no listeners.
   [[nodiscard]] virtual subscription listen(
       prng& /*chance*/, const std::shared_ptr<listener_check>& /*check*/) {
     return {};
   }
 
-  // For types that hold something by their session:
+  // These four are for types that hold something through their session.
   virtual void session_changed(session_state /*state*/) {}
-  /// The session expired, and the client opened the next one: the handle goes on in it.
+  /// Called when the session expired and the client opened the next one, in which the handle
+  /// continues.
   virtual void next_session() {}
   virtual void session_left() {}
-  /// The session is over, and all listeners were told.
+  /// Called when the session is over, and all listeners were told.
   virtual void session_over() {}
 
  protected:
@@ -148,9 +150,9 @@ class call_generator {
 
   [[nodiscard]] prng& noise() { return parts_.noise; }
 
-  /// A last read: ends with an error until everything is as it must be in the end.
+  /// A final read, which fails until the resource is in its expected final state.
   virtual void look() = 0;
-  // Both require that it is bound.
+  // These two require that a handle is bound.
   [[nodiscard]] virtual const handle& untyped() const = 0;
   [[nodiscard]] virtual const std::shared_ptr<call_monitor>& monitor() const = 0;
 
@@ -159,8 +161,8 @@ class call_generator {
     wait_for_call(by(), call, inspect);
   }
   [[nodiscard]] grant_beliefs& beliefs() const { return parts_.beliefs; }
-  /// This client has just got a grant: a `fenced_grant`, or the future of its loss. It is checked
-  /// while the result lives.
+  /// Registers a grant that this client has just got: a `fenced_grant`, or the future of its loss.
+  /// It is checked while the result lives.
   template <class Grant>
   [[nodiscard]] std::shared_ptr<belief> believe(const Grant& grant, grant_terms terms) const {
     const auto is_leaving = [&by = by()] {
@@ -182,15 +184,15 @@ class call_generator {
       by().call_ended(now.ok() && !is_final(*now) ? absl::UnavailableError(why_not) : now.status());
     });
   }
-  /// One of a few, so that conditions hold every now and then, or one that nobody wrote before: it
-  /// tells an old answer from a new one.
+  /// Draws one of a few texts, so that conditions sometimes hold, or a new text, which tells an old
+  /// answer from a new one.
   [[nodiscard]] std::string draw_text(prng& chance);
   [[nodiscard]] std::optional<std::string> draw_optional_text(prng& chance);
-  /// None for the repertoire `modelled`. A few are negative.
+  /// Draws a time to live; none for the repertoire `modelled`. A few are negative.
   [[nodiscard]] std::chrono::milliseconds draw_time_to_live(prng& chance) const;
-  /// Below `limit_ms`. A few are negative, except for the repertoire `modelled`.
+  /// Draws a timeout below `limit_ms`. A few are negative, except for the repertoire `modelled`.
   [[nodiscard]] std::chrono::milliseconds draw_patience(prng& chance, std::uint64_t limit_ms) const;
-  /// At times none: then the level of the handle counts.
+  /// Draws a consistency level. Sometimes it is none, so that the handle's level applies.
   [[nodiscard]] static freshness draw_level(prng& chance);
 
  private:

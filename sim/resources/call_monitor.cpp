@@ -48,7 +48,7 @@ void call_monitor::command(const resource_name& resource, std::string operation,
 void call_monitor::query(
     const resource_name& resource, std::string operation, consistency level, completion done) {
   ++calls_;
-  // Handles read by themselves at this level only.
+  // Only sequential reads are made by handles on their own, so only those are refused here.
   if (!captured_ && level == consistency::sequential && refuses()) return done(busy_client());
   if (captured_) done = capture({resource, level, operation}, std::move(done));
   if (!captured_ && on_answer_) done = show_answer(std::move(done));
@@ -144,7 +144,8 @@ void call_monitor::forget(listener_id listener) {
 
 void call_monitor::when_there_is_room(std::function<void(const absl::Status&)> then) {
   ++own_calls_;
-  // The history does not show refusals from here. While an `Unlisten` waits, events are expected.
+  // The history does not show this monitor's refusals. So expect events while an `Unlisten` waits
+  // for room.
   const auto expected = std::make_shared<listening>(observe([](index_t, const any_message&) {}));
   session_->when_there_is_room(
       [weak = weak_from_this(), expected, then = std::move(then)](const absl::Status& room) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Stands between the handles of one resource and their session. It shows the checks of
-/// public calls what a handle sent and received. It also plays a busy client.
+/// \file An invoker between the handles of one resource and their session. It shows the checks of
+/// public calls what a handle sent and received, and simulates a busy client.
 #pragma once
 
 #include "sim/resources/machine_messages.hpp"
@@ -65,7 +65,7 @@ class call_monitor final : public invoker, public std::enable_shared_from_this<c
   [[nodiscard]] std::optional<std::chrono::system_clock::time_point> time_of_day() const override {
     return time_of_day_;
   }
-  /// What the client's clock shows from now on. None: it has no such clock.
+  /// Sets the client's time of day. None: it has no such clock.
   void show_time_of_day(std::optional<std::chrono::system_clock::time_point> now) {
     time_of_day_ = now;
   }
@@ -78,10 +78,10 @@ class call_monitor final : public invoker, public std::enable_shared_from_this<c
 
   /// Observers and handles get an event in the order in which they began to listen.
   [[nodiscard]] listening observe(event_observer observer);
-  /// Gets each event before any handle does, for as long as it lives; maybe more than once.
+  /// While `observer` lives, it gets each event before any handle does, possibly more than once.
   void observe_first(std::weak_ptr<event_observer> observer);
 
-  /// `observer` gets each answer to a query that is no public call, before the handle does.
+  /// `observer` gets each answer to a query that is not a public call, before the handle does.
   void observe_answers(std::function<void(const outcome&)> observer) {
     on_answer_ = std::move(observer);
   }
@@ -98,11 +98,11 @@ class call_monitor final : public invoker, public std::enable_shared_from_this<c
   [[nodiscard]] absl::Status check_registrations() const;
   /// The number of calls so far.
   [[nodiscard]] std::uint64_t now() const { return calls_; }
-  /// The cluster has answered an `events_handled` that was sent after that moment.
+  /// Whether the cluster has answered an `events_handled` that was sent after that moment.
   [[nodiscard]] bool has_barrier_after(std::uint64_t moment) const { return barrier_ > moment; }
-  /// A command that a handle made by itself is under way, or waits for room.
+  /// Whether a command that a handle made by itself is in flight, or waits for room.
   [[nodiscard]] bool has_own_calls() const { return own_calls_ != 0; }
-  /// Of the last command that a handle made by itself.
+  /// The status of the last command that a handle made by itself.
   [[nodiscard]] const absl::Status& last_own_reply() const { return last_own_reply_; }
 
  private:

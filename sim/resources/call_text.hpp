@@ -14,9 +14,9 @@
 
 namespace atomix::sim {
 
-/// In quotes. Of long ones, only the beginning and a checksum.
+/// Returns the bytes in quotes. Long ones are shortened to their beginning and a checksum.
 [[nodiscard]] std::string text_of_bytes(std::string_view bytes);
-/// `ok`, or the code and whether the outcome is unknown.
+/// Returns `ok`, or the code and whether the outcome is unknown.
 [[nodiscard]] std::string text_of_status(const absl::Status& status);
 /// As `text_of_all` of its fields, without the numbers of handles and listeners.
 [[nodiscard]] std::string text_of_message(const google::protobuf::Message& message);
@@ -24,7 +24,7 @@ namespace atomix::sim {
 template <class T>
 [[nodiscard]] std::string as_text(const T& value);
 
-/// `(1 "a" nil)`; a single value has no parentheses.
+/// Formats values as `(1 "a" nil)`. A single value has no parentheses.
 template <class... Values>
 [[nodiscard]] std::string text_of_all(const Values&... values) {
   std::string text;

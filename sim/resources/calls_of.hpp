@@ -20,7 +20,8 @@ template <class Kind>
   return only.value_or(kind) == kind;
 }
 
-/// Generators draw all arguments before a call: the order of evaluation is the compiler's.
+/// Generators must draw all arguments before a call, because compilers differ in the order of
+/// evaluation.
 template <class Handle, class Machine>
 class calls_of : public call_generator {
  public:
@@ -82,7 +83,7 @@ class calls_of : public call_generator {
     return expect<Reply>({Operation::descriptor(), text_of_all(fields...), level_for(level)});
   }
 
-  /// Additions, removals, or all changes.
+  /// Draws which changes to listen to: additions, removals, or all.
   template <class Kind>
   [[nodiscard]] static std::optional<Kind> draw_kind(prng& chance) {
     const std::uint64_t kind = chance.below(3);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Values in the words of histories, which are EDN.
+/// \file Converts the values of resources to EDN, for histories.
 #pragma once
 
 #include "sim/checker/history/history.hpp"
@@ -10,7 +10,8 @@
 
 namespace atomix::sim {
 
-/// Decimal numbers as numbers, everything else as text: different bytes stay different.
+/// Converts decimal numbers to numbers, and everything else to text. Different bytes stay
+/// different.
 [[nodiscard]] checker::value edn_of_bytes(std::string_view bytes);
 
 /// The field `value` of a message, or nil.
@@ -19,12 +20,12 @@ template <class Message>
   return m.has_value() ? edn_of_bytes(m.value()) : checker::value{};
 }
 
-/// A refusal in the answer, not an error: a history tells it as a call without effect.
+/// Maps a yes or no in an answer to an outcome: a history records a no as a call without effect.
 [[nodiscard]] inline checker::certainty done_if(bool yes) {
   return yes ? checker::certainty::ok : checker::certainty::failed;
 }
 
-/// An answer, which is empty if it is malformed.
+/// Parses an answer. The result is empty if the bytes are malformed.
 template <class Message>
 [[nodiscard]] Message parsed(std::string_view bytes) {
   Message m;

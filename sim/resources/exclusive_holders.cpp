@@ -8,7 +8,7 @@
 namespace atomix::sim {
 
 void exclusive_holders::granted(const std::string& client, std::uint64_t token, bool is_connected) {
-  // Who stood still, or whose session a clock that jumped has ended, hears of a grant too late.
+  // A client may hear of a grant late if it was paused, or if a clock jump has ended its session.
   if (token == last_token_ || (token < last_token_ && reliable_(client))) {
     findings_.add(
         "fencing token",
@@ -56,7 +56,7 @@ void exclusive_grant::session_changed(session_state state) {
   give_up();
 }
 
-// Who leaves has given up what it held; that the session expires just then is no news.
+// A client that closes its session has given up its grant, so an expiry just then does not count.
 void exclusive_grant::told_lost(index_t token) {
   if (!of_.by.is_leaving()) told_lost_ = token;
 }

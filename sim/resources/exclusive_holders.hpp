@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Resources that one client at a time may hold: who was told that it does, and what a handle
-/// must tell of a loss. Plain bookkeeping in the order of virtual time.
+/// \file Resources that one client at a time may hold: which clients were told that they hold it,
+/// and which losses a handle must report. Plain bookkeeping in the order of virtual time.
 #pragma once
 
 #include "sim/engine/violations.hpp"
@@ -19,8 +19,8 @@
 
 namespace atomix::sim {
 
-/// One lock, or one leadership. A holder whose session is not connected does not trust in it; one
-/// whose session lives and is connected is alone.
+/// Checks one lock or leadership. A holder whose session is not connected does not rely on it; one
+/// whose session is alive and connected must be the only holder.
 class exclusive_holders {
  public:
   /// Whether a client that is connected must have a session that lives. If not, it may believe that
@@ -29,12 +29,12 @@ class exclusive_holders {
   exclusive_holders(findings& f, std::string name, trust reliable)
       : findings_(f), name_(std::move(name)), reliable_(std::move(reliable)) {}
 
-  /// `client` was told that it holds it now, by `token`. (The news may come before it knows that
-  /// its session is connected again.)
+  /// Records that `client` was granted the resource with `token`. That may happen before it knows
+  /// that its session is connected again.
   void granted(const std::string& client, std::uint64_t token, bool is_connected);
-  /// It gives it up (from the call on), or knows that it is lost.
+  /// Records that the client has begun to release the resource, or knows that it is lost.
   void given_up(const std::string& client) { holders_.erase(client); }
-  /// The state of the client's session changed while it may hold.
+  /// Records a change in the state of the session of a possible holder.
   void connected(const std::string& client, bool is_connected);
   [[nodiscard]] bool is_reliable(const std::string& client) const { return reliable_(client); }
 
@@ -52,29 +52,29 @@ class exclusive_holders {
   trust reliable_;
 };
 
-/// What one client holds by one handle, as that told it.
+/// What one client holds through one handle, according to that handle.
 class exclusive_grant {
  public:
   explicit exclusive_grant(const generator_parts& of) : of_(of) {}
 
   void granted(index_t token);
-  /// Released, left or forgotten.
+  /// Records that the grant was released, left or forgotten.
   void give_up();
   [[nodiscard]] const std::optional<index_t>& token() const { return held_; }
   void session_changed(session_state state);
-  /// By the handle.
+  /// Records that the handle has reported a loss.
   void told_lost(index_t token);
-  /// The session is over, and all listeners were told: a loss was told if, and only if, there was
-  /// one. `either`: it was giving it up, both are right.
+  /// Checks, once the session is over and all listeners have run, that a loss was reported exactly
+  /// if there was one. With `either`, a release was in flight, so both are right.
   void check_told(bool either = false);
-  /// What the cluster says of this session must be about a living one.
+  /// Whether the session is certainly alive, so that what the cluster says of it must be current.
   [[nodiscard]] bool is_sure() const;
 
  private:
   const generator_parts& of_;
   std::optional<index_t> held_;
-  std::optional<index_t> lost_;       // with the session
-  std::optional<index_t> told_lost_;  // by the handle
+  std::optional<index_t> lost_;       // the token that was lost with the session
+  std::optional<index_t> told_lost_;  // the token whose loss the handle has reported
 };
 
 }  // namespace atomix::sim

@@ -16,7 +16,7 @@ std::string text_of_operation(const expected_operation& what) {
       what.fields);
 }
 
-// Empty if `call` is what was expected.
+// Returns how `call` differs from what was expected; empty if it does not.
 std::string unexpected_operation(
     const call_monitor& at, const captured_call& call, const expected_operation& what) {
   if (call.resource.name != at.resource().name || call.resource.type != at.resource().type)
@@ -44,7 +44,7 @@ struct expected_call::state {
   std::shared_ptr<event_observer> observer = nullptr;
   std::string result_of_event = {};
 
-  /// Null before the reply, and if that is an error.
+  /// Returns the reply; null if there is none yet, or if it is an error.
   [[nodiscard]] const outcome* answer() const {
     return sent != nullptr && sent->reply && sent->reply->ok() ? &**sent->reply : nullptr;
   }

@@ -31,12 +31,13 @@ struct expected_operation {
 /// Results are given as text (`as_text`). An error of the reply must be the result as it is.
 class expected_call {
  public:
-  /// The result of the waiting call `request` if `event` ends it; else empty.
+  /// Returns the result of the waiting call `request` if `event` ends it; else an empty text.
   using ending = std::function<std::string(std::uint64_t request, const any_message& event)>;
 
   expected_call(calling_client& by, std::shared_ptr<call_monitor> monitor, expected_operation what);
 
-  /// Without this, the result is `ok`. An empty text: the call waits for an event.
+  /// Sets how the result follows from the reply; by default it is `ok`. An empty text means that
+  /// the call waits for an event.
   template <class Reply>
   expected_call& gives(std::function<std::string(const Reply&)> result) {
     return gives_text([result = std::move(result)](const std::string& reply) {
@@ -44,9 +45,9 @@ class expected_call {
     });
   }
   expected_call& or_ends_with(ending result);
-  /// The call succeeds only after an `events_handled` that follows the reply.
+  /// Expects that the call succeeds only after an `events_handled` that follows the reply.
   expected_call& after_events_are_handled();
-  /// The handle repeats the operation while too many calls are under way.
+  /// Expects that the handle repeats the operation while too many calls are under way.
   expected_call& with_retry();
   expected_call& invalid_if(bool is_invalid);
 
@@ -59,7 +60,7 @@ class expected_call {
     });
     return call;
   }
-  /// The same, and the client waits for the call.
+  /// Like `checked`, and the client waits for the call.
   template <class T>
   void from(const future<T>& call, const inspection<T>& inspect = {}) {
     wait_for_call(by_, checked(call), inspect);

@@ -68,7 +68,8 @@ std::vector<std::shared_ptr<belief>> grant_beliefs::accountable() {
   return all;
 }
 
-// The last of these grants was made after `newest` was asked for, while the others were held.
+// Checks that the held grants fit the total of `newest`. The last of them was made after `newest`
+// was asked for, while the others were held.
 void grant_beliefs::check_total(const belief& newest) {
   std::uint64_t sum = 0;
   bool has_newest = false;
@@ -113,7 +114,8 @@ void grant_beliefs::on_stall(
   }
 }
 
-// Only the notice counts: asking `is_held` first would make the loss known without the timer.
+// Waits for the notice of a loss. It does not call `is_held`, which would make the loss known
+// without the timer.
 void grant_beliefs::await_notice(
     const std::weak_ptr<belief>& of, process_id who, sim_time since, sim_duration wait) {
   world& w = findings_.where();

@@ -25,7 +25,7 @@ namespace atomix::sim {
 /// Orders the calls to one resource: see `grant_beliefs::now`.
 using call_moment = std::uint64_t;
 
-/// What a grant stands for.
+/// What a grant covers: its item, its amount, and the total that all grants share.
 struct grant_terms {
   call_moment asked = 0;        ///< before the call that led to it
   std::uint64_t amount = 1;     ///< permits
@@ -38,12 +38,12 @@ struct grant_terms {
 /// One grant of one client. It counts for as long as it lives.
 struct belief {
   std::string client;
-  std::string name;  ///< "token 17"
+  std::string name;  ///< for messages, such as "token 17"
   grant_terms terms;
   std::function<bool()> is_held;
   /// A client that closes its session is not told of losses.
   std::function<bool()> is_leaving;
-  bool was_told = false;  ///< of its loss
+  bool was_told = false;  ///< the client was told of its loss
   call_moment added = 0;
 };
 
@@ -52,31 +52,33 @@ class grant_beliefs {
   /// Gets the result of a call.
   using call_end = std::function<void(const absl::Status&)>;
 
-  /// Deadlines promise nothing unless `clocks_trusted`, to which it keeps a reference.
+  /// Deadlines are checked only while `clocks_trusted`, which must outlive this object.
   grant_beliefs(findings& f, std::string resource, const bool& clocks_trusted)
       : findings_(f), resource_(std::move(resource)), clocks_trusted_(clocks_trusted) {}
 
-  /// Larger at each call.
+  /// Returns a new moment, which is larger at each call.
   [[nodiscard]] call_moment now() { return ++moments_; }
 
-  /// A client has just got this grant. All that is believed of its item must fit into the total.
+  /// Registers a grant that a client has just got, and checks that all believed grants of its item
+  /// fit into the total.
   [[nodiscard]] std::shared_ptr<belief> add(belief granted);
-  /// The same, with `name`, `is_held` and `was_told` from the grant.
+  /// As above, with `name`, `is_held` and `was_told` taken from the grant.
   [[nodiscard]] std::shared_ptr<belief> add(belief granted, const fenced_grant& grant);
-  /// The same for a grant that is held until `lost` is ready.
+  /// As above, for a grant that is held until `lost` is ready.
   [[nodiscard]] std::shared_ptr<belief> add(belief granted, const future<void>& lost);
 
-  /// A linearizable read, sent at `asked`, has shown `reader` which items exist.
+  /// Checks the beliefs against a linearizable read, sent at `asked`, that has shown `reader` which
+  /// items exist.
   void check_items(
       const std::vector<std::string>& items, call_moment asked, const std::string& reader);
-  /// The event loop of `client`, in the process `who`, stalls now. If that outlasts the deadline of
-  /// a grant, the client must be told meanwhile.
+  /// Called when the event loop of `client`, in the process `who`, stalls now. If that outlasts the
+  /// deadline of a grant, the client must be told meanwhile.
   void on_stall(const std::string& client, process_id who, sim_duration session_timeout);
 
-  /// A call begins that takes grants from their holders, who hear of that only later: all of them,
-  /// or those that are `revoked_as` this.
+  /// Records the start of a call that revokes grants: all, or those that are `revoked_as` this.
+  /// Their holders hear of it only later.
   [[nodiscard]] call_end begin_revocation(std::string revoked_as = {});
-  /// A call begins that sets the number of permits, which is 1 at first.
+  /// Records the start of a call that sets the number of permits, which is 1 at first.
   [[nodiscard]] call_end begin_change_of_total(std::uint64_t total);
   [[nodiscard]] std::uint64_t largest_total_since(call_moment moment) const;
 
@@ -93,7 +95,7 @@ class grant_beliefs {
     call_moment replaced = never;  // 0: it had no effect
   };
 
-  /// Those that may have been revoked are left out.
+  /// Returns the beliefs, without those that may have been revoked.
   [[nodiscard]] std::vector<std::shared_ptr<belief>> accountable();
   void check_total(const belief& newest);
   void await_notice(

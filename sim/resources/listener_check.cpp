@@ -16,7 +16,7 @@ void listener_check::expect(const std::shared_ptr<call_monitor>& monitor, meanin
   });
 }
 
-// The listener of the handle comes right behind this observer.
+// The handle's listener is called right after this observer.
 void listener_check::expect_several(
     const std::shared_ptr<call_monitor>& monitor, meanings of_event) {
   monitor_ = monitor;

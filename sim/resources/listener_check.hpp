@@ -15,7 +15,8 @@
 
 namespace atomix::sim {
 
-/// Requires: owned by a shared pointer; `expect`, the subscription and `watch` follow each other.
+/// Requires: owned by a shared pointer; `expect`, the subscription and `watch` are called in this
+///           order.
 class listener_check : public std::enable_shared_from_this<listener_check> {
  public:
   /// What the listener must get for an event of the session, as text. Empty: nothing.
@@ -25,15 +26,15 @@ class listener_check : public std::enable_shared_from_this<listener_check> {
   listener_check(calling_client& by, bool reads) : by_(by), reads_(reads) {}
 
   void expect(const std::shared_ptr<call_monitor>& monitor, meaning of_event);
-  /// For events that stand for several.
+  /// Like `expect`, for events that each stand for several.
   void expect_several(const std::shared_ptr<call_monitor>& monitor, meanings of_event);
   void watch(const subscription& made);
   /// The client waits for `ready` of the subscription.
   void wait_until_ready() const;
-  /// The listener got an event. Returns whether it reads the resource now; such a read must include
-  /// the change.
+  /// Checks an event that the listener got. Returns whether it reads the resource now; such a read
+  /// must include the change.
   [[nodiscard]] bool hear(index_t at, const std::string& text, const absl::Status& status = {});
-  /// The subscription was cancelled.
+  /// Call this when the subscription was cancelled.
   void end();
 
  private:
@@ -53,8 +54,8 @@ class listener_check : public std::enable_shared_from_this<listener_check> {
   std::deque<std::string> due_;
   bool is_deletion_due_ = false;
   index_t last_;
-  bool has_gap_ = false;      // that `on_missed` has not reported yet
-  std::uint64_t delays_ = 0;  // of its registration, that `on_missed` has reported
+  bool has_gap_ = false;      // there is a gap that `on_missed` has not reported yet
+  std::uint64_t delays_ = 0;  // the delays of its registration that `on_missed` has reported
   bool has_ended_ = false;
 };
 

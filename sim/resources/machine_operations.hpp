@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What a specification need not say itself, because the messages of its machine tell it: how
-/// operations, answers and events are encoded, and their words.
+/// \file The parts of a specification that follow from its machine's messages: how operations,
+/// answers and events are encoded and named.
 #pragma once
 
 #include "sim/checker/models/machine_words.hpp"
@@ -32,7 +32,7 @@ class answer_finder final : public resources::commit_context, public resources::
   void schedule(resources::timer_key /*key*/, log_time /*at*/) override {}
   void cancel(resources::timer_key /*key*/) override {}
 
-  /// An empty one of that type; null if the answer is empty.
+  /// Returns an empty message of the answer's type; null if the answer is empty.
   [[nodiscard]] std::unique_ptr<google::protobuf::Message> take() { return std::move(found_); }
 
  private:
@@ -44,7 +44,7 @@ enum class checker_model : std::uint8_t {
   /// The machine itself. `CompareAndSet` is "compare-and-set", and its fields are as
   /// `sim/checker/models/machine_words.hpp` has them.
   machine,
-  /// A well-known one, such as `queue`: `Self::describe(said, message)` gives its words.
+  /// A well-known model, such as `queue`. `Self::describe(said, message)` translates the calls.
   well_known,
   /// Answers depend on what a history does not record.
   none,
@@ -139,7 +139,8 @@ class specification_of : public specification {
   template <class Message>
   static void describe_fields(described_call& said, const Message& message) {
     said.argument = checker::value_of(message);
-    // Listeners change nothing that a history shows; what ends by itself it does not show.
+    // No model gets calls of listeners, which change nothing that a history shows, or calls with a
+    // time limit, whose end it does not show.
     constexpr bool listens = requires { message.listener(); };
     if (model == checker_model::machine && !listens && !checker::has_time_limit(message))
       said.model = "machine:" + std::string(Machine::type_name);
@@ -194,7 +195,7 @@ class specification_with_listeners : public specification_of<Self, Machine, mode
     return {};
   }
 
-  /// Once to each session, however many listeners it has.
+  /// Sends the event once to each session, however many listeners it has.
   template <class Event>
   void tell_listeners(const Event& event) {
     for (const session_id session : listening_sessions())

@@ -11,7 +11,8 @@
 namespace atomix::sim {
 namespace {
 
-/// One specification of each type, only for its words; null for a type that is not of the catalog.
+/// Returns the specification that describes the calls of `type`; null if that is not in the
+/// catalog.
 const specification* words_of(std::string_view type) {
   using all = std::map<std::string, std::unique_ptr<const specification>, std::less<>>;
   static const all known = [] {
@@ -43,7 +44,7 @@ described_call describe_call(
   } else {
     said.f = is_query ? "query" : "command";
   }
-  // Some work on a part of the resource only.
+  // Some calls concern only a part of the resource, such as a key.
   said.object = said.object.empty() ? resource.name : resource.name + " " + said.object;
   return said;
 }

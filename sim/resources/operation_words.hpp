@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file Operations of resources and their answers as people and checkers of histories read them.
-/// Each type of the catalog says its own, see `specification.hpp`.
+/// Each built-in type describes its own: see `specification.hpp`.
 #pragma once
 
 #include "sim/checker/history/history.hpp"
@@ -40,7 +40,7 @@ struct described_event {
   std::optional<checker::value> result;  ///< none: only that the call took effect
 };
 
-/// Knows types of resource that are not of the catalog; none for all others.
+/// Describes calls to users' resource types. It returns nothing for all other types.
 using more_words = std::function<std::optional<described_call>(
     const resource_name& resource, bool is_query, std::string_view operation)>;
 
@@ -54,9 +54,10 @@ using more_words = std::function<std::optional<described_call>(
     bool is_query,
     std::string_view operation,
     std::string_view answer);
-/// `type` of the resource.
+/// Describes an event of a resource of this `type`.
 [[nodiscard]] described_event describe_event(std::string_view type, std::string_view event);
-/// `granted (request: 7 token: 23)`; empty if the type is not of the catalog, or has no such event.
+/// Describes an event, as in `granted (request: 7 token: 23)`; empty if the type is not of the
+/// catalog, or has no such event.
 [[nodiscard]] std::string event_words(std::string_view type, std::string_view event);
 
 }  // namespace atomix::sim

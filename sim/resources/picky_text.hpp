@@ -27,16 +27,18 @@ inline std::string fields_of(const picky_text& value) {
 
 inline constexpr const char* undecodable_text = "\"b\"";
 
-/// The result of a query that would be `plain` with strings. Both are as `as_text` has them.
+/// Returns the result of a query that would be `plain` with strings. Both are as `as_text` has
+/// them.
 [[nodiscard]] inline std::string after_decoding(const std::string& plain) {
   return absl::StrContains(plain, undecodable_text) ? as_text(absl::DataLossError("")) : plain;
 }
-/// The same for a command: it has taken effect.
+/// Like `after_decoding`, for a command, which has taken effect.
 [[nodiscard]] inline std::string after_decoding_reply(const std::string& plain) {
   if (!absl::StrContains(plain, undecodable_text)) return plain;
   return as_text(unknown_outcome(absl::DataLossError("")));
 }
-/// The same for an event, followed by its status: only the part that cannot be decoded is absent.
+/// Like `after_decoding`, for an event followed by its status. Only the part that cannot be decoded
+/// is absent.
 [[nodiscard]] inline std::string after_decoding_event(const std::string& plain) {
   if (plain.empty()) return plain;
   const bool fails = absl::StrContains(plain, undecodable_text);

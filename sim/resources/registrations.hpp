@@ -34,7 +34,7 @@ class registrations {
  public:
   void on_sent(const registration_step& command);
   void on_reply(const registration_step& command, const absl::Status& how, index_t at);
-  /// The handle has seen the reply too.
+  /// Call this once the handle has seen the reply too.
   void after_reply(const registration_step& command);
   void on_event(const registration_step& event);
   void on_forgotten(std::uint64_t listener);
@@ -48,9 +48,10 @@ class registrations {
   [[nodiscard]] bool was_registered_before(std::uint64_t listener, index_t index) const;
   /// How often its registration was refused because the client was busy.
   [[nodiscard]] std::uint64_t delays_of(std::uint64_t listener) const;
-  /// The cluster has refused one that is wanted.
+  /// Whether the cluster has refused a registration that is still wanted.
   [[nodiscard]] bool has_refusal() const;
-  /// Ok if the cluster knows those that are wanted, unless it refused them, and no others.
+  /// Returns ok if the cluster knows exactly the wanted registrations, except those that it
+  /// refused.
   [[nodiscard]] absl::Status check() const;
 
  private:

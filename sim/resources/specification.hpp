@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What each resource of the catalog must do: its sequential specification (Herlihy and Wing
-/// 1990), told a second time and as plainly as possible, one entry at a time. Machines are fast;
-/// this is short. It shares the messages with them and not a line of what they do, so that a
-/// machine that is wrong on every replica alike is found.
+/// \file The sequential specification (Herlihy and Wing 1990) of each resource of the catalog: a
+/// second implementation that is as plain as possible, and handles one entry at a time. It shares
+/// only the messages with the state machines, so it finds a machine that is wrong in the same way
+/// on all replicas.
 #pragma once
 
 #include "sim/resources/operation_words.hpp"
@@ -47,16 +47,16 @@ class specification {
   specification& operator=(const specification&) = delete;
   virtual ~specification() = default;
 
-  /// The next entry, with all that ends by itself up to its time.
-  /// Requires: then `end_sessions` if sessions ended there, then `command` or `remove` if it has
-  /// any.
+  /// Moves to the next log entry, and expires everything that is due by its time.
+  /// Requires: `end_sessions` follows if the entry ends sessions, and then `command` or `remove` if
+  ///           it has one of these.
   void enter(index_t index, log_time now) {
     index_ = index;
     now_ = now;
     expire();
   }
   virtual void end_sessions(const std::set<session_id>& sessions) = 0;
-  /// In place of `end_sessions`, at an entry that takes the right to write from `revoked`.
+  /// Call this instead of `end_sessions` for an entry that revokes the right of `revoked` to write.
   void revoke(const std::set<session_id>& ended, std::set<session_id> revoked) {
     revoked_ = std::move(revoked);
     end_sessions(ended);
@@ -64,48 +64,50 @@ class specification {
   }
   virtual specified_answer command(session_id from, std::string_view operation) = 0;
   virtual void remove() = 0;
-  /// Before each command: see `commit_context::used_revision`.
+  /// Called before each command, with `commit_context::used_revision`.
   virtual void begin_above(std::uint64_t /*used_revision*/) {}
-  /// Before each command: its principal, and whether only rules for some keys admit it.
+  /// Called before each command, with its principal and whether only rules for some keys admit it.
   virtual void act_for(const std::string& /*principal*/, bool /*is_tenant*/) {}
-  /// All revisions of a store; null for other types.
+  /// Returns all revisions of a store; null for other types.
   [[nodiscard]] virtual const specified_keys* keys() const { return nullptr; }
-  /// What its deletion must add to the revisions that are used.
+  /// Returns the revision that the deletion of this resource must record as used.
   [[nodiscard]] virtual std::uint64_t retired_revision() const { return 0; }
-  /// The version of the type that is in force; at first the newest.
+  /// Sets the initial version of the type. The default is the newest.
   void begin_at(resources::type_version version) { version_ = version; }
-  /// At an entry that turns a later version on, in place of a command.
+  /// Call this instead of `command` for an entry that activates a later version.
   void upgrade_to(resources::type_version version) { on_upgrade(std::exchange(version_, version)); }
-  /// Whether this command only takes back what an earlier one did: no resource is made for it.
+  /// Whether the command only undoes an earlier one. Such a command does not create the resource.
   [[nodiscard]] virtual bool is_undo(std::string_view operation) const = 0;
   [[nodiscard]] virtual specified_answer query(std::string_view operation) const = 0;
-  /// For queries with several right answers, such as slices that may end anywhere.
+  /// Whether `result` is also a correct answer. Some queries have several, such as pages that may
+  /// end anywhere.
   [[nodiscard]] virtual bool also_allows(
       std::string_view /*query*/, const std::string& /*result*/) const {
     return false;
   }
-  /// It is temporary and holds nothing, so it is removed.
+  /// Whether the resource is temporary and holds nothing, so that it is removed.
   [[nodiscard]] bool is_obsolete() const { return is_temporary_ && holds_nothing(); }
-  /// The first moment at which something ends by itself.
+  /// Returns the earliest time at which something expires.
   [[nodiscard]] virtual std::optional<log_time> next_deadline() const { return std::nullopt; }
-  /// The first time of day at which something is due, in milliseconds since 1970.
+  /// Returns the first time of day at which something is due, in milliseconds since 1970.
   [[nodiscard]] virtual std::optional<std::uint64_t> awaited_time_of_day() const {
     return std::nullopt;
   }
-  /// At an entry with the time of day, in place of a command.
+  /// Call this instead of `command` for an entry that carries the time of day.
   virtual void tell_time_of_day(std::uint64_t /*ms*/) {}
-  /// Queries whose answers show the state.
+  /// Returns queries whose answers reveal the state.
   [[nodiscard]] virtual std::vector<std::string> state_queries() const = 0;
-  /// What was published since the last call, in order.
+  /// Returns the events that were published since the last call, in order.
   [[nodiscard]] std::vector<specified_event> take_events() { return std::exchange(events_, {}); }
 
-  // For people and checkers of histories: `specification_of` knows them from the messages.
+  // These describe operations for reports and for the history checker. `specification_of` derives
+  // them from the messages.
   [[nodiscard]] virtual described_call describe_call(
       bool is_query, std::string_view operation) const = 0;
   [[nodiscard]] virtual described_answer describe_answer(
       bool is_query, std::string_view operation, std::string_view answer) const = 0;
   [[nodiscard]] virtual std::string show_event(std::string_view event) const = 0;
-  /// For types whose calls may wait: how an event ends one.
+  /// For types whose calls may wait: describes how `event` ends a waiting call.
   [[nodiscard]] virtual described_event describe_event(std::string_view /*event*/) const {
     return {};
   }
@@ -113,7 +115,7 @@ class specification {
  protected:
   [[nodiscard]] index_t index() const { return index_; }
   [[nodiscard]] log_time now() const { return now_; }
-  /// During `end_sessions`: it gets nothing more.
+  /// Valid during `end_sessions`: whether `session` was revoked, and so gets no further events.
   [[nodiscard]] bool is_revoked(session_id session) const { return revoked_.contains(session); }
   [[nodiscard]] resources::type_version version() const { return version_; }
 
@@ -132,7 +134,7 @@ class specification {
   }
 
   void make_temporary() { is_temporary_ = true; }
-  /// For the types that got temporary resources with their version 1.
+  /// Makes the resource temporary if `is_asked`. For the types that support this since version 1.
   void make_temporary_if(bool is_asked) { is_temporary_ |= is_asked && version() >= 1; }
   template <class Answer>
   [[nodiscard]] specified_answer prune() {
@@ -141,7 +143,8 @@ class specification {
     return yes_or_no<Answer>(holds_nothing());
   }
 
-  /// The earliest `deadline` of `items`. It is a field or a function, and gives an optional time.
+  /// Returns the earliest deadline of `items`. `deadline` is a field or a function that gives an
+  /// optional time.
   template <class Items, class Deadline>
   [[nodiscard]] static std::optional<log_time> earliest(const Items& items, Deadline deadline) {
     std::optional<log_time> first;
@@ -151,7 +154,7 @@ class specification {
     }
     return first;
   }
-  /// The items whose `deadline` has come: by deadline, then in their own order.
+  /// Returns the items whose `deadline` has passed, ordered by deadline and then by position.
   template <class Item>
   [[nodiscard]] std::vector<Item> due(
       const std::vector<Item>& items, std::optional<log_time> Item::* deadline) const {

@@ -28,7 +28,7 @@ bool removes(const std::vector<task>& tasks) {
   return !tasks.empty() && tasks.back().kind == task_kind::deleted;
 }
 
-// The commands that later versions have added to the types of the catalog.
+// Returns the version that added `command` to a type of the catalog.
 resources::type_version first_version_with(std::string_view type, std::string_view command) {
   using map_machine = resources::map::machine;
   const resources::op_list<resources::map::proto::Follow> follow;
@@ -38,7 +38,7 @@ resources::type_version first_version_with(std::string_view type, std::string_vi
              : 0;
 }
 
-// Sessions do not see the order in which others are told.
+// Sorts events by session, because no session can observe the order between sessions.
 void sort_by_session(std::vector<specified_event>& events) {
   std::stable_sort(events.begin(), events.end(), [](const auto& one, const auto& other) {
     return one.to < other.to;
@@ -207,7 +207,7 @@ void specified_machine::compare_answer(
           "answers ", said, when, " with ", show(seen), "; its specification: ", show(wanted)));
 }
 
-// Later ones follow from the first.
+// Keeps only the first disagreement, because later ones follow from it.
 void specified_machine::object(const std::string& what) {
   if (disagreement_.empty())
     disagreement_ = absl::StrCat(resource_.type, " ", resource_.name, " ", what);

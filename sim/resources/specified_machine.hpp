@@ -16,10 +16,9 @@
 
 namespace atomix::sim {
 
-/// Does what the machine does, and notes where the specification would have done something else: in
-/// answers, events, what ends by itself and when, or the state that queries show. Machines that are
-/// not of the catalog have no specification and are only run; one that takes the name of a machine
-/// of the catalog is compared with that one's.
+/// Runs a state machine, and records where its specification differs: in answers, events, expiries,
+/// or the state that queries show. A machine that is not in the catalog has no specification and is
+/// only run, unless it uses the name of a type of the catalog.
 class specified_machine {
  public:
   /// Requires: `machine` is not null, and begins at `version`.
@@ -28,11 +27,10 @@ class specified_machine {
       std::unique_ptr<resources::machine_host> machine,
       resources::type_version version = resources::newest_version);
 
-  /// One entry; at most one of `tasks` is neither the end of a session nor a revocation, and
-  /// that is the last one.
+  /// Applies one log entry. Requires: all `tasks` but the last are session ends or revocations.
   [[nodiscard]] resources::batch_results run(
       resources::clock_mark mark, std::vector<resources::task> tasks);
-  /// Whether a command only takes back what an earlier one did, see `resources::has_undo`.
+  /// Whether a command only undoes an earlier one: see `resources::has_undo`.
   [[nodiscard]] bool is_undo(std::string_view operation);
   [[nodiscard]] resources::query_result query(
       session_id session, log_time now, std::string_view operation);
@@ -41,17 +39,17 @@ class specified_machine {
     return specification_ != nullptr && specification_->also_allows(query, result);
   }
 
-  /// When either of the two has something to do.
+  /// Returns the next time at which the machine or its specification has something to expire.
   [[nodiscard]] std::optional<log_time> next_deadline() const { return deadline_; }
   [[nodiscard]] std::optional<std::uint64_t> awaited_time_of_day() const {
     return machine_->awaited_time_of_day();
   }
   [[nodiscard]] bool hears_time_of_day() const { return machine_->hears_time_of_day(); }
-  /// The version in force.
+  /// Returns the active version of the type.
   [[nodiscard]] resources::type_version version() const { return version_; }
   [[nodiscard]] bool is_obsolete() const { return machine_->is_obsolete(); }
   [[nodiscard]] std::uint64_t state_hash() const { return machine_->state_hash(); }
-  /// In one sentence, where they parted first; empty while they agree.
+  /// Returns a sentence about the first difference between the two; empty while they agree.
   [[nodiscard]] const std::string& disagreement() const { return disagreement_; }
   [[nodiscard]] const specified_keys* keys() const {
     return specification_ == nullptr ? nullptr : specification_->keys();
@@ -60,7 +58,7 @@ class specified_machine {
  private:
   struct done {
     std::optional<specified_answer> answer;
-    std::vector<specified_event> events;  // by session, then in order
+    std::vector<specified_event> events;  // sorted by session, then in order of publication
   };
 
   [[nodiscard]] done specified(
@@ -81,7 +79,7 @@ class specified_machine {
 
   resource_name resource_;
   std::unique_ptr<resources::machine_host> machine_;
-  std::unique_ptr<specification> specification_;  // null: there is none
+  std::unique_ptr<specification> specification_;  // null: the type has no specification
   resources::type_version version_;
   std::optional<log_time> deadline_;
   std::string disagreement_;

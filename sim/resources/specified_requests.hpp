@@ -36,7 +36,7 @@ class specified_requests : public specification_of<Self, Machine, checker_model:
     std::optional<log_time> patience = {};
   };
 
-  /// Whether the present holders leave room for it.
+  /// Whether a request for `amount` can be granted beside the current holders.
   [[nodiscard]] virtual bool has_room_for(std::uint64_t /*amount*/) const { return false; }
 
   template <class Command>
@@ -79,7 +79,7 @@ class specified_requests : public specification_of<Self, Machine, checker_model:
     return yes(sum([&](const request& r) { return r.holds && r.asked.value() == m.token(); }) != 0);
   }
 
-  /// False if there is no such request.
+  /// Ends the requests that match `which`. Returns false if there are none.
   template <class Which>
   bool end_if(waiting_proto::Ended::How how, Which which) {
     for (const request& r : all_) {
@@ -112,7 +112,7 @@ class specified_requests : public specification_of<Self, Machine, checker_model:
       });
     }
   }
-  // First come, first served.
+  // Grants waiting requests in order of arrival, for as long as there is room.
   void grant() {
     for (request& r : all_) {
       if (r.holds) continue;

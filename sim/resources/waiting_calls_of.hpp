@@ -55,7 +55,8 @@ class waiting_calls_of : public calls_of<Handle, Machine> {
   }
 };
 
-/// Holds up to two grants. Each must report its loss if, and only if, it is lost.
+/// A generator that holds up to two grants. Each grant must report its loss if, and only if, it is
+/// lost.
 template <class Handle, class Machine>
 class granting_calls_of : public waiting_calls_of<Handle, Machine> {
  public:
@@ -79,7 +80,7 @@ class granting_calls_of : public waiting_calls_of<Handle, Machine> {
     const index_t token = held_.begin()->first;
     this->template query<waiting_proto::Check, waiting_proto::Answer>(consistency::atomic, token)
         .from(this->it().check(token));
-    // Neither of these two leaves anything held.
+    // A dropped call and a dropped guard must both leave nothing held.
     if (chance.chance(1, 2)) return drop_a_call();
     const grant_guard guard{held_.extract(token).mapped().grant};
   }
@@ -92,10 +93,10 @@ class granting_calls_of : public waiting_calls_of<Handle, Machine> {
 
  protected:
   virtual void request(prng& chance) = 0;
-  /// One that neither waits nor releases.
+  /// Makes a call that neither waits nor releases.
   virtual void call_other(prng& chance) = 0;
 
-  /// The most that the amounts of all grants could add up to since then.
+  /// Returns the largest capacity that the resource may have had since `moment`.
   [[nodiscard]] virtual std::uint64_t total_since(call_moment moment) const = 0;
 
   template <class Make>
@@ -108,7 +109,7 @@ class granting_calls_of : public waiting_calls_of<Handle, Machine> {
     });
   }
 
-  /// `hold` blocks, so it gets at once the answer that the time has run out.
+  /// `hold` would block, so the monitor answers at once that the time has run out.
   template <class Hold>
   void hold_in_vain(expected_call expected, Hold hold) {
     this->monitor()->answer_next({});

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Makes a violation of each exception that leaves a callback. Production only logs it.
+/// \file Reports each exception that escapes from a callback as a violation. Production only logs
+/// it.
 #pragma once
 
 #include "sim/engine/violations.hpp"
@@ -10,7 +11,7 @@
 
 namespace atomix::sim {
 
-/// Listens on this thread for as long as it lives.
+/// Listens to the callbacks of this thread until it is destroyed.
 class callback_check final : public callback_listener {
  public:
   explicit callback_check(findings& found) : findings_(found), before_(listen_to_callbacks(this)) {}

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Asks the checker of histories about calls, exactly as `atomix check` will when it reads
-/// the history that is written of them.
+/// \file Runs the history checker on recorded calls, exactly as `atomix check` would on their
+/// history file.
 #pragma once
 
 #include "sim/checker/history/history.hpp"
@@ -18,10 +18,11 @@ struct recorded_history {
   std::vector<std::size_t> calls;  ///< for each operation, its position among the given calls
 };
 
-/// The operations of `calls`, in the order and with the positions of `write_history`.
+/// Returns the history of `calls`, with the same order and positions as `write_history` uses.
 [[nodiscard]] recorded_history history_of(const std::vector<call_bar>& calls);
 
-/// Marks the call of each object that cannot be explained, with the checker's sentence.
+/// Checks the calls. For each object that is not linearizable, marks the offending call with the
+/// checker's explanation.
 [[nodiscard]] checked_calls check_calls(
     std::vector<call_bar>& calls, const checker::search_limits& limits);
 

@@ -13,10 +13,11 @@
 namespace atomix::sim {
 
 struct divergence {
-  std::uint64_t checkpoint = 0;  ///< the last one with equal hashes; see `trace::checkpoint_every`
-  std::uint64_t event = 0;       ///< counted as `run_options::until_event`; 0: not found
-  std::string first;             ///< what happened there in one run
-  std::string second;            ///< and in the other one
+  /// The last checkpoint with equal hashes; see `trace::checkpoint_every`.
+  std::uint64_t checkpoint = 0;
+  std::uint64_t event = 0;  ///< counted as `run_options::until_event`; 0: not found
+  std::string first;        ///< the event in the first run
+  std::string second;       ///< the event in the second run
   [[nodiscard]] std::string words() const;
 };
 

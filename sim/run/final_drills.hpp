@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The drills at the end of a run that need nothing of it but a seed: the log alone on a
-/// disk, and Raft cores alone.
+/// \file The drills at the end of a run. They share only the seed with the run: one tests the log
+/// alone on a disk, the other Raft cores alone.
 #pragma once
 
 #include "sim/cluster/core_drill.hpp"
@@ -20,7 +20,7 @@ inline void run_final_drills(
     if (!problem.empty()) found.add("storage drill", std::move(problem), "disk");
   }
   if (cluster.core_rounds == 0 || w.halted()) return;
-  // Its trace is long, so only a drill that fails is played again to be shown.
+  // A drill's trace is long, so the drill is traced only if it fails, by playing it again.
   const prng chance = w.chance_for("core drill");
   if (run_core_drill(chance, cluster.core_rounds).empty()) return;
   found.add("core drill", run_core_drill(chance, cluster.core_rounds, options.trace), "cores");

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Makes a violation of each broken invariant. Production ends the process.
+/// \file Reports each broken invariant as a violation. Production ends the process.
 #pragma once
 
 #include "sim/engine/violations.hpp"
@@ -8,7 +8,7 @@
 
 namespace atomix::sim {
 
-/// Thrown out of the step that broke an invariant; the finding says which.
+/// Thrown out of the step that broke an invariant; the recorded violation says which.
 struct broken_invariant : check_abort {};
 
 /// A broken invariant ends the run and not the process.

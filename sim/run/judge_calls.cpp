@@ -13,10 +13,11 @@
 namespace atomix::sim {
 namespace {
 
-/// That a run's histories may cost, all objects together. No clock decides here.
+/// The search budget for all objects of a run. It is a count, so that the verdict does not depend
+/// on a clock.
 constexpr std::size_t configurations_max = 20'000;
 
-// When the client saw what was wrong.
+// Returns the time at which the client saw the violation.
 std::optional<sim_time> moment_of(const client_history& book, const history_violation& o) {
   if (!o.call) return std::nullopt;
   const recorded_call& call = book.calls()[*o.call];

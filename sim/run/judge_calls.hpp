@@ -9,11 +9,12 @@
 
 namespace atomix::sim {
 
-/// Adds a finding for each call of `book` that the order of the log does not explain.
+/// Adds a violation for each call of `book` that the order of the log does not explain.
 void add_violations(const client_history& book, const judgement& by_log, findings& found);
 
-/// Adds a finding if the models of the checker cannot explain a call of `book`. They share nothing
-/// with the machines, nor with the order of the log. What they cannot decide quickly passes.
+/// Adds a violation if the checker's models cannot explain a call of `book`. The models are
+/// independent of the state machines and of the order of the log. A history that they cannot decide
+/// quickly passes.
 void ask_models(
     const client_history& book,
     const call_places& places,

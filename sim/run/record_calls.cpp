@@ -14,10 +14,10 @@
 namespace atomix::sim {
 namespace {
 
-/// What a session holds of one resource: the token, once it was told.
+/// What a session holds of one resource. The token is set once the session was told.
 struct held_period {
   checker::value token;
-  std::size_t call = 0;  // that got it
+  std::size_t call = 0;  // the call that acquired it
 };
 
 class writer {
@@ -43,7 +43,7 @@ class writer {
  private:
   struct moment {
     index_t index;
-    unsigned rank = 0;  // at one index: commands, what they grant, queries
+    unsigned rank = 0;  // order at one index: commands, their grants, queries
   };
 
   void add(const recorded_call& c) {
@@ -106,7 +106,7 @@ class writer {
     }
     for (const std::size_t i : s.calls)
       withdraw(i, waiting);
-    // Whose session ended was told so, and does not know what became of it.
+    // If the session has ended, its waiting calls end with an unknown outcome.
     const bool over = s.state == session_state::expired || s.state == session_state::closed;
     for (const auto& [what, i] : waiting) {
       call_bar& bar = calls_[i];
@@ -117,7 +117,7 @@ class writer {
     }
   }
 
-  // A candidate that resigns runs no more, and hears of it by the answer only.
+  // A resignation ends the candidate's waiting `run`. No event says so, only the answer.
   void withdraw(
       std::size_t resign, std::map<std::pair<std::string, std::uint64_t>, std::size_t>& waiting) {
     const call_bar& by = calls_[resign];
@@ -139,7 +139,8 @@ class writer {
     return {};
   }
 
-  // Calls come in the order in which they were made, and a session asks once at a time.
+  // Tracks what a session holds. Calls come in the order in which they were made, and a session has
+  // one request at a time.
   void settle_holding(std::size_t i) {
     call_bar& bar = calls_[i];
     const std::pair<std::size_t, std::string> mine{book_.calls()[i].session, bar.object()};
@@ -150,7 +151,7 @@ class writer {
     }
     const auto held = holdings_.find(mine);
     const bool gives_back = bar.op.f == "resign" || bar.op.f == "release";
-    // Whatever is held is meant.
+    // A release without a token means whatever the session holds.
     if (gives_back && bar.op.argument.is_nil() && held != holdings_.end()) {
       bar.op.model = bar.op.f == "resign" ? "election" : "lock";
       bar.op.argument = held->second.token;
@@ -169,7 +170,7 @@ class writer {
       back.op.model = got.op.model;
       back.op.f = got.op.model == "lock" ? "release" : "resign";
       back.op.argument = held.token;
-      // The client may hear that it got something after it has lost it already.
+      // The client may learn of a grant after it has already lost it.
       back.op.call_time_ns = got.op.call_time_ns;
       back.op.call = got.op.call;
       back.implied = true;
@@ -179,13 +180,13 @@ class writer {
     }
   }
 
-  // If a call changes an object in a way that no model knows, none can say what it holds.
+  // Removes the model of each object that a call has changed in a way that no model knows.
   void forget_models() {
     std::set<std::string> strange;
     for (std::size_t i = 0; i < book_.calls().size(); ++i) {
       const recorded_call& c = book_.calls()[i];
       const bool listens = calls_[i].op.f == "listen" || calls_[i].op.f == "unlisten";
-      const bool gave_up = calls_[i].op.f == "resign";  // a candidacy, and no office
+      const bool gave_up = calls_[i].op.f == "resign";  // ends a candidacy, not a leadership
       if (!c.is_query && calls_[i].op.model.empty() && !listens && !gave_up)
         strange.insert(c.resource.name);
     }
@@ -194,7 +195,7 @@ class writer {
     }
   }
 
-  // As in Jepsen's histories, an end without a result repeats the argument.
+  // As in Jepsen's histories, a completion without a result repeats the argument.
   void fill_results() {
     for (call_bar& bar : calls_) {
       if (bar.is_ok() && !bar.has_result) bar.op.result = bar.op.argument;
@@ -203,7 +204,8 @@ class writer {
     }
   }
 
-  // As Jepsen has it: one call at a time each, and never again after an unknown end.
+  // Assigns processes as Jepsen does: each makes one call at a time, and none after an unknown
+  // outcome.
   void number_processes() {
     using ending = std::pair<sim_time, std::size_t>;
     const auto start_of = [this](std::size_t i) {
@@ -254,7 +256,7 @@ class writer {
   std::vector<call_bar> calls_;
   std::vector<std::size_t> clients_;  // by call
   std::vector<moment> moments_;       // by call
-  std::vector<std::uint64_t> waits_;  // by call: what it waits for
+  std::vector<std::uint64_t> waits_;  // by call: the request that it waits for
   std::map<std::pair<std::size_t, std::string>, held_period> holdings_;  // by session and resource
 };
 

@@ -12,14 +12,15 @@
 
 namespace atomix::sim {
 
-/// The calls of `book`, at the same positions.
-/// `places`: where each call of `book` took effect, and which sessions ended, as `judge` found.
-/// A call that waited (for a lock, for an office) lasts until the event that ended its waiting.
-/// What a session held when it ended is given back by calls that nobody made: `call_bar::implied`.
+/// Returns the calls of `book`, at the same positions. `places` says where each call took effect
+/// and which sessions ended, as `judge` found. A call that waited (for a lock, for a leadership)
+/// lasts until the event that ended the wait. What a session held when it ended is released by
+/// synthetic calls: see `call_bar::implied`.
 [[nodiscard]] std::vector<call_bar> record_calls(
     const client_history& book, const call_places& places, const more_words& more = {});
 
-/// Marks calls as impossible. Requires: `calls` are those of the history that was judged.
+/// Marks the calls that the violations name as impossible.
+/// Requires: `calls` are those of the history that was judged.
 void mark_calls(
     const std::vector<history_violation>& history_violations, std::vector<call_bar>& calls);
 

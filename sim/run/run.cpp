@@ -26,15 +26,14 @@
 namespace atomix::sim {
 namespace {
 
-/// A connection that is gone at one end may be one on which nothing is said: then only the other
-/// kernel finds out, by its keep-alive, and replicas connect again. Only runs of half a minute and
-/// more are quiet for so long.
+/// The time that replicas may need to notice a dead connection. If it is idle, only the other
+/// kernel's keep-alive finds out. Only runs of half a minute and more are quiet for so long.
 constexpr sim_duration time_to_miss_others = 15 * second;
 
-/// Users' nodes go on without faults for so long, so that their last calls show what was lost.
+/// Users' nodes go on without faults for this long, so that their last calls show what was lost.
 constexpr sim_duration calm_time_of_nodes = 3 * second;
 
-/// Users' handles go on in the next session, as they do by default in production.
+/// Users' handles continue in the next session, as they do by default in production.
 cluster_options cluster_for(const scenario& what, const run_options& options) {
   cluster_options chosen = what.cluster;
   if (options.about != nullptr) chosen.clients_reopen = 1;
@@ -42,7 +41,7 @@ cluster_options cluster_for(const scenario& what, const run_options& options) {
   return chosen;
 }
 
-/// The parts of a run, in the order in which they are made.
+/// The parts of a run, in the order of their construction.
 class simulation {
  public:
   simulation(const scenario& what, const run_options& options)
@@ -86,7 +85,7 @@ class simulation {
   simulation& operator=(const simulation&) = delete;
 
   run_report carry_out() {
-    static_cast<void>(take_probes());  // of what this thread did before
+    static_cast<void>(take_probes());  // discard this thread's earlier probes
     network_.paths().set_normal(scenario_.network);
     network_.paths().set_calm(scenario_.calm_noise);
     run_report report;
@@ -113,7 +112,7 @@ class simulation {
     try {
       act();
     } catch (const broken_invariant&) {
-      // Found outside an actor, such as during a recovery; the finding is written down.
+      // An invariant broke outside an actor, such as during a recovery. It is already recorded.
     }
   }
 
@@ -136,7 +135,7 @@ class simulation {
     workload_.on_stall(f.target % cluster_.clients(), timeout);
   }
 
-  // Before there is anything that would tell it something.
+  // The recorder is created first, before anything that reports to it.
   std::unique_ptr<recorder> recorder_if_asked() {
     if (!options_.record) return nullptr;
     auto made = std::make_unique<recorder>(world_, recorder_limits{.until = options_.record_until});
@@ -155,7 +154,7 @@ class simulation {
         system_->own_history(),
         options_.record_until};
     auto record = std::make_shared<run_record>(write_down(traces, report));
-    world_.end_recording();  // what is heard while everything is taken down is no part of the run
+    world_.end_recording();  // the teardown is not part of the run
     return record;
   }
 
@@ -195,7 +194,7 @@ class simulation {
     return names;
   }
 
-  // What comes after another violation explains nothing.
+  // Skipped after another violation, because anything found then may only be its consequence.
   void judge_histories() {
     if (!findings_.empty() || !scenario_.has_cluster()) return;
     const raft_properties& seen = cluster_.properties();
@@ -206,7 +205,7 @@ class simulation {
       ask_models(book_, all.places, system_->words(), findings_);
   }
 
-  // In slices, so that a run with a violation ends soon after it.
+  // Runs in slices, so that a run with a violation ends soon after it.
   void run_checked(sim_time end) {
     constexpr sim_duration slice = 100 * millisecond;
     while (world_.now() < end && !world_.halted()) {
@@ -289,7 +288,7 @@ class simulation {
     run_final_drills(findings_, scenario_.cluster, options_);
   }
 
-  // Every replica applies everything in the end; their states were compared on the way.
+  // Every replica must apply all entries in the end. Their states were compared on the way.
   void check_convergence() {
     const sim_time begin = world_.now();
     raft_properties& properties = cluster_.properties();
@@ -348,12 +347,12 @@ class simulation {
   const bool could_block_ = allow_blocking(options_.about == nullptr);
   std::optional<muted_callbacks> muted_;  // no code of a user runs while the rest is destroyed
   world world_;
-  std::unique_ptr<recorder> recorder_;  // null unless the run is written down
+  std::unique_ptr<recorder> recorder_;  // null unless the run is recorded
   findings findings_{world_};
   invariant_check invariants_{findings_};
   callback_check callbacks_{findings_};
   std::unique_ptr<system_under_test> system_ = about_.begin(findings_);
-  client_history book_;  // hears the last of sessions that end with the cluster
+  client_history book_;  // outlives the cluster, whose sessions report their end to it
   network network_;
   cluster cluster_;
   workload workload_;

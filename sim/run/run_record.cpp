@@ -13,12 +13,12 @@
 namespace atomix::sim {
 namespace {
 
-/// More calls are in the history only.
+/// The page shows this many calls; further ones are only in the history file.
 constexpr std::size_t calls_shown = 30'000;
-/// For all objects together: seconds, in the worst case. No clock decides here.
+/// The search budget for all objects; seconds at worst. It is a count, so that no clock decides.
 constexpr std::size_t report_configurations_max = 200'000;
 
-// Small runs last for parts of a second.
+// Formats a duration. Short ones get tenths, because shrunk runs last less than a second.
 std::string seconds_of(sim_duration time) {
   const std::uint64_t tenths = (time + second / 20) / (second / 10);
   if (tenths >= 100 || tenths % 10 == 0) return absl::StrCat((tenths + 5) / 10, " s");

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Puts together the record of a run that is over: what was recorded on the way, what clients
-/// saw, and what the checks say.
+/// \file Assembles the record of a finished run: the recorded events, what clients saw, and what
+/// the checks say.
 #pragma once
 
 #include "sim/history/client_history.hpp"
@@ -19,17 +19,18 @@ struct run_traces {
   const client_history& book;
   const std::vector<committed_entry>& log;
   circumstances around;
-  resources::machine_registry machines;  ///< that replicas know
-  more_words words;                      ///< for those that are not of the catalog
+  resources::machine_registry machines;  ///< the types that the replicas know
+  more_words words;                      ///< describes types that are not in the catalog
   own_calls own;
   sim_time until;  ///< see `run_options::record_until`
 };
 
-/// The writer of the report adds how to repeat the run, and the build.
+/// Returns the record of the run. The caller adds the build, and how to repeat the run.
 [[nodiscard]] run_record write_down(const run_traces& traces, const run_report& report);
 
-/// A record keeps the newest events, but calls are judged at the end of a run. If the record of
-/// `report` has lost the time of its violation, returns where another record should end.
+/// A record keeps only the newest events, but calls are judged at the end of a run. If the record
+/// of `report` has dropped events, returns the time at which a second recording should stop so that
+/// it covers the violation.
 [[nodiscard]] std::optional<sim_time> better_end_of_record(const run_report& report);
 
 }  // namespace atomix::sim

@@ -37,17 +37,18 @@ class shrinker {
   }
 
  private:
-  // Where a violation needs a coincidence, leaving out any one thing shifts what comes after it,
-  // and heals it; not because that thing mattered. With other noise the coincidence may come back.
-  // What takes much away is worth as many tries at once, other steps when nothing else is left.
+  // The most noise seeds to try for one step. If a violation needs a coincidence, removing anything
+  // shifts the later events and hides it, even if the removed thing did not matter. Other noise may
+  // bring it back. Large steps get this many tries at once; small ones only when nothing else
+  // works.
   static constexpr std::uint64_t noises_max = 8;
-  // Parts of the scenario that are tried, where it cannot be made small as a whole.
+  // The number of parts of the scenario to try if it cannot be shrunk as a whole.
   static constexpr std::size_t parts_max = 1'000;
-  // Items are left out one by one where a list is no longer than that: of a longer one nothing but
-  // single items can go, and each costs as many tries as it is long.
+  // Single items are removed only from lists up to this length. For a longer list that would cost
+  // too many tries.
   static constexpr std::size_t chunks_max = 48;
 
-  // What comes first makes every later try cheaper.
+  // The steps that make all later tries cheaper come first.
   bool make_smaller() {
     const sim_time before = best().time;
     cut_time();
@@ -63,7 +64,7 @@ class shrinker {
     smaller |= take_steps(with_fewer_victims);
     shorten_faults();
     begin_earlier();
-    // Milliseconds alone are not worth another round: with yet other noise there are always some.
+    // A gain of a few milliseconds is not worth another round: other noise always gives some.
     return smaller || best().time < before / 8 * 7;
   }
 
@@ -73,8 +74,8 @@ class shrinker {
     }
   }
 
-  // Small steps end where nothing but a coincidence of all that is left keeps the violation. What
-  // breaks the same promise elsewhere in the scenario may need less.
+  // Small steps get stuck where the violation needs a coincidence of all that is left. Another part
+  // of the scenario may violate the same property with less.
   void look_elsewhere() {
     const std::size_t left = limits_.tries_max - std::min(limits_.tries_max, result_.tries);
     const std::size_t count = std::min(parts_max, left / 2);
@@ -101,7 +102,7 @@ class shrinker {
 
   [[nodiscard]] bool same(const violation& v) const {
     if (v.property != result_.found.property) return false;
-    // Any invariant may break; only the one at the same line is the same.
+    // All invariants share one property name, so the source line must match too.
     return v.property != "invariant" || v.where == result_.found.where;
   }
 
@@ -116,10 +117,10 @@ class shrinker {
     return false;
   }
 
-  // Then it is the best so far.
+  // Plays `candidate`. If it shows the same violation, it becomes the best so far.
   bool fails(const scenario& candidate) {
     ++result_.tries;
-    // Where it was found while faults were on, the calm end is not waited for.
+    // Skip the calm end if the violation was found while faults were on.
     options_.calm_end = result_.found.at >= best().time || candidate.time < best().time;
     std::vector<violation> found =
         limits_.play ? limits_.play(candidate, options_) : run(candidate, options_).violations;
@@ -130,8 +131,8 @@ class shrinker {
     return true;
   }
 
-  // What comes behind the violation explains nothing. One that is found in the calm end needs the
-  // time before it, but perhaps not all of it.
+  // Cuts what follows the violation. One that is found in the calm end needs the time before it,
+  // but perhaps not all of it.
   void cut_time() {
     cut_what_follows();
     while (best().time > 100 * millisecond
@@ -146,7 +147,8 @@ class shrinker {
     if (end < best().time) attempt(ending_at(best(), end), 1);
   }
 
-  // Most of what a violation needs happened shortly before it, or a long time before.
+  // Cuts out windows of time. Most of what a violation needs happens shortly before it, or long
+  // before.
   void skip_time() {
     for (const std::uint64_t share : {2U, 4U, 8U})
       skip_windows(best().time / share, std::max(noises_, noises_max / share));
@@ -163,7 +165,7 @@ class shrinker {
     }
   }
 
-  // Chunks leave silence behind. Some violations need traffic, but not so much of it.
+  // Keeps every nth call. Removing chunks leaves silence, but some violations need steady traffic.
   bool thin_out_calls() {
     bool smaller = false;
     for (const std::uint64_t share : {16U, 4U, 2U}) {
@@ -180,7 +182,7 @@ class shrinker {
            && attempt(with_small_segments(fewer_calls), few_noises());
   }
 
-  // A quiet time before the first fault or call explains nothing either.
+  // Removes the quiet time before the first fault or call.
   void begin_earlier() {
     for (sim_duration by = first_start(best()); by > 100 * millisecond; by /= 2) {
       if (by <= first_start(best())) attempt(begun_earlier(best(), by));
@@ -193,7 +195,8 @@ class shrinker {
     std::size_t chunk = std::max<std::size_t>(1, list_of(best()).size() / 2);
     while (chunk > 0 && !over()) {
       bool removed = false;
-      // From the end: what came last matters least for getting there, most for what is seen.
+      // Work from the end: the last items matter least for reaching the state, and most for showing
+      // it.
       for (std::size_t end = list_of(best()).size(); end > 0 && !over();) {
         const std::size_t begin = end > chunk ? end - chunk : 0;
         const std::size_t last = std::min(end, list_of(best()).size());
@@ -247,7 +250,7 @@ class shrinker {
     return smaller;
   }
 
-  // For as long as one of the scenarios that `steps_from` offers still fails.
+  // Takes steps for as long as one of the scenarios that `steps_from` offers still fails.
   bool take_steps(std::vector<scenario> (*steps_from)(const scenario&)) {
     const auto take_one = [&] {
       auto next = steps_from(best());
@@ -272,10 +275,10 @@ class shrinker {
 
   run_options options_;
   const shrink_limits& limits_;
-  std::uint64_t noises_ = 1;  ///< tried for each thing left out
+  std::uint64_t noises_ = 1;  ///< noise seeds to try for each step
   shrunk result_;
   const scenario& failing_;
-  prng chance_;  ///< picks parts of it
+  prng chance_;  ///< picks the parts for `look_elsewhere`
 };
 
 }  // namespace

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Makes a failing scenario small: fewer faults, calls, clients and replicas, shorter, on a
-/// calmer network; and it still breaks the same promise.
+/// \file Shrinks a failing scenario to one that violates the same property with fewer faults,
+/// calls, clients and replicas, in less time, and on a calmer network.
 #pragma once
 
 #include "sim/engine/violations.hpp"
@@ -15,25 +15,25 @@ namespace atomix::sim {
 
 struct shrink_limits {
   std::size_t tries_max = 4'000;
-  std::function<bool()> out_of_time;  ///< asked before each try, if set
-  /// Told of each scenario that fails, if set. One in a row may be larger than the one before: what
-  /// is made small then is a part of the whole.
+  std::function<bool()> out_of_time;  ///< if set, called before each attempt
+  /// If set, called with each scenario that still fails. A scenario may be larger than the previous
+  /// one when the shrinker starts on another part of the original.
   std::function<void(const scenario& failing, std::size_t tries)> progress;
-  /// Takes the place of `run`, if set, and gives the violations.
+  /// If set, this plays a scenario instead of `run`, and returns its violations.
   std::function<std::vector<violation>(const scenario&, const run_options&)> play;
 };
 
 struct shrunk {
   scenario smallest;
-  violation found;  ///< by `smallest`
+  violation found;  ///< the violation that `smallest` shows
   std::size_t tries = 0;
 };
 
-/// Delta debugging (Zeller, Hildebrandt, TSE 2002) over the lists, halving over the numbers, until
-/// nothing gets smaller any more; then over parts of it, until one ends with so little that
-/// somebody sees at once what happens; and at last with some other noise. Requires: playing
-/// `failing` finds `found`. Ensures: playing the result finds a violation of the same property, an
-/// invariant at the same place.
+/// Applies delta debugging (Zeller, Hildebrandt, TSE 2002) to the lists and halves the numbers,
+/// until nothing gets smaller. Then does the same on parts of the scenario, until a result is small
+/// enough to read at a glance, and finally with other noise.
+/// Requires: playing `failing` finds `found`.
+/// Ensures: playing the result violates the same property; for an invariant, at the same place.
 [[nodiscard]] shrunk shrink(
     const scenario& failing,
     const violation& found,

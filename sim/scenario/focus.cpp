@@ -26,16 +26,16 @@ struct focus_cause {
 /// An item that is listed twice is drawn twice as often.
 struct focus_recipe {
   std::string_view name;
-  unsigned share;  ///< of the runs, relative to the others
+  unsigned share;  ///< the share of the runs, relative to the other recipes
   std::vector<std::size_t> replicas = {};
   std::vector<std::size_t> clients = {};
   std::vector<focus_cause> causes = {};
   std::vector<probe> moments = {};
-  std::vector<fault_kind> strikes = {};   ///< at these moments, besides `common_strikes`
+  std::vector<fault_kind> strikes = {};   ///< faults for these moments, besides `common_strikes`
   fault_aim partner = fault_aim::target;  ///< the other replica that takes part in the work
 };
 
-/// In the order of `run_focus`.
+/// Returns the recipes, in the order of `run_focus`.
 const std::vector<focus_recipe>& focus_recipes() {
   using enum fault_kind;
   using enum probe;
@@ -90,7 +90,7 @@ const std::vector<focus_recipe>& focus_recipes() {
        .moments = {event_published, event_published, time_written_when_idle, session_expired,
                    session_close_begins, saved_before_change, snapshot_taken, bus_message_arrives},
        .strikes = {client_cut, clients_cut, client_paused, killed, client_reset, client_reset}},
-      // Runs of each other focus have rules now and then.
+      // Never drawn, because runs with any other focus sometimes have access rules.
       {.name = "rules", .share = 0, .replicas = {1, 3, 3, 3, 5}, .clients = {1, 2, 3},
        .causes = {{client_cut, 4'000}, {isolated_leader, 1'500}, {killed, 1'500, leader},
                   {isolated, 3'000}, {blackout, 300}, {transferred_leader, 1'500}, {emptied_disk, 300},
@@ -137,19 +137,19 @@ Item draw_one_of(prng& chance, const std::vector<Item>& items) {
 
 fault_trigger draw_trigger(prng& chance, const focus_recipe& recipe, sim_duration longest) {
   fault_trigger trigger;
-  // Some wait for a probe of any part of the product.
+  // Some triggers wait for a probe of any part of the product.
   trigger.at = chance.chance(1, 8) ? static_cast<probe>(chance.below(probes))
                                    : draw_one_of(chance, recipe.moments);
   trigger.skip = chance.chance(2, 3) ? 0 : chance.between(1, 2);
-  // From less than a message takes to several round trips with syncs.
+  // The delay ranges from less than one message to several round trips with syncs.
   if (chance.chance(1, 2)) trigger.delay = (50 * microsecond) << chance.below(10);
-  // Most are short, so that a run has time for many episodes.
+  // Most faults are short, so that a run has time for many episodes.
   const sim_duration brief = chance.between(50, 1'200) * millisecond;
   trigger.length = chance.chance(1, 8) ? longest : std::min(longest, brief);
   return trigger;
 }
 
-/// Waits from the start of `cause` until a while after its end.
+/// Draws a fault that waits for its trigger from the start of `cause` until a while after its end.
 fault draw_strike(
     prng& chance, const focus_recipe& recipe, const fault& cause, const plan_limits& limits) {
   const auto& kinds = chance.chance(1, 2) ? recipe.strikes : common_strikes();
@@ -158,7 +158,7 @@ fault draw_strike(
   f.aim = draw_one_of<fault_aim>(
       chance, {fault_aim::source, fault_aim::source, fault_aim::leader, recipe.partner});
   const fault_trigger trigger = draw_trigger(chance, recipe, f.duration);
-  // No replica takes part in that moment.
+  // No replica takes part in this probe, so the fault must hit a client.
   if (trigger.at == probe::bus_message_arrives && !aims_at_client(kind)) {
     f.kind = fault_kind::client_reset;
     f.aim = fault_aim::source;
@@ -168,7 +168,7 @@ fault draw_strike(
   return f;
 }
 
-/// Returns how long its cause lasts.
+/// Adds one episode to the plan, and returns how long its cause lasts.
 sim_duration add_episode(
     prng chance,
     const focus_recipe& recipe,
@@ -180,7 +180,7 @@ sim_duration add_episode(
   const std::uint64_t longest_ms = chance.between(drawn.longest_ms / 4 + 1, drawn.longest_ms);
   cause.duration = std::min(cause.duration, longest_ms * millisecond);
   cause.aim = drawn.aim;
-  // These come first, because the cause may reach their probe at once.
+  // The strikes come first, because the cause may reach their probe at once.
   for (std::uint64_t left = chance.between(1, 3); left > 0; --left)
     to.faults.push_back(draw_strike(chance, recipe, cause, limits));
   to.faults.push_back(cause);
@@ -249,7 +249,7 @@ void draw_focus_knobs(prng chance, run_focus focus, cluster_options& drawn) {
 fault_plan draw_focus_faults(
     prng chance, run_focus focus, const plan_limits& limits, fault_plan mix) {
   if (focus == run_focus::none) return mix;
-  // A cluster is formed once, at the start; the rest of that run has the whole mix.
+  // A cluster is formed once, at the start; the rest of that run keeps all faults of the mix.
   const bool is_forming = focus == run_focus::forming;
   const std::uint64_t eighths_kept = is_forming ? 8 : chance.below(3);
   fault_plan plan;

@@ -20,7 +20,7 @@ enum class run_focus : std::uint8_t {
   none,       ///< a mix of all faults, at random times
   forming,    ///< a new cluster is formed from empty disks
   members,    ///< members are removed, replaced and moved
-  transfers,  ///< leaders hand over
+  transfers,  ///< leaders transfer their leadership
   snapshots,  ///< snapshots are written, sent and installed
   sessions,   ///< sessions open, move and end
   one_type,   ///< many calls to one type of resource
@@ -28,13 +28,14 @@ enum class run_focus : std::uint8_t {
 };
 
 [[nodiscard]] std::string_view to_string(run_focus focus);
-/// The name of a focus, or "random": then the result is empty.
-/// Errors: invalid_argument, with the names there are.
+/// Parses the name of a focus. For "random" the result is empty.
+/// Errors: invalid_argument, with the valid names.
 [[nodiscard]] absl::StatusOr<std::optional<run_focus>> parse_focus(std::string_view text);
 
 [[nodiscard]] run_focus draw_focus(prng chance);
 
-/// Replaces those of the two numbers that are 0 with ones that suit the focus, if there is one.
+/// If there is a focus, replaces `replicas` and `clients`, where they are 0, with numbers that suit
+/// it.
 void draw_focus_size(prng chance, run_focus focus, std::size_t& replicas, std::size_t& clients);
 
 /// Changes the settings that the focus needs.

@@ -9,8 +9,8 @@ namespace atomix::sim {
 namespace {
 
 constexpr sim_duration near_by = 400 * microsecond;
-// An entry at a time takes a hop at a time, and a hop takes a grain at least: above this, clients
-// call for more than such appends carry, and wait for each other, not for a fault.
+// Runs with a coarser grain of time get no tiny appends. One entry per append takes a hop each, and
+// a hop takes at least a grain; clients would then wait for each other, not for a fault.
 constexpr sim_duration fine_grain = millisecond;
 constexpr std::uint64_t some_entries = 2U << 10U;
 
@@ -21,7 +21,7 @@ std::vector<std::uint64_t> usual_values() {
   return values;
 }
 
-/// From `least` on in steps of `factor`, evenly.
+/// Returns `least` times a power of `factor`. All `steps` powers are equally likely.
 std::uint64_t draw_step(prng& chance, std::uint64_t least, std::uint64_t factor, unsigned steps) {
   for (std::uint64_t step = chance.below(steps); step > 0; --step)
     least *= factor;
@@ -50,7 +50,7 @@ void make_usual(cluster_options& o, std::size_t which) {
 }
 
 void draw_knobs(prng chance, const link_quality& network, cluster_options& drawn) {
-  prng other = chance;  // what else is drawn does not depend on this
+  prng other = chance;  // a copy, so that the other draws do not depend on this one
   static_cast<void>(other.next());
   drawn.clients_reopen = other.below(2);
   drawn.session_timeout_ms = draw_step(chance, 2'500, 2, 3);
@@ -60,7 +60,7 @@ void draw_knobs(prng chance, const link_quality& network, cluster_options& drawn
     return chance.chance(1, 2);
   };
   if (turned()) drawn.segment_bytes = draw_step(chance, segment_bytes_min, 2, 3);
-  // One entry, up to five, up to twenty; and one append on its way, or a few.
+  // An append holds one entry, up to five, or up to twenty; one append is in flight, or a few.
   const std::uint64_t least = near ? 1 : some_entries;
   if (turned()) drawn.timing.append_bytes_max = draw_step(chance, least, near ? 24 : 2, 3);
   if (turned()) drawn.timing.inflight_bytes_max = draw_step(chance, least, near ? 24 : 2, 3);
@@ -72,11 +72,13 @@ void draw_knobs(prng chance, const link_quality& network, cluster_options& drawn
     t.inflight_bytes_max = std::max(t.inflight_bytes_max, some_entries);
   }
   if (turned()) drawn.step = draw_step(chance, 5 * microsecond, 5, 3);
-  // Calls that overtake each other are repeated only after 2 s, which is no fault of theirs.
+  // Not with reordering: calls that overtake each other are repeated only after 2 s, and would seem
+  // late.
   const bool small_frames = turned() && network.reordered_ppm == 0;
   if (small_frames) drawn.frame_bytes_max = draw_step(chance, 1, 64, 3);
   if (!turned()) return;
-  // So short that a slow sync costs an election, or so long that clients give up first.
+  // The timeout is so short that a slow sync costs an election, or so long that clients give up
+  // first.
   const bool hasty = near && turned();
   drawn.timing.election_ticks = static_cast<unsigned>(hasty ? chance.between(5, 12) : 100);
   drawn.timing.heartbeat_ticks = static_cast<unsigned>(hasty ? chance.between(1, 2) : 20);
@@ -91,7 +93,7 @@ void draw_session_limits(prng chance, cluster_options& drawn) {
   if (chance.chance(1, 2)) return;
   if (chance.chance(1, 2)) drawn.sessions.replies_max = draw_step(chance, 8, 4, 3);
   if (chance.chance(1, 2)) drawn.sessions.events_max = draw_step(chance, 4, 8, 3);
-  // Some calls at once at least, so that what is never given back runs out soon.
+  // The limit allows a few calls at once, but is low enough that a leak reaches it soon.
   if (chance.chance(1, 2)) drawn.calls_bytes_max = draw_step(chance, 1U << 10U, 8, 2);
 }
 
@@ -133,7 +135,7 @@ void draw_comparison(prng chance, cluster_options& drawn) {
 void draw_upgrade(prng chance, sim_duration time, cluster_options& drawn) {
   const bool goes_back = chance.chance(1, 2);
   if (goes_back) drawn.rollbacks = chance.between(1, drawn.older_programs);
-  // Going back and upgrading again must fit into the run, too.
+  // A rollback and a second upgrade must fit into the run, too.
   const std::uint64_t parts = draw_step(chance, goes_back ? 3 : 1, 2, 2);
   drawn.upgrade_ms = std::max<std::uint64_t>(time / millisecond / parts, 1);
 }

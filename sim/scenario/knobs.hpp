@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The sizes, limits and timeouts of a simulated cluster, as a list: what files name, what
-/// runs draw, and what shrinkers set back to what is usual.
+/// \file The knobs of a simulated cluster: its sizes, limits and timeouts. Scenario files name
+/// them, runs draw them, and shrinkers reset them to their defaults.
 #pragma once
 
 #include "sim/cluster/cluster.hpp"
@@ -15,7 +15,7 @@ namespace atomix::sim {
 
 inline constexpr std::uint64_t segment_bytes_min = 4U << 10U;
 
-/// Calls `visit(name, number)` for each of them, always in this order.
+/// Calls `visit(name, number)` for each knob, always in this order.
 template <class Options, class Visit>
 void each_knob(Options& o, Visit visit) {
   visit("election_ticks", o.timing.election_ticks);
@@ -60,32 +60,34 @@ void each_knob(Options& o, Visit visit) {
 }
 
 [[nodiscard]] std::size_t count_of_knobs();
-/// Whether the timeouts of `o` fit together, and nothing is beyond what numbers can hold.
+/// Whether the timeouts of `o` are consistent, and no number is large enough to overflow.
 [[nodiscard]] bool are_sound(const cluster_options& o);
-/// Sets knob `which`, as `each_knob` counts them, to what clusters usually have.
+/// Resets knob number `which`, in the order of `each_knob`, to its default.
 void make_usual(cluster_options& o, std::size_t which);
 
-/// Swarm testing (Groce et al., ISSTA 2012): half of all runs have everything as usual, in the
-/// others each knob is turned down to the least as often as not. What fits into one append follows
-/// the network and the grain: after the faults, who is behind must catch up within the time that
-/// the checks give.
+/// Draws the knobs by swarm testing (Groce et al., ISSTA 2012): half of all runs use the defaults,
+/// and in the others each knob is turned down with a chance of one half. Appends get very small
+/// only on fast networks: after the faults, a lagging follower must catch up within the time that
+/// the checks allow.
 void draw_knobs(prng chance, const link_quality& network, cluster_options& drawn);
-/// Where leaders are hunted: with one entry in each append they fall between two of them, so that
-/// followers differ by what an append ends with (paper figure 8). On fast networks only, as above.
+/// For runs that repeatedly strike the leader: allows one entry in each append, so that leaders
+/// fall between two entries and followers' logs end differently (paper figure 8). This applies only
+/// on fast networks, as in `draw_knobs`.
 void draw_short_appends(prng chance, const link_quality& network, cluster_options& drawn);
-/// The limits of sessions are part of what clients are promised: only programs that put up with
-/// refusals meet small ones.
+/// Draws small limits for sessions. Use this only with programs that tolerate refused calls.
 void draw_session_limits(prng chance, cluster_options& drawn);
-/// What takes much data or time to reach with usual settings: snapshots in many slices and parts,
-/// large containers, the limits of resources, sessions that end at any delay, the drills.
+/// Draws settings for states that the defaults reach only after much data or time: snapshots in
+/// many slices and parts, large containers, resource limits, sessions that end at any delay, and
+/// the drills.
 void draw_extremes(prng chance, cluster_options& drawn);
-/// For users' machines, which get no other extremes: snapshots in many slices.
+/// Draws settings that split snapshots into many slices. Users' machines get no other extremes.
 void draw_slices(prng chance, cluster_options& drawn);
-/// How often replicas compare their states, and in how small slices.
+/// Draws how often replicas compare their states, and the size of the slices.
 void draw_comparison(prng chance, cluster_options& drawn);
-/// How fast the older programs are replaced in a run of this length, and which come back.
+/// Draws how fast the older programs are replaced in a run of this length, and which are rolled
+/// back.
 void draw_upgrade(prng chance, sim_duration time, cluster_options& drawn);
-/// When the operator finishes the upgrade, if there is one.
+/// Draws when the operator finishes the upgrade, if the run has one.
 void draw_finish(prng chance, cluster_options& drawn);
 
 }  // namespace atomix::sim

@@ -37,15 +37,16 @@ link_quality draw_network(prng chance) {
   link_quality drawn;
   drawn.base = (std::uint64_t{50} << chance.below(7)) * microsecond;
   drawn.tail = drawn.base / 4 * chance.between(0, 8);
-  // A third of all runs has connections as TCP has them, a third lets frames overtake each other,
-  // a third loses and repeats a few all the time.
+  // A third of the runs have connections like TCP's. A third let frames overtake each other, and a
+  // third also lose and repeat a few all the time.
   const std::uint64_t kind = chance.below(3);
   if (kind >= 1) drawn.reordered_ppm = 20'000;
   if (kind == 2) drawn.lost_ppm = drawn.repeated_ppm = 2'000;
   return drawn;
 }
 
-/// In half of the cases all; else a majority, which must do without the others permanently.
+/// Draws the replicas that are healed in the end: all in half of the cases, and otherwise a
+/// majority.
 std::uint64_t draw_core(prng chance, std::size_t replicas) {
   if (chance.chance(1, 2)) return ~std::uint64_t{0};
   std::uint64_t core = (std::uint64_t{1} << replicas) - 1;
@@ -54,30 +55,31 @@ std::uint64_t draw_core(prng chance, std::size_t replicas) {
   return core | (chance.next() << 32U);
 }
 
-/// Clients that are told of some replicas only can get to know the others as long as one of these
-/// is up: in the end somebody of the core must be among them.
+/// Draws the replicas that clients are not told of. Clients can learn of these only from a replica
+/// that is up, so one that they know must be in the core.
 std::uint64_t draw_untold(prng chance, const scenario& s) {
   if (chance.chance(1, 2)) return 0;
   const std::uint64_t all = (std::uint64_t{1} << s.cluster.replicas) - 1;
-  // As often as not of a single one.
+  // In half of the cases, clients are told of a single replica.
   const std::uint64_t one = std::uint64_t{1} << chance.below(s.cluster.replicas);
   const std::uint64_t untold = all & (chance.chance(1, 2) ? ~one : chance.next());
   return (s.core & all & ~untold) == 0 ? 0 : untold;
 }
 
-/// Each run leaves out some kinds of resource, one in eight all but one.
+/// Draws the programs of a run. Each run omits some types of resource, and one in eight keeps only
+/// one.
 std::vector<std::size_t> draw_programs(prng chance, prng alone, std::size_t count) {
   std::vector<std::size_t> drawn;
   if (alone.chance(1, 8)) return {alone.below(count)};
   for (std::size_t i = 0; i < count; ++i) {
-    // About five, however many there are: a run with more of them finds no more, and takes longer.
+    // Pick about five programs. A run with more finds no more bugs, and takes longer.
     if (chance.chance(5, std::max<std::uint64_t>(count, 8))) drawn.push_back(i);
   }
   if (drawn.empty()) drawn.push_back(chance.below(count));
   return drawn;
 }
 
-/// All calls until `end` of the client and program that `call` names.
+/// Adds all calls until `end` for the client and program that `call` names.
 void add_calls(
     std::vector<planned_call>& calls,
     planned_call call,
@@ -124,8 +126,8 @@ std::vector<planned_call> draw_calls(
   return calls;
 }
 
-/// Others can be used only once all replicas are known to have them. False if there are no calls to
-/// the first types.
+/// Keeps only calls to the types of format 1; the others need all replicas to be upgraded. Returns
+/// false if there are no such calls.
 bool leave_first_types(std::vector<planned_call>& calls) {
   const std::set<std::string> first{"value", "counter", "map", "lock", "election"};
   const std::vector<std::string>& names = catalog_description().programs;
@@ -137,8 +139,8 @@ bool leave_first_types(std::vector<planned_call>& calls) {
   return true;
 }
 
-/// One that lasts, once all have recovered from the others; with time left to find back
-/// again. Whether there is one.
+/// Adds a permanent fault of a minority, after the cluster has recovered from all others and with
+/// time left to recover again. Returns whether it added one.
 bool strike_minority(scenario& drawn, const scenario_limits& limits, prng& chance) {
   const std::optional<sim_time> over = drawn.faults.end();
   if (!over) return false;
@@ -148,18 +150,18 @@ bool strike_minority(scenario& drawn, const scenario_limits& limits, prng& chanc
       draw_lasting_fault(chance, {limits.time, limits.nodes, limits.clients, limits.kinds}, start);
   if (!one) return false;
   drawn.faults.faults.push_back(*one);
-  // Then sessions outlive it, whichever process is struck.
+  // With this timeout, sessions outlive the fault, whichever process it hits.
   if (chance.chance(1, 2)) drawn.cluster.session_timeout_ms = 10'000;
   return true;
 }
 
-/// What disks and programs the replicas begin with.
+/// Draws the disks and programs with which the replicas begin.
 void draw_beginning(
     const world& w, const scenario_limits& limits, bool may_be_old, scenario& drawn) {
   // No program of format 1 had versions of types.
   if (drawn.cluster.before.term != 0 && !limits.has_versions && !limits.has_upgrade)
     drawn.cluster.format_1 = w.chance_for("format").below(2);
-  // All must meet to form a cluster. Then nobody is left out in the end.
+  // Forming a cluster needs all replicas, so then all of them must come back in the end.
   const bool all_come_back = drawn.faults.end().has_value();
   if (drawn.focus == run_focus::forming || (all_come_back && w.chance_for("blank").chance(1, 6))) {
     drawn.cluster.blank = 1;
@@ -167,7 +169,8 @@ void draw_beginning(
     drawn.cluster.format_1 = 0;
     drawn.core = ~std::uint64_t{0};
   }
-  // What all programs must have before it is used; until then calls to it are refused.
+  // Some replicas begin with an older program. Calls that need a newer feature are refused until
+  // all have it.
   prng programs = w.chance_for("older programs");
   const bool is_format_1 = drawn.cluster.format_1 != 0;
   const std::uint64_t all = (std::uint64_t{1} << drawn.cluster.replicas) - 1;
@@ -204,11 +207,11 @@ run_focus focus_of(const world& w, const scenario_limits& limits, bool is_quiet)
   return has_all_kinds && !is_quiet ? draw_focus(w.chance_for("focus")) : run_focus::none;
 }
 
-/// Fills in what the limits leave open.
+/// Draws the values that the limits leave open.
 void complete(scenario_limits& limits, prng size) {
   const std::uint64_t nodes = size.below(8);
   const std::uint64_t clients = size.between(1, 6);
-  // Five are as often as all others together: that is what most clusters have.
+  // Five replicas are as likely as all other sizes together, because most clusters have five.
   if (limits.nodes == 0) limits.nodes = nodes == 0 || size.chance(1, 2) ? 5 : nodes;
   if (limits.clients == 0) limits.clients = limits.has_calls || limits.has_processes ? clients : 1;
   if (limits.programs == 0) {
@@ -254,7 +257,7 @@ fault_plan draw_faults(
   return drawn;
 }
 
-/// Only the kinds of faults that are allowed make datagrams go missing, or clocks drift much.
+/// Here only the allowed kinds of faults lose datagrams or make clocks drift much.
 scenario draw_without_cluster(const world& w, scenario_limits limits) {
   scenario drawn;
   drawn.seed = limits.seed;
@@ -312,7 +315,7 @@ fault_free_window scenario::fault_free_window_until(sim_time now) const {
   fault_free_window quiet{*over + time_to_find_back, std::min(now, time)};
   for (const fault& f : faults.faults)
     if (f.lasting) quiet.blow = std::min(quiet.blow, f.start);
-  // Who is told of few has met the others before.
+  // Clients that were told of few replicas must have had time to learn of the others.
   if (cluster.untold != 0 && quiet.blow < quiet.begin) return {};
   return quiet;
 }
@@ -324,7 +327,7 @@ scenario draw_scenario(scenario_limits limits) {
   if (limits.steps) limits.nodes = limits.steps->world().servers;
   if (limits.steps) limits.clients = limits.steps->world().clients;
   const bool own_programs = limits.programs != 0;
-  // Now and then everything is quiet after the first quarter: what goes wrong by itself shows then.
+  // Some runs have no faults after the first quarter, to show what goes wrong by itself.
   prng lulls = w.chance_for("quiet");
   const bool may_be_quiet =
       lulls.chance(1, 6) && !limits.has_upgrade && !limits.plan && !limits.steps;
@@ -338,13 +341,13 @@ scenario draw_scenario(scenario_limits limits) {
   drawn.cluster = draw_cluster(w.chance_for("cluster"), limits);
   drawn.network = draw_network(w.chance_for("network"));
   draw_knobs(w.chance_for("knobs"), drawn.network, drawn.cluster);
-  // Clients allow for clocks that differ by a tenth (`session_lease`); these may by half of
-  // that.
+  // Clients allow for clocks that differ by a tenth (`session_lease`); these clocks differ by up to
+  // half of that.
   if (w.chance_for("drift").chance(1, 6)) drawn.cluster.drift_ppm = 25'000;
   drawn.cluster.before = cluster_age::draw(w.chance_for("earlier life"));
   const bool may_lose_power = limits.kinds.contains(fault_kind::power_loss);
   if (may_lose_power && w.chance_for("cut starts").chance(1, 3)) drawn.cluster.starts_until_cut = 4;
-  // From after every few entries to hardly ever.
+  // Snapshots are taken anywhere from every few entries to hardly ever.
   if (auto chance = w.chance_for("snapshots"); chance.chance(3, 4))
     drawn.cluster.snapshot_bytes = std::uint64_t{256} << chance.below(10);
   if (!own_programs) draw_session_limits(w.chance_for("session limits"), drawn.cluster);
@@ -365,7 +368,8 @@ scenario draw_scenario(scenario_limits limits) {
       }))
     draw_short_appends(w.chance_for("short appends"), drawn.network, drawn.cluster);
   drawn.core = draw_core(w.chance_for("core"), limits.nodes);
-  // Who is replaced needs a majority of the others, and so does who forms a new cluster.
+  // Replacing a member, or forming a new cluster, needs a majority of the others, so all are
+  // healed.
   if (std::any_of(
           faults.begin(), faults.end(), [](const fault& f) { return changes_members(f.kind); }))
     drawn.core = ~std::uint64_t{0};
@@ -376,8 +380,7 @@ scenario draw_scenario(scenario_limits limits) {
   if (limits.has_calls) drawn.calls = draw_calls(w, limits, !own_programs);
   if (drawn.cluster.format_1 != 0 && !own_programs && !leave_first_types(drawn.calls))
     drawn.cluster.format_1 = 0;
-  // And in every other of these runs clients are silent, too, from its middle on: only what is due
-  // by itself goes on.
+  // In half of the quiet runs, clients are silent too from the middle on. Only timers act then.
   if (quiet && !struck && lulls.chance(1, 2))
     std::erase_if(drawn.calls, [&](const planned_call& c) { return c.at > limits.time / 2; });
   return drawn;

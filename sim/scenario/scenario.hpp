@@ -24,33 +24,34 @@
 namespace atomix::sim {
 
 struct scenario {
-  std::uint64_t seed = 1;  ///< of the noise
-  sim_duration time = 0;   ///< with faults and calls; a calm end follows
+  std::uint64_t seed = 1;  ///< the seed of the noise
+  sim_duration time = 0;   ///< the time with faults and calls; the calm end follows
   cluster_options cluster;
-  link_quality network;  ///< of every link that no fault is at
-  /// Every frame takes as long as any other, and nobody is overtaken.
+  link_quality network;  ///< the quality of every link without a fault
+  /// If true, all frames take equally long, and none overtakes another.
   bool calm_noise = false;
-  /// Bits: who is healed in the end; bit 32 + i: who of the others is down for ever instead of cut
-  /// off. A majority.
+  /// Bit i is set if replica i is healed for the calm end; these replicas are a majority. For any
+  /// other replica, bit 32 + i is set if it stays down, and clear if it stays cut off.
   std::uint64_t core = ~std::uint64_t{0};
-  std::vector<user_node> nodes = {};  ///< of a user's system
+  std::vector<user_node> nodes = {};  ///< the nodes of a user's system
   fault_plan faults;
-  std::vector<planned_call> calls;  ///< by time
-  /// What it was drawn with. For summaries only: a run does not need it, and files lack it.
+  std::vector<planned_call> calls;  ///< sorted by time
+  /// The focus that the scenario was drawn with. Only summaries use it, and files omit it.
   run_focus focus = run_focus::none;
 
   /// Without a cluster there are neither replicas nor clients.
   [[nodiscard]] bool has_cluster() const { return cluster.replicas != 0; }
   [[nodiscard]] host_counts hosts() const { return {cluster.replicas, cluster.clients, nodes}; }
-  /// One line for each fault.
+  /// Returns one line for each fault.
   [[nodiscard]] std::string faults_text() const { return plan_text(faults, hosts()); }
-  /// "5 replicas, 1 client, 3 faults, 40 calls"
+  /// Returns a text such as "5 replicas, 1 client, 3 faults, 40 calls".
   [[nodiscard]] std::string size_text() const;
-  /// Whether every connection is like one of TCP: whole and in order until it ends, unless a
-  /// partition swallows a part and it goes on (`network::has_gaps`).
+  /// Whether every connection is like a TCP connection: complete and in order until it ends, unless
+  /// a partition drops a part of it (`network::has_gaps`).
   [[nodiscard]] bool keeps_frames_in_order() const;
-  /// Between its faults and the calm end, or `now`; but for one that lasts and spares a majority.
-  /// None on a network that loses or alters frames.
+  /// Returns the time without faults between the last fault and the calm end, or `now` if that is
+  /// earlier. It may contain a permanent fault that spares a majority. The window is empty on a
+  /// network that loses or corrupts frames.
   [[nodiscard]] fault_free_window fault_free_window_until(sim_time now) const;
 };
 
@@ -62,19 +63,19 @@ struct scenario_limits {
   std::size_t clients = 3;  ///< 0: drawn, 1 to 6
   std::set<fault_kind> kinds;
   bool disks_lie = false;
-  std::size_t programs = 0;  ///< kinds of programs there are; 0: those of the catalog
-  /// Empty: drawn, if all kinds of faults are allowed.
+  std::size_t programs = 0;  ///< number of client programs; 0: those of the catalog
+  /// If empty, the focus is drawn, provided that all kinds of faults are allowed.
   std::optional<run_focus> focus = run_focus::none;
-  bool has_versions = false;  ///< these seven as in `system_description`
+  bool has_versions = false;  ///< this and the next six fields: see `system_description`
   bool has_upgrade = false;
   bool has_processes = false;
   bool embeds_replicas = false;
   bool has_cluster = true;
   bool has_calls = true;
   std::vector<user_node> user_nodes = {};
-  /// Gives the faults, the time and the sizes. Null: they are drawn.
+  /// A plan that fixes the faults, the time and the sizes. If null, they are drawn.
   std::shared_ptr<const fitted_plan> plan = nullptr;
-  /// Adds faults to the others, and gives the sizes.
+  /// A plan whose faults are added to the others. It also fixes the sizes.
   std::shared_ptr<const fitted_plan> steps = nullptr;
 };
 

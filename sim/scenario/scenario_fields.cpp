@@ -24,13 +24,13 @@ using nlohmann::json;
 constexpr std::uint64_t no_limit = ~std::uint64_t{0};
 constexpr std::uint64_t ppm_max = 1'000'000;
 constexpr sim_duration duration_max = 2'592'000 * second;  // 30 days
-constexpr std::uint64_t computers_max = 9;                 // of each kind
+constexpr std::uint64_t computers_max = 9;  // the most replicas, and the most clients
 constexpr std::uint64_t all_hosts = bits_of(0, 2 * computers_max + user_nodes_max);
 constexpr presence needed = presence::needed;
 constexpr presence may_be_absent = presence::optional;
 
-// Somewhat wider than what is drawn, as files may be written by hand; as wide as runs stay free of
-// violations that are none.
+// The ranges are somewhat wider than what runs draw, because files may be written by hand. Beyond
+// them, runs would report false violations.
 constexpr number_field number_fields[] = {
     {"format", 0, 1'000, needed},
     {"seed", 0, no_limit, needed},
@@ -86,18 +86,18 @@ constexpr number_field number_fields[] = {
     {"reordered_ppm", 0, ppm_max, needed},
     {"corrupt_ppm", 0, ppm_max, needed},
     {"core", 0, no_limit, may_be_absent},
-    // Of a fault. Whom it hits is counted modulo how many there are.
+    // The fields of a fault. Its target is taken modulo the number of hosts.
     {"start_ns", 0, duration_max, needed},
     {"duration_ns", 0, duration_max, needed},
     {"target", 0, computers_max * (computers_max + 1) - 1, needed},
     {"group", 0, all_hosts, needed},
     {"others", 0, all_hosts, may_be_absent},
     {"detail", 0, 63, needed},
-    // Of its trigger.
+    // The fields of a fault's trigger.
     {"skip", 0, no_limit, needed},
     {"after_ns", 0, duration_max, needed},
     {"length_ns", 0, duration_max, needed},
-    // Of a call.
+    // The fields of a call.
     {"at_ns", 0, duration_max, needed},
     {"client", 0, computers_max - 1, needed},
     {"word", 0, no_limit, needed},
@@ -107,7 +107,7 @@ std::string range_of(const number_field& field) {
   return absl::StrCat("a whole number from ", field.least, " to ", field.most);
 }
 
-// Whole numbers that other programs wrote as 2e10, as long as nothing is lost.
+// Also accepts whole numbers that other programs wrote as 2e10, if the conversion is exact.
 std::optional<std::uint64_t> whole_number(const json& found) {
   constexpr double exact_max = 9'007'199'254'740'992;  // 2^53
   if (found.is_number_unsigned()) return found.get<std::uint64_t>();
@@ -117,7 +117,8 @@ std::optional<std::uint64_t> whole_number(const json& found) {
   return is_exact ? std::optional{static_cast<std::uint64_t>(number)} : std::nullopt;
 }
 
-// Where parsing stopped: line and column, what stands there, and what a number there may be.
+// Describes where parsing stopped: line and column, the text there, and the valid range of a number
+// there.
 std::string describe_place(std::string_view text, std::size_t bytes_read) {
   const std::size_t at = std::min(bytes_read == 0 ? 0 : bytes_read - 1, text.size());
   const std::string_view before = text.substr(0, at);
@@ -144,7 +145,7 @@ std::string describe_place(std::string_view text, std::size_t bytes_read) {
 class form {
  public:
   bool operator()(int depth, json::parse_event_t event, const json& parsed) {
-    constexpr int depth_max = 8;  // of a scenario: 3; printing a value takes stack for each
+    constexpr int depth_max = 8;  // a scenario needs 3; printing a value recurses for each level
     if (depth > depth_max) throw std::invalid_argument("lists are nested too deeply");
     if (event == json::parse_event_t::object_start) names_.emplace_back();
     if (event == json::parse_event_t::object_end) names_.pop_back();
@@ -247,7 +248,8 @@ json parse_scenario_text(std::string_view text) {
     return json::parse(utf8);
   } catch (const json::parse_error& wrong) {
     std::string reason = wrong.what();
-    // "[json.exception.parse_error.101] parse error at line 1, column 2: syntax error while ..."
+    // Drop the prefix of "[json.exception.parse_error.101] parse error at line 1, column 2: syntax
+    // ...".
     reason.erase(0, std::min(reason.find(": ") + 2, reason.size()));
     throw std::invalid_argument(absl::StrCat(describe_place(utf8, wrong.byte), ": ", reason));
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Reads the fields of a scenario file. Each number has a range in which runs work: outside
-/// of it they would report violations that are none, or play something other than what is written.
+/// \file Reads the fields of a scenario file. Each number has a valid range. Outside it, a run
+/// would report false violations, or play something other than the file says.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -13,8 +13,8 @@
 namespace atomix::sim {
 
 enum class presence : std::uint8_t {
-  needed,    ///< every release has written it
-  optional,  ///< without it, as in files of earlier releases, it is as usual
+  needed,    ///< every release writes the field
+  optional,  ///< files of earlier releases lack the field; the default applies
 };
 
 struct number_field {
@@ -23,14 +23,14 @@ struct number_field {
   std::uint64_t most;
   presence when;
 };
-/// Null if there is no such number.
+/// Returns the numeric field with this name; null if there is none.
 [[nodiscard]] const number_field* find_number_field(std::string_view name);
 
 /// The fields of one JSON object. All errors are std::invalid_argument and name the field, its
 /// value and what it may be.
 class scenario_fields {
  public:
-  /// `place` comes before names in messages: "", "faults[2].".
+  /// `place` is the prefix of field names in error messages, such as "" or "faults[2].".
   scenario_fields(const nlohmann::json& object, std::string place);
 
   /// Leaves `into` alone if the field is optional and not there.
@@ -44,9 +44,9 @@ class scenario_fields {
   [[nodiscard]] std::string text(const char* name);
   [[nodiscard]] const nlohmann::json& list(const char* name);
   [[nodiscard]] bool has(const char* name) const { return object_.contains(name); }
-  /// This field may be there, for another reader.
+  /// Allows the field `name` without reading it.
   void pass_over(const char* name) { known_.insert(name); }
-  /// Errors: a field that nobody asked for.
+  /// Throws if the object has a field that was neither read nor passed over.
   void expect_no_others() const;
 
   [[noreturn]] void refuse(
@@ -62,8 +62,9 @@ class scenario_fields {
   std::set<std::string, std::less<>> known_;
 };
 
-/// The text as JSON. Errors: std::invalid_argument with line, column and what stands there; two
-/// fields of one name.
+/// Parses `text` as JSON.
+/// Errors: std::invalid_argument, with the line and column of a syntax error, or for a duplicate
+///         field.
 [[nodiscard]] nlohmann::json parse_scenario_text(std::string_view text);
 
 }  // namespace atomix::sim

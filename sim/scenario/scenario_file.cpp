@@ -26,7 +26,7 @@ using nlohmann::ordered_json;
 
 constexpr int format = 1;
 
-// Every number of a scenario that is not a list, by name: one table for reading and writing.
+// Visits every scalar number of a scenario by name. Reading and writing share this one table.
 template <class Scenario, class Visit>
 void each_number(Scenario& s, Visit visit) {
   visit("seed", s.seed);
@@ -183,7 +183,7 @@ planned_call read_call(
   return c;
 }
 
-// What single numbers cannot tell.
+// Checks the constraints between several fields.
 void expect_sound(const scenario& s, const scenario_fields& fields) {
   if (!s.has_cluster()) return;
   const auto& timing = s.cluster.timing;
@@ -239,7 +239,7 @@ repro read_repro(const json& j, const system_description& about) {
   r.bug = fields.text("bug");
   r.check = fields.text("check");
   r.sentence = fields.text("sentence");
-  fields.pass_over("test");  // `sim/testing` knows its own files by it
+  fields.pass_over("test");  // `sim/testing` recognizes its own files by this field
   fields.expect_no_others();
   return r;
 }

@@ -15,7 +15,8 @@ constexpr std::size_t few_replicas = 3;
 constexpr std::size_t few_faults = 4;
 constexpr std::size_t few_calls = 6;
 
-/// Halves, quarters and eighths of a list are left out; if it is short, every single item.
+/// Adds variants without a half, a quarter or an eighth of a list; for a short list, without each
+/// single item.
 template <class List>
 void remove_chunks(const scenario& s, List list_of, std::vector<scenario>& smaller) {
   scenario measured = s;
@@ -30,14 +31,14 @@ void remove_chunks(const scenario& s, List list_of, std::vector<scenario>& small
   }
 }
 
-// Who is in a group, after that host is no more: clients' bits come behind those of replicas.
+// Returns `group` after the host at `bit` is removed: the higher bits move down.
 std::uint64_t without_bit(std::uint64_t group, std::size_t bit) {
   const std::uint64_t low = (std::uint64_t{1} << bit) - 1;
   return (group & low) | ((group >> 1U) & ~low);
 }
 
-/// All, or all but one. Clients that were told of some replicas only need them all, and so does
-/// what begins once all members have met.
+/// Returns a core of all replicas, or all but one. All are needed if clients were told of only
+/// some, or if something begins only once all members have met.
 std::uint64_t some_core(const scenario& s, prng& chance) {
   const bool everybody = chance.chance(1, 2);
   const std::uint64_t left_out = chance.below(s.cluster.replicas);
@@ -84,7 +85,7 @@ scenario with_one_call_of(scenario s, std::size_t count) {
 }
 
 std::vector<scenario> with_one_call_before_a_fault(const scenario& s) {
-  constexpr std::size_t so_few = 8;  // each is tried with each
+  constexpr std::size_t so_few = 8;  // calls and faults that are tried in all pairs
   constexpr sim_duration long_enough = 6 * second;
   std::vector<scenario> all;
   const auto& faults = s.faults.faults;
@@ -98,7 +99,7 @@ std::vector<scenario> with_one_call_before_a_fault(const scenario& s) {
       fewer.calls.front().at = f.start - std::min<sim_duration>(f.start, before * millisecond);
       if (!is_alone) continue;
       fewer.faults.faults = {fault{f}};
-      // With the others at hand it needed to last for a part only of what it must alone.
+      // Without the other faults, this one may need to last longer.
       scenario longer = fewer;
       longer.faults.faults.front().duration = std::max(f.duration, long_enough);
       longer.time = std::max(s.time, f.start + longer.faults.faults.front().duration + 1 * second);

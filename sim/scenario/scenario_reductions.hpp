@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file How a scenario becomes smaller, one step at a time: what shrinkers try.
+/// \file The steps by which shrinkers make a scenario smaller. Each function returns changed
+/// copies.
 #pragma once
 
 #include "sim/engine/time.hpp"
@@ -12,37 +13,38 @@
 
 namespace atomix::sim {
 
-/// Ends at `end`: what would begin later is left out.
+/// Ends the scenario at `end`, and drops what would begin later.
 [[nodiscard]] scenario ending_at(scenario s, sim_time end);
-/// What lies from `begin` to `end` is left out, and what comes behind moves up; of faults that
-/// reach into it only the part outside is left. Requires: begin < end <= its time.
+/// Cuts out the time from `begin` to `end`, and moves later events forward. Faults that overlap the
+/// cut keep their parts outside it.
+/// Requires: begin < end <= s.time.
 [[nodiscard]] scenario without_time(scenario s, sim_time begin, sim_time end);
-/// Of `count` calls, one after the other, the first is left.
+/// Keeps the first of every `count` calls.
 [[nodiscard]] scenario with_one_call_of(scenario s, std::size_t count);
-/// Some calls and faults are only there because they push a call to the moment at which a fault
-/// hits it: without them it has to be called just before that. So: each of a few calls alone,
-/// before each of a few faults begins; and once it is the only one, with that fault alone, as long
-/// as it lasts or long enough for a process to give up.
+/// Returns scenarios with a single call, placed just before a fault. This removes calls and faults
+/// that only served to delay that call until the fault hit it. It tries a few calls with a few
+/// faults. If only one call is left, it also tries that fault alone, with its own duration and with
+/// one that is long enough for a process to give up.
 [[nodiscard]] std::vector<scenario> with_one_call_before_a_fault(const scenario& s);
-/// With the smallest segments: what happens when one is full happens after fewer calls.
+/// Uses the smallest log segments, so that a segment fills after fewer calls.
 [[nodiscard]] scenario with_small_segments(scenario s);
-/// Everything begins so much sooner. Requires: nothing begins before `by`.
+/// Moves all faults and calls earlier by `by`. Requires: none begins before `by`.
 [[nodiscard]] scenario begun_earlier(scenario s, sim_duration by);
-/// When its first fault or call begins; 0 if there is none.
+/// Returns the time of the first fault or call; 0 if there is none.
 [[nodiscard]] sim_time first_start(const scenario& s);
-/// Those behind `client` move up. Requires: it is not the only one.
+/// Removes `client`, and renumbers the later ones. Requires: it is not the only client.
 [[nodiscard]] scenario without_client(scenario s, std::size_t client);
-/// Requires: it is not the only one.
+/// Requires: there are at least two replicas.
 [[nodiscard]] scenario without_last_replica(scenario s);
-/// Each of them spares one more of the users' nodes that crash together.
+/// Returns scenarios that each spare one more of the users' nodes that crash together.
 [[nodiscard]] std::vector<scenario> with_fewer_victims(const scenario& s);
-/// On a network where everything takes equally long, with clocks that agree.
+/// Gives all frames the same delay, and makes the clocks agree.
 [[nodiscard]] scenario calmed(scenario s);
-/// With what clusters usually have: all knobs, then each by itself. Those of `s` that are usual
-/// already come up in none.
+/// Returns `s` with all knobs reset to their defaults, and then with each single knob reset. It
+/// omits results that equal `s`.
 [[nodiscard]] std::vector<scenario> more_usual(const scenario& s);
 
-/// Without the items from `begin` to `end`.
+/// Removes the items from `begin` to `end` of the list that `list_of` selects.
 template <class List>
 [[nodiscard]] scenario without_items(scenario s, List list_of, std::size_t begin, std::size_t end) {
   auto& list = list_of(s);
@@ -52,13 +54,13 @@ template <class List>
   return s;
 }
 
-/// What happens in 1 to 8 seconds of it, by itself, with other noise; as often as not on 3
-/// replicas, of which all or all but one must answer in the end, and with one client.
+/// Returns a random section of 1 to 8 seconds, with other noise. In half of the cases it has one
+/// client and 3 replicas, of which all or all but one must answer in the end.
 [[nodiscard]] scenario part_of(const scenario& s, prng& chance);
-/// Whether a reader sees at once what happens: at most 3 replicas, 4 faults and 6 calls.
+/// Whether `s` is small enough to read at a glance: at most 3 replicas, 4 faults and 6 calls.
 [[nodiscard]] bool has_few(const scenario& s);
 
-/// All that can be done to it in one step, the most promising first.
+/// Returns all scenarios that are one step smaller than `s`, the most promising first.
 [[nodiscard]] std::vector<scenario> smaller_ones(const scenario& s);
 
 }  // namespace atomix::sim

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file A machine of the user's whose state is looked at while it runs. For `experiment`.
+/// \file A host for a user's machine that checks invariants while it runs. For `experiment`.
 #pragma once
 
 #include "actors/history/value.hpp"
@@ -20,14 +20,14 @@
 
 namespace atomix::testing {
 
-/// Hears of a claim that does not hold after everything up to `index` was applied.
+/// Is called when an invariant does not hold after everything up to `index` was applied.
 using claim_listener = std::function<void(const std::string& claim, index_t index)>;
 
-/// An operation as histories tell it, see `checker::word_of`.
+/// An operation as it is written in histories, see `checker::word_of`.
 struct told_operation {
-  std::string f;  ///< empty: it is malformed
+  std::string f;  ///< the operation's name; empty if it is malformed
   std::string argument;
-  checker::value value = {};  ///< the argument, which the field above has as text
+  checker::value value = {};  ///< `argument` as a value
 };
 
 /// One type of resource of an experiment.
@@ -45,14 +45,14 @@ class machine_type {
   [[nodiscard]] virtual bool has_claims() const = 0;
 };
 
-/// What must hold of a machine, whatever happened.
+/// An invariant of a machine.
 template <class M>
 struct claim_on {
   std::string claim;
   std::function<bool(const M&)> holds;
 };
 
-/// The host of a server, which also asks the claims after each batch.
+/// A server's machine host that also checks the invariants after each batch.
 template <class M>
 class checked_machine_host final : public resources::typed_machine_host<M> {
   using plain_host = resources::typed_machine_host<M>;
@@ -65,7 +65,8 @@ class checked_machine_host final : public resources::typed_machine_host<M> {
     resources::batch_results results = plain_host::run(work);
     for (const resources::task& each : work.tasks)
       if (each.kind == resources::task_kind::upgraded) in_force_ = each.version;
-    // Before its own version, an earlier class holds the state, or added fields have no meaning.
+    // Skip the check before M's version is in force: an earlier class holds the state, or added
+    // fields have no meaning yet.
     if (work.clock->empty() || in_force_ < this->own_version() || this->stayed_at()) return results;
     for (const claim_on<M>& each : claims_) {
       if (!each.holds(this->machine())) broken_(each.claim, work.clock->back().index);
@@ -76,7 +77,7 @@ class checked_machine_host final : public resources::typed_machine_host<M> {
     in_force_ = version;
     plain_host::begin_at(version);
   }
-  /// A dormant host wakes up as a plain one, which would not ask the claims.
+  /// A dormant host wakes up as a plain one, which would not check the invariants.
   [[nodiscard]] std::shared_ptr<resources::machine_host> dormant() const override {
     return claims_.empty() ? plain_host::dormant() : nullptr;
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What a client program is given: its client, in the simulated world.
+/// \file The interface that a client program uses in the simulated world.
 #pragma once
 
 #include "actors/history/observed.hpp"
@@ -23,8 +23,8 @@ namespace atomix::testing {
 
 using atomix::observed;  // NOLINT(misc-unused-using-decls)
 
-/// A client of a run: a computer of its own, with a session. Its program takes time, chance and
-/// resources from here and from nowhere else; then equal seeds give equal runs.
+/// A client of a run: a computer of its own, with a session. Its program must take time, randomness
+/// and resources from here and from nowhere else; then equal seeds give equal runs.
 class client {
  public:
   client() = default;
@@ -32,8 +32,8 @@ class client {
   client& operator=(const client&) = delete;
   virtual ~client() = default;
 
-  /// A handle. After an outage it goes on in the next session. Await its futures: `.get()` on one
-  /// that is not ready throws.
+  /// Returns a handle. After an outage it continues in the next session. Await its futures:
+  /// `.get()` on one that is not ready throws.
   template <class Handle>
   [[nodiscard]] Handle get(std::string name) const {
     return Handle{session(), std::move(name)};
@@ -46,27 +46,27 @@ class client {
   /// Whether the session is in touch with the cluster.
   [[nodiscard]] virtual bool is_connected() const = 0;
 
-  [[nodiscard]] virtual std::string_view who() const = 0;    ///< "c1"
-  [[nodiscard]] virtual std::size_t number() const = 0;      ///< from 0
-  [[nodiscard]] virtual std::size_t of_clients() const = 0;  ///< how many there are
+  [[nodiscard]] virtual std::string_view who() const = 0;    ///< the client's name, such as "c1"
+  [[nodiscard]] virtual std::size_t number() const = 0;      ///< the client's number, from 0
+  [[nodiscard]] virtual std::size_t of_clients() const = 0;  ///< the number of clients
 
   /// Virtual time since the run began.
   [[nodiscard]] virtual std::chrono::nanoseconds now() const = 0;
-  /// Done when so much virtual time has passed.
+  /// Returns a future that is ready after `duration` of virtual time.
   [[nodiscard]] virtual future<void> pass(std::chrono::nanoseconds duration) = 0;
-  /// Of the present call of the program: what is drawn from it stays the same when other calls and
-  /// faults are taken out of the run.
+  /// The random generator of the current call of the program. Its numbers stay the same when
+  /// shrinking removes other calls and faults.
   [[nodiscard]] virtual prng& chance() = 0;
-  /// The run wants to end: a program that goes on and on must return.
+  /// Whether the run is ending. A program that loops must then return.
   [[nodiscard]] virtual bool stopping() const = 0;
 
   /// Ends the run as a failure unless `holds`. `claim` is a stable short text: shrinking keeps the
   /// claim that fails. `detail` says what was seen.
   virtual void require(bool holds, std::string_view claim, std::string detail = {}) = 0;
 
-  /// Writes down that a call begins, for the model of `object` (`experiment::linearizable`): what
-  /// is asked in the model's words, such as "write", 3. Write down what the *user* sees: above
-  /// caches and retries, not below.
+  /// Records the start of a call for the model of `object` (`experiment::linearizable`), in the
+  /// model's terms, such as "write", 3. Record what the *user* sees: above caches and retries, not
+  /// below.
   [[nodiscard]] virtual observed call(
       std::string_view object, std::string f, checker::value argument = {}) = 0;
 };

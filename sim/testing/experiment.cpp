@@ -17,7 +17,7 @@
 namespace atomix::testing {
 namespace {
 
-// The names of nodes are host names, and plans tell them from their roles by the number.
+// Node names are host names, and plans tell them from role names by their trailing number.
 std::string mistake_in_role(const experiment::named_role& role) {
   const std::string& name = role.name;
   const std::string subject = "the role '" + visible(name) + "' ";

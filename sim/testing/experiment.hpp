@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What is tried out in the simulated world: types of resource, client programs, and what
-/// must hold whatever the world does to them.
+/// \file What a simulated test consists of: resource types, client programs and invariants.
 #pragma once
 
 #include "actors/program/context.hpp"
@@ -34,28 +33,29 @@ struct log_line {
 };
 
 /// What a test runs and checks: resource types, client programs and invariants.
-/// A value. Serves one run: what its programs share (through what they capture) is made with it.
+/// It is a value that serves one run, so state that its programs share through captures is created
+/// with it.
 class experiment {
  public:
-  /// What a client does again and again: called at drawn moments, one call at a time. All chance is
-  /// drawn from `client::chance`. A call that comes while the one before is under way is left out,
-  /// so that a program may also go on and on until `client::stopping`.
+  /// A client's program, which is called repeatedly at random moments, one call at a time. It must
+  /// take all randomness from `client::chance`. A call is skipped while the previous one still
+  /// runs, so a program may also loop until `client::stopping`.
   using body = std::function<task<>(client&)>;
-  /// The same with callbacks: calls `done` once at its end.
+  /// A `body` with callbacks: it calls `done` once when it ends.
   using callback_body = std::function<void(client&, std::function<void()> done)>;
-  /// What a client looks at in the end. Repeated until it returns ok, if that takes no longer than
-  /// everything else (30 s after the last fault).
+  /// A client's final check. It is repeated until it returns ok, for up to 30 s after the last
+  /// fault.
   using last_look = std::function<task<absl::Status>(client&)>;
   /// Creates a fresh model for `linearizable`.
   using model_maker = std::function<std::unique_ptr<checker::model>()>;
 
-  /// Replicas know this type of resource; those of the catalog they know anyway.
+  /// Adds a resource type to the replicas. They always have the built-in types.
   template <class M>
   experiment& machine() {
     if constexpr (resources::check_machine<M>()) static_cast<void>(type_of<M>());
     return *this;
   }
-  /// The same for a machine with a hash table in its state. The compiler warns about it.
+  /// `machine` for a machine with a hash table in its state. The compiler warns about it.
   template <resources::has_unordered_state M>
   ATOMIX_WARN_OF_UNORDERED_STATE experiment& machine() {
     if constexpr (resources::check_machine<M>()) static_cast<void>(type_of<M>());
@@ -77,16 +77,17 @@ class experiment {
     }
     return *this;
   }
-  /// `holds` is asked on every replica after each batch of commands, and after every single one
-  /// when the log is replayed in the end. Knows the type, as with `machine`. During an `upgrade` it
-  /// is asked only where M runs and M's own version is in force.
+  /// Adds an invariant. `holds` is checked on every replica after each batch of commands, and after
+  /// every single one when the log is replayed in the end. Also adds the type, as `machine` does.
+  /// During an `upgrade` it is checked only where M runs and M's own version is in force.
   template <resources::replicated_machine M>
   experiment& invariant(std::string claim, std::function<bool(const M&)> holds) {
     type_of<M>().claims.push_back({std::move(claim), std::move(holds)});
     return *this;
   }
 
-  /// Every client has all programs. Each run leaves out some of them, if there are several.
+  /// Adds a client program. Every client runs all programs, but if there are several, each run
+  /// leaves out some of them.
   experiment& program(std::string name, body each_call);
   /// As `program`, for code that uses callbacks in place of coroutines.
   experiment& callbacks(std::string name, callback_body each_call);
@@ -94,7 +95,8 @@ class experiment {
   /// Faults stop, pause and kill it, and start it again; so does an error that it returns. It is
   /// asked to stop after `in_the_end`.
   experiment& process(std::string name, program_function main);
-  /// The same in the process of each replica, with which it starts, pauses and ends.
+  /// Like `process`, but `main` runs in the process of each replica, and starts, pauses and ends
+  /// with it.
   experiment& process_with_replica(std::string name, program_function main);
   /// Runs `main` on `count` computers of their own, named after the role: "server1", "server2".
   /// Every kind of fault hits them. After a crash or an error, `main` starts again with only its
@@ -106,37 +108,36 @@ class experiment {
   experiment& without_cluster();
   /// Adds a fault to every run, beside those that are drawn or that a plan file gives.
   experiment& step(fault_step planned);
-  /// The test fails unless some run makes this claim of `context::sometimes` true, also if no run
-  /// gets as far as that call.
+  /// The test fails unless some run makes this claim of `context::sometimes` true, even if no run
+  /// reaches that call.
   experiment& sometimes(std::string claim);
   /// Reports show each message of a channel, and each datagram, as `words` describes it.
   experiment& describe_messages(std::function<std::string(std::string_view message)> words);
   /// `holds` gets the lines of all processes, in the order in which they were written. It may keep
   /// state. This works on real processes too, which share no memory with the test.
   experiment& log_invariant(std::string claim, std::function<bool(const log_line&)> holds);
-  /// Every client does this once faults and programs have ended.
+  /// Sets a check that every client runs once faults and programs have ended.
   experiment& in_the_end(last_look look);
 
-  /// What was written down about `object` with `client::call` must be linearizable by this model of
-  /// sim/checker: "register", "counter", "set", ... `initial`: what it holds at first.
-  /// Requires: there is such a model and it may start so.
+  /// Checks that the calls recorded for `object` with `client::call` are linearizable under a
+  /// built-in model: "register", "counter", "set", ... `initial` is the object's initial value.
+  /// Requires: the model exists, and accepts `initial`.
   experiment& linearizable(
       std::string object,
       std::string_view model,
       const std::optional<checker::value>& initial = std::nullopt);
-  /// The same with a machine as its own specification, see `checker::machine_model`: also for what
-  /// the user's code makes of it above the handle. Told are its operations, in the words of
-  /// `checker::word_of`.
+  /// `linearizable` with a machine as the model, see `checker::machine_model`. Use it to check code
+  /// that wraps the handle. Record the machine's operations under the names of `checker::word_of`.
   template <resources::replicated_machine M>
   experiment& linearizable_as(std::string object) {
     return linearizable(std::move(object), [] {
       return std::make_unique<checker::machine_model<M>>(std::string(M::type_name));
     });
   }
-  /// The same with a model of the user's.
+  /// `linearizable` with a user's own model.
   experiment& linearizable(std::string object, model_maker make);
 
-  // For the run.
+  // The rest is for the simulator.
   /// What `program` or `callbacks` has added. Exactly one of its two functions is set.
   struct named_program {
     std::string name;    ///< as the test gave it
@@ -180,15 +181,16 @@ class experiment {
   [[nodiscard]] const std::map<std::string, model_maker>& models() const { return models_; }
   /// For the simulator: the types that replicas run. They report violated invariants to `broken`.
   [[nodiscard]] resources::machine_registry machines(const claim_listener& broken) const;
-  /// The same before the upgrade.
+  /// Like `machines`, but with the types from before the upgrade.
   [[nodiscard]] resources::machine_registry older_machines(const claim_listener& broken) const;
   /// Whether `upgrade` was called.
   [[nodiscard]] bool has_upgrade() const { return !older_types_.empty(); }
   /// Whether one of the added types has a version above 0.
   [[nodiscard]] bool has_versions() const;
-  /// Why it cannot be run; empty if it can.
+  /// Says why the experiment cannot be run; empty if it can.
   [[nodiscard]] std::string mistake() const;
-  /// Of this type; nothing is told of one that is not the user's.
+  /// Describes an encoded operation of this type for histories. The result is empty unless the user
+  /// added the type.
   [[nodiscard]] told_operation tell(
       const std::string& type, bool is_query, std::string_view operation) const;
 
@@ -207,8 +209,9 @@ class experiment {
   }
 
   std::map<std::type_index, std::shared_ptr<machine_type>> classes_;
-  std::map<std::string, std::shared_ptr<machine_type>> types_;        // those that replicas run
-  std::map<std::string, std::shared_ptr<machine_type>> older_types_;  // and before the upgrade
+  std::map<std::string, std::shared_ptr<machine_type>> types_;  // the types that replicas run
+  // The types before the upgrade.
+  std::map<std::string, std::shared_ptr<machine_type>> older_types_;
   std::vector<named_program> programs_;
   std::vector<named_process> processes_;
   std::vector<named_role> roles_;
@@ -221,7 +224,7 @@ class experiment {
   std::map<std::string, model_maker> models_;
 };
 
-/// Called for each run, so that each has an experiment of its own. Always the same one.
+/// Creates the experiment. It is called once per run, and must always return an equal experiment.
 using experiment_maker = std::function<experiment()>;
 
 }  // namespace atomix::testing

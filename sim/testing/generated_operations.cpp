@@ -18,7 +18,7 @@ using number_source = std::function<unsigned(unsigned)>;
 
 constexpr const char* tested_name = "tested";
 
-// In Protobuf's text format, which reads every type of field.
+// Returns a random value in Protobuf's text format, which can express every type of field.
 std::string draw_scalar(const FieldDescriptor& field, const number_source& below) {
   const auto one_of = [&below](const std::vector<const char*>& all) {
     return all[below(static_cast<unsigned>(all.size()))];
@@ -44,7 +44,7 @@ void fill_to_depth(Message& message, const number_source& below, unsigned depth)
     const FieldDescriptor* const field = fields.field(i);
     const bool is_nested = field->message_type() != nullptr;
     unsigned count = field->has_presence() && !field->is_required() ? below(2) : 1;
-    // Protobuf writes the entries of a map in another order each time.
+    // A map gets at most one entry, because Protobuf serializes maps in a varying order.
     if (field->is_repeated()) count = below(field->is_map() ? 2 : 4);
     for (; count > 0 && !is_nested; --count) {
       // A value that does not fit its field leaves it unset.
@@ -129,7 +129,8 @@ std::string other_fields_in(const sent_operation& sent, const Message& wanted) {
   return agree ? "" : "sends {" + got->ShortDebugString() + "}";
 }
 
-// Each operation is checked against the log. So a call is linearizable if it is one operation.
+// Each operation is checked against the log. So a call is linearizable if it sends exactly one
+// operation.
 std::string mistake_in_call(
     const operation_recipe& kind, const Message& wanted, sent_operations sent, certainty told) {
   std::erase_if(sent, [&kind](const auto& s) {
@@ -194,7 +195,7 @@ class operation_program {
       checker::mean_place(*operation, recent_.at(c.chance().below(recent_.size())));
     const future<void> answer = send(by, kind, *operation);
     if (c.chance().chance(1, 100)) c.end_session();
-    // A call may wait for another one that never comes.
+    // A call may wait for another one that never comes, so end the session after a while.
     c.pass(std::chrono::seconds{10}).then([&c, answer](const absl::Status&) {
       if (!answer.is_ready()) c.end_session();
     });

@@ -13,7 +13,7 @@
 
 namespace atomix::testing {
 
-/// Fills all fields from small domains, so that operations meet. `below(n)` is in [0, n).
+/// Fills all fields from small domains, so that operations often conflict. `below(n)` is in [0, n).
 void fill_operation(
     google::protobuf::Message& operation, const std::function<unsigned(unsigned)>& below);
 
@@ -22,8 +22,8 @@ struct operation_recipe {
   using message = google::protobuf::Message;
 
   bool is_query = false;
-  char position = 0;        ///< in its list
-  bool is_derived = false;  ///< its generator is ours
+  char position = 0;        ///< in the machine's list of commands or queries
+  bool is_derived = false;  ///< its generator is derived from the message, not given by the user
   std::function<std::unique_ptr<message>(std::uint64_t seed)> generate;
   /// Makes the call of the handle. Null: the operation is sent as it is.
   std::function<future<void>(void* handle, const message&)> call;
@@ -32,7 +32,7 @@ struct operation_recipe {
 struct resource_recipe {
   std::string type;
   std::vector<operation_recipe> operations;
-  /// Null: there is no handle.
+  /// Creates the handle. Null: there is none.
   std::function<std::shared_ptr<void>(const std::shared_ptr<invoker>&, const std::string& name)>
       make_handle;
 };

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The linearizability of a user's resource, in one statement. Needs RapidCheck.
+/// \file Tests the linearizability of a user's resource, in one statement. Needs RapidCheck.
 ///
 ///     const auto r = testing::check(testing::linearizability_of<bank::machine>());
 #pragma once

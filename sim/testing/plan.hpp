@@ -21,22 +21,23 @@ namespace atomix::testing {
 
 /// The settings of `check`, `run` and `torture`.
 struct options {
-  std::uint64_t seed = 1;                  ///< of the first run; the next one takes the next
-  std::size_t runs = 100;                  ///< seeds to try; `check` stops at the first failure
-  std::chrono::milliseconds time{20'000};  ///< with faults, virtual; a calm end follows
-  std::size_t nodes = 0;                   ///< replicas: [1, 9]; 0: drawn, 1 to 7
-  std::size_t clients = 0;                 ///< [1, 9]; 0: drawn, 1 to 6
+  std::uint64_t seed = 1;  ///< the seed of the first run; each further run adds 1
+  std::size_t runs = 100;  ///< seeds to try; `check` stops at the first failure
+  /// Virtual time with faults; a fault-free period follows.
+  std::chrono::milliseconds time{20'000};
+  std::size_t nodes = 0;    ///< replicas: [1, 9]; 0: drawn, 1 to 7
+  std::size_t clients = 0;  ///< [1, 9]; 0: drawn, 1 to 6
   /// The kinds of faults to inject:
   /// "all", "none", or names as in docs/use/faults.md, separated by commas. Each run takes some.
   /// A name after a minus is left out: "all,-clock-jump".
   std::string faults = "all";
-  /// A failure is made small, with at most so many further runs. 0: not at all.
+  /// The most further runs spent on shrinking a failure. 0: no shrinking.
   std::size_t shrink_runs = 1'500;
   /// Where the file that replays a failure is written; empty: nowhere.
   std::string directory = ".";
   /// A file as in docs/use/fault_plans.md. It takes the place of `faults` and `time`.
   std::string plan_file = {};
-  /// `check` plays each run in a child process, so many at a time. A crash or an endless loop is
+  /// `check` plays each run in a child process, this many at a time. A crash or an endless loop is
   /// then shrunk like any failure, and runs share no memory with the test. 0: in this process.
   std::size_t jobs = 0;
 };
@@ -50,9 +51,10 @@ class plan {
   plan(const plan& drawn, std::optional<std::uint64_t> rapidcheck_seed)
       : what_(drawn.what_), rapidcheck_seed_(rapidcheck_seed) {}
 
-  /// Plans with less in them, the most promising first, each with the rest of the world as it was.
+  /// Returns smaller plans to try when shrinking, the most promising first. All else in them is
+  /// unchanged.
   [[nodiscard]] std::vector<plan> smaller() const;
-  /// The faults and calls, one a line, and what else is not as usual.
+  /// Lists the faults and calls, one per line, and the settings that differ from the defaults.
   [[nodiscard]] std::string to_string() const;
   /// For the simulator: the scenario, valid while this plan lives.
   [[nodiscard]] const sim::scenario& what() const { return *what_; }

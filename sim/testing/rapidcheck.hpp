@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Plans as a RapidCheck generator, which shrink as ours do. Needs RapidCheck; the library
-/// does not.
+/// \file Plans as a RapidCheck generator, with the simulator's own shrinking. Needs RapidCheck; the
+/// library does not.
 ///
 ///     rc::check("a bank keeps its money", [] {
 ///       const auto plan = *atomix::testing::plans(bank);
@@ -18,8 +18,8 @@
 
 namespace atomix::testing {
 
-/// Plans within `how`, whose `seed` and `runs` do not count: RapidCheck has seeds of its own
-/// (RC_PARAMS="seed=..."). At small sizes runs are short.
+/// Generates plans with the options `how`. Its `seed` and `runs` are ignored: RapidCheck has seeds
+/// of its own (RC_PARAMS="seed=..."). At small sizes runs are short.
 [[nodiscard]] inline rc::Gen<plan> plans(experiment_maker what, options how = {}) {
   return [what = std::move(what), how = std::move(how)](const rc::Random& random, int size) {
     rc::Random chance = random;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What came out of a run, or of many.
+/// \file The result of one run, or of many.
 #pragma once
 
 #include "sim/testing/plan.hpp"
@@ -14,17 +14,17 @@
 
 namespace atomix::testing {
 
-/// The claim of a finding that says: no check has failed, but no run shows enough.
+/// The `finding::claim` if no check has failed, but every run was inconclusive.
 inline constexpr const char* inconclusive_claim = "unknown verdict";
-/// The claim of a finding that says: a declared model saw no successful call in any run.
+/// The `finding::claim` if a declared model saw no successful call in any run.
 inline constexpr const char* unused_model_claim = "model without calls";
-/// The claim of a finding that says: a claim of `sometimes` held in no run.
+/// The `finding::claim` if a claim of `sometimes` held in no run.
 inline constexpr const char* sometimes_claim = "sometimes";
 
 /// A violation of a claim or of a check.
 struct finding {
-  /// The claim, or one of the simulator's own checks: "linearizability". If that was renamed, this
-  /// is its first name, so that programs can go on comparing it.
+  /// The claim, or one of the simulator's own checks: "linearizability". For a renamed check this
+  /// is the original name, so that programs can go on comparing it.
   std::string claim;
   std::string sentence;            ///< what was seen
   std::string where;               ///< replica or client
@@ -36,8 +36,8 @@ struct finding {
 struct tally {
   std::uint64_t calls = 0;                      ///< commands and queries of handles
   std::uint64_t acknowledged = 0;               ///< calls that succeeded
-  std::uint64_t failed = 0;                     ///< for sure
-  std::uint64_t unknown = 0;                    ///< may have happened
+  std::uint64_t failed = 0;                     ///< calls that certainly had no effect
+  std::uint64_t unknown = 0;                    ///< calls that may have taken effect
   std::uint64_t elections = 0;                  ///< terms in which a leader was elected
   std::uint64_t restarts = 0;                   ///< of replicas
   std::map<std::string, std::uint64_t> faults;  ///< how often each kind changed something
@@ -48,8 +48,8 @@ struct tally {
   std::map<std::string, std::uint64_t> checked_calls = {};
   /// What is probably a mistake in the test, but does not fail it.
   std::set<std::string> warnings = {};
-  /// The kinds of faults that a run planned or the options name. Those that `faults` lacks never
-  /// changed anything.
+  /// The kinds of faults that a run planned or the options name. Kinds that are missing from
+  /// `faults` never changed anything.
   std::set<std::string> planned_faults = {};
 };
 
@@ -60,24 +60,24 @@ struct result {
   std::uint64_t seed = 0;        ///< of the last run: the one that failed, if one did
   std::uint64_t trace_hash = 0;  ///< of that run: equal in every process and on every computer
   tally sums;                    ///< calls and faults of all runs
-  // If one failed and was made small:
+  // The next four fields are set if a run failed and was shrunk.
   std::optional<plan> smallest;  ///< the failing plan after shrinking
-  std::optional<finding> shown;  ///< by `smallest`: the same claim
-  std::string repro;             ///< for `replay`: needs no seed to be drawn from
-  std::string repro_file;        ///< where it was written; empty: it was not
+  std::optional<finding> shown;  ///< the violation of `smallest`, with the same claim
+  std::string repro;       ///< the plan as text for `replay`; independent of how seeds are drawn
+  std::string repro_file;  ///< where it was written; empty: it was not
   /// The page to open in a browser, if ATOMIX_REPORT asked for one; or why there is none.
   std::string report = {};
-  /// Commands for a shell that play the last run again, and what it was shrunk to, each below a
-  /// line that says which. Empty for a plan that was drawn elsewhere.
+  /// Shell commands that repeat the last run and its shrunk version, each with a caption. Empty for
+  /// a plan that was drawn elsewhere.
   std::string again = {};
   std::uint64_t inconclusive =
-      0;                    ///< runs with too few successful calls, or a step that hit nobody
-  bool is_real = false;     ///< it ran on real processes
+      0;                 ///< runs with too few successful calls, or with a step that had no target
+  bool is_real = false;  ///< it ran on real processes
   bool has_cluster = true;  ///< false after `experiment::without_cluster`
 
   /// True if the test passed: nothing was found.
   [[nodiscard]] bool ok() const { return !found.has_value(); }
-  /// What was found, in how many calls and faults it shows, and how to see it again.
+  /// Describes the finding, the number of calls and faults that show it, and how to reproduce it.
   [[nodiscard]] std::string text() const;
 };
 

@@ -22,7 +22,7 @@ options adapted_to(const environment& chosen, options how) {
   how.seed = chosen.seed.value_or(how.seed);
   how.jobs = static_cast<std::size_t>(chosen.jobs.value_or(how.jobs));
   if (!chosen.plan.empty()) how.plan_file = chosen.plan;
-  // A debugger follows one process.
+  // Play in this process, because a debugger follows only one.
   if (chosen.seed || chosen.repro) how.jobs = 0;
   return how;
 }
@@ -78,7 +78,7 @@ result carry_out(
   return real;
 }
 
-// The test itself has chosen it.
+// Plays a scenario that the test itself has chosen.
 result play_once(campaign& one, const std::optional<sim::scenario>& what) {
   if (what) one.play(*what, absl::StrCat("seed ", what->seed), command_again());
   one.judge(extent::part);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file `atomix::testing`: the user's resource and the user's client program in the simulated
-/// world, with our faults and the user's claims. The one header that users need.
+/// \file `atomix::testing`: runs a user's resources and programs in the simulator, injects faults,
+/// and checks the user's claims. This is the only header that users need.
 ///
 ///     testing::experiment bank() {
 ///       return testing::experiment{}.machine<bank::machine>().program("pay", pay);
@@ -26,22 +26,22 @@
 
 namespace atomix::testing {
 
-/// Runs one seed after the other, until one fails; that one is made small. The first seed and the
+/// Runs one seed after the other, until one fails; then shrinks that run. The first seed and the
 /// failing one are played twice: if the plays differ, the finding is "determinism". The test also
 /// fails if a model saw no successful call in any run, or if a `sometimes` never held.
 ///
 /// The seed goes to the standard error before shrinking, and if the test crashes, hangs or is
 /// interrupted. `run` and `replay` print it too. Several threads may call these functions at once.
 ///
-/// The environment decides first: ATOMIX_SEED=N runs only that seed, ATOMIX_REPLAY=FILE only what a
-/// failure left behind, ATOMIX_RUNS=N another number of them; ATOMIX_TRACE=FILE writes the trace of
-/// that run there. ATOMIX_REPORT=DIR leaves a page to look at, and a history, of it or of a
-/// failure. ATOMIX_PLAN=FILE sets `options::plan_file`. With ATOMIX_WORLD=real this is `torture`.
-/// ATOMIX_JOBS sets `options::jobs`, and ATOMIX_SHARD=3/16 plays a part of the seeds: see
-/// docs/use/campaigns.md.
+/// Environment variables override the options: ATOMIX_SEED=N runs only that seed,
+/// ATOMIX_REPLAY=FILE only what a failure left behind, ATOMIX_RUNS=N another number of them;
+/// ATOMIX_TRACE=FILE writes the trace of that run there. ATOMIX_REPORT=DIR leaves a report page and
+/// a history of that run, or of a failure. ATOMIX_PLAN=FILE sets `options::plan_file`. With
+/// ATOMIX_WORLD=real this is `torture`. ATOMIX_JOBS sets `options::jobs`, and ATOMIX_SHARD=3/16
+/// plays a part of the seeds: see docs/use/campaigns.md.
 ///
-/// Requires: `what` gives the same experiment every time. Options within their ranges; else the
-/// result says which is not.
+/// Requires: `what` returns the same experiment every time. An option that is out of range is
+///           reported in the result.
 [[nodiscard]] result check(const experiment_maker& what, const options& how = {});
 
 /// One run against real processes on this computer, in real time: replicas and
@@ -50,12 +50,11 @@ namespace atomix::testing {
 /// Requires: this program runs no other thread.
 [[nodiscard]] result torture(const experiment_maker& what, const options& how = {});
 
-/// One run of the plan that a seed draws, or of this one. Nothing is made small. The second form
-/// reads ATOMIX_REPORT for a failure; no other variable counts.
+/// Runs the plan that `how.seed` draws once, without shrinking. Environment variables are ignored.
 [[nodiscard]] result run(const experiment_maker& what, const options& how);
 /// Runs exactly this plan once, without shrinking. Of the environment, only ATOMIX_REPORT counts.
 [[nodiscard]] result run(const experiment_maker& what, const plan& how);
-/// Plays what `result::repro` holds: a failure of old, kept as a test.
+/// Replays the text of a `result::repro`, so that an old failure can be kept as a test.
 [[nodiscard]] result replay(const experiment_maker& what, std::string_view repro);
 
 /// The plan that `how.seed` draws. Throws std::invalid_argument for a wrong `plan_file`.

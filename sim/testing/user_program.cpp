@@ -23,7 +23,7 @@ user_program::user_program(
       of_clients_(parts().clients) {}
 
 void user_program::unbind() {
-  // The run is over: nothing of the user's is called any more.
+  // The run is over, so the user's code must not be called any more.
   *alive_ = false;
   running_ = {};
   looking_ = {};
@@ -69,7 +69,7 @@ void user_program::ended(const std::exception_ptr& failure) {
 }
 
 void user_program::read_outcome() {
-  // Once per client, not once per program.
+  // The last look runs once per client, not once per program.
   if (!look_ || parts().position != 0) return finished(absl::OkStatus());
   looking_ = look_(*this);
   looking_.start([this](const std::exception_ptr& failure) { looked(failure); });

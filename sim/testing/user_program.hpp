@@ -14,7 +14,7 @@
 
 namespace atomix::testing {
 
-/// References outlive it.
+/// The references that the constructor takes must outlive this object.
 class user_program final : public sim::program, public client {
  public:
   user_program(
@@ -23,12 +23,12 @@ class user_program final : public sim::program, public client {
       const experiment::last_look& look,
       call_book& book);
 
-  // As the workload sees it.
+  // The interface for the workload.
   void bind(const std::shared_ptr<invoker>& session) override { session_ = session; }
   void unbind() override;
   [[nodiscard]] std::string_view name() const override { return what_.name; }
 
-  // As the user sees it.
+  // The interface for the user's code.
   [[nodiscard]] std::shared_ptr<invoker> session() const override { return session_; }
   void end_session() override { parts().expire(); }
   [[nodiscard]] bool is_connected() const override { return connected(); }
@@ -61,7 +61,8 @@ class user_program final : public sim::program, public client {
   std::shared_ptr<invoker> session_;
   task<> running_;
   task<absl::Status> looking_;
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);  // for callbacks that come too late
+  // Lets late callbacks see that this object is gone.
+  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 
 }  // namespace atomix::testing

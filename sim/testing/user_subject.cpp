@@ -122,7 +122,7 @@ class user_subject final : public sim::system_under_test {
   }
 
   void on_warning(const std::string& sentence) override {
-    constexpr std::size_t warnings_max = 50;  // their texts may differ in each run
+    constexpr std::size_t warnings_max = 50;  // bounded, because their texts may differ in each run
     if (sums_->warnings.size() < warnings_max) sums_->warnings.insert(sentence);
   }
 
@@ -136,7 +136,7 @@ class user_subject final : public sim::system_under_test {
     ended_ = calls_.close();
     count_calls_of_nodes();
     count_checked_calls();
-    // What comes after another violation explains nothing.
+    // After another violation, anything found here may only be its consequence.
     if (!found_.empty()) return;
     for (const sim::violation& v : verdict().violations)
       found_.add(v.property, v.sentence, v.where, v.happened);
@@ -225,7 +225,8 @@ class user_subject final : public sim::system_under_test {
   call_book calls_;
   std::shared_ptr<tally> sums_;
   std::vector<std::size_t> of_nodes_;  // positions of the calls of nodes and processes
-  std::optional<std::vector<sim::call_bar>> ended_;  // from the end of the run to its verdict
+  // The calls, from the end of the run until its verdict.
+  std::optional<std::vector<sim::call_bar>> ended_;
   std::optional<call_verdict> verdict_;
   std::string doubt_;
 };

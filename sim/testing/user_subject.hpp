@@ -10,10 +10,11 @@
 
 namespace atomix::testing {
 
-/// Begins the warning about an object that got calls and has no model.
+/// The start of the warning about an object that got calls and has no model.
 inline constexpr const char* no_model_warning = "No model checks the calls on ";
 
-/// Runs of it add up in `sums`, which outlives them.
+/// Returns the description of the experiment's system. Its runs add their statistics to `sums`,
+/// which must outlive them.
 [[nodiscard]] std::shared_ptr<const sim::system_description> describe_system(
     const experiment_maker& make, const std::shared_ptr<tally>& sums);
 

@@ -49,13 +49,13 @@ bool generated_calls::let_go() {
   return std::any_of(uses_.begin(), uses_.end(), [](const auto& each) { return each->let_go(); });
 }
 
-// One after the other, each until all is well there.
+// Reads the resources one after the other, each until its read succeeds.
 void generated_calls::read_outcome() {
   uses_[looked_]->read_outcome();
 }
 
-// A call would go to the next session, and generators would take its result for one of this. Only
-// the history follows the one that is made here.
+// After the deadline, a call would go to the next session, and generators would attribute its
+// result to this one. So only one such call is made, here, and only the history checks it.
 bool generated_calls::sees_deadline_passed() {
   if (deadline_ == nullptr || !deadline_->has_passed()) return false;
   const auto session = bound_to_.lock();
@@ -99,7 +99,7 @@ void generated_calls::call_ended(const absl::Status& how) {
   read_outcome();
 }
 
-// Looks at the clock first, so that `is_without_session` is up to date.
+// Checks the deadline before `then` runs, so that `is_without_session` is up to date.
 void generated_calls::after(sim_duration delay, std::function<void()> then) {
   at().after(delay, parts().process, [this, then = std::move(then)] {
     if (deadline_ != nullptr) static_cast<void>(deadline_->has_passed());

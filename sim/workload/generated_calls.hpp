@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file A program whose calls are drawn by generators: the part between those and the workload.
+/// \file A client program whose calls are drawn by generators. It connects them to the workload.
 #pragma once
 
 #include "sim/resources/resource_type.hpp"
@@ -39,7 +39,7 @@ class generated_calls : public program, private calling_client {
   [[nodiscard]] bool still_waits() const override { return under_way(); }
 
  private:
-  // As generators see it.
+  // The interface for the generators.
   void call_began() override;
   void call_ended(const absl::Status& how) override;
   void after(sim_duration delay, std::function<void()> then) override;
@@ -53,9 +53,9 @@ class generated_calls : public program, private calling_client {
   uses_of_resources uses_;
   std::weak_ptr<invoker> bound_to_;
   std::shared_ptr<grant_deadline> deadline_;  // null unless the event loop has an open session
-  bool has_called_late_ = false;              // in this session
-  std::size_t open_ = 0;                      // calls under way
-  std::size_t looked_ = 0;                    // at so many of the resources, in the end
+  bool has_called_late_ = false;              // a call was made after this session's deadline
+  std::size_t open_ = 0;                      // number of calls in progress
+  std::size_t looked_ = 0;                    // number of resources whose final read is done
 };
 
 }  // namespace atomix::sim

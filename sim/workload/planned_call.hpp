@@ -9,8 +9,8 @@
 
 namespace atomix::sim {
 
-/// At that time, unless the one before is still under way, a client's program calls something; what
-/// follows from `word`.
+/// At time `at`, a client's program makes a call, unless its previous one is still in progress. The
+/// random `word` determines which call it is.
 struct planned_call {
   sim_time at = 0;
   std::size_t client = 0;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Judges how the lives of a user's process end, in the simulator and on real processes.
+/// \file Judges how each incarnation of a user's process ends, in the simulator and on real
+/// processes.
 #pragma once
 
 #include "actors/program/running_program.hpp"
@@ -17,7 +18,7 @@ class process_health {
 
   void on_start() { settles_at_ = now() + time_to_settle; }
   void on_healed() { is_healed_ = true; }
-  /// The stop at the end of the run, which no fault hinders.
+  /// Call this before the stop at the end of the run, which no fault hinders.
   void on_last_stop() { is_last_stop_ = true; }
 
   void on_result(const absl::Status& result) {
@@ -34,12 +35,13 @@ class process_health {
       findings_.add("processes recover", "fails at every start: " + text, computer_);
   }
 
-  /// Its present life has not failed, and is no longer new.
+  /// Whether the current incarnation has run for some time without failing.
   [[nodiscard]] bool is_settled() const { return now() >= settles_at_; }
 
  private:
   static constexpr sim_duration time_to_settle = 1 * second;
-  static constexpr unsigned errors_max = 15;  // they outlast any session of an earlier life
+  // This many restarts outlast any session of an earlier incarnation.
+  static constexpr unsigned errors_max = 15;
 
   [[nodiscard]] sim_time now() const { return findings_.where().now(); }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What runs are about: which types of resource the replicas know and what clients do with
-/// them. Either the catalog and our own programs, or those of a user (`sim/testing`).
+/// \file The system that a run tests: the resource types that the replicas know, and what clients
+/// do with them. It is either the catalog with the built-in programs, or a user's (`sim/testing`).
 #pragma once
 
 #include "actors/program/context.hpp"
@@ -33,7 +33,7 @@ struct process_program {
   bool after_faults = false;  ///< see `testing::node_options`
 };
 
-/// Of one run. Outlives its programs and machines.
+/// The system of one run. It outlives its programs and state machines.
 class system_under_test {
  public:
   system_under_test() = default;
@@ -41,17 +41,17 @@ class system_under_test {
   system_under_test& operator=(const system_under_test&) = delete;
   virtual ~system_under_test() = default;
 
-  /// What replicas know, and the replay of their log.
+  /// Returns the types that the replicas and the replay of their log know.
   [[nodiscard]] virtual resources::machine_registry machines() = 0;
-  /// What they know before an upgrade.
+  /// Returns the types that the replicas know before an upgrade.
   [[nodiscard]] virtual resources::machine_registry older_machines() { return machines(); }
-  /// The program at that position of `system_description::programs`, for one client.
+  /// Creates the program at `position` in `system_description::programs`, for one client.
   [[nodiscard]] virtual std::unique_ptr<program> make_program(
       std::size_t position, program_parts parts, client_holdings& holdings) = 0;
   [[nodiscard]] virtual std::vector<process_program> processes() const { return {}; }
-  /// One of them has written to its log.
+  /// Called when a user's process has written a log line.
   virtual void on_log(const std::string& /*computer*/, const std::string& /*line*/) {}
-  /// The process on `computer` has called `context::call`.
+  /// Called when the process on `computer` has called `context::call`.
   [[nodiscard]] virtual observed begin_call(
       const std::string& /*computer*/,
       std::string_view /*object*/,
@@ -60,38 +60,38 @@ class system_under_test {
     return observed{nullptr};
   }
   virtual void on_sometimes(std::string_view /*claim*/, bool /*holds*/) {}
-  /// Something that does not fail the test, but that its summary shows once.
+  /// Reports a warning. It does not fail the test, and the summary shows it once.
   virtual void on_warning(const std::string& /*sentence*/) {}
-  /// For reports: operations of types that are not of the catalog. None: all are.
+  /// Returns how reports describe the operations of types that are not in the catalog.
   [[nodiscard]] virtual more_words words() const { return {}; }
-  /// The run is over. What is added to the findings now counts, unless there are some already.
+  /// Called when the run is over. Violations that it adds count only if there were none before.
   virtual void judge(const client_history& /*book*/) {}
-  /// Why the run that `judge` has seen shows too little; empty if it does not.
+  /// After `judge`: returns why the run is inconclusive; empty if it is not.
   [[nodiscard]] virtual std::string doubt() const { return {}; }
-  /// For reports: the calls that users' programs have recorded. Ends their recording.
+  /// Ends the recording of the calls of users' programs, and returns them for reports.
   [[nodiscard]] virtual own_calls own_history() { return {}; }
-  /// For reports: the messages of users' programs in words.
+  /// Returns how reports describe the messages of users' programs.
   [[nodiscard]] virtual message_describer message_words() const { return {}; }
 };
 
-/// Of any number of runs.
+/// Describes a system under test, for any number of runs.
 struct system_description {
   std::vector<std::string> programs;  ///< names, in a fixed order: plans refer to positions
-  /// Names of former programs in old plans, and which take their place.
+  /// Maps the names of former programs in old plans to the programs that replace them.
   std::map<std::string, std::string> replaced = {};
   std::function<std::unique_ptr<system_under_test>(findings&)> begin;
   bool has_versions = false;     ///< a user's type has a version above 0
   bool has_upgrade = false;      ///< all runs upgrade a user's type
-  bool has_processes = false;    ///< on the computers of the clients
-  bool embeds_replicas = false;  ///< processes on those of the replicas
+  bool has_processes = false;    ///< users' processes run on the clients' computers
+  bool embeds_replicas = false;  ///< users' processes run on the replicas' computers
   bool has_cluster = true;
   bool has_calls = true;  ///< false: `programs` only holds a name, and nothing needs to call it
   std::vector<user_node> nodes = {};
   std::string steps = {};  ///< TOML: the steps of a plan that the test's code adds to every run
-  std::size_t added = 0;   ///< so many of the last `programs` come from `add_to_catalog`
+  std::size_t added = 0;   ///< number of trailing `programs` that `add_to_catalog` added
 };
 
-/// The resources of the catalog: a program for each type, and one for all of them.
+/// Returns the description of the catalog. It has a program for each type, and one for all of them.
 [[nodiscard]] const system_description& catalog_description();
 
 using program_maker = std::function<std::unique_ptr<program>(program_parts, client_holdings&)>;

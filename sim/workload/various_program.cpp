@@ -62,8 +62,9 @@ class various_program final : public generated_calls {
   }
 
  private:
-  // Half of the calls go to one resource for some seconds, so that clients meet there. In half of
-  // the runs it gets most calls, and stays the same: then outages meet what handles remember of it.
+  // Half of the calls go to one resource for some seconds, so that clients contend for it. In half
+  // of the runs it gets most calls, and stays the same: then outages hit the state that handles
+  // keep about it.
   [[nodiscard]] call_generator& draw_resource(prng& chance) {
     const bool stays = first_favourite_ >= favourites / 2;
     if (chance.chance(1, stays ? 8 : 2)) return *uses()[chance.below(uses().size())];

@@ -14,7 +14,7 @@
 namespace atomix::sim {
 namespace {
 
-// Between the tries of a last read, and before a call that winds up.
+// The wait between the tries of a final read, and before a call that releases something.
 constexpr sim_duration short_wait = 100 * millisecond;
 
 }  // namespace
@@ -85,15 +85,15 @@ void program::one_ended(const absl::Status& status) {
       break;
     case certainty::unknown:
       ++parts_.counts.unknown;
-      // A last look may give what a call of a session before had ended with.
-      // The cluster does not know what the tries of a failed task have done.
+      // A final read may return the error of a call in an earlier session. A failed task is exempt
+      // too: the cluster does not know what its tries have done.
       if (!checking_ && !is_task_failure(status)) check_session_ends();
       break;
   }
 }
 
-/// As long as its session lives, a call goes on until the cluster has said how it ended. Calls may
-/// hear of the end before programs do.
+/// An unknown outcome is allowed only if the session ends. A call may learn of that end before the
+/// program does, so this waits a moment.
 void program::check_session_ends() {
   if (has_no_session()) return;
   parts_.at.after(short_wait, parts_.process, [this, ended = ended_] {
@@ -155,9 +155,9 @@ workload::workload(
 
 workload::~workload() {
   book_.know_clocks({});
-  // Sessions end before the programs do, which are told of calls that come to nothing.
+  // End the sessions before the programs, which are told of their failing calls.
   for (auto& c : clients_) {
-    ++c->generation;  // its end is no news
+    ++c->generation;  // ignore the end of this session
     for (auto& p : c->programs)
       p->unbind();
     c->session.reset();
@@ -229,7 +229,7 @@ void workload::session_changed(client& c, std::uint64_t generation, session_stat
   if (state == session_state::connecting && c.expired) return go_on_in_next_session(c);
   c.expired = state == session_state::expired && computers_.reopens_sessions(c.number);
   if (c.expired || (state != session_state::expired && state != session_state::closed)) return;
-  // Not from within the session that has just ended.
+  // Open the next session later, not from a callback of the one that has just ended.
   world_.after(10 * millisecond, who, [this, &c, generation] {
     if (generation != c.generation) return;
     for (auto& p : c.programs)
@@ -238,7 +238,7 @@ void workload::session_changed(client& c, std::uint64_t generation, session_stat
   });
 }
 
-// All that belonged to the one before has been told.
+// Called after all calls and listeners of the previous session were told of its end.
 void workload::go_on_in_next_session(client& c) {
   ++counts_.sessions;
   for (auto& p : c.programs) {

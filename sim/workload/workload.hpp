@@ -36,25 +36,25 @@ struct workload_counts {
   std::uint64_t sessions = 0;
 };
 
-/// What a program is given. References outlive it.
+/// What a program is given. The referenced objects outlive the program.
 struct program_parts {
   world& at;
   findings& found;
   workload_counts& counts;
   process_id process;
   std::string client;
-  std::string host = {};              ///< of the client
-  std::size_t number = 0;             ///< of the client
-  std::size_t clients = 1;            ///< how many there are
-  std::size_t position = 0;           ///< of the program, in `system_description::programs`
-  prng chance{0};                     ///< of the call under way
+  std::string host = {};              ///< the client's computer
+  std::size_t number = 0;             ///< the client's number
+  std::size_t clients = 1;            ///< the number of clients
+  std::size_t position = 0;           ///< the program's position in `system_description::programs`
+  prng chance{0};                     ///< randomness for the current call
   std::function<void()> leave = {};   ///< closes the client's session; it gets another one
-  std::function<void()> expire = {};  ///< gives it up instead
+  std::function<void()> expire = {};  ///< abandons the session without closing it
   claim_sink claim = {};
 };
 
-/// One client's use of one kind of resource: the calls that are planned, one at a time, until told
-/// to stop; then a last one that checks the outcome.
+/// One client's use of one kind of resource. It makes the planned calls one at a time until it is
+/// stopped, and then a last call that checks the outcome.
 class program {
  public:
   explicit program(program_parts parts) : parts_(std::move(parts)) {}
@@ -62,9 +62,9 @@ class program {
   program& operator=(const program&) = delete;
   virtual ~program() = default;
 
-  /// The client has a (new) session: take handles from it.
+  /// Called when the client has a new session. The program takes its handles from it.
   virtual void bind(const std::shared_ptr<invoker>& session) = 0;
-  /// The session has expired, and the client opens the next one: handles go on in it.
+  /// Called when the session has expired and the client opens the next one. Handles stay valid.
   virtual void go_on_in_next_session() {}
   void tell_session(session_state state) {
     connected_ = state == session_state::connected;
@@ -72,58 +72,61 @@ class program {
     if (over_) ++ended_;
     session_changed(state);
   }
-  /// The client closes the session: what it holds by it is given up from now on.
+  /// Call this when the client closes the session. What the session holds counts as released from
+  /// now on.
   void tell_leaving() {
     leaving_ = true;
     session_left();
   }
-  /// The session is over, and all listeners have been told.
+  /// Call this when the session is over and all listeners were told. It checks what they heard.
   void check_session_is_over();
-  /// Drops its handles: the session ends. Calls that are under way fail then.
+  /// Drops the program's handles, because the session ends. Calls in progress then fail.
   virtual void unbind() = 0;
   [[nodiscard]] virtual std::string_view name() const = 0;
 
   void start(const std::vector<planned_call>& calls);
   void stop();
   void check_outcome();
-  /// Nothing is under way: told to stop, and done; or the outcome is checked.
+  /// Whether the program is idle after `stop` or `check_outcome`.
   [[nodiscard]] bool at_rest() const { return at_rest_; }
-  /// Why its last read of the outcome failed; ok if none did.
+  /// Returns the error of the last read of the outcome; ok if none failed.
   [[nodiscard]] const absl::Status& outcome() const { return outcome_; }
 
  protected:
-  /// Starts one operation; ends in `finished`.
+  /// Starts one operation, which calls `finished` at its end.
   virtual void operate() = 0;
-  /// Lets go of what it holds before it rests; ends in `finished`. True if there was something.
+  /// Releases what the program holds before it stops. Returns true if there was something, and then
+  /// calls `finished` later.
   virtual bool let_go() { return false; }
-  /// The last operation; ends in `finished`; repeated until that says ok.
+  /// Starts the last operation, which calls `finished`. It is repeated until it succeeds.
   virtual void read_outcome() = 0;
 
-  /// Asked before an operation. True: it must wait for the next session.
+  /// Called before an operation. Returns true if the session's deadline has passed, so that the
+  /// operation must wait for the next session.
   virtual bool sees_deadline_passed() { return false; }
   virtual void session_changed(session_state) {}
   virtual void session_left() {}
-  /// What it should have heard of the end of its session; asked once it has ended.
+  /// Called after the session has ended. Checks that the program was told of the end.
   virtual void check_farewell() {}
-  /// Whether it waits for something that ends with its session at the latest.
+  /// Whether the program waits for something that the end of its session must end.
   [[nodiscard]] virtual bool still_waits() const { return false; }
-  /// Its operation goes on.
+  /// Whether an operation is in progress.
   [[nodiscard]] bool under_way() const { return busy_; }
-  /// No new operations are wanted.
+  /// Whether the program must not start new operations.
   [[nodiscard]] bool stopping() const { return stopping_; }
-  /// These are its last reads.
+  /// Whether the program is making its final reads.
   [[nodiscard]] bool looks() const { return checking_; }
-  /// The session is being closed: another one comes.
+  /// Whether the session is being closed. Another one follows.
   [[nodiscard]] bool leaving() const { return leaving_; }
-  /// It is, or has ended.
+  /// Whether the session is being closed or has ended.
   [[nodiscard]] bool has_no_session() const { return leaving_ || over_; }
-  /// Only then what the cluster says of this session is sure to be about a living one.
+  /// Whether the session is connected. Only then is it certain that answers concern a live session.
   [[nodiscard]] bool connected() const { return connected_; }
 
   void began() { ++parts_.counts.calls; }
-  /// One call of several that an operation makes.
+  /// Records the end of one of an operation's calls, other than the last.
   void one_ended(const absl::Status& status);
-  /// The last one.
+  /// Records the end of an operation's last call.
   void finished(const absl::Status& status);
   [[nodiscard]] program_parts& parts() { return parts_; }
   [[nodiscard]] world& at() { return parts_.at; }
@@ -136,13 +139,13 @@ class program {
   program_parts parts_;
   bool busy_ = false;  // a call is under way
   bool connected_ = false;
-  bool over_ = false;  // the session; there will be another one in a moment
+  bool over_ = false;  // the session has ended; another one follows
   bool leaving_ = false;
   bool stopping_ = false;
   bool checking_ = false;
   bool at_rest_ = false;
   absl::Status outcome_;
-  std::uint64_t ended_ = 0;  // sessions
+  std::uint64_t ended_ = 0;  // number of sessions that have ended
 };
 
 /// Who holds which exclusive resource, and what else the programs of all clients were told.
@@ -158,8 +161,9 @@ class client_holdings {
   void on_stall(const std::string& client, process_id who, sim_duration session_timeout);
   [[nodiscard]] client_notes& notes_of(const std::string& resource) { return notes_[resource]; }
 
-  bool clocks_trusted = true;  ///< no clock jumps, or runs at another speed
-  /// The client's session may be over without its knowing, because it stands still.
+  bool clocks_trusted = true;  ///< true if no clock jumps or runs at another speed
+  /// Whether a client is paused or stalled, so that its session may have ended without its
+  /// knowledge.
   std::function<bool(const std::string& client)> may_err;
 
  private:
@@ -182,18 +186,19 @@ class workload {
   workload& operator=(const workload&) = delete;
   ~workload();
 
-  /// With the first `programs` programs of `about`, and with later ones that have calls.
+  /// Starts the first `programs` programs of `about`, and any later ones that have planned calls.
   void start(system_under_test& about, std::size_t programs);
-  /// No new operations; `at_rest` once all have ended.
+  /// Starts no new operations. `at_rest` becomes true once all have ended.
   void stop();
-  /// Whether clocks keep to the speed that sessions rely on; see `exclusive_holders`.
+  /// Sets whether clocks keep to the speed that sessions rely on; see `exclusive_holders`.
   void trust_clocks(bool trusted) { holdings_.clocks_trusted = trusted; }
-  /// The event loop of that client stalls now.
+  /// Call this when the event loop of client `number` stalls.
   void on_stall(std::size_t number, sim_duration session_timeout);
-  /// Last reads; `at_rest` again once they have succeeded.
+  /// Starts the final reads. `at_rest` becomes true again once they have succeeded.
   void check_outcome();
   [[nodiscard]] bool at_rest() const;
-  /// Who is not, for the report: "c1 counter, c2 lock (the lock is held still)".
+  /// Returns the programs that are not at rest, such as "c1 counter, c2 lock (the lock is held
+  /// still)".
   [[nodiscard]] std::string not_at_rest() const;
   [[nodiscard]] const workload_counts& counts() const { return counts_; }
 
@@ -201,8 +206,8 @@ class workload {
   struct client {
     std::size_t number = 0;
     std::shared_ptr<recording_invoker> session;
-    std::uint64_t generation = 0;  // of the session: an old one's news are ignored
-    bool expired = false;          // and the next one follows by itself
+    std::uint64_t generation = 0;  // counts sessions, so that events of an old one are ignored
+    bool expired = false;          // the session has expired, and the client reopens it by itself
     std::vector<std::unique_ptr<program>> programs;
   };
   [[nodiscard]] program_parts parts_of(client& c, std::size_t position);

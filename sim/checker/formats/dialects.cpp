@@ -38,7 +38,8 @@ bool is_from_our_programs(const operation& op) {
   return !op.model.empty() || op.index != 0;
 }
 
-// A transaction as Elle writes it, `[[:r x nil]]`: there nil is a value that was seen.
+// Whether `op` is a transaction in Elle's format, `[[:r x nil]]`, in which nil is an observed
+// value.
 bool is_from_elle(const operation& op) {
   const auto* txn = op.f == "txn" ? op.argument.items() : nullptr;
   if (txn == nullptr || txn->empty()) return false;
@@ -52,8 +53,8 @@ void drop_key(value& v) {
   if (const auto* pair = pair_in(v)) v = value{pair->back()};
 }
 
-// Calls and returns of the dequeues of one drain. If nothing else happened meanwhile, they come one
-// after another; else each may be anywhere.
+// The call or return of one of a drain's dequeues. If nothing else happened during the drain, its
+// dequeues are sequential; otherwise they are all concurrent.
 struct timed_event {
   std::size_t position, within;
   std::size_t number;  // of the operation that begins or ends
@@ -65,7 +66,8 @@ class drain_expander {
   explicit drain_expander(history h) : source_(std::move(h)) {}
 
   history expand() {
-    std::map<std::optional<value>, std::size_t> left;  // that a lost drain may have taken, by key
+    // By key: how many elements a drain with an unknown outcome may have taken.
+    std::map<std::optional<value>, std::size_t> left;
     for (const operation& op : source_.operations)
       if (op.f == "enqueue") ++left[op.key];
     for (const operation& op : source_.operations) {
@@ -87,7 +89,8 @@ class drain_expander {
   void add_drained(const operation& op, const std::vector<value>& items) {
     const bool alone = op.ret == op.call + 1;
     for (std::size_t i = 0; i <= items.size(); ++i) {
-      const value result = i < items.size() ? items[i] : value{};  // the last found nothing
+      // The last dequeue found the queue empty.
+      const value result = i < items.size() ? items[i] : value{};
       add(dequeue(op, result), alone ? 2 * i : i, alone ? 2 * i + 1 : i);
     }
   }
@@ -99,7 +102,7 @@ class drain_expander {
   }
   void add(operation op, std::size_t call_within, std::size_t return_within) {
     const std::size_t number = made_.size();
-    // Alone, the returns stand among the calls.
+    // If the drain overlapped nothing, each dequeue returns before the next is called.
     const bool chained = op.f == "dequeue" && return_within > call_within;
     moments_.push_back({op.call, call_within, number, false});
     if (op.ret != operation::never)

@@ -14,7 +14,8 @@
 namespace atomix::checker {
 namespace {
 
-// Whether it is likely to come again, and soon looked at: takes off `parts` what it consists of.
+// Whether `v` is small, so that it is likely to recur and cheap to compare. Subtracts the number of
+// its parts from `parts`.
 bool is_short(const value& v, int& parts) {
   constexpr std::size_t text_max = 64;
   if (--parts < 0) return false;
@@ -250,9 +251,9 @@ edn_reader::result edn_reader::read_text() {
   return error("a text has no end.", "Write \" at its end.");
 }
 
-// After a backslash.
+// Reads what follows a backslash.
 absl::Status edn_reader::read_escape(std::string& text) {
-  if (at_end()) return absl::OkStatus();  // the text has no end either
+  if (at_end()) return absl::OkStatus();  // the string is unterminated; the caller reports that
   constexpr std::array<std::pair<char, char>, 5> known{
       {{'n', '\n'}, {'t', '\t'}, {'r', '\r'}, {'b', '\b'}, {'f', '\f'}}};
   const std::string_view octal = text_.substr(at_, 3);
@@ -271,7 +272,7 @@ absl::Status edn_reader::read_escape(std::string& text) {
   }
   const auto code = read_code();
   if (!code.ok()) return code.status();
-  // A character of 16 bits, or two that stand for one.
+  // A 16-bit character, or a surrogate pair.
   const std::string_view rest = text_.substr(at_);
   const auto low =
       rest.starts_with("\\u") && rest.size() >= 6 ? code_of(rest.substr(2, 4), 16) : std::nullopt;
@@ -347,7 +348,7 @@ edn_reader::result edn_reader::read_word() {
   return once(value_of_word(word));
 }
 
-// Equal values that come soon after each other share their memory.
+// Interns `v`: equal values that occur close together share their memory.
 value edn_reader::once(value v) {
   int parts = 8;
   if (recent_.empty() || v.is_nil() || v.as<std::int64_t>() != nullptr || !is_short(v, parts))

@@ -17,8 +17,8 @@
 
 namespace atomix::checker {
 
-/// How deep values may be nested, counting what `#_`, tags and metadata stand before: code that
-/// walks through a value needs a part of the stack for each level.
+/// The maximum nesting of values, in which `#_`, tags and metadata count as levels. It bounds the
+/// stack of code that walks a value.
 inline constexpr unsigned nesting_max = 200;
 
 /// Reads values from a text that it does not own. Commas are white space, `;` starts a comment,
@@ -34,10 +34,11 @@ class edn_reader {
   explicit edn_reader(std::string_view text, notation n = notation::edn);
 
   /// The next value; nothing at the end of the text.
-  /// Errors: invalid_argument with line, column, cause and remedy. Then reading is over.
+  /// Errors: invalid_argument with line, column, cause and remedy. Nothing can be read after an
+  ///         error.
   [[nodiscard]] absl::StatusOr<std::optional<value>> next();
-  /// Steps into a vector or list that begins here, so that its items come one by one. False if
-  /// what comes is something else.
+  /// Steps into a vector or list that begins here, so that its items come one by one. Returns false
+  /// if something else comes next.
   [[nodiscard]] bool enter();
   /// The line where the last value began; counts from 1.
   [[nodiscard]] std::size_t line() const { return line_; }
@@ -53,10 +54,10 @@ class edn_reader {
   [[nodiscard]] bool at_end() const { return at_ >= text_.size(); }
   [[nodiscard]] char peek() const { return at_end() ? '\0' : text_[at_]; }
   char take();
-  absl::Status discard();  // spaces, comments and `#_` values
+  absl::Status discard();  // skips spaces, comments and `#_` values
   result read();
   result read_value();
-  absl::StatusOr<bool> closes(char end);  // takes it
+  absl::StatusOr<bool> closes(char end);  // consumes `end` if it comes next
   absl::StatusOr<std::vector<value>> read_until(char end);
   result read_sequence(char end);
   result read_map();
@@ -76,12 +77,12 @@ class edn_reader {
   std::size_t present_line_ = 1;
   std::size_t line_ = 1;
   unsigned depth_ = 0;
-  char inside_ = '\0';  // what ends the sequence that was entered
+  char inside_ = '\0';  // the character that ends the entered sequence
   absl::Status failed_;
-  std::vector<value> recent_;  // short ones, by hash: histories repeat them
+  std::vector<value> recent_;  // a cache of short values, by hash, because histories repeat them
 };
 
-/// A text that holds one value, as in the option of a command.
+/// Parses a text that holds exactly one value, such as a command-line option.
 [[nodiscard]] absl::StatusOr<value> parse_value(std::string_view text);
 
 }  // namespace atomix::checker

@@ -32,19 +32,19 @@ value symbol_of(std::string_view word) {
   return value::data{symbol{std::string{word}}};
 }
 
-// Zero has no sign here: values that are equal must be the same in every way.
+// Adding 0.0 turns -0.0 into 0.0, because equal values must be identical.
 value real_of(double d) {
   return value::data{d + 0.0};
 }
 
-// Begins with a digit, or a sign and a digit.
+// Requires: `word` begins with a digit, or a sign and a digit.
 value number_of_word(std::string_view word) {
   std::string_view digits = word;
   if (digits.starts_with('+')) digits.remove_prefix(1);
   if (digits.ends_with('N')) digits.remove_suffix(1);
   if (const auto n = parse_number<std::int64_t>(digits)) return *n;
   const std::string_view without_sign = digits.substr(digits.starts_with('-') ? 1 : 0);
-  // Too large a number must not become equal to its neighbours.
+  // An integer that is too large becomes a symbol: as a double it would equal its neighbours.
   if (are_digits(without_sign)) return symbol_of(digits);
   if (digits.ends_with('M')) digits.remove_suffix(1);
   const std::size_t slash = std::min(digits.find('/'), digits.size());

@@ -15,7 +15,8 @@ namespace atomix::checker {
 
 namespace {
 
-// Times that only count events, or count in another unit, would all be printed as 0.000 s.
+// Whether the times are worth printing. If they only count events, or use another unit, they would
+// all show as 0.000 s.
 bool times_tell(const std::vector<operation>& operations) {
   constexpr std::int64_t printed_ns = 1'000'000;
   std::int64_t first = std::numeric_limits<std::int64_t>::max();
@@ -85,7 +86,7 @@ absl::Status event_pairing::finish(event e, std::size_t number) {
   op.return_line = e.line;
   if (e.kind == event_kind::info) return absl::OkStatus();  // the call stays open for ever
   if (!op.key) op.key = std::move(e.key);
-  // Who chooses what to write only while it writes tells it at the end.
+  // A client that chooses its value during the call reports it only in the completion.
   const bool chosen_late = op.f == "write" || op.f == "cas" || op.f == "enqueue";
   if (chosen_late && op.argument.is_nil() && e.kind == event_kind::ok) op.argument = e.content;
   if (e.kind == event_kind::ok) {

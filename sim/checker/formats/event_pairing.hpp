@@ -24,18 +24,21 @@ struct event {
   std::int64_t time_ns = operation::no_time;
   std::uint64_t index = 0;
   std::string model;
-  std::optional<value> initial;  ///< of the object with this key
+  std::optional<value> initial;  ///< the initial value of the object with this key
   std::size_t line = 0;
-  bool with_reason = false;  ///< it failed, and says why
+  bool with_reason = false;  ///< the call failed, and the event says why
 };
 
 class event_pairing {
  public:
-  /// Errors: a return without a call, a call by a process that is still busy, another operation.
+  /// Errors: a return without a call, a call by a process that is still busy, or a return for
+  ///         another operation.
   [[nodiscard]] absl::Status add(event e);
-  /// The events come from a text, of which so much has been read.
+  /// Reports that `read` of the text's `whole` bytes have been parsed, so that memory can be
+  /// reserved.
   void note_progress(std::size_t read, std::size_t whole);
-  /// Without lines if several events stand in one, as they would not tell which is meant.
+  /// Returns the history. Line numbers are dropped if several events share a line, because they
+  /// would be ambiguous.
   [[nodiscard]] history take();
 
  private:
@@ -44,10 +47,11 @@ class event_pairing {
   recorder recorder_;
   std::size_t line_ = 0;  // of the last event
   bool lines_tell_ = true;
-  std::map<value, std::size_t> open_;  // by process
+  std::map<value, std::size_t> open_;  // the open operation of each process
 };
 
-/// Splits the key off a tuple: of a value tagged as one, or of any pair if `forced`.
+/// Moves the key out of the event's value, if that is tagged as a tuple, or is any pair and
+/// `forced` is set.
 void take_key(event& e, bool forced);
 
 }  // namespace atomix::checker

@@ -31,7 +31,7 @@ value content_in(const value& v, const char* name) {
   return found == nullptr ? value{} : *found;
 }
 
-// One argument stands for itself.
+// Returns the arguments. A single one is not wrapped in a list.
 value argument_of(const value& v) {
   value all = content_in(v, "a");
   const auto* items = all.items();
@@ -74,7 +74,7 @@ class flat_reader {
     reserve_ahead(moments_, read, whole);
   }
 
-  // In place: long histories would take their memory twice.
+  // Builds the history in place, so that a long one does not need twice its memory.
   history take() {
     std::sort(
         moments_.begin(), moments_.end(), [](const call_or_return& a, const call_or_return& b) {

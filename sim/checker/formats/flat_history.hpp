@@ -3,8 +3,8 @@
 ///
 ///     {"id": 0, "p": 1, "f": "cas", "k": null, "a": [1, 2], "r": true, "call": 4, "ret": 7}
 ///
-/// `p` is the client, `k` the object if there are many, `a` what was asked, `r` what was answered.
-/// `call` and `ret` are numbers that grow with time; `ret` is -1 if the call never returned.
+/// `p` is the client, `k` the object if there are many, `a` the argument, `r` the result. `call`
+/// and `ret` are numbers that grow with time; `ret` is -1 if the call never returned.
 #pragma once
 
 #include "sim/checker/formats/read_history.hpp"

@@ -26,7 +26,7 @@ std::optional<event_kind> kind_of(std::string_view word) {
   return std::nullopt;
 }
 
-// A keyword, symbol or text.
+// Returns the name of a keyword or symbol, or the content of a string.
 std::string name_of(const value& v) {
   if (const auto* k = v.as<keyword>()) return k->name;
   if (const auto* s = v.as<symbol>()) return s->name;
@@ -38,7 +38,7 @@ absl::Status history_error(const std::string& sentence) {
   return absl::InvalidArgumentError(sentence);
 }
 
-// What does to the system instead of using it: no client.
+// Whether `process` is Jepsen's nemesis, which injects faults and is not a client.
 bool is_nemesis(const value& process) {
   return name_of(process) == "nemesis";
 }
@@ -68,7 +68,7 @@ class edn_history {
  public:
   edn_history(std::string_view text, const read_options& options, edn_reader::notation notation)
       : reader_(text, notation), whole_(text.size()), options_(options) {
-    // Tuples may stand one after another, or in a vector.
+    // Tuples may follow each other at the top level, or be inside a vector.
     const std::size_t first = std::min(text.find('['), text.size());
     const bool nested = text.find_first_of("[{", first + 1) < text.find(':', first);
     if (nested || !begins_with_tuple(text)) static_cast<void>(reader_.enter());
@@ -84,7 +84,7 @@ class edn_history {
     }
   }
   event_pairing& pairing() { return pairing_; }
-  /// Whether an event has `:strict true`: a read that returned nil saw nil.
+  /// Whether an event has `:strict true`: then nil is an observed result of a read.
   [[nodiscard]] bool is_strict() const { return is_strict_; }
 
  private:
@@ -176,7 +176,7 @@ std::string_view next_word_of(std::string_view& line) {
   return word;
 }
 
-// What stands behind an operation: a value, and perhaps words about an error.
+// Reads the rest of a line after the operation: a value, and perhaps an error text.
 absl::Status read_content(std::string_view line, event& e) {
   edn_reader rest{line};
   auto content = rest.next();
@@ -193,7 +193,7 @@ absl::Status read_content(std::string_view line, event& e) {
   return absl::OkStatus();
 }
 
-// Nothing if the line tells of no client: other lines of a log are none of our business.
+// Parses a log line. Returns nothing if the line is not about a client's operation.
 absl::StatusOr<std::optional<event>> event_of_line(std::string_view line) {
   std::string_view before;
   std::string_view word = next_word_of(line);

@@ -23,16 +23,16 @@ enum class history_format : std::uint8_t {
 
 struct read_options {
   history_format format = history_format::detect;
-  /// Values are pairs of a key and a value, of which the first tells the object.
+  /// Values are pairs of a key and a value, and the key names the object.
   bool independent = false;
-  /// This and the next override the rules of the text's origin: `dialects.hpp`.
+  /// This and the next override the default rules of the format: see `dialects.hpp`.
   std::optional<nil_result> nil;
   /// A compare-and-set that failed without a reason saw another value than the one it expected.
   std::optional<bool> failed_cas_observes = std::nullopt;
 };
 
-/// `source` names the text in messages. What its events mean, and which forms of their own some
-/// tests have: `dialects.hpp`. A text in UTF-16 is understood, too.
+/// `source` names the text in messages. See `dialects.hpp` for how events are interpreted. UTF-16
+/// is accepted too.
 /// Errors: invalid_argument with source, line, cause and remedy.
 [[nodiscard]] absl::StatusOr<history> read_history(
     std::string_view text, const std::string& source, const read_options& options = {});

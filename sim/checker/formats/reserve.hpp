@@ -8,8 +8,8 @@
 
 namespace atomix::checker {
 
-/// Before an item is added to `items`, which `read` of the `whole` characters gave: reserves as
-/// many as the rest will give at this rate. Memory that is reserved and never written costs
+/// Call this before adding to `items`. It extrapolates their final number from `read` of the
+/// `whole` characters, and reserves that many. Memory that is reserved and never written costs
 /// nothing.
 template <class T>
 void reserve_ahead(std::vector<T>& items, std::size_t read, std::size_t whole) {
@@ -21,7 +21,7 @@ void reserve_ahead(std::vector<T>& items, std::size_t read, std::size_t whole) {
   items.reserve(least + least / 8);
 }
 
-/// Once no more are added.
+/// Frees the unused capacity. Call it once no more items are added.
 template <class T>
 void release_unused(std::vector<T>& items) {
   if (items.size() < items.capacity() / 2) items.shrink_to_fit();

@@ -16,7 +16,7 @@ constexpr std::size_t head_max = 32;
 constexpr std::size_t tail_max = 16;
 constexpr std::string_view replacement_character = "\xef\xbf\xbd";
 
-// Controls of ASCII, and those that are characters of two bytes.
+// Whether `character` is an ASCII control, or a two-byte (C1) control.
 bool is_control(std::string_view character) {
   const auto last = static_cast<unsigned char>(character.back());
   return character.size() == 1 ? last < 0x20U || last == 0x7fU
@@ -38,12 +38,12 @@ bool is_inside(std::string_view text, std::size_t at) {
   return at > 0 && at < text.size() && (static_cast<unsigned char>(text[at]) & 0xc0U) == 0x80U;
 }
 
-// `dropped` characters of the middle are gone already.
+// `dropped` is the number of characters that were already cut from the middle.
 std::string shortened(std::string_view text, std::size_t dropped) {
   if (text.size() <= whole_max && dropped == 0) return printable(text);
   std::size_t head = head_max;
   std::size_t tail = text.size() - tail_max;
-  // No character has more than four bytes; what has more is none.
+  // A character has at most four bytes; a longer sequence is invalid.
   for (std::size_t i = 0; i < 3 && is_inside(text, head); ++i)
     --head;
   for (std::size_t i = 0; i < 3 && is_inside(text, tail); ++i)
@@ -64,7 +64,7 @@ std::string brief_text(std::string_view text) {
 }
 
 std::string brief(const value& v) {
-  constexpr std::size_t kept = 256;  // at either end, while it is written
+  constexpr std::size_t kept = 256;  // bytes kept at each end while the text is built
   std::string text;
   std::size_t dropped = 0;
   write_text(v, [&](std::string_view piece) {

@@ -9,8 +9,9 @@
 
 namespace atomix::checker {
 
-/// Long ones are cut in the middle, between two characters: `[0 1 2 ... 4999974 characters ... 9]`.
-/// What a terminal would take for a command, or cannot show, becomes a replacement character.
+/// Long texts are cut in the middle, between two characters:
+/// `[0 1 2 ... 4999974 characters ... 9]`. A control character or an invalid byte becomes a
+/// replacement character.
 [[nodiscard]] std::string brief_text(std::string_view text);
 [[nodiscard]] std::string brief(const value& v);
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Texts and numbers put together: Debian's Abseil does not take std::string_view.
+/// \file String concatenation. Debian's Abseil does not accept std::string_view.
 #pragma once
 
 #include <concepts>

@@ -21,7 +21,7 @@ bool tells_more(const operation& op) {
   return op.known == certainty::ok && !op.result.is_nil() && op.result != op.argument;
 }
 
-// A read that returned nil saw that; a lock that returned nothing was got all the same.
+// Whether to print the result. A read's nil is a result; an acquire's or release's nil is not.
 bool shows_result(const operation& op) {
   const bool takes_or_leaves =
       op.f == "acquire" || op.f == "release" || op.f == "run" || op.f == "resign";

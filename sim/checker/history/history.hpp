@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What clients asked and were told, and in which order: the input of the checker.
+/// \file The calls of clients and their results, in order: the input of the checker.
 #pragma once
 
 #include "actors/history/value.hpp"
@@ -21,27 +21,27 @@ enum class certainty : std::uint8_t {
   unknown,  ///< it may have happened, or may yet, or never will: timed out, crashed
 };
 
-/// One call. Times are only for people; what came before what is told by the positions.
+/// One call. Its order is given by the positions `call` and `ret`; the times are only for display.
 struct operation {
   /// The value of `ret` for a call that did not return.
   static constexpr std::size_t never = std::numeric_limits<std::size_t>::max();
   /// Stands for a time that was not recorded.
   static constexpr std::int64_t no_time = std::numeric_limits<std::int64_t>::min();
 
-  value process;                          ///< one call at a time each; a number or a word
-  std::string f;                          ///< what was asked: "read", "write", ...
-  std::optional<value> key;               ///< which of many independent objects, if there are many
-  value argument;                         ///< of the call; nil if it has none
-  value result;                           ///< what the client was told, if `known` is ok
+  value process;             ///< a number or a word; each process makes one call at a time
+  std::string f;             ///< what was asked: "read", "write", ...
+  std::optional<value> key;  ///< which of many independent objects, if there are many
+  value argument;            ///< of the call; nil if it has none
+  value result;              ///< what the client was told, if `known` is ok
   certainty known = certainty::unknown;   ///< whether the call took effect
   std::size_t call = 0;                   ///< position of the call among all calls and returns
   std::size_t ret = never;                ///< position of the return; `never` if `known` is unknown
   std::int64_t call_time_ns = no_time;    ///< when the call began
   std::int64_t return_time_ns = no_time;  ///< when it returned
-  std::size_t call_line = 0;              ///< of the text that it was read from; 0: none of its own
-  std::size_t return_line = 0;            ///< as `call_line`, for the return
-  std::uint64_t index = 0;  ///< place in the replicated log, if the client was told; else 0
-  std::string model;        ///< that it says it is to be checked by; empty: says nothing
+  std::size_t call_line = 0;    ///< its line in the source text; 0: it has none of its own
+  std::size_t return_line = 0;  ///< as `call_line`, for the return
+  std::uint64_t index = 0;      ///< place in the replicated log, if the client was told; else 0
+  std::string model;            ///< the model that should check this operation; empty: not stated
 
   /// Compares all fields, also times and lines.
   bool operator==(const operation&) const = default;
@@ -50,16 +50,16 @@ struct operation {
 /// What the result nil of a read means.
 enum class nil_result : std::uint8_t {
   observed,    ///< the object held nil, or nothing
-  unobserved,  ///< the client did not tell what it saw; the read fits anything
+  unobserved,  ///< the client did not record what it saw; the read matches any state
 };
 
 /// The calls of all clients in one run, and how to read their results.
 struct history {
   std::string source;                     ///< where it is from, for messages
-  std::vector<operation> operations;      ///< by `call`
+  std::vector<operation> operations;      ///< sorted by `call`
   nil_result nil = nil_result::observed;  ///< what a read of nil means here
-  /// A failed compare-and-set saw a value other than the one it expected. Otherwise failed
-  /// operations say nothing.
+  /// True: a failed compare-and-set saw a value other than the expected one. False: failed
+  /// operations carry no information.
   bool failed_cas_observes = false;
   /// What objects hold at first, by key, where a file says so with `:init`.
   std::map<value, value> initial_values = {};
@@ -75,7 +75,8 @@ class recorder {
  public:
   /// Returns the number of the operation, for `end`.
   std::size_t begin(operation op);
-  /// Requires: `known` is ok or failed. Calls that never return are left as they are.
+  /// Records the return of an operation.
+  /// Requires: `known` is ok or failed. Calls that never return stay open.
   operation& end(std::size_t number, certainty known, value result);
   /// The position that the next call or return gets.
   [[nodiscard]] std::size_t position() const { return position_; }
@@ -89,7 +90,7 @@ class recorder {
   std::size_t position_ = 0;
 };
 
-/// "read by process 2 that returned 1 (12.901 s to 12.950 s)".
+/// Describes an operation: "read by process 2 that returned 1 (12.901 s to 12.950 s)".
 [[nodiscard]] std::string describe(const operation& op);
 /// The operation alone, as short as can be: `read -> 1`, `cas [1 2]`.
 [[nodiscard]] std::string short_text(const operation& op);

@@ -20,7 +20,7 @@ bool is_high(std::uint32_t code) {
 
 enum class byte_order : std::uint8_t { little, big };
 
-// Without a mark the first character tells: histories and scenarios begin with one of ASCII.
+// Without a byte order mark, the first character decides: histories and scenarios begin in ASCII.
 std::optional<byte_order> order_of_utf16(std::string_view file) {
   if (file.size() < 2) return std::nullopt;
   if (file.starts_with("\xff\xfe") || (file[0] != '\0' && file[1] == '\0'))
@@ -74,7 +74,7 @@ std::size_t first_character(std::string_view text) {
   if (first < 0xc2U || first > 0xf4U || text.size() < size) return 0;
   const std::string_view rest = text.substr(1, size - 1);
   if (!std::all_of(rest.begin(), rest.end(), continues)) return 0;
-  // Too long a form of a smaller number, half of a pair, or beyond the last character there is.
+  // An overlong encoding, a surrogate, or a code point above U+10FFFF.
   const std::uint32_t second = byte_at(text, 1);
   const bool wrong = (first == 0xe0U && second < 0xa0U) || (first == 0xedU && second >= 0xa0U)
                      || (first == 0xf0U && second < 0x90U) || (first == 0xf4U && second >= 0x90U);

@@ -10,15 +10,18 @@
 
 namespace atomix::checker {
 
-/// Half of a pair in UTF-16 gets the three bytes that its number has, so that it stays what it is.
+/// Appends a code point. A lone UTF-16 surrogate is encoded in three bytes, so that it is
+/// preserved.
 void append_utf8(std::string& text, std::uint32_t code);
 
-/// How many bytes of `text` are its first character; 0 if they are none in UTF-8, or it is empty.
+/// Returns the length in bytes of the first character; 0 if `text` is empty or starts with invalid
+/// UTF-8.
 [[nodiscard]] std::size_t first_character(std::string_view text);
-/// Characters that begin in `text`; bytes that are no UTF-8 count, too.
+/// Counts the characters in `text`. Invalid bytes count too.
 [[nodiscard]] std::size_t count_characters(std::string_view text);
 
-/// A high and the low half behind it as one character.
+/// Joins a high and a low UTF-16 surrogate into one code point; nothing if they are not such a
+/// pair.
 [[nodiscard]] std::optional<std::uint32_t> joined(std::uint32_t high, std::uint32_t low);
 
 /// The text of a file, whose first bytes tell its encoding, as UTF-8 without a byte order mark.

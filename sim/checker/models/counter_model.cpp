@@ -9,13 +9,13 @@
 namespace atomix::checker {
 namespace {
 
-__extension__ using wide = __int128;  // sums of any number of operations
+__extension__ using wide = __int128;  // holds the sum of any number of operations
 
 const std::int64_t* as_number(const value& v) {
   return v.as<std::int64_t>();
 }
 
-// What the operation adds.
+// Returns the amount that the operation adds.
 wide delta_of(const operation& op) {
   const auto* n = as_number(op.argument);
   if (op.f == "inc" || op.f == "increment") return n == nullptr ? 1 : *n;
@@ -23,7 +23,7 @@ wide delta_of(const operation& op) {
   return n == nullptr ? 0 : *n;
 }
 
-// The new value that an add-and-get returned: alone, or as [delta new].
+// Returns the new value that an add-and-get returned, either alone or as [delta new].
 const std::int64_t* sum_of(const operation& op) {
   if (op.f != "add-and-get" || op.known != certainty::ok) return nullptr;
   const auto* pair = op.result.items();
@@ -50,17 +50,18 @@ class counter_model final : public model {
       if (unobserved(op.result) || op.result == state) return state;
       return std::nullopt;
     }
-    // As counters of 64 bits do, it wraps around.
+    // The sum wraps around, like a 64-bit counter.
     const auto sum = static_cast<std::int64_t>(*as_number(state) + delta_of(op));
     const auto* told = sum_of(op);
     if (told != nullptr && *told != sum) return std::nullopt;
     return value{sum};
   }
-  // What was certainly added before a read bounds it from one side, what was perhaps from the
-  // other. Where it may have wrapped around there are no bounds.
+  // Checks each read against bounds: the additions that certainly precede it give one bound, and
+  // those that may precede it the other. There are no bounds if the counter may have wrapped
+  // around.
   [[nodiscard]] std::optional<counterexample> screen(const part& p) const override {
-    std::vector<mark> calls;    // of all that add
-    std::vector<mark> returns;  // of those that certainly did
+    std::vector<mark> calls;    // the calls of all additions
+    std::vector<mark> returns;  // the returns of the additions that certainly took effect
     for (std::size_t i = 0; i < p.size(); ++i) {
       const operation& op = p.at(i);
       if (op.f == "read") continue;
@@ -102,7 +103,7 @@ class counter_model final : public model {
     using limits = std::numeric_limits<std::int64_t>;
     return sum < limits::min() || sum > limits::max();
   }
-  // Sums of the positive and of the negative numbers up to a position.
+  // Prefix sums of the positive and of the negative additions.
   class sums {
    public:
     explicit sums(std::vector<mark> marks) : marks_(std::move(marks)) {

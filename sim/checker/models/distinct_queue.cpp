@@ -19,7 +19,7 @@ distinct_queue::distinct_queue(const part& p, discipline d)
   std::sort(events_.begin(), events_.end());
 }
 
-// What never happens comes after all events.
+// Returns the rank of `position` among the events. `operation::never` ranks after all of them.
 std::size_t distinct_queue::time(std::size_t position) const {
   return static_cast<std::size_t>(
       std::lower_bound(events_.begin(), events_.end(), position) - events_.begin());
@@ -27,7 +27,7 @@ std::size_t distinct_queue::time(std::size_t position) const {
 
 std::optional<decision> distinct_queue::decide() {
   std::map<value, passage> ways;
-  bool twice = false;  // taken out
+  bool twice = false;  // a value was dequeued twice
   for (std::size_t i = 0; i < part_.size(); ++i) {
     const operation& op = part_.at(i);
     if (op.f == "enqueue") {
@@ -56,7 +56,7 @@ std::optional<decision> distinct_queue::decide() {
   return decision{.possible = true, .order = order()};
 }
 
-// False if it is out before it is in.
+// Returns false if the value was dequeued without, or before, its enqueue.
 bool distinct_queue::settle(passage way) {
   if (way.in == nobody) return false;
   const operation& in = part_.at(way.in);
@@ -88,7 +88,7 @@ bool distinct_queue::overtaken() const {
   std::sort(earlier.begin(), earlier.end(), [](const passage& a, const passage& b) {
     return a.in_ret < b.in_ret;
   });
-  std::size_t last_out = 0;  // call, of those that were in before
+  std::size_t last_out = 0;  // the latest dequeue call of the values that were enqueued earlier
   auto next = earlier.begin();
   return std::any_of(taken_.begin(), taken_.end(), [&](const passage& way) {
     for (; next != earlier.end() && next->in_ret < way.in_call; ++next)
@@ -97,10 +97,12 @@ bool distinct_queue::overtaken() const {
   });
 }
 
-// Between two events, everything that had to be in also had to be out.
+// Finds for each dequeue that saw an empty queue a gap between two events at which every value that
+// must have been enqueued can also have been dequeued.
 bool distinct_queue::find_empty_moments() {
   if (empty_.empty()) return true;
-  std::vector<std::size_t> changes(events_.size() + 2, 0);  // wrap around below zero
+  // Differences; they wrap around below zero.
+  std::vector<std::size_t> changes(events_.size() + 2, 0);
   for (const passage& way : taken_) {
     if (way.out_call <= way.in_ret) continue;
     ++changes[way.in_ret];
@@ -128,11 +130,13 @@ bool distinct_queue::find_empty_moments() {
   });
 }
 
-// Of what nobody got, as much must have left as was in before something that did leave, or before
-// the queue was empty. `nobody` if there are too few dequeues for that.
+// Returns how many values that no dequeue returned must have been taken by dequeues with an unknown
+// outcome: those enqueued before a value that was dequeued, or before the queue was empty. Returns
+// `nobody` if there are too few such dequeues.
 std::size_t distinct_queue::how_many_left() const {
   std::size_t left = 0;
-  std::size_t first_out = events_.size();  // return, of what was put in later
+  // The earliest dequeue return of the values enqueued later.
+  std::size_t first_out = events_.size();
   auto later = taken_.rbegin();
   for (std::size_t i = untaken_.size(); i-- > 0;) {
     for (; fifo_ && later != taken_.rend() && later->in_call > untaken_[i].in_ret; ++later)
@@ -165,7 +169,8 @@ std::size_t distinct_queue::stage_of(const passage& way) const {
       std::distance(moments_.begin(), moments_.lower_bound(way.in_ret)));
 }
 
-// Repeatedly one that no other has to precede. There always is one, as nothing is overtaken.
+// Orders the values by repeatedly taking one that no other must precede. One always exists, because
+// no value overtakes another.
 std::vector<distinct_queue::passage> distinct_queue::in_order() const {
   if (!fifo_) return taken_;
   using entry = std::tuple<std::size_t, std::size_t, std::size_t>;  // stage, time, place
@@ -196,8 +201,8 @@ std::vector<distinct_queue::passage> distinct_queue::in_order() const {
   return sorted;
 }
 
-// Everything as early as it can be. Times count in thirds of an event, as moments of emptiness lie
-// after one.
+// Places each operation as early as possible. Times are in thirds of an event, so that the moments
+// at which the queue is empty fit between events.
 std::vector<std::size_t> distinct_queue::order() const {
   std::vector<step> steps;
   std::vector<std::size_t> starts{0};  // by stage

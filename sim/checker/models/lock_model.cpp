@@ -19,8 +19,8 @@ constexpr lock_words of_lock{"lock", "acquire", "release", "acquire and release"
 constexpr lock_words of_election{"election", "run", "resign", "run and resign"};
 
 // The state is [last known token, whether held, by whom, its token]. A release that names a token
-// gives back what was acquired by it, whichever process calls. Of an acquisition whose answer got
-// lost only this is known: its token is above those before it.
+// releases the grant with that token, whichever process calls. If an acquisition's answer was lost,
+// only this is known: its token is greater than earlier ones.
 class lock_model final : public model {
  public:
   explicit lock_model(const lock_words& words) : words_(words) {}
@@ -65,7 +65,7 @@ class lock_model final : public model {
   }
 
  private:
-  // Tokens grow in real time.
+  // Checks that tokens increase in real-time order.
   [[nodiscard]] std::optional<counterexample> precheck_tokens(const part& p) const {
     std::vector<std::size_t> by_return;
     for (std::size_t i = 0; i < p.size(); ++i)
@@ -101,8 +101,8 @@ class lock_model final : public model {
                : token_of(acquired) == nullptr || release.argument == acquired.result;
   }
 
-  // From the return of an acquisition to the call of the next release by the same process (or of
-  // its token) there is no doubt who holds the lock.
+  // Checks that certain holds do not overlap. A process certainly holds the lock from the return of
+  // its acquisition to the call of the next release by that process, or of that token.
   [[nodiscard]] std::optional<counterexample> precheck_holders(const part& p) const {
     struct span {
       std::size_t from, to, i;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file A replicated machine as the sequential specification of a history. Its operations are told
-/// in the words of `machine_words.hpp`. A process is a session; `end-session` ends it, with all
-/// that it held.
+/// \file A replicated machine as the sequential specification of a history. Its operations are
+/// written as `machine_words.hpp` describes. A process is a session; `end-session` ends it, with
+/// all that it held.
 ///
-/// Only for what does not depend on time, which is not in a history. Places in the log need not be
-/// there: the first result that shows one names it, see `stand_ins.hpp`. Events that the machine
-/// sends are not looked at. What it does is tried on copies: it must be copyable, and what it does
-/// not walk is no part of its state.
+/// It supports only behaviour that does not depend on time, because histories have no log time. Log
+/// indices ("places") need not be recorded: the first result that shows one defines it, see
+/// `stand_ins.hpp`. Events are ignored. Operations are tried on copies, so the machine must be
+/// copyable, and only what it walks counts as its state.
 #pragma once
 
 #include "sim/checker/history/cat.hpp"
@@ -37,7 +37,7 @@ namespace atomix::checker {
 /// What a machine answered; the same for commands and queries.
 struct model_answer {
   value result;
-  value first;  ///< field of it
+  value first;  ///< the first field of the reply
   bool failed = false;
   bool wants_time = false;
   bool has_reply = false;
@@ -49,7 +49,7 @@ struct model_answer {
     first = first_of(full);
     has_reply = true;
   }
-  /// The machine has returned this.
+  /// Records the status that the machine returned.
   void end_with(const absl::Status& status) { failed = failed || (!status.ok() && !has_reply); }
 };
 
@@ -89,8 +89,8 @@ class model_query final : public resources::query_context {
 };
 
 /// A model that runs the machine `M` as the specification.
-/// States are numbers: places in a list of machines that differ in their walks, or in what is known
-/// of the places that they hold.
+/// A state is an index into a list of machines, which differ in their content or in what is known
+/// about the log indices that they hold.
 template <resources::replicated_machine M>
   requires std::copy_constructible<M>
 class machine_model final : public model {
@@ -132,7 +132,8 @@ class machine_model final : public model {
     const auto as_told = attempt(from, op, states_[from].known);
     const bool tells = op.known == certainty::ok && !is_silent(op);
     if (as_told && (tells || changed(from, *as_told))) return value{*as_told};
-    // It may mean a place that no result has shown yet: a client heard of it by an event.
+    // The operation may name a log index that no result has shown yet, because the client learned
+    // it from an event.
     const std::uint64_t meant = place_meant_by(op);
     for (std::size_t i = 0; meant != 0 && i < states_[from].places.size(); ++i) {
       stand_ins known = states_[from].known;
@@ -156,12 +157,12 @@ class machine_model final : public model {
   struct known_state {
     M machine;
     stand_ins known;
-    std::vector<std::uint64_t> places;  // that it holds
-    std::string exact;                  // without what is known
+    std::vector<std::uint64_t> places;  // the log indices that the machine holds
+    std::string exact;                  // the machine's state, without `known`
     std::string text;
   };
 
-  // To all questions that need no more words.
+  // Returns, as text, the machine's answers to all queries that have no arguments.
   template <class... Queries>
   static std::string answers_of(const known_state& of, resources::op_list<Queries...>) {
     std::string text;
@@ -208,7 +209,7 @@ class machine_model final : public model {
     return states_[from].exact != states_[static_cast<std::size_t>(to)].exact;
   }
 
-  // The state after `op`, if its result fits to what is `known`.
+  // Returns the state after `op`, or nothing if its result contradicts the machine or `known`.
   std::optional<std::int64_t> attempt(std::size_t from, const operation& op, stand_ins known) {
     M after = states_[from].machine;
     model_answer answer;
@@ -240,12 +241,14 @@ class machine_model final : public model {
     return number(std::move(after), std::move(known));
   }
 
-  // A command whose client tells no result, or only repeats its argument, says nothing of it.
+  // Whether the recorded result carries no information: it is missing, or a command's result only
+  // repeats its argument.
   [[nodiscard]] bool is_silent(const operation& op) const {
     return observes(op) ? unobserved(op.result) : op.result.is_nil() || op.result == op.argument;
   }
 
-  // A result that is no map is that of the first field.
+  // Whether the recorded result matches the machine's answer. A result that is not a map is
+  // compared with the first field.
   [[nodiscard]] bool fits(const operation& op, const model_answer& answer, stand_ins& known) const {
     if (op.known != certainty::ok) return true;
     if (answer.failed) return false;
@@ -271,7 +274,7 @@ class machine_model final : public model {
 
   std::string name_;
   std::vector<known_state> states_;
-  std::map<std::string, std::int64_t> numbers_;  // by all that tells states apart
+  std::map<std::string, std::int64_t> numbers_;  // state numbers, by a text that tells states apart
 };
 
 }  // namespace atomix::checker

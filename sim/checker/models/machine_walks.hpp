@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What the state of a machine consists of, for telling states apart and for people.
+/// \file Walks of a machine's state, to tell states apart and to display them.
 #pragma once
 
 #include "sim/checker/history/cat.hpp"
@@ -15,7 +15,7 @@
 
 namespace atomix::checker {
 
-/// The places in the log that a machine holds, sorted.
+/// Collects the log indices that a machine holds, sorted.
 class held_places final : public resources::state_walk {
  public:
   void number(std::uint64_t value) override {
@@ -30,8 +30,8 @@ class held_places final : public resources::state_walk {
   std::vector<std::uint64_t> places_;
 };
 
-/// What a machine's walk shows, as bytes that are equal if the states are, and as text. Places
-/// count by their order alone.
+/// Writes a machine's state as bytes that are equal for equal states, and as readable text. Only
+/// the relative order of log indices counts.
 class written_walk final : public resources::state_walk {
  public:
   written_walk(const std::vector<std::uint64_t>& places, const stand_ins& known)

@@ -31,7 +31,7 @@ value unsigned_value(std::uint64_t n) {
 value list_of(const Message& m, const FieldDescriptor& field) {
   std::vector<value> items;
   for (int i = 0; i < m.GetReflection()->FieldSize(m, &field); ++i) {
-    // Only messages and texts occur in lists of replies; others are told by their count.
+    // Lists in replies hold only messages and strings; other lists are shown by their size.
     if (field.cpp_type() == FieldDescriptor::CPPTYPE_MESSAGE) {
       items.push_back(value_of(m.GetReflection()->GetRepeatedMessage(m, &field, i)));
     } else if (field.cpp_type() == FieldDescriptor::CPPTYPE_STRING) {
@@ -115,7 +115,7 @@ bool set_word(Message& m, const FieldDescriptor& field, const std::string& word)
 }
 
 bool assign_field(Message& m, const FieldDescriptor& field, const value& v) {
-  if (v.is_nil()) return true;  // as if it were not there
+  if (v.is_nil()) return true;  // nil counts as an absent field
   if (field.is_repeated()) return false;
   if (const auto* n = v.as<std::int64_t>()) return set_number(m, field, *n);
   if (const auto* b = v.as<bool>()) {

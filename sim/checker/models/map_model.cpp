@@ -10,7 +10,7 @@
 namespace atomix::checker {
 namespace {
 
-// One key of a map. Without a key of its own an operation names it in its argument: get k, delete
+// One key of a map. An operation that has no key field names the key in its argument: get k, delete
 // k, put [k v], append [k v].
 class map_model final : public model {
  public:
@@ -49,7 +49,8 @@ class map_model final : public model {
     const std::string& more = *content_of(op).as<std::string>();
     return narrowed(text == nullptr ? more : *text + more);
   }
-  // Texts that no get begins with are all the same until the next put: nobody can tell them apart.
+  // Notes what gets have seen. Values that are no prefix of any get's result are indistinguishable
+  // until the next put, so they can count as one state.
   void study(const part& p) override {
     studied_ = true;
     seen_.clear();

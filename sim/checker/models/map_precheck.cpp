@@ -9,7 +9,7 @@
 namespace atomix::checker {
 namespace {
 
-constexpr std::size_t looked_at_max = 64;  // per get; what is missing is seldom old
+constexpr std::size_t looked_at_max = 64;  // appends examined per get; a missing one is seldom old
 
 }  // namespace
 
@@ -64,7 +64,7 @@ std::optional<counterexample> map_precheck::look_at(std::size_t i) const {
   const std::string* text = text_of(get);
   if (text == nullptr) return std::nullopt;
   const auto lost = missing(get, *text);
-  // Whether everything that is missing can have come before this one.
+  // Whether the get's result can begin with `replacing`, with all missing appends before that.
   const auto explains = [&](const operation* replacing) {
     if (replacing->call > get.ret || !text->starts_with(begins(replacing))) return false;
     return std::none_of(lost.begin(), lost.end(), [replacing](const operation* op) {

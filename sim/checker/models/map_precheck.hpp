@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Proofs that one key of a map cannot have behaved like this, from the texts that gets
-/// returned.
+/// \file Quick proofs that the history of one key of a map is not linearizable, from the texts that
+/// gets returned.
 #pragma once
 
 #include "sim/checker/models/model.hpp"
@@ -17,21 +17,21 @@ namespace atomix::checker {
 /// What a put or append writes.
 [[nodiscard]] const value& content_of(const operation& op);
 
-/// A get returned what the last put before it wrote, or what was there at first, and all that was
-/// appended since.
+/// A get must return what the last put before it wrote, or what was there at first, and all that
+/// was appended since.
 class map_precheck {
  public:
   map_precheck(const part& p, const value& initial);
 
-  /// Looks for something acknowledged that the get lacks although no put can have replaced it.
+  /// Looks for an acknowledged write that get `i` lacks, although no put can have replaced it.
   [[nodiscard]] std::optional<counterexample> look_at(std::size_t i) const;
-  /// Without put, of two texts one begins with the other.
+  /// Looks for two gets of which neither is a prefix of the other. Without puts that is impossible.
   [[nodiscard]] std::optional<counterexample> different_orders() const;
 
  private:
   [[nodiscard]] const std::string* text_of(const operation& get) const;
   [[nodiscard]] std::string_view begins(const operation* replacing) const;
-  // Of what was acknowledged before the get, the latest that it does not have.
+  // Returns the latest writes that were acknowledged before the get and are missing from `text`.
   [[nodiscard]] std::vector<const operation*> missing(
       const operation& get, std::string_view text) const;
 

@@ -13,7 +13,7 @@ namespace {
 struct model_entry {
   std::string_view name;
   model_ptr (*make)(const std::optional<value>& initial);
-  bool may_start;  // with a value of the user's
+  bool may_start;  // the model accepts an initial value from the user
 };
 
 constexpr model_entry model_catalog[] = {

@@ -7,7 +7,7 @@
 namespace atomix::checker {
 namespace {
 
-// In JSON there are only texts.
+// Also accepts strings, because JSON has no keywords.
 bool is_one_of(const value& v, std::string_view name, std::string_view letter) {
   const auto* text = v.as<std::string>();
   const std::string_view word = text == nullptr ? std::string_view{} : *text;
@@ -27,7 +27,7 @@ bool is_read(const std::vector<value>& micro) {
 // Several registers, read and written together. The state is a map of those that were written.
 class multi_register_model final : public model {
  public:
-  /// `others`: what a register holds that `initial` does not name.
+  /// `others` is the initial value of each register that `initial` does not name.
   multi_register_model(value initial, value others)
       : initial_(std::move(initial)), others_(std::move(others)) {}
 
@@ -101,7 +101,7 @@ class multi_register_model final : public model {
 model_ptr make_multi_register_model(const std::optional<value>& initial) {
   value first = initial.value_or(value::map_of({}));
   const auto* map = first.as<dictionary>();
-  // A map says what each register holds at first, anything else what all of them do.
+  // A map gives each register's initial value; any other value is that of all registers.
   if (map == nullptr || map->is_set)
     return std::make_unique<multi_register_model>(value::map_of({}), std::move(first));
   return std::make_unique<multi_register_model>(std::move(first), value{});

@@ -23,7 +23,7 @@ class mutex_model final : public model {
     if (held == (op.f == "acquire")) return std::nullopt;
     return value{!held};
   }
-  // Between two acquisitions lies a release, and the other way round: so it is enough to count.
+  // Acquisitions and releases must alternate, so it is enough to count them.
   [[nodiscard]] std::optional<counterexample> screen(const part& p) const override {
     if (auto found = count(p, "acquire", "release", 1)) {
       const operation& second = p.whole->operations[found->number];
@@ -54,8 +54,8 @@ class mutex_model final : public model {
   }
 
  private:
-  // A process must hold it. Most often it is the one that acquired it last and has not called a
-  // release yet.
+  // Returns the likely holder when `second` succeeded: the process that acquired the mutex last and
+  // has not called a release yet.
   static std::optional<std::size_t> holder_before(const part& p, const operation& second) {
     std::map<value, std::size_t> holders;  // by process
     for (std::size_t i = 0; i < p.size() && p.at(i).call < second.ret; ++i) {
@@ -70,8 +70,8 @@ class mutex_model final : public model {
         });
     return p.numbers[last->second];
   }
-  // The first of the operations `f` that returned although not enough of the `others` were called:
-  // the first n need n - `free` of them.
+  // Finds the first operation `f` that returned before enough of the `others` were called. The
+  // first n operations need n - `free` of them.
   static std::optional<counterexample> count(
       const part& p, std::string_view f, std::string_view others, std::size_t free) {
     std::vector<std::size_t> returns;

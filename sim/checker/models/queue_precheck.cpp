@@ -20,7 +20,7 @@ queue_precheck::queue_precheck(const part& p, const value& initial, discipline d
     }
     passage& way = passages_[op.argument];
     way.once = way.once && way.in == nullptr;
-    if (way.in == nullptr) way.in = &op;  // the first that was called
+    if (way.in == nullptr) way.in = &op;  // the enqueue that was called first
   }
 }
 
@@ -84,8 +84,9 @@ std::vector<std::pair<const operation*, std::size_t>> queue_precheck::demands() 
   return all;
 }
 
-// If a was in before b was put in, then b may not be out before a dequeue of a begins. Nor
-// may a dequeue that was called when a was in find nothing before that.
+// Checks FIFO order. If a was enqueued before the enqueue of b was called, then b must not be
+// dequeued before a dequeue of a begins. Nor may a dequeue that was called while a was in the queue
+// find it empty before that.
 void queue_precheck::look_at_order() {
   std::vector<const passage*> ways;
   for (const auto& [v, way] : passages_)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Proofs that a queue cannot have behaved like this, from values that went through it once.
+/// \file Quick proofs that the history of a queue is not linearizable, from values that passed
+/// through it once.
 #pragma once
 
 #include "sim/checker/models/distinct_queue.hpp"
@@ -12,7 +13,7 @@
 
 namespace atomix::checker {
 
-/// Of what can be said in one sentence, the dequeue that returned first.
+/// Among the violations that one sentence can explain, blames the dequeue that returned first.
 class queue_precheck {
  public:
   queue_precheck(const part& p, const value& initial, discipline d);
@@ -22,14 +23,16 @@ class queue_precheck {
   struct passage {
     const operation* in = nullptr;
     const operation* out = nullptr;
-    bool once = true;  // in at most once; otherwise nothing is concluded about order
+    bool once = true;  // enqueued at most once; otherwise nothing is concluded about order
   };
 
   void look_at(const operation& dequeue);
   void look_at_order();
-  /// Dequeues, each with the time since when what was in already had to leave before.
+  /// Returns the dequeues, each with a time: all values enqueued before that time must leave before
+  /// it.
   [[nodiscard]] std::vector<std::pair<const operation*, std::size_t>> demands() const;
-  /// Of what was in before: the first that nobody got, and whose removal began last.
+  /// Among the values enqueued earlier: the first that was never dequeued, and the one whose
+  /// dequeue began last.
   struct earlier {
     const passage* stays = nullptr;
     const passage* last_out = nullptr;

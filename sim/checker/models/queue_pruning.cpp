@@ -7,7 +7,7 @@ namespace atomix::checker {
 
 queue_pruning::queue_pruning(const part& p, const value& initial) : studied_(true) {
   for (const value& v : *initial.items())
-    passages_[v].ins += 2;  // nothing is concluded about these
+    passages_[v].ins += 2;  // counts as a duplicate, so that nothing is concluded about it
   for (std::size_t i = 0; i < p.size(); ++i) {
     const operation& op = p.at(i);
     const bool found_nothing = op.known == certainty::ok && op.f != "enqueue" && op.result.is_nil();
@@ -60,7 +60,7 @@ bool queue_pruning::promised(const value& front) const {
 bool queue_pruning::refuses(const std::vector<value>& items, const operation& enqueue) const {
   const passage_times* mine = studied_ ? find(enqueue.argument) : nullptr;
   if (mine == nullptr) return false;
-  if (mine->outs == 0) return enqueue.known == certainty::unknown;  // nobody would miss it
+  if (mine->outs == 0) return enqueue.known == certainty::unknown;  // no dequeue depends on it
   if (!mine->once()) return false;
   std::size_t stay = 0;
   for (const value& v : items) {

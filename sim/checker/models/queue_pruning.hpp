@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What dequeues say about the order in which a queue was filled: spares the search of the
-/// queue model most of its wrong ways. About values that are put in and taken out once.
+/// \file Infers from the dequeues in which order a queue was filled, which prunes most of the
+/// search. It uses only values that are enqueued and dequeued once.
 #pragma once
 
 #include "sim/checker/models/model.hpp"
@@ -16,17 +16,18 @@ class queue_pruning {
   queue_pruning() = default;
   queue_pruning(const part& p, const value& initial);
 
-  /// Stands for items that no dequeue is known to have returned: nobody can tell them apart.
+  /// A placeholder for items that no dequeue is known to have returned. They cannot be told apart.
   static const value untaken;
   [[nodiscard]] const value& stored(const value& v) const;
-  /// What it puts in cannot be behind these items, or nobody would miss it.
+  /// Whether the dequeues rule out that this enqueue's value is behind `items`.
   [[nodiscard]] bool refuses(const std::vector<value>& items, const operation& enqueue) const;
-  /// What is taken out first is best put in first, and what nobody takes last.
+  /// Ranks enqueues in the order in which their values are dequeued, and values that never are
+  /// last.
   [[nodiscard]] std::size_t rank(const operation& op) const;
-  /// The item in front is for a dequeue whose answer is known.
+  /// Whether a dequeue with a known result returns the item at the front.
   [[nodiscard]] bool promised(const value& front) const;
-  /// Something that is not in yet would have to leave before one of the items, or somebody who
-  /// found the queue empty cannot have: an item leaves only later.
+  /// Whether the state is a dead end: a value that is not enqueued yet would have to leave before
+  /// one of `items`, or a dequeue found the queue empty before an item can leave.
   [[nodiscard]] bool refutes(const std::vector<value>& items, const outlook& now) const;
 
  private:
@@ -46,10 +47,10 @@ class queue_pruning {
   [[nodiscard]] bool never_empty(const passages& inside, bool stays, const outlook& now) const;
 
   bool studied_ = false;
-  std::vector<std::size_t> lost_dequeues_;  // their calls
+  std::vector<std::size_t> lost_dequeues_;  // the calls of dequeues that never returned
   std::map<value, passage_times> passages_;
-  passages by_return_;  // those that are taken out once
-  passages enters_;     // by position in the part: what the enqueue puts in, or null
+  passages by_return_;  // the values that are dequeued once
+  passages enters_;     // by position in the part: the value that the enqueue adds, or null
   std::vector<std::size_t> empty_until_;  // by position: the return, if it found nothing; else 0
 };
 

@@ -70,7 +70,8 @@ class register_model final : public model {
     }
   }
   void forget() override { compared_.reset(); }
-  // A read returned a value that the register does not hold, and no write is left to set it.
+  // Whether a read returned a value that the register does not hold, and no write is left to set
+  // it.
   [[nodiscard]] bool hopeless(const value& state, const outlook& now) const override {
     const auto held = ids_.find(state);
     const std::uint32_t holds = held == ids_.end() ? nothing : held->second;
@@ -93,16 +94,17 @@ class register_model final : public model {
   static constexpr std::uint32_t nothing = ~0U;
   struct setter_times {
     std::vector<std::size_t> calls;
-    std::size_t first_endless = operation::never;  // call of the first that never returned
+    // The call of the first operation that never returned.
+    std::size_t first_endless = operation::never;
   };
 
-  // A compare-and-set that saw another value than the one it expected.
+  // Whether `op` is a compare-and-set that saw another value than it expected.
   static bool mismatched(const operation& op) {
     return op.known == certainty::failed
            || (op.f == "cas" && op.known == certainty::ok && op.result == value{false});
   }
 
-  // No operation can tell apart the values that none reads or expects.
+  // Maps all values that no operation reads or expects to one state, as they are indistinguishable.
   [[nodiscard]] value narrowed(const value& state) const {
     return !compared_ || compared_->contains(state) ? state : unseen_;
   }
@@ -112,7 +114,7 @@ class register_model final : public model {
     if (fresh) setters_.emplace_back();
     return known->second;
   }
-  // What the waiting operation `i` saw can be set before it returns.
+  // Whether the value that the waiting operation `i` saw can be written before `i` returns.
   [[nodiscard]] bool can_be_set(std::uint32_t i, const outlook& now) const {
     const auto sets_it = [&](std::uint32_t other) {
       return other != i && sets_[other] == sees_[i];
@@ -138,10 +140,10 @@ class register_model final : public model {
   value initial_;
   bool cas_;
   value unseen_{value::data{tagged{"atomix/unseen", {value{}}}}};
-  std::optional<std::set<value>> compared_;  // by the part that was studied
-  std::map<value, std::uint32_t> ids_;       // of values that were seen or set
+  std::optional<std::set<value>> compared_;  // the values that the studied part reads or expects
+  std::map<value, std::uint32_t> ids_;       // numbers the values that were read or written
   std::vector<setter_times> setters_;        // by id
-  std::vector<std::uint32_t> sees_, sets_;   // ids, by position in the part
+  std::vector<std::uint32_t> sees_, sets_;   // value ids, by position in the part
   std::vector<std::size_t> returns_;
 };
 

@@ -47,7 +47,7 @@ class register_precheck {
     const auto n = static_cast<std::uint32_t>(values_.size());
     const auto [i, fresh] = ids_.try_emplace(hash_of(v), n);
     if (fresh) values_.push_back(&v);
-    // Two values with one hash: the second gets no number of its own, see `find`.
+    // Another value may have the same hash. `add_twin` then searches all values.
     return *values_[i->second] == v ? i->second : add_twin(v);
   }
   std::uint32_t add_twin(const value& v) {
@@ -65,8 +65,8 @@ class register_precheck {
     return no_write;
   }
 
-  // For each moment, the certain set that began last among those that ended by then, and the one
-  // that began last among those of another value.
+  // Computes for each moment the successful write that began last among those that ended by then,
+  // and likewise among those that wrote another value.
   void sort_certain() {
     for (const setter& s : setters_)
       if (s.op->known == certainty::ok) certain_.push_back({s, s, s.op->ret, false});
@@ -82,7 +82,7 @@ class register_precheck {
     const operation& reader = op(a);
     const std::uint32_t id = find(*a.sees);
     if (id == no_write) return say(a, "nobody ever wrote it.");
-    // When could the value have been set at the latest, and by when at the earliest?
+    // Find the writes of this value that began before the read returned, and their latest return.
     bool possible = id == first;
     std::size_t last_return = 0;
     const operation* last = nullptr;
@@ -110,7 +110,8 @@ class register_precheck {
     return found;
   }
 
-  // The certain set of another value that began last of those that ended before `reader` began.
+  // Returns the successful write of another value that began last among those that ended before
+  // `reader` began.
   [[nodiscard]] const operation* replacement(const operation& reader, std::uint32_t id) const {
     const auto i = std::lower_bound(
         certain_.begin(), certain_.end(), reader.call, [](const latest& l, std::size_t at) {
@@ -128,8 +129,8 @@ class register_precheck {
   }
 
   struct latest {
-    setter best;   // began last
-    setter other;  // began last of those with another value than `best`, if `has_other`
+    setter best;   // the write that began last
+    setter other;  // the last to begin with another value than `best`, if `has_other`
     std::size_t ret;
     bool has_other;
 

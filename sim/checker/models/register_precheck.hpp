@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Proofs that a register cannot have behaved like this, in n log n.
+/// \file Proofs, in n log n, that the history of a register is not linearizable.
 #pragma once
 
 #include "sim/checker/models/model.hpp"
@@ -13,7 +13,7 @@ namespace atomix::checker {
 /// What an operation says about a register: the value it saw, the value it set, or both.
 struct register_access {
   std::size_t number = 0;       ///< of the operation
-  const value* sees = nullptr;  ///< requires that it certainly happened
+  const value* sees = nullptr;  ///< set only if the operation certainly happened
   const value* sets = nullptr;
 };
 
@@ -22,9 +22,10 @@ struct register_view {
   std::vector<register_access> accesses;  ///< by call
 };
 
-/// Values that nobody set, values from the future, values that were replaced before the read began.
+/// Looks for reads of values that were never written, were written only later, or were replaced
+/// before the read began.
 /// Source: the zones of Gibbons and Korach (Testing shared memories, 1997), without their
-/// requirement that each value is written once.
+///         requirement that each value is written once.
 [[nodiscard]] std::optional<counterexample> precheck_register(
     const history& h, const register_view& view);
 

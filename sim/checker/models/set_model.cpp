@@ -29,8 +29,8 @@ bool has(const value& set, const value& item) {
 
 // What is known of one item: enough to refute a read.
 struct element_fate {
-  std::size_t first_call = operation::never;    // of the adds
-  std::size_t first_return = operation::never;  // of the adds that certainly happened
+  std::size_t first_call = operation::never;    // the first call of an add
+  std::size_t first_return = operation::never;  // the first return of a successful add
   std::size_t first_done = 0;                   // index of that add in the part
   bool removed = false;                         // a remove was called
 };

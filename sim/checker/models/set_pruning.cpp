@@ -14,7 +14,7 @@ std::size_t size_of(const value& set) {
   return set.as<dictionary>()->entries.size();
 }
 
-// An item of `a` that `b` lacks.
+// Returns an item of `a` that `b` lacks.
 const value* lacking(const value& a, const value& b) {
   for (const auto& [item, nothing] : a.as<dictionary>()->entries)
     if (b.find(item) == nullptr) return &item;
@@ -79,7 +79,7 @@ std::optional<counterexample> growing_set::outside_chain(const std::vector<seen_
 }
 
 std::optional<counterexample> growing_set::out_of_order(const std::vector<placed>& all) const {
-  std::size_t latest = part_.size();  // of the layers before: called last
+  std::size_t latest = part_.size();  // the operation of the earlier layers that was called last
   std::size_t candidate = part_.size();
   for (std::size_t k = 0; k < all.size(); ++k) {
     if (k > 0 && all[k].layer != all[k - 1].layer) latest = candidate;
@@ -98,7 +98,7 @@ std::optional<counterexample> growing_set::out_of_order(const std::vector<placed
   return std::nullopt;
 }
 
-// Reads that say nothing go where nothing is in their way.
+// Inserts the reads without a result into the order, wherever real time allows.
 std::vector<std::size_t> growing_set::with_silent_reads(const std::vector<placed>& all) const {
   std::vector<std::size_t> order;
   order.reserve(part_.size());
@@ -177,7 +177,7 @@ bool set_pruning::refutes(const value& state, std::size_t position) const {
   const auto next = std::partition_point(
       reads_.begin(), reads_.end(), [position](const later_read& r) { return r.call <= position; });
   if (next == reads_.end()) return false;
-  // The one that returns first leaves the least time.
+  // The read that returns first is the tightest constraint.
   const auto first = std::min_element(
       next, reads_.end(), [](const later_read& a, const later_read& b) { return a.ret < b.ret; });
   for (std::size_t k = 0; k < fates_.size(); ++k) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What reads of a whole set say about its items: proofs for the model of sets.
+/// \file What reads of a whole set say about its items: shortcuts for the set model.
 #pragma once
 
 #include "sim/checker/models/model.hpp"
@@ -12,22 +12,22 @@
 
 namespace atomix::checker {
 
-/// The items of a set, however it is written: as a set, list, vector or nil. Nothing otherwise.
+/// Converts a set, list, vector or nil to a set. Returns nothing for other values.
 [[nodiscard]] std::optional<value> as_set(const value& v);
 
-/// True for a result of a read that says nothing.
+/// Returns true for a result of a read that carries no information.
 using says_nothing = std::function<bool(const value&)>;
 
 /// Decides sets that only grow, each item added by one operation, as in Jepsen's tests of sets.
 /// What the reads saw must grow, too: that puts all operations into layers of which each comes
-/// before the next, and within a layer nobody can tell any order. Cost: n log n, and the length of
-/// the reads.
+/// before the next, and within a layer the order cannot be observed.
+/// Cost: n log n, and the length of the reads.
 class growing_set {
  public:
   growing_set(const part& p, const value& initial, says_nothing nothing)
       : part_(p), initial_(initial), nothing_(std::move(nothing)) {}
 
-  /// Nothing if something may be removed, or added twice.
+  /// Returns nothing if an item may be removed, or added twice.
   [[nodiscard]] std::optional<decision> decide() const;
 
  private:
@@ -40,7 +40,7 @@ class growing_set {
     value items;
   };
 
-  // By item; nothing if this set is of another kind.
+  // Maps each item to its add. Returns nothing if the set does not only grow.
   [[nodiscard]] std::optional<std::map<value, std::size_t>> adds() const;
   [[nodiscard]] std::vector<seen_set> reads() const;  // the smallest first
   [[nodiscard]] std::optional<counterexample> outside_chain(
@@ -53,14 +53,14 @@ class growing_set {
   says_nothing nothing_;
 };
 
-/// For the search: what later reads ask of a set.
+/// Prunes the search by what later reads require of the set.
 class set_pruning {
  public:
   set_pruning() = default;
   set_pruning(const part& p, const says_nothing& nothing);
 
-  /// A read that is called only after `position` has an item that the state lacks and that nobody
-  /// can add by then, or the other way round.
+  /// Whether `state` is a dead end: a read called after `position` has an item that the state lacks
+  /// and that no operation can add by then, or the other way round.
   [[nodiscard]] bool refutes(const value& state, std::size_t position) const;
 
  private:

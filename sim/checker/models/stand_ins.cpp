@@ -12,7 +12,8 @@ namespace {
 constexpr std::uint64_t first_place = 0x51ce'0b1a'0000'0000;
 constexpr std::uint64_t first_session = 0x5e55'104e'0000'0000;
 constexpr std::uint64_t countless = 1ULL << 32U;
-// A machine may take the number behind a place, too: elections do, if two fall on one entry.
+// The gap between places. A machine may also use the number after a place, as an election does when
+// two epochs begin at one entry.
 constexpr std::uint64_t distance = 16;
 
 }  // namespace
@@ -34,7 +35,7 @@ bool stand_ins::is_session(std::uint64_t number) {
 }
 
 bool stand_ins::equate(std::uint64_t own, std::uint64_t told) {
-  if (told == 0) return false;  // there is none
+  if (told == 0) return false;  // 0 means "no place"
   if (is_session(own)) {
     const auto others = std::any_of(sessions_.begin(), sessions_.end(), [&](const auto& known) {
       return known.second == told && known.first != own;
@@ -61,7 +62,8 @@ std::string stand_ins::name(std::uint64_t own) const {
   return is_session(own) ? cat("process ", own - first_session) : "?";
 }
 
-// What was told of other places still says between which numbers an untold one must be.
+// Forgets places that are not `live`, except for the neighbours that bound the number of a live
+// one.
 void stand_ins::keep(const std::vector<std::uint64_t>& live) {
   told_by_own kept;
   const auto keep_around = [&](told_by_own::const_iterator above, bool itself) {
@@ -70,7 +72,7 @@ void stand_ins::keep(const std::vector<std::uint64_t>& live) {
   };
   for (const std::uint64_t own : live)
     keep_around(places_.lower_bound(own), places_.contains(own));
-  keep_around(places_.end(), false);  // for all places to come
+  keep_around(places_.end(), false);  // the highest one bounds all future places
   places_ = std::move(kept);
 }
 

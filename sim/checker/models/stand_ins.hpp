@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What a machine is given for the numbers that histories do not tell: places in the log, and
-/// sessions.
+/// \file Placeholders that a machine gets for the numbers that histories do not record: log indices
+/// ("places") and session ids.
 ///
-/// A machine hands such numbers out, as versions, tokens and epochs. A *stand-in* is a number that
-/// no program uses by itself; the first result that shows it says what the cluster had there. From
-/// then on both mean the same. Places grow in the order of the commands, and so must what is told.
+/// A machine returns such numbers as versions, tokens and epochs. A *stand-in* is a number that no
+/// program uses by itself. The first result that shows it binds it to the number that the cluster
+/// really used. Places grow in the order of the commands, so the recorded numbers must grow too.
 #pragma once
 
 #include "actors/history/value.hpp"
@@ -21,25 +21,28 @@ namespace atomix::checker {
 
 class stand_ins {
  public:
-  /// Above all places given before.
+  /// Returns a stand-in for a log index above all earlier ones.
   [[nodiscard]] index_t next_place();
   [[nodiscard]] static session_id session(std::int64_t process);
   [[nodiscard]] static bool is_place(std::uint64_t number);
   [[nodiscard]] static bool is_session(std::uint64_t number);
 
-  /// A result shows `told` where the machine has the stand-in `own`. False if that cannot be: it is
-  /// another one's, or out of order. Each number is taken to be given once: a lock that went on
-  /// twice at one entry, whose second token may equal the next entry's place, is not understood.
+  /// Binds the stand-in `own` to the recorded number `told`. Returns false if `told` is bound to
+  /// another stand-in, or is out of order. Each number is assumed to be issued once. So a lock that
+  /// passes on twice at one entry, whose second token may equal the next entry's index, is not
+  /// supported.
   [[nodiscard]] bool equate(std::uint64_t own, std::uint64_t told);
   [[nodiscard]] std::optional<std::uint64_t> place_told_as(std::uint64_t told) const;
-  /// For people: as told, or "?", or the process whose session it is.
+  /// A display name for a stand-in: its recorded number, "?", or the process that owns the session.
   [[nodiscard]] std::string name(std::uint64_t own) const;
-  /// It ended: the process may open another one.
+  /// Forgets a session that has ended, so that its process may open another one.
   void forget(session_id session) { sessions_.erase(session.value()); }
 
-  /// Forgets what says nothing more, if `live` are the places that the machine still holds, sorted.
+  /// Drops the bindings that no longer matter. `live` are the places that the machine still holds,
+  /// sorted.
   void keep(const std::vector<std::uint64_t>& live);
-  /// What is known, relative to the places that the machine holds: equal texts, equal knowledge.
+  /// Describes the bindings relative to the places that the machine holds. Equal texts mean equal
+  /// bindings.
   [[nodiscard]] std::string text(const std::vector<std::uint64_t>& live) const;
 
  private:
@@ -50,8 +53,8 @@ class stand_ins {
   told_by_own sessions_;
 };
 
-/// Whether a result says the same as the machine's own, and what it tells of places and sessions.
-/// Maps may leave out keys, and texts that are decimal numbers may be told as such.
+/// Whether the recorded result `told` matches the machine's result `own`. Adds new bindings to
+/// `known`. Recorded maps may leave out keys, and decimal strings may be recorded as numbers.
 [[nodiscard]] bool shows(const value& told, const value& own, stand_ins& known);
 /// For people: the machine's own result, with places and sessions by their names.
 [[nodiscard]] value with_names(const value& own, const stand_ins& known);

@@ -11,9 +11,9 @@
 namespace atomix::checker {
 namespace {
 
-// The state is [items gone]: a sorted list, and how many of them are gone, nobody knows which.
-// Dequeues that never returned took these. Which it was is settled only by what others get, as such
-// a call may take effect as late as it likes.
+// The state is [items gone]: a sorted list, and how many of its items were taken by dequeues that
+// never returned. Which items those took stays open until other dequeues decide it, because such a
+// call may take effect at any later time.
 class unordered_queue_model final : public model {
  public:
   explicit unordered_queue_model(value initial) : initial_(std::move(initial)) {}

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Where a search has been: configurations, of which dominated ones need no second visit.
+/// \file The configurations that a search has visited. One that they dominate needs no visit.
 #pragma once
 
 #include <cstddef>
@@ -9,16 +9,16 @@
 
 namespace atomix::checker {
 
-/// A configuration is a place (event and state), the set of open operations that are already in
-/// the order, and how many operations of each class were used that never returned. Whoever used
-/// fewer of those can do all that the other can.
+/// A configuration is a place (event and state), the set of open operations that are already in the
+/// order, and how many operations of each class were used that never returned. A configuration that
+/// used fewer of those dominates one that used more.
 class configurations {
  public:
-  /// `set_words` and `count_words`: sizes of the two parts of a configuration, in 64 bits; a word
-  /// of counts holds four.
+  /// `set_words` and `count_words` are the sizes of the two parts of a configuration, in 64-bit
+  /// words. A word of counts holds four.
   configurations(std::size_t set_words, std::size_t count_words);
 
-  /// False if a configuration that dominates this one was there before.
+  /// Records a configuration. Returns false if one that dominates it was visited before.
   /// Requires: `words` is the set, then the counts.
   bool visit(std::uint64_t place, std::span<const std::uint64_t> words);
   [[nodiscard]] std::size_t size() const { return size_; }
@@ -37,7 +37,7 @@ class configurations {
   std::size_t size_ = 0;
   std::size_t keys_ = 0;
   std::vector<std::uint64_t> store_;  // place, next of the same key, set, counts
-  std::vector<std::uint32_t> table_;  // open addressing: first of a key
+  std::vector<std::uint32_t> table_;  // open addressing: the first configuration of each key
 };
 
 }  // namespace atomix::checker

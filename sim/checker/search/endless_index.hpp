@@ -25,7 +25,8 @@ class endless_index {
   endless_index(transitions& t, const std::vector<endless_class>& endless);
 
   [[nodiscard]] bool has_writes() const { return !writes_.empty(); }
-  /// Those that are no writes, and are possible in `state`. If these are not few: all but writes.
+  /// The operations other than writes that are possible in `state`. If there are more than `few`,
+  /// all operations other than writes.
   [[nodiscard]] const positions& possible_in(state_number state);
   /// The writes after which an operation of `kind` is possible.
   [[nodiscard]] const positions& writes_before(class_number kind);

@@ -8,7 +8,7 @@
 namespace atomix::checker {
 namespace {
 
-// Enough for nearly all; an explanation is not worth more than the verdict.
+// This suffices for nearly all histories, and an explanation should not cost more than the verdict.
 constexpr std::size_t configurations_max = 50'000;
 
 std::vector<std::size_t> returns_of(const part& p) {
@@ -26,9 +26,9 @@ verdict look_for_order(model& m, const part& p, const search_limits& limits) {
   return search(m, p, limits).answer;
 }
 
-// The place of the first return that makes an order impossible: first in steps that grow, as it is
-// seldom far, then by halves. What cannot be decided counts as impossible: better too early than at
-// the very end.
+// Returns the position of the first return that no order explains. It gallops first, as that return
+// is seldom far, and then bisects. An undecided prefix counts as impossible: a position that is too
+// early is more useful than the very end.
 std::size_t first_impossible(
     model& m,
     const part& p,

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Whom to blame: of a part that has no order, the operation whose return makes it so.
+/// \file Finds the operation to blame: the first return that makes a part non-linearizable.
 ///
-/// What was called but had not returned may still happen in any way, or never. So the beginning of
-/// a history that ends right before the failing return has an order, and with that return it has
+/// What was called but had not returned may still happen in any way, or never. So the prefix of a
+/// history that ends right before the failing return has an order, and with that return it has
 /// none. An operation that can always happen, such as a write, never fails like this.
 #pragma once
 
@@ -15,7 +15,7 @@
 
 namespace atomix::checker {
 
-/// What a part looked like right after the return at `position`.
+/// A prefix of a part: its history right after the return at `position`.
 class beginning {
  public:
   beginning(const model& m, const part& whole, std::size_t position);
@@ -34,13 +34,13 @@ class beginning {
 
 struct first_failure {
   std::size_t number = 0;     ///< in the history
-  bool proven = false;        ///< else it was too much to find out, and there may be a later one
-  std::vector<value> states;  ///< in which it was tried, some of them; perhaps none
-  std::vector<std::size_t> order;  ///< that explains what returned before it; perhaps nothing
+  bool proven = false;        ///< false: a limit was reached, and the real failure may be later
+  std::vector<value> states;  ///< some of the states in which it was tried; may be empty
+  std::vector<std::size_t> order;  ///< an order that explains what returned before it; may be empty
 };
 
-/// Requires: `p` has no order; `reached` returns can be passed.
-/// Cost:     a logarithmic number of searches, each of a beginning, and none of them long.
+/// Requires: `p` has no order; its first `reached` returns have one.
+/// Cost:     a logarithmic number of searches, each of a prefix, and none of them long.
 [[nodiscard]] first_failure find_first_failure(
     model& m, const part& p, std::size_t reached, const search_limits& limits);
 

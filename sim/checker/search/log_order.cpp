@@ -8,7 +8,8 @@
 namespace atomix::checker {
 namespace {
 
-constexpr std::size_t tries_max = 10'000;  // of calls that never returned, in the whole part
+// Attempts with calls that never returned, in the whole part.
+constexpr std::size_t tries_max = 10'000;
 
 class log_reader {
  public:
@@ -25,7 +26,7 @@ class log_reader {
   }
 
  private:
-  // Of those at one index, commands come before what only looks at the state after them.
+  // Sorts the operations by log index. At the same index, commands come before queries.
   bool sort() {
     for (std::size_t i = 0; i < part_.size(); ++i) {
       const operation& op = part_.at(i);
@@ -46,7 +47,8 @@ class log_reader {
     return true;
   }
 
-  // One entry may release a lock and grant it to who waits: whichever fits comes first.
+  // One entry may release a lock and grant it to a waiter, so take whichever of its operations
+  // fits.
   bool take_one_of(std::vector<std::size_t>::iterator next) {
     const std::uint64_t index = part_.at(*next).index;
     for (auto i = next; i != entries_.end() && part_.at(*i).index == index; ++i) {
@@ -87,11 +89,11 @@ class log_reader {
 
   model& model_;
   const part& part_;
-  std::vector<std::size_t> entries_;  // by place in the log
-  std::vector<std::size_t> lost_;     // by call
+  std::vector<std::size_t> entries_;  // sorted by log index
+  std::vector<std::size_t> lost_;     // operations with an unknown outcome, sorted by call
   std::vector<std::size_t> order_;
   value state_;
-  std::size_t latest_call_ = 0;  // of those in the order
+  std::size_t latest_call_ = 0;  // the latest call of the operations in the order
   std::size_t tries_ = 0;
 };
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The order that a replicated log has already: histories of our own simulator tell it.
+/// \file Tries the order of the replicated log, which the histories of our own simulator record.
 #pragma once
 
 #include "sim/checker/models/model.hpp"
@@ -10,9 +10,9 @@
 
 namespace atomix::checker {
 
-/// Positions in the part, in the order of the log, if that explains all results. Calls that never
-/// returned have no known place: one is put in where a result needs it. Nothing if a completed call
-/// does not tell its place, or if this order explains nothing: there may be another.
+/// Returns the part's positions in log order, if that explains all results. Calls that never
+/// returned have no known place: one is put in where a result needs it. Returns nothing if a
+/// completed call has no log index, or if this order fails: another may still work.
 /// Cost: that of sorting, and one or two steps of the model for each operation.
 [[nodiscard]] std::optional<std::vector<std::size_t>> order_of_log(model& m, const part& p);
 

@@ -24,7 +24,7 @@ bool tells(const model& m, const operation& op) {
 
 namespace {
 
-// Sets that grow together (union-find).
+// Disjoint sets (union-find).
 class groups {
  public:
   std::size_t add() {
@@ -63,7 +63,8 @@ std::vector<part> parts_by_key(const history& h, const model& m) {
   return parts;
 }
 
-// Within one object. Nothing if it does not divide.
+// Splits the operations of one object into independent parts. Returns nothing if that is
+// impossible.
 std::optional<std::vector<part>> divided(const part& whole, const model& m) {
   groups sets;
   numbered_keys known;

@@ -14,7 +14,8 @@ namespace {
 constexpr std::size_t states_shown_max = 6;
 constexpr unsigned lookahead_depth = 3;
 
-/// Whether operations that never return follow each other in the order where many could.
+/// Whether the search tries chains of operations that never return, where there are many
+/// candidates.
 enum class endless_chains : std::uint8_t { skipped, tried };
 
 class searcher {
@@ -50,7 +51,7 @@ class searcher {
       }
       const std::size_t ordered = order_.size();
       if (arrive()) return finish(verdict::valid);
-      if (order_.size() > ordered) endless_before_.reset();  // a read returned it
+      if (order_.size() > ordered) endless_before_.reset();  // an operation has observed its effect
       if (hopeless()) {
         note_stuck();
       } else if (seen_.visit((std::uint64_t{at_} << 32U) | state_, words_)) {
@@ -60,11 +61,11 @@ class searcher {
     return finish(verdict::invalid);
   }
 
-  /// If so, only the answer valid is certain.
+  /// Whether chains were skipped. If so, only the verdict "valid" is certain.
   [[nodiscard]] bool has_skipped() const { return has_skipped_; }
 
  private:
-  // An operation that never returned was put into the order.
+  // A step that puts an operation that never returned into the order.
   struct endless_step {
     state_number before;
     class_number kind;
@@ -88,8 +89,8 @@ class searcher {
     return (words_[set_words_ + endless / 4] >> (endless % 4 * 16)) & 0xffffU;
   }
 
-  // Passes all returns of operations that are in the order. True at the end of the history; else
-  // the next return needs a decision.
+  // Advances past the returns of operations that are already in the order. Returns true at the end
+  // of the history; otherwise the next return needs a decision.
   bool arrive() {
     for (; at_ < timeline_.length(); ++at_) {
       const auto open = timeline_.open(at_);
@@ -102,7 +103,8 @@ class searcher {
     return true;
   }
 
-  // What only observes, fits and teaches nothing new loses nothing by being next.
+  // Puts read-only operations that fit the state into the order at once, which never loses a
+  // solution.
   void observe(std::span<const open_operation> open) {
     for (const open_operation& o : open) {
       if (!o.observes || in_order(o.slot)) continue;
@@ -138,8 +140,8 @@ class searcher {
     saved_.resize(saved_.size() - width_);
   }
 
-  // Puts the next possible operation into the order: first those that make way for the one that
-  // returns next, if it does not fit; then by return; then those that never return.
+  // Puts the next candidate into the order. If the operation that returns next does not fit, those
+  // that enable it come first; then the others by their return; then those that never return.
   bool take_next_choice() {
     frame& f = stack_.back();
     const auto open = timeline_.open(at_);
@@ -166,7 +168,8 @@ class searcher {
     }
     return false;
   }
-  // The first class from `from` on that anything may need now; else the number of classes.
+  // Returns the first class from `from` on that some operation may need now; else the number of
+  // classes.
   std::size_t next_endless(std::size_t from) {
     if (!looks_ahead_) return from;
     std::size_t first = timeline_.endless().size();
@@ -199,20 +202,20 @@ class searcher {
     order_.push_back(o.number);
     return true;
   }
-  // What never returned need not be in the order right before an operation that leads to the same
-  // state without it, nor before one that it can follow as well: it may happen as late as it likes.
-  // Then the branch without it, or with it later, finds all that this one could.
+  // Whether this branch is redundant. An operation that never returned may take effect at any later
+  // time. So it need not directly precede one that reaches the same state without it, or one that
+  // it could follow as well: another branch finds all that this one could.
   bool without_endless(class_number kind, state_number next) {
     const auto& by = stack_.back().by;
     return by && !needs(*by, kind, next);
   }
-  // An operation of `kind` leads to `next` right after `by`.
+  // Whether an operation of `kind`, which leads to `next` right after `by`, depends on `by`.
   bool needs(const endless_step& by, class_number kind, state_number next) {
     const state_number instead = transitions_.step(by.before, kind);
     if (instead == transitions::impossible) return true;
     return instead != next && transitions_.step(instead, by.kind) != next;
   }
-  // Whether anything needs the step `by`, which leads to `state`. Asking now spares a
+  // Whether any operation needs the step `by`, which leads to `state`. Checking now saves a
   // configuration.
   bool leads_on(const endless_step& by, state_number state, unsigned depth) {
     for (const open_operation& o : timeline_.open(at_)) {
@@ -233,7 +236,7 @@ class searcher {
       return depth == 0 || leads_on({state, kind}, next, depth - 1);
     });
   }
-  // An operation of class `i` has been called, and is not in the order.
+  // Whether an operation of class `i` has been called, and is not in the order yet.
   [[nodiscard]] bool is_left(std::size_t i) const {
     const std::vector<std::uint32_t>& numbers = timeline_.endless()[i].numbers;
     const std::size_t count = used(i);
@@ -246,7 +249,7 @@ class searcher {
     if (next == transitions::impossible || next == state_) return false;
     const auto& by = stack_.back().by;
     if (by && transitions_.step(by->before, c.kind) == next)
-      return false;  // that one is not needed
+      return false;  // the previous step was unnecessary
     if (looks_ahead_ && !leads_on({state_, c.kind}, next, lookahead_depth)) return false;
     endless_before_ = endless_step{state_, c.kind};
     state_ = next;
@@ -271,10 +274,10 @@ class searcher {
   }
 
   [[nodiscard]] bool out_of_limits() {
-    // A search that skips leaves half to the next one.
+    // A search that skips chains leaves half of the budget to the full search.
     if (seen_.size() >= limits_.configurations / (has_skipped_ ? 2 : 1)) return true;
     if (transitions_.size() >= limits_.steps) return true;
-    constexpr std::size_t rounds = 1024;  // may be a system call
+    constexpr std::size_t rounds = 1024;  // between looks at the clock, which may be a system call
     return ++round_ % rounds == 0 && limits_.stop && limits_.stop();
   }
 
@@ -306,7 +309,7 @@ class searcher {
   configurations seen_;
 
   std::uint32_t at_ = 0;              // the return that comes next
-  std::vector<std::uint64_t> words_;  // set of open operations in the order, then counts
+  std::vector<std::uint64_t> words_;  // bit set of the open operations in the order, then counts
   state_number state_;
   std::optional<endless_step> endless_before_;
   std::vector<std::uint32_t> order_;
@@ -318,7 +321,7 @@ class searcher {
   bool deepest_known_ = false;
   std::uint32_t deepest_ = 0;
   std::vector<std::uint32_t> best_order_;
-  std::size_t common_ = 0;  // so many `order_` and `best_order_` begin with
+  std::size_t common_ = 0;  // length of the common prefix of `order_` and `best_order_`
   std::vector<state_number> stuck_states_;
 };
 
@@ -332,7 +335,8 @@ search_outcome search(model& m, const part& p, const search_limits& limits, fore
   }
   search_limits rest = limits;
   {
-    // Most orders need no chains, and to look for them costs the square of the endless classes.
+    // Most orders need no chains, and looking for them is quadratic in the number of endless
+    // classes.
     searcher quick{m, p, limits, looks, endless_chains::skipped};
     search_outcome outcome = quick.run();
     if (outcome.answer == verdict::valid || !quick.has_skipped()) return outcome;

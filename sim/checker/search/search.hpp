@@ -18,28 +18,29 @@ enum class verdict : std::uint8_t {
 };
 
 struct search_limits {
-  /// Of all parts together; each takes some 50 bytes.
+  /// The most configurations to visit, in all parts together. Each takes about 50 bytes.
   std::size_t configurations = 5'000'000;
-  /// Asked every few thousand configurations; true ends the search. No clock is read here.
+  /// Called every few thousand configurations; true ends the search. No clock is read here.
   std::function<bool()> stop;
-  /// Of each search: the steps of the model that it remembers, each in some 20 bytes. A new state
-  /// counts as ten steps.
+  /// The most model steps that one search caches, at about 20 bytes each. A new state counts as ten
+  /// steps.
   std::size_t steps = ~std::size_t{0};
 };
 
 struct search_outcome {
   verdict answer = verdict::unknown;
-  /// Positions in the part, in the order found; if there is none, the longest beginning of one.
+  /// Positions in the part, in the order found; if there is none, the longest prefix that was
+  /// found.
   std::vector<std::size_t> order;
-  /// If there is no order: the first operation whose return nothing leads past.
+  /// If there is no order: the first operation whose return no order gets past.
   std::size_t stuck = 0;
-  std::size_t reached = 0;    ///< how many returns come before that one
-  std::vector<value> states;  ///< states in which it was tried, some of them
+  std::size_t reached = 0;    ///< the number of returns before that of `stuck`
+  std::vector<value> states;  ///< some of the states in which `stuck` was tried
   std::size_t configurations = 0;
 };
 
-/// What a model learned about the whole part spares a search most of its wrong ways, but then these
-/// end early, and in states that only the search understands.
+/// Whether a search uses what the model learned in `study`. That prunes most dead ends, but the
+/// remaining ones then end early, in states that are not fit for display.
 enum class foresight : std::uint8_t { used, none };
 
 /// Depth-first, just in time: walks calls and returns in their order and branches only where an
@@ -47,9 +48,9 @@ enum class foresight : std::uint8_t { used, none };
 /// order as soon as they fit.
 ///
 /// Sources: Wing and Gong 1993 (the search), Lowe 2017 (configurations are remembered, just in
-/// time). Ours: never-returned operations that are alike are counted, of two configurations that
-/// differ only in these counts the smaller one suffices, and such operations happen as late as they
-/// can, and only if something needs them.
+/// time). Our additions: equal operations that never return are only counted; of two configurations
+/// that differ only in these counts, the smaller suffices; and such operations are ordered as late
+/// as possible, and only when needed.
 [[nodiscard]] search_outcome search(
     model& m, const part& p, const search_limits& limits, foresight looks = foresight::used);
 

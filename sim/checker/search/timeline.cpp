@@ -7,7 +7,7 @@
 namespace atomix::checker {
 namespace {
 
-// Calls that return earlier stand first.
+// Keeps `open` sorted by return.
 void insert_by_return(const part& p, std::vector<open_operation>& open, open_operation fresh) {
   const auto earlier = [&p](const open_operation& a, const open_operation& b) {
     return p.at(a.number).ret < p.at(b.number).ret;

@@ -17,8 +17,8 @@ struct open_operation {
   std::uint32_t slot;    ///< its bit while it is open
   class_number kind;
   bool observes;
-  /// Bit of the one before it in this list that is alike, or its own. That one goes first: it
-  /// returns earlier, so an order with both swapped is as good.
+  /// The slot of the previous equivalent operation in this list, or else its own. That one is
+  /// ordered first: it returns earlier, so swapping the two gains nothing.
   std::uint32_t alike_slot;
 };
 
@@ -32,15 +32,16 @@ class timeline {
  public:
   timeline(const model& m, const part& p, const transitions& t);
 
-  /// How many operations return.
+  /// The number of operations that return.
   [[nodiscard]] std::size_t length() const { return returns_.size(); }
   [[nodiscard]] std::size_t slot_count() const { return slots_; }
   [[nodiscard]] std::size_t position(std::size_t at) const { return returns_[at]; }
-  /// Open just before return `at`, by return: the first is the one that returns.
+  /// The operations that are open just before return `at`, sorted by return. The first is the one
+  /// that returns.
   [[nodiscard]] std::span<const open_operation> open(std::size_t at) const {
     return {open_.data() + begins_[at], begins_[at + 1] - begins_[at]};
   }
-  /// Places in `open(at)`, in the order in which they are to be tried.
+  /// Indices into `open(at)`, in the order in which they are to be tried.
   [[nodiscard]] std::span<const std::uint32_t> tries(std::size_t at) const {
     return {tries_.data() + begins_[at], begins_[at + 1] - begins_[at]};
   }

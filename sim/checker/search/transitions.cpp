@@ -26,7 +26,7 @@ transitions::transitions(model& m, const part& p) : model_(m), part_(p) {
   join_endless_writes();
 }
 
-// Writes that never return are alike if they leave the same state.
+// Puts writes that never return into one class if they leave the same state.
 void transitions::join_endless_writes() {
   absl::flat_hash_map<state_number, class_number> by_state;
   for (std::size_t i = 0; i < classes_.size(); ++i) {

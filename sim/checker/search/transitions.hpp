@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The states of a model as small numbers, and what leads from one to another, remembered.
+/// \file Numbers the states of a model, and caches the transitions between them.
 #pragma once
 
 #include "sim/checker/models/model.hpp"
@@ -26,24 +26,25 @@ class transitions {
   [[nodiscard]] class_number class_of(std::size_t i) const { return classes_[i]; }
   [[nodiscard]] state_number initial() const { return 0; }
   [[nodiscard]] const value& state(state_number s) const { return states_[s]; }
-  /// Where an operation of the class leads, or `impossible`.
+  /// Returns the state after an operation of the class, or `impossible`.
   [[nodiscard]] state_number step(state_number from, class_number c) {
     if (overwrites(c)) from = initial();
     std::uint32_t& known = slot(from, c);
     return known != not_tried ? known : try_step(from, c);
   }
-  /// Whether `step` leads anywhere. Remembers nothing: for pairs that are asked once.
+  /// Whether `step` would succeed. It caches nothing: use it for pairs that are asked once.
   [[nodiscard]] bool is_possible(state_number from, class_number c) const {
     return model_.step(states_[from], part_.at(representatives_[c])).has_value();
   }
-  /// What has been remembered, in the unit of `search_limits::steps`.
+  /// The size of the cache, in the unit of `search_limits::steps`.
   [[nodiscard]] std::size_t size() const { return sparse_.size() + 10 * states_.size(); }
   /// See `model::overwrites`.
   [[nodiscard]] bool overwrites(class_number c) const { return overwrites_[c] != 0; }
 
  private:
   static constexpr std::uint32_t not_tried = ~0U - 1;
-  static constexpr std::size_t dense_max = 64;  // classes; above, most pairs are never met
+  // The most classes for a dense table; with more, most pairs never occur.
+  static constexpr std::size_t dense_max = 64;
 
   std::uint32_t& slot(state_number from, class_number c) {
     if (dense_) return table_[from * representatives_.size() + c];

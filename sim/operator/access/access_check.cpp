@@ -80,7 +80,8 @@ class trail_check {
 
   [[nodiscard]] std::string fault_in(const audit_entry& e, const std::string& principal) const {
     if (!e.status.ok()) return fault_in_refusal(e, principal);
-    // A query sees its entry. A command or event is a part of it.
+    // A query is checked against the rules after its entry; a command or event against those
+    // before.
     const index_t at = e.what == audit_entry::kind::query ? e.index : e.index.previous();
     if (!is_allowed(e, principal, at) && !has_outlived_session(e, log_))
       return absl::StrCat(words_for(e), " at index ", e.index.value(), " has no rule");
@@ -126,7 +127,7 @@ class trail_check {
   std::map<index_t, const reference_command*> commands_;
 };
 
-// Each query is asked again at its index.
+// Replays the log, and repeats each query at its index.
 std::optional<access_violation> replay_with_queries(
     const std::vector<principal_trail>& trails,
     const std::vector<committed_entry>& entries,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file A session that writes down what its client is told, for `find_access_violation`.
+/// \file A session that records what its client is told, for `find_access_violation`.
 #pragma once
 
 #include "actors/session/session.hpp"
@@ -22,7 +22,7 @@ struct audit_entry {
   absl::Status status = {};
   index_t index = {};       ///< if `status` is ok
   std::string result = {};  ///< likewise
-  /// The servers have judged it by the rules at some index between these two. None: unknown.
+  /// The servers have judged the call by the rules at some index between these two. None: unknown.
   index_t judged_from = {};
   index_t judged_until = {};
 };
@@ -48,7 +48,7 @@ class audited_session final : public invoker {
   }
 
   [[nodiscard]] const audit_trail& trail() const { return *trail_; }
-  /// Calls for the first session wait without a limit.
+  /// Whether the first session is still opening. Calls would wait for it without a limit.
   [[nodiscard]] bool is_opening() const {
     return session_->state() == session_state::connecting && trail_->empty();
   }

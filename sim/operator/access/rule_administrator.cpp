@@ -17,7 +17,7 @@ namespace {
 
 constexpr sim_duration time_to_settle = 30 * second;
 
-// Those that a tenant's rules for the store may have. The first one is for its own keys.
+// Returns the prefixes that a tenant's rules for the store may have. The first covers its own keys.
 std::array<std::string, 6> key_prefixes_of(const tenant& one) {
   const std::string start = absl::StrCat(shared_store, ":");
   const std::string& home = one.keys().home();
@@ -99,7 +99,7 @@ void rule_administrator::use_store() {
   keys.command<store_proto::Usage>(limits, [](const auto&) {});
 }
 
-// A tenant's certificate, and a command in the name of the administrator.
+// Starts a client with a tenant's certificate, which sends a command in the administrator's name.
 void rule_administrator::start_impostor() {
   const auto options = [this] {
     actors::session_options made = client_options_for(context_.cluster);
@@ -132,7 +132,7 @@ void rule_administrator::produce() {
     case 4:
       return static_cast<void>(disputed_.increment_and_get());
     default:
-      // Whichever type it has.
+      // Destroy the resource, whichever of the two types it has.
       static_cast<void>(disputed_.destroy());
       static_cast<void>(value<std::string>{client_.shared_session(), guarded::disputed}.destroy());
   }
@@ -216,7 +216,7 @@ bool rule_administrator::allow_all(access_level level) {
   });
 }
 
-// Now each refusal can be judged too.
+// Uses the store while the rules do not change, so that each refusal can be judged too.
 bool rule_administrator::use_store_under_fixed_rules() {
   const auto allow = [this](const access_rule& rule) {
     return persist([&] { return rules_.allow(rule); }).ok();
@@ -262,7 +262,7 @@ bool rule_administrator::revoke_under_waiting_calls() {
   last_level_ = chance_.chance(1, 2) ? access_level::read : access_level::none;
   if (!allow_all(last_level_)) return false;
   check_list({tenants_.front().principal(), last_level_, guarded::prefix});
-  // Each keeps the rule for one key, so that it can open sessions.
+  // Each tenant keeps the rule for one key, so that it can open sessions.
   for (const tenant& each : tenants_) {
     if (!persist([&] { return rules_.revoke(each.principal(), key_prefixes_of(each)[0]); }).ok())
       return false;
@@ -329,7 +329,7 @@ void rule_administrator::check_trails() {
   }
   if (const auto wrong = find_access_violation(trails, c.properties().log(), log, c.machines()))
     context_.report("access rules", wrong->sentence, wrong->principal);
-  // Otherwise only too many events make the cluster give a session up.
+  // With the default limit of events, only a revocation could make the cluster drop a session.
   if (c.options().sessions.events_max < resources::session_limits{}.events_max) return;
   for (const auto& [id, session] : log.sessions()) {
     if (session.let_go && session.principal != administrator_name) {

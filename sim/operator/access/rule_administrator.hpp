@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file In a run with access rules: changes the rules of two tenants during the faults, gives them
-/// work, and lets a server with a client's certificate knock. Afterwards it revokes their rules
-/// under waiting calls, and checks what they were told.
+/// work, and lets a server with a client's certificate try to join. Afterwards it revokes their
+/// rules under waiting calls, and checks what they were told.
 #pragma once
 
 #include "sim/operator/access/tenant.hpp"
@@ -26,7 +26,7 @@ class rule_administrator {
   rule_administrator& operator=(const rule_administrator&) = delete;
   ~rule_administrator() = default;
 
-  /// After the faults; lets the world run.
+  /// Runs the final checks after the faults. Lets the world run.
   void finish();
 
  private:
@@ -70,8 +70,8 @@ class rule_administrator {
   const lock lock_{client_.shared_session(), guarded::lock};
   const queue<> queue_{client_.shared_session(), guarded::queue};
   const tasks<> tasks_{client_.shared_session(), guarded::tasks};
-  std::optional<future<bool>> change_;             // the last one
-  access_level last_level_ = access_level::write;  // of the tenants, after the faults
+  std::optional<future<bool>> change_;             // the last change of a rule
+  access_level last_level_ = access_level::write;  // the tenants' level after the faults
   prng key_chance_;
   std::unique_ptr<standalone_client> impostor_;
   std::list<tenant> tenants_;

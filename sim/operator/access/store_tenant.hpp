@@ -24,14 +24,14 @@ class store_tenant {
       std::shared_ptr<audited_session> own,
       std::size_t client);
 
-  /// One operation at random.
+  /// Makes one random operation.
   void act();
   /// Begins a watch and a mirror of its keys.
   void follow();
-  /// Whether one of them has not ended.
+  /// Whether the watch or the mirror is still running.
   [[nodiscard]] bool follows() const;
 
-  /// The prefix of its keys.
+  /// Returns the prefix of the tenant's keys.
   [[nodiscard]] const std::string& home() const { return home_; }
   [[nodiscard]] const audit_trail& trail_at_member() const { return by_member_->trail(); }
 

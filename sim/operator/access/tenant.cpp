@@ -15,7 +15,7 @@ namespace {
 actors::session_options tenant_options(const cluster& servers) {
   actors::session_options options = client_options_for(servers);
   options.timeout_ms = servers.options().session_timeout_ms;
-  options.calls_for_others = true;  // only members may
+  options.calls_for_others = true;  // only members may call for others
   return options;
 }
 
@@ -77,7 +77,7 @@ void tenant::act() {
   }
 }
 
-// While there are no rules, none of this changes them.
+// None of these calls changes the rules while there are none.
 void tenant::act_as_administrator() {
   const access_control rules{session_};
   const std::uint64_t kind = chance_.below(4);

@@ -46,25 +46,25 @@ class tenant {
   tenant& operator=(const tenant&) = delete;
   ~tenant() = default;
 
-  /// One call at random.
+  /// Makes one random call.
   void act();
-  /// A write and a read, which may be in flight together with a change of the rules.
+  /// Sends a write and a read, which may be in flight together with a change of the rules.
   void write_and_read();
-  /// Waits for everything that one can wait for. Tasks that it gets from now on never end.
+  /// Starts every kind of waiting call. Tasks that the tenant gets from now on never end.
   void wait_for_all();
 
   [[nodiscard]] const std::string& principal() const { return principal_; }
   [[nodiscard]] const audit_trail& trail() const { return session_->trail(); }
   [[nodiscard]] store_tenant& keys() { return keys_; }
   [[nodiscard]] const store_tenant& keys() const { return keys_; }
-  /// The name of a resource at which a call still waits, or at which it has not been told that its
-  /// rule is now only `level`. Empty if there is none.
+  /// Returns a resource at which a call still waits, or at which the tenant has not been told that
+  /// its rule is now only `level`. Empty if there is none.
   [[nodiscard]] std::string waits_at(access_level level) const;
-  /// The listener of `wait_for_all` was registered, and then ended by a rule.
+  /// Whether the listener of `wait_for_all` was registered, and then ended by a rule.
   [[nodiscard]] bool was_denied_events() const { return state_->was_denied_events; }
-  /// The elements and tasks that it has taken or done.
+  /// The elements and tasks that the tenant has taken or done.
   [[nodiscard]] const std::set<std::string>& received() const { return state_->received; }
-  /// Takes that may have removed an element which the end of the session has lost.
+  /// The number of takes that may have removed an element which was then lost with the session.
   [[nodiscard]] std::size_t unknown_takes() const { return state_->unknown_takes; }
 
  private:

@@ -144,7 +144,7 @@ void run_audit(operator_context& context) {
   context.world.set_grain(1);
   context.world.set_step_time(0);
   context.world.set_visit_time(0);
-  // Probes say what the faults have reached.
+  // Probes measure what faults reach, so the audit must not count.
   const uncounted apart;
   const without_blocking on_the_only_thread;
   audit_run{context, context.world.chance_for("audit")}.play(c.options().audit_rounds);

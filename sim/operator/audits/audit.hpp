@@ -2,7 +2,7 @@
 /// \file An audit compares what clients and operators were told with the state of the cluster.
 ///
 /// Among the faults of a run, a late notice always has an excuse. So an audit has a small cluster
-/// of its own. In each round clients make random calls, at most one disturbance falls among them,
+/// of its own. In each round clients make random calls, at most one disturbance happens among them,
 /// and then all must agree within the time that the manual gives.
 #pragma once
 

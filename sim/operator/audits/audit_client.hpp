@@ -18,7 +18,7 @@
 namespace atomix::sim {
 
 struct audit_client_setup {
-  std::string name;  ///< its label and, with TLS, its principal
+  std::string name;  ///< the client's label and, with TLS, its principal
   host_id host = 0;
   bool has_tls = false;
   std::optional<sim_duration> callback_delay = {};  ///< none: callbacks run on the event loop
@@ -37,7 +37,7 @@ class audit_client {
   audit_client& operator=(const audit_client&) = delete;
   ~audit_client() { end(); }
 
-  /// Kills its process. Its handles may live on.
+  /// Kills the client's process. Its handles may live on.
   void end();
 
   [[nodiscard]] const std::string& name() const { return setup_.name; }
@@ -46,41 +46,45 @@ class audit_client {
   [[nodiscard]] const actors::session_options& options() const { return setup_.options; }
   [[nodiscard]] sim_duration timeout() const { return options().timeout_ms * millisecond; }
   [[nodiscard]] net::transport& network() const { return *port_; }
-  /// For handles.
+  /// Returns the session for handles to use.
   [[nodiscard]] std::shared_ptr<invoker> session() const { return counted_; }
   [[nodiscard]] actors::session& link() const { return *session_; }
 
-  /// As by a callback that takes long. Nothing happens if callbacks run on the event loop.
+  /// Blocks or unblocks callbacks, as a slow callback would. Nothing happens if callbacks run on
+  /// the event loop.
   void block_callbacks(bool is_blocked) const {
     if (!queues_.empty()) queues_.front()->set_blocked(is_blocked);
   }
-  /// No command waits for its answer, and no callback for its turn.
+  /// Whether no command waits for its answer, and no callback for its turn.
   [[nodiscard]] bool is_idle() const;
   [[nodiscard]] std::uint64_t commands() const { return counted_->commands(); }
-  /// By `on_state_change`, in this round. The first one is the last of the round before.
+  /// Returns the states that `on_state_change` has reported in this round, after the last one of
+  /// the previous round.
   [[nodiscard]] const std::vector<told_state>& told() const { return told_; }
   [[nodiscard]] const cluster_leader& told_leader() const { return told_leader_; }
 
-  // What is done to it. Each fact holds until the next round, unless it says otherwise.
+  // These record what is done to the client. Each fact holds until the next round, unless it says
+  // otherwise.
   void begin_round();
-  /// A fault separates it from the leader.
+  /// Records that a fault separates the client from the leader.
   void note_outage() { has_outage_ = true; }
-  /// An administrator closes its session.
+  /// Records that an administrator closes the client's session.
   void note_expulsion() { is_expelled_ = true; }
-  /// Lasts.
+  /// Records that the client is closed. This holds in later rounds too.
   void note_close() { is_closed_ = true; }
-  /// Lasts. Its rule for the shared resources changes.
+  /// Records a change of the client's rule for the shared resources. This holds in later rounds
+  /// too.
   void note_level(access_level level);
 
   [[nodiscard]] bool has_outage() const { return has_outage_; }
   [[nodiscard]] bool is_expelled() const { return is_expelled_; }
   [[nodiscard]] bool is_closed() const { return is_closed_; }
   [[nodiscard]] bool is_new() const { return is_new_; }
-  /// Sessions that have expired in this round, as the event loop knows.
+  /// Returns the number of sessions that have expired in this round, as the event loop knows.
   [[nodiscard]] unsigned expiries() const { return expiries_; }
   [[nodiscard]] bool has_lost_session() const { return expiries_ != 0 || is_closed_; }
   [[nodiscard]] bool lacks(access_level level) const { return level_ < level; }
-  /// At some time of this round.
+  /// Whether the client has lacked `level` at some time in this round.
   [[nodiscard]] bool has_lacked(access_level level) const { return lowest_level_ < level; }
 
  private:

@@ -131,7 +131,7 @@ audit_client& audit_cluster::add_client(host_id host) {
 
 audit_client& audit_cluster::any_client(prng& chance) const {
   std::size_t place = chance.below(clients_.size());
-  if (clients_[place]->is_closed()) ++place;  // a round closes at most one
+  if (clients_[place]->is_closed()) ++place;  // a round closes at most one client
   return *clients_[place % clients_.size()];
 }
 

@@ -27,7 +27,7 @@ class audit_cluster {
  public:
   audit_cluster(operator_context& context, prng chance);
 
-  /// Starts the servers and the clients. False after a violation.
+  /// Starts the servers and the clients. Returns false after a violation.
   [[nodiscard]] bool start();
   /// Kills the clients, before their handles are destroyed.
   void end_clients();
@@ -41,19 +41,19 @@ class audit_cluster {
   // Servers.
   [[nodiscard]] std::size_t size() const { return servers_.size(); }
   [[nodiscard]] extra_server& server(std::size_t i) { return servers_[i % size()]; }
-  /// The place of the running leader with the highest term.
+  /// Returns the position of the running leader with the highest term.
   [[nodiscard]] std::optional<std::size_t> leader() const;
   [[nodiscard]] extra_server& leading_server() { return server(leader().value_or(0)); }
-  /// Starts those that do not run, and waits until all follow one leader.
+  /// Starts the servers that do not run, and waits until all follow one leader.
   void recover();
   void set_sync_time(sim_duration time);
 
   // Clients.
-  /// An administrator, whose session outlasts the audit.
+  /// Returns an administrator, whose session outlasts the audit.
   [[nodiscard]] audit_client& auditor() const { return *auditor_; }
-  /// Those that are open, or were closed in this round.
+  /// Returns the clients that are open, or were closed in this round.
   [[nodiscard]] const std::vector<audit_client*>& clients() const { return clients_; }
-  /// Requires: one is open.
+  /// Requires: some client is open.
   [[nodiscard]] audit_client& any_client(prng& chance) const;
   void set_cut_off(const audit_client& client, bool is_cut_off) const;
   /// Returns when the rule is in force.
@@ -71,14 +71,14 @@ class audit_cluster {
   // These let the world run.
   void wait(sim_duration time) const;
   [[nodiscard]] bool wait_until(const condition& holds, sim_duration limit = 10 * second) const;
-  /// As long as a message takes, up to several commands; often not at all.
+  /// Waits for a random time: from one message to several commands, and often not at all.
   void pause(prng& chance) const;
   template <class T>
   [[nodiscard]] result_t<T> finish(const future<T>& call) const {
     if (wait_until([&call] { return call.is_ready(); })) return call.get();
     return absl::DeadlineExceededError("the audit got no answer");
   }
-  /// The call must succeed.
+  /// Waits for the call and returns its value. An error is a violation.
   template <class T>
   T value_of(const future<T>& call) const {  // NOLINT(modernize-use-nodiscard)
     const result_t<T> result = finish(call);
@@ -89,14 +89,15 @@ class audit_cluster {
       return result.value_or(T{});
     }
   }
-  /// On a connection of its own. `on_answer` runs when the answer arrives, and `meanwhile` before.
+  /// Sends `request` on a new connection. `on_answer` runs when the answer arrives, and `meanwhile`
+  /// before.
   [[nodiscard]] absl::StatusOr<wire::Response> ask(
       const audit_client& by,
       const extra_server& server,
       const wire::Request& request,
       const std::function<void(const wire::Response&)>& on_answer = nullptr,
       const std::function<void()>& meanwhile = nullptr) const;
-  /// As the leader lists them.
+  /// Returns the sessions as the leader lists them.
   [[nodiscard]] std::vector<session_info> sessions(session_id after = {});
 
   void report(const char* check, const std::string& sentence) const;

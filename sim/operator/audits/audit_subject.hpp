@@ -20,21 +20,22 @@ class audit_subject {
   audit_subject& operator=(const audit_subject&) = delete;
   virtual ~audit_subject() = default;
 
-  /// One call, or a few. It waits for no answer, because `client` may be cut off.
+  /// Makes one call, or a few. It waits for no answer, because `client` may be cut off.
   virtual void act(audit_client& /*client*/, prng& /*chance*/) {}
-  /// Begins to delete its resource.
+  /// Begins to delete the subject's resource.
   virtual void destroy() {}
   virtual void before_close(const audit_client& /*client*/) {}
 
-  /// The deadline of the client's session has passed. False if it has not been told of a loss.
+  /// Called after the deadline of the client's session. Returns false if the client was not told of
+  /// a loss.
   [[nodiscard]] virtual bool knows_losses(const audit_client& /*client*/) const { return true; }
 
-  /// Where clients believe something else than the cluster has; empty if nowhere. It is asked when
-  /// all clients are idle, and again while news may be on its way.
+  /// Describes where the clients' beliefs differ from the cluster's state; empty if nowhere. It is
+  /// called when all clients are idle, and again while notices may be on their way.
   [[nodiscard]] virtual std::string disagreement() { return {}; }
-  /// How much longer than usual this round's news may take.
+  /// Returns how much longer than usual this round's notices may take.
   [[nodiscard]] virtual sim_duration notice_time() const { return 0; }
-  /// All agree, and nothing is under way. Forgets what has ended.
+  /// Called when all agree, and no call is in progress. Forgets what has ended.
   virtual void end_round(prng& /*chance*/) {}
 
  protected:
@@ -57,7 +58,7 @@ class notice_count {
   }
   [[nodiscard]] unsigned value() const { return *count_; }
   void reset() const { *count_ = 0; }
-  /// Empty if the count is within these bounds.
+  /// Returns a complaint unless the count is within these bounds; otherwise an empty string.
   [[nodiscard]] std::string unless(
       unsigned least, unsigned most, const audit_client& client, const char* listener) const {
     if (least <= *count_ && *count_ <= most) return {};
@@ -70,7 +71,7 @@ class notice_count {
   std::shared_ptr<unsigned> count_ = std::make_shared<unsigned>(0);
 };
 
-/// The first one that is not empty.
+/// Returns the first disagreement that is not empty.
 [[nodiscard]] inline std::string first_of(const std::vector<std::string>& disagreements) {
   for (const std::string& each : disagreements)
     if (!each.empty()) return each;
@@ -78,11 +79,11 @@ class notice_count {
 }
 
 using subject_pointer = std::unique_ptr<audit_subject>;
-// Each audit has these three. They make their calls between the rounds.
+// Each audit has these three subjects. They make their calls between the rounds.
 [[nodiscard]] subject_pointer audit_sessions(audit_cluster& cluster);
 [[nodiscard]] subject_pointer audit_calls(audit_cluster& cluster);
 [[nodiscard]] subject_pointer audit_mistakes(audit_cluster& cluster);
-// It draws some of these.
+// Each audit draws some of these subjects.
 [[nodiscard]] subject_pointer audit_lock(audit_cluster& cluster);
 [[nodiscard]] subject_pointer audit_semaphore(audit_cluster& cluster);
 [[nodiscard]] subject_pointer audit_shared_lock(audit_cluster& cluster);

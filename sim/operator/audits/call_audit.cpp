@@ -92,7 +92,7 @@ class call_audit final : public audit_subject {
         "continuations get " + absl::StrJoin(*seen, " ") + ", not " + absl::StrJoin(due, " "));
   }
 
-  /// The command goes on.
+  /// A cancelled command continues, so its outcome must be unknown.
   void cancel(const future<std::int64_t>& call) const {
     call.cancel();
     const absl::Status how = call.is_ready() ? call.get().status() : absl::OkStatus();
@@ -128,7 +128,7 @@ class call_audit final : public audit_subject {
     expect(absl::IsInvalidArgument(how), "too large a command ends with " + how.ToString());
   }
 
-  /// The client ends, or goes on trying until it has a rule.
+  /// A client without an access rule must end, or keep trying until it has one.
   void connect_without_rule(prng& chance) {
     if (!scene().has_rules()) return;
     const audit_client& like = scene().auditor();

@@ -9,7 +9,7 @@
 namespace atomix::sim {
 namespace {
 
-/// A client waits so long for the cluster's answer.
+/// The longest time that a closing client waits for the cluster's answer.
 constexpr sim_duration time_to_close_client = 1 * second + 10 * millisecond;
 
 class orderly_close {
@@ -37,7 +37,7 @@ class orderly_close {
   }
 
  private:
-  /// At the moment when the close has returned.
+  /// The facts at the moment when the close has returned.
   struct close_facts {
     sim_duration took = 0;
     bool is_committed = false;
@@ -73,7 +73,7 @@ class orderly_close {
     if (!end.are_calls_over) return report("returns before earlier calls have ended");
     if (end.took > (client_.has_outage() ? time_to_close_client : time_to_tell))
       report(absl::StrCat("takes ", end.took / millisecond, " ms"));
-    // Later, the client may have given its session up.
+    // After a longer wait, the client may have given its session up.
     if (!end.is_committed && end.took < client_.timeout() * 3 / 10)
       report("returns before the cluster has ended the session");
 
@@ -142,7 +142,7 @@ class expulsion {
   }
 
  private:
-  /// As `client::close` does.
+  /// Releases the session, as `client::close` does.
   void release() {
     for (const audit_client* other : cluster_.clients()) {
       if (other == &client_ || !cluster_.has_rules()) continue;

@@ -17,9 +17,9 @@ class commit_record final : public actors::core_observer {
  public:
   [[nodiscard]] index_t index() const { return index_; }
   [[nodiscard]] const raft::configuration& members() const { return members_; }
-  /// An entry has ended the session at once.
+  /// Whether an entry has ended the session at once.
   [[nodiscard]] bool has_closed(session_id session) const { return closed_.contains(session); }
-  /// An entry has left the session to expire.
+  /// Whether an entry has left the session to expire.
   [[nodiscard]] bool has_marked(session_id session) const { return marked_.contains(session); }
 
   void stepped(const raft::core&, const raft::input&, const raft::effects& out) override {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Stands between handles and a session, and counts the commands that have no answer yet.
+/// \file Sits between handles and a session, and counts the commands that have no answer yet.
 #pragma once
 
 #include "resources/handle/invoker.hpp"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Stands for a client's thread of callbacks, which falls behind its event loop.
+/// \file Simulates a client's callback thread, which falls behind its event loop.
 #pragma once
 
 #include "sim/engine/world.hpp"
@@ -33,7 +33,7 @@ class delayed_callbacks final : public callback_queue,
   }
 
   [[nodiscard]] bool is_empty() const { return waiting_.empty(); }
-  /// Drops what waits, and all that comes later.
+  /// Drops the queued callbacks, and all later ones.
   void end() {
     has_ended_ = true;
     const auto dropped = std::exchange(waiting_, {});

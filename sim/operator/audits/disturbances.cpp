@@ -42,7 +42,7 @@ void await_expiry(audit_cluster& cluster, const audit_client& client, sim_time s
           " ms"));
 }
 
-/// Losses wait neither for the event loop nor for other callbacks.
+/// Notices of losses must wait neither for the event loop nor for other callbacks.
 void await_losses(const audit_round& round, const audit_client& client, sim_time since) {
   client.block_callbacks(true);
   await_expiry(round.cluster, client, since);
@@ -162,7 +162,7 @@ void end_leader(audit_cluster& cluster, prng& chance) {
 
 void disturb(const audit_round& round) {
   using disturbance = void (*)(const audit_round&);
-  // One that is listed twice is drawn twice as often.
+  // A disturbance that is listed twice is drawn twice as often.
   constexpr disturbance all[] = {
       nullptr,
       nullptr,

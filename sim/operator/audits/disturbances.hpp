@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What falls among the calls of an audit's round: outages, closings, deletions, changes of
-/// rules, commands of the operator. Each checks the times and the order that it alone can see.
+/// \file The disturbances among the calls of an audit's round: outages, closings, deletions,
+/// changes of rules, commands of the operator. Each checks the times and the order that it alone
+/// can see.
 #pragma once
 
 #include "sim/operator/audits/audit_subject.hpp"
@@ -23,7 +24,7 @@ void disturb(const audit_round& round);
 /// Kills the leader, or cuts its power. `audit_cluster::recover` starts it again.
 void end_leader(audit_cluster& cluster, prng& chance);
 
-/// A client closes its session right behind a burst of commands.
+/// A client closes its session right after a burst of commands.
 void close_client(const audit_round& round);
 /// An administrator closes the session of a client.
 void expel_client(const audit_round& round);

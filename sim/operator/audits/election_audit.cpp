@@ -94,7 +94,8 @@ class election_audit final : public audit_subject {
     }
   };
 
-  /// Some listen for losses only at the end of the round: they must hear of an earlier one.
+  /// Some candidates listen for losses only at the end of the round, and they must hear of an
+  /// earlier one.
   void run(audit_client& client, prng& chance) {
     const auto used = unused_.extract(client.name());
     candidacy& one = candidacies_.emplace_back(
@@ -109,7 +110,7 @@ class election_audit final : public audit_subject {
     });
   }
 
-  /// `epoch`: in which it leads; none if it does not.
+  /// `epoch` is the one in which the candidacy leads; none if it does not lead.
   [[nodiscard]] std::string of_notices(const candidacy& one, index_t epoch) const {
     const std::string& name = one.by.name();
     const epochs& told = *one.told;

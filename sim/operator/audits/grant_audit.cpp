@@ -121,7 +121,7 @@ class grant_audit final : public audit_subject {
     listening of_handle = {};
     bool is_waiting = true;  // as far as the client has looked
     bool is_given_up = false;
-    bool is_released = false;  // or closed, while it was held
+    bool is_released = false;  // released or closed while it was held
 
     [[nodiscard]] bool is_open() const { return is_waiting || (grant && grant->is_held()); }
   };
@@ -136,7 +136,7 @@ class grant_audit final : public audit_subject {
     give_up(one, chance);
   }
 
-  /// Requires: it has a call.
+  /// Requires: the request has a call.
   void give_up(request& one, prng& chance) {
     if (std::exchange(one.is_given_up, true)) return;
     const std::uint64_t how = chance.below(5);

@@ -80,14 +80,14 @@ class group_audit final : public audit_subject {
     group handle;
     std::string id;
     future<group_member> joined;
-    /// Several after updates with an unknown outcome.
+    /// The data that the member may have: several after updates with an unknown outcome.
     std::shared_ptr<std::vector<std::string>> data = std::make_shared<std::vector<std::string>>();
     std::shared_ptr<std::vector<index_t>> lost = std::make_shared<std::vector<index_t>>();
     notice_count removed = {};
     listening of_losses = {};
     listening of_removals = {};
     std::optional<future<bool>> left = {};
-    index_t term = {};  // in which it led at the start of the round
+    index_t term = {};  // the term in which it led at the start of the round
     bool gives_term_up = false;
     bool may_be_removed = false;
 
@@ -143,7 +143,7 @@ class group_audit final : public audit_subject {
   }
 
   const group truth_{auditor(), shared("group")};
-  group_term term_;  // at the last look
+  group_term term_;  // the term at the last read
   std::list<membership> members_;
   std::uint64_t names_ = 0;
 };

@@ -64,14 +64,14 @@ class lease_audit final : public audit_subject {
       }
     }
     if (unknown.empty()) return {};
-    // These would end with their time to live.
+    // Revoke the leases that may be left over. They would only end with their time to live.
     for (const lease_id id : may_be_left ? unknown : std::set<lease_id>{})
       static_cast<void>(truth_.revoke(id));
     return "the store has a lease that no client holds";
   }
 
   void end_round(prng& /*chance*/) override {
-    // One that is lost after the last look is still in the store.
+    // A lease that is lost after the last read is still in the store.
     leases_.remove_if([](const kept_lease& each) { return each.is_checked; });
   }
 
@@ -83,7 +83,7 @@ class lease_audit final : public audit_subject {
     store_lease lease = {};
     bool is_revoked = false;
     bool has_had_outage = false;
-    bool is_checked = false;  // its loss
+    bool is_checked = false;  // its loss was checked
   };
 
   void keep(audit_client& client, prng& chance) {
@@ -95,7 +95,7 @@ class lease_audit final : public audit_subject {
          ttl.count() == 0 ? mine.session_lease() : mine.keep_lease(ttl)});
   }
 
-  /// False if the grant goes on.
+  /// Takes the result of the grant call. Returns false if that is still in progress.
   [[nodiscard]] bool collect(kept_lease& one) const {
     if (!one.call) return true;
     if (!one.call->is_ready()) return false;

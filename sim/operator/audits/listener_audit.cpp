@@ -75,7 +75,7 @@ class listener_audit final : public audit_subject {
       return "a subscription of " + by.name() + " ends, or goes on, against what it was told";
     const unsigned deletions = scene().has_deletion() ? 1 : 0;
     const unsigned denials = by.lacks(access_level::read) ? 1 : 0;
-    // One that is new may have come after the cause.
+    // A new listener may have been registered after the cause.
     const auto due = [&one](unsigned causes) {
       return one.is_new ? 0 : std::min(causes, 1U);
     };

@@ -20,7 +20,8 @@ struct operator_command {
   wire::Request request;
   /// Whether the command is true of this configuration.
   std::function<bool(const raft::configuration&)> is_done = nullptr;
-  absl::StatusCode due = absl::StatusCode::kOk;  ///< at the leader, without a fault
+  /// The expected answer of the leader, without a fault.
+  absl::StatusCode due = absl::StatusCode::kOk;
 };
 
 absl::StatusCode code_of_command(const absl::StatusOr<wire::Response>& r) {
@@ -63,7 +64,7 @@ class commanding_operator {
  public:
   commanding_operator(audit_cluster& cluster, prng& chance) : cluster_(cluster), chance_(chance) {}
 
-  /// Asks the leader. `meanwhile` may end it.
+  /// Asks the leader. `meanwhile` may end the leader's process.
   void give(const operator_command& command, const std::function<void()>& meanwhile = nullptr) {
     const auto on_answer = [&](const wire::Response& answer) {
       if (code_of_command(answer) != absl::StatusCode::kOk) return;
@@ -199,7 +200,7 @@ class commanding_operator {
 struct data_bounds {
   std::uint64_t least = 0;
   std::uint64_t most = 0;
-  const char* reason = "";  ///< in the error beyond them
+  const char* reason = "";  ///< the reason in the error beyond these bounds
 };
 
 data_bounds limit_by_quota(audit_cluster& cluster, prng& chance) {
@@ -212,7 +213,7 @@ data_bounds limit_by_disks(audit_cluster& cluster, prng& chance) {
   const std::uint64_t bytes = chance.between(400, 600) << 10U;
   for (std::size_t i = 0; i < cluster.size(); ++i)
     cluster.server(i).media().set_size(bytes);
-  cluster.wait(2'200 * millisecond);  // they look at their disks
+  cluster.wait(2'200 * millisecond);  // lets the members check their disks
   return {bytes / 4, bytes * 3 / 4, "disks"};
 }
 

@@ -7,12 +7,12 @@
 
 namespace atomix::sim {
 
-/// A few commands at random.
+/// Gives a few random commands.
 void give_commands(const audit_round& round);
 
-/// `atomix snapshot take`.
+/// Does what `atomix snapshot take` does.
 void take_snapshot(audit_cluster& cluster, extra_server& server, prng& chance);
-/// `atomix snapshot save`, `inspect` and `restore`.
+/// Does what `atomix snapshot save`, `inspect` and `restore` do.
 void save_and_restore(const audit_round& round);
 
 /// Fills a small quota or small disks, and makes room again. No other call may be under way.

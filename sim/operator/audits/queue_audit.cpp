@@ -65,7 +65,7 @@ class queue_audit final : public audit_subject {
 
   void end_round(prng& /*chance*/) override {
     unread_ = {present_.begin(), present_.end()};
-    // What a poll gives back goes to the end.
+    // An element that a dropped poll gives back goes to the end of the queue.
     if (std::exchange(has_dropped_poll_, false)) ordered_after_ = offered_;
     std::erase_if(present_, [this](std::uint64_t each) { return each <= ordered_after_; });
     if (!std::ranges::is_sorted(present_)) {
@@ -92,7 +92,7 @@ class queue_audit final : public audit_subject {
     one.call.cancel();
   }
 
-  /// At any step of the calls, and in any order.
+  /// Drops `take` calls at any step, and in any order.
   void drop_takes(const audit_client& client, const numbers& mine, prng& chance) {
     std::list<future<std::uint64_t>> calls;
     for (std::uint64_t left = chance.between(1, 3); left > 0; --left) {
@@ -113,7 +113,7 @@ class queue_audit final : public audit_subject {
     scene().pause(chance);
   }
 
-  /// False if the call goes on.
+  /// Takes the result of the call. Returns false if that is still in progress.
   [[nodiscard]] bool collect(const take& one) {
     if (!one.call.is_ready()) return false;
     const absl::StatusOr<numbers::maybe> got = one.call.get();
@@ -138,9 +138,9 @@ class queue_audit final : public audit_subject {
   std::uint64_t offered_ = 0;
   std::uint64_t ordered_after_ = 0;
   std::set<std::uint64_t> unread_;
-  std::vector<std::uint64_t> present_;  // at the last look
+  std::vector<std::uint64_t> present_;  // the elements at the last read
   std::list<take> takes_;
-  // Of this round:
+  // The facts of this round:
   std::vector<const audit_client*> droppers_;  // one for each dropped call
   std::size_t unknown_ = 0;
   bool has_dropped_poll_ = false;

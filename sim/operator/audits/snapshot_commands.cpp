@@ -56,7 +56,7 @@ std::string download_backup(
   return bytes;
 }
 
-/// Its member takes other snapshots meanwhile, or has a full disk.
+/// The member that is asked takes other snapshots meanwhile, or has a full disk.
 std::string save_backup_from_any(const audit_round& round, index_t at_least) {
   audit_cluster& cluster = round.cluster;
   extra_server& server = cluster.server(round.chance.below(3));
@@ -116,7 +116,7 @@ void take_snapshot(audit_cluster& cluster, extra_server& server, prng& chance) {
   order.set_bytes_max(1);
   order.set_without_data(true);
   order.set_cuts_log(true);
-  // It may have such a snapshot already.
+  // The server may have such a snapshot already.
   if (chance.chance(1, 4)) {
     wire::Request first = request;
     first.mutable_snapshot()->set_cuts_log(false);
@@ -131,7 +131,7 @@ void take_snapshot(audit_cluster& cluster, extra_server& server, prng& chance) {
   };
   cluster.ask(cluster.auditor(), server, request, on_answer).IgnoreError();
   expect_of_snapshot(cluster, taken >= at_least, "a snapshot lacks an acknowledged write");
-  // A member that has begun to fetch an older one meanwhile needs the log behind it.
+  // A member that has begun to fetch an older snapshot meanwhile needs the log after it.
   const bool keeps_log = server.log().find(" to t", logged) != std::string::npos;
   const auto has_made_room = [&] {
     const std::vector<index_t> snapshots = raft::snapshots_among(data_files(server.media()));

@@ -151,13 +151,14 @@ class worker_audit final : public audit_subject {
     return true;
   }
 
-  /// What it has reported has reached the cluster.
+  /// Whether everything that the client has reported has certainly reached the cluster.
   [[nodiscard]] static bool is_sure(const audit_client& client) {
     return client.expiries() == 0 && !client.has_outage()
            && !client.has_lacked(access_level::write);
   }
 
-  /// Each may cost a task one try. An orderly close does not, if it reaches the cluster.
+  /// Returns the number of ended sessions. Each may cost a task one try. An orderly close does not,
+  /// if it reaches the cluster.
   [[nodiscard]] std::uint64_t ended_sessions() const {
     std::uint64_t sum = ended_sessions_;
     for (const audit_client* each : scene().clients())

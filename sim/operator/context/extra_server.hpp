@@ -20,36 +20,36 @@ class extra_server {
   extra_server& operator=(const extra_server&) = delete;
   ~extra_server() { end(ending::killed); }
 
-  /// Requires: it does not run.
+  /// Starts the server. Requires: it is not running.
   [[nodiscard]] absl::Status start(actors::core_observer* observer = nullptr);
-  /// The same, but a failure is a violation.
+  /// Like `start`, but a failure is a violation.
   bool start_or_report(actors::core_observer* observer = nullptr);
-  /// Does nothing if it does not run. Requires: between two steps of the world.
+  /// Ends the server, if it runs. Requires: between two steps of the world.
   void end(ending how);
 
-  /// Another program, for its next start.
+  /// Installs another program for the server's next start.
   void install(const resources::machine_registry& machines, const std::set<std::string>& withheld) {
     setup_.registry = machines;
     setup_.withheld = withheld;
   }
 
-  /// Another certificate than its own, for its next start.
+  /// Sets another certificate than its own for the server's next start.
   void show(certificate other) { shown_ = std::move(other); }
 
-  /// For its next start.
+  /// Sets the clock for the server's next start.
   void use_clock(const local_clock& clock) { clock_ = clock; }
-  /// Requires: it does not run.
+  /// Empties the server's disk. Requires: it is not running.
   void empty_disk();
 
   [[nodiscard]] bool is_running() const { return actors_ != nullptr; }
   [[nodiscard]] const actors::replica_setup& setup() const { return setup_; }
   [[nodiscard]] disk& media() { return *media_; }
   [[nodiscard]] disk_manner& manner() { return manner_; }
-  /// All that its processes have logged, a line each.
+  /// All that the server's processes have logged, one line per message.
   [[nodiscard]] const std::string& log() const { return log_; }
-  /// Why it last stopped by itself; ok if it never did.
+  /// Why the server last stopped by itself; ok if it never did.
   [[nodiscard]] const absl::Status& failure() const { return failure_; }
-  // These require that it runs.
+  // These require that the server runs.
   [[nodiscard]] actors::replica_actors& replica() const { return *actors_; }
   [[nodiscard]] process_id id() const { return process_->id(); }
   [[nodiscard]] const actors::replica_view& view() const { return actors_->view(); }
@@ -65,7 +65,7 @@ class extra_server {
   std::string log_;
   absl::Status failure_;
   std::shared_ptr<bool> is_alive_;  // expires with the process
-  // Of one process; destroyed from the bottom up.
+  // These belong to one process, and are destroyed from the bottom up.
   std::unique_ptr<process> process_;
   std::unique_ptr<endpoint> port_;
   std::unique_ptr<disk_worker> worker_;

@@ -24,9 +24,9 @@ namespace atomix::sim {
 namespace {
 
 constexpr std::uint16_t first_operator_port = 6'000;
-/// Disk work and frames that a fault has delayed are done by then.
+/// The time after a fault within which all disk work and frames that it delayed are done.
 constexpr sim_duration aftermath = 5'500 * millisecond;
-/// Below it, one slow sync can cost an election.
+/// With a shorter election timeout, one slow sync can cost an election.
 constexpr sim_duration steady_election_timeout = 200 * millisecond;
 
 }  // namespace
@@ -164,7 +164,7 @@ bool operator_context::wait_until_steady(sim_duration limit) {
     return cluster.leader() && (cluster.replicas() < 3 || is_settled()) && cluster.are_all_linked();
   };
   if (!wait_until(is_steady, limit)) return false;
-  wait(cluster.election_timeout());  // the leader has heard from all
+  wait(cluster.election_timeout());  // lets the leader hear from all members
   return wait_until(is_steady, limit);
 }
 

@@ -38,7 +38,7 @@ class operator_context : public operator_parts {
   [[nodiscard]] host_id host();
   [[nodiscard]] const actors::world& actor_world();
   [[nodiscard]] caf::actor_system& system();
-  /// A port of that host that was never used.
+  /// Returns an address on the operator's host whose port was never used.
   [[nodiscard]] net::address new_address();
   [[nodiscard]] std::string new_uuid();
   [[nodiscard]] std::unique_ptr<disk> new_disk();
@@ -46,21 +46,21 @@ class operator_context : public operator_parts {
   void announce(const fault& f, told_fault what, condition mattered) const;
   /// Reports a violation, unless the run has ended.
   void report(const char* check, std::string sentence, const std::string& who) const;
-  /// Of the logs of all replicas. 0: as usual.
+  /// Sets the time of a log sync on all replicas. 0: the usual time.
   void set_sync_time(sim_duration time) const;
-  /// To the replica's gateway. As with TCP, frames arrive once and in order.
+  /// Connects to the replica's gateway. As with TCP, frames arrive once and in order.
   [[nodiscard]] std::unique_ptr<actors::member_connection> connect(std::size_t replica);
   /// The last configuration in the committed log; an empty one if there is none.
   [[nodiscard]] raft::configuration committed_members() const;
-  /// What the committed entries behind `after`, up to `last`, count for in limits.
+  /// Returns the size, as limits count it, of the committed entries after `after` up to `last`.
   [[nodiscard]] std::uint64_t log_bytes(index_t after, index_t last);
 
-  // During the faults.
+  // The following functions are for use during the faults.
   /// Calls `act` as soon as `holds` is true; never, if that is not so by `until`.
   void when(condition holds, sim_time until, std::function<void()> act);
-  /// All members vote and know it, and members can be replaced.
+  /// Whether all members vote and know it, and members can be replaced.
   [[nodiscard]] bool is_settled() const;
-  /// A request of the operator needs these features, so the cluster may turn them on.
+  /// Records that a request of the operator needs these features, so the cluster may turn them on.
   void note_need(std::set<std::string> features) { needed_.merge(features); }
   [[nodiscard]] const std::set<std::string>& needed_features() const { return needed_; }
   /// See `damage_newest_snapshot`.
@@ -74,23 +74,25 @@ class operator_context : public operator_parts {
   /// Returns 0 if there was none.
   [[nodiscard]] sim_time last_long_transfer() const { return last_long_transfer_; }
 
-  // After the faults. These let the world run, so no event may call them.
-  /// False if `holds` is still false after `limit`, or the run has ended.
+  // The following functions are for after the faults. They let the world run, so no event may call
+  // them.
+  /// Waits until `holds` is true. Returns false if it is not after `limit`, or the run has ended.
   bool wait_until(const condition& holds, sim_duration limit, sim_duration step = poll_interval);
   void wait(sim_duration time);
   void note_end_of_faults() { faults_ended_ = world.now(); }
-  /// Waits until no fault has an effect any more, and all members vote and are connected. False if
-  /// that is not so after `limit`, or elections are so short that they fail by chance.
+  /// Waits until no fault has an effect any more, and all members vote and are connected. Returns
+  /// false if that is not so after `limit`, or elections are so short that they fail by chance.
   [[nodiscard]] bool wait_until_steady(sim_duration limit);
-  /// Opens a session at the leader, and leaves it without a client. None if that fails.
+  /// Opens a session at the leader, and leaves it without a client. Returns none if that fails.
   session_id open_session(std::uint64_t timeout_ms);
-  /// As the replica's metrics have it. None if it does not answer.
+  /// Returns the replica's status as its metrics have it, or nothing if it does not answer.
   [[nodiscard]] std::optional<member_status> status_of(std::size_t replica);
-  /// As `atomix status` does. In case of doubt it asks again after `between`.
+  /// Judges the cluster's health as `atomix status` does. In case of doubt it asks again after
+  /// `between`.
   [[nodiscard]] actors::cluster_health health_of(
       const std::vector<net::address>& servers,
       std::chrono::milliseconds between = std::chrono::milliseconds{500});
-  /// The status of each of them.
+  /// Returns the status of each of these servers.
   [[nodiscard]] actors::member_answers ask_all(const std::vector<net::address>& servers);
 
  private:
@@ -100,7 +102,7 @@ class operator_context : public operator_parts {
 
   host_id host_ = 0;
   std::uint16_t ports_used_ = 0;
-  std::uint64_t drawn_ = 0;  // UUIDs and disks
+  std::uint64_t drawn_ = 0;  // counts the UUIDs and disks that were drawn
   sim_time faults_ended_ = 0;
   sim_time last_long_transfer_ = 0;
   std::set<std::string> needed_;

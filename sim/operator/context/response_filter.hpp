@@ -19,9 +19,9 @@ class response_filter final : public net::transport, private net::connection_han
   /// From now on responses of this kind wait here, and the others overtake them.
   void hold(wire::Response::BodyCase kind) { kind_ = kind; }
   [[nodiscard]] bool has_held() const { return !held_.empty(); }
-  /// Passes on what waits, and holds no more.
+  /// Passes the held responses on, and stops holding.
   void release();
-  /// Loses what waits, and holds no more.
+  /// Drops the held responses, and stops holding.
   void drop();
   /// While it is muted, all that the client sends is lost.
   void set_muted(bool is_muted) { is_muted_ = is_muted; }

@@ -10,7 +10,7 @@
 namespace atomix::sim {
 
 [[nodiscard]] wire::Request open_request(const std::string& token, std::uint64_t timeout_ms);
-/// For a session that has no answer to any command yet.
+/// Builds an attach request for a session that has no answer to any command yet.
 [[nodiscard]] wire::Request attach_request(std::uint64_t session, std::uint64_t attempt);
 
 }  // namespace atomix::sim

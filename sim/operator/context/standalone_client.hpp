@@ -13,7 +13,7 @@
 
 namespace atomix::sim {
 
-/// Within the limits of that cluster.
+/// Returns session options within the limits of that cluster.
 [[nodiscard]] inline actors::session_options client_options_for(const cluster& servers) {
   actors::session_options options;
   for (const actors::member& m : servers.members())
@@ -28,7 +28,7 @@ class standalone_client {
  public:
   standalone_client(operator_context& context, const actors::session_options& options)
       : standalone_client(context, options, context.host(), operator_name, {}) {}
-  /// On another host, whose lane is `lane`. `principal` is empty for the usual one.
+  /// Runs the client on another host, whose lane is `lane`. `principal` is empty for the usual one.
   standalone_client(
       operator_context& context,
       const actors::session_options& options,
@@ -55,7 +55,7 @@ class standalone_client {
   [[nodiscard]] const actors::session& session() const { return *session_; }
   /// For handles.
   [[nodiscard]] const std::shared_ptr<actors::session>& shared_session() const { return session_; }
-  /// In place of the certificate of a client. Call it before the world runs.
+  /// Replaces the client's certificate. Call it before the world runs.
   void show(const certificate& own) { port_->show(own); }
   [[nodiscard]] response_filter& filter() { return filter_; }
 

@@ -55,7 +55,7 @@ class session_watch final : public actors::core_observer {
 
 class disaster {
  public:
-  /// Makes the data directory on that disk. Called again after a failure.
+  /// Creates the data directory on the given disk. It is called again after a failure.
   using preparation = std::function<absl::Status(disk&)>;
 
   disaster(operator_context& context, const fault& f, std::size_t replica)
@@ -66,7 +66,7 @@ class disaster {
         chance_(context.world.chance_for("disaster")),
         watch_(context) {}
 
-  /// `source`: the last entry of the old cluster that the new one must have.
+  /// `source` is the last entry of the old cluster that the new one must have.
   void play(std::unique_ptr<disk> media, const preparation& prepare, raft::entry_id source) {
     if (!lose_cluster()) return;
     actors::replica_setup setup = cluster_.setup_for(cluster_.members()[replica_]);
@@ -91,7 +91,7 @@ class disaster {
     return 20 * second + 40 * cluster_.election_timeout();
   }
 
-  /// Ends all members and clients, but for one client of the operator.
+  /// Ends all members and clients, except for one client of the operator.
   bool lose_cluster() {
     for (std::size_t i = 0; i < cluster_.clients(); ++i)
       cluster_.all_clients().computer_of(i).pause();
@@ -171,7 +171,7 @@ class disaster {
       if (machine->type_name() == store_base::type_name)
         stores_.push_back((*state)->directory.at(number).name);
     }
-    // The end of a member's log may never have been committed.
+    // The last entries of a member's log may never have been committed.
     const raft_properties& old = cluster_.properties();
     const auto known = old.states().find(source.index);
     const bool is_known =
@@ -187,7 +187,7 @@ class disaster {
     servers_[server]->start_or_report(server == 0 ? &watch_ : nullptr);
   }
 
-  /// It dials the new cluster, which has the address of a former peer.
+  /// Restarts an old member. It dials the new cluster, which has the address of a former peer.
   void bring_back_old_member() {
     const std::size_t other = (replica_ + 1) % cluster_.replicas();
     if (other == replica_) return;
@@ -209,7 +209,8 @@ class disaster {
     return false;
   }
 
-  /// One more store stands for those that the old cluster created after the backup.
+  /// Checks that old watches cannot continue. An extra store represents those that the old cluster
+  /// created after the backup.
   void check_revisions() {
     if (stores_.empty()) return;
     const auto await = [this](const auto& call) {
@@ -249,11 +250,11 @@ class disaster {
   struct additions {
     std::int64_t asked = 0;
     std::int64_t acknowledged = 0;
-    std::optional<std::int64_t> sum;  // as the last addition of 0 has found it
+    std::optional<std::int64_t> sum;  // the result of the last addition of 0
   };
 
   void add(std::int64_t amount) {
-    // The test of a user may run without counters.
+    // A user's test may run without the counter type.
     if (!first().setup().registry.knows(std::string{counter::type_name})) {
       added_->sum = 0;
       return;
@@ -279,7 +280,7 @@ class disaster {
       add(0);
       context_.wait(200 * millisecond);
       health = context_.health_of(addresses);
-      // Clients give stores tiny quotas.
+      // Ignore full stores: the clients give them tiny quotas.
       std::erase_if(health.problems, [](const actors::health_finding& each) {
         return each.issue == actors::health_issue::store_full;
       });
@@ -304,11 +305,11 @@ class disaster {
   operator_context& context_;
   cluster& cluster_;
   const fault fault_;
-  const std::size_t replica_;  // whose name and address the first server has
+  const std::size_t replica_;  // the first new server takes this replica's name and address
   prng chance_;
   session_watch watch_;
   bool is_prepared_ = false;
-  std::vector<std::string> stores_;  // in the restored state
+  std::vector<std::string> stores_;  // the stores in the restored state
   std::shared_ptr<additions> added_ = std::make_shared<additions>();
   std::vector<std::unique_ptr<extra_server>> servers_;
   std::unique_ptr<extra_server> old_member_;
@@ -345,7 +346,7 @@ void recover_after_disaster(
   const resources::machine_registry machines = context.cluster.setup_for(self).registry;
   const auto copy = image.copy_of_media();
   const auto directory = actors::surviving_directory::open(*copy, data_directory, machines);
-  if (!directory.ok()) return;  // it was empty or damaged then
+  if (!directory.ok()) return;  // the disk was empty or damaged
   const survivor found = directory->summary();
   index_t begins = first_index;
   const auto recover = [&](disk& media) {

@@ -23,7 +23,7 @@ class checked_cluster : public drill_cluster {
   void expect_soon(const char* rule, const condition& holds) const {
     expect(rule, wait_until(holds));
   }
-  /// The message of `got` must contain `words`.
+  /// Expects an error with this code whose message contains `words`.
   void expect_error(
       const char* what, const absl::Status& got, absl::StatusCode code, const char* words) const {
     if (got.code() == code && absl::StrContains(got.message(), words)) return;
@@ -39,7 +39,7 @@ class checked_cluster : public drill_cluster {
     if (!absl::StrContains(got, words))
       report(absl::StrCat(what, " is \"", got, "\", without \"", words, "\""));
   }
-  /// The call must succeed.
+  /// Waits for the call, which must succeed, and returns its value.
   template <class T>
   T value_of(const char* what, const future<T>& call) const {
     const result_t<T> result = finish(call);

@@ -53,7 +53,7 @@ bool drill_cluster::await_leader() {
   if (!wait_until([&] { return std::ranges::any_of(servers_, leads); }))
     fail("the cluster gets no leader");
   leader_ = static_cast<std::size_t>(std::ranges::find_if(servers_, leads) - servers_.begin());
-  context_.wait(200 * millisecond);  // all know that its first entry is committed
+  context_.wait(200 * millisecond);  // lets all members learn that the first entry is committed
   return !context_.world.halted();
 }
 

@@ -26,32 +26,32 @@ class drill_cluster {
   explicit drill_cluster(operator_context& context);
 
   [[nodiscard]] operator_context& context() const { return context_; }
-  /// Of all links between its servers and clients, which lose nothing.
+  /// Sets the delay of all links between the drill's servers and clients. They lose nothing.
   void set_delay(sim_duration one_way) const;
 
   // Servers.
-  /// Default options, a new address, and only itself in its list of members.
+  /// Returns default options with a new address, and a list of members that names only this server.
   [[nodiscard]] actors::replica_setup setup_for(const std::string& name) const;
   /// Starts the members t1, t2, ..., and waits for a leader. Without `disk_for` their disks are
-  /// empty. False after a violation.
+  /// empty. Returns false after a violation.
   [[nodiscard]] bool found(
       std::size_t size, const adjustment& adjust = nullptr, const disk_source& disk_for = nullptr);
-  /// Waits for a leader, which is `leader()` from then on. False after a violation.
+  /// Waits for a leader, which is `leader()` from then on. Returns false after a violation.
   [[nodiscard]] bool await_leader();
-  /// Starts one more server. Null: its disk is empty.
+  /// Starts one more server. If `media` is null, its disk is empty.
   extra_server& start(const actors::replica_setup& setup, std::unique_ptr<disk> media = nullptr);
   /// The member that led first, or at the last `await_leader`.
   [[nodiscard]] extra_server& leader() const { return member(0); }
-  /// Counted from that one.
+  /// Returns member `i`, counted from `leader()`.
   [[nodiscard]] extra_server& member(std::size_t i) const;
   [[nodiscard]] const std::vector<net::address>& addresses() const { return addresses_; }
 
   // Clients. These let the world run.
-  /// Returns when its session is open or refused.
+  /// Starts a client, and returns when its session is open or refused.
   [[nodiscard]] standalone_client& start_client(actors::session_options options);
-  /// The same, for a session that outlasts the drill.
+  /// Like `start_client`, but returns a session that outlasts the drill.
   [[nodiscard]] std::shared_ptr<actors::session> connect(actors::session_options options = {});
-  /// The answer, or why the connection has ended.
+  /// Sends the request, and returns the answer or why the connection has ended.
   [[nodiscard]] absl::StatusOr<wire::Response> ask(
       actors::member_connection& over, const wire::Request& request) const;
   template <class T>
@@ -59,7 +59,7 @@ class drill_cluster {
     if (wait_until([&call] { return call.is_ready(); })) return call.get();
     return absl::DeadlineExceededError("the drill got no answer");
   }
-  /// False if it does not hold after 20 s.
+  /// Waits until `holds` is true. Returns false if it is not after 20 s.
   [[nodiscard]] bool wait_until(const condition& holds) const;
 
  private:

@@ -102,7 +102,7 @@ class kinds_drill {
     static_cast<void>(ask_leader(request, &wire::Response::member_removed));
   }
 
-  // It has no log that could tell it from a newcomer.
+  // A removed reserve must stay out, although it has no log that tells it from a newcomer.
   void remove_a_reserve() {
     extra_server& reserve = join("gone", member_kind::reserve);
     await("a reserve joins", [&] { return is_available("gone"); });
@@ -130,7 +130,7 @@ class kinds_drill {
     await_kinds(3, backups + 1, 2 - backups);
   }
 
-  /// True if it is no member any more.
+  /// Takes `server` out of service. Returns true if it is no longer a member.
   bool take_away(extra_server& server) {
     const std::uint64_t how = chance_.below(4);
     if (how == 0) {
@@ -145,7 +145,7 @@ class kinds_drill {
     return how == 0;
   }
 
-  // About when the leader replaces the first one.
+  // Disturbs a second member at about the time when the leader replaces the first.
   void disturb_another() {
     operator_context& context = cluster_.context();
     context.wait(chance_.below(2'000) * millisecond);
@@ -182,7 +182,7 @@ class kinds_drill {
     return ask_leader(request, &wire::Response::kind_set);
   }
 
-  // All that the drill knows of the members comes from the listeners of a client.
+  // The drill learns about the members only from a client's listeners.
   void on_change(const member_change& change) {
     using kind = member_change::kind;
     cluster_.expect(
@@ -206,7 +206,7 @@ class kinds_drill {
     return std::ranges::all_of(heard_, [this](const auto& m) { return is_available(m.first); });
   }
 
-  /// Writes meanwhile.
+  /// Waits until `holds`, and keeps writing meanwhile.
   void await(const char* rule, const condition& holds) {
     const auto is_done = [&] {
       const auto voters = std::ranges::count(

@@ -146,7 +146,8 @@ class reads_drill {
         absl::IsPermissionDenied(cluster_.finish(as(writer_, "writer").usage()).status()));
   }
 
-  // For all that the member knows, the others go on and revoke the rule.
+  // Local reads must stop after the lease: for all the member knows, the others have revoked the
+  // rule.
   void outlast_the_lease(sim_time idle) {
     context().wait(idle);
     stop_voters();
@@ -221,7 +222,7 @@ void run_reads_drill(operator_context& context, prng chance) {
   drill.read_what_is_written();
   drill.read_while_an_event_is_late();
   if (!has_tls) drill.read_from_another_cluster();
-  context.wait(200 * millisecond);  // the member has applied all that the reader has seen
+  context.wait(200 * millisecond);  // lets the member apply all that the reader has seen
   if (context.world.halted()) return;
   if (chance.chance(1, 3))
     return has_tls ? drill.revoke_the_rule() : drill.read_without_the_member();

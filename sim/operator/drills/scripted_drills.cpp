@@ -13,7 +13,7 @@ void run_scripted_drill(operator_context& context) {
     c.computer_of(i).pause();
   for (std::size_t i = 0; i < c.clients(); ++i)
     c.all_clients().computer_of(i).pause();
-  // Probes say what the faults have reached.
+  // Probes measure what faults reach, so a scripted drill must not count.
   const uncounted scripted;
   const prng chance = context.world.chance_for("scripted drill");
   number == drill_of_kinds ? run_kinds_drill(context, chance) : run_reads_drill(context, chance);

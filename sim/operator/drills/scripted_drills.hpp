@@ -10,7 +10,7 @@ namespace atomix::sim {
 /// suspended for good. Lets the world run.
 void run_scripted_drill(operator_context& context);
 
-// One file each.
+// Each drill is defined in a file of its own.
 void run_kinds_drill(operator_context& context, prng chance);
 void run_reads_drill(operator_context& context, prng chance);
 

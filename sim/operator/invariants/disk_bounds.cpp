@@ -18,12 +18,13 @@
 namespace atomix::sim {
 namespace {
 
-// Snapshots that do not move the start of the log: one after a transfer, and eight during it. Each
-// limit leaves room for two or three that arrive late.
+// How many snapshots in a row may leave the start of the log unchanged: one after a transfer, and
+// eight during it. Each limit leaves room for two or three that arrive late.
 constexpr unsigned unexplained_repeats_max = 3;
 constexpr unsigned repeats_max = 11;
-// Of the growth after which a snapshot is due. Members wait for up to 3/8 more; a leader then asks
-// others for as long again, and their snapshot need only cover half of the new entries.
+// The most log that no snapshot covers, in multiples of the growth after which a snapshot is due.
+// Members wait for up to 3/8 more; a leader then asks the others for as long again, and their
+// snapshot need only cover half of the new entries.
 constexpr std::uint64_t uncovered_growths_max = 6;
 constexpr std::uint64_t uncovered_slack_bytes = 4U << 10U;
 
@@ -90,7 +91,7 @@ void disk_bounds::check_progress(std::size_t replica, log_cuts& cuts, index_t up
     cuts.repeats = cuts.unexplained = 0;
     return;
   }
-  if (replaces_damaged) return;  // the older snapshot is still the only one to fall back on
+  if (replaces_damaged) return;  // the older snapshot is still the only fallback
   ++cuts.repeats;
   if (!is_sending(context_.cluster.host_of_replica(replica), upto)) ++cuts.unexplained;
   if (cuts.repeats <= repeats_max && cuts.unexplained <= unexplained_repeats_max) return;
@@ -107,7 +108,7 @@ void disk_bounds::check_progress(std::size_t replica, log_cuts& cuts, index_t up
       context_.cluster.computer_of(replica).name());
 }
 
-/// A damaged one that was skipped at the start stays until a newer one is taken.
+/// A damaged snapshot that was skipped at the start stays until a newer one is taken.
 std::string disk_bounds::excess_snapshots(std::size_t replica, const file_names& names) const {
   const std::vector<index_t> snapshots = raft::snapshots_among(names);
   if (snapshots.size() <= 2) return {};

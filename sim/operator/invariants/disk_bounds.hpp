@@ -19,7 +19,8 @@ class disk_bounds final : public frame_watcher {
   explicit disk_bounds(operator_context& context);
   ~disk_bounds() override;
 
-  /// The start of the log must move on with the snapshots, unless a member fetches an old one.
+  /// Checks that the start of the log moves on with the snapshots, unless a member fetches an old
+  /// one.
   void stepped(const core_step& step);
   /// Checks the files of all healed replicas. Lets the world run, and may open sessions.
   /// Requires: all machines describe their state.
@@ -34,10 +35,10 @@ class disk_bounds final : public frame_watcher {
   };
   struct log_cuts {
     index_t last;              // where the log was last asked to begin
-    index_t highest;           // of those, and of installed snapshots
-    unsigned repeats = 0;      // of `last`, one for each new snapshot
-    unsigned unexplained = 0;  // of those, without a transfer of that snapshot
-    std::size_t damaged = 0;   // snapshots of this replica, until the last cut
+    index_t highest;           // the highest such index, or that of an installed snapshot
+    unsigned repeats = 0;      // how often `last` was repeated, once for each new snapshot
+    unsigned unexplained = 0;  // the repeats for which no transfer of that snapshot was seen
+    std::size_t damaged = 0;   // the damaged snapshots of this replica until the last cut
     due_cut due;
   };
   using file_names = std::vector<std::string>;
@@ -46,7 +47,7 @@ class disk_bounds final : public frame_watcher {
   [[nodiscard]] bool is_sending(host_id sender, index_t snapshot) const;
   void check_progress(std::size_t replica, log_cuts& cuts, index_t upto);
 
-  // Each says what is wrong, or nothing.
+  // Each of these returns what is wrong, or an empty text.
   [[nodiscard]] std::string excess_of(std::size_t replica);
   [[nodiscard]] std::string excess_snapshots(std::size_t replica, const file_names& names) const;
   [[nodiscard]] std::string excess_segments(std::size_t replica);

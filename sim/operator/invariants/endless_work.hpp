@@ -31,7 +31,7 @@ class endless_work final : public frame_watcher {
   operator_context& context_;
   fault_free_window quiet_;
   unsigned rounds_in_window_ = 0;
-  sim_time last_request_ = 0;  // of recovery; the next three describe it
+  sim_time last_request_ = 0;  // the last request of a recovery; the next three fields describe it
   exchange kind_ = exchange::hello;
   host_id asker_ = 0;
   host_id answerer_ = 0;

@@ -16,7 +16,8 @@ namespace {
 
 constexpr sim_duration queue_check_interval = 2 * second;
 
-/// Empty if there is none. Events exceed their limits until the leader has ended their session.
+/// Describes a queue that exceeds its limit; empty if there is none. Events may exceed their limits
+/// until the leader has ended their session.
 std::string overfull_queue(const member_status& status, bool with_events) {
   for (const queue_level& queue : status.local.queues) {
     if (queue.used <= queue.limit || queue.name == "follower_inflight_bytes") continue;

@@ -14,7 +14,7 @@ class memory_bounds {
   void stepped(const core_step& step);
   /// Looks at the leader's queues now and then, until the faults end.
   void watch_queues();
-  /// By now, sessions with too many events have ended. Lets the world run.
+  /// Checks the queues once sessions with too many events must have ended. Lets the world run.
   void check_at_rest();
 
  private:

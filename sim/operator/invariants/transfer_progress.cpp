@@ -34,7 +34,7 @@ transfer_progress::~transfer_progress() {
   context_.network.remove_watcher(*this);
 }
 
-/// A number that grows with each event that may end a transfer.
+/// Returns a number that grows with each event that may end a transfer.
 std::uint64_t transfer_progress::excuses_for(const transfer& one) const {
   std::uint64_t sum = term_.value();
   for (const host_id host : {one.from, one.to}) {

@@ -17,7 +17,7 @@ class SnapshotRequest;  // NOLINT(readability-identifier-naming)
 
 namespace atomix::sim {
 
-/// While a member fetches a snapshot, the sender keeps the log behind it, and neither side turns to
+/// While a member fetches a snapshot, the sender keeps the log after it, and neither side turns to
 /// a newer one. A snapshot that has arrived is not fetched again and again. Errors of a disk, a new
 /// term and several newer snapshots excuse each of these.
 class transfer_progress final : public frame_watcher {
@@ -36,14 +36,14 @@ class transfer_progress final : public frame_watcher {
     index_t snapshot;
     std::uint64_t bytes = 0;
     std::uint64_t part_bytes = 0;
-    std::uint64_t excuses = 0;  // at its start: see `excuses_for`
+    std::uint64_t excuses = 0;  // the value of `excuses_for` at its start
     sim_time began = 0;
     sim_time last_request = 0;
     std::uint64_t arrived = 0;   // the end of the furthest part
     bool has_begun = false;      // data was asked for
-    bool is_requested = false;   // the last part too, or the receiver has given up
-    unsigned cuts = 0;           // of the sender's log, since it has begun
-    unsigned wasted_before = 0;  // transfers in a row
+    bool is_requested = false;   // the last part was asked for, or the receiver has given up
+    unsigned cuts = 0;           // cuts of the sender's log since the transfer began
+    unsigned wasted_before = 0;  // wasted transfers in a row before this one
   };
   using process_pair = std::pair<process_id, process_id>;  // sender, receiver
 

@@ -74,7 +74,8 @@ void disk_mistakes::damage_snapshot_at_rest(const fault& f) {
       "liveness", "a member does not catch up while the leader's snapshot is damaged", "replicas");
 }
 
-/// Then the next heartbeat shows the replica that it has lost entries.
+/// Whether the replica has acknowledged entries after `than` to the current leader. If it loses
+/// them, the next heartbeat reveals that.
 bool disk_mistakes::has_acknowledged_more(std::size_t replica, index_t than) const {
   cluster& c = context_.cluster;
   const auto leader = c.leader();
@@ -150,7 +151,7 @@ void disk_mistakes::end_image() {
 void disk_mistakes::empty_founder(const fault& f) {
   cluster& c = context_.cluster;
   const std::size_t replica = f.target % c.replicas();
-  // It knows no address but its own, so the others must know that one.
+  // The replica will know only its own address, so the others must know that address.
   const auto can_act = [this, &c, replica] {
     return context_.is_settled()
            && c.properties().committed_under().members.at(c.number_of(replica)).address

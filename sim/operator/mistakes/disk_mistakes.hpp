@@ -17,17 +17,17 @@ class disk_mistakes {
 
   void slow_down_all(const fault& f);
   void damage_snapshot(const fault& f);
-  /// After the faults, when no new snapshot is due soon. Lets the world run.
+  /// Damages a snapshot after the faults, when no new snapshot is due soon. Lets the world run.
   void damage_snapshot_at_rest(const fault& f);
   void put_back(const fault& f);
   void empty_founder(const fault& f);
 
-  /// Within each step of a core.
+  /// Called within each step of a core.
   void stepped(const raft::status& now);
 
  private:
-  /// Only the leader can tell the member what it has lost. So the member hears no other, and gets
-  /// its real disk again if that leader's term ends first.
+  /// Only the leader can tell the member what it has lost. So the member is cut off from all
+  /// others, and gets its real disk again if that leader's term ends first.
   struct earlier_image {
     std::size_t replica = 0;
     node_id leader;
@@ -46,7 +46,8 @@ class disk_mistakes {
 
   operator_context& context_;
   std::optional<earlier_image> image_;
-  std::set<std::size_t> damaged_;  // replicas: both snapshots of one must not be damaged
+  // Replicas with a damaged snapshot; the other one must stay intact.
+  std::set<std::size_t> damaged_;
   std::unique_ptr<extra_server> founder_;
 };
 

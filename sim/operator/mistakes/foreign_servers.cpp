@@ -26,7 +26,8 @@ condition has_sent_to(operator_context& context, std::size_t replica) {
 
 }  // namespace
 
-/// Then the replica knows its cluster even after a power loss.
+/// Whether the configuration is on the replica's disk, so that it knows its cluster after a power
+/// loss.
 bool foreign_servers::has_durable_members(std::size_t replica) const {
   cluster& c = context_.cluster;
   if (!context_.is_settled()) return false;
@@ -99,7 +100,7 @@ void foreign_servers::start_foreign_client(
 void foreign_servers::end_second_cluster(sim_time until) {
   second_->end(ending::killed);
   const session_id id = client_->session().id();
-  // If the names are equal, it may have opened its session in our cluster.
+  // If the cluster names are equal, the client may have opened its session in our cluster.
   const bool is_foreign = second_->setup().cluster != cluster_name
                           || (!id.is_none() && id.value() <= committed_before_.value());
   const auto is_served = [this, is_foreign, from = context_.world.now() + time_to_notice] {

@@ -32,7 +32,7 @@ class foreign_servers {
   operator_context& context_;
   std::unique_ptr<extra_server> second_;
   std::unique_ptr<standalone_client> client_;  // of the second cluster
-  index_t committed_before_;                   // in our cluster: later sessions have higher ids
+  index_t committed_before_;  // our cluster's commit index then; later sessions have higher ids
   std::unique_ptr<extra_server> older_;
 };
 

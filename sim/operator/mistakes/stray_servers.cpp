@@ -51,7 +51,7 @@ void stray_servers::start_newcomer(const fault& f) {
       [this] { return context_.is_settled(); }, f.start + f.duration / 2, [this, f] { join(f); });
 }
 
-/// If the cluster admits it, the operator removes it while it still runs.
+/// If the cluster admits the newcomer, the operator removes it while it still runs.
 void stray_servers::remove_newcomer(sim_time until) {
   cluster& c = context_.cluster;
   context_.when(
@@ -75,8 +75,8 @@ void stray_servers::stepped(const raft::status& now, const raft::effects& out) {
     was_removed_ = is_admitted_ && !is_named;
     is_admitted_ = is_admitted_ || is_named;
   }
-  // The member with its name was away, so the twin looks like a replacement. The operator stops it
-  // before it has an entry: the member must get its place back.
+  // The member with the same name was away, so the twin looks like a replacement. The operator
+  // stops it before it has an entry, and the member must get its place back.
   if (is_twin_ && is_admitted_) context_.world.after(0, process_id{}, [this] { end_newcomer(); });
 }
 
@@ -129,7 +129,8 @@ void stray_servers::check_clones() {
   for (const auto& clone : clones_) {
     if (!clone->is_running()) continue;
     std::set<std::string> hosts = clone->hosts_dialled();
-    for (const actors::known_member& m : clone->view().members)  // as clients are told
+    // The members that clients are told of.
+    for (const actors::known_member& m : clone->view().members)
       if (const auto at = net::parse_address(m.address); at.ok()) hosts.insert(at->host);
     hosts.erase(operator_name);
     if (hosts.empty()) continue;

@@ -19,7 +19,7 @@ class stray_servers {
   void start_newcomer(const fault& f);
   void start_clones(const fault& f);
 
-  /// Within each step of a core.
+  /// Called within each step of a core.
   void stepped(const raft::status& now, const raft::effects& out);
 
  private:

@@ -6,7 +6,7 @@
 namespace atomix::sim {
 namespace {
 
-/// What was true in at least one of the states.
+/// What was true in at least one of the server's states during the request.
 struct server_facts {
   bool led = false;
   bool followed = false;

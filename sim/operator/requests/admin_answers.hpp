@@ -17,7 +17,7 @@ enum class admin_verb : std::uint8_t { transfer, remove, finish };
 struct admin_request {
   admin_verb verb = admin_verb::transfer;
   std::string name;  ///< of a member; a transfer may name none, the end of an upgrade names none
-  /// "the removal of n2"
+  /// Describes the request, as in "the removal of n2".
   [[nodiscard]] std::string words() const;
 };
 
@@ -26,7 +26,7 @@ struct admin_answer {
   std::string leader = {};  ///< after a transfer
 };
 
-/// Of the member that a request names, in a configuration.
+/// The state, in one configuration, of the member that a request names.
 enum class member_standing : std::uint8_t {
   unknown,  ///< a log of format 1 has no names
   absent,
@@ -34,17 +34,17 @@ enum class member_standing : std::uint8_t {
   leaving,  ///< only the old half of a joint configuration has it
 };
 
-/// Of the features of the newer program, in a configuration.
+/// The state, in one configuration, of the newer program's features.
 enum class upgrade_standing : std::uint8_t {
-  open,   ///< a member may lack one
-  ready,  ///< all members have those that are not on
+  open,   ///< a member may lack one of them
+  ready,  ///< all members have the features that are not on yet
   finished,
 };
 
 struct server_state {
   bool leads = false;
   std::optional<std::string> leader = {};     ///< empty: its name is not known there
-  std::optional<std::string> successor = {};  ///< to which it hands over
+  std::optional<std::string> successor = {};  ///< the member to which it hands over
   member_standing named = member_standing::unknown;
   upgrade_standing upgrade = upgrade_standing::open;
   friend bool operator==(const server_state&, const server_state&) = default;
@@ -57,8 +57,8 @@ struct server_state {
     const admin_answer& answer,
     const std::vector<server_state>& states,
     member_standing committed);
-/// The same for a request to finish an upgrade. `is_finished`: all features of the server's program
-/// are on in the committed configuration.
+/// Like `fault_of_answer`, for a request to finish an upgrade. `is_finished` says that all features
+/// of the server's program are on in the committed configuration.
 [[nodiscard]] std::string fault_of_finish(
     const absl::Status& answer, const std::vector<server_state>& states, bool is_finished);
 

@@ -100,13 +100,13 @@ std::optional<std::string> admin_client::name_in(const node_view& view, node_id 
   if (node.is_none()) return std::nullopt;
   const auto known = view.members.members.find(node);
   if (known != view.members.members.end()) return known->second.name;
-  // In a log of format 1, numbers are made of names.
+  // In a log of format 1, ids are derived from names.
   for (const actors::member& m : context_.cluster.members())
     if (actors::format_1::is_in_use(view.members) && actors::id_of(m.name) == node) return m.name;
   return "";
 }
 
-// The log does not know at once that a member has gone back.
+// The log does not show at once that a member was rolled back.
 upgrade_standing admin_client::upgrade_in(const raft::configuration& c) const {
   bool is_finished = true;
   bool is_ready = !c.members.empty() && !context_.cluster.has_gone_back();
@@ -164,7 +164,8 @@ void admin_client::finish(std::uint64_t number, const admin_outcome& outcome) {
   const auto ended = open_.extract(number);
   if (ended.empty()) return;
   const open_request& open = ended.mapped();
-  // Otherwise the answer may be from the next process, whose states are not known.
+  // Check the answer only if the server is alive. Otherwise it may come from the next process,
+  // whose states are unknown.
   if (outcome && is_server_alive(open)) check(open, *outcome);
   if (open.done) open.done(outcome);
 }

@@ -15,7 +15,8 @@
 
 namespace atomix::sim {
 
-/// None: the server or the connection has ended, so the request may have had an effect or not.
+/// The answer to a request. None: the server or the connection has ended, so the outcome is
+/// unknown.
 using admin_outcome = std::optional<admin_answer>;
 
 class admin_client {
@@ -29,13 +30,13 @@ class admin_client {
   void stepped(const core_step& step);
 
   // These let the world run.
-  /// Also none if there is no answer after `limit`.
+  /// Asks, and waits for the answer. Returns none if there is none after `limit`.
   admin_outcome ask_and_wait(std::size_t replica, const admin_request& request, sim_duration limit);
   /// After the faults, each healed replica must answer all that it was asked.
   void await_answers();
 
  private:
-  /// After its last step.
+  /// A node's state after its last step.
   struct node_view {
     raft::status status;
     raft::entry_id configured_by;

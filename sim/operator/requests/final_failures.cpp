@@ -9,7 +9,7 @@
 namespace atomix::sim {
 namespace {
 
-/// Waits until a new entry is committed. Also true if a leader has nothing left to commit.
+/// Waits until a new entry is committed. Also returns true if a leader has nothing left to commit.
 bool writes_go_on(operator_context& context, sim_duration limit) {
   cluster& c = context.cluster;
   index_t known = c.properties().committed();
@@ -22,7 +22,7 @@ bool writes_go_on(operator_context& context, sim_duration limit) {
   return leader && c.actors_of(*leader)->view().raft.last.index <= c.properties().committed();
 }
 
-/// No member is about to stop for an earlier fault.
+/// Whether no member is about to stop because of an earlier fault.
 bool is_steady(const cluster& c) {
   for (std::size_t i = 0; i < c.replicas(); ++i)
     if (c.is_leaving(i) || (c.is_doomed(i) && c.is_running(i))) return false;
@@ -50,7 +50,7 @@ void remove_needed_member(operator_context& context, admin_client& admin) {
   };
   const std::vector<std::size_t> running = running_followers();
   if (!leader || running.empty() || 2 * running.size() + 1 != c.replicas()) return;
-  context.wait(c.election_timeout() / 2);  // their last answers have arrived
+  context.wait(c.election_timeout() / 2);  // lets their last answers arrive
   if (c.leader() != leader || running_followers() != running) return;
   if (c.properties().committed_under().voters.size() != c.replicas()) return;
   const admin_request removal{admin_verb::remove, c.members()[running.front()].name};

@@ -69,7 +69,7 @@ class greedy_run {
 }  // namespace
 
 void play_greedy_client(operator_context& context, const fault& f) {
-  // A queue would turn features on.
+  // A queue would turn features on, so skip this during an upgrade.
   if (context.cluster.options().has_upgrade() || !context.wait_until_steady(3 * second)) return;
   greedy_run run{context};
   if (!run.prepare()) return;

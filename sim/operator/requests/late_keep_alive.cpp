@@ -22,7 +22,7 @@ class overdue_session {
   overdue_session(operator_context& context, admin_client& admin)
       : context_(context), cluster_(context.cluster), admin_(admin) {}
 
-  /// False if the session or a transfer fails.
+  /// Opens the session, and transfers the leadership twice. Returns false if one of these fails.
   bool open() {
     session_ = context_.open_session(timeout_ms_);
     if (session_.is_none() || !hand_over_after(unit_) || !hand_over_after(3 * unit_)) return false;
@@ -34,14 +34,14 @@ class overdue_session {
     return due_at_ > context_.world.now() + unit_;
   }
 
-  /// The second change of leader must not extend it.
+  /// The session stays silent and must be closed. The second change of leader must not extend it.
   void stay_silent() {
     context_.wait(due_at_ + 2 * unit_ - context_.world.now());
     if (!check_closing()) report("is not closed, although it is overdue");
   }
 
-  /// While the entry that makes it overdue waits for slow disks. `is_held`: the leader is handing
-  /// over then, and that fails.
+  /// The session sends a request while the entry that makes it overdue waits for slow disks. If
+  /// `is_held`, the leader is in a leadership transfer then, which fails.
   void speak_late(bool is_command, bool is_held) {
     const std::size_t leader = cluster_.leader().value_or(0);
     const std::size_t successor = (leader + 1) % cluster_.replicas();
@@ -64,7 +64,7 @@ class overdue_session {
   }
 
  private:
-  /// Those behind the one that opened the session.
+  /// Returns the entries after the one that opened the session.
   [[nodiscard]] std::span<const committed_entry> entries() const {
     return std::span{cluster_.properties().log()}.subspan(session_.value());
   }
@@ -90,7 +90,7 @@ class overdue_session {
     return request;
   }
 
-  /// It is refused, and keeps the session alive all the same.
+  /// Returns a command that is refused, but still keeps the session alive.
   [[nodiscard]] wire::Request command() const {
     log::Entry entry;
     entry.mutable_command()->set_session(session_.value());
@@ -135,7 +135,7 @@ class overdue_session {
   const std::uint64_t timeout_ms_ = 6 * unit_ / millisecond;
   session_id session_;
   log_time due_;         // a timeout after the first change of leader
-  sim_time due_at_ = 0;  // the same in the time of the world, about
+  sim_time due_at_ = 0;  // roughly `due_`, in simulated time
 };
 
 }  // namespace

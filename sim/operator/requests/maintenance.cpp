@@ -13,7 +13,7 @@ namespace {
 
 constexpr sim_duration time_for_task = 30 * second;
 
-/// One task. Requires: the cluster is steady.
+/// One maintenance task of the operator. Requires: the cluster is steady.
 class maintenance_task {
  public:
   maintenance_task(
@@ -30,7 +30,7 @@ class maintenance_task {
     const std::size_t follower =
         (leader_ + chance_.between(1, cluster_.replicas() - 1)) % cluster_.replicas();
     const std::size_t any = chance_.chance(1, 2) ? leader_ : follower;
-    // Two members cannot do without one.
+    // A cluster of two cannot spare a member, so it gets only the first three tasks.
     switch (chance_.below(cluster_.replicas() == 2 ? 3 : 6)) {
       case 0:
         return transfer_to(follower);
@@ -70,7 +70,7 @@ class maintenance_task {
             outcome ? outcome->status.ToString() : "no answer"));
   }
 
-  /// Afterwards the term and the members are the same.
+  /// Sends a request that must end with `code`, and leave the term and the members unchanged.
   void expect_no_change(std::size_t server, const admin_request& request, absl::StatusCode code) {
     const std::uint64_t elections = cluster_.properties().elections();
     const raft::configuration members = context_.committed_members();
@@ -136,7 +136,7 @@ class maintenance_task {
   admin_client& admin_;
   member_changes& changes_;
   prng chance_;
-  const std::size_t leader_;  // when the task begins
+  const std::size_t leader_;  // the leader when the task begins
 };
 
 }  // namespace

@@ -15,7 +15,7 @@ namespace {
 constexpr sim_duration time_to_repeat_removal = 2 * second;
 constexpr sim_duration time_to_change_members = 30 * second;
 
-/// In half of the cases the leader.
+/// Returns the leader in half of the cases, and otherwise the fault's target.
 std::size_t member_hit_by(const fault& f, const cluster& c) {
   const std::size_t target = f.target % c.replicas();
   return f.detail % 2 == 0 ? c.leader().value_or(target) : target;
@@ -60,7 +60,7 @@ void member_changes::remove_members(const fault& f) {
   const std::size_t replica = member_hit_by(f, c);
   if (!c.leader() || !c.can_spare_one()) return;
   remove_by_fault(f, replica);
-  // A second one at the same time: its change must wait for the first.
+  // Remove a second member at the same time. Its change must wait for the first.
   if (c.replicas() >= 5 && f.detail % 4 >= 2) remove_by_fault(f, (replica + 1) % c.replicas());
 }
 

@@ -24,7 +24,7 @@ class member_changes {
   void remove(
       std::size_t replica, sim_duration away, std::function<void(const absl::Status&)> done);
   /// Ends the replica. At its next start it has another name, and replaces the member that it was.
-  /// False if the cluster is not ready for that.
+  /// Returns false if the cluster is not ready for that.
   [[nodiscard]] bool replace(std::size_t replica, ending how);
 
   /// If all replicas are healed, they must become the voters of the cluster. Lets the world run.
@@ -33,9 +33,9 @@ class member_changes {
  private:
   struct removal {
     std::size_t replica = 0;
-    sim_time until = 0;  // no request is repeated later
+    sim_time until = 0;  // the request is not repeated after this time
     std::function<void(const absl::Status&)> done;
-    bool may_have_begun = false;  // by an earlier request
+    bool may_have_begun = false;  // an earlier request may have begun the removal
   };
 
   void transfer_once(const fault& f, prng chance);

@@ -14,7 +14,7 @@
 namespace atomix::sim {
 namespace {
 
-// With a call of the script, this stays within the least limits of a connection that are drawn.
+// Together with one call of the script, this fits the smallest connection limits that runs draw.
 constexpr std::uint64_t writes_at_once = 6;
 
 }  // namespace
@@ -34,7 +34,7 @@ void operator_client::start() {
   options.cluster = cluster_name;
   session_ = actors::start_session(context_.system(), context_.actor_world(), options);
   script_ = chance_.below(1'000);
-  // A client must not have more calls under way than replies are kept.
+  // A client must not have more calls under way than its session keeps replies.
   const bool has_room = drawn.sessions.replies_max > writes_at_once;
   if (drawn.container_entries != 0 && has_room) write_containers();
   if (drawn.tiny_limits != 0) begin_script();
@@ -64,7 +64,7 @@ void operator_client::send(const resource_name& resource, raw_call call, complet
   session_->query(resource, std::move(call.operation), consistency::atomic, std::move(guarded));
 }
 
-/// In bursts: a snapshot that one batch has made due meets the next batch.
+/// Writes in bursts, so that a snapshot that one batch has made due overlaps the next batch.
 void operator_client::write_containers() {
   const auto on_reply = [this](const absl::StatusOr<outcome>& reply) {
     if (--open_writes_ != 0) return;

@@ -22,7 +22,7 @@ class operator_client {
 
  private:
   void start();
-  /// Closes the session instead, if the faults have ended.
+  /// Calls `act` after `wait`. If the faults have ended by then, it closes the session instead.
   void later(sim_duration wait, std::function<void()> act);
   void send(const resource_name& resource, raw_call call, completion done);
   void write_containers();
@@ -38,7 +38,7 @@ class operator_client {
   std::uint64_t open_writes_ = 0;
   std::uint64_t script_ = 0;
   session_id script_session_;     // some calls of a script count on what its session holds
-  std::vector<index_t> indexes_;  // of the script's replies
+  std::vector<index_t> indexes_;  // the log indices of the script's replies
   std::shared_ptr<bool> is_alive_ = std::make_shared<bool>(true);
 };
 

@@ -22,13 +22,14 @@ struct raw_call {
   absl::StatusCode expected = absl::StatusCode::kOk;
 };
 
-/// Calls of one new resource under `tiny_limits`: each limit is met exactly, exceeded by one, and
-/// has room again. `number` chooses the type. `indexes` are those of the replies so far, as some
-/// calls name an earlier one.
+/// Returns calls to one new resource under `tiny_limits`: each limit is met exactly, exceeded by
+/// one, and has room again. `number` chooses the type. `indexes` are the log indices of the replies
+/// so far, as some calls name an earlier one.
 [[nodiscard]] std::vector<raw_call> limit_script(
     std::uint64_t number, const std::vector<index_t>& indexes);
 
-/// A write to a map, set, multimap or queue. Together they keep each at up to `entries` entries.
+/// Draws a write to a map, set, multimap or queue. Together such writes keep each at up to
+/// `entries` entries.
 [[nodiscard]] raw_call container_write(prng& chance, std::uint64_t entries);
 
 }  // namespace atomix::sim

@@ -51,7 +51,8 @@ void rolling_upgrade::upgrade_later(std::size_t replica) {
   });
 }
 
-/// Mostly after all were upgraded. A feature may come on while the replica stops and starts.
+/// Rolls a replica back, usually after all were upgraded. A feature may be turned on while it
+/// restarts.
 void rolling_upgrade::go_back_later(std::size_t replica) {
   const auto go_back = [this, replica] {
     to_go_back_.erase(replica);
@@ -95,7 +96,8 @@ void rolling_upgrade::finish_later() {
       chance_.between(100, 1'000) * millisecond, process_id{}, [this] { finish(); });
 }
 
-/// Also while members run the older program, and sometimes at a follower.
+/// Asks to finish the upgrade, also while members run the older program, and sometimes at a
+/// follower.
 void rolling_upgrade::finish() {
   const cluster& c = context_.cluster;
   if (is_over_ || is_finished()) return;
@@ -157,7 +159,7 @@ void rolling_upgrade::stepped(const core_step& step) {
   if (finishes_ == 0) check_need(added, c.computer_of(c.replica_of(step.now.self)).name());
 }
 
-/// By all calls so far: a call that has failed may still be on its way.
+/// Returns the features that any call so far needs. A call that has failed may still be on its way.
 std::set<std::string> rolling_upgrade::needed_features() const {
   const cluster& c = context_.cluster;
   std::set<std::string> needed = context_.needed_features();
@@ -167,7 +169,7 @@ std::set<std::string> rolling_upgrade::needed_features() const {
   }
   for (const std::string& type : book_.barrier_types())
     needed.insert(actors::feature_of_type(type));
-  // In format 1, a member that has no number from its name is a newcomer.
+  // In format 1, a member whose id is not derived from its name is a newcomer.
   for (std::size_t i = 0; i < c.replicas(); ++i) {
     if (c.number_of(i) != actors::id_of(c.members()[i].name))
       needed.insert(actors::feature_format_2);
@@ -175,7 +177,7 @@ std::set<std::string> rolling_upgrade::needed_features() const {
   return needed;
 }
 
-/// Any feature needs format 2, and format 2 brings all but versions of types.
+/// Every feature needs format 2, and format 2 brings all features except versions of types.
 void rolling_upgrade::check_need(
     const std::set<std::string>& added, const std::string& leader) const {
   const std::set<std::string> needed = needed_features();
@@ -191,7 +193,7 @@ void rolling_upgrade::check_need(
   }
 }
 
-/// A leader cannot know that a member has gone back before the two are connected.
+/// A leader cannot know that a member was rolled back before the two are connected.
 void rolling_upgrade::check_members(
     const std::set<std::string>& added, const core_step& step) const {
   cluster& c = context_.cluster;
@@ -200,7 +202,7 @@ void rolling_upgrade::check_members(
   const auto& members = step.after.members().members;
   for (std::size_t i = 0; i < c.replicas(); ++i) {
     const node_id member = c.number_of(i);
-    // One without a UUID is absent, and leaves with the next change.
+    // A member without a UUID is absent, and leaves with the next change.
     if (!members.contains(member) || members.at(member).uuid.empty()) continue;
     const bool is_known = member == step.now.self || c.are_linked(step.now.self, member);
     if (c.ever_ran_newer(i) && !(c.is_old(i) && is_known)) continue;

@@ -47,7 +47,7 @@ class rolling_upgrade {
   const client_history& book_;
   prng chance_;
   std::set<std::size_t> to_go_back_;
-  std::uint64_t finishes_ = 0;  // requests that were not refused
+  std::uint64_t finishes_ = 0;  // requests to finish that were not refused
   bool is_over_ = false;
   std::map<node_id, known_features> features_;
 };

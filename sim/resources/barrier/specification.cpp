@@ -85,8 +85,8 @@ class barrier_specification final
   }
 
   std::uint64_t count_ = 1;
-  std::optional<bool> has_changed_ = false;  // the count; absent: unknown
-  std::uint64_t parties_ = 0;                // of the last meeting
+  std::optional<bool> has_changed_ = false;  // whether the count was ever changed; absent: unknown
+  std::uint64_t parties_ = 0;                // the number of parties of the last meeting
 };
 
 }  // namespace

@@ -31,14 +31,14 @@ std::string routes_in(const bus_proto::Consumers& reply) {
 
 absl::StatusOr<std::string> answer_of_consumer(const std::string& topic, const std::string& text) {
   if (text.ends_with('7')) return absl::PermissionDeniedError("not this one");
-  // With these codes a client also reports a consumer that is not reached.
+  // A client also uses these codes for a consumer that it cannot reach.
   if (text.ends_with('2')) return absl::NotFoundError("no such article");
   if (text.ends_with('5')) return absl::UnavailableError("not now");
   return absl::StrCat(topic, " took ", text);
 }
 
-/// Every client consumes a topic and sends to any. Messages may be lost, but an answer is that of a
-/// consumer of this topic. The notes have all messages that consumers got.
+/// Every client consumes a topic and sends to any. Messages may be lost, but an answer must come
+/// from a consumer of this topic. The shared notes hold all messages that consumers got.
 class bus_calls final : public calls_of<bus, resources::bus::machine> {
  public:
   using calls_of::calls_of;
@@ -48,7 +48,7 @@ class bus_calls final : public calls_of<bus, resources::bus::machine> {
     calls_of::bind(session);
     address_ = nullptr;
   }
-  // Ports and messages do not end with the session, but this client does not wait for longer.
+  // Ports and messages do not end with the session, but this client stops waiting for them.
   void session_changed(session_state state) override {
     if (state == session_state::expired || state == session_state::closed)
       end_wait(absl::AbortedError("the session is over"));
@@ -80,7 +80,7 @@ class bus_calls final : public calls_of<bus, resources::bus::machine> {
     }
   }
 
-  // In the end a topic that has a consumer is answered.
+  // In the end, a message to a topic that has a consumer must be answered.
   void look() override {
     if (topic_ && !monitor()->registered().has_refusal()) return send(*topic_);
     read_routes(consistency::atomic);
@@ -91,7 +91,7 @@ class bus_calls final : public calls_of<bus, resources::bus::machine> {
     address_ = std::make_shared<std::string>();
     by().call_began();
     is_waiting_ = true;
-    // A free port: the session before may still have its own.
+    // Use a free port, because the previous session may still hold its own.
     it().open(absl::StrCat(parts().host, ":0"))
         .then([this, own = address_, number = ++waits_](const absl::StatusOr<std::string>& bound) {
           *own = bound.value_or("");
@@ -173,7 +173,7 @@ class bus_calls final : public calls_of<bus, resources::bus::machine> {
   }
 
   bus_consumer consumer_;
-  std::optional<std::string> topic_;      // of the consumer
+  std::optional<std::string> topic_;      // the topic that `consumer_` consumes
   std::shared_ptr<std::string> address_;  // null: this handle was not opened yet
   bool is_waiting_ = false;
   std::uint64_t waits_ = 0;

@@ -22,7 +22,7 @@ class counter_calls final : public calls_of<counter, resources::counter::machine
     if (chance.chance(1, 4)) return get(level);
     if (!has_everything()) return sum_after(1).from(it().increment_and_get());
     const auto n = static_cast<std::int64_t>(chance.below(4));
-    // From there, later additions overflow and wrap around.
+    // From this value on, later additions overflow and wrap around.
     const std::int64_t near_max = std::numeric_limits<std::int64_t>::max() - n;
     const bool near_limit = chance.chance(1, 4);
     const std::int64_t to = near_limit ? near_max : n;
@@ -77,7 +77,8 @@ class counter_calls final : public calls_of<counter, resources::counter::machine
     query<counter_proto::Get, counter_proto::Current>(level).from(it().get(level));
   }
 
-  /// All at once: they share frames, appends and disk writes; replies may arrive out of order.
+  /// Makes many additions at once. They share frames, appends and disk writes, and replies may
+  /// arrive out of order.
   void add_often(std::uint64_t times) {
     for (std::uint64_t i = 0; i < times; ++i)
       by().call_began();

@@ -42,7 +42,7 @@ class counter_specification final : public specification_with_listeners<
   using specification_with_listeners::apply;
   using undo = resources::op_list<counter_proto::Unlisten>;
 
-  // In the words of the model `counter`.
+  // These describe calls in the terms of the checker's model `counter`.
   static void describe(described_call& said, const counter_proto::Add& m) {
     said = {{}, "counter", "add-and-get", m.delta()};
   }

@@ -27,7 +27,7 @@ namespace {
 
 namespace election_proto = resources::election::proto;
 
-/// The calls of both repertoires.
+/// The calls that the two generators below share.
 class election_calls : public calls_of<election, resources::election::machine> {
  public:
   using calls_of::calls_of;
@@ -42,7 +42,7 @@ class election_calls : public calls_of<election, resources::election::machine> {
     if (is_bound()) belief_ = believe(it().leadership(epoch), {asked});
   }
 
-  /// What was given up is not reported as lost.
+  /// A leadership that was given up is not reported as lost.
   void stop_believing() { belief_.reset(); }
   [[nodiscard]] expected_call resignation() const {
     return command<election_proto::Resign, election_proto::Answer>();
@@ -61,10 +61,11 @@ class election_calls : public calls_of<election, resources::election::machine> {
   }
 
  private:
-  std::shared_ptr<belief> belief_;  // in the last leadership, also after its end
+  std::shared_ptr<belief> belief_;  // the belief in the last leadership; kept after its end
 };
 
-/// All clients run for one leadership. Two that are connected never lead both; epochs only grow.
+/// All clients run for one leadership. Two connected clients must never lead at once, and epochs
+/// must increase.
 class contended_election final : public election_calls {
  public:
   explicit contended_election(const generator_parts& p) : election_calls(p), grant_(parts()) {}
@@ -135,9 +136,9 @@ class contended_election final : public election_calls {
     by().call_began();
     resigning_ = resigned_ = true;
     const std::optional<index_t> given_up = grant_.token();
-    if (given_up) entered_ = false;  // who led does not enter again
+    if (given_up) entered_ = false;  // a former leader does not enter the election again
     grant_.give_up();
-    // An entry that the handle repeats may come behind this call.
+    // A candidacy that the handle repeats may come after this call.
     const bool was_sure = grant_.is_sure() && !monitor()->has_own_calls();
     const fenced_grant lead = it().leadership(given_up.value_or(index_t{}));
     const bool releases = lead.is_held() && noise().chance(1, 3);
@@ -176,19 +177,19 @@ class contended_election final : public election_calls {
 
   exclusive_grant grant_;
   listening hears_of_loss_;
-  bool resigned_ = false;          // or tried to
-  std::optional<index_t> former_;  // the epoch that it has resigned last
-  bool candidate_ = false;         // or about to be
+  bool resigned_ = false;          // the client has resigned, or tried to
+  std::optional<index_t> former_;  // the last epoch that the client has resigned
+  bool candidate_ = false;         // the client is a candidate, or about to become one
   bool entered_ = false;
-  bool enters_again_ = false;  // its session expired while it waited: the handle sees to that
+  bool enters_again_ = false;  // the session expired while it waited; the handle runs again
   bool resigning_ = false;
   std::uint64_t runs_ = 0;
-  std::uint64_t run_ = 0;         // the one that may be elected; 0: none
-  std::uint64_t generation_ = 0;  // of the session
+  std::uint64_t run_ = 0;         // the candidacy that may be elected; 0: none
+  std::uint64_t generation_ = 0;  // counts sessions
 };
 
-/// It is deleted under its candidates, and they run by handles that are gone before they are
-/// elected.
+/// An election that is deleted while it has candidates, and whose candidates may use handles that
+/// are destroyed before they are elected.
 class shared_election final : public election_calls {
  public:
   using election_calls::election_calls;
@@ -206,7 +207,8 @@ class shared_election final : public election_calls {
 
   void call(prng& chance) override {
     const std::uint64_t some = chance.below(200);
-    const index_t epoch{some < 50 ? 0 : some};  // none, as who does not lead may keep it
+    // Often none, which a client that does not lead may pass.
+    const index_t epoch{some < 50 ? 0 : some};
     const freshness level = draw_level(chance);
     if (chance.chance(1, 16))
       return command<election_proto::Prune, election_proto::Answer>().from(it().prune());
@@ -229,7 +231,8 @@ class shared_election final : public election_calls {
     }
   }
 
-  // A candidate stays one until it resigns or is told of a loss. The leader has been told so.
+  // A candidate stays one until it resigns or is told of a loss. In the end, the leader must have
+  // been told that it leads.
   void look() override {
     const auto is_final = [this](const std::vector<election_candidate>& all) {
       if (all.empty()) return !candidate_;
@@ -276,7 +279,7 @@ class shared_election final : public election_calls {
         .from(with.run(entry.text, elected), entered);
   }
 
-  std::optional<std::string> candidate_;  // by the handle that stays
+  std::optional<std::string> candidate_;  // the candidacy of the handle that is kept
   std::optional<last_candidacy> told_;
   listening hears_of_loss_;
   std::uint64_t runs_ = 0;

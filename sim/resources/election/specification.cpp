@@ -20,7 +20,7 @@ class election_specification final : public specification_with_listeners<
                                          election_proto::Unlisten,
                                          checker_model::well_known> {
  public:
-  // All that end are out before the next one is elected.
+  // Remove all ending sessions before the next leader is elected.
   void end_sessions(const std::set<session_id>& sessions) override {
     specification_with_listeners::end_sessions(sessions);
     const bool over = !race_.empty() && sessions.contains(race_.front().session);
@@ -81,8 +81,8 @@ class election_specification final : public specification_with_listeners<
   using undo_since_1 = resources::op_list<election_proto::Prune>;
   static constexpr auto yes = yes_or_no<election_proto::Answer>;
 
-  // In the words of the model `election`. What is resigned may be a leadership or a candidacy: who
-  // knows what was held says so.
+  // These describe calls in the terms of the checker's model `election`. A resignation may end a
+  // leadership or a candidacy; the caller knows what was held, and fills that in.
   static void describe(described_call& said, const election_proto::Run&) {
     said = {{}, "election", "run", {}};
   }
@@ -105,7 +105,7 @@ class election_specification final : public specification_with_listeners<
     election_proto::Entered reply;
     reply.set_candidacy(index().value());
     if (race_.size() == 1) {
-      epoch_ = std::max(index(), epoch_.next());  // never twice the same
+      epoch_ = std::max(index(), epoch_.next());  // epochs never repeat
       reply.set_epoch(epoch_.value());
       announce();
     }
@@ -148,7 +148,7 @@ class election_specification final : public specification_with_listeners<
   // The first candidate leads.
   void elect_next() {
     if (!race_.empty()) {
-      epoch_ = std::max(index(), epoch_.next());  // never twice the same
+      epoch_ = std::max(index(), epoch_.next());  // epochs never repeat
       election_proto::Elected event;
       event.set_candidacy(race_.front().entered.value());
       event.set_epoch(epoch_.value());
@@ -175,7 +175,7 @@ class election_specification final : public specification_with_listeners<
   }
 
   std::vector<candidate> race_;  // in the order of entering; the first one leads
-  index_t epoch_;                // of the leader, or the last one
+  index_t epoch_;                // the epoch of the current or last leader
 };
 
 }  // namespace

@@ -40,7 +40,7 @@ std::string group_change_of(const any_message& event) {
   return message_as<group_proto::Term>(event) ? text_of_all(term, std::nullopt, event) : "";
 }
 
-/// Empty unless `event` has the answers to `message`.
+/// Returns the answers to `message` in `event`; empty if it has none.
 std::vector<group_reply> answers_in(std::uint64_t message, const any_message& event) {
   const auto* e = message_as<group_proto::Handled>(event);
   std::vector<group_reply> all;
@@ -52,8 +52,8 @@ std::vector<group_reply> answers_in(std::uint64_t message, const any_message& ev
   return all;
 }
 
-// Members of few ids, so that they meet; some of them stay when their session ends. The data of a
-// member begins with the name of its client, unless it has joined without any.
+// Members share a few ids, so that they collide. Some of them stay when their session ends. The
+// data of a member begins with the name of its client, unless it has joined without any.
 class group_calls final : public calls_of<group, resources::group::machine> {
  public:
   using calls_of::calls_of;
@@ -151,13 +151,13 @@ class group_calls final : public calls_of<group, resources::group::machine> {
     });
   }
 
-  // The handle hears of the term after this generator.
+  // The handle learns of the term after this generator does, so check it in a later event.
   void lead_in(index_t term) {
     term_ = term;
     if (term.is_none()) return;
     by().after(0, [this, term] {
       if (!is_bound() || !member_) return;
-      belief_.reset();  // it may be of the same term
+      belief_.reset();  // the old belief may be about the same term
       belief_ = believe(it().leadership(term), {.asked = asked_, .revoked_as = member_->first});
     });
   }
@@ -240,7 +240,7 @@ class group_calls final : public calls_of<group, resources::group::machine> {
         });
   }
 
-  // By an event, or because the cluster has refused to take it back.
+  // Called when the member was removed: by an event, or because the cluster refused its rejoin.
   void on_removed(const std::string& id) {
     const bool has_cause = std::exchange(removed_, "") == id || by().is_without_session()
                            || is_lasting_refusal(monitor()->last_own_reply());
@@ -305,7 +305,7 @@ class group_calls final : public calls_of<group, resources::group::machine> {
         });
   }
 
-  // What a member has answered, or that it left or takes no messages.
+  // Checks one reply: the member's answer, or an error that it left or takes no messages.
   void check_answer(const group_reply& reply, const std::string& text) {
     const std::string error{reply.content.status().message()};
     const bool fits = reply.content.ok()
@@ -330,7 +330,7 @@ class group_calls final : public calls_of<group, resources::group::machine> {
     if (chance.chance(3, 4)) as.id = id;
     as.data = data;
     if (has_everything() && chance.chance(1, 2)) as.stays = draw_patience(chance, 2'000);
-    // Senders would wait for ever for such a member, so it has an id that the cluster refuses.
+    // Senders would wait for ever for such a member, so it is given an id that the cluster refuses.
     if (has_everything() && chance.chance(1, 16)) {
       as.stays = group_membership::always;
       as.id.assign(257, 'x');
@@ -345,18 +345,19 @@ class group_calls final : public calls_of<group, resources::group::machine> {
     return as;
   }
 
-  std::optional<std::pair<std::string, std::string>> member_;  // id and data, as the handle told
+  // Id and data, as the handle reported them.
+  std::optional<std::pair<std::string, std::string>> member_;
   index_t joined_;
   bool is_joining_ = false;
-  index_t term_;                    // that it is known to lead in
-  call_moment asked_ = 0;           // for the membership
-  std::shared_ptr<belief> belief_;  // in the last term, also after its end
+  index_t term_;                    // the term in which the member is known to lead
+  call_moment asked_ = 0;           // when the membership was asked for
+  std::shared_ptr<belief> belief_;  // the belief in the last term; kept after its end
   bool may_hear_old_term_ = false;
   bool is_expired_ = false;
   listening states_;
   listening removals_;
   listening losses_;
-  // Of the last events of the session:
+  // From the last events of the session:
   std::string removed_;
   std::string message_;
 };

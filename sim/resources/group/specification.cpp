@@ -68,15 +68,15 @@ class group_specification final : public specification_with_listeners<
   static constexpr auto yes = yes_or_no<group_proto::Answer>;
 
   struct member {
-    session_id session;  // none: away
+    session_id session;  // none: the member is away
     std::uint64_t handle = 0;
     std::string data;
     index_t joined;
     index_t candidate_since;
     std::uint64_t stays_ms = 0;
     bool stays_forever = false;
-    std::optional<log_time> ends;     // if away: when it is removed
-    std::uint64_t joined_before = 0;  // noted since version 1
+    std::optional<log_time> ends;     // when a member that is away is removed
+    std::uint64_t joined_before = 0;  // recorded since version 1
   };
   struct sent_message {
     session_id sender;
@@ -116,7 +116,8 @@ class group_specification final : public specification_with_listeners<
     if (version() >= 1 && leader_ == id) reply.set_term(term_.value());
     return with(reply);
   }
-  /// It names that membership, or repeats in a newer session the join that made it.
+  /// Whether the join names the existing membership, or repeats in a newer session the join that
+  /// made it.
   [[nodiscard]] static bool is_same_client(
       const member& there, session_id from, const group_proto::Join& m) {
     if (m.joined_before() == 0) return false;
@@ -154,7 +155,7 @@ class group_specification final : public specification_with_listeners<
     elect();
     return yes(true);
   }
-  /// The member that joined by this handle.
+  /// Returns the id of the member that joined through this handle.
   template <class Message>
   [[nodiscard]] std::optional<std::string> own(session_id from, const Message& m) const {
     for (const auto& [id, each] : members_)
@@ -182,14 +183,14 @@ class group_specification final : public specification_with_listeners<
     }
     if (next == leader_) return;
     leader_ = next;
-    if (!next.empty()) term_ = std::max(index(), term_.next());  // each term is new
+    if (!next.empty()) term_ = std::max(index(), term_.next());  // terms never repeat
     tell_listeners(term());
     if (version() >= 1) tell_elected();
   }
   void on_upgrade(resources::type_version before) override {
     if (before == 0) tell_elected();
   }
-  /// A member that has just joined has it in the answer.
+  /// A member that has just joined learns its term from the answer, not from an event.
   void tell_elected() {
     if (leader_.empty() || members_[leader_].joined == index()) return;
     group_proto::Elected event;
@@ -198,7 +199,7 @@ class group_specification final : public specification_with_listeners<
     tell(members_[leader_].session, event);
   }
   void expire() override {
-    std::vector<std::pair<log_time, index_t>> over;  // members and messages
+    std::vector<std::pair<log_time, index_t>> over;  // due members and messages
     for (const auto& [id, m] : members_) {
       if (m.ends && *m.ends <= now()) over.emplace_back(*m.ends, m.joined);
     }
@@ -259,7 +260,7 @@ class group_specification final : public specification_with_listeners<
       if (!before.contains(number)) deliver(number, m.member());
     return yes(true);
   }
-  /// The first `open_messages_max` that this member has yet to handle.
+  /// Returns the first `open_messages_max` messages that member `id` has yet to handle.
   [[nodiscard]] std::set<std::uint64_t> open_messages(const std::string& id) const {
     std::set<std::uint64_t> found;
     for (const auto& [number, each] : messages_) {
@@ -336,7 +337,8 @@ class group_specification final : public specification_with_listeners<
   std::map<std::string, member> members_;
   std::string leader_;  // empty: none
   index_t term_;
-  std::map<std::uint64_t, sent_message> messages_;  // that a member has yet to handle
+  // The messages that some member has yet to handle.
+  std::map<std::uint64_t, sent_message> messages_;
   std::string last_receiver_;
 };
 

@@ -41,12 +41,12 @@ std::string granted_later(std::uint64_t request, const any_message& event) {
   return {};
 }
 
-/// The calls of both repertoires.
+/// The calls that the two generators below share.
 class lock_calls : public calls_of<lock, resources::lock::machine> {
  public:
   using calls_of::calls_of;
 
-  // In the end nobody holds it: not even a session that its client has given up.
+  // In the end the lock must be free, even of sessions that their clients have abandoned.
   void look() override {
     look_at(it().state(consistency::atomic), "the lock is held still", [](const lock_state& now) {
       return now.holder.is_none() && now.waiting == 0;
@@ -56,7 +56,7 @@ class lock_calls : public calls_of<lock, resources::lock::machine> {
  protected:
   using patience = std::chrono::milliseconds;
 
-  /// Without a limit it waits for ever.
+  /// Without a limit, the request waits for ever.
   [[nodiscard]] expected_call request(std::optional<patience> limit) const {
     return command<lock_proto::Acquire>(limit.value_or(patience{}), !limit, is_temporary())
         .gives<lock_proto::Asked>(granted_at_once)
@@ -67,7 +67,8 @@ class lock_calls : public calls_of<lock, resources::lock::machine> {
   }
 };
 
-/// All clients contend for it. Two that are connected never hold it both; tokens only grow.
+/// All clients contend for one lock. Two connected clients must never hold it at once, and tokens
+/// must increase.
 class contended_lock final : public lock_calls {
  public:
   explicit contended_lock(const generator_parts& p) : lock_calls(p), grant_(parts()) {}
@@ -148,7 +149,7 @@ class contended_lock final : public lock_calls {
   void report_loss() {
     if (grant_.is_sure()) by().report("lock", "lost while the session is open");
   }
-  // As a client does that is late; the present grant stays.
+  // Releases an older token, as a late client would. The current grant must stay.
   void release_older() {
     const index_t older = grant_.token()->previous();
     release_of(older).from(
@@ -159,13 +160,13 @@ class contended_lock final : public lock_calls {
   }
 
   exclusive_grant grant_;
-  std::shared_ptr<belief> belief_;  // in the last grant, also after its release
+  std::shared_ptr<belief> belief_;  // the belief in the last grant; kept after its release
   listening hears_of_loss_;
-  std::uint64_t generation_ = 0;  // of the session
+  std::uint64_t generation_ = 0;  // counts sessions
 };
 
-/// It is deleted under its holders, and used by several handles of a session: one is gone before
-/// its answer comes, another releases what the first one was given.
+/// A lock that is deleted while it is held, and used by several handles of a session. One handle is
+/// destroyed before its answer comes, and another releases what the first was granted.
 class lock_of_many_handles final : public lock_calls {
  public:
   using lock_calls::lock_calls;
@@ -225,7 +226,7 @@ class lock_of_many_handles final : public lock_calls {
   void ask(const lock& with, patience limit, bool makes_hold) {
     is_asking_ = true;
     asked_at_ = beliefs().now();
-    // A release that a hold repeats may come behind this call.
+    // A release that a hold repeats may come after this call.
     const bool is_free = !monitor()->has_own_calls();
     const auto inspect = [=, this, g = generation_](const absl::StatusOr<optional_grant>& got) {
       is_asking_ = false;
@@ -240,7 +241,8 @@ class lock_of_many_handles final : public lock_calls {
     wait_for(*asked_, inspect);
   }
 
-  // `hold` blocks, so it gets at once the answer for which `try_acquire` has waited.
+  // `hold` would block, so the monitor gives it at once the answer that `try_acquire` has waited
+  // for.
   void make_hold(const optional_grant& grant, patience limit) {
     const bool has_limit = !grant || noise().chance(1, 2);
     lock_proto::Asked answer;
@@ -277,7 +279,8 @@ class lock_of_many_handles final : public lock_calls {
         "lock", is_lost_ ? "a hold was not told of its loss" : "a hold ended for no reason");
   }
 
-  // Either way the lock is released, and the client does nothing more for that.
+  // Ends the hold by `release` or by its destructor. Both must release the lock without further
+  // calls.
   void end_hold(bool by_destructor) {
     check_hold();
     std::optional<lock_hold> ended = std::exchange(hold_, std::nullopt);
@@ -289,7 +292,7 @@ class lock_of_many_handles final : public lock_calls {
     read_state({});
   }
 
-  // The wait ends by the lock, by its patience, or by a change of mind a moment later.
+  // The wait ends with the grant, with its timeout, or with a withdrawal a moment later.
   void ask_and_withdraw(prng& chance) {
     ask(it(), patience{2'000}, false);
     by().after(chance.below(800) * millisecond, [this] {
@@ -306,15 +309,15 @@ class lock_of_many_handles final : public lock_calls {
     });
   }
 
-  std::optional<future<optional_grant>> asked_;  // last
+  std::optional<future<optional_grant>> asked_;  // the last request
   bool is_asking_ = false;
   bool may_hold_ = false;
-  std::uint64_t generation_ = 0;  // of the session
+  std::uint64_t generation_ = 0;  // counts sessions
   std::optional<lock_hold> hold_;
   call_moment asked_at_ = 0;
-  std::shared_ptr<belief> belief_;  // in the hold
-  bool is_lost_ = false;            // the lock of the hold, with the session or the resource
-  bool was_told_ = false;           // by the hold
+  std::shared_ptr<belief> belief_;  // the belief in `hold_`
+  bool is_lost_ = false;            // the held lock was lost with the session or the resource
+  bool was_told_ = false;           // `hold_` has reported the loss
 };
 
 }  // namespace

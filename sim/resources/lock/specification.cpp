@@ -16,7 +16,7 @@ using lock_machine = resources::lock::machine;
 class lock_specification final
     : public specification_of<lock_specification, lock_machine, checker_model::well_known> {
  public:
-  // All that end are out before the lock is granted again.
+  // Remove all ending sessions before the lock is granted again.
   void end_sessions(const std::set<session_id>& sessions) override {
     std::erase_if(line_, [&](const request& r) {
       return sessions.contains(r.session) || is_revoked(r.session);
@@ -76,7 +76,7 @@ class lock_specification final
   using undo_since_1 = resources::op_list<lock_proto::Prune>;
   static constexpr auto yes = yes_or_no<lock_proto::Answer>;
 
-  // In the words of the model `lock`.
+  // These describe calls in the terms of the checker's model `lock`.
   static void describe(described_call& said, const lock_proto::Acquire&) {
     said = {{}, "lock", "acquire", {}};
   }
@@ -105,7 +105,7 @@ class lock_specification final
     lock_proto::Asked reply;
     if (!holder_) {
       holder_ = r;
-      token_ = std::max(index(), token_.next());  // never twice the same
+      token_ = std::max(index(), token_.next());  // tokens never repeat
       reply.set_token(token_.value());
     } else if (m.wait_forever() || m.wait_ms() != 0) {
       if (!m.wait_forever()) r.patience = later(now(), m.wait_ms());
@@ -163,11 +163,11 @@ class lock_specification final
       std::erase_if(line_, [&](const request& each) { return each.asked == r.asked; });
     }
   }
-  // First come, first served.
+  // Grants a free lock to the oldest waiting request.
   void go_on() {
     if (holder_ || line_.empty()) return;
     holder_ = line_.front();
-    token_ = std::max(index(), token_.next());  // never twice the same
+    token_ = std::max(index(), token_.next());  // tokens never repeat
     line_.erase(line_.begin());
     lock_proto::Granted event;
     event.set_request(holder_->asked.value());
@@ -179,8 +179,8 @@ class lock_specification final
   }
 
   std::optional<request> holder_;
-  index_t token_;              // of the holder, or the last one
-  std::vector<request> line_;  // in the order of asking
+  index_t token_;              // the token of the current or last holder
+  std::vector<request> line_;  // the waiting requests, oldest first
 };
 
 }  // namespace

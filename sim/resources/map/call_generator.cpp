@@ -83,7 +83,7 @@ class map_calls final : public calls_of<text_map, resources::map::machine> {
     if (has_everything() && noise().chance(1, 4)) static_cast<void>(make_cache());
   }
 
-  // In the end a cache shows what is there.
+  // In the end, a cache must equal the map.
   void look() override {
     if (!cache_ || monitor()->registered().has_refusal()) return get("a", consistency::atomic);
     look_at(it().entries(consistency::atomic), "the cache is behind", [this](const auto& now) {
@@ -154,15 +154,15 @@ class map_calls final : public calls_of<text_map, resources::map::machine> {
     return std::string(1, static_cast<char>('a' + chance.below(4)));
   }
 
-  // Now and then it is longer than a page of a log, or than a segment.
+  // Some values are longer than a page of the log, or than a segment.
   [[nodiscard]] std::string draw_content(prng& chance) {
     std::string text = draw_text(chance);
     if (chance.chance(1, 24)) text.append(chance.below(6'000), '.');
     return text;
   }
 
-  // Once in many runs it is longer than what is read at once: under a key of its own, as every read
-  // of it takes as much memory.
+  // Rarely, a value is longer than one read of the log. It gets its own key, because every read of
+  // it takes that much memory.
   void use_long_value(prng& chance) {
     const std::string key = absl::StrCat("long value of ", parts().client);
     if (chance.chance(1, 2)) return get(key, {});
@@ -249,7 +249,7 @@ class map_calls final : public calls_of<text_map, resources::map::machine> {
     }
   }
 
-  /// Returns when it is filled.
+  /// Creates a cache. The future is ready when the cache is filled.
   [[nodiscard]] future<void> make_cache() {
     drop_cache();
     const auto& cache = cache_.emplace(command<map_proto::Follow>().made(it().cache()));
@@ -280,7 +280,7 @@ class map_calls final : public calls_of<text_map, resources::map::machine> {
       by().report("handles", absl::StrCat("a cache has ", as_text(all), " after a clear"));
   }
 
-  // A cache that is filled anew has nothing left from an earlier session.
+  // A cache that is refilled must keep nothing from an earlier session.
   void note_page(const outcome& read) {
     const auto page = parsed<map_proto::Scanned>(read.result);
     heard_keys_.insert(page.keys().begin(), page.keys().end());
@@ -295,7 +295,7 @@ class map_calls final : public calls_of<text_map, resources::map::machine> {
     by().report("handles", absl::StrCat("a cache keeps the removed key ", as_text(key)));
   }
 
-  std::set<std::string> heard_keys_;  // of answers and events in this session
+  std::set<std::string> heard_keys_;  // keys in answers and events of this session
   std::uint64_t sessions_ = 0;
   std::optional<map_cache<std::string, std::string>> cache_;
   listening cache_events_;

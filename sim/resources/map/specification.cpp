@@ -16,7 +16,7 @@ namespace {
 namespace map_proto = resources::map::proto;
 using map_machine = resources::map::machine;
 
-/// How many entries are looked at after each change.
+/// The number of entries that are compared after each change.
 constexpr std::uint64_t looked_at = 16;
 
 class map_specification final
@@ -59,8 +59,8 @@ class map_specification final
   using undo = resources::op_list<map_proto::Unlisten>;
   static constexpr auto yes = yes_or_no<map_proto::Answer>;
 
-  // In the words of the model `map`, to which each key is an object of its own. What ends by itself
-  // is beyond it.
+  // These describe calls in the terms of the checker's model `map`, in which each key is a separate
+  // object. The model does not cover entries that expire.
   static void describe(described_call& said, const map_proto::Put& m) {
     said = {m.key(), m.ttl_ms() == 0 ? "map" : "", "put", edn_of_bytes(m.value())};
   }
@@ -75,7 +75,7 @@ class map_specification final
   struct entry {
     std::string value;
     std::optional<log_time> ends;
-    std::uint64_t write = 0;  // which one of this map
+    std::uint64_t write = 0;  // the number of the write in this map
   };
   struct listening {
     session_id who;
@@ -226,9 +226,10 @@ class map_specification final
 
   std::map<std::string, entry> entries_;
   std::uint64_t writes_ = 0;
-  std::string last_key_;  // that was changed
+  std::string last_key_;  // the last key that was changed
   std::vector<listening> listening_;
-  std::set<std::pair<session_id, std::uint64_t>> followers_;  // that also hear of a deletion
+  // Listeners that also hear of a deletion.
+  std::set<std::pair<session_id, std::uint64_t>> followers_;
 };
 
 }  // namespace

@@ -38,7 +38,7 @@ class multimap_specification final : public specification_with_listeners<
     std::string key;
     std::string value;
     std::optional<log_time> ends;
-    std::uint64_t written = 0;  // the order in which those go that end together
+    std::uint64_t written = 0;  // orders the entries that expire at the same time
   };
   using entries = std::vector<entry>;  // in the order of insertion
 
@@ -148,7 +148,7 @@ class multimap_specification final : public specification_with_listeners<
     for (const entry& e : over)
       take_out(e.key, e.value, true);
   }
-  /// The number of entries if there is none.
+  /// Returns the position of the entry, or the number of entries if there is none.
   [[nodiscard]] std::size_t find(const std::string& key, const std::string& value) const {
     std::size_t at = 0;
     while (at < entries_.size() && (entries_[at].key != key || entries_[at].value != value))
@@ -178,7 +178,7 @@ class multimap_specification final : public specification_with_listeners<
     for (const session_id to : listening_sessions())
       if (!told.contains(to)) tell(to, event);
   }
-  // Parts for older listeners begin at sizes that no run reaches.
+  // The machine splits events for older listeners only at sizes that no run reaches.
   void take_out_all(const multimap_proto::RemovedMany& gone) {
     if (gone.keys().empty() || gone.values().empty()) return;
     for (const session_id to : listening_sessions())

@@ -69,7 +69,8 @@ class queue_calls final : public calls_of<text_queue, resources::queue::machine>
     monitor()->treat_replies_as_events(acceptance);
   }
 
-  // For the model of queues each element is added once, so that it is known which one came back.
+  // For the checker's queue model all elements are distinct, so that each dequeue matches one
+  // enqueue.
   void call(prng& chance) override {
     const std::string element =
         has_everything() ? draw_text(chance) : absl::StrCat(parts().client, " ", ++offered_);
@@ -186,7 +187,7 @@ class queue_calls final : public calls_of<text_queue, resources::queue::machine>
     }
   }
 
-  // Goes on where the last one ended.
+  // Reads the next page, from where the last one ended.
   void read_part(std::size_t count, freshness level) {
     query<queue_proto::Scan, queue_proto::Scanned>(level, place_, count)
         .from(it().elements(place_, count, level), [this](const auto& part) {

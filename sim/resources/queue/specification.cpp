@@ -85,11 +85,12 @@ class queue_specification final : public specification_with_listeners<
     index_t asked;
     std::optional<log_time> patience;  // none: for ever
     bool accepts = false;
-    bool is_ready = false;  // it was told of an element
-    bool is_over = false;   // and does not wait again
+    bool is_ready = false;  // the waiter was told of an element
+    bool is_over = false;   // the waiter was told, and does not wait again
   };
 
-  // In the words of the model `queue`, which knows only how elements come and go.
+  // These describe calls in the terms of the checker's model `queue`, which knows only enqueues and
+  // dequeues.
   static void describe(described_call& said, const queue_proto::Offer& m) {
     said = {{}, "queue", "enqueue", edn_of_bytes(m.value())};
   }
@@ -254,13 +255,13 @@ class queue_specification final : public specification_with_listeners<
       requests_.erase(next);
     }
   }
-  /// Among those that accept.
+  /// Finds a request among those that take their element with `Accept`.
   [[nodiscard]] std::vector<request>::iterator request_of(session_id from, std::uint64_t asked) {
     return std::ranges::find_if(requests_, [&](const request& r) {
       return r.accepts && r.session == from && r.asked.value() == asked;
     });
   }
-  /// The number of elements if there is none.
+  /// Returns the position of `value`, or the number of elements if it is absent.
   [[nodiscard]] std::size_t place_of(const std::string& value) const {
     std::size_t at = 0;
     while (at < elements_.size() && elements_[at].value != value)

@@ -24,7 +24,7 @@ class shared_lock_calls final
   using granting_calls_of::granting_calls_of;
 
  private:
-  static constexpr std::uint64_t readers_max = 1'000;  // a writer counts as so many
+  static constexpr std::uint64_t readers_max = 1'000;  // a writer counts as this many readers
 
   [[nodiscard]] std::uint64_t total_since(call_moment /*moment*/) const override {
     return readers_max;

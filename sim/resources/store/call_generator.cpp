@@ -43,7 +43,7 @@ store_condition condition_on(
   return how == store_proto::Compare::LESS ? part < operand : part > operand;
 }
 
-// Whether one change has made `after` of `before`, and has kept the lease.
+// Whether one change has turned `before` into `after`, and has kept the lease.
 bool has_update(
     const specified_keys& keys,
     const std::string& key,
@@ -135,7 +135,7 @@ void store_calls::expect(bool holds, const std::string& otherwise) const {
   if (!holds) by().report("handles", parts().resource + ": " + otherwise);
 }
 
-// Where the store may be deleted, a revision may have two meanings.
+// Skipped where the store may be deleted, because a revision number may then be used twice.
 void store_calls::claim(const std::string& subject, fault_finder find_fault) const {
   if (has_everything() || !parts().claim) return;
   const auto with_subject = [subject, find = std::move(find_fault)](const specified_keys& keys) {
@@ -228,7 +228,7 @@ void store_calls::add_step(prng& chance, store_txn<>& to, store_proto::Step& wan
   }
 }
 
-// Steps of both branches are added in any order. One that cannot write is a query.
+// Steps of both branches are added in any order. A transaction that cannot write is a query.
 void store_calls::transact(prng& chance) {
   store_txn<> txn = it().txn();
   store_proto::Txn wanted;
@@ -248,7 +248,7 @@ void store_calls::transact(prng& chance) {
       });
 }
 
-// The second one waits for the first, and so may run in the next session. If it is cancelled
+// The second update waits for the first, and so may run in the next session. If it is cancelled
 // meanwhile, it never runs.
 void store_calls::update(prng& chance) {
   const std::string key = chance.chance(2, 3) ? "a/1" : draw_key(chance);

@@ -11,7 +11,7 @@
 
 namespace atomix::sim {
 
-/// Sends one. `done` gets the store's revision.
+/// Sends one random operation. `done` gets the store's revision.
 void send_drawn_operation(
     const resources::store::remote& to,
     prng& chance,

@@ -48,8 +48,8 @@ class store_specification final
     return encoded(store_proto::GetUsage{}, store_proto::ListLeases{}, scan, oldest);
   }
 
-  // A slice may end anywhere after its start. A query that follows its range may pass compacted
-  // revisions, if they had nothing for it.
+  // A slice may end anywhere after its start. A query for changes may skip compacted revisions that
+  // had no events in its range.
   [[nodiscard]] bool also_allows(std::string_view query, const std::string& result) const override {
     using queries = resources::store::machine::queries;
     if (const auto m = resources::decode_as<queries, store_proto::Scan>(query)) {
@@ -79,7 +79,7 @@ class store_specification final
   };
 
   [[nodiscard]] bool may_use(const lease& l) const { return !is_tenant_ || l.owner == principal_; }
-  // To renew it, or to attach keys.
+  // Whether the caller may renew the lease, or attach keys to it.
   [[nodiscard]] bool may_keep(const lease& l) const {
     return may_use(l) || (version() != 0 && (l.owner.empty() || l.owner.front() == '\0'));
   }
@@ -341,7 +341,7 @@ class store_specification final
     return bytes;
   }
 
-  std::string principal_;  // of the present command
+  std::string principal_;  // the principal of the current command
   bool is_tenant_ = false;
   std::uint64_t began_ = 0;
   std::uint64_t used_revision_ = 0;

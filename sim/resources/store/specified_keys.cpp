@@ -8,7 +8,7 @@ namespace {
 
 using txn_steps = std::vector<const store_proto::Step*>;
 
-// The step itself, or all that a nested transaction could take.
+// Returns the step itself, or all steps of a nested transaction.
 txn_steps steps_within(const store_proto::Step& step) {
   if (!step.has_request_txn()) return {&step};
   txn_steps all;
@@ -38,7 +38,7 @@ bool is_sound(const store_proto::Step& step) {
   return !(put.key() + step.request_range().key() + step.request_delete_range().key()).empty();
 }
 
-// By the name of a target of comparing or sorting.
+// Returns the field of `e` that a comparison or sort target names.
 std::pair<std::int64_t, std::string> field_named(
     const std::string& name, const store_proto::Entry& e) {
   if (name == "KEY") return {0, e.key()};

@@ -17,7 +17,8 @@ namespace store_proto = resources::store::proto;
 
 struct specified_revision {
   std::map<std::string, store_proto::Entry> entries;
-  std::vector<store_proto::Event> events;  ///< that have made it, each with its `prev_kv`
+  /// The changes of this revision, each with its `prev_kv`.
+  std::vector<store_proto::Event> events;
 };
 
 template <class Request>
@@ -36,16 +37,16 @@ template <class Request>
   return found;
 }
 
-/// The answer to `read` in that state, without a header.
+/// Returns the answer to `read` in that state, without a header.
 [[nodiscard]] store_proto::RangeResult read_in(
     const specified_revision& state, const store_proto::Range& read);
 
 struct specified_keys {
   static constexpr std::uint64_t overhead_bytes = 192;
 
-  std::map<std::int64_t, specified_revision> revisions{{1, {}}};  ///< compacted ones too
+  std::map<std::int64_t, specified_revision> revisions{{1, {}}};  ///< includes compacted revisions
   std::int64_t compacted = 0;
-  std::int64_t first = 0;  ///< the revision after 1, if earlier stores may have used others
+  std::int64_t first = 0;  ///< the revision that follows 1, if a deleted store has used revisions
 
   [[nodiscard]] static std::uint64_t bytes_of(const store_proto::Entry& e) {
     return e.key().size() + e.value().size() + overhead_bytes;
@@ -63,21 +64,22 @@ struct specified_keys {
 /// Runs one transaction on a copy of the newest revision.
 class specified_txn {
  public:
-  /// `room`: for each lease, how many more keys it may get.
+  /// `room` maps each lease to the number of keys that may still be attached to it.
   specified_txn(
       const specified_keys& keys, std::map<std::int64_t, std::int64_t> room, std::uint64_t keys_max)
       : keys_(keys), room_(std::move(room)), keys_left_(static_cast<std::int64_t>(keys_max)) {}
 
   [[nodiscard]] static bool is_well_formed(const store_proto::Txn& txn);
-  /// No list is longer than `room`, less the longest list of each transaction around it.
+  /// Whether no list of `txn` is longer than `room` minus the longest list of each enclosing
+  /// transaction.
   [[nodiscard]] static bool fits_in(const store_proto::Txn& txn, std::int64_t room);
   [[nodiscard]] static bool has_writes(const store_proto::Txn& txn);
-  /// The caller may attach no key to this lease.
+  /// Forbids the caller to attach keys to this lease.
   void forbid(std::int64_t lease) { foreign_leases_.insert(lease); }
   store_proto::TxnResult run(const store_proto::Txn& txn);
   void remove(const store_proto::Entry& entry);
 
-  /// The first one; then nothing of the transaction counts.
+  /// Returns the first error. After an error the transaction has no effect.
   [[nodiscard]] absl::StatusCode error() const { return error_; }
   [[nodiscard]] const specified_revision& after() const { return after_; }
 

@@ -69,7 +69,7 @@ class store_calls final : public calls_of<atomix::store<>, resources::store::mac
   void expect(bool holds, const std::string& otherwise) const;
   void claim(const std::string& subject, fault_finder find_fault) const;
 
-  // Writes, in call_generator.cpp.
+  // The writes are defined in call_generator.cpp.
   void set_tiny_limits(prng& chance);
   void send_raw(prng& chance);
   void put(prng& chance);
@@ -82,7 +82,7 @@ class store_calls final : public calls_of<atomix::store<>, resources::store::mac
       const std::string& key, bool removes, const std::shared_ptr<bool>& may_run);
   void maintain(prng& chance);
 
-  // In store_calls_reads.cpp.
+  // These are defined in store_calls_reads.cpp.
   /// Returns the result of `make`, whose first operation must be a query at that level.
   template <class Make>
   auto reading_at(consistency level, Make make);
@@ -94,7 +94,7 @@ class store_calls final : public calls_of<atomix::store<>, resources::store::mac
   void use_mirror(prng& chance);
   void read_mirror(const std::optional<drawn_keys>& part);
 
-  // In store_calls_leases.cpp.
+  // These are defined in store_calls_leases.cpp.
   void use_lease(prng& chance);
   [[nodiscard]] inspection<store_lease> keep(std::chrono::milliseconds ttl);
   void grant(prng& chance, std::chrono::milliseconds ttl);
@@ -103,11 +103,11 @@ class store_calls final : public calls_of<atomix::store<>, resources::store::mac
 
   bool is_configured_ = false;
   store_revision seen_ = 1;
-  std::uint64_t values_ = 0;  // that no other write has
+  std::uint64_t values_ = 0;  // counts values, so that each write has its own
   std::optional<store_revision> goal_;
   lease_id lease_ = 0;
   store_lease kept_;
-  std::shared_ptr<belief> belief_;  // in that lease
+  std::shared_ptr<belief> belief_;  // the belief in that lease
   std::array<checked_watch, 2> watches_;
   std::optional<store_mirror<>> mirror_;
   drawn_keys mirrored_{key_range::prefix("a"), "a", "b"};

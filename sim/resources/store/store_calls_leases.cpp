@@ -16,7 +16,7 @@ inline std::string fields_of(const store_lease& lease) {
 namespace atomix::sim {
 namespace {
 
-// What stands for the longest duration in the log.
+// The value that represents the longest duration in the log.
 constexpr std::uint64_t endless_lease_ms = 8'999'999'999'999;
 
 std::string name_of_lease(lease_id id) {
@@ -94,7 +94,7 @@ void store_calls::grant(prng& chance, std::chrono::milliseconds ttl) {
           [this](const auto& id) { lease_ = id.value_or(0); });
 }
 
-// That the lease had ended is no error for the caller.
+// It is no error for the caller if the lease had already ended.
 void store_calls::revoke() {
   store_proto::Revoke op;
   op.set_id(lease_);

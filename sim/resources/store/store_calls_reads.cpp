@@ -121,7 +121,7 @@ void store_calls::read(prng& chance) {
     });
     check_read(call, asked, text_of_range);
   }
-  if (chance.chance(1, 2)) put(chance);  // between the slices
+  if (chance.chance(1, 2)) put(chance);  // a write between the slices
 }
 
 // A read of the present starts again several times before a compaction makes it fail.
@@ -226,7 +226,7 @@ void store_calls::use_mirror(prng& chance) {
   }
   const std::string key = draw_key(chance);
   read_mirror(chance.chance(1, 2) ? std::optional<drawn_keys>{{key, key, ""}} : std::nullopt);
-  // It may go on through several sessions, so the client does not wait for it.
+  // This wait may last through several sessions, so the client does not wait for it.
   const store_revision goal = seen_ + static_cast<store_revision>(chance.below(2));
   mirror_->reached(goal).then([this, goal](const absl::Status& how) {
     if (!how.ok() || !mirror_) return;

@@ -10,11 +10,11 @@ namespace atomix::sim {
 
 struct specified_keys;
 
-/// Returns what is wrong, or an empty text. It owns all that it uses.
+/// Returns what is wrong, or an empty string. The function owns all that it uses.
 using fault_finder = std::function<std::string(const specified_keys&)>;
 
 struct store_claim {
-  std::string store;  ///< nobody deletes it
+  std::string store;  ///< a store that is never deleted
   std::string check;
   std::string client;
   fault_finder find_fault;

@@ -8,14 +8,14 @@
 
 namespace atomix::sim {
 
-// "a0" is the first key behind the prefix "a/", and "a" the last one before it.
+// "a0" is the first key after the prefix "a/", and "a" the last one before it.
 std::string store_draws::key() {
   constexpr std::array keys{"a", "a/1", "a/2", "a/3", "a0", "b", "b/1", "b/2", "b0", "\xff"};
   if (stays_at_home()) return absl::StrCat(near_.home, chance_.between(1, 3));
   return chance_.chance(1, 100) ? "" : keys.at(chance_.below(keys.size()));
 }
 
-// The machine chooses none of them.
+// The machine never chooses these ids itself.
 std::int64_t store_draws::shared_lease() {
   constexpr std::array<std::int64_t, 3> ids{-7, 1LL << 40U, (1LL << 40U) + 1};
   return ids.at(chance_.below(ids.size()));
@@ -97,7 +97,7 @@ store_proto::Put store_draws::put() {
   return write;
 }
 
-// Half of them are for one key, so that the store stays filled.
+// Half of the removals are for one key, so that the store stays filled.
 store_proto::Remove store_draws::removal() {
   auto [begin, end] = bounds(false);
   store_proto::Remove write;

@@ -16,21 +16,21 @@ namespace atomix::sim {
 class store_draws {
  public:
   struct terms {
-    std::int64_t revision = 1;  ///< that the client has seen; drawn ones are near it
-    std::string value;          ///< that no other request has
-    std::int64_t lease = 0;     ///< one besides the shared ones
+    std::int64_t revision = 1;  ///< a revision that the client has seen; drawn ones are near it
+    std::string value;          ///< a value that no other request has
+    std::int64_t lease = 0;     ///< a lease besides the shared ones
     std::string home = {};      ///< most keys and ranges stay within this prefix: "a/" or "b/"
   };
 
-  /// `chance` outlives it.
+  /// `chance` must outlive this object.
   store_draws(prng& chance, terms near) : chance_(chance), near_(std::move(near)) {}
 
   [[nodiscard]] std::string key();
-  /// One of a few that all clients grant and use.
+  /// Returns one of a few leases that all clients grant and use.
   [[nodiscard]] std::int64_t shared_lease();
   [[nodiscard]] std::int64_t revision();
 
-  /// A request with only its range.
+  /// Returns a request in which only the range is set.
   template <class Request>
   [[nodiscard]] Request ranged() {
     auto [begin, end] = bounds(true);

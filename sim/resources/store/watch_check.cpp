@@ -22,7 +22,7 @@ std::string watch_check::on_progress(std::int64_t revision) {
   return std::exchange(through_, revision) > revision ? "reported progress that goes back" : "";
 }
 
-// Nobody knows which revision was the oldest one then. It was not above the last compaction.
+// The oldest revision at the start of the watch is unknown. It was not above the last compaction.
 std::vector<watch_check::change> watch_check::changes_in(const specified_keys& keys) const {
   std::int64_t from = watched_.from();
   if (from < 0)

@@ -12,7 +12,7 @@
 
 namespace atomix::sim {
 
-/// Its functions return what is wrong, or an empty text.
+/// The member functions return a description of what is wrong, or an empty string.
 class watch_check {
  public:
   /// A revision, and the event as `text_of_message` has it.
@@ -23,16 +23,17 @@ class watch_check {
     bool skips_deletions = false;
   };
 
-  /// Of `watched`, the range, `from` and `prev_kv` count. A negative `from`: the oldest revision.
+  /// Only the range, `from` and `prev_kv` of `watched` count. A negative `from` means the oldest
+  /// revision.
   watch_check(store_proto::Changes watched, filters left_out)
       : watched_(std::move(watched)), left_out_(left_out) {}
 
-  /// For a watch that began at the next revision.
+  /// Sets the start of a watch that began at the next revision.
   void begin_at(std::int64_t revision) { watched_.set_from(revision); }
-  /// One delivery.
+  /// Takes the events of one delivery.
   [[nodiscard]] std::string on_events(const std::vector<change>& events);
   [[nodiscard]] std::string on_progress(std::int64_t revision);
-  /// It needs no change up to this revision.
+  /// Returns the revision up to which the watch needs no further change.
   [[nodiscard]] std::int64_t through() const { return std::max(through_, watched_.from() - 1); }
 
   [[nodiscard]] std::string compare_with(const specified_keys& keys) const;

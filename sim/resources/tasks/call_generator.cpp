@@ -25,8 +25,8 @@ std::chrono::system_clock::time_point time_of_day_at(std::uint64_t ms) {
   return std::chrono::system_clock::time_point{std::chrono::milliseconds{ms}};
 }
 
-/// Every client submits tasks and does them. No task that the cluster has accepted may be lost: in
-/// the end a worker has done it, or it is in the list of failed tasks.
+/// Every client submits tasks and works on them. No task that the cluster has accepted may be lost:
+/// in the end a worker has done it, or it is in the list of failed tasks.
 class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine> {
  public:
   using calls_of::calls_of;
@@ -136,7 +136,8 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
         options);
   }
 
-  // Half of the clients have a clock, and then send what a cluster without version 2 understands.
+  // Half of the clients have a clock, and then send only what a cluster without version 2
+  // understands.
   void plan(prng& chance, const std::string& unique) {
     const std::string key = draw_key(chance);
     const std::string task = key.empty() ? unique : key;
@@ -240,7 +241,8 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
     };
   }
 
-  // No handler ever sees a task whose `run` has ended with not_done. Keys are used again.
+  // No handler may see a task whose `run` has ended with not_done. Tasks with keys are exempt,
+  // because keys are reused.
   void note_once(const std::string& task, const char* note, const char* opposite) {
     if (task.starts_with("key ")) return;
     parts().notes.insert(note + task);
@@ -281,7 +283,7 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
       check_assignment(worker, task);
       const std::uint64_t number = ++begun_;
       running_ = task.number;
-      // Time limits and `cancel` take a task from its worker, who hears of that only later.
+      // Time limits and `cancel` take a task from its worker, which learns of that only later.
       const grant_terms terms{
           .total = has_everything() ? ~0U : 1, .item = absl::StrCat("task ", task.number.value())};
       by().after(duration_of(task), [=, this, held = believe(task.revoked, terms)] {
@@ -299,7 +301,7 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
     worker_ = std::move(fresh);
   }
 
-  // One try of a client may take so long that the cluster stops waiting for it.
+  // One try per client may take so long that the cluster stops waiting for it.
   [[nodiscard]] sim_duration duration_of(const assignment& task) {
     if (has_everything() && task.number.value() % 16 == 7 && !std::exchange(has_hung_, true))
       return 5'500 * millisecond;
@@ -318,7 +320,7 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
     return absl::OkStatus();
   }
 
-  // Every other handler needs the event loop, so it holds its task throughout a stall.
+  // Every second handler needs the event loop, so it holds its task throughout a stall.
   void end(
       std::uint64_t number,
       const assignment& task,
@@ -359,13 +361,13 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
     by().call_ended(absl::OkStatus());
   }
 
-  std::map<std::uint64_t, promise<void>> at_work_;  // goes after the worker
+  std::map<std::uint64_t, promise<void>> at_work_;  // destroyed after the worker
   std::uint64_t begun_ = 0;
   task_worker worker_;
-  std::uint64_t workers_ = 0;  // so far; only the last one is not stopped
+  std::uint64_t workers_ = 0;  // number of workers so far; only the last one runs
   try_check tries_{by()};
   index_t newest_{1};   // the last task that this client has submitted or listed
-  index_t running_{1};  // the last one that it has begun
+  index_t running_{1};  // the last task that it has begun
   bool has_hung_ = false;
   index_t failed_{1};  // the number of a task that has failed, once there is one
   std::uint64_t submitted_ = 0;

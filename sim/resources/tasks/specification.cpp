@@ -16,7 +16,7 @@ namespace {
 namespace tasks_proto = resources::tasks::proto;
 using tasks_machine = resources::tasks::machine;
 
-// Without a model: which worker gets a task is not in a history.
+// Has no checker model, because a history does not record which worker gets a task.
 class tasks_specification final
     : public specification_of<tasks_specification, tasks_machine, checker_model::none> {
  public:
@@ -88,12 +88,12 @@ class tasks_specification final
   using waiter = specified_tasks::waiter;
   static constexpr auto yes = yes_or_no<tasks_proto::Answer>;
   static constexpr const char* too_slow = "The try exceeded its time limit.";
-  static constexpr number any_worker = 0;  // its deadline: the first retry takes any worker
+  static constexpr number any_worker = 0;  // its deadline lets the first retry go to any worker
 
   using worker = specified_tasks::worker;
   using some_worker = std::vector<worker>::iterator;
 
-  // Version 0 has the first seven commands, and version 1 eleven.
+  // Whether the active version has `command`. Version 0 has the first seven, and version 1 eleven.
   [[nodiscard]] bool exists(std::string_view command) const {
     if (version() >= 2 || command.empty()) return true;
     return static_cast<unsigned char>(command.front()) < (version() == 0 ? 7 : 11);
@@ -310,7 +310,7 @@ class tasks_specification final
   void revoke(const worker& w, bool is_cancelled) {
     tell(w.session, specified_tasks::revocation_of(w, is_cancelled));
   }
-  // The one that has been idle for longest is the first.
+  // Moves the worker to the end of the list, so that the one that was idle longest is first.
   void make_idle(some_worker w) {
     const worker idle{w->session, w->listener, w->confirms};
     workers_.erase(w);
@@ -375,12 +375,12 @@ class tasks_specification final
   }
 
   specified_tasks::by_number tasks_;
-  std::vector<number> waiting_;  // in order
+  std::vector<number> waiting_;  // the waiting tasks, in order
   std::set<number> retries_;
   std::vector<worker> workers_;  // the idle ones in the order in which they became idle
-  std::map<session_id, std::uint64_t> failures_;  // in a row
+  std::map<session_id, std::uint64_t> failures_;  // consecutive failures of each session
   std::map<std::string, number> keys_;
-  std::map<number, log_time> deadlines_;  // of a delay, a pause, a try or a key
+  std::map<number, log_time> deadlines_;  // the end of a delay, a pause, a try or a key's lifetime
   specified_tasks::configuration config_;
   specified_tasks::timetable timetable_;
 };

@@ -21,7 +21,7 @@ namespace proto = resources::tasks::proto;
 
 struct waiter {
   session_id session;
-  std::uint64_t request = 0;  ///< 0: it has submitted the task
+  std::uint64_t request = 0;  ///< 0: the session submitted the task itself
 };
 struct task {
   std::string content;
@@ -31,10 +31,10 @@ struct task {
   std::string reason = {};
   std::vector<waiter> waiters = {};
   bool may_have_begun = true;
-  bool is_released = false;  ///< its first delay is over
+  bool is_released = false;  ///< the task's initial delay has passed
   std::uint64_t next_ms = 0;
   std::uint64_t every_ms = 0;
-  bool owes_run = false;  ///< a time has come since its last try began
+  bool owes_run = false;  ///< a scheduled time has passed since the last attempt began
 
   [[nodiscard]] bool is_scheduled() const { return next_ms != 0 || every_ms != 0; }
 };
@@ -44,13 +44,13 @@ struct worker {
   session_id session;
   std::uint64_t listener = 0;
   bool confirms = false;
-  std::uint64_t task = 0;  ///< 0: it is idle
-  bool owns = false;       ///< that task
+  std::uint64_t task = 0;  ///< 0: the worker is idle
+  bool owns = false;       ///< the worker owns `task`
   bool has_started = false;
   bool is_overdue = false;
 };
 
-/// Every submission as the newest kind.
+/// These convert each kind of submission to the newest one, `Plan`.
 [[nodiscard]] inline proto::Plan plan_of(const proto::Submit& m) {
   proto::Plan same;
   same.set_content(m.content());
@@ -67,7 +67,7 @@ struct worker {
   return same;
 }
 
-/// Of a task whose key is known.
+/// Returns the state of a task whose key is still remembered.
 [[nodiscard]] inline proto::KnownTask state_of(const by_number& all, std::uint64_t number) {
   proto::KnownTask known;
   known.set_is_done(!all.contains(number));

@@ -34,14 +34,15 @@ namespace atomix::sim::specified_tasks {
 
 class timetable {
  public:
-  /// 0: a task is due by what is known already.
+  /// Returns the next time of day at which a task is due; 0 if one is due already.
   [[nodiscard]] std::optional<std::uint64_t> awaited(const by_number& all) const {
     const auto times = in_order(all);
     if (times.empty()) return std::nullopt;
     return times.front().first <= now_ms_ ? 0 : times.front().first;
   }
 
-  /// Moves the tasks that are due to their next time. Returns those that begin a run, in order.
+  /// Advances the time of day, and reschedules the tasks that are due. Returns those that begin a
+  /// run, in order.
   [[nodiscard]] std::vector<std::uint64_t> tell(by_number& all, std::uint64_t ms) {
     if (const auto first = awaited(all); !first || ms < *first) return {};
     now_ms_ = std::max(now_ms_, ms);
@@ -58,7 +59,7 @@ class timetable {
   }
 
  private:
-  /// Times and numbers.
+  /// Returns the due time and the number of each scheduled task, sorted.
   [[nodiscard]] static std::vector<std::pair<std::uint64_t, std::uint64_t>> in_order(
       const by_number& all) {
     std::vector<std::pair<std::uint64_t, std::uint64_t>> times;
@@ -73,7 +74,7 @@ class timetable {
     return absl::Uint128Low64(std::min(due_ms + runs * every_ms, never));
   }
 
-  std::uint64_t now_ms_ = 0;  // never goes back
+  std::uint64_t now_ms_ = 0;  // the time of day; never decreases
 };
 
 }  // namespace atomix::sim::specified_tasks

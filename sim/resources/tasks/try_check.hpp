@@ -16,7 +16,7 @@ class try_check {
  public:
   explicit try_check(calling_client& by) : by_(by) {}
 
-  /// Before the workers get it.
+  /// Call this for each event, before the workers get it.
   void on_event(const any_message& event) {
     if (const auto* e = message_as<tasks_proto::Assigned>(event))
       assigned_[text_of_all(e->task(), e->tries(), e->content())].push_back(e->listener());
@@ -40,14 +40,15 @@ class try_check {
       running_.insert_or_assign({task.number.value(), workers[0]}, task.revoked);
   }
 
-  /// Its handler has ended.
+  /// Call this when the handler of `task` has ended.
   void on_ended(const assigned_task<std::string>& task) const {
     if (!task.revoked.is_ready()) by_.report("tasks", "`revoked` is not ready after its try");
   }
 
  private:
   calling_client& by_;
-  std::map<std::string, std::vector<std::uint64_t>> assigned_;  // to which workers, by try
+  // By try: the workers that it was assigned to.
+  std::map<std::string, std::vector<std::uint64_t>> assigned_;
   std::map<std::pair<std::uint64_t, std::uint64_t>, future<void>> running_;  // by task and worker
 };
 

@@ -10,7 +10,7 @@ namespace {
 namespace topic_proto = resources::topic::proto;
 using topic_machine = resources::topic::machine;
 
-// Without a model: answers count subscribers, which are not in a history.
+// Has no checker model, because answers count subscribers, which a history does not record.
 class topic_specification final : public specification_with_listeners<
                                       topic_specification,
                                       topic_machine,

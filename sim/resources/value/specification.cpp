@@ -39,7 +39,7 @@ class value_specification final : public specification_with_listeners<
   using specification_with_listeners::apply;
   using undo = resources::op_list<value_proto::Unlisten>;
 
-  // In the words of the model `cas-register`. What ends by itself is beyond it.
+  // Returns the checker's model for a write. `cas-register` does not cover values that expire.
   static std::string model_of(std::uint64_t ttl_ms) { return ttl_ms == 0 ? "cas-register" : ""; }
   static void describe(described_call& said, const value_proto::Set& m) {
     said = {{}, model_of(m.ttl_ms()), "write", edn_value(m)};

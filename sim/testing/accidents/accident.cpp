@@ -13,7 +13,7 @@
 namespace atomix::testing {
 namespace {
 
-// Such frames only pass a call on, and would be most of each stack.
+// Whether the frame only forwards a call. Such frames would make up most of each stack.
 bool is_call_wrapper(std::string_view function) {
   if (!function.starts_with("std::") && !function.starts_with("absl::")) return false;
   return std::ranges::any_of(

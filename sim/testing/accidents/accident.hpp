@@ -17,7 +17,7 @@ namespace atomix::testing {
 struct accident {
   const char* what = nullptr;  ///< a literal: "crashed with SIGBUS"; null: nothing has happened
   bool is_hang = false;
-  std::array<char, 64> node{};  ///< whose code ran; empty: unknown
+  std::array<char, 64> node{};  ///< the node whose code ran; empty: unknown
   sim::sim_time at = 0;
   std::uint64_t step = 0;  ///< as `run_options::until_event` counts; 0: outside the run's world
   std::array<void*, 32> frames{};
@@ -26,14 +26,14 @@ struct accident {
   /// Fills in the place from the calling thread. The stack begins below the frame of `caller`.
   /// Requires: `prepare_accidents` was called.
   void locate(const void* caller);
-  /// One line for each of the innermost functions.
+  /// Writes one line for each of the innermost stack frames to `out`.
   void write_stack(absl::FunctionRef<void(std::string_view)> out) const;
 };
 
 /// Loads the unwinder, which allocates and so must not happen in a signal handler.
 void prepare_accidents();
 
-/// The number of steps that the world of this thread has begun; 0 if there is none.
+/// Returns the number of steps that the world of this thread has begun; 0 if there is none.
 [[nodiscard]] std::uint64_t steps_so_far();
 
 }  // namespace atomix::testing

@@ -22,7 +22,7 @@ extern "C" [[gnu::weak]] void atomix_on_sanitizer_death(void (*callback)()) __as
 namespace atomix::testing {
 namespace {
 
-/// Debuggers pass it on in silence, and profilers use another one.
+/// Debuggers pass this signal on silently, and profilers use another one.
 constexpr int tick_signal = SIGVTALRM;
 
 struct hooked_signal {
@@ -46,7 +46,7 @@ std::array<hooked_signal, 9> hooked_signals{{
 
 std::mutex hooks_guard;
 std::size_t hooks_users = 0;
-std::atomic<pid_t> hooked_process = 0;  // 0: there are no users
+std::atomic<pid_t> hooked_process = 0;  // 0: no `process_hooks` exist
 std::atomic<process_listener> hooks_listener = nullptr;
 std::atomic<std::terminate_handler> earlier_terminate = nullptr;
 
@@ -60,7 +60,7 @@ void pass_on(const hooked_signal& hooked, siginfo_t* info, void* context) {
   const bool is_one_shot = (static_cast<unsigned>(earlier.sa_flags) & SA_RESETHAND) != 0;
   if (earlier.sa_handler == SIG_DFL || is_one_shot) std::signal(hooked.number, SIG_DFL);
   if (earlier.sa_handler == SIG_DFL) {
-    std::raise(hooked.number);  // it is blocked until the handler returns
+    std::raise(hooked.number);  // the signal is blocked until the handler returns
   } else if ((earlier.sa_flags & SA_SIGINFO) != 0) {
     earlier.sa_sigaction(hooked.number, info, context);
   } else {
@@ -123,9 +123,10 @@ void restore(const hooked_signal& hooked) {
     ::sigaction(hooked.number, &hooked.earlier, nullptr);
 }
 
-// These cannot be taken back. Sanitizers have one such callback, and do not tell the earlier one.
+// Installs the hooks that cannot be removed. Sanitizers have only one such callback, and do not
+// return the earlier one.
 void install_for_good() {
-  ::on_exit(on_exit_with, nullptr);  // the last one that is added runs first
+  ::on_exit(on_exit_with, nullptr);  // the handler that is added last runs first
   std::at_quick_exit(on_quick_exit);
   std::atexit(on_exit_call);
   std::at_quick_exit(on_exit_call);

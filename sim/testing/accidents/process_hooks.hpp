@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Hears of everything that may end the process: signals, `std::terminate`, `exit` and the
+/// \file Intercepts everything that may end the process: signals, `std::terminate`, `exit` and the
 /// reports of sanitizers. The handlers that were there before run afterwards.
 #pragma once
 
@@ -13,27 +13,27 @@ namespace atomix::testing {
 
 enum class hooked_event : std::uint8_t {
   crash,
-  report,     ///< of a sanitizer, after which the process may go on
-  interrupt,  ///< is meant for all threads
-  tick,       ///< of `cpu_ticks`
+  report,     ///< a sanitizer's report; the process may continue
+  interrupt,  ///< concerns all threads
+  tick,       ///< a tick of `cpu_ticks`
 };
 
 /// Runs in a signal handler. `what` is a literal that follows "the test". `caller` is the return
 /// address of the handler.
 using process_listener = void (*)(hooked_event, const char* what, const void* caller);
 
-/// The handlers are installed while any thread has one of these. That thread gets a stack for
-/// signals, so that they also run after a stack overflow.
+/// The handlers are installed while any thread has an object of this class. That thread gets a
+/// stack for signals, so that they also run after a stack overflow.
 class process_hooks {
  public:
-  /// Requires: all pass the same listener.
+  /// Requires: all objects get the same listener.
   explicit process_hooks(process_listener listener);
   process_hooks(const process_hooks&) = delete;
   process_hooks& operator=(const process_hooks&) = delete;
   ~process_hooks();
 
-  /// For a forked child. It leaves interrupts to its parent, dumps no core, and its `exit` runs
-  /// none of the parent's destructors.
+  /// Call this in a forked child. The child then leaves interrupts to its parent, dumps no core,
+  /// and its `exit` runs none of the parent's destructors.
   static void enter_child();
 
  private:
@@ -41,8 +41,9 @@ class process_hooks {
   std::unique_ptr<signal_stack> stack_;
 };
 
-/// Ticks on the calling thread, each time that it has used so much CPU time. A forked child
-/// inherits no ticks. Requires: `process_hooks` outlive it.
+/// Sends a tick to the calling thread whenever that has used `period_ns` of CPU time. A forked
+/// child inherits no ticks.
+/// Requires: `process_hooks` outlive it.
 class cpu_ticks {
  public:
   explicit cpu_ticks(std::int64_t period_ns);
@@ -51,7 +52,7 @@ class cpu_ticks {
   ~cpu_ticks();
 
  private:
-  std::optional<timer_t> timer_;  // absent if the system has none left
+  std::optional<timer_t> timer_;  // absent if the system has no timer left
   sigset_t mask_before_{};
 };
 

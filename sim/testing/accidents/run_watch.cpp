@@ -16,7 +16,7 @@ namespace atomix::testing {
 namespace {
 
 constexpr std::int64_t ticks_per_limit = 10;
-/// The checks at the end of a run are no step, and may take so many times as long.
+/// The checks at the end of a run are not steps, and may take this many times the hang limit.
 constexpr std::uint64_t patience_between_steps = 12;
 
 thread_local run_watch* watch_of_this_thread = nullptr;

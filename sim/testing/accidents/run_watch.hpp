@@ -15,14 +15,14 @@
 
 namespace atomix::testing {
 
-/// Watches the thread that makes it. It only prints: the process ends, or goes on, as it would
+/// Watches the thread that constructs it. It only prints: the process ends, or goes on, as it would
 /// without a watch.
 class run_watch {
  public:
-  /// A step hangs when it has used `hang_limit` of CPU time.
+  /// A step counts as hanging once it has used `hang_limit` of CPU time.
   explicit run_watch(std::chrono::milliseconds hang_limit);
-  /// For a forked child, which ends while this lives. An accident is written to `record` and not
-  /// printed, and a hang ends the child.
+  /// For use in a forked child, which exits before this object is destroyed. An accident is written
+  /// to `record` and not printed, and a hang ends the child.
   run_watch(std::chrono::milliseconds hang_limit, accident& record);
   run_watch(const run_watch&) = delete;
   run_watch& operator=(const run_watch&) = delete;

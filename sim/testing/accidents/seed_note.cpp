@@ -50,7 +50,7 @@ class seed_note::slot {
 
   slot* next_ = nullptr;
   std::atomic<bool> is_taken_ = true;
-  std::array<page, 2> pages_{};  // a signal may interrupt the writing of one
+  std::array<page, 2> pages_{};  // two pages, because a signal may interrupt a write to one
   std::atomic<const page*> shown_ = nullptr;
 };
 

@@ -10,10 +10,11 @@ namespace atomix::testing {
 /// Writes to the standard error without a buffer or a lock. A signal handler may call it.
 void print_at_once(std::string_view text);
 
-/// The lines that give `command`, below a line that names a seed.
+/// Returns the lines that show `command`, for printing below the line that names a seed.
 [[nodiscard]] std::string lines_to_play_again(const std::string& command);
 
-/// One thread sets it. A signal handler on any thread may print it.
+/// A note about the seed that a thread plays. That thread sets it, and a signal handler on any
+/// thread may print it.
 class seed_note {
  public:
   seed_note();
@@ -23,9 +24,10 @@ class seed_note {
 
   /// `activity` follows "while it": "played seed 7".
   void set(const std::string& activity, const std::string& command);
-  /// "atomix: the test EVENT while it ACTIVITY", and the command. Nothing before the first `set`.
+  /// Prints "atomix: the test EVENT while it ACTIVITY" and the command; nothing before the first
+  /// `set`.
   void print(const char* event) const;
-  /// The notes of all threads.
+  /// Prints the notes of all threads.
   static void print_all(const char* event);
 
  private:

@@ -10,7 +10,7 @@
 namespace atomix::testing {
 namespace {
 
-/// "key/a write 7".
+/// Returns a text such as "key/a write 7".
 std::string words_of_call(const sim::call_bar& call) {
   const checker::operation& op = call.op;
   const std::string more = op.argument.is_nil() ? "" : " " + checker::brief(op.argument);
@@ -26,7 +26,7 @@ class call_book::pending_call {
       : book_(std::move(book)), number_(number) {}
   pending_call(const pending_call&) = delete;
   pending_call& operator=(const pending_call&) = delete;
-  // The history does not depend on this moment: only the report shows it.
+  // The time of destruction only appears in the report. The history does not depend on it.
   ~pending_call() {
     const auto open = book_.lock();
     if (open) (*open)->calls_[number_].end(checker::certainty::unknown, (*open)->now(), 0);

@@ -12,7 +12,7 @@
 namespace atomix::testing {
 namespace {
 
-/// Each `*` stands for any text, which may be empty.
+/// Each `*` matches any text, which may be empty.
 bool matches_pattern(std::string_view pattern, std::string_view name) {
   std::size_t star = pattern.find('*');
   if (star == std::string_view::npos || !name.starts_with(pattern.substr(0, star))) return false;

@@ -29,7 +29,8 @@ struct built_in_model {
 using declared_models = std::map<std::string, experiment::model_maker>;
 using declared_model = declared_models::value_type;
 
-/// The model for exactly this name, or else for the longest pattern that matches it; or null.
+/// Returns the model for exactly this name, or else for the longest pattern that matches it; or
+/// null.
 [[nodiscard]] const declared_model* model_for(
     const declared_models& models, const std::string& object);
 

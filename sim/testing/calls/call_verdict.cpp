@@ -20,7 +20,8 @@ namespace {
 
 constexpr const char* shape_check = "calls fit their model";
 
-/// The time and the memory of a configuration grow with the kinds of calls with unknown outcomes.
+/// The limits shrink as the kinds of calls with unknown outcomes grow, because each configuration
+/// then costs more time and memory.
 checker::search_limits limits_for(const checker::history& h) {
   std::set<std::pair<std::string, checker::value>> kinds;
   for (const checker::operation& op : h.operations)
@@ -107,7 +108,8 @@ class object_judge {
     if (const auto* const bad = report->first(checker::verdict::invalid)) note_violation(*bad);
     const auto* const ours = declared_.second.target<built_in_model>();
     if (ours != nullptr) name_model(*ours);
-    // The orders of two parts of an object are no order of it. Each key of a map is shown apart.
+    // Orders of separate parts do not combine into an order of the object. A map is shown key by
+    // key.
     if (report->parts.size() > 1 && (ours == nullptr || ours->name != "map")) return;
     for (const checker::part_report& part : report->parts) {
       for (std::size_t k = 0; k < part.order.size(); ++k)
@@ -143,7 +145,8 @@ class object_judge {
         failing);
   }
 
-  // With these, `atomix check` gives the same verdict on the history file.
+  // Records the model in the calls, so that `atomix check` gives the same verdict on the history
+  // file.
   void name_model(const built_in_model& ours) {
     for (std::size_t i = 0; i < numbers_.size(); ++i) {
       call(i).op.model = ours.name;
@@ -152,7 +155,7 @@ class object_judge {
     }
   }
 
-  // The checker knows processes by number. Users know their nodes by name.
+  // Replaces the checker's process numbers in `text` with the names of the users' nodes.
   [[nodiscard]] std::string with_callers(const std::string& text) const {
     std::map<std::string, std::string> names;
     for (std::size_t i = 0; i < numbers_.size(); ++i)
@@ -160,14 +163,15 @@ class object_judge {
     return absl::StrReplaceAll(text, names);
   }
 
-  std::string object_;  // as messages show it
+  std::string object_;  // the object's name as messages show it
   const std::vector<std::size_t>& numbers_;
   const declared_model& declared_;
   call_verdict& into_;
   checker::history history_;
 };
 
-// In Jepsen's histories a write ends with its value, and a failure without a reason is an answer.
+// In Jepsen's histories a write completes with its value, and a failure without an error counts as
+// an answer.
 void prepare_for_report(sim::call_bar& call) {
   checker::operation& op = call.op;
   if (op.known == checker::certainty::failed) call.error = "no effect";

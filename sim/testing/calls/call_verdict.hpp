@@ -12,7 +12,7 @@
 namespace atomix::testing {
 
 struct call_verdict {
-  /// The calls as reports show them: with their order, and with what is impossible.
+  /// The calls as reports show them: with their order, and with impossible calls marked.
   sim::own_calls history;
   std::vector<sim::violation> violations;  ///< at most one for each object; the earliest first
   std::string doubt;                       ///< why an object was not decided; empty if all were

@@ -200,7 +200,8 @@ void campaign::write_repro(const std::string& directory) {
 void campaign::tell_again(const environment& chosen) {
   if (result_.runs == 0) return;
   if (chosen.repro) return tell("the same file", "ATOMIX_REPLAY", path_from_start(chosen.replay));
-  // Of the seeds that pass, only the first is played twice. It is the last of so many runs.
+  // Of the seeds that pass, only the first is played twice. With this number of runs it is the last
+  // one too.
   if (last_.played.ok() && !last_.played.difference.empty())
     return tell("that seed, twice", "ATOMIX_RUNS", absl::StrCat(chosen.part.position_of(0) + 1));
   if (!result_.repro_file.empty())
@@ -213,7 +214,7 @@ void campaign::tell_again() {
   if (result_.runs != 0) result_.again = absl::StrCat("see it again:\n  ", command_again(), "\n");
 }
 
-// The first one told is also that of the report.
+// The first command that is added also appears in the report.
 void campaign::tell(
     const std::string& what, const std::string& variable, const std::string& value) {
   const std::string command = command_again(variable, value);
@@ -256,7 +257,8 @@ std::string campaign::report_of(const failure& shown, const std::string& directo
   return written.ok() ? place.path_of(record) + "/timeline.html" : std::string(written.message());
 }
 
-// The report of a failure is called as its file: two tests may fail with the same seed.
+// The report of a failure is named after its repro file, because two tests may fail with the same
+// seed.
 std::string campaign::stamp() const {
   if (result_.repro_file.empty()) return {};
   const std::string file = std::filesystem::path(result_.repro_file).stem().string();

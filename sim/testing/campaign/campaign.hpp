@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Runs of one experiment, adding up to one result.
+/// \file A campaign: the runs of one experiment, which add up to one result.
 #pragma once
 
 #include "sim/testing/accidents/run_watch.hpp"
@@ -21,40 +21,40 @@
 
 namespace atomix::testing {
 
-/// After a finding or a mistake, nothing more is played.
+/// A campaign plays nothing more after a violation or a usage error.
 class campaign {
  public:
   explicit campaign(const experiment_maker& what, const isolation& where = {});
 
   [[nodiscard]] bool is_over() const { return result_.found.has_value(); }
-  /// Ends the campaign with the finding "options", unless the status is ok.
+  /// Ends the campaign with the finding "options", unless `valid` is ok.
   void require(const absl::Status& valid);
   void write_trace(const std::string& path);
 
-  /// Absent after a mistake.
+  /// These return a scenario, or nothing after a usage error.
   [[nodiscard]] std::optional<sim::scenario> draw(const options& how);
   [[nodiscard]] std::optional<sim::scenario> read(std::string_view repro);
-  /// A test may check several experiments: the file that one of them left is not for the others.
+  /// Whether `repro` belongs to another experiment of the same test. A test may check several.
   [[nodiscard]] bool is_for_another(const std::string& repro) const;
 
-  /// Plays it once, in this process. `name` and `command` are printed if the test dies.
+  /// Plays `what` once, in this process. `name` and `command` are printed if the test dies.
   void play(const sim::scenario& what, const std::string& name, const std::string& command);
   /// Plays the shard's seeds until one fails. That one is played again, and shrunk. With
   /// `compares_first`, the first seed is played twice in any case.
   void play_seeds(const options& how, const shard& part, bool compares_first);
 
-  /// Fails or warns if the runs show too little.
+  /// Fails or warns if the runs covered too little.
   void judge(extent played) { judge_coverage(result_, played); }
-  /// The same for runs that `play_seeds` has drawn.
+  /// Like `judge`, for the runs that `play_seeds` has drawn.
   void judge_seeds(const options& how, extent played);
 
-  /// For a failure that RapidCheck shrinks.
+  /// Stores the last run in the result as a repro. This is for failures that RapidCheck shrinks.
   void keep_repro();
-  /// Finds the commands that play the last run again, and what it was shrunk to.
+  /// Adds to the result the commands that replay the last run and its shrunk version.
   void tell_again(const environment& chosen);
-  /// No variable chooses what it plays: the test does, always the same.
+  /// Adds to the result the command that reruns the test. For tests that choose their own scenario.
   void tell_again();
-  /// Plays the smallest failure once more, to look at; or the last run.
+  /// Replays the smallest failure, or else the last run, and writes its report to `directory`.
   void write_report(const std::string& directory, bool prefers_smallest);
 
   [[nodiscard]] result take() { return std::move(result_); }
@@ -73,10 +73,10 @@ class campaign {
   fork_turn turn_;
   player runs_;
   run_watch watch_;
-  failure last_;  // that was played; it may have passed
+  failure last_;  // the last run that was played; it may have passed
   std::optional<failure> smallest_;
   result result_;
-  std::string command_;  // that shows it again
+  std::string command_;  // the command that replays the run
 };
 
 }  // namespace atomix::testing

@@ -39,7 +39,7 @@ absl::Status cannot_start_child() {
 
 }  // namespace
 
-/// From a child to its parent.
+/// A pipe from a child to its parent.
 class child_pipe {
  public:
   child_pipe() = default;
@@ -53,10 +53,10 @@ class child_pipe {
   [[nodiscard]] bool open() { return ::pipe2(ends_.data(), O_CLOEXEC) == 0; }
   void enter_parent() { close(ends_[1]); }
   [[nodiscard]] int writing_end() const { return ends_[1]; }
-  /// Negative after the end, which `poll` then skips.
+  /// Returns a negative number after the end of the data, so that `poll` skips it.
   [[nodiscard]] int reading_end() const { return ends_[0]; }
 
-  /// Requires: it is readable.
+  /// Requires: the pipe is readable.
   [[nodiscard]] std::string read() {
     std::array<char, 16'384> bytes{};
     const ssize_t size = TEMP_FAILURE_RETRY(::read(ends_[0], bytes.data(), bytes.size()));
@@ -109,7 +109,7 @@ class child_pool::child {
     if (page == MAP_FAILED) return cannot_start_child();
     shared_ = new (page) shared_page;
     if (!answer_pipe_.open() || !error_pipe_.open()) return cannot_start_child();
-    std::fflush(nullptr);  // or the child would write it once more
+    std::fflush(nullptr);  // else the child would write the buffered output again
     const pid_t parent = ::getpid();
     process_ = ::fork();
     if (process_ < 0) return cannot_start_child();
@@ -119,7 +119,7 @@ class child_pool::child {
     return absl::OkStatus();
   }
 
-  /// Adds two entries, for `read`.
+  /// Adds the two pipes to `all`. `read` later takes these two entries.
   void ask(std::vector<pollfd>& all) const {
     all.push_back({answer_pipe_.reading_end(), POLLIN, 0});
     all.push_back({error_pipe_.reading_end(), POLLIN, 0});
@@ -159,7 +159,7 @@ class child_pool::child {
       std::fflush(nullptr);
       shared_->has_answered = answer_pipe_.write(answer);
     } catch (...) {
-      std::terminate();  // a copy must not go on with the tests
+      std::terminate();  // the forked child must not continue with the tests
     }
     ::_exit(0);
   }

@@ -18,8 +18,8 @@
 
 namespace atomix::testing {
 
-/// A child would inherit the locks that other threads hold, and never get them. So a test that
-/// forks waits until no other thread runs a test, and keeps those waiting.
+/// Guards a fork. A child would inherit the locks that other threads hold, and could never acquire
+/// them. So a test that forks waits until no other thread runs a test, and keeps those waiting.
 class fork_turn {
  public:
   explicit fork_turn(bool forks);
@@ -34,14 +34,14 @@ class fork_turn {
 struct child_work {
   std::function<std::string()> answer;  ///< runs in the child
   std::chrono::milliseconds hang_limit;
-  bool is_quiet = false;  ///< its standard error is not passed on
+  bool is_quiet = false;  ///< suppresses the child's standard error
 };
 
 struct child_end {
   std::optional<std::string> answer;  ///< absent: the child died
-  accident seen;                      ///< by the child itself
-  int status = 0;                     ///< of `waitpid`
-  std::string errors;                 ///< the end of its standard error
+  accident seen;                      ///< what the child recorded about its own crash or hang
+  int status = 0;                     ///< as `waitpid` returns it
+  std::string errors;                 ///< the tail of the child's standard error
 };
 
 /// Children end with their pool, and with the thread that started them.
@@ -54,7 +54,8 @@ class child_pool {
 
   /// Errors: resource_exhausted – the system has no process, descriptor or memory left.
   [[nodiscard]] absl::Status start(std::size_t number, const child_work& work);
-  /// Waits for the next child that ends, and gives its number. Requires: one is running.
+  /// Waits for the next child that ends, and returns its number and how it ended.
+  /// Requires: one is running.
   [[nodiscard]] std::pair<std::size_t, child_end> wait();
   [[nodiscard]] std::size_t running() const { return children_.size(); }
 

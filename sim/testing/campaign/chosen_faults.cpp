@@ -36,7 +36,7 @@ absl::Status check_can_hit(sim::fault_kind kind, const sim::system_description& 
           is_for_nodes ? "no role allows it in its node_options" : "it is a fault of a cluster"));
 }
 
-// What "all" stands for in a list.
+// Returns the kinds that "all" means in a list of faults.
 kind_set usual_kinds(const sim::system_description& about) {
   kind_set all;
   for (const sim::fault_kind kind : sim::known_fault_kinds()) {

@@ -20,11 +20,11 @@ struct chosen_faults {
   std::shared_ptr<const sim::fitted_plan> steps;  ///< null: the experiment has none
 };
 
-/// Errors: invalid_argument – a name is unknown, or a kind or a step can hit nobody.
+/// Errors: invalid_argument – a name is unknown, or a kind or a step has no possible target.
 [[nodiscard]] absl::StatusOr<chosen_faults> choose_faults(
     const sim::system_description& about, const options& how, bool is_real);
 
-/// For `sim::system_description::steps`. Each step is one line.
+/// Returns `steps` as TOML for `sim::system_description::steps`, one line each.
 [[nodiscard]] std::string steps_as_toml(const std::vector<fault_step>& steps);
 
 }  // namespace atomix::testing

@@ -15,7 +15,7 @@ struct shard {
   std::uint64_t number = 1;
   std::uint64_t count = 1;
 
-  /// Where its run `index` is among all runs. Both count from 0.
+  /// Returns the position of the shard's run `index` among all runs. Both count from 0.
   [[nodiscard]] std::uint64_t position_of(std::uint64_t index) const {
     return index * count + number - 1;
   }
@@ -27,10 +27,10 @@ struct shard {
 struct environment {
   std::optional<std::uint64_t> seed;     ///< ATOMIX_SEED
   std::optional<std::uint64_t> runs;     ///< ATOMIX_RUNS
-  std::optional<std::string> repro;      ///< what is in the file that ATOMIX_REPLAY names
-  std::string replay;                    ///< that name
+  std::optional<std::string> repro;      ///< the content of the file that ATOMIX_REPLAY names
+  std::string replay;                    ///< the path in ATOMIX_REPLAY
   std::string trace;                     ///< ATOMIX_TRACE: a file to write
-  std::string report;                    ///< ATOMIX_REPORT: a directory for what to look at
+  std::string report;                    ///< ATOMIX_REPORT: a directory for reports
   std::string plan;                      ///< ATOMIX_PLAN: a file
   bool is_real = false;                  ///< ATOMIX_WORLD
   std::optional<std::uint64_t> jobs;     ///< ATOMIX_JOBS

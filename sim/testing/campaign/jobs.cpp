@@ -59,10 +59,10 @@ class ordered_children {
   }
 
   const parallel_runs& runs_;
-  std::size_t needed_;  // no run after a failure counts
+  std::size_t needed_;  // the number of runs that count: none after a failure
   std::size_t started_ = 0;
   child_pool pool_;
-  std::map<std::size_t, run_outcome> ended_;  // before their turn
+  std::map<std::size_t, run_outcome> ended_;  // outcomes that wait for earlier runs
 };
 
 }  // namespace

@@ -23,7 +23,7 @@ namespace {
 
 using named_counts = std::map<std::string, std::uint64_t>;
 
-/// Parent and child are one program, so plain values travel as their bytes.
+/// Parent and child are the same program, so plain values are sent as raw bytes.
 class answer_writer {
  public:
   template <class Plain>
@@ -87,7 +87,7 @@ class answer_reader {
   std::string_view rest_;
 };
 
-/// The one list of a tally's fields. `act` gets the same field of all tallies.
+/// The only list of a tally's fields. `act` gets the same field of all tallies.
 template <class Act, class... Tally>
 void for_each_sum(Act act, Tally&... sums) {
   act(sums.calls...);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What one run gives to its campaign, also from another process.
+/// \file The outcome of one run, as its campaign gets it, possibly from a child process.
 #pragma once
 
 #include "sim/engine/violations.hpp"
@@ -12,13 +12,13 @@
 
 namespace atomix::testing {
 
-// What only a run in a child process can find.
+// The names of the violations that only a run in a child process can find.
 inline constexpr const char* crash_check = "crash";
 inline constexpr const char* hang_check = "endless loop";
 inline constexpr const char* expectation_check = "test assertion";
 
 struct run_outcome {
-  sim::violation found;  ///< without a property if the run passed
+  sim::violation found;  ///< its property is empty if the run passed
   std::uint64_t trace_hash = 0;
   std::string doubt;  ///< see `sim::run_report`
   tally sums;
@@ -31,9 +31,9 @@ struct run_outcome {
 
 void add_to(tally& total, const tally& more);
 
-/// The answer of a child that has played a run.
+/// Serializes an outcome, for a child to send to its parent.
 [[nodiscard]] std::string to_answer(run_outcome played);
-/// What that child has answered, or how it has died.
+/// Returns the outcome that a child has sent, or one that describes how the child died.
 [[nodiscard]] run_outcome outcome_of(const child_end& end);
 
 }  // namespace atomix::testing

@@ -58,7 +58,7 @@ sim::scenario player::draw(std::uint64_t seed) const {
 absl::Status player::write_trace(const std::string& path) {
   const auto file = std::make_shared<std::ofstream>(path);
   if (!*file) return absl::InvalidArgumentError("ATOMIX_TRACE: cannot write " + path);
-  // The last lines before a crash matter most.
+  // Flush each line, because the last ones before a crash matter most.
   options_.trace = [file](const std::string& line) {
     *file << line << std::endl;
   };

@@ -20,26 +20,27 @@ class player {
   explicit player(const experiment_maker& what);
 
   [[nodiscard]] const sim::system_description& about() const { return *options_.about; }
-  /// For runs whose sums do not count.
+  /// Returns options for runs that must not count in the statistics.
   [[nodiscard]] sim::run_options plain_options() const;
 
-  /// Takes the faults and the sizes, for `draw`. Errors: invalid_argument.
+  /// Takes from `how` the faults and the sizes that `draw` uses. Errors: invalid_argument.
   [[nodiscard]] absl::Status prepare(const options& how);
   [[nodiscard]] sim::scenario draw(std::uint64_t seed) const;
-  /// The kinds of faults that `draw` chooses from, unless there is a plan file.
+  /// Returns the kinds of faults that `draw` chooses from, unless there is a plan file.
   [[nodiscard]] const std::set<sim::fault_kind>& kinds() const { return options_.faults; }
   /// Whether a plan file or the experiment's steps give faults.
   [[nodiscard]] bool has_plan() const { return options_.plan || options_.steps; }
-  /// `play` writes its trace there. Errors: invalid_argument – the file cannot be written.
+  /// Makes `play` write its trace to `path`. Errors: invalid_argument – the file cannot be written.
   [[nodiscard]] absl::Status write_trace(const std::string& path);
 
   /// `calm_end`: see `sim::run_options`.
   [[nodiscard]] run_outcome play(const sim::scenario& what, bool calm_end = true);
-  /// Plays the scenario of the last `play` again, and says how it differs; empty if it does not.
+  /// Plays the scenario of the last `play` again, and returns how the run differs; empty if it does
+  /// not.
   [[nodiscard]] std::string difference_of(const sim::scenario& what) const;
 
  private:
-  std::shared_ptr<tally> sums_ = std::make_shared<tally>();  // of the run that is played
+  std::shared_ptr<tally> sums_ = std::make_shared<tally>();  // statistics of the current run
   sim::run_options options_;
   sim::run_report last_;
 };

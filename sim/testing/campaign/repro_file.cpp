@@ -24,7 +24,7 @@
 namespace atomix::testing {
 namespace {
 
-/// FNV-1a: equal in all versions of a test program.
+/// FNV-1a, which is the same in all builds of a test program.
 std::uint64_t hash_of(std::string_view text) {
   std::uint64_t hash = 0xcbf29ce484222325;
   for (const char c : text)
@@ -32,7 +32,8 @@ std::uint64_t hash_of(std::string_view text) {
   return hash;
 }
 
-/// The line by which a test knows its own files. They may be published, so it shows no path.
+/// Returns the line by which a test recognizes its own files. It has no path, as they may be
+/// published.
 std::string signature() {
   const std::string program = sim::hexadecimal(hash_of(running_program()));
   const std::string author = absl::StrCat(running_test(), " ", program);
@@ -44,7 +45,7 @@ std::string read_whole_file(const std::string& path) {
   return {std::istreambuf_iterator<char>{file}, {}};
 }
 
-/// Makes an empty file; false if there is one of that name.
+/// Creates an empty file. Returns false if the name exists.
 absl::StatusOr<bool> create_if_absent(const std::string& path) {
   const int file = open(path.c_str(), O_CREAT | O_EXCL | O_WRONLY | O_CLOEXEC, 0666);
   if (file >= 0) return close(file) == 0;
@@ -52,7 +53,7 @@ absl::StatusOr<bool> create_if_absent(const std::string& path) {
   return sim::file_error("create", path, errno);
 }
 
-/// Whole or not at all, for those that read it meanwhile.
+/// Replaces the file atomically, because other processes may be reading it.
 absl::StatusOr<std::string> replace(const std::string& path, const std::string& text) {
   const std::string fresh = absl::StrCat(path, ".", getpid());
   sim::file_sink out{fresh};
@@ -62,11 +63,11 @@ absl::StatusOr<std::string> replace(const std::string& path, const std::string& 
   return path;
 }
 
-/// Of this process, by all its tests.
+/// The files that all tests of this process have written.
 class written_files {
  public:
-  /// Whether the file that is there may take `text`, signed with `mine`. A test may
-  /// fail more than once: it replaces what an earlier run has left, not its own of this run.
+  /// Whether the existing file may be overwritten with `text`, signed with `mine`. A test may fail
+  /// more than once, so it replaces files of an earlier process but not those of this one.
   [[nodiscard]] bool may_take(
       const std::string& path, const std::string& text, const std::string& mine) const {
     const std::string there = read_whole_file(path);

@@ -11,8 +11,8 @@
 namespace atomix::testing {
 
 struct repro_file {
-  std::string directory;  ///< is made, with its parents
-  std::string program;    ///< of the experiment, the first one
+  std::string directory;  ///< is created if needed, with its parents
+  std::string program;    ///< the first program of the experiment
   std::uint64_t seed = 0;
   std::string text;  ///< what `sim::to_json` gives
 };
@@ -23,10 +23,10 @@ struct repro_file {
 /// Returns the path. Errors: those of the file system, with the path.
 [[nodiscard]] absl::StatusOr<std::string> write_repro_file(const repro_file& file);
 
-/// Whether `text`, of such a file, comes from the test that runs.
+/// Whether the repro file with this `text` was written by the running test.
 [[nodiscard]] bool is_of_this_test(const std::string& text);
 
-/// What can be part of a path, in place of the name of a program.
+/// Returns the name of a program in a form that is safe in a path.
 [[nodiscard]] std::string file_name_of(std::string program);
 
 }  // namespace atomix::testing

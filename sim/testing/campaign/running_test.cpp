@@ -18,9 +18,9 @@
 #include <system_error>
 #include <vector>
 
-// GoogleTest, if the program has it: this library is not linked with it, and any version will do.
-// testing::UnitTest::GetInstance() and testing::UnitTest::current_test_info() const, as compilers
-// name them; both are null without it.
+// Weak references to GoogleTest's testing::UnitTest::GetInstance() and current_test_info(), by
+// their mangled names. This library does not link GoogleTest, so any version works. Both are null
+// if the program lacks it.
 extern "C" {
 [[gnu::weak]] const void* atomix_googletest() __asm__("_ZN7testing8UnitTest11GetInstanceEv");
 [[gnu::weak]] const void* atomix_googletest_test(const void* all) __asm__(
@@ -35,7 +35,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// How a testing::TestInfo begins, in all versions.
+/// The first members of testing::TestInfo, which are the same in all versions.
 struct test_names {
   std::string suite;
   std::string name;
@@ -46,7 +46,7 @@ std::string working_directory() {
   return fs::current_path(none).string();
 }
 
-/// Read before `main`.
+/// The working directory before `main`.
 const std::string started_in = working_directory();
 
 using sim::shell_word;
@@ -78,17 +78,17 @@ bool has_test_failed() {
 std::string running_program() {
   std::error_code none;
   const std::string path = fs::read_symlink("/proc/self/exe", none).string();
-  // Built anew since it was started.
+  // The kernel adds this suffix if the program was rebuilt since it started.
   return std::string(absl::StripSuffix(path, " (deleted)"));
 }
 
 std::string command_again(const std::string& variable, const std::string& value) {
   std::string command = absl::StrCat("env -C ", shell_word(started_in));
-  // A shard of the tests may not have this one.
+  // GoogleTest's sharding might skip this test.
   if (std::getenv("GTEST_TOTAL_SHARDS") != nullptr)
     absl::StrAppend(&command, " -u GTEST_TOTAL_SHARDS");
   std::vector<const char*> inherited{"ATOMIX_PLAN", "ATOMIX_WORLD"};
-  // Which seeds so many runs are depends on the shard.
+  // The seeds that a number of runs covers depend on the shard.
   if (variable == "ATOMIX_RUNS") inherited.push_back("ATOMIX_SHARD");
   for (const char* kept : inherited) {
     if (const char* text = std::getenv(kept))
@@ -97,7 +97,7 @@ std::string command_again(const std::string& variable, const std::string& value)
   if (!variable.empty()) absl::StrAppend(&command, " ", variable, "=", shell_word(value));
   const std::string test = running_test();
   const std::vector<std::string> words = command_line();
-  // `env` would take such a program for one more variable.
+  // `env` would take a program name with '=' for a variable.
   if (absl::StrContains(words.front(), '='))
     absl::StrAppend(&command, " sh -c 'exec \"$0\" \"$@\"'");
   for (const std::string& word : words) {

@@ -16,7 +16,7 @@
 namespace atomix::testing {
 namespace {
 
-/// Says nothing about a quick search.
+/// Prints the progress of shrinking, unless that finishes quickly.
 class shrink_progress {
  public:
   shrink_progress(const sim::scenario& failing, std::size_t tries_max)
@@ -47,14 +47,15 @@ class shrink_progress {
   std::chrono::steady_clock::time_point told_ = std::chrono::steady_clock::now();
 };
 
-// To wait the whole limit for each of a hundred endless loops would take too long.
+// Returns a shorter hang limit for shrinking. The full one, for each of a hundred endless loops,
+// would take too long.
 std::chrono::milliseconds limit_of_tries(const failure& failed, const isolation& where) {
   constexpr std::chrono::milliseconds shortest{50};
   if (failed.played.found.property != hang_check) return where.hang_limit;
   return std::min(where.hang_limit, std::max(shortest, where.hang_limit / 25));
 }
 
-// A run that cannot start shows nothing.
+// A run whose child cannot start counts as passed.
 run_outcome try_in_child(
     player& runs, const sim::scenario& what, bool calm_end, std::chrono::milliseconds limit) {
   return play_in_child([&] { return runs.play(what, calm_end); }, limit).value_or(run_outcome{});
@@ -85,7 +86,8 @@ failure shrink(player& runs, const failure& failed, std::size_t tries_max, const
   failure smallest{std::move(small.smallest), {}};
   smallest.played.found = std::move(small.found);
   if (!failed.played.died_in_step) return smallest;
-  // With the whole limit, a step that is only slow is no endless loop.
+  // Confirm with the full limit, so that a step that is only slow does not count as an endless
+  // loop.
   smallest.played = try_in_child(runs, smallest.what, true, where.hang_limit);
   return smallest.played.found.property == failed.played.found.property ? smallest : failed;
 }

@@ -24,7 +24,7 @@ struct isolation {
 /// Whether another child dies in the same way. Requires: a child has died in `failed`.
 [[nodiscard]] bool dies_again(player& runs, const failure& failed, const isolation& where);
 
-/// Of the new outcome, only the violation and `died_in_step` count.
+/// Returns the shrunk failure. Only the violation and `died_in_step` of its outcome are valid.
 [[nodiscard]] failure shrink(
     player& runs, const failure& failed, std::size_t tries_max, const isolation& where);
 

@@ -17,7 +17,7 @@ namespace {
 
 constexpr std::size_t hints_max = 5;
 
-/// "\"a\", \"b\""; empty if there are none.
+/// Returns the names whose count is 0, quoted and separated by commas.
 std::string names_with_zero(const std::map<std::string, std::uint64_t>& counts) {
   std::vector<std::string> names;
   for (const auto& [name, count] : counts) {
@@ -65,7 +65,7 @@ void judge_coverage(result& r, extent played) {
 
 void judge_faults(result& r, const options& how, const std::set<sim::fault_kind>& kinds) {
   if (!r.ok() || r.runs == 0 || !how.plan_file.empty() || kinds.empty()) return;
-  // "all" also stands for kinds that this experiment never draws.
+  // "all" also includes kinds that this experiment never draws.
   const bool names_kinds = !absl::StartsWith(absl::StripAsciiWhitespace(how.faults), "all");
   bool had_effect = false;
   for (const sim::fault_kind kind : kinds) {

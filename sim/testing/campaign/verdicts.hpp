@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What a test without a violation has failed to show.
+/// \file Judges whether a test without a violation has covered enough.
 #pragma once
 
 #include "sim/faults/fault_plan.hpp"
@@ -22,7 +22,7 @@ enum class extent : std::uint8_t {
 void judge_coverage(result& r, extent played);
 
 /// Counts the kinds that `how.faults` names as planned, and warns if no fault changed anything.
-/// `kinds` is what `how.faults` stands for.
+/// `kinds` is the parsed `how.faults`.
 void judge_faults(result& r, const options& how, const std::set<sim::fault_kind>& kinds);
 
 }  // namespace atomix::testing

@@ -14,14 +14,15 @@
 namespace atomix::testing {
 namespace {
 
-// Empty: the function has no name in its file.
+// Returns the name of the calling function; empty if it has no symbol.
 std::string function_before(const void* return_address) {
   std::array<char, 512> name{};
   const char* const call = static_cast<const char*>(return_address) - 1;
   return absl::Symbolize(call, name.data(), name.size()) ? name.data() : "";
 }
 
-// The frames from here on differ between the first play, shrinking and a replay.
+// Whether the frame is the simulator's. Such frames differ between the first play, shrinking and a
+// replay.
 bool is_below_node(std::string_view function) {
   return function.starts_with("atomix::actors::") || function.starts_with("atomix::sim::")
          || function.starts_with("atomix::coroutines::") || function.starts_with("caf::");
@@ -40,7 +41,7 @@ std::string call_stack_from(const void* return_address) {
     if (lines.size() == lines_max || is_below_node(function)) break;
     if (!function.empty()) lines.push_back("    in " + function);
   }
-  // These only lead from the simulator to the node's code.
+  // Drop the last frames, which only lead from the simulator to the node's code.
   while (!lines.empty() && lines.back().starts_with("    in std::"))
     lines.pop_back();
   if (lines.empty()) return "    in a function without a name: build with -O0, and do not strip";

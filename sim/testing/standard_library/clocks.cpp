@@ -16,7 +16,7 @@ ATOMIX_REAL_FUNCTION(timespec_get, int(timespec*, int));
 namespace atomix::testing {
 namespace {
 
-// None: the caller gets the real time.
+// Returns the node's time, or nothing if the caller must get the real time.
 std::optional<timespec> read_node_clock(clockid_t clock) {
   sim::program_environment* const node = sim::running_environment();
   if (node == nullptr || !virtual_time(*node, clock)) return std::nullopt;

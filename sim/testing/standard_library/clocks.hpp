@@ -9,13 +9,13 @@
 
 namespace atomix::testing {
 
-/// None: the simulator has no such clock, as for CPU time.
+/// Returns the node's time on `clock`; nothing if the simulator lacks that clock, as for CPU time.
 [[nodiscard]] std::optional<sim::sim_time> virtual_time(
     const sim::program_environment& node, clockid_t clock);
 /// Requires: `clock` is valid.
 [[nodiscard]] sim::sim_time system_time(clockid_t clock);
 
-/// Both end at the largest time of `std::chrono`. A negative time counts as 0.
+/// Both conversions saturate at the largest time of `std::chrono`. A negative time counts as 0.
 [[nodiscard]] sim::sim_time nanoseconds_of(const timespec& time);
 [[nodiscard]] timespec timespec_of(sim::sim_time time);
 

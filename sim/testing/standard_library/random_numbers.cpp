@@ -95,10 +95,12 @@ std::uint32_t arc4random_uniform(std::uint32_t upper_bound) noexcept {
 }
 #endif
 
-// `std::random_device::_M_getval` asks the processor, and calls none of the functions above.
+// `std::random_device::_M_getval` reads the processor's generator, and calls none of the functions
+// above.
 #define ATOMIX_GETVAL "_ZNSt13random_device9_M_getvalEv"
 
-// This one serves the shared libstdc++. It is weak, because the static one has a definition too.
+// This definition overrides the shared libstdc++. It is weak, because the static library has one
+// too.
 [[gnu::weak]] unsigned atomix_device_value(void* device) __asm__(ATOMIX_GETVAL);
 unsigned atomix_device_value(void* device) {
   constinit static atomix::testing::real_function<unsigned(void*)> real{ATOMIX_GETVAL, nullptr};
@@ -106,7 +108,8 @@ unsigned atomix_device_value(void* device) {
   return node == nullptr ? real(device) : static_cast<unsigned>(node->draw());
 }
 
-// The static one wins over that. So the linker's --wrap sends all callers here: see CMakeLists.txt.
+// The static libstdc++ wins over the weak definition, so the linker's --wrap sends all callers
+// here: see CMakeLists.txt.
 [[gnu::weak]] unsigned atomix_linked_device_value(void* device) __asm__("__real_" ATOMIX_GETVAL);
 unsigned atomix_wrapped_device_value(void* device) __asm__("__wrap_" ATOMIX_GETVAL);
 unsigned atomix_wrapped_device_value(void* device) {

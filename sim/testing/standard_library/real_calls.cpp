@@ -43,7 +43,7 @@ bool may_go_on(const char* what, const void* caller) {
   return node == nullptr || node->on_real_call(what, call_stack_from(caller));
 }
 
-// The node's clocks show the sleep, or `sleep_until` would repeat it for ever.
+// The node's clocks advance by the sleep, or `sleep_until` would repeat it for ever.
 bool may_sleep(sim::sim_duration length, const void* caller) {
   sim::program_environment* const node = sim::running_environment();
   if (node == nullptr || length == 0) return true;
@@ -51,8 +51,8 @@ bool may_sleep(sim::sim_duration length, const void* caller) {
   return may_go_on(sleeps_words, caller);
 }
 
-// `wait` gets the deadline by the real clock. It returns 0 or an error number, as this does.
-// A deadline that has passed only polls, which is no finding.
+// `wait` gets the deadline on the real clock. It returns 0 or an error number, as this does.
+// A deadline that has passed only polls, which is not a violation.
 template <class Wait>
 int wait_until_deadline(
     clockid_t clock, const timespec* deadline, const char* what, const void* caller, Wait wait) {
@@ -67,7 +67,8 @@ int wait_until_deadline(
   return error;
 }
 
-// A condition variable does not show which clock it has. The two clocks are decades apart.
+// Guesses the clock of a deadline, because a condition variable does not tell. The two clocks are
+// decades apart.
 clockid_t clock_of_deadline(const timespec& deadline) {
   const sim::program_environment* const node = sim::running_environment();
   if (node == nullptr) return CLOCK_REALTIME;
@@ -81,7 +82,7 @@ long call_system(long number, const system_arguments& a) {
   return real_syscall(number, a[0], a[1], a[2], a[3], a[4], a[5]);
 }
 
-// Futures, semaphores and Abseil's mutexes wait like this.
+// Whether the system call is the timed wait that futures, semaphores and Abseil's mutexes use.
 bool is_futex_with_deadline(long number, const system_arguments& a) {
   return number == SYS_futex && (static_cast<int>(a[1]) & FUTEX_CMD_MASK) == FUTEX_WAIT_BITSET
          && a[3] != 0;

@@ -12,7 +12,8 @@
 
 namespace atomix::testing {
 
-/// Works before static constructors have run, and takes no lock of its own: allocators call it.
+/// Calls the hidden library function. It works before static constructors have run, and takes no
+/// lock of its own: allocators use it.
 template <class Function>
 class real_function {
  public:
@@ -47,8 +48,9 @@ class real_function {
 
 }  // namespace atomix::testing
 
-/// Defines `real_NAME`, which has that type. The runtime of a sanitizer may be in the executable,
-/// where RTLD_NEXT does not look. It has each function under a second name.
+/// Defines `real_NAME`, which has the given function type. The runtime of a sanitizer may be in the
+/// executable, where RTLD_NEXT does not look. That runtime also exports each function as
+/// `__interceptor_NAME`.
 // NOLINTBEGIN(bugprone-macro-parentheses): a type cannot stand in parentheses
 #define ATOMIX_REAL_FUNCTION(name, ...)                                            \
   extern "C" [[gnu::weak]] std::type_identity_t<__VA_ARGS__> __interceptor_##name; \

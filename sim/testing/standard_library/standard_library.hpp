@@ -5,13 +5,14 @@
 
 namespace atomix::testing {
 
-// These do nothing. A linker takes an object from an archive only for a symbol that is still
-// undefined, and a sanitizer has already defined the standard functions.
+// These empty functions force their object files to be linked. A linker takes an object from an
+// archive only for a symbol that is still undefined, and a sanitizer has already defined the
+// standard functions.
 void link_clocks();
 void link_random_numbers();
 void link_real_calls();
 
-/// Puts all these definitions into the program that has the caller.
+/// Links all definitions of this folder into the calling program.
 inline void link_standard_library() {
   link_clocks();
   link_random_numbers();
