@@ -96,7 +96,7 @@ int run_program(int argc, char** argv) {
 
 // An exception (out of memory, for example) ends the process, and the runtime prints it.
 int main(int argc, char** argv) {
-  // Writing to a pipe or connection that is gone is an error to handle, not the end.
+  // Writing to a closed pipe or connection must be an error to handle, and not end the process.
   std::signal(SIGPIPE, SIG_IGN);
   atomix::tools::occupy_standard_files();
   if (atomix::tools::is_for_simulator(argc, argv)) return atomix::tools::become_simulator(argv);

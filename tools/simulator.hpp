@@ -11,11 +11,10 @@ namespace atomix::tools {
 /// Lists the commands of the simulator in the help text.
 void list_simulator_commands(CLI::App& app);
 
-/// Whether these arguments are the simulator's business.
+/// Whether the arguments name a command of the simulator.
 [[nodiscard]] bool is_for_simulator(int argc, char** argv);
 
-/// Becomes the simulator. Returns only if there is none: says so, with the exit code of an internal
-/// error (255).
+/// Replaces this process with the simulator. If that is missing, prints an error and returns 255.
 [[nodiscard]] int become_simulator(char** argv);
 
 }  // namespace atomix::tools

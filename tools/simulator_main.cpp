@@ -53,8 +53,7 @@ int run_simulator(int argc, char** argv) {
 
 }  // namespace
 
-// What is thrown here (no memory, say) has nobody to catch it: the runtime ends the process and
-// says why.
+// An exception here (out of memory, for example) ends the process, and the runtime prints it.
 int main(int argc, char** argv) {
   return run_simulator(argc, argv);
 }

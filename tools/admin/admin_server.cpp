@@ -90,7 +90,7 @@ struct admin_server::parts {
   net::address address;
   bool is_on_loopback = false;
   std::shared_ptr<net::tls_credentials> tls;  // null: plain HTTP
-  std::mutex mutex;                           // for the next three
+  std::mutex mutex;                           // guards the next three fields
   std::function<std::string()> more_metrics;
   disk_forecast forecast;
   overview_builder overviews;
@@ -124,7 +124,7 @@ struct admin_server::parts {
         .value_or(own);
   }
 
-  // Empty if the request is allowed.
+  // Returns why the request is refused; empty if it is allowed.
   [[nodiscard]] std::string refusal_of(const request_head& in, const std::string& principal) const {
     const std::string_view path = in.path();
     if (path == "/livez" || path == "/readyz") return {};
@@ -169,7 +169,7 @@ struct admin_server::parts {
     return reply(overviews.next(found, labelled).json(), "application/json; charset=utf-8");
   }
 
-  // What asks the member may block, and so is returned as work for a thread.
+  // A request that asks the member may block, so it is returned as work for a thread.
   http::threaded_port::answer serve(const request_head& in, const std::string& principal) {
     const std::string_view path = in.path();
     // HAProxy checks health with OPTIONS.

@@ -20,9 +20,10 @@ class admin_server {
 
   /// `where` is "[https://][HOST:]PORT". Returns the URL.
   [[nodiscard]] absl::StatusOr<std::string> listen(const std::string& where);
-  /// Until then the member counts as starting. Requires: it outlives this object.
+  /// Reports on `member` from now on; before, the member counts as starting.
+  /// Requires: it outlives this object.
   void watch(const replica& member);
-  /// `/metrics` ends with the text of `source`, which any thread may call.
+  /// Appends the text that `source` returns to `/metrics`. Any thread may call `source`.
   void add_metrics(std::function<std::string()> source);
 
  private:

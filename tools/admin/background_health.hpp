@@ -15,7 +15,7 @@
 
 namespace atomix::tools {
 
-/// Thread-safe. Between two calls it only finishes the examination that is running.
+/// Thread-safe. It does no work between calls, except to finish the examination that is running.
 class background_health {
  public:
   explicit background_health(std::function<actors::member_answers()> ask) : ask_(std::move(ask)) {}
@@ -23,8 +23,8 @@ class background_health {
   background_health& operator=(const background_health&) = delete;
   ~background_health() { watch_.stop(); }
 
-  /// Starts an examination. If that takes more than 100 ms, returns the previous result;
-  /// none if there is no recent one.
+  /// Starts an examination and returns its result. If that takes more than 100 ms, returns the
+  /// previous result; none if there is no recent one.
   [[nodiscard]] std::optional<actors::cluster_health> latest();
 
  private:
@@ -32,10 +32,11 @@ class background_health {
 
   std::function<actors::member_answers()> ask_;
   health_watch watch_;
-  std::mutex mutex_;  // for all below
+  std::mutex mutex_;  // guards all fields below
   std::chrono::steady_clock::time_point started_, known_from_;
   std::optional<actors::cluster_health> known_;
-  std::future<actors::cluster_health> running_;  // last: it uses the others until it is destroyed
+  // Declared last, because its task uses the other fields.
+  std::future<actors::cluster_health> running_;
 };
 
 }  // namespace atomix::tools

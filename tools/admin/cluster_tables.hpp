@@ -6,10 +6,10 @@
 
 namespace atomix::tools {
 
-/// Also a line of `atomix session list`.
+/// Returns the row of one session. `atomix session list` prints the same row.
 [[nodiscard]] record session_row(const session_info& session);
 
-/// `resources`: a status with holders.
+/// Adds the tables to `view`. `resources` is a status that includes the holders.
 void add_cluster_tables(
     const member_answers& members, const member_status& resources, overview& view);
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file When a disk will be full, if it keeps filling as in the last six hours.
+/// \file Predicts when a disk will be full, from its growth in the last six hours.
 #pragma once
 
 #include <deque>
@@ -23,7 +23,7 @@ class disk_forecast {
   }
 
  private:
-  // By least squares: the log grows and is cut all the time.
+  // Returns the slope by least squares, because the log keeps growing and being truncated.
   [[nodiscard]] double bytes_per_second() const {
     double mean_s = 0;
     for (const sample& s : samples_)

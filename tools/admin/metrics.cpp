@@ -55,7 +55,7 @@ void add_raft(exposition& out, const member_status& s) {
   if (!leads) return;
   out.metric("atomix_member_lag_entries", "Entries of the leader that a member lacks.");
   for (const auto& m : s.members) {
-    if (m.kind == member_kind::reserve) continue;  // it gets no entries
+    if (m.kind == member_kind::reserve) continue;  // a reserve gets no entries
     out.is(actors::is_entry_of(m, s) ? 0 : s.last - std::min(s.last, m.match), labels_of(m, s));
   }
   out.metric("atomix_member_up", "Whether the leader hears a member.");

@@ -11,7 +11,8 @@
 
 namespace atomix::tools {
 
-/// Also measures this process, and the disk of its data `directory`. Only a leader has `health`.
+/// Returns the metrics of the member, of this process, and of the disk of its data `directory`.
+/// Only a leader has `health`.
 [[nodiscard]] std::string metrics_text(
     const member_status& s,
     const std::optional<actors::cluster_health>& health,

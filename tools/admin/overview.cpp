@@ -25,7 +25,7 @@ std::uint64_t total_of(const latency_histogram& h) {
   return std::accumulate(h.counts.begin(), h.counts.end(), std::uint64_t{0});
 }
 
-// Interpolated within its bucket, as Prometheus does it.
+// Returns the 99th percentile, interpolated within its bucket as Prometheus does.
 field::datum p99_ms(const latency_histogram& h) {
   if (total_of(h) == 0) return {};
   double rank = 0.99 * static_cast<double>(total_of(h));

@@ -22,7 +22,8 @@ struct overview {
   std::string summary;  ///< one sentence
   bool is_healthy = false;
   std::vector<table> tables;
-  std::string verdict = {};  ///< whether it is healthy, and how many more failures it survives
+  /// Whether the cluster is healthy, and how many more failures it survives.
+  std::string verdict = {};
   std::vector<actors::health_finding> findings = {};  ///< problems, then notes
   std::uint64_t survives = 0;
   std::string cluster_uuid = {};
@@ -33,7 +34,7 @@ struct overview {
 /// Remembers earlier answers, for rates and latencies of the last ten seconds.
 class overview_builder {
  public:
-  /// `resources`: a status with holders and summaries.
+  /// Returns the next overview. `resources` is a status that includes holders and summaries.
   [[nodiscard]] overview next(const examination& found, const member_status& resources);
 
  private:

@@ -19,7 +19,7 @@ namespace {
 
 constexpr std::chrono::milliseconds leader_patience{500};
 
-// The member and its leader: a follower does not know by itself how far behind it is.
+// Returns the status of the member and of its leader. A follower alone does not know its lag.
 member_answers with_leader(const absl::StatusOr<member_status>& own, const tls_options& tls) {
   member_answers given{{this_server, own}};
   if (!own.ok() || own->leader_id == 0 || own->role == "leader") return given;
@@ -74,8 +74,9 @@ void add_findings(const actors::cluster_health& health, std::vector<readiness_ch
 
 }  // namespace
 
-// The members' own connections need no DNS once they are open, but a question to the leader does.
-// A member that started during the outage may hear its leader, and yet cannot answer.
+// Whether the member counts as ready while its leader's name cannot be looked up. Open connections
+// between members need no DNS, but a question to the leader does. A member that started during the
+// outage may hear its leader, and yet cannot answer.
 bool readiness::follows_without_dns(const member_status& own) const {
   const auto leader = std::ranges::find(own.members, own.leader_id, &member_status::peer::id);
   if (own.leader_id == 0 || leader == own.members.end() || !leader->active) return false;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Whether a member does its share of the work: the next one may then be restarted.
+/// \file Whether a member is ready: it does its share of the work, so the next member may be
+/// restarted.
 #pragma once
 
 #include "actors/client.hpp"
@@ -35,7 +36,7 @@ class readiness {
   [[nodiscard]] bool follows_without_dns(const member_status& own) const;
 
   health_watch watch_;
-  std::atomic<verdict> last_{verdict::none};  // when the leader last answered
+  std::atomic<verdict> last_{verdict::none};  // the verdict when the leader last answered
 };
 
 }  // namespace atomix::tools

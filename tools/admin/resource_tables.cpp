@@ -11,13 +11,13 @@ namespace atomix::tools {
 namespace {
 
 struct type_table {
-  const char* type;                       // as its machine calls it
-  const char* title;                      // a key of the JSON
-  const char* name_column;                // as the command line calls the type
-  const char* sessions_column = nullptr;  // null: it lists no sessions
+  const char* type;                       // the type's name in its state machine
+  const char* title;                      // also a key of the JSON
+  const char* name_column;                // the type's name on the command line
+  const char* sessions_column = nullptr;  // null: the table lists no sessions
 };
 
-// Types at which processes wait come first: a terminal shows only the first lines.
+// Types that make processes wait come first, because a terminal shows only the first lines.
 constexpr std::array<type_table, 16> type_tables{{
     {"lock", "locks", "lock"},
     {"election", "elections", "election"},
@@ -37,14 +37,14 @@ constexpr std::array<type_table, 16> type_tables{{
     {"counter", "counters", "counter"},
 }};
 
-// Null for a user's type.
+// Returns the table of a built-in type; null for a user's type.
 const type_table* table_for(const std::string& type) {
   for (const type_table& table : type_tables)
     if (type == table.type) return &table;
   return nullptr;
 }
 
-// The columns behind the name.
+// Returns the columns after the name.
 record details_of(const resource_holder& h) {
   const field label{"label", unless_empty(h.label)};
   if (h.type == "lock")
@@ -81,7 +81,7 @@ overview::table table_of_type(const type_table& layout, const details_by_name& a
   for (const auto& [name, details] : all) {
     record& row = table.rows.emplace_back(record{{layout.name_column, name}});
     row.insert(row.end(), details.begin(), details.end());
-    row.resize(table.rows.front().size());  // a program's own type may have a built-in name
+    row.resize(table.rows.front().size());  // a user's type may have a built-in name
   }
   return table;
 }

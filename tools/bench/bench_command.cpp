@@ -29,7 +29,7 @@ using std::chrono::milliseconds;
 struct arguments : call_arguments {
   load_options load;
   std::optional<store_load_options> store;
-  std::string work;  // empty: the command is another one
+  std::string work;  // the kind of work; empty for other commands
   std::uint64_t clients_max = 1000;
   std::uint64_t value_bytes = 256;
   launch::local_cluster_options local;

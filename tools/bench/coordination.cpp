@@ -49,7 +49,7 @@ class prepared_work {
   prepared_work(const std::vector<client>& clients, const load_options& options)
       : clients_(clients), options_(options) {}
 
-  // All contend for one lock, and release it at once.
+  // All clients contend for one lock, and release it at once.
   absl::Status contend() {
     if (options_.outstanding > clients_.size())
       return absl::InvalidArgumentError("Each contender needs a session: raise --clients.");
@@ -182,7 +182,7 @@ class prepared_work {
   const std::string value_ = std::string(options_.value_bytes, 'v');
   std::vector<work_loop> loops_;
   std::vector<store_watch> watches_;
-  std::vector<lock_grant> held_;  // by each idle client
+  std::vector<lock_grant> held_;  // the lock of each idle client
   bool has_store_ = false;
 };
 

@@ -9,7 +9,8 @@ namespace atomix::tools {
 
 [[nodiscard]] std::vector<std::string> kinds_of_work();
 
-/// The first error of a call ends it. Only idle clients that lose their locks count as `errors`.
+/// Measures one kind of work, and stops at the first error of a call. Only idle clients that lose
+/// their locks count as `errors`.
 /// Requires: `kind` is one of `kinds_of_work`.
 [[nodiscard]] absl::StatusOr<load_result> measure_work(
     const std::string& kind, const std::vector<client>& clients, const load_options& options);

@@ -48,7 +48,8 @@ absl::Status gather_crowd(const crowd_arguments& a, std::vector<lock_holder>& cr
   return absl::OkStatus();
 }
 
-/// The longest time during which some holder of a lock had no connection to a leader.
+/// Watches the crowd for `time`. Returns the longest time during which some holder of a lock had no
+/// connection to a leader.
 std::chrono::milliseconds watch_crowd(
     const std::vector<lock_holder>& crowd, std::chrono::milliseconds time) {
   using clock = std::chrono::steady_clock;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file `atomix bench crowd`: many clients hold a lock each, while somebody stops the leader.
+/// \file `atomix bench crowd`: many clients hold a lock each, while the user stops the leader.
 #pragma once
 
 #include "tools/cli/arguments.hpp"

@@ -30,7 +30,7 @@ absl::StatusOr<load_result> measure_embedded_reads(
 
   using clock = std::chrono::steady_clock;
   load_result result;
-  // The leader answers while the member is new.
+  // Do not measure the first seconds, in which the leader answers for the new member.
   const clock::time_point start = clock::now() + std::chrono::seconds{3};
   for (clock::time_point now = clock::now(); now < start + time;) {
     const auto read = entries.get("key", consistency::sequential).get();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file How fast a replica in this process reads.
+/// \file Measures the reads of a replica that is embedded in this process.
 #pragma once
 
 #include "tools/bench/load.hpp"

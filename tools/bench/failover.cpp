@@ -31,9 +31,8 @@ absl::StatusOr<microseconds> measure_one(
   if (!leader.ok()) return leader.status();
   for (int i = 0; i < 20; ++i)
     if (absl::Status written = write_once(c); !written.ok()) return written;
-  // Members dial one that starts for the second time within a second after a pause only: failures
-  // that follow each other so fast are not measured. Any moment between two signs of life of the
-  // leader is as likely as any other.
+  // Wait a second, because members delay dialling one that has restarted twice within a second. The
+  // random part makes every moment between two heartbeats equally likely.
   std::this_thread::sleep_for(microseconds{1'000'000 + chance.below(100'000)});
   const auto signalled = std::chrono::steady_clock::now();
   cluster.signal(*leader, signal);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file How long nobody can write when the leader is gone.
+/// \file Measures for how long writes are unavailable when the leader is lost.
 #pragma once
 
 #include "launch/local_cluster.hpp"

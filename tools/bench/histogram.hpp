@@ -27,7 +27,7 @@ class histogram {
 
   [[nodiscard]] std::uint64_t count() const { return count_; }
   [[nodiscard]] std::uint64_t largest() const { return largest_; }
-  /// The middle of the bucket in which the `q`-th part of all durations ends; 0 if there is none.
+  /// Returns the `q` quantile, as the middle of its bucket; 0 if the histogram is empty.
   [[nodiscard]] std::uint64_t quantile(double q) const {
     const auto wanted = static_cast<std::uint64_t>(q * static_cast<double>(count_));
     std::uint64_t seen = 0;

@@ -23,7 +23,7 @@ using steady = std::chrono::steady_clock;
 using table = map<>;
 
 constexpr const char* table_name = "bench";
-// A session that only fails is not hammered for ever.
+// A session gives up after this many failures in a row.
 constexpr std::uint64_t failures_in_a_row_max = 1000;
 
 std::string key_of(std::uint64_t number) {
@@ -42,7 +42,7 @@ bench_operation write_of(const client& c, const load_options& options) {
 }
 
 struct schedule {
-  steady::time_point begin;  // of what counts
+  steady::time_point begin;  // the start of the measured time
   steady::time_point end;
 };
 
@@ -72,7 +72,8 @@ class lane : public std::enable_shared_from_this<lane> {
   [[nodiscard]] std::uint64_t errors() const { return errors_; }
 
  private:
-  // Not re-entered by calls that complete at once: the loop below sees to their successors.
+  // Starts operations up to the limit. A call that completes at once does not re-enter it; the loop
+  // starts its successor.
   void fill_up() {
     if (filling_) return;
     filling_ = true;
@@ -182,7 +183,7 @@ absl::StatusOr<load_result> run_load(
   std::vector<std::shared_ptr<lane>> lanes;
   for (std::size_t i = 0; i < clients.size(); ++i) {
     auto one = std::make_shared<lane>(clients[i], options, when, i + 1);
-    // What does not divide evenly goes to the first ones.
+    // The first sessions get the remainder.
     const std::size_t share =
         options.outstanding / clients.size() + (i < options.outstanding % clients.size() ? 1 : 0);
     if (share == 0) continue;

@@ -28,26 +28,26 @@ enum class load_kind : std::uint8_t {
 
 struct load_options {
   load_kind kind = load_kind::write;
-  std::size_t clients = 8;       ///< sessions
-  std::size_t outstanding = 64;  ///< over all sessions
+  std::size_t clients = 8;       ///< number of sessions
+  std::size_t outstanding = 64;  ///< operations in flight, over all sessions
   std::size_t value_bytes = 256;
   std::uint64_t keys = 10'000;
   std::chrono::milliseconds time{10'000};
   std::chrono::milliseconds warmup{1000};
   std::vector<pid_t> pids;  ///< the servers, for their CPU time
-  /// Instead of entries of a map; see `bench_operation.hpp`.
+  /// If set, makes the write to measure instead of a map's `put`: see `bench_operation.hpp`.
   bench_operation (*write)(const client& c) = nullptr;
   bool counters = false;  ///< each key is a counter, not an entry of a map
-  /// Whether a snapshot is in progress; asked ten times a second. Null: not asked.
+  /// Returns whether a snapshot is in progress. If set, it is called ten times a second.
   std::function<bool()> in_snapshot;
 };
 
 struct load_result {
-  histogram latencies;    ///< of successes, in nanoseconds
-  histogram in_snapshot;  ///< the same during snapshots; these are not in `latencies`
+  histogram latencies;    ///< latencies of successful operations, in nanoseconds
+  histogram in_snapshot;  ///< latencies during snapshots; these are not in `latencies`
   std::uint64_t errors = 0;
   double seconds = 0;
-  std::uint64_t server_memory_bytes = 0;  ///< resident, of all servers, at the end
+  std::uint64_t server_memory_bytes = 0;  ///< resident memory of all servers, at the end
   double server_cpu_seconds = 0;
 };
 

@@ -27,7 +27,8 @@ double cpu_seconds(const std::vector<pid_t>& pids) {
   for (const pid_t pid : pids) {
     std::ifstream file{absl::StrCat("/proc/", pid, "/stat")};
     const std::string text{std::istreambuf_iterator<char>{file}, {}};
-    // The name, second, is in parentheses and may contain anything; fields count from behind it.
+    // The second field, the name, is in parentheses and may contain anything, so count from its
+    // end.
     const std::size_t name_end = text.rfind(')');
     if (name_end == std::string::npos) continue;
     const std::vector<std::string> fields = absl::StrSplit(text.substr(name_end + 2), ' ');

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What other processes use, added up. One that has ended counts nothing.
+/// \file The resources that other processes use, added up. A process that has ended counts as zero.
 #pragma once
 
 #include <sys/types.h>
@@ -10,7 +10,7 @@
 namespace atomix::tools {
 
 [[nodiscard]] std::uint64_t resident_bytes(const std::vector<pid_t>& pids);
-/// Since their start.
+/// Returns the CPU time that the processes have used since their start.
 [[nodiscard]] double cpu_seconds(const std::vector<pid_t>& pids);
 
 }  // namespace atomix::tools

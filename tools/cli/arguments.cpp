@@ -10,7 +10,7 @@
 namespace atomix::tools {
 namespace {
 
-// The validator's answer is a complaint, empty if there is none.
+// Returns the error message for a CLI11 validator; empty if there is no error.
 template <class T>
 std::string complaint_of(const absl::StatusOr<T>& parsed) {
   return parsed.ok() ? std::string{} : std::string(parsed.status().message());

@@ -19,7 +19,8 @@
 
 namespace atomix::tools {
 
-/// Options with units, as `quantities.hpp` reads them; the present value of `into` is the default.
+/// These add options with units, as `quantities.hpp` parses them. The current value of `into` is
+/// the default.
 CLI::Option* add_duration(
     CLI::App& app,
     const std::string& flag,
@@ -28,36 +29,37 @@ CLI::Option* add_duration(
 CLI::Option* add_size(
     CLI::App& app, const std::string& flag, std::uint64_t& into, const std::string& description);
 
-/// `-o table|json`.
+/// Adds `-o table|json`.
 void add_output(CLI::App& app, output_format& into);
-/// `--no-header`, for commands that print lists. Requires: `-o` was added before.
+/// Adds `--no-header`, for commands that print lists. Requires: `-o` was added before.
 void add_no_header(CLI::App& app, output_format& into);
-/// `--connect HOST:PORT,...`, also from ATOMIX_CONNECT; addresses are checked. With `add_tls`.
+/// Adds `--connect HOST:PORT,...` (or ATOMIX_CONNECT), whose addresses are checked, and the options
+/// of `add_tls`.
 void add_connect(CLI::App& app, call_arguments& into);
-/// `--cluster-name`, also from ATOMIX_CLUSTER_NAME.
+/// Adds `--cluster-name`, also from ATOMIX_CLUSTER_NAME.
 void add_cluster_name(CLI::App& app, call_arguments& into);
-/// `add_connect`, `--timeout`, `-o` and `--cluster-name`.
+/// Adds the options of `add_connect`, and `--timeout`, `-o` and `--cluster-name`.
 void add_request_options(
     CLI::App& app,
     call_arguments& into,
     const std::string& timeout_help = "Give up after this long without an answer");
-/// `--tls-cert` and the others, also from ATOMIX_TLS_CERT and so on.
+/// Adds `--tls-cert` and the others, also from ATOMIX_TLS_CERT and so on.
 void add_tls(CLI::App& app, tls_options& into);
-/// `--consistency atomic|sequential|local`.
+/// Adds `--consistency atomic|sequential|local`.
 void add_consistency(CLI::App& app, consistency& into);
 CLI::Option* add_kind(CLI::App& app, const std::string& name, member_kind& into);
-/// `--ttl DURATION`.
+/// Adds `--ttl DURATION`.
 void add_ttl(CLI::App& app, std::chrono::milliseconds& into);
 
-/// `--count N` and `--resume`, for verbs that print changes as they come.
+/// Adds `--count N` and `--resume`, for verbs that print changes as they come.
 void add_follow(CLI::App& app, follow_arguments& into);
 
-/// A command that only has sub-commands.
+/// Adds a command that only has sub-commands.
 CLI::App& add_noun(CLI::App& app, const std::string& name, const std::string& description);
-/// A verb that asks the cluster: everything in `call_arguments` but the name of a resource.
+/// Adds a verb that queries the cluster. It takes all of `call_arguments` but the resource name.
 CLI::App& add_question(
     CLI::App& noun, const std::string& name, const std::string& description, call_arguments& a);
-/// A verb of a resource: its name and everything in `call_arguments`.
+/// Adds a verb of a resource. It takes all of `call_arguments`, including the resource name.
 CLI::App& add_verb(
     CLI::App& noun, const std::string& name, const std::string& description, call_arguments& a);
 
@@ -73,7 +75,7 @@ void on_call(
   });
 }
 
-/// The same for a verb that needs no session.
+/// Like `on_call`, for a verb that needs no session.
 template <class Arguments, class Body>
 void on_request(
     CLI::App& verb, const std::shared_ptr<Arguments>& arguments, int& exit_code, Body body) {

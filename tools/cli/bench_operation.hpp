@@ -14,7 +14,7 @@
 
 namespace atomix::tools {
 
-/// Begins one, about object `number` if there are many; `done` hears whether it succeeded.
+/// Starts one operation, on object `number` if there are several. `done` gets whether it succeeded.
 using bench_operation = std::function<void(std::uint64_t number, std::function<void(bool)> done)>;
 
 #define ATOMIX_DECLARE_WRITE(type)                              \
@@ -30,7 +30,7 @@ struct type_to_measure {
 };
 [[nodiscard]] std::span<const type_to_measure> types_to_measure();
 
-/// `done` as a continuation of a future.
+/// Returns a continuation for a future that tells `done` whether the result is ok.
 [[nodiscard]] inline auto tells(std::function<void(bool)> done) {
   return [done = std::move(done)](const auto& result) {
     done(result.ok());

@@ -86,7 +86,7 @@ int with_client(
     return result;
   });
   while (!is_readable(opened.fd())) {
-    // Nothing is held yet, and nobody needs to be told.
+    // Nothing is held yet, so the process can end at once.
     if (const auto signal = signals.take()) end(*signal);
     wait_for_any({signals.fd(), opened.fd()});
   }

@@ -20,29 +20,30 @@
 
 namespace atomix::tools {
 
-/// No call and no message is larger.
+/// The largest value that a call or a message can carry.
 inline constexpr std::size_t value_bytes_max = 4U << 20U;
 
-/// `default_label` at the first call.
+/// Returns `default_label` as it was at the first call.
 [[nodiscard]] inline const std::string& label_of_process() {
   static const std::string label = default_label();
   return label;
 }
 
-/// What every call takes.
+/// The arguments that every call takes.
 struct call_arguments {
   std::string servers = "127.0.0.1:7001";  ///< "host:port,..."
-  std::string cluster;                     ///< empty: any
+  std::string cluster;                     ///< the expected cluster name; empty: any
   tls_options tls;
   std::chrono::milliseconds timeout{5000};
   std::chrono::milliseconds session_timeout{5000};
-  bool reopen = false;           ///< go on after the session has expired
+  bool reopen = false;           ///< open a new session after the old one has expired
   bool callback_threads = true;  ///< see `client_options`
   output_format output = output_format::table;
-  std::string name;          ///< of the resource
+  std::string name;          ///< the name of the resource
   int failed = exit_failed;  ///< exit code of a failed call; `exit_no_answer` where 1 means "no"
   std::string read_from;     ///< see `client_options`
-  /// Made before a command forks its keeper, so that it names the process that the user started.
+  /// The session's label. It is made before a command forks its keeper, so that it names the
+  /// process that the user started.
   std::string label = label_of_process();
 };
 
@@ -53,19 +54,21 @@ struct call_arguments {
 /// and this says why after `body`.
 [[nodiscard]] int with_client(
     const call_arguments& a, const std::function<int(const client&)>& body);
-/// The same if `body` reads `signals`: one that comes before the session is open ends the process.
+/// Like the overload above, for a `body` that reads `signals`. A signal that arrives before the
+/// session is open ends the process.
 [[nodiscard]] int with_client(
     const call_arguments& a,
     const stop_signals& signals,
     const std::function<int(const client&)>& body);
-/// The same, but such an early signal is passed to `end`, which ends the process.
+/// Like the overload above, but an early signal is passed to `end`, which ends the process.
 [[nodiscard]] int with_client(
     const call_arguments& a,
     const signal_source& signals,
     const std::function<void(int)>& end,
     const std::function<int(const client&)>& body);
 
-/// The session has ended by no outage, but for a reason that `with_client` prints.
+/// Whether the cluster refused the client, or an administrator closed its session. `with_client`
+/// prints the reason.
 [[nodiscard]] inline bool is_turned_away(const client& c) {
   return !c.last_refusal().ok() || !c.closed_by_administrator().is_none();
 }
@@ -74,10 +77,10 @@ struct call_arguments {
 /// exit code of `body`; `a.failed` if the output cannot be written.
 [[nodiscard]] int with_tls_files(call_arguments& a, const std::function<int()>& body);
 
-/// Says why a call failed. Returns `exit_usage` if an argument was wrong, else `a.failed`.
+/// Prints why a call failed. Returns `exit_usage` if an argument was wrong, else `a.failed`.
 int fail(const call_arguments& a, const absl::Status& why);
 
-/// The error of a call without an answer in time: its outcome is unknown.
+/// Returns the error for a call that timed out. Its outcome is unknown.
 [[nodiscard]] absl::Status no_answer(std::chrono::milliseconds waited);
 
 template <class T>
@@ -86,8 +89,8 @@ template <class T>
   return result ? *std::move(result) : result_t<T>{no_answer(patience)};
 }
 
-/// Print an answer, or why there is none; return the exit code. False and absent answers end with
-/// 1, so that a shell can branch on them, and failed calls as `fail` says.
+/// These print an answer or its error, and return the exit code. That is 1 for false and absent
+/// answers, so that a shell can branch on them, and as `fail` says for failed calls.
 [[nodiscard]] int show(const call_arguments& a, const absl::Status& done);
 [[nodiscard]] int show(const call_arguments& a, const absl::StatusOr<bool>& answer);
 [[nodiscard]] int show(const call_arguments& a, const absl::StatusOr<std::int64_t>& number);
@@ -95,7 +98,7 @@ template <class T>
 [[nodiscard]] int show(
     const call_arguments& a, const absl::StatusOr<std::optional<std::string>>& found);
 
-/// Waits for the answer and shows it.
+/// Waits for the answer, prints it, and returns the exit code.
 template <class T>
 [[nodiscard]] int finish(const call_arguments& a, const future<T>& pending) {
   return show(a, await(pending, a.timeout));

@@ -11,15 +11,15 @@
 namespace atomix::tools {
 namespace {
 
-// What listeners share with the main thread; they may outlive the wait by a moment.
+// What listeners share with the main thread; listeners may outlive the wait by a moment.
 struct feed {
   bell news;
   std::atomic<std::uint64_t> printed{0};
-  std::atomic<bool> over{false};  // the session
+  std::atomic<bool> over{false};  // the session has ended
   std::atomic<bool> deleted{false};
-  std::atomic<bool> expired{false};  // and the next session will be opened
+  std::atomic<bool> expired{false};  // the session has expired, and the next one will be opened
   promise<void> denied;
-  session_id closed;  // by an administrator: the last one that the main thread has reported
+  session_id closed;  // the last session that was reported as closed by an administrator
 };
 
 subscription watched(subscription made, const std::shared_ptr<feed>& shared) {
@@ -35,7 +35,7 @@ subscription watched(subscription made, const std::shared_ptr<feed>& shared) {
   return made;
 }
 
-// After an outage it registers by itself.
+// Waits for the subscription, which registers again by itself after an outage.
 absl::Status await_resumption(const subscription& made, const follow_arguments& a) {
   absl::Status how = made.ready().get_for(a.timeout).value_or(absl::OkStatus());
   if (absl::IsFailedPrecondition(how) || absl::IsPermissionDenied(how)) return how;
@@ -43,7 +43,7 @@ absl::Status await_resumption(const subscription& made, const follow_arguments& 
   return absl::OkStatus();
 }
 
-// The exit code, if the session or the right to read has ended.
+// Returns the exit code, if the session or the right to read has ended.
 std::optional<int> check_session(const client& c, feed& shared) {
   if (const auto denial = shared.denied.get_future(); denial.is_ready()) return fail(denial.get());
   const bool has_expired = shared.expired.exchange(false);
@@ -85,7 +85,7 @@ int follow(
     while (true) {
       if (signals.take()) return static_cast<int>(exit_ok);
       if (a.count != 0 && shared->printed >= a.count) return static_cast<int>(exit_ok);
-      // `check_output` tells one from the other.
+      // `check_output` later tells a closed pipe from a failed write.
       if (is_reader_gone() || has_output_failed()) return static_cast<int>(exit_ok);
       if (const auto code = check_session(c, *shared)) return *code;
       const bool is_deleted = shared->deleted.exchange(false);

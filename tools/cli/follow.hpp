@@ -12,10 +12,10 @@
 namespace atomix::tools {
 
 struct follow_arguments : call_arguments {
-  std::uint64_t count = 0;  ///< ends after this many events; 0: only by a signal
+  std::uint64_t count = 0;  ///< stop after this many events; 0: only at a signal
 };
 
-/// Takes the lines; may be called from any thread.
+/// Prints one line. Any thread may call it.
 using line_sink = std::function<void(const record&)>;
 
 /// Opens a session, subscribes and prints until a signal comes (exit code 0), enough was printed

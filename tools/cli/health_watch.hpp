@@ -46,7 +46,8 @@ class health_watch {
   std::deque<sample> samples_;  // oldest first; all of one leader and term
 };
 
-/// The issue of the server at `endpoint`, or else one that affects all servers; else "ok".
+/// Returns the issue of the server at `endpoint`, or else one that affects all servers, or else
+/// "ok".
 [[nodiscard]] std::string health_word(
     const actors::cluster_health& health, const std::string& endpoint);
 

@@ -9,7 +9,7 @@ namespace {
 
 constexpr char mark = '\1';
 
-// One that begins with the mark gets another, so that it keeps its own.
+// An argument that already begins with the mark gets another one, so that it keeps its own.
 bool needs_mark(std::string_view argument) {
   return argument.starts_with(mark) || (argument.starts_with('[') && argument.ends_with(']'));
 }
@@ -25,13 +25,13 @@ std::vector<std::string> mark_lists(int argc, char** argv) {
   std::vector<std::string> marked;
   constexpr int first = 3;  // after `atomix lock run`
   if (argc <= first || !runs_command(argv[1], argv[2])) return marked;
-  // Their addresses must not change.
+  // The strings must not move, because `argv` points into them.
   marked.reserve(static_cast<std::size_t>(argc));
   bool is_after_dashes = false;
   for (int i = first; i < argc; ++i) {
     const std::string_view previous = argv[i - 1];
     is_after_dashes = is_after_dashes || (i > first && previous == "--");
-    // Before `--` it may be the value of an option, which is none of the command's arguments.
+    // Before `--`, a word after a flag may be the flag's value, and not an argument of the command.
     if (!needs_mark(argv[i]) || (!is_after_dashes && previous.starts_with('-'))) continue;
     argv[i] = marked.emplace_back(mark + std::string{argv[i]}).data();
   }

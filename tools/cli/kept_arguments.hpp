@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Keeps the arguments of a command that `lock run` and its like start as they were given:
-/// where an option may have several values, CLI11 takes "[a,b]" for a list of two.
+/// \file Protects the arguments of the command that `lock run` and similar verbs start. CLI11 would
+/// split "[a,b]" into a list of two.
 #pragma once
 
 #include <string>
@@ -8,10 +8,10 @@
 
 namespace atomix::tools {
 
-/// Marks what CLI11 would take for a list among the arguments of such a command. The marked ones
-/// live as long as the result.
+/// Marks those arguments of such a command that CLI11 would split. The marked strings in `argv` are
+/// valid for as long as the result lives.
 [[nodiscard]] std::vector<std::string> mark_lists(int argc, char** argv);
-/// An argument as it was before `mark_lists`.
+/// Returns `argument` as it was before `mark_lists`.
 [[nodiscard]] std::string without_mark(const std::string& argument);
 
 }  // namespace atomix::tools

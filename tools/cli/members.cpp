@@ -31,7 +31,7 @@ void ask(
     into.emplace(endpoint, answer.get());
 }
 
-// Only answers from the cluster of `lister`, whose list has `entry`, count.
+// Whether the member `entry` has answered. Only answers from the cluster of `lister` count.
 bool has_answered(
     const member_status::peer& entry, const member_status& lister, const member_answers& given) {
   return std::any_of(given.begin(), given.end(), [&](const auto& each) {
@@ -42,7 +42,7 @@ bool has_answered(
 
 struct listed_addresses {
   std::set<std::string> all;
-  std::set<std::string> missed;  // of members that have answered nowhere
+  std::set<std::string> missed;  // addresses of members that have answered nowhere
 };
 
 listed_addresses addresses_listed_in(const member_answers& given) {
@@ -58,7 +58,7 @@ listed_addresses addresses_listed_in(const member_answers& given) {
   return found;
 }
 
-// One answer of each server, and the errors of the members that answered at no address.
+// Returns one answer of each server, and the errors of the members that answered at no address.
 member_answers one_of_each(const member_answers& given) {
   const listed_addresses listed = addresses_listed_in(given);
   member_answers kept;
@@ -74,8 +74,8 @@ member_answers one_of_each(const member_answers& given) {
   return kept;
 }
 
-// Others may know a member by an address that does not lead to it from here, as behind port
-// mapping. It is asked there only if it has not answered elsewhere.
+// Asks the listed members that have not answered yet. Others may know a member by an address that
+// is unreachable from here, as behind port mapping, so that address is only a fallback.
 member_answers ask_listed_members(
     member_answers given,
     std::chrono::milliseconds patience,
@@ -90,7 +90,8 @@ member_answers ask_listed_members(
   return one_of_each(given);
 }
 
-// A server of another cluster may run at the address of a member. It is not what the user named.
+// Drops answers of other clusters. Such a server may run at a member's address, but the user did
+// not name it.
 member_answers of_named_clusters(const member_answers& given, const std::string& servers) {
   const std::vector<std::string> named = split_list(servers);
   member_answers kept;

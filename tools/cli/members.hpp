@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What the members of a cluster say of themselves, each asked on its own.
+/// \file Asks each member of a cluster for its own status.
 #pragma once
 
 #include "actors/client.hpp"
@@ -16,47 +16,50 @@ namespace atomix::tools {
 
 using actors::member_answers;
 
-/// The endpoint of a server's own answer, where its address is not needed or not known.
+/// The placeholder endpoint for a server's own answer, where its address is not needed or not
+/// known.
 inline constexpr const char* this_server = "this server";
 
-/// The status of one server. With `cluster`, the answer of a server of another cluster is an error.
+/// Returns the status of one server. With `cluster`, the answer of a server of another cluster is
+/// an error.
 [[nodiscard]] absl::StatusOr<member_status> ask_server(
     const std::string& endpoint,
     std::chrono::milliseconds patience,
     const tls_options& tls,
     const std::string& cluster);
-/// Asks `servers`, a list with commas, and all members that these know of: one answer of each
-/// server, and the errors of the members that answered at no address.
+/// Asks `servers`, a comma-separated list, and all members that these know of. Returns one answer
+/// for each server, and the errors of the members that answered at no address.
 [[nodiscard]] member_answers ask_members(
     const std::string& servers,
     std::chrono::milliseconds patience,
     const tls_options& tls,
     const std::string& cluster = {});
-/// The same, from inside the server whose status is `own`.
+/// Like `ask_members`, but called inside the server whose status is `own`.
 [[nodiscard]] member_answers ask_other_members(
     const member_status& own, std::chrono::milliseconds patience, const tls_options& tls);
 
-/// The name by which those who answered know the member at `endpoint`; empty if they know none.
+/// Returns the name of the member at `endpoint`, according to the answers; empty if none names it.
 [[nodiscard]] std::string name_at(const member_answers& given, const std::string& endpoint);
-/// Names of the leader's members that have no address and have not answered.
+/// Returns the names of the leader's members that have no address and have not answered.
 [[nodiscard]] std::vector<std::string> members_without_address(const member_answers& given);
 
-/// The answer of the latest term's leader; null if there is none. `endpoint` is set to its key.
+/// Returns the answer of the latest term's leader; null if there is none. `endpoint` is set to its
+/// key.
 [[nodiscard]] const member_status* leader_in(
     const member_answers& given, std::string* endpoint = nullptr);
 
-/// How far the member's log is behind the leader's, as the leader knows.
+/// Returns how far the member's log is behind the leader's, according to the leader.
 [[nodiscard]] field::datum lag_of(const std::string& name, const member_status* leader);
-/// The same by id, so also right for two members with one name.
+/// Like the overload above, but matches by id, so it works if two members have the same name.
 [[nodiscard]] field::datum lag_of(const member_status& member, const member_status* leader);
-/// Not ok if no member answered, and waiting would not help: TLS is set up wrongly, say.
+/// Returns an error if no member answered and waiting would not help, as when TLS is misconfigured.
 [[nodiscard]] absl::Status refusal_in(const member_answers& given);
 
 /// Repeats `attempt` while it fails with unavailable, as it does around an election.
 [[nodiscard]] absl::Status retry_for(
     std::chrono::milliseconds patience, const std::function<absl::Status()>& attempt);
 
-/// The answers from the cluster of `servers`.
+/// Returns only the answers from the cluster of `servers`.
 /// Errors: failed_precondition – `servers` belong to several clusters.
 [[nodiscard]] absl::StatusOr<member_answers> of_one_cluster(
     const member_answers& given, const std::string& servers);

@@ -34,8 +34,8 @@ std::mutex& output_mutex() {
   return mutex;
 }
 
-// Why standard output could not be written (errno, or -1 if that is not known any more); 0 if it
-// could, or if nobody reads it.
+// Holds why standard output could not be written: errno, or -1 if that is unknown. It is 0 if there
+// was no error, or if the reader has gone.
 std::atomic<int>& output_error() {
   static std::atomic<int> error{0};
   return error;
@@ -80,7 +80,7 @@ ordered_json to_json(const record& line) {
   return object;
 }
 
-// Stored bytes need not be UTF-8; a mark takes the place of what is not.
+// Stored bytes need not be UTF-8; invalid ones become the replacement character.
 std::string dump(const ordered_json& value) {
   return value.dump(-1, ' ', false, ordered_json::error_handler_t::replace);
 }
@@ -175,7 +175,8 @@ std::vector<std::string> table_lines(
 int reader_gone_fd() {
   struct stat kind{};
   const bool is_pipe = ::fstat(STDOUT_FILENO, &kind) == 0 && S_ISFIFO(kind.st_mode);
-  // One that can be read as well is readable for other reasons, and has a reader: this process.
+  // Only a write-only pipe tells. A read-write one also polls as readable for data, and always has
+  // a reader: this process.
   const bool only_writes = (::fcntl(STDOUT_FILENO, F_GETFL) & O_ACCMODE) == O_WRONLY;
   return is_pipe && only_writes ? STDOUT_FILENO : -1;
 }
@@ -193,7 +194,7 @@ bool has_output_failed() {
 
 int check_output(int code, int failed) {
   if (!has_output_failed()) return code;
-  // Said once, however often it is asked.
+  // The error is printed once, however often this is called.
   const int error = output_error().exchange(0);
   const std::string reason = error > 0 ? absl::StrCat(": ", std::strerror(error)) : "";
   say(absl::StrCat("Standard output cannot be written", reason, "."));

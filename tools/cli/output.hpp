@@ -28,7 +28,7 @@ enum exit_code : int {
   exit_lock_lost = 75
 };
 
-/// One named datum; the first alternative is "there is none" (null).
+/// One named value. The first alternative of the variant means null.
 struct field {
   using datum =
       std::variant<std::monostate, bool, std::int64_t, std::uint64_t, double, std::string>;
@@ -37,45 +37,47 @@ struct field {
 };
 using record = std::vector<field>;
 
-/// The text; none if it is empty.
+/// Returns `text` as a datum, or null if it is empty.
 [[nodiscard]] field::datum unless_empty(const std::string& text);
 [[nodiscard]] std::vector<std::string> keys_of(const record& line);
 
-/// The datum as people read it; "-" if there is none.
+/// Returns the datum as text; "-" for null.
 [[nodiscard]] std::string to_text(const field::datum& value);
 
-/// An object, and an array of objects, on one line each.
+/// These return a JSON object, and an array of objects, on one line.
 [[nodiscard]] std::string json_text(const record& line);
 [[nodiscard]] std::string json_text(const std::vector<record>& lines);
-/// Aligned columns under a header, line by line. Control characters are written as \x0a.
+/// Returns the lines of a table with aligned columns and a header. Control characters are written
+/// as \x0a.
 [[nodiscard]] std::vector<std::string> table_lines(
     const std::vector<std::string>& keys, const std::vector<record>& lines);
 
-/// One line: the data separated by two spaces, or a JSON object. Flushed, thread-safe. A text that
-/// is not UTF-8 loses bytes in JSON: `KEY_base64` then has all of them. Control characters
-/// are written as \x0a, except in a single datum and in the format `lines`.
+/// Prints one line: the data separated by two spaces, or a JSON object. Flushed, thread-safe. A
+/// text that is not UTF-8 loses bytes in JSON: `KEY_base64` then has all of them. Control
+/// characters are written as \x0a, except in a single datum and in the format `lines`.
 void print_record(output_format format, const record& line);
-/// Records with equal keys: aligned columns under a header, or a JSON array.
+/// Prints records as aligned columns under a header, or a JSON array.
 /// Requires: equal keys in all `lines`; `keys` names them (needed if there are no lines).
 void print_table(
     output_format format, const std::vector<std::string>& keys, const std::vector<record>& lines);
 
-/// Readable once nobody reads standard output any more, as after `| head -1`; -1 if it is no pipe.
+/// Returns a descriptor that becomes readable when standard output loses its reader, as after
+/// `| head -1`; -1 if standard output is not a pipe.
 [[nodiscard]] int reader_gone_fd();
 [[nodiscard]] bool is_reader_gone();
-/// Standard output did not take all that was printed, though it still has a reader: a full disk.
+/// Whether a write to standard output has failed although it still has a reader, as on a full disk.
 [[nodiscard]] bool has_output_failed();
-/// `code`; or `failed`, with a word on standard error, if the output has failed.
+/// Returns `code`. If the output has failed, says so on standard error and returns `failed`.
 [[nodiscard]] int check_output(int code, int failed = exit_failed);
 
-/// Says on standard error what went wrong; returns `exit_failed`.
+/// Prints the error on standard error, and returns `exit_failed`.
 int fail(const absl::Status& why);
 int fail(const std::string& sentence);
-/// Says why an argument is wrong; returns `exit_usage`.
+/// Prints why an argument is wrong, and returns `exit_usage`.
 int refuse_usage(const std::string& sentence);
-/// A remark on standard error, on one line: control characters are written as \x0a.
+/// Prints a remark on standard error, on one line: control characters are written as \x0a.
 void say(const std::string& sentence);
-/// The same for a text of this program that has several lines.
+/// Like `say`, for a text of this program that has several lines.
 void say_lines(const std::string& text);
 
 }  // namespace atomix::tools

@@ -12,8 +12,9 @@
 
 namespace atomix::tools {
 
-/// A whole list: of one moment if it fits into one answer, else in parts, which it says.
-/// `read(behind, count)` waits for `count` items behind `*behind` (null: from the start); 0: all.
+/// Returns a whole list. It is a consistent view if it fits into one answer; otherwise it is read
+/// in parts, and a remark says so. `read(behind, count)` returns `count` items (0: all) after
+/// `*behind` (null: from the start).
 template <class Item, class Read>
 [[nodiscard]] absl::StatusOr<std::vector<Item>> read_in_parts(const Read& read) {
   absl::StatusOr<std::vector<Item>> part = read(nullptr, 0);

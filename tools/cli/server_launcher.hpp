@@ -26,9 +26,9 @@ class server_launcher final : public launch::process_launcher {
         {"--id", p.name, "--cluster", p.members, "--listen", p.listen, "--data", p.data()});
     setup.command.insert(setup.command.end(), flags_.begin(), flags_.end());
     setup.output = p.output();
-    // A Ctrl-C is for this process, which then stops them.
+    // Ctrl-C must reach only this process, which then stops the servers.
     setup.own_group = true;
-    // Sockets of this process that a server held too would never end for the other side.
+    // If a server inherited a socket of this process, the peer would never see it close.
     setup.keeps_no_files = true;
     return start_child(setup);
   }

@@ -11,7 +11,7 @@ namespace atomix::tools {
 void add_sim_command(CLI::App& app, int& exit_code);
 void add_check_command(CLI::App& app, int& exit_code);
 void add_torture_command(CLI::App& app, int& exit_code);
-/// Some runs of these commands then have clients of etcd's port. Call it first.
+/// Adds clients of the etcd port to some runs of these commands. Call it before any run.
 void add_port_program();
 
 }  // namespace atomix::tools

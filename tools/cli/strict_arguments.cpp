@@ -16,7 +16,8 @@
 namespace atomix::tools {
 namespace {
 
-// Writes the number again in the one way that CLI11 reads rightly. Returns a complaint, or nothing.
+// Rewrites the number in the one form that CLI11 reads correctly. Returns an error message, or an
+// empty string.
 template <class T>
 std::string rewrite(const absl::StatusOr<T>& number, std::string& text) {
   if (!number.ok()) return std::string(number.status().message());
@@ -65,7 +66,7 @@ std::string full_name(const CLI::App& command) {
   return absl::StrCat(full_name(*command.get_parent()), " ", command.get_name());
 }
 
-// Null if `app` has no command of this name.
+// Returns the command of `app` with this name; null if there is none.
 const CLI::App* find_command(const CLI::App& app, const std::string& name) {
   const auto commands = app.get_subcommands({});
   const auto found = std::find_if(
@@ -75,7 +76,7 @@ const CLI::App* find_command(const CLI::App& app, const std::string& name) {
 
 using word_iterator = std::vector<std::string>::const_iterator;
 
-// The command that the first words name. `word` is moved behind them.
+// Returns the command that the first words name, and advances `word` past them.
 const CLI::App& find_verb(const CLI::App& app, word_iterator& word, word_iterator end) {
   const CLI::App* const next = word == end ? nullptr : find_command(app, *word);
   return next == nullptr ? app : find_verb(*next, ++word, end);
@@ -146,7 +147,7 @@ std::optional<std::string> find_unknown_command(
   const CLI::App* present = &app;
   for (int i = 1; i < argc && !present->get_subcommands({}).empty(); ++i) {
     const std::string word = argv[i];
-    // An option such as --help comes first.
+    // An option such as --help takes precedence.
     if (word.starts_with('-')) return std::nullopt;
     const CLI::App* const next = find_command(*present, word);
     if (next == nullptr) return describe_unknown(word, *present);

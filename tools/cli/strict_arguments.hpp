@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What CLI11 takes too lightly or says in words of its own: numbers, choices, and commands
-/// that do not exist.
+/// \file Stricter parsing and clearer errors than CLI11 has, for numbers, choices and unknown
+/// commands.
 #pragma once
 
 #include <CLI/CLI.hpp>
@@ -13,19 +13,20 @@
 
 namespace atomix::tools {
 
-/// Numbers of `app` and its commands are read as `quantities.hpp` says. CLI11 takes "" for 0, "010"
-/// for 8, -1 for the largest number, and the largest one for all above. Call it once, when all
-/// options are there.
+/// Makes `app` and its commands parse numbers as `quantities.hpp` says. CLI11 itself reads "" as 0,
+/// "010" as 8, and both -1 and any overflow as the largest number. Call it once, after all options
+/// are added.
 void read_numbers_strictly(CLI::App& app);
-/// The same for one option. An option that gets another `type_name` needs this before.
+/// Does the same for one option. Call it before changing the option's `type_name`.
 void read_number_strictly(CLI::Option& option);
 
-/// For `check`: a number of this range, read as strictly.
+/// Returns a validator for `check` that accepts a strictly parsed number in this range.
 [[nodiscard]] CLI::Validator in_range(std::uint64_t least, std::uint64_t most);
-/// For `check`: one of these words. The description of the option has to name them.
+/// Returns a validator for `check` that accepts one of `words`. The option's description must list
+/// them.
 [[nodiscard]] CLI::Validator one_of(std::vector<std::string> words);
 
-/// An option that is one of several words, each with its meaning.
+/// Adds an option that takes one of several words, each of which maps to a value.
 template <class T>
 CLI::Option* add_choice(
     CLI::App& app,
@@ -48,20 +49,20 @@ CLI::Option* add_choice(
       ->check(one_of(std::move(words)));
 }
 
-/// A sentence about the first word that should be a command and is none, if there is one.
+/// Returns an error sentence about the first word that is in a command's place but is no command.
 [[nodiscard]] std::optional<std::string> find_unknown_command(
     const CLI::App& app, int argc, const char* const* argv);
 
-/// A duration behind a flag that takes one in other verbs, but none in this one.
+/// A duration that follows a flag which takes one in other verbs, but not in this one.
 struct stray_duration {
   std::string sentence;
-  bool has_unit = false;  ///< false: it is 0, which is as likely to be a value
+  bool has_unit = false;  ///< false: the text is 0, which may just as well be a value
 };
 [[nodiscard]] std::optional<stray_duration> find_stray_duration(
     const CLI::App& app, int argc, const char* const* argv);
 
-/// For arguments that were refused: how to write a value that begins with a dash, if that may be
-/// the reason.
+/// For refused arguments: returns a hint on how to write a value that begins with a dash, if such a
+/// value may be the cause.
 [[nodiscard]] std::optional<std::string> explain_dashes(
     const CLI::App& app, int argc, const char* const* argv);
 

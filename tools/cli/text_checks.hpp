@@ -20,11 +20,11 @@ namespace must_be {
     std::chrono::milliseconds most = std::chrono::milliseconds::max());
 [[nodiscard]] text_check positive_size();
 [[nodiscard]] text_check not_empty();
-/// At most so many bytes of any kind.
+/// Accepts up to `most` arbitrary bytes.
 [[nodiscard]] text_check bytes(std::size_t most);
-/// The same in UTF-8.
+/// Accepts up to `bytes_max` bytes of UTF-8.
 [[nodiscard]] text_check text(std::size_t bytes_max);
-/// HOST:PORT.
+/// Accepts HOST:PORT.
 [[nodiscard]] text_check address();
 
 }  // namespace must_be

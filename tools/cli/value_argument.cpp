@@ -41,7 +41,7 @@ void add_value(CLI::App& verb, std::string& into, const std::string& description
       "Take all bytes of standard input as VALUE, line ends too");
   const CLI::Option* const file =
       verb.add_option("--file", "Take all bytes of this file as VALUE")->type_name("PATH");
-  // After all options are known, before the command.
+  // This runs after all options are parsed, and before the command.
   verb.parse_complete_callback([=, &into] {
     const auto given = argument->count() + input->count() + file->count();
     if (given == 0) throw CLI::RequiredError("VALUE, --stdin or --file");

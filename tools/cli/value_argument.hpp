@@ -8,8 +8,8 @@
 
 namespace atomix::tools {
 
-/// `VALUE`, `--stdin` or `--file PATH`: exactly one of them. Nothing is taken off the bytes, no
-/// line end either.
+/// Adds `VALUE`, `--stdin` and `--file PATH`, of which exactly one must be given. The bytes are
+/// used unchanged, including a final line end.
 void add_value(CLI::App& verb, std::string& into, const std::string& description);
 
 }  // namespace atomix::tools

@@ -19,7 +19,8 @@
 namespace atomix::tools {
 namespace {
 
-/// One line on a terminal, from the first second on. It is erased at the end.
+/// Shows the progress in one line on a terminal, after the first second. The line is erased at the
+/// end.
 class backup_progress {
  public:
   backup_progress() = default;
@@ -53,7 +54,7 @@ class backup_run {
  public:
   backup_run(const backup_arguments& a, backup_target& target) : a_(a), target_(target) {}
 
-  /// Any member may have a full disk, or fail while it sends.
+  /// Tries the sources in turn, because any member may have a full disk, or fail while it sends.
   absl::Status save(const std::vector<backup_source>& sources) {
     absl::Status outcome;
     for (const backup_source& source : sources) {

@@ -85,7 +85,7 @@ absl::StatusOr<std::vector<backup_source>> current_sources(
     sources.push_back(
         {m.status.name, m.endpoint, leader->commit, m.status.last, m.status.differences});
   }
-  // A member that differs from many is likely to be the wrong one.
+  // A member whose state differs from many others is likely to be the wrong one, so it comes last.
   std::ranges::stable_sort(
       sources, {}, [](const backup_source& s) { return s.differences.size(); });
   return sources;

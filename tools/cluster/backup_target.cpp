@@ -33,7 +33,7 @@ void remove_draft_on_signals(const char* draft) {
   draft_to_remove = draft;
   for (const int signal : {SIGINT, SIGTERM, SIGHUP, SIGQUIT})
     if (!was_ignored_at_start(signal)) std::signal(signal, remove_draft_and_end);
-  std::signal(SIGXFSZ, SIG_IGN);  // the write fails instead
+  std::signal(SIGXFSZ, SIG_IGN);  // a write beyond the size limit then fails instead
 }
 
 absl::Status target_error(const char* verb, const std::string& path) {
@@ -92,7 +92,7 @@ absl::Status backup_target::open_draft() {
   const bool replaces = ::stat(path_.c_str(), &old) == 0;
   fd_ = ::open(draft.c_str(), O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, replaces ? 0600 : 0640);
   if (fd_ < 0) return target_error("create", draft);
-  // A draft that a killed program has left is used again; that of a running one is not.
+  // A draft that a killed program has left is reused, but not that of a running one.
   const bool is_in_use = ::flock(fd_, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK;
   struct stat opened{};
   struct stat named{};

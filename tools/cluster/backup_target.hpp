@@ -25,7 +25,7 @@ class backup_target {
 
   [[nodiscard]] bool is_standard_output() const { return is_standard_output_; }
   [[nodiscard]] absl::Status write(std::string_view bytes);
-  /// Discards what was written. False: that is impossible, as with a pipe.
+  /// Discards what was written. Returns false if that is impossible, as with a pipe.
   [[nodiscard]] bool rewind();
   /// Makes the backup durable and gives it its name.
   [[nodiscard]] absl::Status commit();
@@ -36,7 +36,7 @@ class backup_target {
   [[nodiscard]] absl::Status open_draft();
 
   std::string path_;
-  std::string draft_;  // empty: there is none
+  std::string draft_;  // path of FILE.part; empty: there is none
   int fd_ = -1;
   bool is_standard_output_ = false;
   bool has_written_ = false;

@@ -25,7 +25,7 @@ const char* role_of(const member_status::peer& member, const member_status& lead
 int list(const call_arguments& a) {
   const auto leader = find_leader(a.servers, a.timeout, a.tls, a.cluster);
   if (!leader.ok()) return fail(leader.status());
-  // Scripts from before there were kinds expect three columns.
+  // Scripts that predate member kinds expect three columns.
   const bool shows_kinds = std::ranges::any_of(
       leader->status.members, [](const auto& m) { return m.kind != member_kind::active; });
   std::vector<std::string> columns{"name", "address", "role"};
@@ -51,14 +51,15 @@ absl::Status ask_leader(const call_arguments& a) {
       client::remove_member(leader->endpoint, a.name, a.timeout, a.tls));
 }
 
-// A leader that is removed hands over first: the next one knows how it ended.
+// A leader that is removed transfers its leadership first, so the next leader is asked for the
+// outcome.
 int remove(const call_arguments& a) {
   bool is_repeated = false;
   const absl::Status outcome = retry_for(a.timeout, [&] {
     const absl::Status answer = ask_leader(a);
     return std::exchange(is_repeated, true) && absl::IsNotFound(answer) ? absl::OkStatus() : answer;
   });
-  // So that a script may repeat it; a name with a typing error is told apart by the sentence.
+  // This succeeds, so that a script may repeat it. The message reveals a mistyped name.
   if (absl::IsNotFound(outcome)) {
     say(absl::StrCat("Nothing to remove: ", outcome.message(), "."));
     return exit_ok;

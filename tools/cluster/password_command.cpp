@@ -46,7 +46,7 @@ class password_list : private handle {
   }
 };
 
-// Without the end of its line, and without the mark that some editors write.
+// Reads a line, and drops its line end and any byte order mark.
 std::string read_line() {
   std::string line;
   for (char next = 0; line.size() <= 2 * text_bytes_max && std::cin.get(next) && next != '\n';)
@@ -86,7 +86,7 @@ absl::StatusOr<std::string> read_password() {
   return password;
 }
 
-// A new hash of the same password would end its tokens and streams.
+// Keeps an unchanged password, because a new hash would invalidate its tokens and streams.
 int set_to(const std::string& password, const password_list& all, const call_arguments& a) {
   const auto before = await(all.read(), a.timeout);
   if (!before.ok()) return show(a, before.status());

@@ -22,7 +22,7 @@ struct arguments : call_arguments {
   bool is_copy = false;
 };
 
-// Members that are left could form a second cluster, or have a longer log.
+// Checks that no other member runs. It could form a second cluster, or have a longer log.
 absl::Status check_stopped(const survivor& found, const arguments& a) {
   for (const auto& [name, address] : found.others) {
     const auto answer = client::status_of(address, a.timeout);

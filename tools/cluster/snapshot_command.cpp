@@ -60,7 +60,7 @@ std::vector<std::string> missing_in(const raft::log_start& backup) {
       backup.members, resources::access::with_rules(resources::builtin_machines()));
 }
 
-// Empty if there are no rules.
+// Returns a note on the backup's access rules; empty if it has none.
 std::string note_on_rules(const resources::access::rules& rules) {
   if (!rules.are_on()) return {};
   std::vector<std::string> administrators;
@@ -101,7 +101,7 @@ int inspect(const inspect_arguments& a) {
   return exit_ok;
 }
 
-// Empty if all is right.
+// Returns what is wrong with the options; empty if nothing is.
 std::string complaint_about(const restore_options& a) {
   if (const auto address = net::parse_address(a.address); !address.ok())
     return absl::StrCat("--address: ", address.status().message());
@@ -141,7 +141,7 @@ int restore_backup(const restore_options& a) {
   return exit_ok;
 }
 
-// One member after the other: each is slower meanwhile.
+// Asks one member after the other, because each is slower while it takes its snapshot.
 int take_snapshots(const call_arguments& a) {
   const auto all = of_one_cluster(
       ask_members(a.servers, std::min(a.timeout, call_arguments{}.timeout), a.tls, a.cluster),

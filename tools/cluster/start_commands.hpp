@@ -12,15 +12,15 @@ struct first_member {
   std::string address;  ///< empty: unknown
   std::string directory;
   std::string cluster_name;
-  std::vector<std::string> missing_features;  ///< that are on, and that `atomix server` lacks
+  std::vector<std::string> missing_features;  ///< active features that `atomix server` lacks
 };
 
-/// Sentences, and between them two commands for a POSIX shell, each on its own line: one starts the
-/// member, the other starts a member that joins it. With missing features: the
-/// `replica_options` for another program instead.
+/// Returns instructions with two POSIX shell commands, each on its own line: one starts the member,
+/// the other starts a member that joins it. If features are missing, it shows the `replica_options`
+/// for another program instead.
 [[nodiscard]] std::string start_commands(const first_member& member);
 
-/// A sentence that names them. Requires: `features` is not empty.
+/// Returns a sentence that names the missing `features`. Requires: there is at least one.
 [[nodiscard]] std::string missing_features_text(const std::vector<std::string>& features);
 
 }  // namespace atomix::tools

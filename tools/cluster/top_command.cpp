@@ -101,7 +101,8 @@ int run(arguments a) {
     const overview view = builder.next(found, resources_of(members, a));
     print(view, a.output, is_terminal && a.count != 1);
     if (shown == a.count) return view.is_healthy ? exit_ok : exit_no;
-    // The member that was named may be the next one to fail.
+    // Ask all that answered next time, because the member that the user named may be the next to
+    // fail.
     std::string answered;
     for (const auto& [endpoint, answer] : members)
       if (answer.ok()) answered += (answered.empty() ? "" : ",") + endpoint;

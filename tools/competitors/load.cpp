@@ -32,7 +32,8 @@ std::uint64_t middle_of(std::size_t bucket) {
   return lowest + ((std::uint64_t{1} << shift) >> 1);
 }
 
-/// User and system time of a process so far, in seconds: fields 14 and 15 of its stat file.
+/// Returns the user and system time of a process so far, in seconds: fields 14 and 15 of its stat
+/// file.
 double cpu_seconds(int pid) {
   std::ifstream file{"/proc/" + std::to_string(pid) + "/stat"};
   std::string line;
@@ -107,7 +108,7 @@ double histogram::quantile_us(double q) const {
 }
 
 measurement::measurement(const options& o) : options_{o} {
-  // Letters that do not compress to nothing, should a server try.
+  // Vary the letters, in case a server compresses values.
   for (std::size_t i = 0; i < o.value_bytes; ++i)
     value_.push_back(static_cast<char>('a' + (i * i * 7 + i / 3) % 26));
   begin_ns_ = now_ns() + (o.op == "fill" ? 0 : nanoseconds(o.warmup));

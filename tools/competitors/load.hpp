@@ -19,8 +19,8 @@ struct options {
   unsigned connections = 8;
   unsigned keys = 10000;
   std::size_t value_bytes = 256;
-  double seconds = 5;     ///< measured
-  double warmup = 1;      ///< before that, not measured
+  double seconds = 5;     ///< the measured time
+  double warmup = 1;      ///< seconds before the measured time
   std::vector<int> pids;  ///< the servers, for their CPU time
 };
 
@@ -28,7 +28,7 @@ struct options {
 /// process, should the servers never answer.
 options parse_options(int argc, char** argv, const std::string& description);
 
-/// Nanoseconds of a clock that never goes back.
+/// Returns the time of a monotonic clock, in nanoseconds.
 std::int64_t now_ns();
 
 /// Counts of durations in logarithmic buckets of at most 1.6 % width.
@@ -50,16 +50,16 @@ class measurement {
  public:
   explicit measurement(const options& o);
 
-  /// The next key to use, "/bench/k00000042"; random unless the run fills.
+  /// Returns the next key, such as "/bench/k00000042". It is random unless `op` is "fill".
   std::string next_key();
   [[nodiscard]] const std::string& value() const { return value_; }
 
-  /// Books one completion. Says whether another operation shall be started in its place.
+  /// Records one completion. Returns whether to start another operation in its place.
   bool completed(std::int64_t started_ns, bool ok);
   /// Whether operations remain to be started.
   [[nodiscard]] bool wants_more() const;
 
-  /// One line of JSON.
+  /// Returns the results as one line of JSON.
   [[nodiscard]] std::string report(const std::string& system) const;
 
  private:

@@ -56,7 +56,7 @@ class generator {
     return options_.op != "fill" || make_parent();
   }
 
-  /// After the sessions are there: the time to connect is not measured.
+  /// Call this after the sessions are open, so that the time to connect is not measured.
   void run() {
     run_ = std::make_unique<peers::measurement>(options_);
     std::vector<slot> slots(options_.outstanding);
@@ -154,7 +154,7 @@ class generator {
     const bool writable = (polled.revents & POLLOUT) != 0;
     if (!readable && !writable) return;
     zookeeper_process(session, (readable ? ZOOKEEPER_READ : 0) | (writable ? ZOOKEEPER_WRITE : 0));
-    // The client takes one answer per call: go on while there are bytes, it saves turns.
+    // The client handles one answer per call, so repeat while bytes remain. That saves polls.
     char byte = 0;
     for (int i = 0; readable && i < 64; ++i) {
       if (zoo_state(session) != ZOO_CONNECTED_STATE) return;

@@ -19,33 +19,36 @@ namespace atomix::tools::etcd {
 namespace kv = resources::store::proto;
 using resources::store::remote;
 
-/// Each has a session of its own. In one session, a read would wait for the writes of other
-/// callers.
+/// Each kind of traffic has its own session. In a shared session, a read would wait for the writes
+/// of other callers.
 enum class traffic : std::uint8_t { writes, renewals, reads, watches };
 
 /// A connection to a member, which answers in order. Dropping it cancels the questions.
 using member_link = std::function<void(
     const wire::Request&, std::function<void(const absl::StatusOr<wire::Response>&)> done)>;
 
-/// All its functions, and the completions of its sessions, run on the thread of the services.
+/// Access to the cluster. All functions, and the completions of the sessions, run on the thread of
+/// the services.
 struct cluster_access {
-  /// A session whose calls have the rights of that principal; without one, those of this member.
+  /// Returns a session whose calls have the rights of `principal`; without one, those of this
+  /// member.
   std::function<std::shared_ptr<invoker>(traffic, const std::optional<std::string>& principal)>
       session;
   std::function<cluster_leader()> leader;
   std::function<std::vector<cluster_member>()> members;
-  /// Dropping the result cancels it.
+  /// Starts a leadership transfer. Dropping the result cancels it.
   std::function<std::shared_ptr<void>(
       const std::string& to,
       const std::string& principal,
       std::function<void(const absl::Status&)> done)>
       transfer_leadership;
-  /// An empty address is that of this member. Null: there are neither metrics nor backups.
+  /// Connects to a member; an empty address means this one. If null, there are no metrics and no
+  /// backups.
   std::function<member_link(const std::string& address)> dial_member = nullptr;
-  /// Runs `work` on another thread, and then `done`. Null: rules and passwords are not looked at.
+  /// Runs `work` on another thread, and then `done`. If null, rules and passwords are ignored.
   std::function<void(std::function<void()> work, std::function<void()> done)> in_background =
       nullptr;
-  /// Since 1970.
+  /// Returns the seconds since 1970.
   std::function<std::int64_t()> time_of_day_s = nullptr;
   std::function<void(const std::string& sentence)> warn = nullptr;
 };
@@ -55,12 +58,12 @@ struct member_identity {
   std::string name;
   std::string url;  ///< where clients reach it
   std::uint64_t election_timeout_ms = 400;
-  std::string address = {};  ///< that it tells the other members, if it was given one
+  std::string address = {};  ///< the address that it advertises to other members, if one was set
 };
 
 inline constexpr const char* store_name = "etcd";
 
-/// etcd has numbers where we have names. 0 for an empty one.
+/// Returns the numeric id that etcd's API shows for a name; 0 for an empty name.
 [[nodiscard]] std::uint64_t id_of(const std::string& name);
 
 class backend {
@@ -71,11 +74,11 @@ class backend {
   [[nodiscard]] const cluster_access& cluster() const { return cluster_; }
   [[nodiscard]] const member_identity& self() const { return self_; }
   [[nodiscard]] const service_limits& limits() const { return limits_; }
-  /// How long a call that this member could answer waits for the leader.
+  /// Returns how long a call that this member could answer waits for the leader.
   [[nodiscard]] std::uint64_t patience_ms() const {
     return cluster_.leader().name.empty() ? 0 : self_.election_timeout_ms;
   }
-  /// Without a principal, with the rights of this member.
+  /// Returns the store with the rights of `principal`; without one, with those of this member.
   [[nodiscard]] const remote& store(
       traffic kind, const std::optional<std::string>& principal = {}) {
     return entry_for(kind, principal).second;
@@ -100,9 +103,9 @@ class backend {
     to.send(response);
   }
   void fill(kv::Header& header, std::int64_t revision);
-  /// The highest revision that a response of this member has shown.
+  /// Returns the highest revision that a response of this member has shown.
   [[nodiscard]] std::int64_t reported() const { return reported_; }
-  /// The store was deleted, and counts from the start.
+  /// Call this when the store was deleted, so that its revisions start again.
   void forget_revisions() { reported_ = 0; }
 
  private:
@@ -120,8 +123,8 @@ class backend {
   std::int64_t reported_ = 0;
 };
 
-/// A receiver that gives a reply to `use`, or its error to the client. It does nothing if the call
-/// is gone, so `use` may refer to all that outlives the call.
+/// Returns a receiver that gives a reply to `use`, or its error to the client. It does nothing if
+/// the call is gone, so `use` may refer to all that outlives the call.
 template <class Use>
 [[nodiscard]] auto while_open(call& c, Use use) {
   return [weak = c.weak_from_this(), use = std::move(use)](auto reply) {

@@ -11,7 +11,7 @@
 namespace atomix::tools::etcd {
 namespace {
 
-// It asks for the next part when the client has room for it.
+// Streams a backup. It asks for the next part when the client has room for it.
 class backup_stream final : public call_handler {
  public:
   backup_stream(backend& cluster, call& c) : backend_(cluster), call_(c) {}
@@ -24,7 +24,7 @@ class backup_stream final : public call_handler {
   }
 
  private:
-  // etcdctl would repeat the call after "unavailable", for ever and in silence.
+  // Never fails with "unavailable", after which etcdctl would retry silently and for ever.
   void fail(const absl::Status& why) {
     if (!absl::IsUnavailable(why)) return call_.finish(why);
     call_.finish(

@@ -16,7 +16,7 @@ constexpr std::uint64_t request_ms_max = 30'000;
 constexpr std::uint64_t answer_ms_max = 7'000;
 constexpr std::size_t response_overhead_bytes = 160;
 
-// Up to eight digits, and a unit.
+// Parses a gRPC timeout: up to eight digits, and a unit.
 std::optional<std::uint64_t> parse_timeout_ms(std::string_view text) {
   constexpr std::pair<std::uint64_t, std::uint64_t> ms_per_unit[] = {
       {3'600'000, 1}, {60'000, 1}, {1'000, 1}, {1, 1}, {1, 1'000}, {1, 1'000'000}};
@@ -127,7 +127,7 @@ void call::add_input(std::string_view bytes) {
     const std::size_t before = reader_.held_bytes();
     const std::size_t offered = bytes.size();
     const absl::StatusOr<bool> is_whole = reader_.read(bytes, handler_->request());
-    // A single request stays with its handler.
+    // The bytes of a unary request stay counted, because its handler keeps them.
     hold(
         static_cast<std::ptrdiff_t>(
             is_stream_ ? reader_.held_bytes() - before : offered - bytes.size()));
@@ -194,7 +194,7 @@ void call::refuse(const absl::Status& why) {
   if_late(300, [this] { finish(refusal_); });
 }
 
-// Shared bytes weigh on each caller that has not taken them, and on the member only once.
+// Shared bytes count for each caller that has not taken them, but only once for the member.
 void call::add_output(encoded_response response) {
   output_bytes_ += response.size();
   from_.held_bytes += response.size();
@@ -253,8 +253,8 @@ bool call::may_wait_for_ever() const {
   return is_stream_ || deadline_ms_ == never;
 }
 
-// Clients take "no leader" to mean that nothing has happened, so a single call that was passed on
-// does not get it.
+// Clients take "no leader" to mean that nothing has happened, so a unary call that was forwarded
+// never gets that error.
 void call::check_deadlines(bool has_leader) {
   if (list_.now_ms >= client_deadline_ms_)
     finish(absl::DeadlineExceededError("context deadline exceeded"));

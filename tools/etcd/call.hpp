@@ -24,10 +24,10 @@ struct call_list {
   std::size_t held_bytes = 0;
   std::uint64_t now_ms = 0;
   std::size_t message_bytes_max = 2U << 20U;  ///< of a request
-  std::size_t unread_bytes_max = 1U << 20U;   ///< of a call
+  std::size_t unread_bytes_max = 1U << 20U;   ///< the most unread output of one call
 };
 
-/// How the calls of one method have ended, by the code of their status.
+/// Counts the calls of one method: how many started, and how many ended with each status code.
 struct call_counts {
   std::uint64_t started = 0;
   std::array<std::uint64_t, 17> ended = {};
@@ -38,8 +38,8 @@ struct identity {
   enum class proof : std::uint8_t { not_needed, none, certificate, token };
 
   proof by = proof::not_needed;
-  std::string principal = {};  ///< as the cluster knows it: empty if that has no TLS
-  std::string user = {};       ///< these two for a token
+  std::string principal = {};  ///< the name in the cluster; empty if the cluster has no TLS
+  std::string user = {};       ///< `user` and `salt` are set only for a token
   std::string salt = {};
 };
 
@@ -50,7 +50,7 @@ struct call_head {
   encoding body = encoding::json;
   bool requires_leader = false;
   bool is_from_browser = false;
-  bool is_serializable = false;  ///< the parameter of /health
+  bool is_serializable = false;  ///< the parameter `serializable` of /health
   std::optional<std::uint64_t> timeout_ms = {};
   bool ignores_space = false;  ///< the parameter `exclude=NOSPACE` of /health
   std::string token = {};
@@ -66,23 +66,23 @@ class call_handler {
   call_handler& operator=(const call_handler&) = delete;
   virtual ~call_handler() = default;
 
-  /// Where the next request is to be read.
+  /// Returns the message into which the next request is parsed.
   [[nodiscard]] virtual message& request() = 0;
   virtual void on_request() = 0;
   virtual void on_last_request() {}
-  /// The call `has_room` again.
+  /// Called when `has_room` of the call becomes true again.
   virtual void on_room() {}
 };
 
 class call final : public http::exchange, public std::enable_shared_from_this<call> {
  public:
-  /// `on_output` is told of each response and of the end. It must not call back.
+  /// `on_output` is called for each response and for the end. It must not call into this object.
   call(call_list& list, caller& from, const call_head& head, std::function<void()> on_output);
   call(const call&) = delete;
   call& operator=(const call&) = delete;
   ~call() override;
 
-  // For the connection.
+  // The interface for the connection.
 
   void add_input(std::string_view bytes) override;
   void end_input() override;
@@ -98,35 +98,38 @@ class call final : public http::exchange, public std::enable_shared_from_this<ca
   }
   [[nodiscard]] std::span<const http::header> headers() const override;
   [[nodiscard]] trailer_list trailers() const override;
-  /// It follows the output.
+  /// Returns the final status, if the call has ended. It is sent after all output.
   [[nodiscard]] const std::optional<absl::Status>& end() const { return end_; }
 
-  // For the services. After the end, these do nothing.
+  // The interface for the services. These functions do nothing after the call has ended.
 
-  /// Until this is called, the call keeps its input. The handler then gets it.
+  /// Sets the handler. The call buffers its input until then, and passes it on now.
   void serve_by(std::shared_ptr<call_handler> handler, bool is_stream);
   void send(const message& response);
-  /// Requires: it is encoded as `body` says.
+  /// Requires: `response` has the encoding that `body` returns.
   void send(encoded_response response);
-  /// The whole answer, as plain text.
+  /// Sends the whole answer as plain text.
   void send_text(int status, std::string text);
   void finish(const absl::Status& status);
   /// Finishes a call whose request may still be on its way. In JSON it waits a moment for that:
   /// over HTTP/2, curl drops an answer that comes earlier.
   void refuse(const absl::Status& why);
-  /// For JSON.
+  /// Sets the HTTP status of a JSON response.
   void set_http_status(int status) { http_status_ = status; }
-  /// The client keeps up with the responses.
+  /// Whether the client keeps up with the responses, so that more may be sent.
   [[nodiscard]] bool has_room() const;
   /// Counts memory that the handler holds, or has freed.
   void hold(std::ptrdiff_t bytes);
-  /// Bytes for several calls. They count once, until the last owner drops them.
+  /// Returns `bytes` for sharing between calls. They count once as held memory, until the last
+  /// owner drops them.
   [[nodiscard]] std::shared_ptr<const std::string> hold_for_all(std::string bytes);
   /// Calls `act` once if the call is still open after the delay. Replaces an earlier function.
   void if_late(std::uint64_t delay_ms, std::function<void()> act);
-  /// The call fails if the cluster has not answered in seven seconds from now; or it does not.
+  /// Makes the call fail unless the cluster answers within seven seconds. False removes this
+  /// deadline.
   void await_cluster(bool is_so = true);
-  /// It waits for other clients, such as the holder of a lock, and has no deadline of ours.
+  /// Whether the call waits for other clients, such as the holder of a lock, without a deadline of
+  /// the server.
   [[nodiscard]] bool may_wait_for_ever() const;
   void check_deadlines(bool has_leader);
   [[nodiscard]] encoding body() const { return encoding_; }
@@ -156,9 +159,9 @@ class call final : public http::exchange, public std::enable_shared_from_this<ca
   message_reader reader_;
   identity who_;
   call_counts* counts_ = nullptr;
-  std::string early_input_;  // these two while it has no handler
+  std::string early_input_;  // input that arrived before the handler was set
   bool has_input_ended_ = false;
-  absl::Status refusal_;  // that waits for the end of the input
+  absl::Status refusal_;  // an error to send once the input has ended
   bool is_stream_ = false;
   bool has_request_ = false;
   int http_status_ = 0;

@@ -26,7 +26,7 @@ future<store_revision> publish_url(const backend& of, bool overwrites) {
       });
 }
 
-// False if there was nothing to remove.
+// Removes the entries of `found` that are not in `names`. Returns false if there were none.
 bool remove_all_but(
     const std::set<std::string>& names, const kv::RangeResult& found, const remote& from) {
   bool has_removed = false;
@@ -55,7 +55,8 @@ api::MemberList list_of(
 
 }  // namespace
 
-// A second server with the name of a member is not admitted, but its sessions work.
+// Whether this server is the member of its name. A second one with that name is not admitted, but
+// its sessions work.
 bool cluster_service::is_the_member() const {
   const member_identity& self = backend_.self();
   return self.address.empty()
@@ -137,7 +138,8 @@ void cluster_service::send_status(call& c) {
   backend_.respond(c, response, std::max(usage.revision(), backend_.reported()));
 }
 
-// Before the publication, the leader may be a program that would use the rights of this member.
+// Refused until this member's URL is published: before, the leader may be an older program that
+// would use the rights of this member.
 void cluster_service::move_leader(call& c, const api::MoveLeaderRequest& request) {
   constexpr std::size_t transfers_max = 16;
   if (!is_serving()) return c.finish(no_leader());

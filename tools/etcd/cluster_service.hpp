@@ -20,7 +20,7 @@ class cluster_service {
 
   /// Publishes the URL of this member, and again if another server has overwritten it.
   void tick(std::uint64_t now_ms);
-  /// False after three election timeouts without one.
+  /// False after three election timeouts without a leader.
   [[nodiscard]] bool has_leader() const { return has_leader_; }
 
   void list_members(call& c, const api::Empty& request);
@@ -37,7 +37,8 @@ class cluster_service {
   void watch_serving(call& c, const api::Empty& request);
 
  private:
-  /// Answers the call when the result is called, or after an election timeout.
+  /// Returns a function that answers the call with `send`. If it is not called within an election
+  /// timeout, the call is answered anyway.
   [[nodiscard]] std::function<void()> soon(call& c, void (cluster_service::*send)(call&));
   void send_members(call& c);
   void send_status(call& c);
@@ -53,7 +54,7 @@ class cluster_service {
   backend& backend_;
   last_known& known_;
   future<store_revision> publication_ = ready_future<store_revision>(absl::UnavailableError(""));
-  // The members at the last time when no URL of another one was published.
+  // The names of the members when the published URLs of all other names were last removed.
   const std::shared_ptr<std::set<std::string>> tidied_for_ =
       std::make_shared<std::set<std::string>>();
   bool is_published_ = false;

@@ -20,13 +20,13 @@ class encoded_response {
   void share(const std::shared_ptr<const std::string>& bytes);
 
   [[nodiscard]] std::size_t whole_size() const { return size_; }
-  /// What is left.
+  /// Returns the number of bytes that are not consumed yet.
   [[nodiscard]] std::size_t size() const { return size_ - all_consumed_; }
-  /// The memory that it holds alone, until it is destroyed.
+  /// Returns the bytes that this response does not share. They are held until it is destroyed.
   [[nodiscard]] std::size_t own_bytes() const { return own_bytes_; }
-  /// The rest of the first piece that is not consumed. Requires: `size() > 0`.
+  /// Returns the unconsumed rest of the current piece. Requires: `size() > 0`.
   [[nodiscard]] std::string_view next() const { return pieces_[first_].bytes().substr(consumed_); }
-  /// Requires: `next` has so many.
+  /// Requires: `bytes <= next().size()`.
   void consume(std::size_t bytes);
 
  private:
@@ -39,7 +39,7 @@ class encoded_response {
 
   absl::InlinedVector<piece, 1> pieces_;
   std::size_t first_ = 0;
-  std::size_t consumed_ = 0;  // of that piece
+  std::size_t consumed_ = 0;  // bytes consumed of the current piece
   std::size_t all_consumed_ = 0;
   std::size_t size_ = 0;
   std::size_t own_bytes_ = 0;

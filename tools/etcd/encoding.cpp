@@ -16,7 +16,7 @@
 namespace atomix::tools::etcd {
 namespace {
 
-constexpr std::size_t prefix_bytes = 5;  // "compressed", and the size with its highest byte first
+constexpr std::size_t prefix_bytes = 5;  // a "compressed" flag, and the size in big-endian order
 
 absl::Status too_large(std::size_t size, std::size_t limit) {
   return absl::ResourceExhaustedError(

@@ -28,10 +28,11 @@ namespace atomix::tools::etcd {
   return absl::InvalidArgumentError("etcdserver: user name is empty");
 }
 
-/// For an error of the store or of a session. One that etcd does not have keeps its text.
+/// Translates an error of the store or of a session to etcd's. An error that etcd lacks keeps its
+/// text.
 [[nodiscard]] absl::Status translate(const absl::Status& error);
 [[nodiscard]] int http_status_of(absl::StatusCode code);
-/// Such as "Service Unavailable".
+/// Returns the HTTP reason phrase, such as "Service Unavailable".
 [[nodiscard]] const char* http_phrase_of(absl::StatusCode code);
 
 }  // namespace atomix::tools::etcd

@@ -13,7 +13,7 @@
 
 namespace atomix::tools::etcd {
 
-/// It outlives its calls.
+/// The front end must outlive its calls.
 class front_end final : public http::service {
  public:
   front_end(cluster_access cluster, member_identity self, const service_limits& limits = {});
@@ -32,9 +32,9 @@ class front_end final : public http::service {
 
   [[nodiscard]] std::shared_ptr<call> open_call(
       caller& from, const call_head& head, std::function<void()> on_output);
-  /// Before the first call, and then about ten times a second.
+  /// Call this before the first call, and then about ten times a second.
   void tick(std::uint64_t now_ms);
-  /// Ends all streams and waits for locks, and refuses new calls. Other calls go on.
+  /// Ends all streams and all lock waits, and refuses new calls. Other calls go on.
   void stop();
   [[nodiscard]] const call_list& calls() const { return calls_; }
   void measure(port_figures& into) const {
@@ -48,8 +48,8 @@ class front_end final : public http::service {
   struct route {
     server serve;
     call_counts* counts = nullptr;  // null: a probe, which takes any method
-    bool needs_name = false;        // once there are rules or passwords
-    bool reaches_keys = false;      // so a token counts only while the passwords are up to date
+    bool needs_name = false;    // the caller must authenticate once there are rules or passwords
+    bool reaches_keys = false;  // if so, a token is accepted only while the passwords are current
   };
   // A call that waits until this member knows the rules and passwords.
   struct early_call {
@@ -58,7 +58,8 @@ class front_end final : public http::service {
     std::string token;
   };
 
-  /// `grpc` is a path or follows "/etcdserverpb.", and each of `json` follows "/v3/".
+  /// `grpc` is a full path, or the part after "/etcdserverpb.". Each of `json` is the part after
+  /// "/v3/".
   void add_route(
       const char* grpc,
       std::initializer_list<const char*> json,

@@ -36,7 +36,8 @@ const FieldDescriptor* field_named(const std::string& name, const Descriptor& ty
   return nullptr;
 }
 
-// Protobuf's parser would take a text for a truth value, and one element for a list.
+// Checks the JSON types of fields. Protobuf's parser would accept a string for a boolean, and a
+// single element for a list.
 class field_check {
  public:
   // NOLINTNEXTLINE(misc-no-recursion): the depth is bounded by `nesting_max`.
@@ -57,7 +58,7 @@ class field_check {
     }
   }
   [[nodiscard]] bool has_removed_unknown_fields() const { return has_removed_; }
-  /// Empty if there is none.
+  /// Returns the first field with a wrong type; empty if there is none.
   [[nodiscard]] const std::string& wrong_field() const { return wrong_field_; }
 
  private:

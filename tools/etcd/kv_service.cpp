@@ -11,7 +11,7 @@ constexpr std::uint64_t range_bytes_max = 256U << 20U;
 constexpr std::size_t long_reads_max = 4;
 constexpr std::size_t long_reads_waiting_max = 10'000;
 
-// The store would take an unknown comparison for another one.
+// The store would mistake an unknown comparison for a known one.
 bool has_known_conditions(const kv::Txn& request) {
   const auto are_known = [](const kv::Txn& of) {
     return std::ranges::all_of(of.compare(), [](const kv::Compare& each) {
@@ -25,7 +25,7 @@ bool has_known_conditions(const kv::Txn& request) {
   return is_known;
 }
 
-// As etcd decides it: all steps are serializable ranges.
+// As in etcd, a transaction is serializable if all its steps are serializable ranges.
 bool is_serializable(const kv::Txn& request) {
   const auto is_such_range = [](const kv::Step& step) {
     return step.request_range().serializable();
@@ -64,7 +64,7 @@ void kv_service::long_reads::release() {
   }
 }
 
-// It may outlive its call, and then uses neither the backend nor the request.
+// One range request. It may outlive its call, and then uses neither the backend nor the request.
 class kv_service::range_call : public std::enable_shared_from_this<range_call> {
  public:
   range_call(const kv_service& of, call& c, const kv::Range& request, consistency level)
@@ -103,7 +103,8 @@ class kv_service::range_call : public std::enable_shared_from_this<range_call> {
     const auto c = open_call();
     if (c == nullptr || !take_place()) return absl::CancelledError();
     c->await_cluster();
-    if (level_ == consistency::sequential) c->if_late({}, {});  // this member is answering
+    // No fallback: this member itself is answering.
+    if (level_ == consistency::sequential) c->if_late({}, {});
     if (bytes <= range_bytes_max) return absl::OkStatus();
     return absl::ResourceExhaustedError(
         "the range has more than 256 MiB: read it in pages, with a limit and in the order of the "
@@ -142,7 +143,8 @@ class kv_service::range_call : public std::enable_shared_from_this<range_call> {
   const std::shared_ptr<resources::store::known_counts> counts_;
   const std::weak_ptr<call> call_;
   const kv::Range& request_;
-  const std::int64_t reported_ = backend_.reported();  // before this call
+  // The highest revision reported before this call.
+  const std::int64_t reported_ = backend_.reported();
   consistency level_;
   bool has_place_ = false;
 };
@@ -188,14 +190,14 @@ void kv_service::txn(call& c, kv::Txn& request) {
     backend_.store(traffic::reads, c.principal())
         .query<kv::TxnResult>(request, level, while_open(c, answer));
   };
-  // A transaction without steps may check a lock, so it never gets an old answer.
+  // A transaction without steps may check a lock, so it never gets a stale answer.
   if (is_serializable(request) && request.success_size() + request.failure_size() > 0)
     c.if_late(backend_.patience_ms(), std::bind_front(read, consistency::local));
   read(consistency::atomic);
 }
 
-// After a compaction at the newest revision, the store still has the values that this one removed.
-// A full cluster takes no put, so an empty revision follows.
+// After a compaction at the newest revision, the store still has the values that this revision
+// removed. A full cluster accepts no put, so an empty revision is added to free them.
 void kv_service::defragment(call& c, const api::Empty& /*request*/) {
   const auto answer = [this, &c](const kv::Usage& usage) {
     api::Done done;

@@ -16,20 +16,20 @@ class last_known {
  public:
   explicit last_known(backend& cluster);
 
-  /// Reads both again every second.
+  /// Reads the usage and the URLs again every second.
   void tick(std::uint64_t now_ms);
-  /// Reads one of them again, and then calls `done`, also if that has failed. It calls nothing once
+  /// These read again, and then call `done`, also if the read has failed. They call nothing once
   /// this object is destroyed.
   void read_usage(const std::function<void()>& done);
   void read_urls(const std::function<void()>& done);
 
   [[nodiscard]] const kv::Usage& usage() const { return facts_->usage; }
-  /// Of the entry after which the store had that usage.
+  /// Returns the log index at which the store had `usage`.
   [[nodiscard]] index_t index() const { return facts_->index; }
-  /// The store is, or the cluster.
+  /// Whether the store or the cluster is full.
   [[nodiscard]] bool is_full() const;
   [[nodiscard]] const leader_report& leader() const { return leader_; }
-  /// By the name of the member.
+  /// Returns the client URL of each member, by its name.
   [[nodiscard]] const std::map<std::string, std::string>& urls() const { return facts_->urls; }
 
  private:

@@ -11,9 +11,9 @@ class leader_report {
   explicit leader_report(const backend& cluster) : backend_(cluster) {}
 
   void tick(std::uint64_t now_ms);
-  /// The cluster has reached its quota, or its disks are full.
+  /// Whether the cluster has reached its quota, or its disks are full.
   [[nodiscard]] bool refuses_data() const { return refuses_data_; }
-  /// It has had entries to commit for some seconds, and has committed none.
+  /// Whether the leader has had uncommitted entries for some seconds, and has committed none.
   [[nodiscard]] bool is_stalled() const { return reports_without_commit_ >= 3; }
 
  private:
@@ -21,7 +21,7 @@ class leader_report {
 
   const backend& backend_;
   member_link link_;
-  std::string address_;  // of `link_`; empty: it must be dialled again
+  std::string address_;  // the address of `link_`; empty: it must be dialled again
   std::uint64_t next_question_ms_ = 0;
   int unanswered_ = 0;  // seconds since the open question was sent
   bool refuses_data_ = false;

@@ -4,7 +4,8 @@
 namespace atomix::tools::etcd {
 namespace {
 
-// A C++ client may grant less than a second, or no time at all. 0 would mean that it has ended.
+// Returns at least 1, because 0 means expired. A C++ client may grant less than a second, or no
+// TTL.
 std::int64_t granted_seconds(const kv::Leases::Lease& lease) {
   return std::max<std::int64_t>(1, static_cast<std::int64_t>(lease.ttl_ms() / 1'000));
 }
@@ -12,7 +13,7 @@ std::int64_t granted_seconds(const kv::Leases::Lease& lease) {
 // One request at a time renews all leases that were asked for meanwhile.
 class renewal_stream final : public call_handler {
  public:
-  /// All arguments outlive it.
+  /// All arguments must outlive the stream.
   renewal_stream(backend& cluster, shared_renewals& renewals, const std::uint64_t& now_ms, call& c)
       : backend_(cluster), renewals_(renewals), now_ms_(now_ms), call_(c) {}
 
@@ -43,8 +44,8 @@ class renewal_stream final : public call_handler {
     renewals_.add({call_.weak_from_this(), sent_, receive, may_wait});
   }
 
-  // A client that keeps a lease renews it after a pause, and long before its end. Such a renewal
-  // loses nothing if it waits a tenth of a second for others.
+  // Whether this is a periodic renewal: after a pause, and long before the lease ends. Such a
+  // renewal loses nothing if it waits a tenth of a second for others.
   [[nodiscard]] bool is_routine() const {
     constexpr std::uint64_t pause_ms_min = 300;
     return sent_.ids_size() == 1 && sent_.ids(0) == last_.id() && now_ms_ >= sent_ms_ + pause_ms_min
@@ -74,7 +75,7 @@ class renewal_stream final : public call_handler {
   kv::Renew waiting_;
   kv::Renew sent_;
   std::uint64_t sent_ms_ = 0;
-  kv::Leases::Lease last_;  // that the last request has renewed
+  kv::Leases::Lease last_;  // the lease that the last request has renewed
   bool is_closed_ = false;
 };
 

@@ -19,7 +19,7 @@ kv::Txn query_for_leader(const std::string& name, std::int64_t revision) {
   return query;
 }
 
-// A `Request` is a lock's or a campaign's.
+// `Request` is the request for a lock or for a campaign.
 template <class Request>
 class contender final : public call_handler {
  public:
@@ -40,8 +40,8 @@ class contender final : public call_handler {
   const std::shared_ptr<place_in_line> place_;
 };
 
-// Reads the leader at each revision that changes the line. After a compaction it goes on at the
-// present one.
+// Reads the leader at each revision that changes the queue. After a compaction it continues at the
+// current revision.
 class observation final : public call_handler {
  public:
   observation(backend& cluster, call& c) : backend_(cluster), call_(c) {}
@@ -95,8 +95,9 @@ class observation final : public call_handler {
   call& call_;
   api::LeaderRequest request_;
   std::optional<std::string> name_;
-  std::int64_t reported_ = 0;   // the revision of the last value
-  std::int64_t paused_at_ = 0;  // until the client has read its responses; 0: it is not paused
+  std::int64_t reported_ = 0;  // the revision of the last value
+  // The revision at which it waits for the client to read; 0: not paused.
+  std::int64_t paused_at_ = 0;
 };
 
 }  // namespace

@@ -69,7 +69,7 @@ void add_calls(exposition& out, const counts_by_method& all) {
       .is(failed);
 }
 
-// "KV/Range" of "/etcdserverpb.KV/Range".
+// Returns the label "KV/Range" for the path "/etcdserverpb.KV/Range".
 std::string method_label(const std::string& path) {
   return label("method", path.substr(path.rfind('.') + 1));
 }

@@ -8,13 +8,13 @@
 
 namespace atomix::tools::etcd {
 
-/// By the path of gRPC, such as "/etcdserverpb.KV/Range".
+/// Counts by gRPC path, such as "/etcdserverpb.KV/Range".
 using counts_by_method = std::map<std::string, call_counts>;
 
 /// What the admin port's metrics say of this port.
 struct port_figures {
   counts_by_method calls;
-  std::size_t watchers = 0;  ///< that are up to date
+  std::size_t watchers = 0;  ///< number of watchers that are up to date
   std::size_t held_bytes = 0;
 };
 [[nodiscard]] std::string admin_metrics(const port_figures& figures);

@@ -125,7 +125,7 @@ cluster_access access_by(const session_list& sessions, net::transport& network, 
 
 }  // namespace
 
-// All but `runtime_` is used on the runtime's thread.
+// Everything except `runtime_` is used only on the runtime's thread.
 class port::parts {
  public:
   parts(const replica_options& member, port_settings settings)
@@ -185,7 +185,7 @@ class port::parts {
     });
     stopped_.get_future().wait();
     if (hashing_.valid()) hashing_.wait();
-    runtime_.call([](auto&, auto&) {});  // its thread has left `stopped_`
+    runtime_.call([](auto&, auto&) {});  // waits until the thread is done with `stopped_`
   }
 
   [[nodiscard]] const std::string& url() const { return url_; }
@@ -197,7 +197,7 @@ class port::parts {
   }
 
  private:
-  // The port's thread renews them at each tick, so a scrape never waits for that thread.
+  // The port's thread updates these figures at each tick, so a scrape never waits for that thread.
   struct shared_figures {
     std::mutex mutex;
     port_figures latest;
@@ -221,7 +221,7 @@ class port::parts {
     }
   }
 
-  // The services have one piece of work at a time.
+  // Runs `work` on another thread. The services have only one piece of work at a time.
   void in_background(const std::function<void()>& work, const std::function<void()>& done) {
     const auto run = [this, work, done] {
       work();
@@ -230,12 +230,13 @@ class port::parts {
     try {
       hashing_ = std::async(std::launch::async, run);
     } catch (const std::system_error&) {
-      run();  // the process may have no more threads
+      run();  // no thread could be started
     }
   }
 
-  // A session ends for good only with its actor, for lack of memory for example. Without it, calls
-  // or watches would fail while the port looks healthy. The log survives this as it does a crash.
+  // Ends the process if a session has failed. That happens only with its actor, as for lack of
+  // memory, and calls or watches would then fail while the port looks healthy. The log survives
+  // this like a crash.
   void check_sessions() const {
     for (const auto& [kind, session] : sessions_) {
       if (session->state() != session_state::closed) continue;

@@ -24,11 +24,12 @@ class port {
   /// Lets the calls in progress end, for a second at most.
   ~port();
 
-  /// `servers` are members of the cluster, this one first.
+  /// Starts to serve. `servers` are members of the cluster, this one first.
   void serve(const std::vector<std::string>& servers);
-  /// Where clients reach it.
+  /// Returns the URL at which clients reach the port.
   [[nodiscard]] const std::string& url() const;
-  /// Its metrics for the admin port. Any thread may call the result, also when the port is gone.
+  /// Returns a function that gives the metrics for the admin port. Any thread may call it, also
+  /// when the port is gone.
   [[nodiscard]] std::function<std::string()> metrics() const;
 
  private:

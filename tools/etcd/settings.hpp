@@ -9,18 +9,19 @@
 namespace atomix::tools::etcd {
 
 struct service_limits {
-  std::uint64_t request_bytes = 3U << 19U;  ///< of a write
-  std::uint32_t txn_ops = 128;              ///< conditions, and steps of a branch
+  std::uint64_t request_bytes = 3U << 19U;  ///< the largest write request
+  std::uint32_t txn_ops = 128;              ///< the most conditions, and the most steps of a branch
   std::chrono::milliseconds progress_interval{5'000};
   // No option sets these. The simulator lowers them.
-  std::uint64_t unread_bytes = 1U << 20U;    ///< of a stream; then it gets no more
-  std::uint64_t response_bytes = 1U << 20U;  ///< of events; many clients take only four times this
-  std::uint64_t fragment_bytes = 2U << 20U;  ///< of the events of one revision
+  std::uint64_t unread_bytes = 1U << 20U;  ///< a stream with this much unread output gets no more
+  /// Events in one response; many clients accept only four times this.
+  std::uint64_t response_bytes = 1U << 20U;
+  std::uint64_t fragment_bytes = 2U << 20U;  ///< splits the events of one revision into fragments
 };
 
 struct port_settings {
   std::string listen;     ///< "[HOST:]PORT" or a URL; empty: there is no port
-  std::string advertise;  ///< empty: the same
+  std::string advertise;  ///< empty: the same as `listen`
   bool requires_certificates = true;
   service_limits limits;
 };

@@ -41,7 +41,7 @@ void shared_renewals::send_next() {
 void shared_renewals::hand_out(
     const std::vector<request>& sent, const absl::StatusOr<kv::Leases>& known) const {
   if (!known.ok()) {
-    // The lease of another principal fails the whole command, but must fail only its own request.
+    // A lease of another principal fails the whole command, but must fail only its own request.
     const bool may_be_of_another = sent.size() > 1 && absl::IsPermissionDenied(known.status());
     for (const request& each : sent) {
       may_be_of_another ? store_.command<kv::Leases>(each.ids, each.done)

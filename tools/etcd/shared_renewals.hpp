@@ -16,16 +16,17 @@ class shared_renewals : public std::enable_shared_from_this<shared_renewals> {
   static constexpr int ids_max = 100'000;
 
   struct request {
-    std::weak_ptr<call> from;  ///< it is not sent once this has ended
+    std::weak_ptr<call> from;  ///< the request is not sent once this call has ended
     kv::Renew ids;
-    resources::store::receiver<kv::Leases> done;  ///< gets what a command of its own would
-    bool may_wait = false;                        ///< until the next `flush`
+    /// Gets the answer that a command of its own would get.
+    resources::store::receiver<kv::Leases> done;
+    bool may_wait = false;  ///< the request may wait until the next `flush`
   };
 
   explicit shared_renewals(remote store) : store_(std::move(store)) {}
 
   void add(request asked);
-  /// Ends the wait of those that may wait.
+  /// Sends the requests that have `may_wait` set.
   void flush();
 
  private:

@@ -27,7 +27,7 @@ kv::Txn removal_of(const std::string& key, std::int64_t written) {
   return txn;
 }
 
-// With the rights of the member, because the caller may have lost its own.
+// Leaves the queue with the member's rights, because the caller may have lost its own.
 void leave(const remote& as_member, const kv::Txn& removal) {
   as_member.command<kv::TxnResult>(removal, [as_member, removal](const auto& done) {
     if (resources::store::is_outage(done.status())) leave(as_member, removal);
@@ -73,7 +73,7 @@ void await_change(
       return await_change(cluster, c, keys, revision, then);
     if (!seen.ok()) return c.finish(translate(seen.status()));
     if (!seen->events().empty()) return then(seen->events(0).kv().mod_revision());
-    // A store that was deleted counts from the start. A slice may also end within a large revision.
+    // The revisions of a deleted store start again. A slice may also end within a large revision.
     if (seen->compacted() != 0 || seen->revision() < revision || seen->position() != 0)
       return then(0);
     await_change(cluster, c, keys, seen->from() - 1, then);
@@ -102,7 +102,7 @@ void place_in_line::enter(const api::CampaignRequest& request) {
                              }));
 }
 
-// It writes the key also if that exists, so that an earlier call that leaves does not remove it.
+// Writes the key even if it exists, so that an earlier call that leaves does not remove it.
 void place_in_line::put_key() {
   own_.set_key(key_for(own_.name(), own_.lease()));
   kv::Txn txn;
@@ -160,7 +160,7 @@ void place_in_line::look_ahead() {
 
 void place_in_line::on_seen(const kv::TxnResult& result) {
   if (!result.succeeded()) {
-    // Its lease has ended, or another call with that lease has left the line.
+    // The key is gone: its lease has ended, or another call with that lease has left the queue.
     leaving_.reset();
     call_.await_cluster();
     return put_key();

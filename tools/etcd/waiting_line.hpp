@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The line for a lock or a leadership, as etcd's libraries keep it: each contender has the
-/// key NAME/LEASE, and the oldest key wins. So they and the services can contend for one name.
+/// \file The queue for a lock or a leadership, as etcd's libraries keep it: each contender has the
+/// key NAME/LEASE, and the oldest key wins. So those libraries and these services can contend for
+/// the same name.
 #pragma once
 
 #include "tools/etcd/backend.hpp"
 
 namespace atomix::tools::etcd {
 
-/// A range that gives the key of the winner.
+/// Returns a range request that finds the winner's key.
 [[nodiscard]] kv::Range first_in_line(const std::string& name);
-/// Holds while `key` is the one that was created at that revision.
+/// Returns a condition that holds while `key` has this creation revision.
 [[nodiscard]] kv::Compare is_created_at(const std::string& key, std::int64_t revision);
 
 /// Calls `then` with the revision of the next change of `keys` after `revision`, or with 0 if that
@@ -21,7 +22,7 @@ void await_change(
     std::int64_t revision,
     const std::function<void(std::int64_t)>& then);
 
-/// The place of one call. It leaves the line if it is destroyed before its turn.
+/// One call's place in the queue. It leaves the queue if it is destroyed before its turn.
 class place_in_line : public std::enable_shared_from_this<place_in_line> {
  public:
   using on_turn = std::function<void(const api::LeaderKey&, std::int64_t revision)>;
@@ -33,7 +34,7 @@ class place_in_line : public std::enable_shared_from_this<place_in_line> {
   place_in_line& operator=(const place_in_line&) = delete;
   ~place_in_line();
 
-  /// Without a lease, it is granted one of 60 seconds.
+  /// Joins the queue. A request without a lease is granted one of 60 seconds.
   void enter(const api::CampaignRequest& request);
 
  private:
@@ -49,7 +50,8 @@ class place_in_line : public std::enable_shared_from_this<place_in_line> {
   const on_turn then_;
   api::LeaderKey own_;
   std::string value_;
-  std::optional<kv::Txn> leaving_;  // while it waits
+  // The transaction that leaves the queue; set while the call waits.
+  std::optional<kv::Txn> leaving_;
 };
 
 }  // namespace atomix::tools::etcd

@@ -12,7 +12,7 @@ namespace atomix::tools::http {
 
 connection::connection(connection_context& context, asio::ip::tcp::socket socket)
     : context_(context), socket_(std::move(socket)) {
-  constexpr int probe_s = 10;  // so that the watches of a dead machine end
+  constexpr int probe_s = 10;  // keep-alive, so that the watches of a dead client end
   std::error_code ignored;
   remote_host_ = socket_.remote_endpoint(ignored).address().to_string();
   socket_.non_blocking(true, ignored);
@@ -98,7 +98,7 @@ bool connection::is_over() const {
   return !refusal_.ok() || (protocol_ != nullptr && protocol_->is_over());
 }
 
-// One write a turn: a client with much output takes turns with the others.
+// Writes once per turn, so that a client with much output does not starve the others.
 void connection::flush() {
   is_woken_ = false;
   if (!socket_.is_open() || stream_ == nullptr || is_finished_) return;
@@ -124,7 +124,7 @@ void connection::flush() {
       });
 }
 
-// The client closes first. Unread bytes would make the kernel reset the connection, which can
+// Lets the client close first. Unread bytes would make the kernel reset the connection, which can
 // destroy the response.
 void connection::finish() {
   std::error_code ignored;

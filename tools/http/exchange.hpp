@@ -26,20 +26,20 @@ class request_head {
  public:
   explicit request_head(bool is_http2) : is_http2_(is_http2) {}
 
-  /// Keeps the memory for the next request.
+  /// Removes all headers, and keeps the memory for the next request.
   void clear();
   /// Stores the name in lower case.
   void add(std::string_view name, std::string_view value);
 
-  /// The value of the last header of that name. Requires: `name` is in lower case.
+  /// Returns the value of the last header of that name. Requires: `name` is in lower case.
   [[nodiscard]] std::optional<std::string_view> find(std::string_view name) const;
   [[nodiscard]] std::string_view method() const { return find(":method").value_or(""); }
   [[nodiscard]] bool is_http2() const { return is_http2_; }
-  /// Without the query.
+  /// Returns the path without the query.
   [[nodiscard]] std::string_view path() const;
-  /// The value of this parameter of the query, which may be empty. It is not decoded.
+  /// Returns the value of this parameter of the query, which may be empty. It is not decoded.
   [[nodiscard]] std::optional<std::string_view> parameter(std::string_view name) const;
-  /// The size of the headers as HTTP/1.1 writes them.
+  /// Returns the size of the headers as HTTP/1.1 writes them.
   [[nodiscard]] std::size_t bytes() const { return text_.size() + (4 * sizes_.size()); }
 
  private:
@@ -55,9 +55,9 @@ inline constexpr std::string_view no_certificate{"\0", 1};
 /// What the exchanges of one connection share. It outlives them.
 struct caller {
   std::string principal;        ///< empty on a port without TLS
-  std::size_t held_bytes = 0;   ///< of requests and unread responses
-  std::uint64_t active_ms = 0;  ///< when it last made a request, or took output
-  bool is_private = false;      ///< it uses TLS, or is on this machine
+  std::size_t held_bytes = 0;   ///< bytes of requests and unread responses
+  std::uint64_t active_ms = 0;  ///< when the client last made a request, or took output
+  bool is_private = false;      ///< the client uses TLS, or is on this computer
 };
 
 /// The connection owns an exchange, and destroys it when it is over or the client has gone.
@@ -74,22 +74,22 @@ class exchange {
   virtual void add_input(std::string_view bytes) = 0;
   virtual void end_input() = 0;
 
-  /// The next bytes of the oldest message that is not sent; empty if there is none.
+  /// Returns the next bytes of the oldest unsent message; empty if there is none.
   [[nodiscard]] virtual std::string_view output() const = 0;
-  /// The size of all that is left of that message.
+  /// Returns the size of the unsent rest of that message.
   [[nodiscard]] virtual std::size_t message_bytes() const { return output().size(); }
-  /// Requires: `output` has so many.
+  /// Requires: `bytes <= output().size()`.
   virtual void consume_output(std::size_t bytes) = 0;
-  /// Nothing will be added to the output.
+  /// Whether the output is complete.
   [[nodiscard]] virtual bool has_ended() const = 0;
-  /// The response may have several messages, so its length is not known.
+  /// Whether the response may have several messages, so its length is not known.
   [[nodiscard]] virtual bool is_stream() const = 0;
 
   /// Requires: there is output, or the exchange has ended.
   [[nodiscard]] virtual int status() const = 0;
   /// Requires: as `status`.
   [[nodiscard]] virtual std::span<const header> headers() const = 0;
-  /// Only HTTP/2 sends them. Requires: the exchange has ended.
+  /// Only HTTP/2 sends trailers. Requires: the exchange has ended.
   [[nodiscard]] virtual trailer_list trailers() const { return {}; }
 };
 
@@ -103,7 +103,7 @@ struct response {
 /// An exchange that ignores the request's body, and has one `response`.
 class single_exchange final : public exchange {
  public:
-  /// Requires: this is the first call.
+  /// Requires: the exchange has no answer yet.
   void answer(response whole) {
     response_ = std::move(whole);
     has_answer_ = true;
@@ -134,13 +134,13 @@ class service {
   service& operator=(const service&) = delete;
   virtual ~service() = default;
 
-  /// The exchange may have ended already. It calls `on_output` for each message and for its end;
-  /// that function does not call back.
+  /// Returns the exchange for a request, which may have ended already. The exchange calls
+  /// `on_output` for each message and for its end; that function must not call into the exchange.
   [[nodiscard]] virtual std::shared_ptr<exchange> open(
       caller& from, const request_head& head, std::function<void()> on_output) = 0;
-  /// The response to a request that the server itself refuses.
+  /// Returns the response to a request that the server itself refuses.
   [[nodiscard]] virtual response refusal(int status, const absl::Status& why) const = 0;
-  /// The sum of `caller::held_bytes`.
+  /// Returns the sum of `caller::held_bytes`.
   [[nodiscard]] virtual std::size_t held_bytes() const { return 0; }
 };
 

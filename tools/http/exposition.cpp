@@ -49,7 +49,7 @@ void exposition::latencies(const char* name, const char* help, const latency_his
 void exposition::add_process() {
   long pages = 0;
   std::ifstream statm{"/proc/self/statm"};
-  statm >> pages >> pages;  // the second number
+  statm >> pages >> pages;  // the second number is the resident size
   rlimit files{};
   ::getrlimit(RLIMIT_NOFILE, &files);
   std::error_code ignored;

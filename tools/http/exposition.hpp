@@ -9,7 +9,7 @@
 
 namespace atomix::tools::http {
 
-/// `name="value"`, escaped.
+/// Returns `name="value"`, escaped.
 [[nodiscard]] std::string label(const char* name, const std::string& value);
 
 class exposition {
@@ -24,7 +24,7 @@ class exposition {
     add_series(static_cast<double>(value), labels, suffix);
   }
   void latencies(const char* name, const char* help, const latency_histogram& h);
-  /// Measures memory, CPU time and open files of this process.
+  /// Adds metrics for the memory, CPU time and open files of this process.
   void add_process();
 
   [[nodiscard]] const std::string& text() const { return text_; }

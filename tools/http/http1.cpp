@@ -33,7 +33,7 @@ const char* phrase_for(int status) {
   return found == std::end(phrases) ? "" : found->second;
 }
 
-// A request may name a whole URL, as one to a proxy does.
+// A request may name a whole URL, as requests to a proxy do.
 std::string_view path_in(std::string_view target) {
   const std::size_t scheme_end = target.find("://");
   if (target.starts_with('/') || scheme_end == std::string_view::npos) return target;
@@ -41,7 +41,7 @@ std::string_view path_in(std::string_view target) {
   return start == std::string_view::npos ? "/" : target.substr(start);
 }
 
-// Without the empty line that ends them.
+// Appends the status line and the headers, without the empty line that ends them.
 void append_headers(
     std::string& output, int status, std::span<const header> headers, bool is_last) {
   absl::StrAppend(&output, "HTTP/1.1 ", status, " ", phrase_for(status), "\r\n");
@@ -89,7 +89,7 @@ class http1 final : public protocol, private request_parser::reader {
  private:
   struct request {
     std::string url;
-    std::string name;  // of the header that is being read
+    std::string name;  // the name of the header that is being read
     std::optional<std::string> value;
     request_head head{false};
     bool is_chunked = false;
@@ -155,7 +155,8 @@ class http1 final : public protocol, private request_parser::reader {
     output += "\r\n";
   }
 
-  // True if all of it is written. Each message of a stream is one chunk: some clients rely on that.
+  // Returns true once the whole response is written. Each message of a stream is one chunk: some
+  // clients rely on that.
   bool write_response(std::string& output) {
     exchange& e = *now_.served;
     if (now_.is_answered || (e.output().empty() && !e.has_ended())) return now_.is_answered;

@@ -21,7 +21,7 @@ std::string_view text_at(const std::uint8_t* bytes, std::size_t size) {
   return {reinterpret_cast<const char*>(bytes), size};
 }
 
-// The library copies them, and does not write to them.
+// The casts are safe: nghttp2 copies the name and the value, and does not write to them.
 nghttp2_nv field(std::string_view name, std::string_view value) {
   const auto bytes_of = [](std::string_view text) {
     return reinterpret_cast<std::uint8_t*>(const_cast<char*>(text.data()));
@@ -134,7 +134,7 @@ class http2 final : public protocol {
       self(to).on_frame(*frame);
       return 0;
     });
-    // A client that is still sending need not go on.
+    // Reset the stream after its response, so that a client that is still sending stops.
     nghttp2_session_callbacks_set_on_frame_send_callback(
         made, [](auto* session, auto* frame, void*) {
           if (ends_stream(*frame)
@@ -201,7 +201,7 @@ class http2 final : public protocol {
     field_list fields{field(":status", status)};
     for (const header& each : s.served->headers())
       fields.push_back(field(each.name, each.value));
-    // Clients of gRPC repeat a call only if its error comes in the first and only headers.
+    // Clients of gRPC retry a call only if its error comes in a trailers-only response.
     if (!s.wants_body || (s.served->has_ended() && s.served->output().empty())) {
       const auto trailers = s.wants_body ? s.served->trailers() : exchange::trailer_list{};
       for (const auto& [name, value] : trailers)
@@ -209,7 +209,7 @@ class http2 final : public protocol {
       nghttp2_submit_response(session_, id, fields.data(), fields.size(), nullptr);
       return;
     }
-    // Else each response waits for the end of all earlier ones.
+    // Interleave the streams. Otherwise each response waits for the end of all earlier ones.
     constexpr nghttp2_extpri in_turns{.urgency = NGHTTP2_EXTPRI_DEFAULT_URGENCY, .inc = 1};
     nghttp2_session_change_extpri_stream_priority(session_, id, &in_turns, 1);
     nghttp2_data_provider body{};
@@ -235,7 +235,7 @@ class http2 final : public protocol {
     return static_cast<ssize_t>(size);
   }
 
-  // False if there are none.
+  // Returns false if there are no trailers.
   bool submit_trailers(std::int32_t id, const exchange::trailer_list& trailers) {
     field_list fields;
     for (const auto& [name, value] : trailers)
@@ -246,7 +246,7 @@ class http2 final : public protocol {
 
   const protocol_context context_;
   nghttp2_session* session_ = nullptr;
-  request_head head_{true};  // the headers of two streams never mix
+  request_head head_{true};  // shared, because the headers of two streams never interleave
   std::map<std::int32_t, stream> streams_;
   std::vector<std::int32_t> with_output_;
   bool has_frame_ = false;

@@ -16,7 +16,7 @@ using asio::ip::tcp;
 
 constexpr std::size_t held_bytes_max = 512U << 20U;
 
-// Half of the descriptors stay with the log, the members and their own clients.
+// Half of the descriptors are reserved for the log, the members and their own clients.
 std::size_t connections_max(const port_rules& rules) {
   rlimit limit{};
   ::getrlimit(RLIMIT_NOFILE, &limit);
@@ -101,7 +101,7 @@ bool listener::is_busy() const {
 
 void listener::add(tcp::socket socket) {
   const std::size_t limit = connections_max(context_.rules);
-  // Slow clients cannot keep a health check out: they lose their place to it.
+  // A slow client loses its place to a new one, so that it cannot block a health check.
   if (open_.size() >= limit && !open_.empty() && context_.rules.has_single_requests) {
     const auto slow = std::ranges::find(open_, false, &connection::awaits_service);
     std::shared_ptr{slow == open_.end() ? open_.front() : *slow}->close();

@@ -13,13 +13,13 @@
 
 namespace atomix::tools::http {
 
-/// One socket for each address of the host. Errors: as `net::transport::listen`.
+/// Returns one socket for each address of the host. Errors: as `net::transport::listen`.
 [[nodiscard]] absl::StatusOr<std::list<asio::ip::tcp::acceptor>> bind_all(
     asio::io_context& loop, const net::address& local);
 
 class listener : public std::enable_shared_from_this<listener> {
  public:
-  /// Gets one sentence a second at most.
+  /// Receives warnings, at most one a second.
   using warning_sink = std::function<void(const std::string&)>;
 
   listener(
@@ -29,9 +29,9 @@ class listener : public std::enable_shared_from_this<listener> {
       std::shared_ptr<net::tls_credentials> tls,
       warning_sink log);
 
-  /// At the start, and then several times a second.
+  /// Call this at the start, and then several times a second.
   void tick(std::uint64_t now_ms);
-  /// Accepts no more. Connections close when their exchanges have ended.
+  /// Stops accepting. Connections close when their exchanges have ended.
   void shut_down();
   [[nodiscard]] bool has_connections() const { return !open_.empty(); }
 
@@ -47,7 +47,8 @@ class listener : public std::enable_shared_from_this<listener> {
   void warn(const std::string& sentence);
 
   std::list<asio::ip::tcp::acceptor> sockets_;
-  std::vector<asio::ip::tcp::acceptor*> resting_;  // until a tick, or a connection closes
+  // Paused until the next tick, or until a connection closes.
+  std::vector<asio::ip::tcp::acceptor*> resting_;
   const warning_sink log_;
   connection_context context_;
   std::list<std::shared_ptr<connection>> open_;  // the oldest first
@@ -55,7 +56,7 @@ class listener : public std::enable_shared_from_this<listener> {
   std::vector<std::weak_ptr<connection>> unflushed_;
   std::uint64_t next_check_ms_ = 0;
   std::uint64_t tls_reloads_ = 0;
-  bool has_warned_ = false;  // in this second
+  bool has_warned_ = false;  // a warning was logged in this second
 };
 
 }  // namespace atomix::tools::http

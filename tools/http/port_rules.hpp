@@ -7,18 +7,19 @@
 namespace atomix::tools::http {
 
 struct port_rules {
-  /// Half of the process's descriptors are a limit too.
+  /// Connections are also limited to half of the process's descriptors.
   std::size_t connections_max = 10'000;
   std::size_t head_bytes_max = 80U << 10U;
-  /// For the handshake and the headers together, and again for taking the last response.
+  /// The time limit for the handshake and the headers together, and again for taking the last
+  /// response.
   int client_seconds_max = 10;
-  /// A connection has one request, in HTTP/1. A client that is slow with any part of it loses its
-  /// connection, at the latest to a new client when all are in use.
+  /// If true, each connection carries one HTTP/1 request. A client that is slow with any part of it
+  /// loses its connection, at the latest to a new client when all are in use.
   bool has_single_requests = false;
-  /// With TLS: plain connections are refused whatever the mode. The files are checked for changes
-  /// before each handshake.
+  /// If true and there is TLS, plain connections are refused in every mode, and the TLS files are
+  /// checked for changes before each handshake.
   bool is_https_for_all = false;
-  /// Of clients that use TLS.
+  /// Whether clients that use TLS must present a certificate.
   bool requires_certificate = true;
 };
 

@@ -23,15 +23,15 @@ class protocol {
   virtual void write(std::string& output) = 0;
   /// Takes no further requests.
   virtual void shut_down() = 0;
-  /// The connection is to be closed once the output is sent.
+  /// Whether the connection is to be closed once the output is sent.
   [[nodiscard]] virtual bool is_over() const = 0;
-  /// The client owes the rest of a greeting or of headers.
+  /// Whether the client has yet to send the rest of a greeting or of headers.
   [[nodiscard]] virtual bool awaits_head() const = 0;
-  /// HTTP/1 only: the request is complete, and the service has not answered yet.
+  /// HTTP/1 only: whether the request is complete, and the service has not answered yet.
   [[nodiscard]] virtual bool awaits_service() const { return false; }
 };
 
-/// So many bytes tell the versions apart.
+/// The start of the HTTP/2 preface. These bytes suffice to tell the versions apart.
 inline constexpr std::string_view http2_mark = "PRI ";
 
 /// What a protocol needs of its connection. All of it outlives the protocol.
@@ -39,16 +39,16 @@ struct protocol_context {
   service& served;
   const port_rules& rules;
   caller& from;
-  /// Says that there is something to write. It must not call back.
+  /// Tells the connection that there is something to write. It must not call into the protocol.
   std::function<void()> wake;
 };
 
 [[nodiscard]] std::unique_ptr<protocol> serve_http1(protocol_context context);
 [[nodiscard]] std::unique_ptr<protocol> serve_http2(protocol_context context);
 
-/// `last` in HTTP/1.1, as the last response of a connection.
+/// Returns `last` encoded in HTTP/1.1, as the last response of a connection.
 [[nodiscard]] std::string http1_text(const response& last);
-/// The response to headers that exceed `port_rules::head_bytes_max`.
+/// Returns the response to headers that exceed `port_rules::head_bytes_max`.
 [[nodiscard]] response head_too_large(const protocol_context& context);
 
 }  // namespace atomix::tools::http

@@ -22,7 +22,7 @@ using library_settings = llhttp_settings_t;
 
 void start(library_parser& parser, const library_settings& settings) {
   llhttp_init(&parser, HTTP_REQUEST, &settings);
-  llhttp_set_lenient_optional_cr_before_lf(&parser, 1);  // as people type requests
+  llhttp_set_lenient_optional_cr_before_lf(&parser, 1);  // accepts requests typed by hand
 }
 
 int pause(library_parser& /*parser*/) {
@@ -102,7 +102,7 @@ const library_settings& settings() {
 
 struct request_parser::state {
   library_parser parser{};
-  char last = '\n';       // of the request line, until that is whole
+  char last = '\n';       // the last character of the request line so far
   bool has_text = false;  // empty lines may come first
   bool has_line = false;
 

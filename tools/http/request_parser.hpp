@@ -33,13 +33,14 @@ class request_parser {
   request_parser& operator=(const request_parser&) = delete;
   ~request_parser();
 
-  /// Returns the number of bytes that it has read, which ends with a request at the latest.
-  /// Requires: there are some. Errors: invalid_argument – what is malformed.
+  /// Returns the number of bytes consumed. It stops at the end of a request.
+  /// Requires: `bytes` is not empty.
+  /// Errors: invalid_argument – what is malformed.
   [[nodiscard]] absl::StatusOr<std::size_t> read(std::string_view bytes);
   /// Prepares for the next request.
   void restart();
 
-  // From `reader::on_head` on.
+  // These are valid from `reader::on_head` on.
 
   [[nodiscard]] std::string_view method() const;
   [[nodiscard]] bool is_version_1_1() const;

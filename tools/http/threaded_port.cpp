@@ -13,7 +13,7 @@ namespace atomix::tools::http {
 
 using namespace std::chrono_literals;
 
-// After `start`, all but `stop` runs on `thread_`.
+// After `start`, everything except `stop` runs on `thread_`.
 class threaded_port::parts final : public service {
  public:
   parts(const port_rules& rules, handlers with) : rules_(rules), handlers_(std::move(with)) {}
@@ -58,14 +58,14 @@ class threaded_port::parts final : public service {
   }
 
  private:
-  // A job goes on when its client has gone, so jobs have a limit of their own.
+  // A job continues after its client has gone, so jobs have a limit of their own.
   struct job {
     std::weak_ptr<single_exchange> asked;
     std::function<void()> on_output;
     std::future<response> result;
   };
 
-  // False if there is no thread for it.
+  // Returns false if no thread is available for the job.
   bool start_job(
       std::function<response()> work,
       const std::shared_ptr<single_exchange>& asked,

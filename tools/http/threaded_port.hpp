@@ -18,11 +18,11 @@ class threaded_port {
   using answer = std::variant<response, std::function<response()>>;
 
   struct handlers {
-    /// Must not block.
+    /// Handles a request. It must not block.
     std::function<answer(const request_head&, const std::string& principal)> serve;
     /// Makes the response for an error of the server itself.
     std::function<response(int status, const std::string& why)> refuse;
-    /// Gets a sentence for the operator, one a second at most.
+    /// Receives warnings for the operator, at most one a second.
     std::function<void(const std::string&)> warn;
   };
 

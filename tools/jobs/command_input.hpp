@@ -6,10 +6,11 @@
 
 namespace atomix::tools {
 
-/// A file without a name; closed by its end.
+/// An anonymous file, which the destructor closes.
 class unnamed_file {
  public:
-  /// With `content`, read from its start. `is_open` is false if there is no memory for it.
+  /// Creates the file with `content`, positioned at its start. `is_open` is false if memory is
+  /// short.
   explicit unnamed_file(const std::string& content = {});
   unnamed_file(const unnamed_file&) = delete;
   unnamed_file& operator=(const unnamed_file&) = delete;
@@ -17,9 +18,9 @@ class unnamed_file {
 
   [[nodiscard]] bool is_open() const { return fd_ >= 0; }
   [[nodiscard]] int fd() const { return fd_; }
-  /// False if there is no memory for `content`.
+  /// Replaces the content. Returns false if there is no memory for it.
   [[nodiscard]] bool replace(const std::string& content) const;
-  /// All that was written to it.
+  /// Returns all that was written to the file.
   [[nodiscard]] std::string content() const;
 
  private:

@@ -19,12 +19,12 @@
 namespace atomix::tools {
 namespace {
 
-// Words on the link. Smaller ones are signals.
+// The words that are sent on the link. Smaller numbers are signals.
 constexpr int run_begins = 1'000;
 constexpr int run_succeeded = 1'001;
 constexpr int run_failed = 1'002;
 
-// The keeper's side.
+// The part that runs in the keeper process.
 class run_keeper {
  public:
   run_keeper(std::vector<std::string> command, watchdog_link& owner, const unnamed_file& mailbox)
@@ -70,14 +70,14 @@ class run_keeper {
         work.signal(*signal);
       }
       if (owner_.is_gone() || owner_.is_silent()) last_signal = SIGKILL;
-      // Again and again: what was started during the last SIGKILL has missed it.
+      // Repeat the SIGKILL: a process that was started during the last one has missed it.
       if (last_signal == SIGKILL) work.signal(SIGKILL);
     }
     if (code != 0) return absl::AbortedError(absl::StrCat("exit code ", code.value_or(-1)));
     return last_signal == 0 ? absl::OkStatus() : absl::AbortedError("interrupted");
   }
 
-  // Sets `code` once `child` has ended. False if this process has no children left.
+  // Sets `code` once `child` has ended. Returns false if this process has no children left.
   bool reap(pid_t child, std::optional<int>& code) const {
     while (children_.take()) {
     }
@@ -108,7 +108,7 @@ command_keeper::list command_keeper::start(
     next->pid_ = ::fork();
     ATOMIX_CHECK(next->pid_ >= 0, "there is a process for the keeper");
     if (next->pid_ == 0) {
-      all.clear();  // the others must notice when the owner's ends of their links close
+      all.clear();  // closes the other keepers' links, so that they notice when the owner ends
       ::close(connection[0]);
       watchdog_link owner{connection[1], patience};
       run_keeper{command, owner, next->mailbox_}.serve();

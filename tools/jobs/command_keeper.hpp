@@ -26,27 +26,28 @@ class command_keeper {
  public:
   using list = std::vector<std::unique_ptr<command_keeper>>;
 
-  /// A run is killed after `patience` without a `poll`.
+  /// Starts `count` keepers. A run is killed after `patience` without a `poll`.
   /// Requires: this process has no other threads yet, and has blocked the signals that stop it.
   [[nodiscard]] static list start(
       const std::vector<std::string>& command,
       std::size_t count,
       std::chrono::milliseconds patience);
-  /// Kills what keepers that are gone have left behind. `others`: children of this process that are
-  /// no keepers. Returns when it has ended.
+  /// Kills the processes that dead keepers have left behind, and waits until they have ended.
+  /// `others` are children of this process that are not keepers, and are spared.
   static void kill_orphans(const list& keepers, std::vector<pid_t> others);
 
-  /// The command gets `environment` ("NAME=text") and `input`. Requires: no run is under way.
+  /// Starts a run. The command gets `environment` ("NAME=text") and `input`.
+  /// Requires: no run is under way.
   [[nodiscard]] absl::Status begin(
       const std::vector<std::string>& environment, const std::string& input);
-  /// Goes to every process of the run, which then fails whatever its exit code is.
+  /// Sends a signal to every process of the run. The run then fails whatever its exit code is.
   void signal(int number) const { link_->tell(number); }
-  /// The result once the run has ended. During a run it is due every `poll_interval`.
+  /// Returns the result once the run has ended. During a run, call it every `poll_interval`.
   [[nodiscard]] std::optional<absl::Status> poll();
   [[nodiscard]] std::chrono::milliseconds poll_interval() const { return link_->beat_interval(); }
-  /// Readable when `poll` has news.
+  /// Returns a descriptor that is readable when `poll` has news.
   [[nodiscard]] int fd() const { return link_->fd(); }
-  /// The keeper was killed.
+  /// Whether the keeper was killed.
   [[nodiscard]] bool is_gone() const { return link_->is_gone(); }
 
  private:

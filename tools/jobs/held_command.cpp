@@ -22,7 +22,7 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
-// As shells and `timeout` have it.
+// The exit codes that shells and `timeout` use.
 constexpr int exit_not_executable = 126;
 constexpr int exit_not_found = 127;
 
@@ -42,7 +42,7 @@ class guarded_work {
         session_timeout_(session_timeout) {}
 
   void look_at(const lock_loss& loss, const client& c) {
-    const bool is_lost = loss.is_lost();  // first: a refusal is known before the loss
+    const bool is_lost = loss.is_lost();  // read first, because a refusal is known before the loss
     if (const absl::Status refusal = c.last_refusal(); !refusal.ok()) {
       on_refusal(refusal, is_lost);
     } else if (is_lost && loss.is_session_over()) {
@@ -56,10 +56,10 @@ class guarded_work {
     }
   }
 
-  // Ends what must end by now; returns how long nothing needs to be done.
+  // Sends the signals that are due, and returns how long until it must be called again.
   std::optional<milliseconds> keep_time() {
     constexpr milliseconds soon{500};
-    // What was started during the last SIGKILL has missed it.
+    // A process that was started during the last SIGKILL has missed it.
     if (killed_) work_.signal(SIGKILL);
     if (killed_ || (exit_code_ && !suspended_)) return soon;
     if (!suspended_) return std::nullopt;
@@ -77,7 +77,7 @@ class guarded_work {
     return kill_at - silent;
   }
 
-  // The command's exit code once it has ended, and everything that it left behind.
+  // Returns the command's exit code once it and everything that it started have ended.
   std::optional<int> ended() {
     int status = 0;
     pid_t child = 0;
@@ -138,17 +138,17 @@ class guarded_work {
   command_work work_;
   milliseconds session_timeout_;
   bool suspended_ = false;
-  steady_clock::time_point suspended_since_;  // while `suspended_`
+  steady_clock::time_point suspended_since_;  // valid while `suspended_`
   bool lost_ = false;
   bool killed_ = false;
   bool is_refused_ = false;
   std::optional<int> exit_code_;
-  steady_clock::time_point ended_at_;  // if there is an exit code
+  steady_clock::time_point ended_at_;  // valid if there is an exit code
   bool explained_ = false;
 };
 
-// Kills the work if nobody else watches over this process, or if this one was stopped and may have
-// missed that the lock was lost.
+// Kills the work if the front process is gone or silent, or if this process was stopped and may
+// have missed that the lock was lost.
 class front_watch {
  public:
   explicit front_watch(watchdog_link& front) : front_(front) {}
@@ -158,7 +158,7 @@ class front_watch {
     const bool was_stopped = now - std::exchange(last_, now) > front_.beat_interval() * 10;
     front_.beat();
     const bool is_silent = front_.is_silent();
-    // The whole job may be stopped: it does no harm, and goes on together.
+    // If the whole job is stopped, that is harmless: its processes continue together.
     if (is_silent && !was_stopped && work.is_stopped()) return front_.forgive();
     if (front_.is_gone())
       return work.give_up("The process that the shell sees was killed: so is the command.");

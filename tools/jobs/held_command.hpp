@@ -24,15 +24,16 @@ class held_for_command {
   held_for_command& operator=(const held_for_command&) = delete;
   virtual ~held_for_command() = default;
 
-  /// Returns the exit code if it was not granted, after saying why.
+  /// Acquires the lock or membership. If that fails, prints why and returns the exit code.
   [[nodiscard]] virtual std::optional<int> acquire(const signal_source& signals) = 0;
-  /// Name and value for the command's environment. Requires: it was granted, as for what follows.
+  /// Returns a name and a value for the command's environment.
+  /// Requires: `acquire` has succeeded; this also holds for the functions below.
   [[nodiscard]] virtual std::pair<std::string, std::string> variable() const = 0;
-  /// Of which a sentence says that it goes on: "the lock is held".
+  /// Returns a clause for messages that says what is held, such as "the lock is held".
   [[nodiscard]] virtual std::string_view as_said() const = 0;
-  /// The command is killed if it is lost.
+  /// Returns the object that reports a loss. The command is killed after a loss.
   [[nodiscard]] virtual const lock_loss& loss() const = 0;
-  /// False: `loss` never reports anything.
+  /// Returns false if `loss` never reports anything.
   [[nodiscard]] virtual bool ends_command() const { return true; }
   virtual void release(std::chrono::milliseconds patience) = 0;
 };

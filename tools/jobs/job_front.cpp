@@ -25,7 +25,7 @@ bool stops_a_job(int signal) {
   return signal == SIGTSTP || signal == SIGTTIN || signal == SIGTTOU;
 }
 
-// What was ignored when this program started stays ignored.
+// A signal that was ignored when this program started stays ignored.
 std::vector<int> signals_to_take() {
   std::vector<int> all{SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGTSTP, SIGTTIN, SIGTTOU};
   std::erase_if(all, was_ignored_at_start);
@@ -33,8 +33,8 @@ std::vector<int> signals_to_take() {
   return all;
 }
 
-// If standard files are closed, the next ones that are opened would take their place and get what
-// is printed. The command finds them closed.
+// If standard files are closed, the next files that are opened would get their numbers and receive
+// the output. So fill them with /dev/null; the command still finds them closed.
 void occupy_standard_files_for_job() {
   int file = ::open("/dev/null", O_RDWR | O_CLOEXEC);
   while (file >= 0 && file <= STDERR_FILENO)
@@ -72,12 +72,12 @@ class front_process {
     const bool is_for_group =
         signal.is_from_kernel && (signal.number == SIGINT || signal.number == SIGQUIT);
     if (is_for_group && signal.number == SIGINT) is_interrupted_ = true;
-    // The command has got it too: a second one may mean more to it.
+    // The command has got this signal too, and may treat a second one differently.
     if (is_for_group && command_ != 0) return;
     keeper_.tell(signal.number);
   }
 
-  // As if the signal had not been taken. Returns when the job continues.
+  // Stops this process by the signal's default action. Returns when the job continues.
   void stop_with_job(int signal) {
     keeper_.announce_stop();
     ::raise(signal);
@@ -123,7 +123,7 @@ class front_process {
   std::vector<pid_t> earlier_;
   pid_t keeper_pid_;
   watchdog_link& keeper_;
-  pid_t command_ = 0;  // while it or what it started runs
+  pid_t command_ = 0;  // set while the command or a descendant runs
   bool is_interrupted_ = false;
 };
 
@@ -148,12 +148,12 @@ int run_with_keeper(
     const std::function<int(const keeper_parts&)>& keep,
     int failed) {
   occupy_standard_files_for_job();
-  // If it was inherited as ignored, no child could be waited for.
+  // If SIGCHLD was inherited as ignored, no child could be waited for.
   ::signal(SIGCHLD, SIG_DFL);
   adopt_orphans();
   // A shell that has called `exec` for this program leaves its background processes to it.
   const std::vector<pid_t> earlier = own_children();
-  // The keeper inherits that they are blocked, and takes none.
+  // The keeper inherits the blocked signals, and takes none of them.
   const stop_signals signals{signals_to_take()};
   const std::array<int, 2> connection = watchdog_link::connect();
   const pid_t keeper = ::fork();

@@ -25,9 +25,9 @@ namespace atomix::tools {
 
 /// What the keeper works with.
 struct keeper_parts {
-  watchdog_link& front;      ///< tells signals for the command; `beat` is due once it has begun
+  watchdog_link& front;  ///< delivers signals for the command; `beat` is due once that has begun
   waiting_command& command;  ///< the keeper's child
-  pid_t job_session = 0;     ///< where the command begins
+  pid_t job_session = 0;     ///< the session in which the command begins
 };
 
 /// Runs `keep` in a process of its own and returns its result once that process has ended; 75 if
@@ -42,7 +42,7 @@ struct keeper_parts {
     const std::function<int(const keeper_parts&)>& keep,
     int failed = exit_failed);
 
-/// For the keeper to tell the front, which then expects no more signs of life.
+/// The word that the keeper sends when the work has ended. The front then expects no more beats.
 inline constexpr int work_has_ended = std::numeric_limits<int>::max();
 
 }  // namespace atomix::tools

@@ -10,16 +10,17 @@
 
 namespace atomix::tools {
 
-/// What is lost stays lost: a client may have a new session before the loss is read. Thread-safe.
+/// A loss is never reset, because a client may have a new session before the loss is read.
+/// Thread-safe.
 class lock_loss {
  public:
-  /// For `client::on_state_change`.
+  /// Call this from `client::on_state_change`.
   void session_is(session_state now) {
     if (now == session_state::expired || now == session_state::closed) is_session_over_ = true;
     state_ = now;
     news_.ring();
   }
-  /// For `lock::on_lost`.
+  /// Call this from `lock::on_lost`.
   void lock_is_lost() {
     is_told_ = true;
     news_.ring();
@@ -27,9 +28,9 @@ class lock_loss {
 
   [[nodiscard]] bool is_lost() const { return is_session_over_ || is_told_; }
   [[nodiscard]] bool is_session_over() const { return is_session_over_; }
-  /// The servers are out of reach: the session may end soon.
+  /// Whether the servers are unreachable, so that the session may end soon.
   [[nodiscard]] bool is_suspended() const { return state_ == session_state::suspended; }
-  /// Rings when any of this changes.
+  /// Returns a bell that rings whenever this state changes.
   [[nodiscard]] const bell& news() const { return news_; }
 
  private:

@@ -59,7 +59,7 @@ void message_commands::run(const stop_signals& signals) {
     news_.clear();
     if (signals.take()) stop();
   }
-  // Nothing is added after `stop`.
+  // Nothing is added after `stop`, so this empties the queue for good.
   while (const auto m = next())
     m->done(absl::CancelledError("The command no longer runs."));
 }
@@ -91,10 +91,10 @@ int message_commands::wait_for(pid_t child, const stop_signals& signals) {
     const auto arrived = signals.take_arrival();
     if (!arrived) continue;
     stop();
-    // One from the terminal has reached the command by itself.
+    // A signal from the terminal has already reached the command.
     if (!arrived->is_from_kernel) ::kill(child, arrived->number);
   }
-  if (ended < 0) ::waitpid(child, &status, 0);  // a kernel from before 5.3
+  if (ended < 0) ::waitpid(child, &status, 0);  // kernels before 5.3 lack pidfd
   if (ended >= 0) ::close(ended);
   return exit_code_of(status);
 }

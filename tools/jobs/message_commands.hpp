@@ -18,17 +18,17 @@ namespace atomix::tools {
 
 class message_commands {
  public:
-  /// Hears what the command printed, or that its exit code was not 0.
+  /// Receives the command's output, or an error if its exit code was not 0.
   using end = std::function<void(absl::StatusOr<std::string>)>;
 
   explicit message_commands(std::vector<std::string> command) : command_(std::move(command)) {}
 
-  /// The command will have `content` on its standard input. From any thread.
+  /// Queues a run of the command with `content` on its standard input. Any thread may call this.
   void add(std::string content, end done);
   /// Runs commands until a signal comes or `stop` was called. A signal also goes to the command
-  /// that runs; its end is awaited. On the thread that started the process.
+  /// that runs; its end is awaited. Call this on the main thread.
   void run(const stop_signals& signals);
-  /// From any thread. What is queued is not run any more.
+  /// Makes `run` return without running the queued messages. Any thread may call this.
   void stop();
   [[nodiscard]] bool is_stopped() const;
 

@@ -36,7 +36,7 @@ std::string read_to_end(int file) {
   }
 }
 
-// "NAME=value" for the environment.
+// Reads "NAME=value" from the gate, and sets that variable. Exits if the gate closes without it.
 void wait_for_permission(int gate) {
   const std::string variable = read_to_end(gate);
   const std::size_t name_end = variable.find('=');
@@ -44,7 +44,7 @@ void wait_for_permission(int gate) {
   ::setenv(variable.substr(0, name_end).c_str(), variable.substr(name_end + 1).c_str(), 1);
 }
 
-// Returns errno if the command cannot be started.
+// Executes the command. Returns errno if that fails.
 int become(const std::vector<std::string>& command) {
   std::vector<char*> arguments;
   arguments.reserve(command.size() + 1);
@@ -88,7 +88,7 @@ waiting_command::~waiting_command() {
 
 void waiting_command::begin(const std::string& name, const std::string& value) {
   const std::string variable = name + "=" + value;
-  // If the process was killed, its end tells.
+  // The write fails only if the process was killed, which its exit status then shows.
   [[maybe_unused]] const auto written = ::write(gate_, variable.data(), variable.size());
   ::close(std::exchange(gate_, -1));
 }

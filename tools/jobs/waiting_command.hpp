@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file A command in a process that is there before the command may begin: it stays in the process
-/// group and session of this one, even if this one leaves them meanwhile, and inherits no file that
+/// \file A command whose process is forked before the command may begin. So it stays in the current
+/// process group and session, even if this process leaves them meanwhile, and inherits no file that
 /// is opened later.
 #pragma once
 
@@ -19,19 +19,19 @@ class waiting_command {
   waiting_command(const std::vector<std::string>& command, int announce_to);
   waiting_command(const waiting_command&) = delete;
   waiting_command& operator=(const waiting_command&) = delete;
-  /// A command that has not begun never will.
+  /// Cancels the command if it has not begun.
   ~waiting_command();
 
-  /// Begins, with `value` for the environment's variable `name`. Does not wait for anything: in a
-  /// job that is stopped, the command begins when the job continues.
+  /// Lets the command begin, with the environment variable `name` set to `value`. Does not block:
+  /// in a job that is stopped, the command begins when the job continues.
   void begin(const std::string& name, const std::string& value);
   [[nodiscard]] pid_t pid() const { return pid_; }
-  /// Why the command could not be started (errno), 0 if it could. Waits until that is known.
+  /// Returns the errno with which the command failed to start, or 0. Blocks until that is known.
   [[nodiscard]] int start_error() const;
 
  private:
   pid_t pid_ = 0;
-  int gate_ = -1;    // takes name and value; closed without them: the command is not wanted
+  int gate_ = -1;    // carries name and value; closing it without them cancels the command
   int report_ = -1;  // gives errno if the command could not be started
 };
 

@@ -12,7 +12,7 @@
 namespace atomix::tools {
 namespace {
 
-// Words for the partner itself; all others are positive.
+// The words of the link's own protocol. All others are positive.
 constexpr int sign_of_life = 0;
 constexpr int stop_follows = -1;
 
@@ -20,7 +20,7 @@ constexpr int stop_follows = -1;
 
 std::array<int, 2> watchdog_link::connect() {
   std::array<int, 2> ends{};
-  // Keeps words whole, and reports the end of the other side.
+  // SOCK_SEQPACKET keeps message boundaries, and reports the end of the peer.
   constexpr int kind = SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK;
   ATOMIX_CHECK(::socketpair(AF_UNIX, kind, 0, ends.data()) == 0, "two processes can be connected");
   return ends;
@@ -34,13 +34,13 @@ watchdog_link::~watchdog_link() {
 }
 
 void watchdog_link::send(int connection, int word) {
-  // If the other one has ended, `take` tells. If it is stopped and the connection full, it lacks no
-  // sign of life.
+  // Errors do not matter. If the peer has ended, `take` reports it; if it is stopped and the
+  // connection is full, it has enough heartbeats.
   [[maybe_unused]] const auto sent = ::send(connection, &word, sizeof word, MSG_NOSIGNAL);
 }
 
 void watchdog_link::beat() {
-  // Each beat wakes the other one, which then beats too.
+  // Limit the rate, because each beat wakes the peer, which then beats too.
   const auto now = steady::now();
   if (last_beat_ && now - *last_beat_ < beat_interval() / 2) return;
   last_beat_ = now;
@@ -56,7 +56,7 @@ std::optional<int> watchdog_link::take() {
   while (!is_gone_) {
     int word = 0;
     const auto size = ::recv(connection_, &word, sizeof word, 0);
-    // The other one ended before it had taken all words; its own may still wait here.
+    // The peer ended before it had read all words. Its own words may still be waiting here.
     if (size < 0 && errno == ECONNRESET) continue;
     if (size < 0 && errno == EINTR) continue;
     if (size < 0 && errno == EAGAIN) return std::nullopt;
@@ -73,7 +73,7 @@ std::optional<int> watchdog_link::take() {
 
 bool watchdog_link::is_silent() {
   const auto now = steady::now();
-  // A process that was stopped itself could not hear.
+  // If this process was stopped itself, the peer's silence means nothing.
   if (now - std::exchange(last_asked_, now) > patience_ / 2) last_heard_ = now;
   return !is_gone_ && !has_announced_stop_ && now - last_heard_ >= patience_;
 }

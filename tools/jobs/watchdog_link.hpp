@@ -14,10 +14,10 @@ namespace atomix::tools {
 /// One end of the connection between the two processes. Owned by one thread.
 class watchdog_link {
  public:
-  /// Both ends of a connection; a fork gives each process one of them.
+  /// Returns both ends of a connection. After a fork, each process keeps one.
   [[nodiscard]] static std::array<int, 2> connect();
 
-  /// Takes `connection` over. The other one is silent after `patience` without a word.
+  /// Takes ownership of `connection`. The peer counts as silent after `patience` without a message.
   watchdog_link(int connection, std::chrono::milliseconds patience);
   watchdog_link(const watchdog_link&) = delete;
   watchdog_link& operator=(const watchdog_link&) = delete;
@@ -26,21 +26,23 @@ class watchdog_link {
   /// Sends a word, a positive number, without waiting.
   void tell(int word) const { send(connection_, word); }
   static void send(int connection, int word);
-  /// A sign of life, due every `beat_interval`; sends nothing if the last was shortly before.
+  /// Sends a heartbeat, unless one was sent shortly before. Call this every `beat_interval`.
   void beat();
-  /// This process is about to stop with its job: until its next word, its silence means nothing.
+  /// Tells the peer that this process is about to stop with its job, so that its silence is
+  /// expected until its next message.
   void announce_stop();
   [[nodiscard]] std::chrono::milliseconds beat_interval() const { return patience_ / 10; }
 
-  /// The next word, if one waits; signs of life are taken on the way.
+  /// Returns the next word, if one has arrived. Heartbeats are consumed on the way.
   [[nodiscard]] std::optional<int> take();
-  /// Readable when a word waits; negative once the other process has ended.
+  /// Returns a descriptor that is readable when a word has arrived; negative once the peer has
+  /// ended.
   [[nodiscard]] int fd() const { return is_gone_ ? -1 : connection_; }
-  /// The other process has ended: nobody has its end of the connection any more.
+  /// Whether the peer has ended: its end of the connection is closed.
   [[nodiscard]] bool is_gone() const { return is_gone_; }
-  /// Nothing was heard for `patience`, though this process could hear.
+  /// Whether nothing arrived for `patience`, although this process was running.
   [[nodiscard]] bool is_silent();
-  /// Silence until now is no reason to worry.
+  /// Restarts the time that `is_silent` measures.
   void forgive();
 
  private:

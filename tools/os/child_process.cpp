@@ -24,7 +24,7 @@ struct prepared {
   std::vector<char*> arguments;
   std::vector<char*> environment;
   pid_t parent = 0;
-  int report = -1;  // takes errno if the program cannot be executed
+  int report = -1;  // receives errno if the program cannot be executed
 };
 
 bool is_replaced(const char* variable, const std::vector<std::string>& added) {
@@ -80,13 +80,13 @@ absl::StatusOr<pid_t> start_child(const child_setup& setup) {
   std::array<int, 2> report{};
   if (::pipe2(report.data(), O_CLOEXEC) != 0) return absl::ErrnoToStatus(errno, "No pipe");
   p.report = report[1];
-  // If it was inherited as ignored, no child could be waited for.
+  // If SIGCHLD was inherited as ignored, no child could be waited for.
   ::signal(SIGCHLD, SIG_DFL);
   const pid_t child = ::fork();
   if (child == 0) become(setup, p);
   const int fork_error = errno;
   ::close(report[1]);
-  // Both sides set the group: whichever comes first.
+  // Parent and child both set the process group, because either may run first.
   if (child > 0 && setup.own_group) ::setpgid(child, child);
   int error = 0;
   const auto read = child > 0 ? ::read(report[0], &error, sizeof error) : 0;

@@ -24,7 +24,7 @@ found_signals find_signals() noexcept {
   return found;
 }
 
-// Made before `main`, which ignores SIGPIPE.
+// Initialized before `main`, which starts to ignore SIGPIPE.
 const found_signals at_start = find_signals();
 
 }  // namespace

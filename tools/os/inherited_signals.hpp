@@ -7,8 +7,8 @@ namespace atomix::tools {
 
 [[nodiscard]] bool was_ignored_at_start(int signal);
 
-/// Sets all signals as this program found them, for the one that is about to take its place in a
-/// process. Only SIGCHLD is always the default: a program that cannot wait for its children hangs.
+/// Restores all signals to how this program found them, for the program that is about to be
+/// executed. Only SIGCHLD is always the default: a program that cannot wait for its children hangs.
 /// May be called between fork and exec.
 void restore_inherited_signals();
 

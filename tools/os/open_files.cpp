@@ -5,7 +5,7 @@
 
 namespace atomix::tools {
 
-// Where it fails the old limit holds, and the server says when that is reached.
+// If this fails, the old limit stays, and the server reports when it is reached.
 void allow_all_open_files() {
   rlimit limit{};
   if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return;

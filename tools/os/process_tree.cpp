@@ -24,7 +24,8 @@ struct stat_line {
   bool has_ended = false;
 };
 
-// "PID (NAME) STATE PARENT GROUP SESSION ..."; the name may hold anything, parentheses too.
+// Parses "PID (NAME) STATE PARENT GROUP SESSION ...". The name may contain anything, even
+// parentheses.
 std::optional<stat_line> read_stat(pid_t pid) {
   std::ifstream file{absl::StrCat("/proc/", pid, "/stat")};
   const std::string text{std::istreambuf_iterator<char>{file}, {}};
@@ -65,7 +66,7 @@ std::vector<process_entry> descendants_of(pid_t root, const std::vector<pid_t>& 
     for (auto child = first; child != last; ++child) {
       const pid_t pid = child->second.process.pid;
       if (std::find(without.begin(), without.end(), pid) != without.end()) continue;
-      // One that has ended may have threads left that are parents still.
+      // A process that has ended may have threads left that still have children.
       parents.push_back(pid);
       if (!child->second.has_ended) found.push_back(child->second.process);
     }
@@ -75,7 +76,7 @@ std::vector<process_entry> descendants_of(pid_t root, const std::vector<pid_t>& 
 
 std::vector<pid_t> own_children() {
   std::vector<pid_t> found;
-  // Usually there are none, and all of /proc need not be read.
+  // Usually there are no children, and this check saves reading all of /proc.
   siginfo_t info{};
   if (::waitid(P_ALL, 0, &info, WEXITED | WNOHANG | WNOWAIT) != 0) return found;
   const pid_t self = ::getpid();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What a process has started, and what that has started in turn, as /proc shows it.
+/// \file The descendants of a process, as /proc shows them.
 #pragma once
 
 #include <sys/types.h>
@@ -15,13 +15,13 @@ struct process_entry {
   bool is_stopped = false;
 };
 
-/// All descendants of `root` that have not ended. A process whose parent has ended counts as long
-/// as `root` adopts it (PR_SET_CHILD_SUBREAPER). Those in `without` are left out, with what they
-/// have started. Empty if /proc cannot be read.
+/// Returns all descendants of `root` that have not ended. A process whose parent has ended counts
+/// as long as `root` adopts it (PR_SET_CHILD_SUBREAPER). Those in `without` are left out, with what
+/// they have started. Empty if /proc cannot be read.
 [[nodiscard]] std::vector<process_entry> descendants_of(
     pid_t root, const std::vector<pid_t>& without = {});
 
-/// The children of this process that have not ended.
+/// Returns the children of this process that have not ended.
 [[nodiscard]] std::vector<pid_t> own_children();
 
 }  // namespace atomix::tools

@@ -88,7 +88,7 @@ bell::~bell() {
 
 void bell::ring() const {
   const std::uint64_t one = 1;
-  // It fails only if 2^64 rings wait already.
+  // The write fails only if 2^64 rings are pending already.
   [[maybe_unused]] const auto written = ::write(fd_, &one, sizeof one);
 }
 

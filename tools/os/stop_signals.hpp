@@ -10,26 +10,27 @@
 
 namespace atomix::tools {
 
-/// Takes signals as input instead of as interruption. Make it before any thread: threads inherit
-/// that the signals are blocked.
+/// Delivers signals through a descriptor instead of handlers. Construct it before any thread
+/// starts, so that all threads inherit the blocked signals.
 class stop_signals {
  public:
   struct arrival {
     int number = 0;
-    bool is_from_kernel = false;  ///< from the terminal, say, which sends it to a whole group
+    bool is_from_kernel = false;  ///< for example from the terminal, which signals a whole group
   };
 
-  /// SIGINT, SIGTERM and SIGHUP, this one unless the program was started with it ignored (`nohup`).
+  /// Takes SIGINT and SIGTERM; also SIGHUP, unless the program was started with it ignored
+  /// (`nohup`).
   stop_signals();
-  /// These, even if they are ignored.
+  /// Takes the `wanted` signals, even if they are ignored.
   explicit stop_signals(absl::Span<const int> wanted);
   stop_signals(const stop_signals&) = delete;
   stop_signals& operator=(const stop_signals&) = delete;
   ~stop_signals();
 
-  /// Readable when a signal waits.
+  /// Returns a descriptor that is readable when a signal is pending.
   [[nodiscard]] int fd() const { return fd_; }
-  /// The next signal, if one waits.
+  /// These return the next signal, if one is pending.
   [[nodiscard]] std::optional<int> take() const;
   [[nodiscard]] std::optional<arrival> take_arrival() const;
   /// From now on the next SIGINT or SIGTERM ends the process at once.
@@ -39,17 +40,17 @@ class stop_signals {
   int fd_ = -1;
 };
 
-/// Where signals come from: readable when one waits.
+/// A source of signals. Its descriptor is readable when a signal is pending.
 struct signal_source {
   std::function<int()> fd;
   std::function<std::optional<int>()> take;
 };
 
-/// For the calling thread.
+/// These affect only the calling thread.
 void block_signal(int signal);
 void unblock_signal(int signal);
 
-/// Ends the process by a signal that was taken, as if it had not been.
+/// Ends the process with the default action of `signal`, which was taken before.
 [[noreturn]] void end_by(int signal);
 
 /// Lets other threads wake the main one.
@@ -60,7 +61,7 @@ class bell {
   bell& operator=(const bell&) = delete;
   ~bell();
 
-  /// From any thread.
+  /// Any thread may call this.
   void ring() const;
   [[nodiscard]] int fd() const { return fd_; }
   /// Forgets earlier rings.

@@ -15,7 +15,7 @@ struct arguments : lock_arguments {
   bool is_temporary = false;
 };
 
-// After a signal the session closes, so the call no longer counts.
+// After a signal the session closes, which withdraws the waiting call.
 template <class Call>
 int wait_at_barrier(const arguments& a, Call call) {
   const stop_signals signals;

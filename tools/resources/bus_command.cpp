@@ -41,7 +41,7 @@ int send(const bus& b, const arguments& a) {
   const absl::Status& how = answer.status();
   // The consumer's own error is an answer, so it is shown without a note about the outcome.
   if (resources::is_error_of_service(how)) return fail(how);
-  if (absl::IsNotFound(how)) return fail(how);  // no consumer
+  if (absl::IsNotFound(how)) return fail(how);  // the topic has no consumer
   if (!how.ok()) return show(a, how);
   return show(a, absl::StatusOr<std::optional<std::string>>{*answer});
 }

@@ -34,7 +34,7 @@ struct candidacy {
   std::atomic<bool> lost{false};
   std::atomic<bool> suspended{false};
   promise<void> denied;
-  promise<void> ended;  // the session
+  promise<void> ended;  // the session has ended
 };
 
 void note_state(candidacy& shared, session_state now) {
@@ -46,7 +46,8 @@ void note_state(candidacy& shared, session_state now) {
   shared.news.ring();
 }
 
-// A refusal follows the end of a connection within moments, and is no outage.
+// If the cluster refuses the client, that shows within moments of the disconnection. It is not an
+// outage.
 void report_outage(const client& c, candidacy& shared) {
   if (!shared.suspended.exchange(false)) return;
   static_cast<void>(shared.ended.get_future().get_for(std::chrono::milliseconds{300}));
@@ -73,7 +74,7 @@ int run(const arguments& a) {
   const auto shared = std::make_shared<candidacy>();
   return with_client(a, signals, [&](const client& c) {
     c.on_state_change([shared](session_state now) { note_state(*shared, now); });
-    // Before the handle, so that the reason is known when that reports its loss.
+    // Listen before the handle does, so that the reason is known when the handle reports its loss.
     const listening denials =
         resources::listen_for_denials(c.session(), a.name, [shared](index_t, const auto& why) {
           shared->denied.set(why.error());
@@ -81,9 +82,9 @@ int run(const arguments& a) {
     const auto race = c.get<election>(a.name);
     const auto elected = [shared, format = a.output](index_t epoch) {
       announce(format, epoch);
-      shared->news.ring();  // if that failed, it must not lead unnoticed
+      shared->news.ring();  // if printing failed, the process must not lead unnoticed
     };
-    // Also if the election is deleted: the session goes on, the leadership does not.
+    // This also fires if the election is deleted, which ends the leadership but not the session.
     const listening losses = race.on_lost([shared](index_t) {
       shared->lost = true;
       shared->news.ring();
@@ -176,7 +177,7 @@ void add_to(CLI::App& app, int& exit_code) {
   verbs.add_follow("watch", "Print each change: log index, leader, epoch", print_changes);
 }
 
-// Two writes.
+// Each operation makes two writes.
 bench_operation bench_write(const client& c) {
   return [by = c.session()](std::uint64_t number, const std::function<void(bool)>& done) {
     const election e{by, "bench election " + std::to_string(number)};

@@ -23,8 +23,8 @@ struct arguments : verb_arguments {
   std::chrono::milliseconds stays{0};
 };
 
-/// A member for as long as the command runs. Nothing is lost if the cluster is out of reach: it
-/// joins again by itself.
+/// A group membership for as long as the command runs. An outage loses nothing, because the member
+/// rejoins by itself.
 class member_for_command final : public held_for_command {
  public:
   member_for_command(const client& c, const arguments& a)

@@ -17,7 +17,7 @@ namespace atomix::tools {
 
 class holder_labels {
  public:
-  /// Of the resource that `a` names: see `client::labels_at`.
+  /// Fetches the labels for the resource that `a` names: see `client::labels_at`.
   holder_labels(
       const client& c, const call_arguments& a, const std::vector<session_id>& sessions = {}) {
     if (c.state() != session_state::connected) return;
@@ -31,7 +31,7 @@ class holder_labels {
 
   [[nodiscard]] field::datum of(session_id session) const { return in(by_session_, session); }
   [[nodiscard]] field::datum of(const std::string& member) const { return in(by_member_, member); }
-  /// Those of the first holders, in one text.
+  /// Returns the labels of the first holders, joined into one text.
   [[nodiscard]] field::datum joined() const {
     if (std::ranges::all_of(all_, [](const auto& each) { return each.label.empty(); })) return {};
     std::string text;

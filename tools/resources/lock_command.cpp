@@ -64,7 +64,7 @@ void add_to(CLI::App& app, int& exit_code) {
       [](auto& l, auto& a) { return finish(a, l.check(index_t{a.token})); });
 }
 
-// Two writes, if the lock is free.
+// Each operation makes two writes, if the lock is free.
 bench_operation bench_write(const client& c) {
   return [by = c.session()](std::uint64_t number, const std::function<void(bool)>& done) {
     const lock l{by, "bench lock " + std::to_string(number)};

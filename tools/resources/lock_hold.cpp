@@ -11,13 +11,13 @@
 namespace atomix::tools {
 namespace {
 
-// The terminal is that of another job now: what is typed is not for this one.
+// Whether another job owns the terminal, so that typed input is not for this process.
 bool is_in_background() {
   const pid_t foreground = ::tcgetpgrp(STDIN_FILENO);
   return foreground > 0 && foreground != ::getpgrp();
 }
 
-// Whether standard input cannot say later that the lock is to be released. Takes nothing from it.
+// Whether standard input has ended, so that it cannot request the release later. Consumes no input.
 bool has_input_ended() {
   struct stat kind{};
   if (::fstat(STDIN_FILENO, &kind) != 0 || S_ISREG(kind.st_mode)) return true;
@@ -25,7 +25,7 @@ bool has_input_ended() {
   if (is_in_background() || ::poll(&input, 1, 0) <= 0) return false;
   if ((input.revents & (POLLHUP | POLLERR | POLLNVAL)) != 0) return true;
   int size = 0;
-  // Devices without that question, like /dev/null, are at their end if a read gives nothing.
+  // Devices without FIONREAD, like /dev/null, are at their end if a read returns nothing.
   if (::ioctl(STDIN_FILENO, FIONREAD, &size) == 0) return size == 0;
   char byte = 0;
   return ::read(STDIN_FILENO, &byte, 1) <= 0;
@@ -39,7 +39,7 @@ int fail_without_input(const lock_arguments& a) {
 
 int hold_lock(
     const client& c, const awaited_lock& l, const lock_arguments& a, const stop_signals& signals) {
-  // There is no event for a job that comes to the foreground.
+  // Poll, because no event tells that a job has come to the foreground.
   constexpr std::chrono::milliseconds background_patience{500};
   while (!l.loss().is_lost()) {
     const bool listens = !is_in_background();

@@ -11,7 +11,8 @@
 namespace atomix::tools {
 
 struct lock_arguments : verb_arguments {
-  std::optional<std::chrono::milliseconds> wait;  ///< absent: for ever
+  /// How long to wait for the lock; absent: for ever.
+  std::optional<std::chrono::milliseconds> wait;
   std::uint64_t token = 0;
 };
 

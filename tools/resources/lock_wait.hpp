@@ -19,18 +19,19 @@ class awaited_lock {
  public:
   awaited_lock(const client& c, const lock_arguments& a);
 
-  /// Returns the exit code if there is no grant: 128 + signal, or after saying why, 1
-  /// if it was not free and `failed` of the arguments if the call failed.
+  /// Waits for the grant. Without one, returns the exit code: 128 + signal, 1 if the lock was not
+  /// free, or `failed` of the arguments if the call failed. It prints the reason in the last two
+  /// cases.
   [[nodiscard]] std::optional<int> acquire(const signal_source& signals);
-  /// Requires: it was granted.
+  /// Requires: the lock was granted.
   [[nodiscard]] index_t token() const { return grant_->token; }
   [[nodiscard]] const lock_loss& loss() const { return *loss_; }
-  /// Nothing happens if it is lost.
+  /// Does nothing if the lock is lost.
   void release(std::chrono::milliseconds patience) const;
 
  private:
   const lock_arguments& arguments_;
-  // The session's thread may tell something while this is destroyed.
+  // Shared, because the session's thread may report a loss while this object is destroyed.
   std::shared_ptr<lock_loss> loss_ = std::make_shared<lock_loss>();
   lock lock_;
   listening losses_;

@@ -25,8 +25,8 @@ verb_option take_if(const takes::style& how = {.type_name = "VALUE"}) {
   return takes::option("--if", &arguments::expect, "Only if the value is this now", how);
 }
 
-// Queries accept `--if` without effect. A write must not: it would overwrite what the caller
-// protects.
+// Queries accept `--if` without effect. A write must not ignore it, because it would overwrite what
+// the caller protects.
 verb_option ignored_if() {
   return take_if({.is_hidden = true});
 }

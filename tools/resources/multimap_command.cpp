@@ -12,7 +12,7 @@ namespace {
 
 struct arguments : verb_arguments {
   std::string key;
-  std::optional<std::string> only;  // value or key
+  std::optional<std::string> only;  // the value or the key to select
   std::string order = "insertion";
 };
 using strings = multimap<>;

@@ -23,7 +23,7 @@ struct arguments : verb_arguments {
 using strings = queue<>;
 using bytes = std::optional<std::string>;
 
-// Waits until there is an answer, or a signal: then the request is withdrawn.
+// Waits for the answer. A signal withdraws the request instead.
 int wait_for_element(const future<bytes>& taken, const stop_signals& signals, const arguments& a) {
   const auto news = std::make_shared<bell>();
   taken.then([news](const auto&) { news->ring(); });
@@ -58,7 +58,7 @@ int take(const arguments& a) {
                : resources::decoded<bytes>(q.take(), [](const std::string& e) { return bytes{e}; });
     return wait_for_element(*taken, signals, a);
   });
-  // An element may have come at the last moment: it is in no queue any more.
+  // An element may have arrived at the last moment. It has left the queue, so it must be printed.
   const bool is_over = taken && taken->is_ready();
   const bool has_element = is_over && taken->get().value_or(bytes{}).has_value();
   return is_over && (code == exit_ok || has_element) ? check_output(show(a, taken->get()), a.failed)
@@ -159,7 +159,7 @@ void add_to(CLI::App& app, int& exit_code) {
   verbs.add_delete();
 }
 
-// As many come as go.
+// Offers and polls alternate, so that the queue stays small.
 bench_operation bench_write(const client& c) {
   return [q = c.get<strings>("bench queue")](std::uint64_t number, std::function<void(bool)> done) {
     if (number % 2 == 0) return q.offer(std::to_string(number)).then(tells(std::move(done)));

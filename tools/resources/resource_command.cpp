@@ -22,7 +22,7 @@
 namespace atomix::tools::resource_command {
 namespace {
 
-// A resource whose type is only known now.
+// A handle for a resource whose type is only known at run time.
 class any_resource : public handle {
  public:
   any_resource(const client& c, const resource_name& resource)
@@ -48,7 +48,7 @@ int remove(const client& c, const call_arguments& a) {
 
 struct prune_call {
   future<bool> is_gone;
-  bool may_be_unknown = false;  // to a cluster that prunes the other types
+  bool may_be_unknown = false;  // a cluster that can prune the other types may not know this one
 };
 
 std::vector<prune_call> prune_each(const client& c, const std::vector<resource_name>& all) {

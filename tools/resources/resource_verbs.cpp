@@ -117,7 +117,7 @@ void new_sessions(CLI::App& /*verb*/, verb_arguments& into) {
 
 namespace {
 
-// The handles of these types refuse other names. Those of the others take any bytes.
+// The handles of these types restrict names. Those of the other types accept any bytes.
 std::string complaint_about_name(const CLI::App& noun, const std::string& name) {
   constexpr std::array<std::string_view, 8> types{
       "bus", "group", "multimap", "queue", "set", "store", "tasks", "topic"};
@@ -154,7 +154,7 @@ void verb_list::add_verb(
   verb.callback([into, command, &exit_code = exit_code_, run = std::move(run)] {
     if (command != nullptr) {
       into->name = without_mark(into->name);
-      // Not the values that CLI11 has converted: it takes "{}" for an empty list.
+      // Use the raw arguments, because CLI11's conversion takes "{}" for an empty list.
       into->command.clear();
       for (const std::string& argument : command->results())
         into->command.push_back(without_mark(argument));

@@ -35,32 +35,33 @@ using verb_options = std::vector<verb_option>;
 
 namespace takes {
 
-/// `VALUE`, `--stdin` or `--file`, of at most `value_bytes_max`.
+/// Adds `VALUE`, `--stdin` and `--file`, for a value of at most `value_bytes_max`.
 [[nodiscard]] verb_option value(const char* description);
-/// The same of any size, for a text that is not sent as it is.
+/// Like `value`, but without a size limit. For a text that is not sent as it is.
 [[nodiscard]] verb_option document(const char* description);
 void ttl(CLI::App& verb, verb_arguments& into);
-/// `--consistency` and `--read-from`.
+/// Adds `--consistency` and `--read-from`.
 void level(CLI::App& verb, verb_arguments& into);
 void no_header(CLI::App& verb, verb_arguments& into);
-/// `--count` and `--resume`.
+/// Adds `--count` and `--resume`.
 void follow_options(CLI::App& verb, verb_arguments& into);
-/// `-- COMMAND...`. The verb must be listed in tools/cli/kept_arguments.cpp.
+/// Adds `-- COMMAND...`. The verb must be listed in tools/cli/kept_arguments.cpp.
 void command(CLI::App& verb, verb_arguments& into);
-/// Exit code 1 is the answer "no", so a failed call has another one.
+/// Makes exit code 1 mean the answer "no", and gives a failed call another code.
 void no_as_answer(CLI::App& verb, verb_arguments& into);
-/// The verb continues in a new session after an outage.
+/// Makes the verb continue in a new session after an outage.
 void new_sessions(CLI::App& verb, verb_arguments& into);
 
 struct style {
   bool is_required = false;
   bool is_hidden = false;
   bool shows_default = false;
-  const char* type_name = nullptr;     ///< null: that of CLI11
+  const char* type_name = nullptr;     ///< null: CLI11's default
   std::vector<std::string> choices{};  ///< for a string; empty: any text
   text_check check{};                  ///< empty: any value of its type
 };
-/// A `bool` is a flag. An optional duration is "for ever" by default.
+/// The variable that an option sets. A `bool` is a flag. An optional duration is "for ever" by
+/// default.
 using target = std::variant<
     bool*,
     std::int64_t*,
@@ -88,8 +89,8 @@ template <class T, class Arguments>
   return option(name, into, description, {.is_required = true, .check = check});
 }
 
-/// A check of several arguments, before a session is opened. `complaint` returns what is wrong;
-/// empty if nothing is.
+/// Adds a check of several arguments, which runs before a session is opened. `complaint` returns
+/// what is wrong; empty if nothing is.
 template <class Arguments>
 [[nodiscard]] verb_option rule(std::string (*complaint)(const Arguments&)) {
   return [complaint](CLI::App& /*verb*/, verb_arguments& all) {
@@ -138,7 +139,7 @@ class resource_verbs : public verb_list {
       return with_client(*a, [&](const client& c) { return call(c.get<Handle>(a->name), *a); });
     });
   }
-  /// The same for a verb that also needs the client.
+  /// Like `add`, for a verb that also needs the client.
   void add_with_client(
       const char* name,
       const char* description,
@@ -158,7 +159,7 @@ class resource_verbs : public verb_list {
     const auto a = std::make_shared<Arguments>();
     add_verb(name, description, options, a, [a, run] { return run(*a); });
   }
-  /// Prints events until a signal or `--count` ends it.
+  /// Adds a verb that prints events until a signal or `--count` ends it.
   void add_follow(
       const char* name,
       const char* description,

@@ -84,7 +84,7 @@ int list(const store<>& s, const arguments& a) {
   return exit_ok;
 }
 
-// Each page is read anew: the removals may compact an earlier revision.
+// Each page is read at the newest revision, because the removals may compact an earlier one.
 absl::StatusOr<std::uint64_t> remove_in_parts(const store<>& s, const arguments& a) {
   std::uint64_t removed = 0;
   for (key_range rest = range_in(a);;) {
@@ -160,8 +160,8 @@ std::string check_compaction(const arguments& a) {
   return a.drops_all == (a.revision != 0) ? "Give either a REVISION or --all." : "";
 }
 
-// The compacted revision keeps the values that it has removed. A full cluster takes no put that
-// could follow it.
+// A compaction keeps the values that its own revision has removed. A full cluster accepts no put
+// that could add a later revision.
 int compact(const store<>& s, const arguments& a) {
   if (!a.drops_all) return show(a, await(s.compact(a.revision), a.timeout).status());
   auto now = await(s.usage(), a.timeout);

@@ -25,7 +25,7 @@ const char* reason_for(httplib::Error error) {
          "--etcd-key";
 }
 
-// These throw what is wrong.
+// These functions throw an error that says what is wrong.
 
 std::string bytes_in(const nlohmann::json& entry, const char* name) {
   std::string bytes;

@@ -29,7 +29,7 @@ int imported_keys::write(const store<>& to, const call_arguments& a) const {
       if (steps > 0 && bytes > txn_bytes_max) break;
       txn.put(next->first, next->second);
     }
-    // The largest entries fit only into a put.
+    // The largest entries fit only into a plain put, not into a transaction.
     const absl::Status done = steps == 1 ? await(to.put(key, value), a.timeout).status()
                                          : await(txn.commit(), a.timeout).status();
     if (!done.ok()) {

@@ -13,10 +13,11 @@ namespace atomix::tools::store_command {
 
 class imported_keys {
  public:
-  /// The last value of a key counts. Keys with a lease are left out: nobody would renew it.
+  /// Adds a key, or replaces its value. Keys with a lease are skipped, because no client would
+  /// renew the lease.
   /// Errors: invalid_argument – a store cannot hold this entry.
   [[nodiscard]] absl::Status add(std::string key, std::string value, lease_id lease);
-  /// Writes them in several transactions, and shows the progress. Returns the exit code.
+  /// Writes the keys in several transactions, and shows the progress. Returns the exit code.
   [[nodiscard]] int write(const store<>& to, const call_arguments& a) const;
 
  private:
@@ -26,12 +27,12 @@ class imported_keys {
 
 struct etcd_source {
   std::string url;
-  std::string ca;  ///< these three are files, and may be empty
+  std::string ca;  ///< this and the next two are paths, and may be empty
   std::string certificate;
   std::string key;
 };
 
-/// What is wrong with its URL or its files; empty if nothing is.
+/// Returns what is wrong with the URL or the files of `source`; empty if nothing is.
 [[nodiscard]] std::string complaint_about(const etcd_source& source);
 /// Returns the revision at which the keys were read.
 [[nodiscard]] absl::StatusOr<store_revision> read_from_etcd(

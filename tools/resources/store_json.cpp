@@ -25,13 +25,13 @@ namespace {
 using nlohmann::json;
 namespace txn_proto = resources::store::proto;
 
-// The readers below throw this.
+// The readers below report errors with this function.
 [[noreturn]] void reject(const std::string& why) {
   throw std::invalid_argument{why};
 }
 
 json parse_json(absl::string_view text) {
-  std::vector<std::set<std::string>> names;  // of the objects that are open
+  std::vector<std::set<std::string>> names;  // the field names of each open object
   const auto refuse_repeats = [&names](int, json::parse_event_t event, const json& read) {
     if (event == json::parse_event_t::object_start) names.emplace_back();
     if (event == json::parse_event_t::object_end) names.pop_back();
@@ -71,7 +71,8 @@ std::string text_in(const json& object, const std::string& name) {
   std::string text = found->get<std::string>();
   if (is_encoded && !absl::Base64Unescape(std::string{text}, &text))
     reject("\"" + name + "_base64\" is not Base64");
-  // An export has both, with a replacement character for each byte that is not UTF-8.
+  // An export has both fields, and the plain one has a replacement character for each byte that is
+  // not UTF-8.
   const auto shown = [](const json& value) {
     return value.dump(-1, ' ', false, json::error_handler_t::replace);
   };
@@ -102,7 +103,7 @@ key_range keys_in(const json& object, const std::string& name) {
 }
 
 store_condition condition_in(const json& object) {
-  // In the order of their enumerations.
+  // These names are in the order of their enumerations.
   const std::vector<std::string> fields{"version", "created", "modified", "value", "lease"};
   const std::vector<std::string> relations{"=", ">", "<", "!="};
   const auto is_given = [&object](const std::string& name) {
@@ -123,7 +124,7 @@ store_condition condition_in(const json& object) {
       is_value ? text_in(object, *what) : ""};
 }
 
-// A transaction that was read, before there is a session for it.
+// A parsed transaction, before there is a session to run it.
 struct txn_plan {
   std::vector<std::function<void(store_txn<>&)>> calls;
   txn_proto::Txn outline;  // only the keys, for the checks of the store
@@ -224,7 +225,7 @@ absl::Status read_lines(const std::string& path, imported_keys& into) {
   return absl::OkStatus();
 }
 
-// Clients remember revisions of etcd. The store goes on above them, so that their watches start
+// Clients remember revisions of etcd. The store continues above them, so that their watches start
 // over.
 int import_from_etcd(const store<>& to, const arguments& a) {
   imported_keys all;
@@ -255,7 +256,7 @@ int commit(const store<>& in, const txn_plan& plan, const arguments& a) {
   return done->succeeded ? exit_ok : exit_no;
 }
 
-// Empty if all is right.
+// Returns what is wrong with the options for etcd; empty if nothing is.
 std::string complaint_about_etcd(const arguments& a) {
   if (a.file != "-" && !a.etcd_url.empty()) return "Give FILE or --from-etcd, not both.";
   const bool has_files = !(a.etcd_ca + a.etcd_certificate + a.etcd_key).empty();

@@ -46,7 +46,7 @@ inline int show_row(const arguments& a, const record& line) {
 [[nodiscard]] record record_of(const store_entry<>& entry);
 
 /// Reads the keys with the prefix `a.key` at one revision. Each page may take `a.timeout`.
-/// An error of `take` ends it.
+/// It stops at the first error of `take`.
 [[nodiscard]] absl::Status read_pages(
     const store<>& from,
     const arguments& a,
@@ -58,7 +58,7 @@ inline int show_row(const arguments& a, const record& line) {
 [[nodiscard]] lease_id lease_in(const arguments& a);
 void add_leases(const store_verbs& parent);
 
-// In store_json.cpp.
+// These are defined in store_json.cpp.
 [[nodiscard]] int run_txn(const arguments& a);
 [[nodiscard]] int export_keys(const store<>& from, const arguments& a);
 [[nodiscard]] int import_keys(const arguments& a);

@@ -45,7 +45,7 @@ std::string name_of(task_stage stage) {
   return stages.at(static_cast<std::size_t>(stage));
 }
 
-// Empty if the cluster does not say.
+// Returns the state of a task as a word; empty if the cluster does not report it.
 std::string state_of(const submitted_task& known) {
   if (known.is_done) return "done";
   return known.stage ? name_of(*known.stage) : "";
@@ -129,7 +129,7 @@ int print_counts(const strings& t, const arguments& a) {
   return exit_ok;
 }
 
-// The tasks that `--after` and `--limit` name. `read(after, count)` asks for some.
+// Returns the tasks that `--after` and `--limit` select. `read(after, count)` fetches one part.
 template <class Task, class Read>
 absl::StatusOr<std::vector<Task>> read_tasks(const arguments& a, const Read& read) {
   std::size_t have = 0;

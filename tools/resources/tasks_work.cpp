@@ -24,7 +24,8 @@ namespace atomix::tools {
 namespace {
 
 constexpr std::uint64_t commands_at_once_max = 256;
-// Less than the time that the cluster waits for a try that has exceeded its limit.
+// The time from SIGTERM to SIGKILL. It is less than the cluster waits for a try that has exceeded
+// its limit.
 constexpr std::chrono::seconds term_to_kill{2};
 
 struct task_run {
@@ -56,7 +57,7 @@ class task_inbox {
     const std::lock_guard lock{mutex_};
     is_closed_ = true;
   }
-  /// The cluster no longer accepts this worker.
+  /// Records that the cluster no longer accepts this worker.
   void refuse() {
     is_refused_ = true;
     news_.ring();
@@ -103,10 +104,10 @@ class command_worker {
     return ready.ok() ? exit_code_ : show(a_, ready);
   }
 
-  // False when all is over.
+  // Runs one turn of the loop. Returns false when all work has ended.
   bool turn() {
     inbox_->news().clear();
-    // First: a signal to the whole group may be why a command has ended.
+    // Signals come first, because one that went to the whole group may be why a command has ended.
     while (signals_.take())
       on_signal();
     if (inbox_->is_refused()) {
@@ -213,11 +214,11 @@ class command_worker {
   }
 
   const work_arguments& a_;
-  const stop_signals signals_;  // before the keepers, which inherit that they are blocked
+  const stop_signals signals_;  // before the keepers, which inherit the blocked signals
   // A shell that has called `exec` for this program leaves its background processes to it.
   const std::vector<pid_t> earlier_children_ = own_children();
   const command_keeper::list keepers_;
-  std::vector<std::optional<task_run>> runs_;  // of each keeper
+  std::vector<std::optional<task_run>> runs_;  // the current run of each keeper
   const std::shared_ptr<task_inbox> inbox_ = std::make_shared<task_inbox>();
   task_worker worker_;
   std::uint64_t begun_ = 0;

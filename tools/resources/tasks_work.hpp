@@ -11,7 +11,7 @@ namespace atomix::tools {
 
 struct work_arguments : verb_arguments {
   std::uint64_t concurrency = 1;
-  std::chrono::milliseconds grace{5'000};  ///< for running commands, after a signal
+  std::chrono::milliseconds grace{5'000};  ///< time that running commands get after a signal
 };
 
 /// Works until a signal or `count` ends it. Requires: this process has no other threads yet.

@@ -58,7 +58,7 @@ template <class Item, class RowOf>
   return exit_ok;
 }
 
-/// The column "change" of an event of a collection.
+/// Returns the column "change" of an event of a collection.
 template <class Event>
 [[nodiscard]] field change_of(const Event& e) {
   using kind = decltype(e.kind);

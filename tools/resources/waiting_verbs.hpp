@@ -15,9 +15,9 @@ inline constexpr const char* help_of_run =
     "codes are those of `atomix lock run`: 75 if the grant was lost, 1 if it was not free within\n"
     "--wait, 3 if the call failed";
 
-/// `--wait` and `--session-timeout`.
+/// Adds `--wait` and `--session-timeout`.
 void take_waiting(CLI::App& verb, verb_arguments& into);
-/// `--wait`, or else a hundred years.
+/// Returns the value of `--wait`, or else a hundred years.
 [[nodiscard]] std::chrono::milliseconds patience_of(const lock_arguments& a);
 
 /// Waits until `call` is ready, and returns none; or until a signal, and returns 128 + signal.
@@ -35,7 +35,7 @@ template <class T>
 
 using grant_request = std::function<future<std::optional<fenced_grant>>(const client&)>;
 
-/// As `lock_run`.
+/// Like `lock_run`, for the grant that `request` asks for.
 [[nodiscard]] int run_with_grant(const lock_arguments& a, const grant_request& request);
 
 template <class Verbs>
@@ -47,7 +47,7 @@ void add_check(Verbs& verbs) {
       [](auto& resource, auto& a) { return finish(a, resource.check(index_t{a.token})); });
 }
 
-/// For `atomix bench`: two writes.
+/// For `atomix bench`: awaits the grant and releases it, which makes two writes.
 void acquire_and_release(const future<fenced_grant>& call, const std::function<void(bool)>& done);
 
 }  // namespace atomix::tools

@@ -49,7 +49,7 @@ void print_config(const CLI::App& command, const server_arguments& a) {
   std::cout << std::flush;
 }
 
-/// A member that has run before reads the cluster from its log.
+/// Whether the member has run before. It then reads the cluster from its log.
 bool has_been_started(const std::string& directory) {
   std::error_code ignored;
   const std::filesystem::path path{directory};

@@ -15,7 +15,7 @@
 namespace atomix::tools {
 namespace {
 
-// --election-timeout is also ATOMIX_ELECTION_TIMEOUT.
+// Gives each setting its variable: --election-timeout gets ATOMIX_ELECTION_TIMEOUT.
 void name_environment(CLI::App& command) {
   for (CLI::Option* option : command.get_options()) {
     if (!is_setting(*option)) continue;
@@ -229,7 +229,7 @@ void add_server_options(CLI::App& command, server_arguments& a) {
   name_environment(command);
 }
 
-// Not CLI11's own reading, which puts the file before the environment.
+// CLI11's own parser is not used, because it ranks the file above the environment.
 absl::Status apply_config(CLI::App& command, server_arguments& a, const std::string& text) {
   return for_each_setting(text, a.config, [&](const std::string& name, const std::string& value) {
     return apply_setting(command, a, name, value);

@@ -21,18 +21,18 @@ struct server_arguments : server_settings {
   std::map<std::string, std::string> from_file;  ///< option -> file
 };
 
-/// Its long name, without dashes.
+/// Returns the option's long name, without dashes.
 [[nodiscard]] std::string bare_name(const CLI::Option& option);
-/// Whether a member runs with it: --help and its like are no settings.
+/// Whether `option` configures the member, unlike --help and similar options.
 [[nodiscard]] bool is_setting(const CLI::Option& option);
 
 /// Adds the options, each with its variable of the environment. `a` outlives `command`.
 void add_server_options(CLI::App& command, server_arguments& a);
 
-/// Takes from `text`, which stands in the file `a.config`, the options that neither flag nor
-/// environment gave.
+/// Applies those options of `text`, the content of the file `a.config`, that no flag or environment
+/// variable has set.
 /// Errors: invalid_argument – no such option, one that is repeated, a value that it does not take,
-/// or no TOML or INI.
+///         or no TOML or INI.
 [[nodiscard]] absl::Status apply_config(
     CLI::App& command, server_arguments& a, const std::string& text);
 

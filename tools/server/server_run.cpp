@@ -42,7 +42,7 @@ struct server_log {
     const std::string body =
         is_json ? json_text(fields) : absl::StrCat(when, " ", level, ": ", visible(text));
     const std::string line = absl::StrCat(std::string(journal_priority(severity)), body, "\n");
-    // One call per line: lines of several threads do not mix.
+    // One call per line, so that lines of several threads do not mix.
     std::fwrite(line.data(), 1, line.size(), stderr);
   }
 
@@ -51,7 +51,7 @@ struct server_log {
     if (!told.ok()) (*this)("warning", std::string(told.message()));
   }
 
-  // The sentence with which a server ends.
+  // Logs why the server ends, and returns the exit code.
   [[nodiscard]] int fatal(const absl::Status& why) const {
     const int code = is_permanent(why) ? exit_usage : exit_failed;
     if (settings.logs == log_format::json) {
@@ -104,12 +104,13 @@ int run_server(const server_settings& settings) {
   const server_log log{settings};
   replica_options options = settings.options;
   options.log = log;
-  // Once for the member and its admin port: both go on with the old files if new ones are unusable.
+  // Load the files once for the member and its admin port, so that both keep the old files if new
+  // ones are unusable.
   auto tls = net::with_files_loaded(options.tls);
   if (!tls.ok()) return log.fatal(tls.status());
   options.tls = *std::move(tls);
   absl::StatusOr<replica> member;  // outlives `admin`
-  // First: /livez must answer while a large state is loaded.
+  // The admin port starts first, because /livez must answer while a large state is loaded.
   admin_server admin{options};
   if (!settings.admin.empty()) {
     const auto url = admin.listen(settings.admin);
@@ -136,7 +137,8 @@ int run_server(const server_settings& settings) {
           options.cluster,
           member->address(),
           options.directory.empty() ? "memory" : options.directory));
-  // Ready does not need a leader: at boot there is none until a majority of the machines is up.
+  // READY must not wait for a leader: at boot there is none until a majority of the computers is
+  // up.
   log.tell_manager(absl::StrCat("READY=1\nSTATUS=Listening at ", member->address()));
   if (const absl::Status why = serve_until_stopped(*member, *std::move(etcd_port), signals, log);
       !why.ok())

@@ -46,7 +46,7 @@ absl::Status notify_service_manager(std::string_view state) {
   if (name.front() != '/' && name.front() != '@') return not_sent(name, "neither a path nor @NAME");
   if (name.size() >= sizeof address.sun_path) return not_sent(name, "too long for a socket");
   std::copy(name.begin(), name.end(), address.sun_path);
-  // An abstract name begins with a zero, and ends where the address does.
+  // An abstract socket name begins with a zero byte, and has no terminator.
   if (name.front() == '@') address.sun_path[0] = '\0';
   const auto length = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + name.size());
 

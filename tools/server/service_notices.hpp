@@ -14,8 +14,8 @@ namespace atomix::tools {
 /// Errors: unavailable – not sent. A unit of `Type=notify` that misses READY=1 fails to start.
 [[nodiscard]] absl::Status notify_service_manager(std::string_view state);
 
-/// The prefix of a line of the log, such as "<4>" for a warning (man 3 sd-daemon), if standard
-/// error is connected to the journal, which removes it. Otherwise empty.
+/// Returns the prefix of a line of the log, such as "<4>" for a warning (man 3 sd-daemon), if
+/// standard error is connected to the journal, which removes it. Otherwise empty.
 [[nodiscard]] std::string_view journal_priority(std::string_view severity);
 
 }  // namespace atomix::tools

@@ -44,11 +44,11 @@ struct check_flags {
   std::vector<std::string> files;
   std::string model;
   std::string init;
-  std::string nil;  // empty: by the origin of the file
+  std::string nil;  // empty: decided by the origin of the file
   std::string failed_cas;
   bool independent = false;
   std::string time_limit = "60s";
-  double seconds = 60;  // the same
+  double seconds = 60;  // `time_limit` in seconds
   std::string output = "text";
   bool order = false;
 };
@@ -58,7 +58,7 @@ int refuse_check(const std::string& sentence) {
   return exit_bad_arguments;
 }
 
-// Invalid is worse than unknown, and that worse than valid.
+// Returns the worse of two exit codes: bad arguments, then invalid, then unknown, then valid.
 int worse(int one, int other) {
   const auto rank = [](int code) {
     return code == exit_bad_arguments ? 3
@@ -75,7 +75,7 @@ bool read_text(const std::string& path, std::string& text) {
   if (path != "-") {
     file.open(path, std::ios::binary);
     if (!file) return false;
-    // Asked first, so that long files are read without copies; pipes have no size.
+    // Reserve the size first, so that long files are read without copies. Pipes have no size.
     const auto size = std::filesystem::file_size(path, ignored);
     if (!ignored) text.reserve(size + 1);
   }
@@ -135,12 +135,12 @@ nlohmann::ordered_json show_json(
   return j;
 }
 
-// One object a line. Names in histories need not be UTF-8; JSON must.
+// Prints one object per line. Names in histories need not be UTF-8, but JSON must be.
 void print_json(const nlohmann::ordered_json& j) {
   std::cout << j.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) << "\n";
 }
 
-// A history that was lost must not be reported as valid.
+// An empty history may have been lost, so it must not be reported as valid.
 int tell_of_nothing(const check_flags& flags, const checker::history& h) {
   const std::string why =
       "No operation was called, so there is nothing to judge. Is it the right file?";
@@ -168,7 +168,7 @@ std::string sentence_about(const checker::other_reading& other) {
       "\n");
 }
 
-// Takes the history: a copy for the other reading would double the memory.
+// Takes the history by value, because a copy for the other reading would double the memory.
 int check_by(
     const check_flags& flags,
     checker::history h,
@@ -211,7 +211,7 @@ int check_by(
   return verdict_code(report->answer);
 }
 
-// Each operation says what it is to be checked by; those that do not are of no concern.
+// Checks each operation by the model that it names. Operations that name none are ignored.
 int check_self_described(const check_flags& flags, const checker::history& h) {
   auto parts = checker::split_by_model(h);
   if (parts.empty()) {
@@ -234,7 +234,7 @@ int check_self_described(const check_flags& flags, const checker::history& h) {
   return code;
 }
 
-// The text is gone once this returns: what it says is in the history.
+// The file's text is freed when this returns; the history does not refer to it.
 absl::StatusOr<checker::history> read_file(const check_flags& flags, const std::string& path) {
   std::string text;
   std::error_code ignored;

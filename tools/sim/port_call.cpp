@@ -15,7 +15,7 @@ namespace {
 constexpr std::size_t grpc_prefix_bytes = 5;
 constexpr std::string_view result_start = R"({"result":)";
 
-// By the code of gRPC, as its JSON gateway has them.
+// The HTTP status for each gRPC code, as the JSON gateway maps them.
 constexpr std::array http_statuses{
     200, 408, 500, 400, 504, 404, 409, 403, 429, 400, 409, 400, 501, 500, 503, 500, 401};
 

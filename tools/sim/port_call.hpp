@@ -18,8 +18,8 @@ namespace atomix::tools {
 
 struct rpc {
   const char* grpc_path = nullptr;
-  const char* json_path = nullptr;  ///< behind "/v3/". Null: only gRPC
-  bool streams = false;             ///< its responses
+  const char* json_path = nullptr;  ///< the path after "/v3/"; null: only gRPC
+  bool streams = false;             ///< the method streams its responses
 };
 
 struct call_terms {
@@ -48,17 +48,17 @@ class port_call {
 
   /// Takes all output.
   void receive();
-  /// True: `into` has the next response. An error says what is malformed.
+  /// Returns true if `into` now holds the next response. An error says what is malformed.
   [[nodiscard]] absl::StatusOr<bool> next(google::protobuf::Message& into);
-  /// What `next` has not taken.
+  /// Returns the output that `next` has not taken.
   [[nodiscard]] const std::string& body() const { return body_; }
 
   [[nodiscard]] bool is_closed() const { return exchange_ == nullptr; }
-  /// The port has ended it, or it is closed.
+  /// Whether the port has ended the call, or the client has closed it.
   [[nodiscard]] bool has_ended() const { return is_closed() || exchange_->has_ended(); }
-  /// Requires, for both: the port has ended it, and all output was taken.
+  /// Requires, for this and `end`: the port has ended the call, and all output was taken.
   [[nodiscard]] int http_status() const { return exchange_->status(); }
-  /// An error with the code `data_loss` says what is malformed.
+  /// Returns the call's final status. An error with the code `data_loss` says what is malformed.
   [[nodiscard]] absl::Status end() const;
   [[nodiscard]] const call_terms& terms() const { return terms_; }
   [[nodiscard]] bool streams() const { return method_.streams; }

@@ -44,7 +44,7 @@ port_client::port_client(
   port_.cluster().store().command<kv::Usage>(tiny, [](const auto&) {});
 }
 
-// A third of the operations are of one kind in each run, so that clients meet there.
+// A third of the operations are of one kind in each run, so that clients contend.
 void port_client::operate(prng chance) {
   chance_ = chance;
   open_ends_ = 1;

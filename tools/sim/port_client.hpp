@@ -27,7 +27,7 @@ class port_client {
 
   /// Begins an operation of one or several calls.
   void operate(prng chance);
-  /// An operation that succeeds once all watchers have caught up, and the port is ready.
+  /// Starts an operation that succeeds once all watchers have caught up, and the port is ready.
   void wind_up();
 
  private:
@@ -38,7 +38,7 @@ class port_client {
   /// How a call is made, and may end.
   struct expectation {
     std::optional<call_terms> terms = {};  ///< absent: drawn
-    absl::Status refusal = {};             ///< its end, unless it is ok. Without a text: any
+    absl::Status refusal = {};  ///< the expected error, if any. Without a text, any text matches
     /// For errors that no operation of the store has caused.
     std::function<bool(const absl::Status&, const open_call&)> explains = nullptr;
     bool has_one_step = false;
@@ -73,7 +73,7 @@ class port_client {
     std::uint64_t stream_changes = 0;
   };
 
-  /// An error ends the operation.
+  /// Makes a call. An error ends the operation.
   template <class Response>
   simulated_port::call ask(
       const rpc& method,
@@ -152,7 +152,7 @@ class port_client {
   void revoke_rule();
   void misuse();
 
-  // In port_client_keys.cpp.
+  // These are defined in port_client_keys.cpp.
   void write();
   template <class Result, class Request>
   void write_as_it_is(const rpc& method, const Request& request);
@@ -165,7 +165,7 @@ class port_client {
       const kv::Range& request, const std::function<void(const kv::RangeResult&)>& then);
   void read_pages(const kv::Range& request);
 
-  // In port_client_leases.cpp.
+  // These are defined in port_client_leases.cpp.
   [[nodiscard]] static std::string key_with(std::int64_t lease);
   void use_lease();
   void with_lease(const step& then);
@@ -179,7 +179,7 @@ class port_client {
   void read_lease(std::int64_t id);
   void list_leases();
 
-  // In port_client_locks.cpp.
+  // These are defined in port_client_locks.cpp.
   void lock();
   void campaign();
   void contend(const contender& c);
@@ -201,7 +201,7 @@ class port_client {
   void read_leader();
   void observe();
 
-  // In port_client_members.cpp.
+  // These are defined in port_client_members.cpp.
   void ask_member();
   void list_members();
   void read_status();
@@ -210,7 +210,7 @@ class port_client {
   void probe();
   void check_serving(bool is_serving, const open_call& c);
 
-  // In port_client_logins.cpp.
+  // These are defined in port_client_logins.cpp.
   void log_in();
   void authenticate();
   void use_token();
@@ -224,7 +224,7 @@ class port_client {
   port_watchers watchers_{port_};
   prng chance_{0};
   std::size_t open_ends_ = 0;  // of the present operation
-  std::int64_t told_ = 1;      // the highest revision
+  std::int64_t told_ = 1;      // the highest revision in any response
   std::optional<std::int64_t> goal_;
   own_lease lease_;
   observation observed_;

@@ -7,7 +7,7 @@
 namespace atomix::tools {
 namespace {
 
-// Only transactions write it, so its value is its version.
+// Only transactions write this key, so its value equals its version.
 constexpr const char* counter_key = "0n";
 
 bool has_unknown_condition(const kv::Txn& txn) {
@@ -42,7 +42,7 @@ void port_client::write() {
   if (kind > 7) return transact(draw.writing_txn());
   kv::Put put = draw.put();
   if (chance_.chance(1, 16)) {
-    // Exactly as large as the limit, or by a byte larger.
+    // Make the request exactly as large as the limit, or one byte larger.
     put.set_value(std::string(200, '.'));
     put.mutable_value()->append(
         port_.limits().request_bytes + chance_.below(2) - put.ByteSizeLong(), '.');
@@ -81,7 +81,7 @@ void port_client::transact(kv::Txn request) {
   relay<kv::TxnResult, kv::TxnResult>(rpcs::txn, request, wanted, std::identity{}, nullptr);
 }
 
-// All at once, so that the compaction overtakes watchers.
+// Sends the writes and the compaction at once, so that the compaction overtakes watchers.
 void port_client::write_and_compact() {
   const auto writes = static_cast<std::int64_t>(chance_.between(2, 4));
   open_ends_ += static_cast<std::size_t>(writes) + 1;
@@ -101,7 +101,8 @@ void port_client::write_and_compact() {
   watch();
 }
 
-// After a compaction at the newest revision, it adds an empty one to free that revision's history.
+// After a compaction at the newest revision, the port adds an empty one to free that revision's
+// history.
 void port_client::maintain() {
   const auto check = [this](const etcd::api::Done& done, const open_call& c) {
     std::int64_t wanted = 0;
@@ -165,7 +166,7 @@ void port_client::read() {
   }
 }
 
-// As Kubernetes lists its objects.
+// Reads in pages, as Kubernetes does to list its objects.
 void port_client::read_pages(const kv::Range& request) {
   read_range(request, [this, request](const kv::RangeResult& page) {
     if (!page.more() || page.kvs().empty()) return succeed();

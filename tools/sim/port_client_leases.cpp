@@ -64,7 +64,7 @@ void port_client::use_lease() {
   }
 }
 
-// The lease has a key that nobody else writes, and so shows at which revisions it exists.
+// The lease has a key that no other client writes, and so shows at which revisions it exists.
 void port_client::with_lease(const step& then) {
   const sim::sim_duration lifetime = static_cast<std::uint64_t>(lease_.ttl_s) * sim::second;
   if (lease_.id != 0 && port_.now() < lease_.renewed + lifetime) return then();
@@ -132,7 +132,7 @@ void port_client::renew() {
   };
   const auto stream =
       port_.open<LeaseResponse>(rpcs::keep_alive, {chance_.chance(1, 5)}, check, ended);
-  // Some come after a pause, as those of a client that keeps its lease.
+  // Some renewals come after a pause, like those of a client that keeps its lease.
   const sim::sim_duration pause = ids.size() <= 3 ? chance_.below(2) * 450 * sim::millisecond : 0;
   for (std::size_t i = 0; i < ids.size(); ++i) {
     etcd::api::LeaseRequest request;
@@ -164,7 +164,7 @@ void port_client::revoke(std::int64_t id) {
   relay<kv::Leases, etcd::api::Done>(rpcs::revoke, request, as_command(op), answer, nullptr);
 }
 
-// One that does not exist has the time -1.
+// A lease that does not exist has the time -1.
 void port_client::read_lease(std::int64_t id) {
   etcd::api::LeaseRequest request;
   request.set_id(id);

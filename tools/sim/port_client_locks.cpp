@@ -16,7 +16,7 @@ std::string key_in_line(const std::string& name, std::int64_t lease) {
   return absl::StrFormat("%s/%s%x", name, lease < 0 ? "-" : "", lease < 0 ? -lease : lease);
 }
 
-// An empty entry if there is none.
+// Returns the entry at that revision; an empty one if there is none.
 kv::Entry entry_at(const sim::specified_keys& keys, std::int64_t revision, const std::string& key) {
   const auto& entries = keys.at(revision).entries;
   return entries.contains(key) ? entries.at(key) : kv::Entry{};
@@ -46,7 +46,7 @@ sim::fault_finder is_leader_at(std::int64_t revision, const kv::Entry& reported)
   };
 }
 
-// Between the two revisions, no other leader and no other value came.
+// Claims that no other leader and no other value came between the two revisions.
 sim::fault_finder has_same_leader(std::int64_t first, std::int64_t end) {
   return [=](const sim::specified_keys& keys) {
     const std::int64_t since = winner_at(keys, first, election_name).mod_revision();
@@ -59,7 +59,7 @@ sim::fault_finder has_same_leader(std::int64_t first, std::int64_t end) {
   };
 }
 
-// The reply to the last transaction that a caller has sent as a command.
+// Returns the reply to the last transaction that a caller has sent as a command.
 std::optional<kv::TxnResult> last_txn_result(const store_exchanges& sent) {
   for (auto each = sent.rbegin(); each != sent.rend(); ++each) {
     if ((*each)->is_for_caller && !(*each)->level && (*each)->as<kv::Txn>())
@@ -247,7 +247,7 @@ void port_client::hold(const contender& c) {
   await({is_observed, [](const kv::Changes& asked) { return !asked.range_end().empty(); }, go_on});
 }
 
-// With the revision of an earlier leadership, it changes nothing.
+// A proclamation with the revision of an earlier leadership must change nothing.
 void port_client::proclaim(const contender& c) {
   etcd::api::ProclaimRequest request;
   *request.mutable_leader() = c.own;
@@ -296,7 +296,7 @@ void port_client::proclaim(const contender& c) {
   release(c);
 }
 
-// Until then it has its key for as long as it has its lease.
+// Until its release, the contender must have its key for as long as it has its lease.
 void port_client::release(const contender& c) {
   const auto exists = [](const sim::specified_keys& keys, std::int64_t at, const std::string& key) {
     return !entry_at(keys, at, key).key().empty();
@@ -344,7 +344,8 @@ void port_client::read_leader() {
       rpcs::leader, request, check, {.explains = explains, .has_one_step = true});
 }
 
-// It may leave leaders out only where the store no longer has, or did not name, the next change.
+// An observation may leave leaders out only where the store no longer has, or did not name, the
+// next change.
 void port_client::observe() {
   const auto check = [this](const etcd::api::LeaderResponse& r, const open_call&) {
     const std::int64_t revision = r.header().revision();

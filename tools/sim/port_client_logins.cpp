@@ -74,7 +74,8 @@ void port_client::use_token() {
   const std::uint64_t kind = login_.token.empty() ? 0 : chance_.below(6);
   call_terms terms{.is_json = chance_.chance(1, 4), .has_certificate = false};
   if (kind != 0) terms.token = login_.token;
-  if (kind == 1) terms.token.insert(terms.token.find('.') + 1, "9");  // it would last longer
+  // A forged token that would last longer.
+  if (kind == 1) terms.token.insert(terms.token.find('.') + 1, "9");
   expectation wanted{terms};
   if (kind == 0) {
     wanted.refusal = absl::InvalidArgumentError("etcdserver: user name is empty");

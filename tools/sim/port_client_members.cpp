@@ -16,7 +16,7 @@ kv::Usage usage_in(const port_knowledge& known) {
                                 : known.usage->answer<kv::Usage>().value_or(kv::Usage{});
 }
 
-// It lacks room for a twentieth of its quota, or for an entry of the mean size.
+// Whether the store lacks room for a twentieth of its quota, or for an entry of the mean size.
 bool lacks_room(const open_call& c) {
   const kv::Usage usage = usage_in(c.at_output.value_or(c.at_start));
   const std::uint64_t quota = usage.limits().quota_bytes();
@@ -143,7 +143,7 @@ void port_client::move_leader() {
       rpcs::move_leader, request, check, {.explains = explains, .has_one_step = true});
 }
 
-// It serves from the publication of its URL on, while it has a leader.
+// The port must serve once its URL is published, for as long as it has a leader.
 void port_client::check_serving(bool is_serving, const open_call& c) {
   port_.require(
       c.at_start.has_leader ? is_serving || !was_serving_ : !is_serving,

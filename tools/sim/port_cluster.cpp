@@ -118,7 +118,7 @@ port_cluster::port_cluster(
   members_.back().status = member_state::catching_up;
 }
 
-// The port ends before this does.
+// The port must be destroyed before this object.
 etcd::cluster_access port_cluster::access() {
   etcd::cluster_access made;
   made.session = [this](etcd::traffic kind, const std::optional<std::string>& by) {
@@ -180,7 +180,7 @@ void port_cluster::begin_tick(std::uint64_t now_ms) {
   if (!leader_seen_ms_ || is_connected_()) leader_seen_ms_ = now_ms;
 }
 
-// As a leader does, it answers after a change, or after a second.
+// Like a leader, this answers the query for passwords after a change, or after a second.
 void port_cluster::end_tick() {
   const bool is_due = known_change_ != change_ || clock_ms_ >= confirmed_ms_ + 1'000;
   if (!wants_passwords_ || !is_due || !is_connected_() || noise_.chance(1, 2)) return;
@@ -228,7 +228,7 @@ void port_cluster::send(
   session_->command(to, shared->operation, std::move(done));
 }
 
-// With its own rights, the member reads the store's size and all changes, and leaves lines.
+// With its own rights, the member reads the store's size and all changes, and leaves lock queues.
 void port_cluster::check_rights(etcd::traffic kind, const store_exchange& sent) const {
   require(
       kind != etcd::traffic::writes || (sent.is_withdrawn && !sent.is_withdrawn()),

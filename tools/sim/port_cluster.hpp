@@ -23,7 +23,7 @@ struct store_exchange {
   std::function<bool()> is_withdrawn = nullptr;
   std::optional<absl::StatusOr<outcome>> reply = {};
 
-  /// Absent if it is another one.
+  /// Returns the decoded operation; nothing if it has another type.
   template <class Operation>
   [[nodiscard]] std::optional<Operation> as() const {
     using resources::store::operations;
@@ -38,7 +38,7 @@ struct store_exchange {
     }
     return std::nullopt;
   }
-  /// Absent before the reply, and if that is an error.
+  /// Returns the decoded reply; nothing before it has come, or if it is an error.
   template <class Reply>
   [[nodiscard]] std::optional<Reply> answer() const {
     Reply parsed;
@@ -50,10 +50,11 @@ using store_exchanges = std::vector<std::shared_ptr<const store_exchange>>;
 
 /// What the port knows at one moment.
 struct port_knowledge {
-  std::uint64_t clock_ms = 0;  ///< of its last tick
+  std::uint64_t clock_ms = 0;  ///< the time of the port's last tick
   bool reaches_leader = true;
-  bool has_leader = true;  ///< it has reached one within three election timeouts
-  std::shared_ptr<const store_exchange> usage = nullptr;  ///< the last one that the member has read
+  bool has_leader = true;  ///< the port has reached a leader within three election timeouts
+  /// The last usage that the member has read.
+  std::shared_ptr<const store_exchange> usage = nullptr;
 };
 
 /// Requires: owned by a shared pointer.
@@ -63,7 +64,7 @@ class port_cluster : public std::enable_shared_from_this<port_cluster> {
   static constexpr std::uint64_t term = 7;
   static constexpr const char* name = "cluster";
   static constexpr const char* leader = "member 0";
-  static constexpr const char* principal = "user";  ///< of all callers
+  static constexpr const char* principal = "user";  ///< the principal of all callers
 
   port_cluster(
       const sim::program_parts& client,
@@ -74,42 +75,43 @@ class port_cluster : public std::enable_shared_from_this<port_cluster> {
   [[nodiscard]] const std::vector<cluster_member>& members() const { return members_; }
   [[nodiscard]] const cluster_member& self() const { return members_.at(number_); }
   [[nodiscard]] static std::string url_of(const cluster_member& m) { return "http://" + m.address; }
-  /// Past the port.
+  /// Returns direct access to the store, bypassing the port.
   [[nodiscard]] etcd::remote store() const { return {session_, etcd::store_name}; }
-  /// Before and after the port's own tick.
+  /// Call these before and after the port's own tick.
   void begin_tick(std::uint64_t now_ms);
   void end_tick();
   [[nodiscard]] port_knowledge knowledge() const;
 
-  /// Gets all exchanges from now on, for as long as it lives.
+  /// Returns a list that collects all exchanges from now on, for as long as it lives.
   [[nodiscard]] std::shared_ptr<const store_exchanges> record();
-  /// Whether an exchange has ever failed with what etcd words so.
+  /// Whether an exchange has ever failed with an error for which etcd has this text.
   [[nodiscard]] bool has_failed_with(const std::string& text) const {
     return errors_.contains(text);
   }
-  /// Reads of this member's own state, so far.
+  /// Returns the number of reads of this member's own state so far.
   [[nodiscard]] std::uint64_t local_reads() const { return local_reads_; }
-  /// Answers so far after which a reader of changes may go on at the present revision.
+  /// Returns the number of answers so far after which a reader of changes may skip to the current
+  /// revision.
   [[nodiscard]] std::uint64_t gaps() const { return gaps_; }
-  /// Of callers, apart from those that wait for a change.
+  /// Returns the number of callers' open queries, except those that wait for a change.
   [[nodiscard]] std::size_t open_queries() const { return open_queries_; }
-  /// Of callers.
+  /// Returns the number of callers' open exchanges.
   [[nodiscard]] std::size_t open_exchanges() const { return open_exchanges_; }
-  /// The member that the last transfer of the leadership has named.
+  /// Returns the member that the last transfer of the leadership has named.
   [[nodiscard]] const std::string& transferee() const { return transferee_; }
 
-  /// While this holds, the callers have no rule.
+  /// Sets whether the callers lack an access rule.
   void deny(bool is_so) { is_denied_ = is_so; }
   [[nodiscard]] bool is_denied() const { return is_denied_; }
 
-  /// Empty: the principal has none.
+  /// Sets the principal's password. An empty one removes it.
   void set_password(const std::string& password);
-  /// The port has the last change, or has none yet and so waits for it.
+  /// Whether the port has the last change of the password, or has none yet and so waits for it.
   [[nodiscard]] bool knows_password() const {
     return known_change_ == 0 || known_change_ == change_;
   }
   [[nodiscard]] bool has_told_passwords() const { return known_change_ != 0; }
-  /// Of the port's passwords, by its clock.
+  /// Returns the age of the port's passwords, by its own clock.
   [[nodiscard]] std::uint64_t age_of_passwords_ms() const {
     return known_change_ == 0 ? 0 : clock_ms_ - confirmed_ms_;
   }
@@ -126,7 +128,7 @@ class port_cluster : public std::enable_shared_from_this<port_cluster> {
 
   void send(etcd::traffic kind, const resource_name& to, store_exchange sent, completion done);
   void check_rights(etcd::traffic kind, const store_exchange& sent) const;
-  /// An earlier reply, as a member gives it that has not applied the last writes.
+  /// Returns an earlier reply, like a member that has not applied the last writes.
   [[nodiscard]] std::optional<outcome> stale_reply(etcd::traffic kind, const store_exchange& sent);
   void on_reply(const std::shared_ptr<const store_exchange>& ended);
 
@@ -161,7 +163,7 @@ class port_cluster : public std::enable_shared_from_this<port_cluster> {
   std::int64_t skipped_s_ = 0;
 };
 
-/// What etcd answers in place of this error of the store or its session.
+/// Returns etcd's error for this error of the store or its session.
 [[nodiscard]] absl::Status etcd_error_for(const absl::Status& error);
 
 }  // namespace atomix::tools

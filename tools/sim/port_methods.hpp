@@ -37,6 +37,7 @@ inline constexpr rpc health{"/grpc.health.v1.Health/Check"};
 
 inline constexpr rpc authenticate{"/etcdserverpb.Auth/Authenticate", "auth/authenticate"};
 inline constexpr rpc auth_status{"/etcdserverpb.Auth/AuthStatus", "auth/status"};
-inline constexpr rpc add_user{"/etcdserverpb.Auth/UserAdd", "auth/user/add"};  ///< not served
+/// The port does not serve this method.
+inline constexpr rpc add_user{"/etcdserverpb.Auth/UserAdd", "auth/user/add"};
 
 }  // namespace atomix::tools::rpcs

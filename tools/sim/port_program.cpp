@@ -9,7 +9,7 @@
 namespace atomix::tools {
 namespace {
 
-// The port lives from the first operation to the end of its session, or of the last check.
+// The port lives from the first operation until its session ends, or the last check does.
 class port_program final : public sim::program {
  public:
   port_program(sim::program_parts p, sim::client_holdings& holdings, request_observer observer)

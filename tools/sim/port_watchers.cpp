@@ -50,7 +50,7 @@ void port_watchers::add(prng& chance, sim::store_draws& draw, std::int64_t told)
   send(request);
 }
 
-// One that does not exist gets no answer.
+// The cancellation of a watcher that does not exist gets no answer.
 void port_watchers::cancel_one(prng& chance) {
   const auto which = static_cast<std::ptrdiff_t>(chance.below(watchers_.size() + 1));
   cancel(which == std::ssize(watchers_) ? 99 : std::next(watchers_.begin(), which)->first);

@@ -22,12 +22,12 @@ class port_watchers {
   void add(prng& chance, sim::store_draws& draw, std::int64_t told);
   void cancel_one(prng& chance);
   void request_progress(std::int64_t told);
-  /// The client takes no responses for some time, or the stream ends.
+  /// Stops reading responses for some time, or ends the stream.
   void disturb(prng& chance);
-  /// Cancels those that have all events through `told`, and asks for progress unless the others
-  /// get notices. True, and the stream is closed, once none is left.
+  /// Cancels the watchers that have all events through `told`, and asks for progress unless the
+  /// others get notices. Once none is left, closes the stream and returns true.
   [[nodiscard]] bool wind_up(std::int64_t told);
-  /// The caller has had no rule for five seconds.
+  /// Checks that no watcher is left. Call it when the caller has had no rule for five seconds.
   void expect_none() const;
 
   [[nodiscard]] std::size_t size() const { return watchers_.size() + asked_.size(); }
@@ -58,11 +58,11 @@ class port_watchers {
 
   simulated_port& port_;
   simulated_port::call stream_;
-  std::deque<std::pair<creation, freshness>> asked_;  // and not answered yet
+  std::deque<std::pair<creation, freshness>> asked_;  // creations that are not answered yet
   std::deque<freshness> progress_requests_;           // one notice may answer several
   std::multiset<std::int64_t> cancelled_;             // by this client
   std::map<std::int64_t, watcher> watchers_;
-  std::int64_t next_id_ = 0;  // that the port chooses
+  std::int64_t next_id_ = 0;  // the next id that the port chooses
 };
 
 }  // namespace atomix::tools

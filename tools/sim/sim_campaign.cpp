@@ -19,11 +19,11 @@
 namespace atomix::tools {
 namespace {
 
-// From here on a campaign must reach every probe.
+// A campaign with at least this many runs, of at least this length, must reach every probe.
 constexpr std::uint64_t probing_runs = 5'000;
 constexpr sim::sim_duration probing_time = 20 * sim::second;
 
-// Of so many runs one asks the models of the checker as well.
+// One in this many runs is also judged by the checker's models.
 constexpr std::uint64_t runs_per_second_opinion = 4;
 
 }  // namespace
@@ -41,7 +41,7 @@ campaign::campaign(
 
 int campaign::carry_out() {
   load_progress();
-  signals_.emplace();  // before the threads, which inherit them
+  signals_.emplace();  // before the threads, which inherit the blocked signals
   std::vector<std::thread> workers;
   for (unsigned i = 1; i < flags_.jobs; ++i)
     workers.emplace_back([this] { work(); });
@@ -86,7 +86,7 @@ bool campaign::is_default_mix() const {
          && flags_.nodes == 0 && flags_.clients == 0 && !flags_.disks_lie && flags_.plan.empty();
 }
 
-// What was left out on purpose, or never had the time to happen, says nothing.
+// A probe that an option excludes, or that short runs cannot reach, proves nothing by its absence.
 bool campaign::wants_all_probes() const {
   return sums_.runs >= probing_runs && is_default_mix() && flags_.bug.empty();
 }
@@ -102,7 +102,7 @@ bool campaign::reached_all_probes() const {
 
 std::optional<std::uint64_t> campaign::take_seed() {
   const std::lock_guard guard{mutex_};
-  // What is under way ends first: it is a second at most.
+  // Runs in progress finish first, which takes a second at most.
   if (!stop_ && (signals_->take() || is_reader_gone())) stop_ = is_interrupted_ = true;
   if (stop_ || (interrupted_.empty() && next_ > range_.last)) return std::nullopt;
   std::uint64_t seed = next_;
@@ -123,7 +123,7 @@ void campaign::work() {
     sim::run_options options = options_;
     options.seed = seed;
     options.checkpoints = flags_.twice;
-    // A second opinion; the seed alone decides, so that a campaign finds the same again.
+    // The seed alone decides whether the models judge too, so that a campaign is repeatable.
     options.models = seed % runs_per_second_opinion == 0;
     const stopwatch one;
     sim::run_report report = sim::run(options);
@@ -135,7 +135,7 @@ void campaign::work() {
   }
 }
 
-// Failures are few: they are played again to be written down, and the many others stay cheap.
+// Only failures are played again with recording, so that the many other runs stay cheap.
 void campaign::report_failure(sim::run_report& report, const sim::run_options& options) {
   if (reported_++ >= flags_.reports_max) return;
   sim::run_options again = options;
@@ -198,7 +198,8 @@ std::string campaign::settings() const {
       "atomix sim --seeds ", range_.first, "..", range_.last, settings_text(flags_));
 }
 
-// Settings; sums; the next seed, and those below it that were under way and have to be done again.
+// The file has the settings, the totals, the next seed, and the earlier seeds that were in progress
+// and must be repeated.
 void campaign::save_progress() const {
   if (flags_.progress_file.empty() || has_failed_) return;
   campaign_totals until_now = sums_;

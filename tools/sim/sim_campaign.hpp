@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Many seeds, each on its own in one of a few threads.
+/// \file Runs many seeds independently, on a few threads.
 #pragma once
 
 #include "sim/run/divergence.hpp"
@@ -30,7 +30,7 @@ struct seed_range {
 
 class campaign {
  public:
-  /// `starting` is told, on the thread of the run, which seed comes next.
+  /// `starting` is called with each seed before it is played, on the thread of the run.
   campaign(
       const sim_flags& flags,
       const sim::run_options& options,
@@ -40,12 +40,12 @@ class campaign {
   /// Returns the exit code. Violations go to standard output as they are found, progress to
   /// standard error if that is a terminal.
   int carry_out();
-  /// The first failure, to look at closer.
+  /// Returns the report of the first run that failed, if any.
   [[nodiscard]] const std::optional<sim::run_report>& failure() const { return failure_; }
 
  private:
   void work();
-  /// None if there is nothing more to do.
+  /// Returns the next seed to play; nothing if the campaign is over.
   [[nodiscard]] std::optional<std::uint64_t> take_seed();
   void note(
       std::uint64_t seed,
@@ -53,15 +53,16 @@ class campaign {
       double took,
       const std::optional<sim::divergence>& parted);
   void report_failure(sim::run_report& report, const sim::run_options& options);
-  /// On terminals only; also saves it.
+  /// Saves the progress, and shows it if standard error is a terminal.
   void show_progress(bool last);
   void draw_progress(double now, bool last) const;
   void load_progress();
   void save_progress() const;
-  /// Nothing to go on from, or the file is damaged or of another campaign, which is said.
+  /// Reads saved progress. If the file is damaged or belongs to another campaign, prints that and
+  /// returns false.
   [[nodiscard]] bool read_progress(std::istream& file);
   [[nodiscard]] std::string settings() const;
-  /// Whether it must reach every probe: it is large, and no option restricts it.
+  /// Whether the campaign must reach every probe: it is large, and no option restricts it.
   [[nodiscard]] bool is_default_mix() const;
   [[nodiscard]] bool shows_too_little() const;
   [[nodiscard]] bool wants_all_probes() const;
@@ -80,11 +81,13 @@ class campaign {
   campaign_totals sums_;
   std::uint64_t next_;
   bool stop_ = false;
-  bool is_interrupted_ = false;  // by a signal
-  bool has_failed_ = false;      // and ends for that: the next process does that seed again, early
+  bool is_interrupted_ = false;  // a signal has ended the campaign
+  // A failure has ended the campaign; a resumed one plays that seed again early.
+  bool has_failed_ = false;
   std::optional<stop_signals> signals_;
-  std::set<std::uint64_t> under_way_;       // seeds that were begun and have not ended
-  std::vector<std::uint64_t> interrupted_;  // the same of the process before; they come first
+  std::set<std::uint64_t> under_way_;  // seeds that were begun and have not ended
+  // Seeds that the previous process left unfinished; they come first.
+  std::vector<std::uint64_t> interrupted_;
   std::optional<sim::run_report> failure_;
 };
 

@@ -52,7 +52,7 @@ bool parse_time(const std::string& text, sim::sim_duration& time) {
   return true;
 }
 
-// A crash of the simulator, or of what runs in it: say which seed it was.
+// The seed that this thread plays, for the message after a crash.
 thread_local std::uint64_t present_seed = 0;
 
 void report_crash(int signal) {
@@ -63,7 +63,7 @@ void report_crash(int signal) {
   static_cast<void>(!write(STDERR_FILENO, head.data(), head.size()));
   const auto size = static_cast<std::size_t>(end - digits.begin()) + 1;
   static_cast<void>(!write(STDERR_FILENO, digits.data(), size));
-  // And end as a process does without a handler.
+  // Then end the process as the signal would without a handler.
   std::signal(signal, SIG_DFL);
   std::raise(signal);
 }

@@ -24,7 +24,7 @@ namespace {
 constexpr double seconds_max = 60;
 
 bool write_file(const std::string& path, const std::string& content) {
-  std::error_code ignored;  // opening the file says it
+  std::error_code ignored;  // opening the file reports the error
   std::filesystem::create_directories(std::filesystem::path{path}.parent_path(), ignored);
   std::ofstream file{path};
   file << content;

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What becomes of a failing run: it is made small, and written down as a scenario to replay
-/// and as a test.
+/// \file Shrinks a failing run, and saves it as a scenario file and as a test.
 #pragma once
 
 #include "sim/run/run.hpp"

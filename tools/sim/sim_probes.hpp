@@ -13,20 +13,20 @@ namespace atomix::tools {
 
 class probe_tally {
  public:
-  /// Of one run.
+  /// Adds the counts of one run.
   void add(const probe_counts& run);
-  /// In how many runs each was reached, and how often.
+  /// These return, for each probe, in how many runs it was reached and how often.
   [[nodiscard]] std::map<std::string, std::uint64_t> runs_by_name() const;
   [[nodiscard]] std::map<std::string, std::uint64_t> times_by_name() const;
-  /// From the results of these two. Unknown names are ignored.
+  /// Restores the tally from the results of the two functions above. Unknown names are ignored.
   void restore(
       const std::map<std::string, std::uint64_t>& runs,
       const std::map<std::string, std::uint64_t>& times);
-  /// The indexes of those that no run reached.
+  /// Returns the indexes of the probes that no run reached.
   [[nodiscard]] std::vector<std::size_t> missing() const;
-  /// "100 of 102 probes; never: lone-voter, read-overtaken".
+  /// Returns a text such as "100 of 102 probes; never: lone-voter, read-overtaken".
   [[nodiscard]] std::string summary() const;
-  /// One line each: in how many runs, how often, what.
+  /// Returns a line for each probe: in how many runs it was reached, how often, and what it means.
   [[nodiscard]] std::string table() const;
 
  private:

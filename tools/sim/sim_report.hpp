@@ -14,12 +14,12 @@
 
 namespace atomix::tools {
 
-/// Makes the directory, so that a long run is not for nothing.
-/// Errors: as `sim::write_report`; each says what helps.
+/// Creates the directory in advance, so that an error shows before a long run.
+/// Errors: as `sim::write_report`, each with a remedy.
 [[nodiscard]] absl::Status prepare_reports(const sim_flags& flags);
 
-/// Writes the report of a run that was recorded, and of what it was cut down to, if it was. Says
-/// where on standard output, or on standard error why not; returns whether it could.
+/// Writes the report of a recorded run, and of its shrunk version if there is one. Prints the paths
+/// on standard output, or the error on standard error. Returns whether it succeeded.
 bool write_reports(
     const sim::run_report& report,
     const std::optional<sim::shrunk>& small,

@@ -11,7 +11,7 @@
 
 namespace atomix::tools {
 
-/// What the user asked for, as far as it says how to repeat a run.
+/// The flags of `atomix sim`, which also determine the command that repeats a run.
 struct sim_flags {
   std::uint64_t seed = 1;
   std::string seeds;
@@ -39,28 +39,28 @@ struct sim_flags {
   bool stop_at_first = false;
 };
 
-/// "valid", "invalid" or "unknown", and the exit code for it.
+/// These return "valid", "invalid" or "unknown", and the corresponding exit code.
 [[nodiscard]] const char* verdict_name(checker::verdict v);
 [[nodiscard]] int verdict_code(checker::verdict v);
 
 [[nodiscard]] std::string how_to_repeat(const sim_flags& flags, std::uint64_t seed);
-/// " --time 20s --nodes 5": what every seed has in common.
+/// Returns the flags that all seeds have in common, such as " --time 20s --nodes 5".
 [[nodiscard]] std::string settings_text(const sim_flags& flags);
-/// One line per violation.
+/// Returns one line per violation.
 [[nodiscard]] std::string show_violations(const std::vector<sim::violation>& found);
-/// "7 killed, 2 halves".
+/// Returns a text such as "7 killed, 2 halves".
 [[nodiscard]] std::string show_faults(const std::map<sim::fault_kind, std::uint64_t>& fired);
-/// "7 killed (5 mattered), 2 halves (2 mattered)".
+/// Returns a text such as "7 killed (5 mattered), 2 halves (2 mattered)".
 [[nodiscard]] std::string show_faults(
     const std::map<sim::fault_kind, std::uint64_t>& fired,
     const std::map<sim::fault_kind, std::uint64_t>& mattered);
-/// "12 log.before_sync, 3 node.save_ordered".
+/// Returns a text such as "12 log.before_sync, 3 node.save_ordered".
 [[nodiscard]] std::string show_counts(const std::map<std::string, std::uint64_t>& counts);
 [[nodiscard]] std::string show_run(
     const sim::run_report& report, double wall_seconds, const std::string& repeat);
-/// The catalogue of bugs, a line each.
+/// Returns the catalogue of bugs, one line each.
 [[nodiscard]] std::string show_bugs();
-/// "3 replicas, 1 client, 2 faults, 4 calls, 1.2 s".
+/// Returns a text such as "3 replicas, 1 client, 2 faults, 4 calls, 1.2 s".
 [[nodiscard]] std::string show_size(const sim::scenario& s);
 
 }  // namespace atomix::tools

@@ -65,7 +65,7 @@ campaign_totals read_totals(const json& j) {
   t.mattered = by_kind(j.at("mattered").get<counts_by_name>());
   j.at("points").get_to(t.points);
   t.runs_by_focus = j.value("focus", counts_by_name{});  // earlier releases wrote none
-  t.failed_seeds = j.value("failed_seeds", std::vector<std::uint64_t>{});  // nor these
+  t.failed_seeds = j.value("failed_seeds", std::vector<std::uint64_t>{});  // nor this field
   t.inconclusive_seeds = j.value("inconclusive_seeds", std::vector<std::uint64_t>{});
   t.probes.restore(j.at("probed_runs").get<counts_by_name>(), j.at("probed").get<counts_by_name>());
   return t;

@@ -16,14 +16,15 @@ namespace atomix::tools {
 struct open_call : port_call {
   using port_call::port_call;
 
-  std::shared_ptr<const store_exchanges> exchanges;  ///< null for streams
+  /// The call's operations on the store; null for streams.
+  std::shared_ptr<const store_exchanges> exchanges;
   port_knowledge at_start;
-  std::optional<port_knowledge> at_output;  ///< the last one
+  std::optional<port_knowledge> at_output;  ///< the port's knowledge at the last output
 
   [[nodiscard]] std::uint64_t duration_ms() const {
     return at_output.value_or(at_start).clock_ms - at_start.clock_ms;
   }
-  /// The port need not wait for the leader any longer.
+  /// Whether the port need not wait for the leader any longer.
   [[nodiscard]] bool is_late() const {
     return !at_start.reaches_leader || duration_ms() > port_cluster::election_timeout_ms;
   }
@@ -61,14 +62,14 @@ class simulated_port {
   void probe(
       const char* path, const std::function<void(int, const std::string&, const open_call&)>& use);
   void send(const call& to, const rpc& method, const etcd::message& request) const;
-  /// Its receivers are not called any more.
+  /// Cancels a call. Its receivers are not called any more.
   void cancel(const call& gone);
-  /// So long the client takes no responses of this call.
+  /// Makes the client take no responses of the call `slow` for `time`.
   void stop_reading(const call& slow, sim::sim_duration time);
   /// Whether the client has taken its responses during the last `time`.
   [[nodiscard]] bool has_read(const call& stream, sim::sim_duration time) const;
 
-  /// It is judged after the run.
+  /// Adds a claim about the store, which is judged after the run.
   void claim(sim::fault_finder find_fault) const;
   [[nodiscard]] port_cluster& cluster() const { return *cluster_; }
   [[nodiscard]] const etcd::service_limits& limits() const { return limits_; }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// `atomix torture`: real processes under faults, and whether their clients were lied to.
+// `atomix torture`: real processes under faults, with a check of what their clients were told.
 #include "actors/config/quantities.hpp"
 #include "sim/real/torture_run.hpp"
 #include "sim/report/escape.hpp"

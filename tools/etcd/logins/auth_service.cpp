@@ -26,7 +26,7 @@ void auth_service::status(call& c, const api::Empty& /*request*/) {
   backend_.respond(c, response, backend_.reported());
 }
 
-// An unknown name takes as long as a known one.
+// An unknown name gets a dummy password, so that its check takes as long as that of a known one.
 stored_password auth_service::stored_for(const std::string& name) const {
   if (const stored_password* const found = logins_.find(name)) return *found;
   stored_password none;
@@ -40,8 +40,9 @@ std::string auth_service::digest_of(const stored_password& stored, const std::st
   return sha256{}.add(secret_).add(stored.salt()).add(password).finish();
 }
 
-// A right password is known at once, which tells a guesser that the others are wrong. So each wrong
-// one keeps its place until it is hashed, and none is looked at while its name has no place left.
+// A correct password is answered at once from the cache, which tells a guesser that slow ones are
+// wrong. So each wrong one keeps its slot until it is hashed, and no password is looked at while
+// its name has no free slot.
 void auth_service::authenticate(call& c, const api::AuthenticateRequest& request) {
   constexpr std::size_t password_bytes_max = 1'024;
   constexpr std::ptrdiff_t attempts_of_name_max = 4;
@@ -80,7 +81,7 @@ void auth_service::start_next() {
       [this, next, life = std::weak_ptr{life_}] { life.expired() ? void() : end(*next); });
 }
 
-// After a wrong password the thread rests for as long as it has worked.
+// After a wrong password, hashing pauses for as long as it has taken.
 void auth_service::end(const attempt& done) {
   const std::uint64_t taken_ms = now_ms_ - std::exchange(started_ms_, {}).value_or(now_ms_);
   attempts_.pop_front();

@@ -17,9 +17,9 @@ class auth_service {
   void status(call& c, const api::Empty& request);
 
  private:
-  /// One password for one name. Equal calls share it.
+  /// A check of one password for one name. Calls with equal credentials share it.
   struct attempt {
-    stored_password stored;  // without a principal: the name has no password
+    stored_password stored;  // its principal is empty if the name has no password
     std::string password;
     std::string digest;
     std::vector<std::weak_ptr<call>> calls;
@@ -39,8 +39,9 @@ class auth_service {
 
   backend& backend_;
   const login_table& logins_;
-  std::string secret_;                           // of this process, for digests
-  std::map<std::string, right_password> right_;  // by principal: clients log in for each stream
+  std::string secret_;  // a secret of this process, for digests
+  // A cache by principal, because clients log in for each stream.
+  std::map<std::string, right_password> right_;
   std::deque<std::shared_ptr<attempt>> attempts_;
   std::uint64_t now_ms_ = 0;
   std::uint64_t next_start_ms_ = 0;

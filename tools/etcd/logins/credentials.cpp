@@ -65,7 +65,7 @@ std::string public_key_of(const std::string& private_key) {
   return key;
 }
 
-// The principal, the time of expiry, and the signature of these two.
+// Splits a token into the principal, the time of expiry, and the signature of these two.
 std::vector<std::string> parts_of(std::string_view token) {
   return absl::StrSplit(std::string{token}, '.');
 }
@@ -149,7 +149,7 @@ bool is_signed_for(const stored_password& stored, std::string_view token) {
       && EVP_DigestVerify(
              context.get(), bytes_of(signature), signature.size(), bytes_of(text), text.size())
              == 1;
-  ERR_clear_error();  // TLS runs on this thread too
+  ERR_clear_error();  // TLS uses this thread's error queue too
   return is_signed;
 }
 

@@ -24,7 +24,7 @@ class sha256 {
  public:
   sha256();
   sha256& add(std::string_view bytes);
-  /// The last call.
+  /// Returns the digest. No other call may follow.
   [[nodiscard]] std::string finish();
 
  private:
@@ -35,19 +35,20 @@ class sha256 {
 
 inline constexpr std::uint32_t usual_iterations = 600'000;
 
-/// Slow, by design.
+/// Returns what the cluster stores for a password. This is slow by design.
 [[nodiscard]] stored_password hash_password(
     const std::string& principal, std::string_view password, std::uint32_t iterations);
-/// The private key, if the password is the right one. As slow, in either case.
+/// Returns the private key if the password is right. It is as slow as `hash_password` in either
+/// case.
 [[nodiscard]] std::optional<std::string> unlock(
     const stored_password& stored, std::string_view password);
 
 struct token_claim {
   std::string principal;
-  std::int64_t expires_s = 0;  ///< since 1970
+  std::int64_t expires_s = 0;  ///< seconds since 1970
 };
 [[nodiscard]] std::string make_token(const token_claim& claim, const std::string& private_key);
-/// What a token says, true or not. None: it is no token.
+/// Returns what a token claims, without checking its signature; nothing if it is malformed.
 [[nodiscard]] std::optional<token_claim> claim_of(std::string_view token);
 [[nodiscard]] bool is_signed_for(const stored_password& stored, std::string_view token);
 

@@ -8,7 +8,8 @@ namespace {
 
 namespace rules_proto = resources::access::proto;
 
-// As with etcd's own tokens, one that is in use does not expire: several clients never renew it.
+// As with etcd's own tokens, a token that is in use does not expire, because several client
+// libraries never renew theirs.
 constexpr std::uint64_t unused_token_ms_max = 300'000;
 
 bool has_certificate(const caller& from) {
@@ -37,7 +38,7 @@ void login_table::tick(std::uint64_t now_ms) {
   });
 }
 
-// The query waits for a change.
+// Asks for the table. The query waits until that changes.
 void login_table::ask() {
   rules_proto::List query;
   query.set_logins(true);
@@ -86,7 +87,8 @@ bool login_table::needs_table(const caller& from, const std::string& token) {
   return !token.empty() || !has_certificate(from);
 }
 
-// As in etcd, a token counts before a certificate, and not at all while there are no passwords.
+// As in etcd, a token takes precedence over a certificate, and is ignored while there are no
+// passwords.
 absl::StatusOr<identity> login_table::identify(const caller& from, const std::string& token) {
   if (token.empty() || !has_passwords()) {
     return identity{

@@ -18,16 +18,17 @@ class login_table {
 
   /// False until the leader has answered once.
   [[nodiscard]] bool is_known() const { return is_known_; }
-  /// The leader has not confirmed it for five seconds, so a password may have changed.
+  /// Whether the leader has not confirmed the table for five seconds, so a password may have
+  /// changed.
   [[nodiscard]] bool is_outdated() const { return now_ms_ > confirmed_ms_ + 4'800; }
   [[nodiscard]] bool has_passwords() const { return !passwords_.empty(); }
-  /// Null if the principal has none.
+  /// Returns the password of `principal`; null if it has none.
   [[nodiscard]] const stored_password* find(const std::string& principal) const;
 
   /// Requires: the table is known, or `needs_table` is false.
   [[nodiscard]] absl::StatusOr<identity> identify(const caller& from, const std::string& token);
   [[nodiscard]] static bool needs_table(const caller& from, const std::string& token);
-  /// Why a call may not go on, or not begin.
+  /// Returns an error if a call with this identity may not begin or continue.
   [[nodiscard]] absl::Status check(const identity& who) const;
 
  private:
@@ -51,10 +52,10 @@ class login_table {
   bool has_rules_ = false;
   std::optional<std::uint64_t> last_change_;
   std::map<std::string, stored_password> passwords_;
-  std::map<std::string, used_token> tokens_;  // whose signature was checked
+  std::map<std::string, used_token> tokens_;  // tokens whose signature was checked
 };
 
-/// The error for a password or token that others could have read on its way.
+/// Returns the error for a password or token that others could have read on its way.
 [[nodiscard]] absl::Status not_private();
 
 }  // namespace atomix::tools::etcd

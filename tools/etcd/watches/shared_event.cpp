@@ -12,7 +12,8 @@ std::size_t shared_event::size(bool with_previous) {
 }
 
 std::string shared_event::encode(encoding as, bool with_previous) {
-  // Protobuf messages that follow each other are read as one.
+  // Concatenated Protobuf messages are parsed as one, so each event is encoded as a response of its
+  // own.
   api::WatchResponse carrier;
   event& carried = *carrier.add_events();
   carried.set_type(event_.type());

@@ -18,21 +18,23 @@ class shared_event {
 
   [[nodiscard]] const event& get() const { return event_; }
   [[nodiscard]] std::int64_t revision() const { return event_.kv().mod_revision(); }
-  /// Its size as a Protobuf message.
+  /// Returns the event's size as a Protobuf message.
   [[nodiscard]] std::size_t size(bool with_previous);
-  /// As an element of a response's events. The bytes count for the memory of the call's member for
-  /// as long as any call has them.
+  /// Returns the event encoded as an element of a response's events. The bytes count as memory of
+  /// the member for as long as any call holds them.
   [[nodiscard]] const std::shared_ptr<const std::string>& bytes_for(call& c, bool with_previous);
 
  private:
   [[nodiscard]] std::string encode(encoding as, bool with_previous);
 
   event event_;
-  std::array<std::size_t, 2> sizes_{};                         // 0: not known yet
-  std::array<std::shared_ptr<const std::string>, 4> encoded_;  // by encoding, then as `sizes_`
+  std::array<std::size_t, 2> sizes_{};  // 0: not known yet
+  // By encoding, then by `with_previous`.
+  std::array<std::shared_ptr<const std::string>, 4> encoded_;
 };
 
-/// Sends `head` with these events. Requires: it has a header and no events, and `events` has some.
+/// Sends `head` with these events.
+/// Requires: `head` has a header and no events, and `events` is not empty.
 void send_with_events(
     call& to,
     const api::WatchResponse& head,

@@ -22,19 +22,21 @@ class feed_reader {
   feed_reader& operator=(const feed_reader&) = delete;
   virtual ~feed_reader() = default;
 
-  /// Whole revisions, with previous entries. The watcher may leave the feed meanwhile.
+  /// Delivers whole revisions, with previous entries. The watcher may leave the feed during this
+  /// call.
   virtual void on_events(std::int64_t watcher, const event_refs& events, std::int64_t revision) = 0;
-  /// The feed cannot go on. The watcher must leave it, and has all events `through` that revision.
+  /// Called when the feed cannot continue. The watcher must leave it, and has received all events
+  /// `through` that revision.
   virtual void on_gap(std::int64_t watcher, std::int64_t through) = 0;
-  /// After `await_progress`, once.
+  /// Called once after `await_progress`.
   virtual void on_progress() = 0;
-  /// At the interval of progress notices.
+  /// Called at the interval of progress notices.
   virtual void on_period() = 0;
-  /// Often enough for a revoked rule to end its watchers within five seconds.
+  /// Called often enough that a revoked rule ends its watchers within five seconds.
   virtual void check_rights() = 0;
 };
 
-/// It asks the cluster only while it has watchers.
+/// The feed queries the cluster only while it has watchers.
 class watch_feed {
  public:
   using ticket = std::uint64_t;  ///< 0: none
@@ -42,13 +44,13 @@ class watch_feed {
   explicit watch_feed(backend& cluster) : backend_(cluster) {}
 
   void add(feed_reader& reader);
-  /// Requires: its watchers have left.
+  /// Requires: the watchers of `reader` have left.
   void remove(feed_reader& reader);
   void await_progress(feed_reader& reader) { awaiting_.insert(numbers_.at(&reader)); }
   void tick(std::uint64_t now_ms);
 
-  /// For a watcher that has all its events through the revision of `seen`, an answer of the store.
-  /// Returns 0 if the feed is beyond that.
+  /// Adds a watcher that has all its events through the revision of `seen`, an answer of the store.
+  /// Returns its ticket, or 0 if the feed is already past that revision.
   [[nodiscard]] ticket join(
       feed_reader& reader,
       std::int64_t watcher,
@@ -56,9 +58,9 @@ class watch_feed {
       const kv::Changed& seen);
   void leave(ticket joined);
   [[nodiscard]] std::size_t watchers() const { return followers_.size(); }
-  /// All events up to this revision were handed out.
+  /// Returns the revision up to which all events were delivered.
   [[nodiscard]] std::int64_t through() const { return through_; }
-  /// The store that they came from: see `kv::Changes`.
+  /// Returns the identity of the store that the events came from: see `kv::Changes`.
   [[nodiscard]] std::uint64_t store() const { return store_; }
 
  private:
@@ -76,7 +78,7 @@ class watch_feed {
   std::shared_ptr<resources::store::change_cursor> cursor_;  // null: no query is under way
   std::int64_t through_ = 0;
   std::uint64_t store_ = 0;
-  std::uint64_t last_number_ = 0;  // of tickets and readers
+  std::uint64_t last_number_ = 0;  // the last number given to a ticket or a reader
   std::map<ticket, follower> followers_;
   resources::range_index ranges_;
   std::map<std::uint64_t, feed_reader*> readers_;

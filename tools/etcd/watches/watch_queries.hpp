@@ -8,7 +8,7 @@
 
 namespace atomix::tools::etcd {
 
-/// It lives as long as its call is open. After that, no receiver is called.
+/// This object lives as long as its call is open. After that, no receiver is called.
 class watch_queries {
  public:
   using answer = absl::StatusOr<kv::Changed>;
@@ -16,14 +16,15 @@ class watch_queries {
 
   watch_queries(backend& cluster, call& c) : backend_(cluster), call_(c) {}
 
-  /// Without a principal, with the rights of this member.
+  /// Sends `query` to the leader, with the rights of `principal`, or else with those of this
+  /// member.
   void ask_leader(
       const std::optional<std::string>& principal,
       const kv::Changes& query,
       consistency level,
       const receiver& use);
-  /// The same, but this member answers if the leader has not within an election timeout, and if it
-  /// has the revision that the query begins with.
+  /// Like `ask_leader`, but this member answers if the leader has not within an election timeout,
+  /// and if it has the revision that the query begins with.
   void ask_anybody(
       const std::optional<std::string>& principal,
       const kv::Changes& query,
@@ -35,7 +36,7 @@ class watch_queries {
     std::optional<std::string> principal;
     kv::Changes query;
     consistency level = consistency::atomic;
-    receiver use;  // null: it is answered
+    receiver use;  // null once the question is answered
   };
   using shared_question = std::shared_ptr<question>;
 
@@ -44,7 +45,8 @@ class watch_queries {
 
   backend& backend_;
   call& call_;
-  std::vector<std::weak_ptr<question>> for_member_;  // if they are late
+  // Questions for this member if the leader is late.
+  std::vector<std::weak_ptr<question>> for_member_;
 };
 
 }  // namespace atomix::tools::etcd

@@ -15,22 +15,23 @@ namespace {
 using creation = api::WatchRequest::Create;
 
 constexpr std::int64_t all_watchers = -1;
-constexpr std::size_t watchers_max = 100'000;  // with the requests that wait
+constexpr std::size_t watchers_max = 100'000;  // including requests that wait
 
 std::ptrdiff_t memory_for(const creation& request) {
   return static_cast<std::ptrdiff_t>(1'024 + 8 * request.ByteSizeLong());
 }
 
-// A watcher that starts in the past, or whose client reads slowly, has a cursor of its own until it
-// has caught up. Then it follows the feed.
+// A watcher that starts in the past, or whose client reads slowly, has its own cursor until it has
+// caught up. Then it follows the feed.
 struct watcher {
   creation request;
-  std::int64_t next = 0;  // it needs no earlier revision
+  std::int64_t next = 0;  // the first revision that the watcher needs
   std::uint64_t store = 0;
   watch_feed::ticket joined = 0;
-  std::shared_ptr<resources::store::change_cursor> cursor = nullptr;  // unless it has joined
-  bool is_idle = false;                                               // since the last period
-  bool has_caught_up = false;                                         // at some time
+  // Null once it has joined the feed.
+  std::shared_ptr<resources::store::change_cursor> cursor = nullptr;
+  bool is_idle = false;        // no event since the last progress period
+  bool has_caught_up = false;  // it has caught up at least once
 
   [[nodiscard]] kv::Changes changes_from(std::int64_t revision) const {
     auto query = resources::store::request_for<kv::Changes>(resources::store::range_of(request));
@@ -163,7 +164,7 @@ class watch_stream final : public call_handler, private feed_reader {
     send(id, response, backend_.reported());
   }
 
-  // After `seen`, an answer to its own query.
+  // Puts the watcher on the feed or on its own cursor. `seen` is the answer to its own query.
   void place(std::int64_t id, const kv::Changed& seen) {
     watcher& w = watchers_.at(id);
     w.store = seen.store();
@@ -186,7 +187,7 @@ class watch_stream final : public call_handler, private feed_reader {
     behind_.insert(id);
   }
 
-  // One slice for one watcher, in turns.
+  // Reads one slice for one lagging watcher. The watchers take turns.
   void catch_up() {
     const auto later = behind_.upper_bound(last_turn_);
     const std::int64_t id = last_turn_ = *(later == behind_.end() ? behind_.begin() : later);
@@ -215,7 +216,7 @@ class watch_stream final : public call_handler, private feed_reader {
   }
 
   void on_events(std::int64_t id, const event_refs& events, std::int64_t revision) override {
-    // It began before the store did, perhaps at a revision of a store that was deleted.
+    // The watcher began before the store existed, perhaps at a revision of a deleted store.
     if (const watcher& w = watchers_.at(id); w.store == 0 && w.next > 2) return on_gap(id, 0);
     call_.has_room() ? send_events(id, events, revision)
                      : fall_behind(id, events.front()->revision());
@@ -227,7 +228,7 @@ class watch_stream final : public call_handler, private feed_reader {
     proceed();
   }
 
-  // Clients resume behind the revision of their last event, so only fragments split a revision.
+  // Clients resume after the revision of their last event, so only fragments split a revision.
   void send_events(std::int64_t id, const event_refs& events, std::int64_t revision) {
     watcher& w = watchers_.at(id);
     const bool with_previous = w.request.prev_kv();
@@ -256,7 +257,8 @@ class watch_stream final : public call_handler, private feed_reader {
     if (!gathered.empty()) send_gathered(false);
   }
 
-  // A response without events promises that all were sent. It must not lie before the start.
+  // A response without events promises that all events up to its revision were sent. That revision
+  // must not precede the watcher's start.
   [[nodiscard]] bool may_hear_progress(const watcher& w) const {
     return w.joined != 0 && feed_.through() >= std::max(w.next - 1, w.request.start_revision());
   }
@@ -282,7 +284,7 @@ class watch_stream final : public call_handler, private feed_reader {
     }
   }
 
-  // The feed has the rights of the member.
+  // The feed reads with the member's rights, so the caller's rights are checked separately.
   void check_rights() override {
     if (call_.principal().empty() || open_checks_ > 0) return;
     std::vector<std::pair<std::int64_t, kv::Changes>> checks;
@@ -310,10 +312,10 @@ class watch_stream final : public call_handler, private feed_reader {
   call& call_;
   watch_queries queries_{backend_, call_};
   api::WatchRequest request_;
-  api::WatchResponse head_;  // of the last events; the next ones reuse its memory
+  api::WatchResponse head_;  // the header of the last events; the next ones reuse its memory
   std::list<api::WatchRequest> requests_;
   std::map<std::int64_t, watcher> watchers_;
-  std::set<std::int64_t> behind_;  // those with a cursor
+  std::set<std::int64_t> behind_;  // the watchers that have their own cursor
   std::int64_t next_id_ = 0;
   std::int64_t last_turn_ = 0;
   std::optional<std::int64_t> progress_goal_;
