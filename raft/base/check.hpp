@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The one macro of the project: a broken invariant stops the process with a sentence.
+/// \file The one macro of the project: a broken invariant stops the process with a message.
 #pragma once
 
 #include <string_view>
 
 namespace atomix {
 
-/// Prints file, line, the sentence and advice to standard error, then aborts.
+/// Prints file, line, `sentence` and advice to standard error, then aborts.
 [[noreturn]] void check_failed(const char* file, int line, std::string_view sentence);
 
 /// The base of what a `check_listener` throws. Code that catches all exceptions lets it pass.

@@ -11,7 +11,7 @@
 ///     text, uuid, name, address = count *OCTET
 ///     count, node, value = varint                    ; 7 bits a byte, low bits first
 ///
-/// More fields are stored among the limits, so that older programs carry them along: "restored at",
+/// More fields are stored among the limits, so that older versions carry them along: "restored at",
 /// "successor N" and "spare N" for the learner with the decimal number N, and "offer N FEATURE" for
 /// member N.
 #pragma once

@@ -58,7 +58,7 @@ struct applied {
 };
 
 /// Hands leadership over to the voter `to`; none: to the most up-to-date one. Nothing happens if
-/// this node does not lead or nobody can take over. `status::successor` shows whether it is under
+/// this node does not lead or no voter can take over. `status::successor` shows whether it is under
 /// way: it ends after an election timeout at the latest, and proposals wait until then.
 struct transfer {
   node_id to;

@@ -19,10 +19,10 @@ struct found_snapshots {
   log_start newest;  ///< the newest intact snapshot; {0, 0}: there is none
   std::uint64_t newest_bytes = 0;
   log_start older;                   ///< the snapshot before it, which was not read to its end
-  std::vector<std::string> damaged;  ///< why other snapshots were rejected, in sentences
+  std::vector<std::string> damaged;  ///< messages that say why other snapshots were rejected
 };
 
-/// Errors: failed_precondition – a snapshot is from a newer program.
+/// Errors: failed_precondition – a snapshot is from a newer version.
 [[nodiscard]] absl::StatusOr<found_snapshots> find_snapshots(
     file_system& files, const std::string& directory, const std::vector<std::string>& names);
 

@@ -44,7 +44,8 @@ class file {
   [[nodiscard]] virtual absl::Status allocate(std::uint64_t bytes) {
     return write(0, std::string(bytes, '\0'));
   }
-  /// As `read`, but the result may map the file instead of copying it.
+  /// Reads `size` bytes at `offset`. Unlike with `read`, the result may map the file instead of
+  /// copying it.
   /// Requires: the bytes that are used do not change while the result lives, and the file is not
   ///           truncated. The file may be removed.
   [[nodiscard]] virtual absl::StatusOr<shared_bytes> read_shared(

@@ -28,7 +28,7 @@ struct log_options {
   std::string cluster;        ///< name of the cluster; a directory of another cluster is refused
   std::string node;           ///< this member's name; a directory of another member is refused
   std::string fresh_uuid;     ///< identity for a directory that has none yet (36 characters)
-  unsigned fresh_format = 2;  ///< for such a directory; tests use 1 to imitate earlier programs
+  unsigned fresh_format = 2;  ///< for such a directory; tests use 1 to imitate earlier versions
   std::uint64_t segment_bytes = 64U << 20U;  ///< [4 KiB, 1 GiB]; files are filled ahead
   durability level = durability::disk;
   /// Names of all members, in any order. A log of format 1 does not say who they are: then a
@@ -46,7 +46,7 @@ struct opened_log {
   recovered_state recovered;
   std::string uuid;                  ///< identity of the data directory
   unsigned made_in = 2;              ///< the format in which the directory was created
-  std::vector<std::string> notes;    ///< what was repaired, in sentences for the operator
+  std::vector<std::string> notes;    ///< messages for the operator about what was repaired
   std::uint64_t snapshot_bytes = 0;  ///< the size of the snapshot at `recovered.start`
   entry_id older_snapshot;           ///< an older snapshot that is also kept; {0, 0}: none
 };

@@ -17,7 +17,7 @@
 
 namespace atomix::raft {
 
-/// Returns the sorted names, or nothing if there is no such file, which older programs did not
+/// Returns the sorted names, or nothing if there is no such file, which older versions did not
 /// write.
 /// Errors: data_loss – damaged; failed_precondition – newer format.
 [[nodiscard]] absl::StatusOr<std::optional<std::vector<std::string>>> read_members(

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The real disk: `file_system` on POSIX. Errors name path, cause and what to do.
+/// \file The real disk: `file_system` on POSIX. Errors name path, cause and remedy.
 #pragma once
 
 #include "raft/storage/file_system.hpp"

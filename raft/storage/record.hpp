@@ -30,7 +30,7 @@ struct record_header {
   record_type type = record_type::entry;
   entry_kind kind = entry_kind::command;
   bool last_of_batch = false;  ///< the batch (one append, one sync) is complete with this record
-  bool known = true;  ///< false: a newer program wrote it, and only its position and size are known
+  bool known = true;  ///< false: a newer version wrote it, and only its position and size are known
   std::uint32_t data_bytes = 0;
   std::uint32_t data_crc = 0;
   /// Counts from 1 without gaps; a later batch proves that this one was synced.

@@ -77,8 +77,9 @@ absl::Status segmented_log::append_anew(
 
 absl::Status segmented_log::begin_behind(index_t index) {
   if (auto s = begin_format_3(); !s.ok()) return s;
-  // Recovery recognizes a restart of the log only if the header does not continue it. So if the old
-  // log ends at `index`, a segment without entries first makes it end earlier.
+  // This discards the log and begins a new one after `index`. Recovery notices that only if the new
+  // segment's header does not continue the old log. If the old log ends exactly at `index`, the
+  // header would continue it, so first write a segment without entries that ends the log earlier.
   if (index == last_written_ && !planted(bug::log_restart_unmarked)) {
     const save_batch vote_only{true, state_, {}, {}};
     if (auto s = restart_behind(index.previous()); !s.ok()) return s;

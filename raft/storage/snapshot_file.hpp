@@ -68,8 +68,8 @@ class snapshot_writer {
 
 class snapshot_reader {
  public:
-  /// Errors: not_found; data_loss – damaged, with the place; failed_precondition – written by a
-  ///         newer program.
+  /// Errors: not_found; data_loss – damaged, the message says where; failed_precondition – written
+  ///         by a newer version.
   [[nodiscard]] static absl::StatusOr<std::unique_ptr<snapshot_reader>> open(
       file_system& files, const std::string& path);
 
