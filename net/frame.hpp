@@ -57,7 +57,8 @@ struct frame {
 /// Appends one frame to `out`. Requires: payload.size() <= frame_bytes_max.
 void append_frame(std::string& out, frame_type type, std::string_view payload);
 
-/// For callers that encode straight into the buffer: leaves room for a header, returns its place.
+/// For callers that encode straight into the buffer: leaves room for a header, and returns the
+/// header's offset.
 [[nodiscard]] std::size_t begin_frame(std::string& out);
 /// Fills in the header; everything after it in `out`, and then `tail`, is the payload.
 /// Requires: `start` comes from `begin_frame` on `out`; the payload is at most `frame_bytes_max`.

@@ -48,7 +48,7 @@ class connection_handler {
   /// unauthenticated – TLS.
   virtual void closed(connection_id connection, const absl::Status& why) = 0;
   /// A listener has no descriptor left for the next connection, or cannot keep up with the
-  /// handshakes. It recovers by itself; `why` says what to do. Reported once until the condition
+  /// handshakes. It recovers by itself; `why` names the remedy. Reported once until the condition
   /// has passed.
   virtual void cannot_accept(const absl::Status& why) { static_cast<void>(why); }
 };
@@ -63,13 +63,15 @@ class transport {
   virtual ~transport() = default;
 
   /// Accepts connections on `local` until the transport ends. Port 0 picks a free one.
-  /// Returns the address bound. Errors: already_exists – port in use; invalid_argument – no such
-  /// local address; each with what to do.
+  /// Returns the address bound.
+  /// Errors: already_exists – port in use; invalid_argument – no such local address. Both messages
+  ///         name a remedy.
   [[nodiscard]] virtual absl::StatusOr<address> listen(
       const address& local, connection_handler& handler) = 0;
   /// Accepts no more connections on an address that `listen` returned. Those that are open stay.
   virtual void stop_listening(const address& bound) { static_cast<void>(bound); }
-  /// Starts a connection; the handler hears `opened` or `closed`. Names are looked up each time.
+  /// Starts a connection; the handler's `opened` or `closed` is then called. Names are looked up
+  /// each time.
   [[nodiscard]] virtual connection_id dial(const address& remote, connection_handler& handler) = 0;
   /// Looks the name up now, so that `remote` can be dialled later during an outage of the DNS.
   virtual void look_up_ahead(const address& remote) { static_cast<void>(remote); }

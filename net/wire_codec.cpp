@@ -303,7 +303,8 @@ raft::ballot ballot_of(bool pre_vote) {
   return pre_vote ? raft::ballot::pre_vote : raft::ballot::vote;
 }
 
-/// Only for an append_request with unusual framing; the data is copied.
+/// The slow path for an append_request whose payload has further fields, so that the hand-written
+/// decoder does not take it. Our senders write no such payload. Copies the entries' data.
 absl::StatusOr<raft::message> decode_unusual_append(const wire::AppendRequest& from) {
   raft::append_request m;
   m.term = term_t{from.term()};

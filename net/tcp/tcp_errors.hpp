@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Turns socket errors of the operating system into sentences with cause, place and remedy.
+/// \file Turns socket errors of the operating system into messages with cause, location and remedy.
 #pragma once
 
 #include "net/address.hpp"
