@@ -42,7 +42,7 @@ class counter : public handle {
   [[nodiscard]] future<void> set(std::int64_t to) const;
   /// Overwrites the number, and returns the one before.
   [[nodiscard]] future<std::int64_t> get_and_set(std::int64_t to) const;
-  /// Sets the number to `update` if it is `expect`. Returns true if it did.
+  /// Sets the number to `update` if it is `expect`. Returns true if the number was set.
   [[nodiscard]] future<bool> compare_and_set(std::int64_t expect, std::int64_t update) const;
 
   /// Adds `delta`, which may be negative, and returns the new number.

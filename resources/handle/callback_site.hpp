@@ -17,7 +17,7 @@ class callback_log {
   callback_log& operator=(const callback_log&) = delete;
   virtual ~callback_log() = default;
 
-  /// Logs the sentence; by default to standard error.
+  /// Logs the message; by default to standard error.
   virtual void log_exception(const std::string& sentence) const;
 };
 

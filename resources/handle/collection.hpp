@@ -35,7 +35,7 @@ template <class T>
   }
 }
 
-/// As `decode_one`, but absent bytes give an absent value.
+/// Decodes an optional value: absent bytes give an absent value.
 template <class T>
 [[nodiscard]] absl::StatusOr<std::optional<T>> decode_optional(
     const std::optional<std::string>& stored) {

@@ -59,11 +59,12 @@ class grant_guard {
   grant_guard& operator=(const grant_guard&) = delete;
   ~grant_guard();
 
-  /// As `fenced_grant::token`.
+  /// Returns the fencing token, which is larger than that of every earlier grant of this name.
   [[nodiscard]] index_t token() const { return held_.token(); }
-  /// As `fenced_grant::is_held`.
+  /// Returns false once the grant is lost or released. See `fenced_grant::is_held`.
   [[nodiscard]] bool is_held() const { return held_.is_held(); }
-  /// As `fenced_grant::on_lost`.
+  /// Calls `listener` if the session expires or the resource is deleted. See
+  /// `fenced_grant::on_lost`.
   void on_lost(std::function<void()> listener) const { held_.on_lost(std::move(listener)); }
   /// Releases now; false if the grant was lost or released before.
   future<bool> release() const { return held_.release(); }  // NOLINT(modernize-use-nodiscard)

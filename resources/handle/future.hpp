@@ -70,8 +70,9 @@ class future {
     claim();
     return shared_->value();
   }
-  /// As `get`, but gives up after `patience`: the call itself goes on, its outcome is unknown. A
-  /// wait for a lock, permits or an element is withdrawn if its future is then dropped.
+  /// Waits for the result for at most `patience`, and returns nothing after that. The call itself
+  /// then goes on, and its outcome is unknown. A wait for a lock, permits or an element is
+  /// withdrawn if its future is then dropped.
   [[nodiscard]] std::optional<result> get_for(std::chrono::milliseconds patience) const {
     if (!wait(patience)) return std::nullopt;
     return get();

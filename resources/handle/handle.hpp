@@ -42,7 +42,7 @@ class handle {
   /// Deletes the resource and its listeners, which get events for the removed content, then
   /// `on_deleted`. Waiting calls end. The next use, by any client, creates a new resource.
   [[nodiscard]] future<void> destroy() const;
-  /// The same as `destroy`.
+  /// Deletes the resource; another name for `destroy`.
   [[nodiscard]] future<void> remove() const { return destroy(); }
 
   /// Ready when all other clients have handled the events caused by this client's changes so far,

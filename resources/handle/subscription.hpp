@@ -54,10 +54,10 @@ class subscription {
   /// Errors: aborted, unavailable – the session expired, or the cluster is out of reach. It is then
   ///         registered in the next session, and `on_missed` is called.
   [[nodiscard]] future<void> ready() const;
-  /// Calls `listener` when events may have been missed: the session expired and another one took
-  /// its place, or the registration was delayed. The subscription is already active again, so read
-  /// the state now to catch up. A later listener replaces an earlier one. If the gap has already
-  /// happened, `listener` is called at once.
+  /// Calls `listener` when events may have been missed: the session expired and a new session
+  /// replaced it, or the registration was delayed. The subscription is already active again, so
+  /// read the state now to catch up. A later listener replaces an earlier one. If the gap has
+  /// already happened, `listener` is called at once.
   /// Requires: not cancelled.
   void on_missed(std::function<void()> listener) const;
   /// Calls `listener` when the resource is deleted, after its last events. To go on, subscribe

@@ -70,7 +70,7 @@ struct admitted {
   const cached_reply* reply = nullptr;  ///< for `duplicate`; valid until the next change
 };
 
-/// Bounds per session, equal on every replica: they are part of the machine.
+/// Limits per session. They are part of the replicated state, so they are equal on all replicas.
 struct session_limits {
   /// Beyond this many cached replies the oldest is dropped, so clients must not have more
   /// outstanding calls.
@@ -257,8 +257,8 @@ class session_table {
   session_limits limits_;
   session_map sessions_;
   std::map<std::string, session_id, std::less<>> by_token_;
-  // Contact moves a deadline at every command; the place in this index is corrected only when it
-  // reaches the front.
+  // Contact moves a deadline at every command; the session's position in this index is corrected
+  // only when it reaches the front.
   std::set<std::pair<log_time, session_id>> by_deadline_;
   std::set<session_id> overflowed_;
   std::set<session_id> half_full_;

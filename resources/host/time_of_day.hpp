@@ -14,8 +14,8 @@ namespace atomix::resources {
 
 /// `on_time_of_day` is called only with a time that is not before the awaited one, and must move
 /// the awaited time beyond it. Times may go backwards: the clocks of leaders differ.
-/// Older programs skip these entries, so a machine awaits nothing before the version that adds
-/// this.
+/// Older releases skip these entries, so a machine awaits nothing before the version of its type
+/// that adds this.
 template <class M>
 concept awaits_time_of_day = requires(M m, commit_context& context, std::uint64_t ms) {
   { m.awaited_time_of_day() } -> std::same_as<std::optional<std::uint64_t>>;

@@ -60,7 +60,7 @@ class typed_machine_host : public machine_facts<M>, private batch_target {
 
   [[nodiscard]] bool undoes(std::string_view operation) const override {
     using commands = typename M::commands;
-    // Older programs without this command create the resource; do the same.
+    // Older versions without this command create the resource; do the same.
     if constexpr (has_undo<M>) {
       return exists<commands>(operation)
              && resources::undoes<commands>(typename M::undo{}, operation);
@@ -184,7 +184,8 @@ class typed_machine_host : public machine_facts<M>, private batch_target {
     return unknown_operation(M::type_name, stayed_at());
   }
 
-  // Whether the current version has the operation. If not, it is refused as by older programs.
+  // Whether the current version has the operation. If not, it is refused as older releases refuse
+  // it.
   template <class List>
   [[nodiscard]] bool exists(std::string_view operation) const {
     return version_ == version_of<M> || resources::version_with<M, List>(operation) <= version_;

@@ -29,7 +29,7 @@ struct lock_grant {
 /// The result of `lock::state`.
 struct lock_state {
   session_id holder;          ///< none if the lock is free
-  index_t token;              ///< of the holder
+  index_t token;              ///< the holder's fencing token
   std::uint64_t waiting = 0;  ///< sessions in the queue, without the holder
 };
 
@@ -119,7 +119,8 @@ class lock : public handle {
   [[nodiscard]] future<std::optional<lock_grant>> ask(
       std::optional<std::chrono::milliseconds> patience) const;
   [[nodiscard]] future<bool> release_token(std::optional<index_t> token) const;
-  /// As `release`, but waits while too many calls are under way: a hold releases only once.
+  /// Releases `grant`. If too many calls are under way, it waits instead of failing, because a hold
+  /// does not repeat its release.
   [[nodiscard]] future<bool> release_with_retry(lock_grant grant) const;
 
   std::shared_ptr<requests> requests_;
@@ -136,7 +137,7 @@ class lock_hold {
   lock_hold& operator=(lock_hold&& other) noexcept;
   lock_hold(const lock_hold&) = delete;
   lock_hold& operator=(const lock_hold&) = delete;
-  /// As `release`, but does not wait for the answer.
+  /// Releases the lock, without waiting for the answer.
   ~lock_hold();
 
   /// The fencing token, see `lock_grant`.

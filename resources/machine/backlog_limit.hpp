@@ -14,7 +14,7 @@ namespace atomix::resources {
 inline constexpr std::uint64_t backlog_items_max = 1'000'000;
 inline constexpr std::size_t backlog_bytes_max = 256U << 20U;
 
-/// The error for a full backlog. `what` begins the sentence, as in "The queue has".
+/// The error for a full backlog. `what` begins the message, as in "The queue has".
 [[nodiscard]] inline absl::Status backlog_is_full(std::string_view what, std::uint64_t items_max) {
   return absl::ResourceExhaustedError(
       absl::StrCat(

@@ -134,7 +134,7 @@ template <class M, class Command>
     M& machine, commit_context& context, const Command& command) {
   return status_returned_by([&] { return machine.apply(context, command); });
 }
-/// As `apply_to_machine`, for a query.
+/// Calls the machine's `query`, and returns its error, if any.
 template <class M, class Query>
 [[nodiscard]] absl::Status query_machine(
     const M& machine, query_context& context, const Query& question) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Finds mistakes in a machine at compile time, and says in one sentence what to do.
+/// \file Finds mistakes in a machine at compile time, and names the remedy in a short message.
 #pragma once
 
 #include "resources/machine/machine.hpp"

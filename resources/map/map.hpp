@@ -55,7 +55,7 @@ class map : public map_base {
       return resources::decoded<std::optional<V>>(stored, resources::decode_optional<V>);
     }
   }
-  /// As `get`, but gives `otherwise` for an absent key. Writes nothing, and hides no error.
+  /// Returns the key's value, or `otherwise` for an absent key. Writes nothing, and hides no error.
   [[nodiscard]] future<V> get_or_default(const K& key, V otherwise, freshness level = {}) const {
     return resources::decoded<V>(
         get(key, level), [otherwise = std::move(otherwise)](const std::optional<V>& found) {
@@ -68,7 +68,8 @@ class map : public map_base {
       const K& key, const V& value, time_to_live ttl = {}) const {
     return previous(put_bytes(encoded(key, value), ttl));
   }
-  /// As `put`, but does not return the previous value, which is cheaper for clients and servers.
+  /// Writes the entry. Unlike `put`, it does not return the previous value, which is cheaper for
+  /// clients and servers.
   [[nodiscard]] future<void> set(const K& key, const V& value, time_to_live ttl = {}) const {
     return set_bytes(encoded(key, value), ttl);
   }
@@ -82,7 +83,7 @@ class map : public map_base {
   [[nodiscard]] future<std::optional<V>> remove(const K& key) const {
     return previous(remove_bytes(codec<K>::encode(key)));
   }
-  /// Removes the entry if its value is `value` (as encoded); true if it did.
+  /// Removes the entry if its value is `value` (as encoded). Returns whether it was removed.
   [[nodiscard]] future<bool> remove(const K& key, const V& value) const {
     return remove_if_bytes(encoded(key, value));
   }
@@ -92,7 +93,7 @@ class map : public map_base {
       const K& key, const V& value, time_to_live ttl = {}) const {
     return previous(replace_bytes(encoded(key, value), ttl));
   }
-  /// Writes `update` if the value is `expect` (as encoded); true if it did.
+  /// Writes `update` if the value is `expect` (as encoded). Returns whether it was written.
   [[nodiscard]] future<bool> replace(
       const K& key, const V& expect, const V& update, time_to_live ttl = {}) const {
     return replace_if_bytes(encoded(key, update), codec<V>::encode(expect), ttl);

@@ -18,8 +18,8 @@ class element_return : public std::enable_shared_from_this<element_return> {
   element_return(const std::shared_ptr<invoker>& session, std::string queue)
       : session_(session), queue_(std::move(queue)) {}
 
-  /// Sets the place to which the element returns. Without it, the element goes to the head, or to
-  /// the end if another returned element is there.
+  /// Sets the position to which the element returns. Without it, the element goes to the head, or
+  /// to the end if another returned element is there.
   void set_place(std::uint64_t place) { place_ = place; }
   /// Puts the element back; only the first call counts. If the session ends before the command is
   /// sent, it is sent in the next one.

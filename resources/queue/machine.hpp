@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The machine behind `atomix::queue`: elements in the order of their places in the log, and
-/// requests that wait for one.
+/// \file The machine behind `atomix::queue`: elements in the order of their positions in the log,
+/// and requests that wait for one.
 ///
 /// Since version 1 a request is only told that an element is ready, and its client accepts it with
 /// another command. So a client that has died or given up takes nothing with it.

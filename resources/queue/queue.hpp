@@ -53,7 +53,7 @@ class queue : public queue_base {
   [[nodiscard]] future<maybe> poll() const { return removed(begin_poll()); }
   /// Removes and returns the first element, or waits for one. Waiting calls are served in order.
   /// The wait ends when the future is cancelled, or when its last copy is destroyed without a
-  /// continuation. An element that was never read then returns to its place.
+  /// continuation. An element that was never read then returns to its position in the queue.
   [[nodiscard]] future<T> take() const {
     return resources::decoded<T>(
         removed(begin_take({})), [](const maybe& element) -> absl::StatusOr<T> {
@@ -78,7 +78,7 @@ class queue : public queue_base {
   [[nodiscard]] future<bool> contains(const T& element, freshness level = {}) const {
     return contains_bytes(codec<T>::encode(element), level);
   }
-  /// Returns up to `count` elements after the place `after`, in order; 0: all. Use it to page
+  /// Returns up to `count` elements after the position `after`, in order; 0: all. Use it to page
   /// through large queues. The pages are not one consistent snapshot.
   [[nodiscard]] future<std::vector<queued<T>>> elements(
       index_t after = {}, std::size_t count = 0, freshness level = {}) const {

@@ -46,7 +46,7 @@ class store_base : public handle {
   /// How many keys the range has. Errors: as `store::range`.
   [[nodiscard]] future<std::uint64_t> count(
       const key_range& keys, const read_options& options = {}) const;
-  /// As `store::range`, but all values are empty.
+  /// Reads the keys in `range` like `store::range`, but leaves all values empty.
   [[nodiscard]] future<store_range<>> keys(
       const key_range& range, const read_options& options = {}) const {
     return read(range, options, true);

@@ -46,7 +46,7 @@ class tasks : public tasks_base {
   [[nodiscard]] future<index_t> submit(const T& task, const task_options& options = {}) const {
     return submit_bytes(codec<T>::encode(task), options);
   }
-  /// As `submit`, but also says whether `options.key` was known, and what became of that task.
+  /// Submits a task. Also returns whether `options.key` was known, and the state of the known task.
   [[nodiscard]] future<submitted_task> submit_or_find(
       const T& task, const task_options& options) const {
     return submit_or_find_bytes(codec<T>::encode(task), options);

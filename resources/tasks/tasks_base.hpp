@@ -90,7 +90,7 @@ struct task_counts {
 /// A task that failed in all its tries. It is kept for `retry` or `discard`.
 template <class T>
 struct failed_task {
-  index_t number;           ///< as `submit` returned it
+  index_t number;           ///< the task's number, from `submit`
   T content;                ///< as it was submitted
   std::uint64_t tries = 0;  ///< how often it was tried
   std::string reason;       ///< of the last failure
@@ -107,7 +107,7 @@ enum class task_stage : std::uint8_t {
 /// One entry of `tasks::list`.
 template <class T>
 struct listed_task {
-  index_t number;                          ///< as `submit` returned it
+  index_t number;                          ///< the task's number, from `submit`
   T content;                               ///< as it was submitted
   task_stage stage = task_stage::waiting;  ///< at the time of the query
   std::uint64_t tries = 0;                 ///< includes the current try
@@ -118,7 +118,7 @@ struct listed_task {
 /// One entry of `tasks::scheduled`.
 template <class T>
 struct scheduled_task {
-  index_t number;                          ///< as `submit` returned it
+  index_t number;                          ///< the task's number, from `submit`
   T content;                               ///< as it was submitted
   task_stage stage = task_stage::delayed;  ///< at the time of the query
   /// When it is due next. None: at once, or after its delay.
@@ -130,7 +130,7 @@ struct scheduled_task {
 /// The task that a submission has added, or has found by its key. A cluster without version 2 of
 /// `tasks` does not say what became of a known task: `is_done` is then false and `stage` absent.
 struct submitted_task {
-  index_t number;          ///< as `submit` returns it
+  index_t number;          ///< the task's number, from `submit`
   bool was_known = false;  ///< nothing was added: this task has the key, and keeps its options
   bool is_done = false;    ///< the known task is done
   std::optional<task_stage> stage = {};  ///< of the known task, unless it is done

@@ -94,10 +94,10 @@ class task_worker {
   /// Requires: it was started.
   void on_denied(std::function<void(const absl::Status&)> listener) const;
   /// Takes no further task. Does not wait: a running task is finished and reported. If its handler
-  /// now ends with the code `cancelled`, the task goes back, and the try does not count.
+  /// now ends with the code `cancelled`, the task returns to the list, and the try does not count.
   void stop();
   /// Stops, and waits until the tasks that are being done are reported. After `grace` they are
-  /// revoked and go back, and their tries do not count. Returns false in that case.
+  /// revoked and return to the list, and their tries do not count. Returns false in that case.
   bool stop_within(std::chrono::milliseconds grace);
 
  private:

@@ -45,8 +45,9 @@ class topic : public topic_base {
   [[nodiscard]] future<std::uint64_t> publish(const T& content) const {
     return publish_bytes(codec<T>::encode(content));
   }
-  /// As `publish`, but ready when these clients have handled the message: all their listeners have
-  /// returned. A client that is out of reach is waited for until its session ends.
+  /// Publishes a message. The future is ready when the subscribed clients have handled it: all
+  /// their listeners have returned. A client that is out of reach is waited for until its session
+  /// ends.
   [[nodiscard]] future<std::uint64_t> publish_and_wait(const T& content) const {
     return publish_and_wait_bytes(codec<T>::encode(content));
   }

@@ -74,8 +74,7 @@ class value : public value_base {
       return resources::decode_optional<T>(raw.value);
     });
   }
-  /// As `get`, and says when it was written: later writes have larger versions, also
-  /// across `remove`.
+  /// Returns the value and its version. Later writes have larger versions, also across `remove`.
   [[nodiscard]] future<versioned<T>> get_versioned(freshness level = {}) const {
     return resources::decoded<versioned<T>>(
         read(level), [](const versioned<std::string>& stored) -> absl::StatusOr<versioned<T>> {
@@ -97,7 +96,8 @@ class value : public value_base {
     return resources::decoded<std::optional<T>>(
         get_and_set_bytes(resources::encode_optional(to), ttl), resources::decode_previous<T>);
   }
-  /// Sets `update` if the value is `expect` (as encoded); true if it did. Absent means unset.
+  /// Sets `update` if the value is `expect` (as encoded). Returns whether it was set. Absent means
+  /// unset.
   [[nodiscard]] future<bool> compare_and_set(
       const std::optional<T>& expect, const std::optional<T>& update, time_to_live ttl = {}) const {
     return compare_and_set_bytes(
