@@ -92,9 +92,9 @@ class client {
 
   /// Asks the server, which must lead, to hand leadership over to the member called `to`; empty: to
   /// the most up-to-date member. Returns the name of the new leader.
-  /// Errors: failed_precondition – it does not lead, or a member runs an older program; not_found –
-  ///         no such member; unavailable – that member is not connected; deadline_exceeded – nobody
-  ///         took over, and it still leads. May be repeated.
+  /// Errors: failed_precondition – it does not lead, or a member runs an older version; not_found –
+  ///         no such member; unavailable – that member is not connected; deadline_exceeded – no
+  ///         member took over, and the server still leads. May be repeated.
   [[nodiscard]] static absl::StatusOr<std::string> transfer_leadership(
       const std::string& server,
       const std::string& to,
@@ -128,8 +128,8 @@ class client {
   /// Asks the server, which must lead, to change the kind of a member. Returns once that is
   /// committed; for `active`, once the member votes.
   /// Errors: not_found – no such member; failed_precondition – balancing is on, too few voters
-  /// would be left, or a member runs an older program; unavailable – ask the next leader. May be
-  /// repeated.
+  ///         would be left, or a member runs an older version; unavailable – ask the next leader.
+  ///         May be repeated.
   [[nodiscard]] static absl::Status set_member_kind(
       const std::string& server,
       const std::string& name,
@@ -138,9 +138,9 @@ class client {
       const tls_options& tls = {});
 
   /// Asks the server, which must lead, to turn on all features that the members have. From then on
-  /// they cannot go back to older programs. Returns the features that were not on before.
+  /// they cannot be rolled back to older versions. Returns the features that were not on before.
   /// Errors: failed_precondition – a member lacks one, and nothing was turned on; unavailable – the
-  /// server does not lead; unimplemented – it runs an older program. May be repeated.
+  ///         server does not lead; unimplemented – it runs an older version. May be repeated.
   [[nodiscard]] static absl::StatusOr<std::vector<std::string>> finish_upgrade(
       const std::string& server, std::chrono::milliseconds timeout, const tls_options& tls = {});
 

@@ -9,7 +9,8 @@
 
 namespace atomix::actors {
 
-/// As `client::overview_of`, with the rights of `reader`: see `status_scope`.
+/// Fetches the cluster's overview from the leader, like `client::overview_of`, but with the access
+/// rights of `reader`: see `status_scope`.
 /// Errors: also failed_precondition – the leader is older, or does not accept `tls` as a member's
 ///         certificate.
 [[nodiscard]] absl::StatusOr<member_status> overview_for_page(

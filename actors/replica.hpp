@@ -115,7 +115,7 @@ class replica {
   replica& operator=(replica&&) noexcept;
   replica(const replica&) = delete;
   replica& operator=(const replica&) = delete;
-  /// As `stop`.
+  /// Shuts the replica down gracefully, by calling `stop`.
   ~replica();
 
   /// Returns a handle that uses this replica's own session, which is opened on first use. If the

@@ -47,8 +47,8 @@ struct run_options {
 /// cancelled – it was ended after a stop request; data_loss – the history could not be written.
 [[nodiscard]] absl::Status run(const run_options& options, const program_function& program);
 
-/// The same with a replica in this process. The session goes to that replica's cluster, with its
-/// TLS files, unless `options.client` names servers. If the replica fails, a stop is requested.
+/// Runs `program` with a replica in this process. The session goes to that replica's cluster, with
+/// its TLS files, unless `options.client` names servers. If the replica fails, a stop is requested.
 /// Errors: also those of `replica::start` and `replica::wait`.
 [[nodiscard]] absl::Status run(
     const replica_options& member, run_options options, const program_function& program);

@@ -21,7 +21,7 @@ std::string principal_of(const resources::session_table& sessions, session_id se
   return std::string{session_token::principal_in(sessions.token_of(session))};
 }
 
-// Only stores honour the caller's name: older programs ignore it for other types, and so must this
+// Only stores honour the caller's name: older versions ignore it for other types, and so must this
 // one.
 std::string principal_of(const resources::session_table& sessions, const command_view& c) {
   const bool has_caller = !c.caller.empty() && c.type == resources::access::type_with_callers;

@@ -28,7 +28,7 @@ namespace atomix::actors {
 class reachability_check {
  public:
   struct parts {
-    std::string name;  ///< of this member
+    std::string name;  ///< this member's name
     std::vector<member> members;
     net::address listening_on;
     std::chrono::milliseconds pause;   ///< between two checks; much longer than an election
@@ -46,7 +46,7 @@ class reachability_check {
   world world_;
   parts parts_;
   bool missed_ = false;         // the last check also found no leader
-  std::set<std::string> said_;  // the sentences logged since a leader was last heard
+  std::set<std::string> said_;  // the messages logged since a leader was last heard
   std::vector<std::shared_ptr<void>> probes_;
   timer next_look_;
 };

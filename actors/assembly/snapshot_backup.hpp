@@ -48,7 +48,7 @@ struct restored_member {
   std::string cluster_name;  ///< the name that members and clients must use
   std::string name;
   std::string address;       ///< where others reach it
-  std::string uuid;          ///< of the directory
+  std::string uuid;          ///< the UUID of the data directory
   std::string cluster_uuid;  ///< of the new cluster: clients and members of the old one are refused
   /// The index after which its log begins: higher than any number that the old cluster has given
   /// out.

@@ -8,7 +8,7 @@
 
 namespace atomix::actors {
 
-/// Enough for a sentence, such as why another process refuses us.
+/// Enough for one message, such as why another process refuses us.
 inline constexpr std::size_t sentence_bytes_max = 1000;
 
 /// Returns `text` on one line, with control characters written as \x0a. Text beyond `bytes_max` is

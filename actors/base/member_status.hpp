@@ -63,11 +63,11 @@ struct resource_holder {
   static constexpr std::size_t reported_max = 200;
 
   std::string type,                       ///< of the resource, such as "lock"
-      name;                               ///< of the resource
+      name;                               ///< the resource's name
   std::string holder;                     ///< the lock's holder, or the leader
   std::uint64_t token = 0;                ///< fencing token, epoch or term
   std::uint64_t count = 0;                ///< waiting sessions, candidates, members
-  std::vector<std::string> members = {};  ///< of a group
+  std::vector<std::string> members = {};  ///< a group's members
   std::uint64_t session = 0;              ///< of the holder or leader; 0: none
   std::string label = {};                 ///< of that session; only the leader knows it
 };
@@ -80,7 +80,7 @@ struct resource_summary {
     std::uint64_t value = 0;  ///< a count or a size
   };
   std::string type,                  ///< of the resource, such as "queue"
-      name;                          ///< of the resource
+      name;                          ///< the resource's name
   std::vector<figure> figures = {};  ///< empty if its type reports none
   std::string sessions = {};  ///< the first sessions that hold the resource, or wait at a barrier
   std::string labels = {};    ///< of these sessions; only the leader knows them
@@ -88,7 +88,7 @@ struct resource_summary {
 
 /// A feature that some members support, but that is not turned on yet.
 struct pending_feature {
-  std::string name;                  ///< as `atomix upgrade status` prints it
+  std::string name;                  ///< the name that `atomix upgrade status` prints
   std::vector<std::string> lacking;  ///< members that are not known to have it
 };
 
@@ -120,7 +120,7 @@ struct session_info {
     disconnected,  ///< it expires, unless its client comes back
     closed,        ///< by an administrator or the cluster: it expires in any case
   };
-  std::uint64_t id = 0;                     ///< as `lock::state` shows it
+  std::uint64_t id = 0;                     ///< the session's id, which `lock::state` also shows
   standing state = standing::disconnected;  ///< see `standing`
   std::uint64_t timeout_ms = 0;             ///< as its client has chosen
   std::uint64_t left_ms = 0;                ///< time until it expires if its client stays silent
@@ -190,7 +190,7 @@ struct member_status {
       name,                           ///< its own name
       role,                           ///< its Raft role, such as "follower"; for a spare, its kind
       leader,                         ///< the leader's name; empty if it knows none
-      version;                        ///< of its program
+      version;                        ///< the version of Atomix that it runs
   std::uint64_t term = 0,             ///< its current Raft term
       commit = 0,                     ///< the highest log index that it knows is committed
       applied = 0,                    ///< the highest log index that it has applied
@@ -208,7 +208,7 @@ struct member_status {
   local_figures local = {};                   ///< filled only by `replica::status`
   std::uint64_t id = 0;                       ///< its Raft node id; a replacement gets a new one
   std::uint64_t leader_id = 0;                ///< 0: it knows no leader
-  std::string cluster_uuid = {};   ///< empty: it is in no cluster yet, or runs an older program
+  std::string cluster_uuid = {};   ///< empty: it is in no cluster yet, or runs an older version
   std::string trouble = {};        ///< why it is not a member or has no leader, if known
   bool members_change = false;     ///< it leads, and a change of members is not committed yet
   bool directory_is_gone = false;  ///< its data directory was deleted or moved while it runs
@@ -226,7 +226,7 @@ struct member_status {
   full_stores full = {};           ///< as far as the member has applied
   std::string cluster_alias = {};  ///< a second name for `cluster`; empty: none
   /// Free space on the disk of the data directory. Empty if the member has no directory, or runs an
-  /// older program.
+  /// older version.
   std::optional<std::uint64_t> disk_free_bytes = {};
   /// Size of a snapshot that does not fit in the free space; 0: none.
   std::uint64_t unfit_snapshot_bytes = 0;

@@ -12,11 +12,12 @@ namespace atomix::actors {
 
 inline constexpr std::chrono::seconds gathering_time{10};
 
-/// A log that passes each warning on at once when it is new, and after that one line per
-/// `gathering_time` for all that are like it: the last of them, with their number. Warnings are
-/// alike if they differ in numbers only, such as ports; addresses and host names count. Everything
-/// else is passed on as it comes. Whatever a sentence quotes, it stays on one line (see `escaped`).
-/// A null `log` gives a null result.
+/// Returns a log that limits repeated warnings. A new warning is passed to `log` at once. Similar
+/// warnings are then combined into one line per `gathering_time`, with the last text and their
+/// count. Warnings are similar if they differ only in numbers that stand alone, such as ports;
+/// different IP addresses or host names make them different. Other severities are passed on at
+/// once. Each message stays on one line, whatever it quotes (see `escaped`). Returns null if `log`
+/// is null.
 [[nodiscard]] log_sink gather_repeated_warnings(caf::actor_system& system, log_sink log);
 
 }  // namespace atomix::actors

@@ -41,7 +41,8 @@ class responses {
 
   /// The bytes from earlier turns that still wait for the link.
   [[nodiscard]] std::size_t waiting_bytes(net::connection_id connection) const;
-  /// As `net::paced_connection::receive`.
+  /// Handles a `part` or `receipt` frame from a client, and appends the frames that it completes.
+  /// Errors: data_loss – a part is malformed or missing.
   [[nodiscard]] absl::Status receive(
       net::connection_id from,
       const net::frame& in,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The sentences of findings. Used in this folder only.
+/// \file The texts of health findings. Used in this folder only.
 #pragma once
 
 #include "actors/health/cluster_health.hpp"
@@ -11,7 +11,7 @@ struct server {
   const member_status* status;
 };
 
-/// Returns a finding with the sentence "NAME at ENDPOINT PREDICATE".
+/// Returns a finding with the text "NAME at ENDPOINT PREDICATE".
 [[nodiscard]] health_finding about(
     const server& s, health_issue issue, const std::string& predicate);
 /// Returns the member's `trouble` as a sentence to append; empty if it has none.

@@ -33,7 +33,7 @@ using member_answers = std::map<std::string, absl::StatusOr<member_status>>;
 /// The leader of the latest term; `given.end()` if no member leads.
 [[nodiscard]] member_answers::const_iterator latest_leader(const member_answers& given);
 
-/// A sentence that names the clusters and their servers; empty unless there are several.
+/// Returns a message that names the clusters and their servers; empty unless there are several.
 [[nodiscard]] std::string several_clusters_in(const member_answers& given);
 
 }  // namespace atomix::actors

@@ -111,7 +111,7 @@ struct part_wanted {
   index_t snapshot;  ///< none: the newest
   std::uint64_t offset = 0;
   index_t at_least;
-  std::size_t bytes_max = 0;  ///< 0: the request is from an older program
+  std::size_t bytes_max = 0;  ///< 0: the request is from an older version
   bool without_data = false;
   index_t damaged;        ///< this snapshot arrived damaged
   std::string remote;     ///< of a client, for the log
@@ -134,7 +134,7 @@ struct part_read {
 /// From the disk worker: a snapshot of this member was read to its end.
 struct snapshot_checked {
   index_t snapshot;
-  std::string reporter;  ///< who received it damaged; empty: nobody
+  std::string reporter;  ///< the receiver that found it damaged; empty: no receiver
   absl::Status result;
 };
 /// The timer for measuring the free disk space.

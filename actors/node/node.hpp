@@ -43,7 +43,7 @@ struct node_parts {
   raft::options options;
   membership_setup members;  ///< without a UUID for a new cluster, the members never change
   member_notes notes;
-  disk_worker* disk = nullptr;  ///< for the notes
+  disk_worker* disk = nullptr;  ///< writes the member's notes
   /// Sessions from before a restore; a leader closes them first.
   std::vector<session_id> old_sessions;
   core_observer* observer = nullptr;

@@ -14,7 +14,7 @@ class PeerHello;
 
 namespace atomix::actors {
 
-/// Errors: failed_precondition – with a sentence for the operator of either side.
+/// Errors: failed_precondition – the message is meant for the operator of either side.
 [[nodiscard]] absl::Status check_hello(
     const roster& roster,
     const std::string& cluster_name,

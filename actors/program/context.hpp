@@ -213,10 +213,10 @@ class context {
   /// Calls `act` when `after(duration)` would be ready. Returns a function that cancels the timer.
   virtual std::function<void()> at_timeout(
       std::chrono::nanoseconds duration, std::function<void()> act) = 0;
-  /// As `at_timeout`, but a stop request does not end the wait.
+  /// Calls `act` after `duration`. Unlike with `at_timeout`, a stop request does not end the wait.
   virtual std::function<void()> at_time(
       std::chrono::nanoseconds duration, std::function<void()> act);
-  /// As `spawn`. Returns a function that cancels and destroys the task.
+  /// Starts `work`, like `spawn`. Returns a function that cancels and destroys the task.
   virtual std::function<void()> spawn_revocable(task<> work);
   callback_handle repeat(std::chrono::nanoseconds period, std::function<void()> act);
   template <class Source, class T>

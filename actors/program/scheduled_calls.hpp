@@ -33,7 +33,7 @@ class scheduled_calls {
   /// Schedules a call after `wait`. Even if that is zero, some time passes, and sockets have their
   /// turn first.
   ticket after(duration wait, std::function<void()> call);
-  /// As `after`, but `end_timeouts` calls it early.
+  /// Schedules `call` after `wait`. `end_timeouts` calls it early.
   ticket timeout(duration wait, std::function<void()> call);
   void cancel(const ticket& which) { timed_.erase(which); }
   /// Calls all timeouts now, except those that are added meanwhile.

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What a program can do that an older one could not. The log says which features are on. One
-/// is turned on when it is first needed or when the operator finishes an upgrade, and only if all
-/// members have it. Until then members can go back to an older program.
+/// \file What a version of Atomix can do that an older version could not. The log says which
+/// features are on. One is turned on when it is first needed or when the operator finishes an
+/// upgrade, and only if all members have it. Until then members can be rolled back to an older
+/// version.
 #pragma once
 
 #include "resources/state/state_version.hpp"

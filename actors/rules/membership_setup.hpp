@@ -30,7 +30,7 @@ struct membership_setup {
   std::string name;
   std::string uuid;
   std::string address;
-  std::set<std::string> features;               ///< of this program
+  std::set<std::string> features;               ///< the features that this version has
   std::map<std::string, std::uint64_t> limits;  ///< for a new cluster
   std::string new_cluster;                      ///< the UUID to use for a new cluster
   std::vector<known_member> listed;  ///< the operator's list; has ids in a log of format 1

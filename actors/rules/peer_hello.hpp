@@ -39,7 +39,7 @@ struct newcomer {
 struct peer_hello {
   node_id id;
   std::string name;
-  std::string uuid;         ///< of its data directory; empty: an older program
+  std::string uuid;         ///< of its data directory; empty: an older version
   std::string cluster;      ///< its cluster's UUID; empty: it has no cluster, or a log of format 1
   bool is_certain = false;  ///< `cluster` is final, as far as the sender knows
   std::string address;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Refuses a command through the log, in a way that every program understands. The command
-/// keeps its place in the session, but names a type that does not exist; that name holds the
-/// reason.
+/// \file Refuses a command through the log, in a way that every version understands. The command
+/// keeps its position in the session's order, but names a type that does not exist; that name holds
+/// the reason.
 #pragma once
 
 #include <absl/status/status.h>

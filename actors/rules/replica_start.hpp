@@ -58,11 +58,11 @@ struct member_identity {
     const member_notes& notes,
     const log_sink& log);
 
-/// Explains why a member with `note::duplicate` does not run, and what to do.
+/// Explains why a member with `note::duplicate` does not run, and the remedy.
 [[nodiscard]] std::string second_cluster_text(
     const std::string& name, const std::string& other_cluster, const member_notes& notes);
 
-/// Explains why a member with `note::copy` does not run, and what to do.
+/// Explains why a member with `note::copy` does not run, and the remedy.
 [[nodiscard]] std::string copy_text(const std::string& name, const member_notes& notes);
 
 /// Causes and remedy for a member with `note::wrong_state`.

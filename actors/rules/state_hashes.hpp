@@ -13,7 +13,9 @@
 
 namespace atomix::actors {
 
-/// As `log::Compare`. The default is the beginning of the first resource.
+/// Where the next slice of the state begins that replicas hash and compare: a resource, and a
+/// position in it. `bytes` is the slice's approximate size. The log stores these fields in
+/// `log::Compare`. The default is the beginning of the first resource.
 struct slice_start {
   resources::resource_number resource = 0;
   std::string position;

@@ -44,7 +44,7 @@ struct user_queues {
 
 class runtime {
  public:
-  /// Starts the thread. `log` gets sentences from that thread. A client has no `files`.
+  /// Starts the thread. `log` is called on that thread. A client has no `files`.
   /// Throws std::system_error for lack of threads or descriptors: see `with_runtime`.
   explicit runtime(
       std::shared_ptr<net::tls_credentials> tls = nullptr,

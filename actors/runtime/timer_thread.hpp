@@ -28,7 +28,7 @@ class timer_thread {
   [[nodiscard]] static std::uint64_t now_ms();
   /// Calls `then` at `due_ms`. `then` must not block.
   void call_at(std::uint64_t due_ms, std::function<void()> then);
-  /// Runs `work` on a thread that nobody joins, as soon as one can be started.
+  /// Runs `work` on a detached thread, as soon as a thread can be started.
   void run_detached(std::function<void()> work);
 
  private:

@@ -51,7 +51,8 @@ class leader_link {
       net::connection_id connection, const std::vector<net::frame>& frames, std::uint64_t now);
   /// Switches to the spare connection if TLS has failed on it: that may be a refusal.
   void on_spare_closed(net::connection_id connection, const absl::Status& why, std::uint64_t now);
-  /// As `net::paced_connection::receive`. Returns true if a large message has made progress.
+  /// Handles a `part` or `receipt` frame, and appends the frames that it completes. Returns true if
+  /// a large message has made progress.
   [[nodiscard]] absl::StatusOr<bool> on_part(
       const net::frame& in, std::uint64_t now, std::vector<net::frame>& out);
   void on_received(std::uint64_t now) { at_.received_ms = now; }

@@ -39,7 +39,7 @@ class session : public invoker {
   /// The current session's id; none while no session is open.
   [[nodiscard]] virtual session_id id() const = 0;
   [[nodiscard]] virtual session_state state() const = 0;
-  /// Why each server that was tried could not be used, one sentence; empty if none failed.
+  /// Returns a message that says why each tried server could not be used; empty if none failed.
   [[nodiscard]] virtual std::string server_errors() const = 0;
   /// See `client::last_refusal`.
   [[nodiscard]] virtual absl::Status last_refusal() const = 0;

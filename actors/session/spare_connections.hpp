@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The connections that a session has set aside while it looks for the leader.
 ///
-/// A server that does not answer at once may be stopped, or busy with a crowd. So the session tries
-/// the next one, and keeps this connection with its place in the server's queue. To dial again
-/// would cost both sides another handshake.
+/// A server that does not answer at once may be stopped, or busy with many clients. So the session
+/// tries the next server, and keeps this connection with its position in the server's queue. To
+/// dial again would cost both sides another handshake.
 #pragma once
 
 #include "net/transport.hpp"

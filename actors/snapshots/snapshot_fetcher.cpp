@@ -24,7 +24,7 @@ namespace {
 constexpr std::uint64_t sync_distance = 1U << 20U;
 // Heartbeats and appends wait behind a part on the same connection.
 constexpr std::uint32_t fetched_part_bytes = 64U << 10U;
-// Older programs answer each repetition of the first request with data.
+// Older versions answer each repetition of the first request with data.
 constexpr std::chrono::milliseconds first_answer_time{400};
 // The pause after a failed transfer grows by this much with each failure in a row.
 constexpr std::chrono::milliseconds failure_pause{250};

@@ -75,7 +75,7 @@ class snapshot_fetcher {
   std::optional<download> download_;
   std::uint64_t downloads_ = 0;
   index_t installed_;      // the last snapshot that was fetched for `install`
-  unsigned failures_ = 0;  // in a row
+  unsigned failures_ = 0;  // consecutive failures
   time_point retry_at_;
   std::uint64_t unfit_bytes_ = 0;
   // The last snapshot that arrived damaged, until its sender has answered the report.

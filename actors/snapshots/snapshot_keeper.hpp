@@ -6,7 +6,7 @@
 ///
 /// Encoding slows the applier down, and clients wait for the leader. So a leader copies a
 /// follower's file if it can. The two newest snapshots are kept, and the log from the older one on.
-/// If the disk is short, or an operator asks, only the newest one is.
+/// If disk space is short, or an operator asks, only the newest snapshot is kept.
 #pragma once
 
 #include "actors/base/world.hpp"
@@ -55,7 +55,7 @@ struct snapshot_keeper_state {
   index_t awaited;  // the entry that the applier waits for before it encodes
   // On a leader: selects the member that it asks for a snapshot, in turn.
   std::size_t asked = 0;
-  unsigned failed_attempts = 0;  // in a row
+  unsigned failed_attempts = 0;  // consecutive failures
   index_t newest_own;            // the last snapshot that this process has taken itself
   bool states_differ = false;    // then copies of other members' snapshots are not trusted
   std::unique_ptr<transfer_port> port;

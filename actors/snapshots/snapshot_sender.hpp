@@ -67,7 +67,7 @@ class snapshot_sender {
     net::connection_id connection;            // set for a client that uses only this connection
     unsigned age = 0;                         // the number of snapshots taken since it began
     unsigned age_at_rest = 0;  // the number of snapshots taken since it was last seen running
-    bool can_report = false;   // older programs do not report damage
+    bool can_report = false;   // older versions do not report damage
     bool has_begun = false;
     bool is_complete = false;
     bool is_damaged = false;

@@ -141,7 +141,7 @@ class state_loader {
 
 }  // namespace
 
-// Only the label of a failed migration has a third field, so that earlier programs read all others.
+// Only the label of a failed migration has a third field, so that earlier versions read all others.
 std::string encode_label(const machine_label& label) {
   std::string bytes = resources::saved(std::tie(label.number, label.shape));
   return label.stayed_at ? bytes + resources::saved(*label.stayed_at) : bytes;
@@ -156,7 +156,8 @@ std::optional<machine_label> decode_label(const std::string& bytes) {
   return resources::load_from(bytes, longer) ? std::optional{label} : std::nullopt;
 }
 
-// The revision is 0 until all members have version 1 of the store, so earlier programs read this.
+// The revision is 0 until all members have version 1 of the store, so earlier releases can read
+// this.
 std::string label_of_tables(std::uint64_t used_revision) {
   return shape_of_tables() + (used_revision == 0 ? "" : resources::saved(used_revision));
 }

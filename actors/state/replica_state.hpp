@@ -54,7 +54,7 @@ struct decoded_snapshot {
   resources::session_table sessions;
   resources::directory directory;
   machine_map machines;
-  std::uint64_t bytes = 0;  ///< of the file
+  std::uint64_t bytes = 0;  ///< the file's size
   std::uint64_t used_revision = 0;
 };
 /// Loads a snapshot.

@@ -27,7 +27,9 @@ class feature_news {
       may_come_on_.insert(feature);
     return absl::StrJoin(added, "', '");
   }
-  /// Returns the pending features, if all members have them all. A leader reports each set once.
+  /// Returns the names of the pending features, once every member has all of them and they can be
+  /// turned on. Only a leader gets the names, and each set only once; otherwise the result is
+  /// empty.
   [[nodiscard]] std::string take_ready(const pending_features& pending, bool leads) {
     std::vector<std::string> ready;
     for (const auto& [feature, lacking] : pending)

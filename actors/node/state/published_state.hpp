@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What the node has told the other actors of its replica.
+/// \file The state that the node actor, which runs Raft, last sent to the replica's other actors.
 #pragma once
 
 #include "actors/messages/messages.hpp"

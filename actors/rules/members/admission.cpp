@@ -184,7 +184,7 @@ absl::Status admit_newcomer(
 }
 
 // A newcomer that the leader cannot dial would never get an entry. One that replaces a voter must
-// serve the next leader too. Older programs do not say who has dialled them.
+// serve the next leader too. Older versions do not say who has dialled them.
 std::string who_cannot_reach(
     const connected_members& peers, const raft::core& core, const peer_hello& g) {
   const membership_setup& own = peers.own();

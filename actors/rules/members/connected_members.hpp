@@ -28,7 +28,7 @@ class connected_members {
   void left(node_id peer);
   /// Gives this member a new id and UUID, with which it continues as a newcomer.
   void renew(node_id self, std::string uuid);
-  /// Records that this member is about to stop, so that a spare should take its place.
+  /// Records that this member is about to stop, so that a spare should replace it.
   void begin_stop() { stopping_.insert(own_.self); }
 
   /// This member's setup. Its `former_addresses` keep only the addresses from which no member has

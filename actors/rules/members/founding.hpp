@@ -18,7 +18,8 @@ namespace atomix::actors {
 [[nodiscard]] std::map<std::string, std::string> blank_newcomers(const connected_members& peers);
 /// The names of the servers with which this one is to form a cluster, its own included.
 [[nodiscard]] std::set<std::string> expected_founders(const connected_members& peers);
-/// Returns why the kinds that the servers ask for cannot form a cluster; empty if they can.
+/// Returns why the kinds that the servers ask for cannot form a cluster; empty if there is no such
+/// reason.
 [[nodiscard]] std::string why_kinds_prevent_founding(const connected_members& peers);
 /// Returns the input that writes the first entry of a new cluster, once that is possible.
 [[nodiscard]] std::optional<raft::input> form_cluster(const connected_members& peers);

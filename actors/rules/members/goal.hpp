@@ -18,7 +18,7 @@ namespace atomix::actors {
 /// Records the goal of a command. Requires: `feature_balance_goal` is on in `c`.
 void set_goal(raft::configuration& c, const balance_goal& goal);
 /// Brings a goal that no command has set up to date with the options. That turns no feature on, so
-/// members can still go back to an older program.
+/// members can still be rolled back to an older version.
 void record_options(const connected_members& peers, raft::configuration& c);
 
 /// Returns the recorded goal. Without one, the options apply if the connected members agree, but

@@ -13,7 +13,7 @@ namespace atomix::actors {
 
 /// Turns `feature_kinds` on in `c`. Errors: failed_precondition – which members lack it.
 [[nodiscard]] absl::Status use_kinds(const connected_members& peers, raft::configuration& c);
-/// Whether balancing is on, the member votes, and a spare is there to take its place.
+/// Whether balancing is on, the member votes, and a spare is available to replace it.
 [[nodiscard]] bool can_be_relieved(const membership& known, const raft::core& core, node_id member);
 /// Returns `c` after the next step of balancing, or nothing if no step is needed.
 [[nodiscard]] std::optional<raft::configuration> next_balance(
