@@ -31,8 +31,8 @@ struct part_report {
   /// If valid: an order that explains all results. If invalid: an order of the operations that
   /// returned before `failing`, if known. If unknown: the longest prefix that the search found.
   std::vector<std::size_t> order;
-  /// If invalid: the operation that cannot be explained, a sentence that says why, the other
-  /// operations that it names, and the operations that were open at the time.
+  /// If invalid: the operation that cannot be explained, the reason, the other operations that the
+  /// reason names, and the operations that were open at the time.
   std::optional<std::size_t> failing;
   std::string explanation;
   std::vector<std::size_t> named;

@@ -13,7 +13,7 @@ namespace atomix::checker {
 /// Quoted for a POSIX shell.
 [[nodiscard]] std::string for_shell(std::string_view argument);
 
-/// Registers often have an initial value that the history does not record. Returns a sentence that
+/// Registers often have an initial value that the history does not record. Returns a message that
 /// suggests a value for --init; empty if no value explains the history.
 [[nodiscard]] std::string suggest_initial_value(
     const history& h,

@@ -75,15 +75,15 @@ class cluster {
 
   // Programs.
   [[nodiscard]] const server_programs& programs() const { return programs_; }
-  /// Chooses the program for the replica's next start. An older program that stops because it lacks
+  /// Chooses the version for the replica's next start. An older version that stops because it lacks
   /// a feature is replaced.
   void install(std::size_t replica, program_age which);
-  /// Whether the replica runs the older program.
+  /// Whether the replica runs the older version.
   [[nodiscard]] bool is_old(std::size_t replica) const { return replicas_[replica]->is_old; }
   [[nodiscard]] bool ever_ran_newer(std::size_t replica) const {
     return replicas_[replica]->ran_newer;
   }
-  /// Whether any replica was rolled back from the newer program to the older one.
+  /// Whether any replica was rolled back to the older version.
   [[nodiscard]] bool has_gone_back() const { return has_gone_back_; }
 
   // Disks.

@@ -17,7 +17,7 @@
 
 namespace atomix::sim {
 
-/// What older programs lack: a type of resource, a version of one, and a kind of entry.
+/// What older releases lack: a type of resource, a version of one, and a kind of entry.
 [[nodiscard]] std::set<std::string> newest_features();
 
 struct cluster_age {

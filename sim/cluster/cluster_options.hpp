@@ -52,12 +52,12 @@ struct cluster_options {
   std::uint64_t clients_reopen = 0;  ///< 1: clients open the next session by themselves
   std::uint64_t format_1 = 0;        ///< 1: the log was written by programs that knew only format 1
   std::uint64_t blank = 0;  ///< 1: all disks are empty, and the replicas form the cluster first
-  /// Replicas (bits) that begin with an older program, without `newest_features` and, if
-  /// the log is of format 1, without format 2. They are upgraded one after the other.
+  /// Replicas (bits) that begin with an older version, without `newest_features` and, if the log is
+  /// of format 1, without format 2. They are upgraded one after the other.
   std::uint64_t older_programs = 0;
-  /// 1: the older program has earlier machines. It lacks nothing else, unless it is of format 1.
+  /// 1: the older version has earlier machines. It lacks nothing else, unless it is of format 1.
   std::uint64_t older_types = 0;
-  std::uint64_t upgrade_ms = 20'000;  ///< the longest time that a replica runs the older program
+  std::uint64_t upgrade_ms = 20'000;  ///< the longest time that a replica runs the older version
   std::uint64_t rollbacks = 0;        ///< replicas (bits) that roll back to it once
   std::uint64_t finish = finish_soon;
   std::uint64_t compare_ms = 1'000;            ///< see `replica_setup::compare_every`

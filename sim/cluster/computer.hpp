@@ -68,7 +68,7 @@ class computer {
   // These do nothing if no process runs.
   void pause();
   void unpause();
-  /// As `unpause`, but its clock has been stopped too, as in a frozen virtual machine.
+  /// Resumes a paused process whose clock was stopped too, as in a frozen virtual machine.
   void thaw();
   /// Stalls the event loop until each call of `stall` has had its `unstall`.
   void stall();

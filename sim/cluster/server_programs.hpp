@@ -28,13 +28,13 @@ class server_programs {
 
   [[nodiscard]] const resources::machine_registry& machines() const { return newer_; }
   [[nodiscard]] const resources::machine_registry& older_machines() const { return older_; }
-  /// The features of the newer program, as the log names them.
+  /// The features of the newer version, as the log names them.
   [[nodiscard]] const std::set<std::string>& features() const { return features_; }
-  /// The features that the older program lacks. Empty if no replica runs it.
+  /// The features that the older version lacks. Empty if no replica runs it.
   [[nodiscard]] const std::set<std::string>& added_features() const { return added_; }
 
   void make_older(actors::replica_setup& setup) const;
-  /// Whether the older program has stopped because it lacks a feature.
+  /// Whether the older version has stopped because it lacks a feature.
   [[nodiscard]] bool is_lack_of_feature(const absl::Status& why) const;
 
  private:

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Starts a log from a copy of a disk that is damaged, foreign or of a newer program. The
+/// \file Starts a log from a copy of a disk that is damaged, foreign or of a newer version. The
 /// start must be refused, or recover all that was written.
 #pragma once
 

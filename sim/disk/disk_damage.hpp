@@ -11,7 +11,7 @@ namespace atomix::sim {
 
 enum class permanence : std::uint8_t { temporary, permanent };
 
-/// The methods that change it return whether they did.
+/// The methods that change it return whether they changed anything.
 class disk_damage {
  public:
   /// Does nothing if the disk is damaged already, or its log is too short.

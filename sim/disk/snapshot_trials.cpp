@@ -59,7 +59,7 @@ std::string damage_snapshot_bytes(std::string& bytes, prng& chance) {
   return absl::StrCat("a wrong size of ", bytes.size(), " bytes");
 }
 
-/// Raises the version or the codec of a one-block file, as a newer program would write it.
+/// Raises the version or the codec of a one-block file, as a newer version would write it.
 std::string of_newer_program(std::string bytes, prng& chance) {
   bytes[chance.chance(1, 2) ? layout::magic.size() : layout::header_bytes + layout::at_codec] = 2;
   const std::string_view all = bytes;

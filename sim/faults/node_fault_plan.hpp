@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Draws the faults that hit users' computers. They have the kinds that replicas have, and
-/// `fault_aim::hosts`. `group` holds the hosts that they hit. `others` holds:
+/// \file Draws the faults that hit the hosts of users' nodes and processes. Such a `fault` has one
+/// of the kinds that also hit replicas, and its `aim` is `fault_aim::hosts`. Its field `group`
+/// holds the hosts that it hits. The meaning of its field `others` depends on the kind:
 ///
 ///     bridge                      the host that joins `group` and the rest
-///     ring, chain, star, partial  the hosts whose links among themselves are concerned
+///     ring, chain, star, partial  the hosts among which the partition cuts links
 ///     leader-sees-few, cut        the hosts that `group` does not reach
 #pragma once
 

@@ -25,8 +25,10 @@ class fault_free_checks {
 
   /// Checks the time after `last` was applied, in which nothing else was committed until `next`.
   void follow(const committed_entry& last, sim_time next, const reference_replay& replayed);
-  /// Checks the log time of `e`, which was committed right after `last`.
-  /// Requires: clocks are trusted.
+  /// Checks that log time did not fall behind at a change of leader: if `e` starts a term, its log
+  /// time must include the time from the commit of `last`, the entry before it, to the old leader's
+  /// failure.
+  /// Requires: no fault of this run changes a clock.
   void follow_time(const committed_entry& last, const committed_entry& e);
   /// Returns the violations, at most one of each kind.
   [[nodiscard]] std::vector<history_violation> take_violations(

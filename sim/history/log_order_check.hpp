@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Judges what clients saw by the order of the committed log. If every call fits at its place
-/// in that order, and the order respects real time, the history is linearizable; nothing has to be
-/// searched for. A replay of the log says what each call must have been answered.
+/// \file Judges what clients saw by the order of the committed log. If every call fits at its
+/// position in that order, and the order respects real time, the history is linearizable; nothing
+/// has to be searched for. A replay of the log says what each call must have been answered.
 ///
 /// The replay runs the machines of the replicas, so these are compared with their specifications: a
 /// machine with the same bug everywhere would fit its own log.

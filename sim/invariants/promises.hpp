@@ -25,8 +25,8 @@ struct promised {
   raft::entry_id acked;  ///< it holds the leader's log up to here
 
   using holds = absl::FunctionRef<bool(const raft::entry_id&)>;
-  /// Says in one sentence which promise a node with this state and these entries has forgotten;
-  /// empty if none. A leader of a later term may replace entries.
+  /// Returns a message that says which promise a node with this state and these entries has
+  /// forgotten; empty if none. A leader of a later term may replace entries.
   [[nodiscard]] std::string forgotten_by(const raft::hard_state& state, holds held) const;
 };
 

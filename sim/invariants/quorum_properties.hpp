@@ -7,7 +7,7 @@
 /// - A read sees all that was committed when it came, and a majority confirms it afterwards (6.4).
 /// - A node with a bad connection cannot depose a leader (4.2.3, 9.6).
 /// Progress:
-/// - A peer is reported as lost only if it is.
+/// - A peer is reported as lost only if it really is lost.
 /// - The search for a lagging follower's log goes back by whole terms (3.5).
 /// - What a majority holds is committed at once.
 /// - Terms do not pass faster than a node can be elected (3.4).

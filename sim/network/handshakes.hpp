@@ -15,8 +15,8 @@
 
 namespace atomix::sim {
 
-/// Also checks that a crowd gets in: a process that keeps giving up its place in a queue, and dials
-/// again, is a finding.
+/// Also checks that many clients at once can connect: a process that keeps giving up its position
+/// in a queue, and dials again, is a finding.
 class handshakes {
  public:
   struct waiter {

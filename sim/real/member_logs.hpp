@@ -20,7 +20,8 @@ namespace atomix::sim::real {
     const std::string& directory, const std::string& member);
 
 /// The first `committed` entries, which all logs must agree on.
-/// Errors: data_loss – they do not, with the place; failed_precondition – they do not begin at 1.
+/// Errors: data_loss – the logs differ, and the message says where; failed_precondition – they do
+///         not begin at 1.
 [[nodiscard]] absl::StatusOr<std::vector<sim::committed_entry>> committed_part(
     const std::vector<std::vector<raft::entry>>& logs, std::uint64_t committed);
 

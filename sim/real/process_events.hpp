@@ -62,7 +62,8 @@ class event_reader {
   void read();
   void on_healed();
   void on_last_stop();
-  /// As `user_processes::unsettled`.
+  /// Returns the name of a process that has not started yet, or has not ended after the request to
+  /// stop; empty if there is none.
   [[nodiscard]] std::string unsettled() const;
   /// Whether a program of that computer has started, and has not returned.
   [[nodiscard]] bool runs_program(host_id host) const;

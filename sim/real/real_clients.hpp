@@ -54,7 +54,7 @@ class real_clients final : public sim::client_computers {
   [[nodiscard]] bool at_rest();
   [[nodiscard]] std::string not_at_rest();
   [[nodiscard]] bool found_something();
-  /// As `event_reader::runs_program`.
+  /// Whether a program on `host` has started, and has not returned.
   [[nodiscard]] bool runs_program(host_id host);
   [[nodiscard]] tag_changes& tags() { return events_.tags(); }
   /// For the report: a fault has made a user's node "serving", "paused" or "down".

@@ -15,7 +15,7 @@
 
 namespace atomix::sim::real {
 
-/// A port of a computer.
+/// A TCP or UDP port on one of the run's hosts.
 struct host_port {
   host_id host = 0;
   std::uint16_t port = 0;  ///< 0: where its replica listens

@@ -36,7 +36,7 @@ struct torture_options {
   std::shared_ptr<const fitted_plan> plan;          ///< null: faults are drawn from `faults`
   /// The steps of a user's test, in addition to the other faults.
   std::shared_ptr<const fitted_plan> steps;
-  std::string name = "atomix-torture";            ///< of its reports
+  std::string name = "atomix-torture";            ///< the test's name in its reports
   std::string command;                            ///< repeats the run
   std::function<void(const std::string&)> trace;  ///< called from several threads, one at a time
   std::function<bool()> interrupted;

@@ -54,7 +54,7 @@ class recorder {
   /// without that it counts as unread.
   [[nodiscard]] std::uint64_t sent(
       std::size_t from, std::size_t to, sim_time arrives, std::string_view bytes);
-  /// As `sent`, for bytes without frames.
+  /// Records a datagram, as `sent` records frames.
   [[nodiscard]] std::uint64_t sent_datagram(
       std::size_t from, std::size_t to, sim_time arrives, std::string_view bytes);
   void met(std::uint64_t message, message_fate fate);

@@ -17,9 +17,9 @@ namespace atomix::sim {
 [[nodiscard]] std::string place_words(const raft::entry_id& id);
 /// Describes an entry, as in `3/92 session 7 #3: lock acquire`.
 [[nodiscard]] std::string entry_words(const raft::entry& e, const more_words& more = {});
-/// Like `entry_words`, without `term/index`.
+/// Describes an entry without its term and index, as in `session 7 #3: lock acquire`.
 [[nodiscard]] std::string content_words(const raft::entry& e, const more_words& more = {});
-/// As `raft::describe`, with commands in words.
+/// Describes a Raft message like `raft::describe`, but also decodes its commands.
 [[nodiscard]] std::string message_words(const raft::message& m, const more_words& more = {});
 /// Describes the frames of one write to a connection. Bytes that are not frames are only counted.
 [[nodiscard]] std::string write_words(

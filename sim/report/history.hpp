@@ -17,8 +17,8 @@ namespace atomix::sim {
 ///
 /// Completions are `:ok`, `:fail` or `:info`; a call that never returned has none. Their value is
 /// the result, or else the argument, with an `:error` where there was one. `:key` names the object,
-/// `:model` what checks it (`atomix check`); `:log-index` is the place in the log. `:init` is what
-/// the object holds at first, where that is not what its model begins with.
+/// `:model` what checks it (`atomix check`); `:log-index` is the position in the log. `:init` is
+/// what the object holds at first, where that is not what its model begins with.
 /// Faults are operations of the process `:nemesis`. At one moment, completions of earlier calls
 /// come first unless the record gives their order.
 void write_history(const run_record& record, text_sink& out);

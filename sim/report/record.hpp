@@ -154,7 +154,7 @@ struct run_record {
   std::vector<log_entry> entries;
   std::string plan;                               ///< the fault plan as text
   std::map<std::string, std::string> statistics;  ///< name to value, both as they are shown
-  std::string planted;                            ///< the bug that was planted, in a sentence
+  std::string planted;                            ///< a description of the bug that was planted
   std::string repro;                              ///< JSON, may be empty
   std::string repro_size;                         ///< "3 replicas, 1 client, 2 faults"
   std::string repro_report;           ///< relative path of the report of the repro, if any

@@ -48,7 +48,7 @@ class file_sink final : public text_sink {
   int fd_ = -1;
 };
 
-/// Returns an error that says what failed on which path, why, and what to do. `error` is an errno
+/// Returns an error that says what failed on which path, why, and the remedy. `error` is an errno
 /// value.
 [[nodiscard]] absl::Status file_error(std::string_view verb, const std::string& path, int error);
 

@@ -49,7 +49,7 @@ class specified_machine {
   [[nodiscard]] resources::type_version version() const { return version_; }
   [[nodiscard]] bool is_obsolete() const { return machine_->is_obsolete(); }
   [[nodiscard]] std::uint64_t state_hash() const { return machine_->state_hash(); }
-  /// Returns a sentence about the first difference between the two; empty while they agree.
+  /// Returns a description of the first difference between the two; empty while they agree.
   [[nodiscard]] const std::string& disagreement() const { return disagreement_; }
   [[nodiscard]] const specified_keys* keys() const {
     return specification_ == nullptr ? nullptr : specification_->keys();

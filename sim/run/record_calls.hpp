@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The calls of a run as its report shows them: what clients asked of objects and when they
-/// were answered, in the words of `sim/checker`, each at its place in the order of the log.
+/// were answered, in the words of `sim/checker`, each at its position in the order of the log.
 #pragma once
 
 #include "sim/history/client_history.hpp"

@@ -84,7 +84,7 @@ void draw_extremes(prng chance, cluster_options& drawn);
 void draw_slices(prng chance, cluster_options& drawn);
 /// Draws how often replicas compare their states, and the size of the slices.
 void draw_comparison(prng chance, cluster_options& drawn);
-/// Draws how fast the older programs are replaced in a run of this length, and which are rolled
+/// Draws how fast the older versions are replaced in a run of this length, and which are rolled
 /// back.
 void draw_upgrade(prng chance, sim_duration time, cluster_options& drawn);
 /// Draws when the operator finishes the upgrade, if the run has one.

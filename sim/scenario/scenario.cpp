@@ -169,7 +169,7 @@ void draw_beginning(
     drawn.cluster.format_1 = 0;
     drawn.core = ~std::uint64_t{0};
   }
-  // Some replicas begin with an older program. Calls that need a newer feature are refused until
+  // Some replicas begin with an older version. Calls that need a newer feature are refused until
   // all have it.
   prng programs = w.chance_for("older programs");
   const bool is_format_1 = drawn.cluster.format_1 != 0;

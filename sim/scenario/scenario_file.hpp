@@ -26,7 +26,7 @@ struct repro {
     const repro& r, const system_description& about = catalog_description());
 
 /// Parses a scenario file. `about` is the system that it was drawn for, and names the programs.
-/// Errors: invalid_argument, with the place and what is expected there.
+/// Errors: invalid_argument, the message says where the mistake is, and what is expected there.
 [[nodiscard]] absl::StatusOr<repro> parse_repro(
     std::string_view text, const system_description& about = catalog_description());
 

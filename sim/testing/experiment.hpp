@@ -62,9 +62,9 @@ class experiment {
     return *this;
   }
   /// Tests a rolling upgrade of a type. In each run the replicas begin with `Old`, and are
-  /// restarted with `New` during the faults; some go back while that is allowed. The version of
-  /// `New` comes on when a call needs it or the operator finishes the upgrade. Until all replicas
-  /// have it, such a call fails with invalid_argument.
+  /// restarted with `New` during the faults; some are rolled back while that is allowed. The
+  /// version of `New` is turned on when a call needs it or the operator finishes the upgrade. Until
+  /// all replicas have it, such a call fails with invalid_argument.
   template <class Old, class New>
   experiment& upgrade() {
     if constexpr (resources::check_machine<Old>() && resources::check_machine<New>()) {
@@ -89,7 +89,7 @@ class experiment {
   /// Adds a client program. Every client runs all programs, but if there are several, each run
   /// leaves out some of them.
   experiment& program(std::string name, body each_call);
-  /// As `program`, for code that uses callbacks in place of coroutines.
+  /// Adds a client program that uses callbacks instead of coroutines; see `program`.
   experiment& callbacks(std::string name, callback_body each_call);
   /// Runs `main` as a process on the computer of each client, with a session and a disk of its own.
   /// Faults stop, pause and kill it, and start it again; so does an error that it returns. It is
@@ -157,7 +157,7 @@ class experiment {
   /// What `nodes` has added.
   struct named_role {
     std::string name;       ///< as the test gave it
-    std::size_t count = 0;  ///< of its nodes
+    std::size_t count = 0;  ///< the number of its nodes
     program_function main;  ///< called at each start of a node
     node_options how;       ///< as the test gave them
   };
@@ -187,7 +187,7 @@ class experiment {
   [[nodiscard]] bool has_upgrade() const { return !older_types_.empty(); }
   /// Whether one of the added types has a version above 0.
   [[nodiscard]] bool has_versions() const;
-  /// Says why the experiment cannot be run; empty if it can.
+  /// Says why the experiment cannot be run; empty if it is valid.
   [[nodiscard]] std::string mistake() const;
   /// Describes an encoded operation of this type for histories. The result is empty unless the user
   /// added the type.

@@ -11,7 +11,7 @@
 ///     }
 ///
 /// Every run is checked for what `docs/internals/checks.md` names: that replicas agree, that every
-/// answer is the one which the committed log gives at its place (so histories are linearizable,
+/// answer is the one which the committed log gives at that position (so histories are linearizable,
 /// with the machine as its own model), that events come in order, that the cluster recovers.
 #pragma once
 

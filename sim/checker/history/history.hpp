@@ -39,7 +39,7 @@ struct operation {
   std::int64_t call_time_ns = no_time;    ///< when the call began
   std::int64_t return_time_ns = no_time;  ///< when it returned
   std::size_t call_line = 0;    ///< its line in the source text; 0: it has none of its own
-  std::size_t return_line = 0;  ///< as `call_line`, for the return
+  std::size_t return_line = 0;  ///< the line of the return in the file; see `call_line`
   std::uint64_t index = 0;      ///< place in the replicated log, if the client was told; else 0
   std::string model;            ///< the model that should check this operation; empty: not stated
 

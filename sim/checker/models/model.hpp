@@ -32,12 +32,12 @@ struct part {
   [[nodiscard]] const operation& at(std::size_t i) const { return whole->operations[numbers[i]]; }
 };
 
-/// Why a history cannot be explained: an operation of it, and a sentence. Numbers are those of
-/// operations in the history.
+/// Why a history cannot be explained: one of its operations, and an explanation. Numbers are those
+/// of operations in the history.
 struct counterexample {
   std::size_t number = 0;                ///< the operation that cannot be explained
   std::string sentence;                  ///< the reason, for people
-  std::vector<std::size_t> others = {};  ///< other operations that the sentence names
+  std::vector<std::size_t> others = {};  ///< other operations that the explanation names
   std::optional<value> unknown = {};     ///< a value that was read but never written
 };
 /// The name of `counterexample` in earlier releases.

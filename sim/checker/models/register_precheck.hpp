@@ -12,7 +12,7 @@ namespace atomix::checker {
 
 /// What an operation says about a register: the value it saw, the value it set, or both.
 struct register_access {
-  std::size_t number = 0;       ///< of the operation
+  std::size_t number = 0;       ///< the operation's number in the history
   const value* sees = nullptr;  ///< set only if the operation certainly happened
   const value* sets = nullptr;
 };

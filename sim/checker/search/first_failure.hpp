@@ -33,7 +33,7 @@ class beginning {
 };
 
 struct first_failure {
-  std::size_t number = 0;     ///< in the history
+  std::size_t number = 0;     ///< the number of the failing operation in the history
   bool proven = false;        ///< false: a limit was reached, and the real failure may be later
   std::vector<value> states;  ///< some of the states in which it was tried; may be empty
   std::vector<std::size_t> order;  ///< an order that explains what returned before it; may be empty

@@ -34,7 +34,7 @@ enum class member_standing : std::uint8_t {
   leaving,  ///< only the old half of a joint configuration has it
 };
 
-/// The state, in one configuration, of the newer program's features.
+/// The state, in one configuration, of the newer version's features.
 enum class upgrade_standing : std::uint8_t {
   open,   ///< a member may lack one of them
   ready,  ///< all members have the features that are not on yet

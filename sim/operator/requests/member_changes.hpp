@@ -19,8 +19,10 @@ class member_changes {
   void remove_members(const fault& f);
   void replace_member(const fault& f);
 
-  /// As `atomix member remove`: asks the next leader if the outcome is not known. `done` gets the
-  /// last answer. The replica joins again `away` after its removal. Requires: there is a leader.
+  /// Removes a replica from the cluster. Like `atomix member remove`, it asks the next leader if
+  /// the outcome is not known. `done` gets the last answer. The replica joins again `away` after
+  /// its removal.
+  /// Requires: there is a leader.
   void remove(
       std::size_t replica, sim_duration away, std::function<void(const absl::Status&)> done);
   /// Ends the replica. At its next start it has another name, and replaces the member that it was.

@@ -86,7 +86,7 @@ bool operator_client::has_scores() const {
 }
 
 /// Makes the first `kinds` calls of `score_call`; the checks of replicas' states cover them. While
-/// members run the older program, some calls go to types that a log of format 1 lacks.
+/// members run the older version, some calls go to types that a log of format 1 lacks.
 void operator_client::call_scores(std::uint64_t kinds) {
   const auto which = static_cast<score_call>(chance_.chance(2, 3) ? 0 : chance_.below(kinds));
   const auto number = static_cast<std::int64_t>(chance_.below(24)) - 4;

@@ -96,7 +96,7 @@ void rolling_upgrade::finish_later() {
       chance_.between(100, 1'000) * millisecond, process_id{}, [this] { finish(); });
 }
 
-/// Asks to finish the upgrade, also while members run the older program, and sometimes at a
+/// Asks to finish the upgrade, also while members run the older version, and sometimes at a
 /// follower.
 void rolling_upgrade::finish() {
   const cluster& c = context_.cluster;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The operator's part of an upgrade during the faults: restarts replicas with the newer
-/// program, lets some go back, and finishes the upgrade. Checks each feature that comes on.
+/// version, rolls some back, and finishes the upgrade. Checks each feature that is turned on.
 #pragma once
 
 #include "sim/history/client_history.hpp"
