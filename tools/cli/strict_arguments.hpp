@@ -49,7 +49,8 @@ CLI::Option* add_choice(
       ->check(one_of(std::move(words)));
 }
 
-/// Returns an error sentence about the first word that is in a command's place but is no command.
+/// Returns an error message about the first word that stands where a command is expected, but is no
+/// command.
 [[nodiscard]] std::optional<std::string> find_unknown_command(
     const CLI::App& app, int argc, const char* const* argv);
 

@@ -20,7 +20,7 @@ struct first_member {
 /// for another program instead.
 [[nodiscard]] std::string start_commands(const first_member& member);
 
-/// Returns a sentence that names the missing `features`. Requires: there is at least one.
+/// Returns a message that names the missing `features`. Requires: there is at least one.
 [[nodiscard]] std::string missing_features_text(const std::vector<std::string>& features);
 
 }  // namespace atomix::tools

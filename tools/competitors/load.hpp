@@ -54,7 +54,7 @@ class measurement {
   std::string next_key();
   [[nodiscard]] const std::string& value() const { return value_; }
 
-  /// Records one completion. Returns whether to start another operation in its place.
+  /// Records one completion. Returns whether to start another operation to replace it.
   bool completed(std::int64_t started_ns, bool ok);
   /// Whether operations remain to be started.
   [[nodiscard]] bool wants_more() const;

@@ -138,8 +138,10 @@ void cluster_service::send_status(call& c) {
   backend_.respond(c, response, std::max(usage.revision(), backend_.reported()));
 }
 
-// Refused until this member's URL is published: before, the leader may be an older program that
-// would use the rights of this member.
+// The transfer must run with the caller's access rights. A leader of an older version would use
+// this member's rights instead, so a caller could move the leader without permission. The call is
+// therefore refused until this member has published its URL in the store (`is_serving`), which such
+// a leader does not support.
 void cluster_service::move_leader(call& c, const api::MoveLeaderRequest& request) {
   constexpr std::size_t transfers_max = 16;
   if (!is_serving()) return c.finish(no_leader());

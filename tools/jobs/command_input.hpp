@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Bytes for the standard input of a command, and those that it prints.
+/// \file Supplies the standard input of a child command, and captures its output.
 #pragma once
 
 #include <string>

@@ -35,7 +35,8 @@ template <class T>
 
 using grant_request = std::function<future<std::optional<fenced_grant>>(const client&)>;
 
-/// Like `lock_run`, for the grant that `request` asks for.
+/// Acquires the grant that `request` asks for, runs the command of `a` while it holds the grant,
+/// and releases it. Returns the command's exit code, or one of the codes listed at `lock_run`.
 [[nodiscard]] int run_with_grant(const lock_arguments& a, const grant_request& request);
 
 template <class Verbs>
