@@ -286,6 +286,7 @@ finished_run log_applier::finish_run(const replica_role& role) {
   deletions_.clear();
   deletes_store_ = false;
   done.output.costs = budget_.end_run(reached_.time.value());
+  done.output.bytes_applied = bytes_applied_;
   ATOMIX_CHECK(directory().users() <= sessions().size(), "only live sessions use resources");
   ATOMIX_CHECK(directory().size() == table_.slots().size(), "each resource has one machine");
   applied_ = reached_.id.index;

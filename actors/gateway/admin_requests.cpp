@@ -83,6 +83,21 @@ void finish_upgrade(gateway_self self, net::connection_id to, std::set<std::stri
     if (s.roster.features.contains(feature)) reply->add_features(feature);
 }
 
+void answer_quota(gateway_self self, net::connection_id to, const absl::Status& outcome) {
+  auto* reply = respond(self, to).mutable_quota_set();
+  reply->set_code(static_cast<std::uint32_t>(outcome.code()));
+  reply->set_error(std::string(outcome.message()));
+}
+
+// A committed quota limits writes only after the next measurement, which may wait for the disk.
+void confirm_quota_when_in_force(gateway_self self, net::connection_id to) {
+  const auto& s = self->state;
+  if (!s.clients.contains(to)) return;
+  if (s.leads() && s.space.quota_in_force() != s.roster.quota_bytes)
+    return await_features(self, {}, [=] { confirm_quota_when_in_force(self, to); });
+  answer_quota(self, to, absl::OkStatus());
+}
+
 void set_quota(gateway_self self, net::connection_id to, std::uint64_t bytes) {
   const auto& s = self->state;
   if (!s.clients.contains(to)) return;
@@ -96,10 +111,10 @@ void set_quota(gateway_self self, net::connection_id to, std::uint64_t bytes) {
   } else if (s.roster.quota_bytes != bytes || s.roster.settled.is_none()) {
     self->send(s.actors.node, quota_wanted{bytes});
     return await_features(self, {}, [=] { set_quota(self, to, bytes); });
+  } else {
+    return confirm_quota_when_in_force(self, to);
   }
-  auto* reply = respond(self, to).mutable_quota_set();
-  reply->set_code(static_cast<std::uint32_t>(outcome.code()));
-  reply->set_error(std::string(outcome.message()));
+  answer_quota(self, to, outcome);
 }
 
 void set_balance(gateway_self self, net::connection_id to, balance_goal goal) {

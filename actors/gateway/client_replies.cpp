@@ -173,6 +173,7 @@ void expire_slow_consumer(gateway_self self, session_id session) {
 void on_applied(gateway_self self, applied_output& out) {
   auto& s = self->state;
   s.access.update_owners(out);
+  s.space.note_applied(out.bytes_applied);
   for (const call_cost& cost : out.costs)
     s.costs.record(cost, s.now_ms);
   for (const auto& [session, timeout_ms] : out.resumed)

@@ -100,7 +100,9 @@ void on_room(gateway_self self, const member_room& report) {
   const std::string before = why_data_is_refused(s);
   const std::uint64_t in_flight = s.sessions.bytes_in_flight();
   s.space.note_disk(report.member, report.on_disk, in_flight, s.now_ms);
+  const std::uint64_t old_quota = s.space.quota_in_force();
   if (report.member == s.roster.mine.id) s.space.note_quota(report.in_quota, in_flight);
+  if (s.space.quota_in_force() != old_quota) s.features.release();
   if (const std::string why = why_data_is_refused(s); !why.empty() && why != before)
     s.world.log(severity::warning, absl::StrCat(why, "."));
   for (const session_id session : std::exchange(s.waiting_for_room, {}))

@@ -31,6 +31,12 @@ void space_budget::note_disk(
   disks_ = all.empty() ? limit{} : all[std::min(voters_.size() / 2, all.size() - 1)];
 }
 
+void space_budget::note_quota(const quota_room& measured, std::uint64_t in_flight) {
+  const std::uint64_t applied_since = applied_ - std::min(applied_, measured.bytes_applied);
+  quota_ = limit_of(measured.room, in_flight + applied_since);
+  quota_in_force_ = measured.quota_bytes;
+}
+
 space_budget::verdict space_budget::judge(std::uint64_t bytes) const {
   if (spent_ + bytes <= std::min(disks_.spent_max, quota_.spent_max)) return verdict::fits;
   const auto is_exceeded = [bytes](const limit& by) {

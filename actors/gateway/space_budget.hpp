@@ -7,6 +7,7 @@
 
 #include "raft/base/ids.hpp"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -26,7 +27,12 @@ class space_budget {
   /// Records a member's free room. `in_flight` counts bytes that are proposed and not applied, and
   /// so not measured.
   void note_disk(node_id member, data_room room, std::uint64_t in_flight, std::uint64_t now_ms);
-  void note_quota(data_room room, std::uint64_t in_flight) { quota_ = limit_of(room, in_flight); }
+  /// Records the room in the quota. What was applied after the measurement counts as in flight.
+  void note_quota(const quota_room& measured, std::uint64_t in_flight);
+  /// Records how many bytes of the log this member has applied since startup.
+  void note_applied(std::uint64_t bytes) { applied_ = std::max(applied_, bytes); }
+  /// Returns the quota that `judge` goes by. It follows a new quota with the next measurement.
+  [[nodiscard]] std::uint64_t quota_in_force() const { return quota_in_force_; }
 
   /// Decides whether an entry that may add `bytes` of data fits.
   [[nodiscard]] verdict judge(std::uint64_t bytes) const;
@@ -45,7 +51,9 @@ class space_budget {
   std::map<node_id, limit> members_;  // the members that have reported recently
   limit disks_;                       // the limit of the member that completes a majority
   limit quota_;
+  std::uint64_t quota_in_force_ = 0;
   std::uint64_t spent_ = 0;
+  std::uint64_t applied_ = 0;
 };
 
 }  // namespace atomix::actors

@@ -97,7 +97,7 @@ struct balance_wanted {
 struct member_room {
   node_id member;
   data_room on_disk;
-  data_room in_quota = {};  ///< used only in this member's own report
+  quota_room in_quota = {};  ///< used only in this member's own report
 };
 struct peer_down {
   node_id peer;
@@ -214,7 +214,8 @@ struct applied_output {
   /// Sessions that must acknowledge their events at once, because other clients wait for that or
   /// their queues are filling up.
   std::vector<session_id> awaited;
-  measured_costs costs = {};  ///< of all kinds of commands in the run
+  measured_costs costs = {};        ///< of all kinds of commands in the run
+  std::uint64_t bytes_applied = 0;  ///< log bytes applied since startup; 0 outside a run
 };
 /// The outcome of a request to hand leadership over.
 struct handed_over {

@@ -27,6 +27,13 @@ struct data_room {
   bool may_grow = false;  ///< there may be more room soon, so commands that do not fit should wait
 };
 
+/// The room in the quota, and what it was measured against.
+struct quota_room {
+  data_room room = {};
+  std::uint64_t quota_bytes = 0;
+  std::uint64_t bytes_applied = 0;  ///< log bytes that the member had applied since startup
+};
+
 struct space_facts {
   std::uint64_t free_bytes = data_room::unlimited;
   std::uint64_t margin_bytes = 0;    ///< how far ahead the log is preallocated

@@ -37,7 +37,8 @@ void act_on_space(snapshots_self self, const space_measured& disk, const applier
   const space_watch::decision next = s.space.decide(now, self->clock().now());
   if (next.trims) remove_old_files(self, s.parts.newest, nullptr);
   if (next.takes_snapshot) request_snapshot(self, index_t{});
-  self->send(s.actors.node, member_room{s.parts.self, next.on_disk, next.in_quota});
+  const quota_room in_quota{next.in_quota, s.quota_bytes, applier.bytes_applied};
+  self->send(s.actors.node, member_room{s.parts.self, next.on_disk, in_quota});
   self->delayed_send(snapshots_actor{self}, next.next_look, space_due{++s.looks});
 }
 

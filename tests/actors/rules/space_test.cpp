@@ -38,5 +38,15 @@ TEST(space_budgets, go_by_a_majority_of_the_members_that_report) {
   EXPECT_EQ(budget.judge(1), room_verdict::disks_are_full) << "the others are silent";
 }
 
+TEST(space_budgets, count_what_was_applied_between_a_measurement_and_its_report) {
+  space_budget budget;
+  budget.spend(60);
+  budget.note_applied(60);
+  budget.note_quota({.room = {100}, .quota_bytes = 1'000, .bytes_applied = 0}, 0);
+  EXPECT_EQ(budget.judge(40), room_verdict::fits);
+  EXPECT_EQ(budget.judge(41), room_verdict::must_wait);
+  EXPECT_EQ(budget.quota_in_force(), 1'000U);
+}
+
 }  // namespace
 }  // namespace atomix::actors

@@ -295,6 +295,11 @@ TEST(regression, a_candidate_can_run_as_soon_as_it_has_resigned) {
   clean_run_of_seed(2862);
 }
 
+// Setting a quota succeeded while the measurement for it waited behind a snapshot for the disk.
+TEST(regression, a_quota_limits_writes_as_soon_as_it_is_set) {
+  clean_run_of_seed(752);
+}
+
 // A member was removed, went back to the older program, and joined after a feature had come on.
 TEST(regression, an_older_program_may_be_refused) {
   clean_run_of_seed(502237);
