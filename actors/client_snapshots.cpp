@@ -5,7 +5,7 @@
 #include "actors/runtime/runtime.hpp"
 
 #include "net/address.hpp"
-#include "resources/handle/callback_guard.hpp"
+#include "resources/handle/callbacks/callback_guard.hpp"
 
 #include "raft/storage/snapshot_stream.hpp"
 

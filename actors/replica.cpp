@@ -8,7 +8,7 @@
 #include "actors/runtime/reactor.hpp"
 
 #include "net/tcp/tcp_lookup.hpp"
-#include "resources/handle/callback_guard.hpp"
+#include "resources/handle/callbacks/callback_guard.hpp"
 
 #include "raft/base/permanent_error.hpp"
 #include "raft/storage/memory_file_system.hpp"

@@ -7,11 +7,11 @@ set(atomix_internal_headers
     raft/base/check.hpp
     raft/base/forks.hpp
     resources/handle/call_control.hpp
-    resources/handle/callback_guard.hpp
-    resources/handle/callback_site.hpp
+    resources/handle/callbacks/callback_guard.hpp
+    resources/handle/callbacks/callback_site.hpp
     resources/handle/direct_port.hpp
     resources/handle/future_state.hpp
-    resources/handle/off_loop.hpp
+    resources/handle/callbacks/off_loop.hpp
     resources/handle/shared_observers.hpp
     resources/host/batch_order.hpp
     resources/host/command_planner.hpp

@@ -36,9 +36,9 @@ set(ATOMIX_PUBLIC_HEADERS
     raft/storage/file_system.hpp
     resources/access/access.hpp
     resources/handle/call_control.hpp
-    resources/handle/callback_guard.hpp
-    resources/handle/callback_queue.hpp
-    resources/handle/callback_site.hpp
+    resources/handle/callbacks/callback_guard.hpp
+    resources/handle/callbacks/callback_queue.hpp
+    resources/handle/callbacks/callback_site.hpp
     resources/handle/codec.hpp
     resources/handle/collection.hpp
     resources/handle/consistency.hpp
@@ -49,7 +49,7 @@ set(ATOMIX_PUBLIC_HEADERS
     resources/handle/handle.hpp
     resources/handle/invoker.hpp
     resources/handle/listening.hpp
-    resources/handle/off_loop.hpp
+    resources/handle/callbacks/off_loop.hpp
     resources/handle/option_view.hpp
     resources/handle/reply.hpp
     resources/handle/shared_observers.hpp
@@ -152,7 +152,11 @@ foreach(header IN LISTS ATOMIX_PUBLIC_HEADERS)
   endif()
 endforeach()
 
-atomix_forward(raft/base/callback_site.hpp resources/handle/callback_site.hpp)
+atomix_forward(raft/base/callback_site.hpp resources/handle/callbacks/callback_site.hpp)
+foreach(header callback_guard.hpp callback_queue.hpp callback_site.hpp off_loop.hpp)
+  atomix_forward(resources/${header} resources/handle/callbacks/${header})
+  atomix_forward(resources/handle/${header} resources/handle/callbacks/${header})
+endforeach()
 
 # Values belonged to the checker.
 foreach(header shared.hpp value.hpp)

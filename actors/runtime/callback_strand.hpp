@@ -2,7 +2,7 @@
 /// \file The callbacks of one client, on a thread that it shares with others.
 #pragma once
 
-#include "resources/handle/callback_queue.hpp"
+#include "resources/handle/callbacks/callback_queue.hpp"
 
 #include "raft/base/forks.hpp"
 

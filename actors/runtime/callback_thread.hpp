@@ -5,7 +5,7 @@
 #include "actors/runtime/timer_thread.hpp"
 #include "actors/runtime/wake_signal.hpp"
 
-#include "resources/handle/callback_queue.hpp"
+#include "resources/handle/callbacks/callback_queue.hpp"
 
 #include <functional>
 #include <memory>

@@ -5,7 +5,7 @@
 
 #include "actors/base/world.hpp"
 
-#include "resources/handle/callback_site.hpp"
+#include "resources/handle/callbacks/callback_site.hpp"
 
 #include "raft/base/forks.hpp"
 

@@ -4,7 +4,7 @@
 
 #include "actors/runtime/notice_threads.hpp"
 
-#include "resources/handle/callback_queue.hpp"
+#include "resources/handle/callbacks/callback_queue.hpp"
 
 #include "raft/base/forks.hpp"
 

@@ -7,7 +7,7 @@
 #include "actors/runtime/wake_signal.hpp"
 #include "actors/runtime/watchdog_timer.hpp"
 
-#include "resources/handle/callback_site.hpp"
+#include "resources/handle/callbacks/callback_site.hpp"
 
 #include <chrono>
 #include <mutex>

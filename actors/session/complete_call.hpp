@@ -2,7 +2,7 @@
 /// \file Gives a call its result. A user's own handle may have made the completion.
 #pragma once
 
-#include "resources/handle/callback_guard.hpp"
+#include "resources/handle/callbacks/callback_guard.hpp"
 #include "resources/handle/invoker.hpp"
 
 #include <utility>

@@ -8,7 +8,7 @@
 #include "actors/session/direct_requests.hpp"
 #include "actors/session/direct_services.hpp"
 
-#include "resources/handle/callback_queue.hpp"
+#include "resources/handle/callbacks/callback_queue.hpp"
 
 #include <vector>
 

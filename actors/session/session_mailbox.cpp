@@ -3,7 +3,7 @@
 
 #include "actors/session/complete_call.hpp"
 
-#include "resources/handle/callback_guard.hpp"
+#include "resources/handle/callbacks/callback_guard.hpp"
 
 #include "raft/base/check.hpp"
 

@@ -5,7 +5,7 @@
 #include "actors/base/own_replica.hpp"
 
 #include "net/address.hpp"
-#include "resources/handle/callback_queue.hpp"
+#include "resources/handle/callbacks/callback_queue.hpp"
 
 #include "raft/base/ids.hpp"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/session/state_notifier.hpp"
 
-#include "resources/handle/callback_guard.hpp"
+#include "resources/handle/callbacks/callback_guard.hpp"
 
 #include <utility>
 

@@ -2,7 +2,7 @@
 /// \file Notifies a user of the states of a session without blocking the session's thread.
 #pragma once
 
-#include "resources/handle/callback_queue.hpp"
+#include "resources/handle/callbacks/callback_queue.hpp"
 #include "resources/handle/grant_deadline.hpp"
 #include "resources/handle/invoker.hpp"
 

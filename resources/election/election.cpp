@@ -2,7 +2,7 @@
 #include "resources/election/election.hpp"
 
 #include "resources/election/machine.hpp"
-#include "resources/handle/callback_guard.hpp"
+#include "resources/handle/callbacks/callback_guard.hpp"
 #include "resources/handle/listen_operations.hpp"
 #include "resources/handle/loss_notifier.hpp"
 #include "resources/handle/reply.hpp"

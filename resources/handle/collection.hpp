@@ -2,7 +2,7 @@
 /// \file What the typed handles share: they convert bytes to values of the user, and filter events.
 #pragma once
 
-#include "resources/handle/callback_guard.hpp"
+#include "resources/handle/callbacks/callback_guard.hpp"
 #include "resources/handle/codec.hpp"
 #include "resources/handle/future.hpp"
 

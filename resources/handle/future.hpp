@@ -3,11 +3,11 @@
 #pragma once
 
 #include "resources/handle/call_control.hpp"
-#include "resources/handle/callback_guard.hpp"
-#include "resources/handle/callback_queue.hpp"
+#include "resources/handle/callbacks/callback_guard.hpp"
+#include "resources/handle/callbacks/callback_queue.hpp"
+#include "resources/handle/callbacks/off_loop.hpp"
 #include "resources/handle/consistency.hpp"
 #include "resources/handle/future_state.hpp"
-#include "resources/handle/off_loop.hpp"
 
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>

@@ -2,8 +2,8 @@
 /// \file What a promise and its futures share.
 #pragma once
 
-#include "resources/handle/callback_guard.hpp"
-#include "resources/handle/callback_queue.hpp"
+#include "resources/handle/callbacks/callback_guard.hpp"
+#include "resources/handle/callbacks/callback_queue.hpp"
 #include "resources/handle/consistency.hpp"
 
 #include "raft/base/forks.hpp"

@@ -3,7 +3,7 @@
 /// thin, cheap to copy, and may be used from any thread.
 #pragma once
 
-#include "resources/handle/callback_guard.hpp"
+#include "resources/handle/callbacks/callback_guard.hpp"
 #include "resources/handle/consistency.hpp"
 #include "resources/handle/future.hpp"
 #include "resources/handle/invoker.hpp"

@@ -3,7 +3,7 @@
 /// implements it over a machine in the same process.
 #pragma once
 
-#include "resources/handle/callback_queue.hpp"
+#include "resources/handle/callbacks/callback_queue.hpp"
 #include "resources/handle/consistency.hpp"
 #include "resources/handle/shared_observers.hpp"
 

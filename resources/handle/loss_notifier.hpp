@@ -2,11 +2,11 @@
 /// \file Notifies listeners when a handle loses a lock, a leadership or a membership.
 #pragma once
 
-#include "resources/handle/callback_guard.hpp"
-#include "resources/handle/callback_queue.hpp"
+#include "resources/handle/callbacks/callback_guard.hpp"
+#include "resources/handle/callbacks/callback_queue.hpp"
+#include "resources/handle/callbacks/off_loop.hpp"
 #include "resources/handle/holding.hpp"
 #include "resources/handle/listening.hpp"
-#include "resources/handle/off_loop.hpp"
 
 #include <cstddef>
 #include <cstdint>

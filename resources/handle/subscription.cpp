@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/handle/subscription.hpp"
 
-#include "resources/handle/callback_guard.hpp"
+#include "resources/handle/callbacks/callback_guard.hpp"
 #include "resources/handle/deletion_notice.hpp"
 #include "resources/handle/denial_notice.hpp"
 #include "resources/handle/loss_notifier.hpp"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/local/local_invoker.hpp"
 
-#include "resources/handle/callback_guard.hpp"
+#include "resources/handle/callbacks/callback_guard.hpp"
 #include "resources/handle/deletion_notice.hpp"
 #include "resources/host/wait_table.hpp"
 #include "resources/machine/state_hash.hpp"

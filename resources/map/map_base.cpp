@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/map/map_base.hpp"
 
+#include "resources/handle/callbacks/without_callback_queue.hpp"
 #include "resources/handle/listen_operations.hpp"
 #include "resources/handle/reply.hpp"
 #include "resources/handle/retry_when_full.hpp"
 #include "resources/handle/serving/registration.hpp"
-#include "resources/handle/without_callback_queue.hpp"
 #include "resources/map/machine.hpp"
 #include "resources/map/map_copy.hpp"
 

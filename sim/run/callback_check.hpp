@@ -5,7 +5,7 @@
 
 #include "sim/engine/violations.hpp"
 
-#include "resources/handle/callback_site.hpp"
+#include "resources/handle/callbacks/callback_site.hpp"
 
 #include <string>
 

@@ -2,7 +2,7 @@
 /// \file The answer of a user's handler to a message, which may come after the handler returns.
 #pragma once
 
-#include "resources/handle/callback_guard.hpp"
+#include "resources/handle/callbacks/callback_guard.hpp"
 #include "resources/handle/future.hpp"
 
 #include <string>

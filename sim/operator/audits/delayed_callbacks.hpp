@@ -4,7 +4,7 @@
 
 #include "sim/engine/world.hpp"
 
-#include "resources/handle/callback_queue.hpp"
+#include "resources/handle/callbacks/callback_queue.hpp"
 
 #include <functional>
 #include <memory>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Callbacks of each kind that throw: what is logged, what fails, and what goes on.
-#include "resources/handle/callback_guard.hpp"
+#include "resources/handle/callbacks/callback_guard.hpp"
 
 #include "resources/bus/bus.hpp"
 #include "resources/counter/counter.hpp"

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // A user's callbacks throw. Each exception is reported, and fails only the work of its callback.
 #include "resources/bus/bus.hpp"
-#include "resources/handle/callback_guard.hpp"
-#include "resources/handle/callback_site.hpp"
+#include "resources/handle/callbacks/callback_guard.hpp"
+#include "resources/handle/callbacks/callback_site.hpp"
 #include "resources/tasks/tasks.hpp"
 #include "resources/value/value.hpp"
 

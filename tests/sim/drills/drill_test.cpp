@@ -2,7 +2,7 @@
 // The simulator's checks watch each drill, and their violations fail its test.
 #include "tests/sim/drills/drill.hpp"
 
-#include "resources/handle/callback_guard.hpp"
+#include "resources/handle/callbacks/callback_guard.hpp"
 
 #include "raft/base/check.hpp"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Workers that are broken, hang, stop or never start a task, beside a healthy one: no task fails
 // for that. And the options of a task.
-#include "resources/handle/without_callback_queue.hpp"
+#include "resources/handle/callbacks/without_callback_queue.hpp"
 #include "resources/tasks/machine.hpp"
 #include "resources/tasks/tasks.hpp"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "resources/handle/callback_site.hpp"
+#include "resources/handle/callbacks/callback_site.hpp"
 
 #include <cstdio>
 #include <utility>

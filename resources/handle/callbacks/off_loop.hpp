@@ -2,7 +2,7 @@
 /// \file Keeps the destructors of users' captures off the event loop, where they could not wait.
 #pragma once
 
-#include "resources/handle/callback_queue.hpp"
+#include "resources/handle/callbacks/callback_queue.hpp"
 
 #include <functional>
 #include <memory>

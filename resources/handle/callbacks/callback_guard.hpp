@@ -2,7 +2,7 @@
 /// \file Calls a user's code so that an exception fails only the work that this code was doing.
 #pragma once
 
-#include "resources/handle/callback_site.hpp"
+#include "resources/handle/callbacks/callback_site.hpp"
 
 #include <absl/functional/function_ref.h>
 #include <absl/status/status.h>

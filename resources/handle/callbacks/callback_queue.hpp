@@ -2,7 +2,7 @@
 /// \file Where callbacks of users run: continuations of futures, and listeners.
 #pragma once
 
-#include "resources/handle/callback_guard.hpp"
+#include "resources/handle/callbacks/callback_guard.hpp"
 
 #include <functional>
 #include <memory>
