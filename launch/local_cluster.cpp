@@ -150,7 +150,7 @@ absl::StatusOr<std::size_t> local_cluster::leader_in_sync() const {
   std::optional<std::size_t> leader;
   std::optional<member_status> first;
   for (std::size_t i = 0; i < options_.members; ++i) {
-    const auto answer = client::status_of(members_[i].address, milliseconds{500});
+    const auto answer = status_of(i, milliseconds{500});
     if (!answer.ok()) return answer.status();
     if (answer->role == "leader") leader = i;
     if (!first) first = *answer;

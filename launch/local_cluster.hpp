@@ -29,6 +29,7 @@ struct local_cluster_options {
   std::uint16_t door = 0;  ///< for `local_process`
   /// Where the members are to be dialled, if not where they listen: "host:port" each.
   std::vector<std::string> fronts;
+  tls_options tls = {};  ///< for asking members that use TLS
 };
 
 /// Returns loopback addresses whose ports are free now.
@@ -63,6 +64,12 @@ class local_cluster {
     return members_.at(place).address;
   }
   [[nodiscard]] std::vector<pid_t> pids() const;
+  [[nodiscard]] bool uses_tls() const { return options_.tls.is_on(); }
+  /// Asks one member directly. Errors: as `client::status_of`.
+  [[nodiscard]] absl::StatusOr<member_status> status_of(
+      std::size_t place, std::chrono::milliseconds timeout) const {
+    return client::status_of(address_of(place), timeout, options_.tls);
+  }
 
   /// Waits until all members answer, agree on a leader and have the same log; returns the leader's
   /// index.

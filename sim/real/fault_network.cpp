@@ -122,6 +122,11 @@ void fault_network::lead_to(std::vector<net::address> members) {
   });
 }
 
+void fault_network::know_processes(std::vector<pid_t> members) {
+  parts_->post(
+      [&p = *parts_, all = std::move(members)]() mutable { p.paths.processes = std::move(all); });
+}
+
 void fault_network::block(std::vector<host_pair> pairs) {
   parts_->post([&p = *parts_, all = std::move(pairs)] {
     for (const auto& [from, to] : all)

@@ -13,6 +13,7 @@
 
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
+#include <sys/types.h>
 
 #include <chrono>
 #include <cstddef>
@@ -72,6 +73,8 @@ class fault_network {
   [[nodiscard]] const std::optional<run_addresses>& computers() const;
   /// Sets where each member really listens. Connections wait until this is known.
   void lead_to(std::vector<net::address> members);
+  /// Sets the processes of the members. With TLS, only they show which member has dialled.
+  void know_processes(std::vector<pid_t> members);
 
   /// Blocks are counted: a direction is open when each `block` has had its `unblock`.
   void block(std::vector<host_pair> pairs);

@@ -32,6 +32,7 @@ struct network_paths {
   std::vector<std::vector<network_path>> all;  // [from][to]
   std::vector<net::address> members;           // empty until known
   std::vector<std::string> names;              // of the members
+  std::vector<pid_t> processes;                // of the members; empty without TLS
   std::optional<run_addresses> computers;      // in a user's run
   prng chance;
   network_counts counts;

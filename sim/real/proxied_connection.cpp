@@ -3,6 +3,7 @@
 
 #include "actors/base/parse.hpp"
 #include "sim/real/routed_transport.hpp"
+#include "sim/real/socket_owner.hpp"
 
 #include "net/wire.pb.h"
 
@@ -98,6 +99,7 @@ void proxied_connection::arrived(lane& l, std::string_view bytes) {
 
 // The first frame says who dials: a member, or a client.
 void proxied_connection::identify() {
+  if (!paths_.processes.empty()) return identify_by_process();
   net::frame_parser parser;
   std::vector<net::frame> frames;
   absl::Status parsed;
@@ -112,6 +114,15 @@ void proxied_connection::identify() {
       dialler_ = static_cast<host_id>(found - paths_.names.begin());
     }
   }
+  ++paths_.counts.connections;
+  dial();
+}
+
+void proxied_connection::identify_by_process() {
+  std::error_code gone;
+  const auto member = owner_of_connection(
+      near_.remote_endpoint(gone).port(), near_.local_endpoint(gone).port(), paths_.processes);
+  dialler_ = static_cast<host_id>(member.value_or(paths_.members.size()));
   ++paths_.counts.connections;
   dial();
 }

@@ -67,6 +67,7 @@ class proxied_connection : public std::enable_shared_from_this<proxied_connectio
   void read(lane& l);
   void arrived(lane& l, std::string_view bytes);
   void identify();
+  void identify_by_process();
   void follow_route(const std::vector<net::frame>& frames);
   void dial();
   void on_dialled();

@@ -34,7 +34,7 @@ real_clients::real_clients(
       world_(0),
       events_(directory, options.hosts(), findings_, *system_),
       book_([this] { return now(); }, names_),
-      runtime_(std::make_unique<actors::runtime>()) {
+      runtime_(std::make_unique<actors::runtime>(options.tls.loaded)) {
   for (std::size_t i = 0; i < servers_.size(); ++i)
     recorder_.add_lane(absl::StrCat("n", i + 1), true);
   for (const std::string& name : names_) {

@@ -237,6 +237,7 @@ void real_faults::start(host_id place) {
   hooks_.on_state(now_, place, "serving");
   if (const absl::Status started = cluster_.restart(place); !started.ok())
     troubles_.push_back({std::string{started.message()}, "cluster"});
+  if (cluster_.uses_tls()) network_.know_processes(cluster_.pids());
 }
 
 void real_faults::on_crash(host_id place, int code) {
@@ -291,7 +292,7 @@ std::optional<host_id> real_faults::leader() const {
   std::uint64_t term = 0;
   for (host_id i = 0; i < hosts_.replicas; ++i) {
     if (members_[i].down || members_[i].paused) continue;
-    const auto answer = client::status_of(cluster_.address_of(i), std::chrono::milliseconds{100});
+    const auto answer = cluster_.status_of(i, std::chrono::milliseconds{100});
     if (!answer.ok() || answer->role != "leader" || answer->term < term) continue;
     found = i;
     term = answer->term;

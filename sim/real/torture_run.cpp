@@ -63,6 +63,7 @@ class one_run {
     local.members = options_.members;
     local.directory = options_.directory;
     local.launcher = options_.launcher;
+    local.tls = options_.tls;
     if (const auto& computers = network_->computers()) {
       local.door = computers->door().port;
       for (host_id each = hosts_.replicas; each < hosts_.all(); ++each)
@@ -79,6 +80,7 @@ class one_run {
     }
     auto listening = net::parse_addresses(cluster_->servers());
     if (!listening.ok()) return doubt(listening.status());
+    if (cluster_->uses_tls()) network_->know_processes(cluster_->pids());
     network_->lead_to(*std::move(listening));
     const auto leader = cluster_->wait_until_in_sync(start_patience);
     if (!leader.ok()) cluster_->keep_files();
@@ -276,7 +278,7 @@ class one_run {
       violated("liveness", std::string{leader.status().message()});
       return std::nullopt;
     }
-    const auto status = client::status_of(cluster_->address_of(*leader), milliseconds{5'000});
+    const auto status = cluster_->status_of(*leader, milliseconds{5'000});
     if (status.ok()) return status->commit;
     doubt(status.status());
     return std::nullopt;

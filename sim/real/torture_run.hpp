@@ -12,6 +12,8 @@
 #include "sim/workload/system_under_test.hpp"
 #include "sim/workload/workload.hpp"
 
+#include "net/tls_options.hpp"
+
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -40,6 +42,8 @@ struct torture_options {
   std::string command;                            ///< repeats the run
   std::function<void(const std::string&)> trace;  ///< called from several threads, one at a time
   std::function<bool()> interrupted;
+  /// For the clients, with its files loaded. The `launcher` must give the servers theirs.
+  tls_options tls = {};
 
   /// In a user's run each client is a host. Otherwise all clients together are one.
   [[nodiscard]] host_counts hosts() const;

@@ -7,6 +7,8 @@ import subprocess
 import tempfile
 import unittest
 
+from secure_cluster import Authority
+
 PROGRAM = os.environ["ATOMIX_PROGRAM"]
 VALID, INVALID, BAD_ARGUMENTS = 0, 1, 254
 PATIENCE = 110
@@ -38,6 +40,19 @@ class Torture(unittest.TestCase):
 
     def test_all_kinds_of_faults(self):
         self.check_valid("--seed", 5, "--time", "12s")
+
+    def test_with_tls_a_cut_between_members_deposes_the_leader(self):
+        authority = Authority(self.addCleanup)
+        plan = authority.folder / "plan.toml"
+        plan.write_text('time = "6s"\n[[step]]\nat = "1s"\nisolate = "leader"\nfor = "3s"\n')
+        logs = authority.folder / "logs"
+        self.check_valid("--plan", plan, "--dir", logs, *authority.flags("all"))
+        leaders = [log.name for log in logs.glob("*.log") if "is leader)" in log.read_text()]
+        self.assertGreater(len(leaders), 1)
+        authority.issue("client", usage="clientAuth")
+        code, said = torture(*authority.flags("client"))
+        self.assertEqual(code, BAD_ARGUMENTS)
+        self.assertIn("must also suit servers", said)
 
     def test_a_server_that_applies_retries_again_is_found_out(self):
         flags = ["--time", "15s", "--bug", "retry-applied-twice", "--faults", "lossy,killed,isolated-leader"]

@@ -5,9 +5,13 @@
 #include "sim/report/escape.hpp"
 #include "sim/run/bug_zoo.hpp"
 
+#include "net/tls_credentials.hpp"
+#include "net/tls_identity.hpp"
+
 #include <CLI/CLI.hpp>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
+#include <absl/strings/str_join.h>
 
 #include <filesystem>
 #include <iostream>
@@ -15,6 +19,7 @@
 #include <mutex>
 #include <string>
 
+#include "tools/cli/arguments.hpp"
 #include "tools/cli/output.hpp"
 #include "tools/cli/server_launcher.hpp"
 #include "tools/cli/simulator_commands.hpp"
@@ -100,9 +105,29 @@ std::string beside_this(const char* program) {
   return (self.parent_path() / program).string();
 }
 
-std::shared_ptr<server_launcher> launcher_of(const std::vector<std::string>& command) {
-  return std::make_shared<server_launcher>(
-      command, std::vector<std::string>{"--segment-size", "1MiB"});
+// Servers and clients share one certificate.
+std::shared_ptr<server_launcher> launcher_of(
+    const std::vector<std::string>& command, const tls_options& tls) {
+  std::vector<std::string> flags{"--segment-size", "1MiB"};
+  if (tls.loaded != nullptr) {
+    flags.insert(flags.end(), {"--tls-cert", tls.certificate, "--tls-key", tls.key});
+    flags.insert(
+        flags.end(), {"--tls-ca", tls.ca, "--tls-shared-name", tls.loaded->identity()->name});
+    if (!tls.crl.empty()) flags.insert(flags.end(), {"--tls-crl", tls.crl});
+  }
+  return std::make_shared<server_launcher>(command, std::move(flags));
+}
+
+absl::Status load_tls(tls_options& tls) {
+  auto loaded = net::with_files_loaded(tls);
+  if (!loaded.ok()) return loaded.status();
+  tls = *std::move(loaded);
+  if (tls.loaded == nullptr) return absl::OkStatus();
+  const auto defects = net::defects_for_member(tls.loaded->identity()->chain, "127.0.0.1");
+  if (defects.empty()) return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      absl::StrCat(
+          "--tls-cert must also suit servers at 127.0.0.1: ", absl::StrJoin(defects, "; ")));
 }
 
 absl::Status choose_plan(torture_flags& flags, const CLI::App& given) {
@@ -128,13 +153,17 @@ std::string command_to_repeat(const torture_flags& flags) {
       o.clients);
   if (flags.faults != "all") text += " --faults " + flags.faults;
   if (!flags.plan.empty()) text += " --plan " + sim::shell_word(flags.plan);
+  if (o.tls.is_on()) {
+    text += " --tls-cert " + sim::shell_word(o.tls.certificate) + " --tls-key "
+            + sim::shell_word(o.tls.key) + " --tls-ca " + sim::shell_word(o.tls.ca);
+  }
   return flags.bug.empty() ? text : text + " --bug " + flags.bug;
 }
 
 absl::Status choose_server(torture_flags& flags) {
   if (flags.bug.empty()) {
-    flags.options.launcher =
-        launcher_of({flags.server.empty() ? beside_this("atomix") : flags.server, "server"});
+    flags.options.launcher = launcher_of(
+        {flags.server.empty() ? beside_this("atomix") : flags.server, "server"}, flags.options.tls);
     return absl::OkStatus();
   }
   const sim::zoo_entry* const found = sim::find_bug(flags.bug);
@@ -145,7 +174,8 @@ absl::Status choose_server(torture_flags& flags) {
             flags.bug,
             "' cannot be planted; atomix sim --list-bugs lists those that can"));
   }
-  flags.options.launcher = launcher_of({beside_this("atomix-sim"), "server", "--bug", flags.bug});
+  flags.options.launcher =
+      launcher_of({beside_this("atomix-sim"), "server", "--bug", flags.bug}, flags.options.tls);
   return absl::OkStatus();
 }
 
@@ -158,6 +188,8 @@ int torture_command(torture_flags& flags, const CLI::App& given) {
     return refuse_torture("--faults: " + std::string{chosen.message()});
   if (absl::Status chosen = choose_plan(flags, given); !chosen.ok())
     return refuse_torture(std::string{chosen.message()});
+  if (absl::Status loaded = load_tls(flags.options.tls); !loaded.ok())
+    return refuse_torture(std::string{loaded.message()});
   flags.options.command = command_to_repeat(flags);
   if (absl::Status chosen = choose_server(flags); !chosen.ok())
     return refuse_torture(std::string{chosen.message()});
@@ -185,7 +217,7 @@ void add_torture_command(CLI::App& app, int& exit_code) {
   CLI::App* const command = app.add_subcommand(
       "torture",
       "Run a cluster of real servers on this machine under faults (kill -9, pauses, cut, slow and\n"
-      "broken connections) and check what their clients see.\n"
+      "broken connections) and check what their clients see. With TLS, all share one certificate.\n"
       "Exit codes: 0 valid, 1 a violation, 2 unknown, 254 wrong arguments, 255 internal error.");
   command->add_option("--seed", o.seed, "Seed of the faults and calls")->capture_default_str();
   command->add_option("--time", flags->time, "Duration of the faults and calls")
@@ -207,6 +239,7 @@ void add_torture_command(CLI::App& app, int& exit_code) {
   command->add_option(
       "--bug", flags->bug, "Run the servers with this bug of atomix sim --list-bugs");
   command->add_flag("--trace", flags->trace, "Print faults, sessions and the results of calls");
+  add_tls(*command, o.tls);
   command->callback(
       [flags, command, &exit_code] { exit_code = torture_command(*flags, *command); });
 }
