@@ -46,11 +46,11 @@ void note_state(candidacy& shared, session_state now) {
   shared.news.ring();
 }
 
-// If the cluster refuses the client, that shows within moments of the disconnection. It is not an
-// outage.
+// A refusal by the cluster shows after the next handshake, which a busy machine delays. It is not
+// an outage.
 void report_outage(const client& c, candidacy& shared) {
   if (!shared.suspended.exchange(false)) return;
-  static_cast<void>(shared.ended.get_future().get_for(std::chrono::milliseconds{300}));
+  static_cast<void>(shared.ended.get_future().get_for(std::chrono::seconds{1}));
   if (!is_turned_away(c)) say("The cluster is out of reach; the leadership may be lost soon.");
 }
 
