@@ -238,7 +238,6 @@ void front_end::tick(std::uint64_t now_ms) {
   known_.tick(now_ms);
   members_.tick(now_ms);
   feed_.tick(now_ms);
-  leases_.tick(now_ms);
   std::erase_if(early_, [](const early_call& each) { return each.opened.expired(); });
   for (call* each : calls_.all) {
     if (each->is_stream() && has_outdated_token(*each)) each->finish(no_leader());

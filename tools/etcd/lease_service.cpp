@@ -14,8 +14,8 @@ std::int64_t granted_seconds(const kv::Leases::Lease& lease) {
 class renewal_stream final : public call_handler {
  public:
   /// All arguments must outlive the stream.
-  renewal_stream(backend& cluster, shared_renewals& renewals, const std::uint64_t& now_ms, call& c)
-      : backend_(cluster), renewals_(renewals), now_ms_(now_ms), call_(c) {}
+  renewal_stream(backend& cluster, shared_renewals& renewals, call& c)
+      : backend_(cluster), renewals_(renewals), call_(c) {}
 
   [[nodiscard]] message& request() override { return request_; }
   void on_request() override {
@@ -38,22 +38,11 @@ class renewal_stream final : public call_handler {
     call_.await_cluster(!waiting_.ids().empty());
     if (waiting_.ids().empty()) return is_closed_ ? call_.finish(absl::OkStatus()) : void();
     sent_.Swap(&waiting_);
-    const bool may_wait = is_routine();
-    sent_ms_ = now_ms_;
     const auto receive = while_open(call_, [this](const kv::Leases& known) { answer(known); });
-    renewals_.add({call_.weak_from_this(), sent_, receive, may_wait});
-  }
-
-  // Whether this is a periodic renewal: after a pause, and long before the lease ends. Such a
-  // renewal loses nothing if it waits a tenth of a second for others.
-  [[nodiscard]] bool is_routine() const {
-    constexpr std::uint64_t pause_ms_min = 300;
-    return sent_.ids_size() == 1 && sent_.ids(0) == last_.id() && now_ms_ >= sent_ms_ + pause_ms_min
-           && now_ms_ < sent_ms_ + last_.ttl_ms() / 2;
+    renewals_.add({call_.weak_from_this(), sent_, receive});
   }
 
   void answer(const kv::Leases& known) {
-    last_ = known.leases().empty() ? kv::Leases::Lease{} : known.leases(0);
     auto next = known.leases().begin();
     for (const std::int64_t id : sent_.ids()) {
       api::LeaseResponse response;
@@ -69,13 +58,10 @@ class renewal_stream final : public call_handler {
 
   backend& backend_;
   shared_renewals& renewals_;
-  const std::uint64_t& now_ms_;
   call& call_;
   api::LeaseRequest request_;
   kv::Renew waiting_;
   kv::Renew sent_;
-  std::uint64_t sent_ms_ = 0;
-  kv::Leases::Lease last_;  // the lease that the last request has renewed
   bool is_closed_ = false;
 };
 
@@ -140,13 +126,7 @@ std::shared_ptr<call_handler> lease_service::open_renewals(call& c) {
   std::shared_ptr<shared_renewals>& shared = renewals_[c.principal()];
   if (shared == nullptr)
     shared = std::make_shared<shared_renewals>(backend_.store(traffic::renewals, c.principal()));
-  return std::make_shared<renewal_stream>(backend_, *shared, now_ms_, c);
-}
-
-void lease_service::tick(std::uint64_t now_ms) {
-  now_ms_ = now_ms;
-  for (const auto& [principal, shared] : renewals_)
-    shared->flush();
+  return std::make_shared<renewal_stream>(backend_, *shared, c);
 }
 
 }  // namespace atomix::tools::etcd

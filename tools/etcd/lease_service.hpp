@@ -15,12 +15,10 @@ class lease_service {
   void time_to_live(call& c, const api::LeaseRequest& request);
   void list(call& c, const api::Empty& request);
   [[nodiscard]] std::shared_ptr<call_handler> open_renewals(call& c);
-  void tick(std::uint64_t now_ms);
 
  private:
   backend& backend_;
   std::map<std::string, std::shared_ptr<shared_renewals>> renewals_;  // by principal
-  std::uint64_t now_ms_ = 0;
 };
 
 }  // namespace atomix::tools::etcd

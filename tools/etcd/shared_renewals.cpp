@@ -4,18 +4,12 @@
 namespace atomix::tools::etcd {
 
 void shared_renewals::add(request asked) {
-  is_due_ = is_due_ || !asked.may_wait;
   waiting_.push_back(std::move(asked));
   send_next();
 }
 
-void shared_renewals::flush() {
-  is_due_ = !waiting_.empty();
-  send_next();
-}
-
 void shared_renewals::send_next() {
-  if (is_under_way_ || !is_due_) return;
+  if (is_under_way_) return;
   kv::Renew all;
   const auto sent = std::make_shared<std::vector<request>>();
   for (; !waiting_.empty(); waiting_.pop_front()) {
@@ -25,7 +19,6 @@ void shared_renewals::send_next() {
     all.MergeFrom(next.ids);
     sent->push_back(std::move(next));
   }
-  is_due_ = !waiting_.empty();
   if (sent->empty()) return;
   is_under_way_ = true;
   const auto receive = [weak = weak_from_this(), sent](const absl::StatusOr<kv::Leases>& known) {

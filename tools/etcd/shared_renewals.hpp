@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The renewals of one principal share log entries. One command is under way at a time, and
-/// the next one takes all that were asked for meanwhile.
+/// the next one takes all that were asked for meanwhile. No renewal waits for a timer: a client
+/// that renews many leases in turn would add these waits up, and lose its shortest lease.
 #pragma once
 
 #include <deque>
@@ -20,14 +21,11 @@ class shared_renewals : public std::enable_shared_from_this<shared_renewals> {
     kv::Renew ids;
     /// Gets the answer that a command of its own would get.
     resources::store::receiver<kv::Leases> done;
-    bool may_wait = false;  ///< the request may wait until the next `flush`
   };
 
   explicit shared_renewals(remote store) : store_(std::move(store)) {}
 
   void add(request asked);
-  /// Sends the requests that have `may_wait` set.
-  void flush();
 
  private:
   void send_next();
@@ -35,7 +33,6 @@ class shared_renewals : public std::enable_shared_from_this<shared_renewals> {
 
   const remote store_;
   std::deque<request> waiting_;
-  bool is_due_ = false;
   bool is_under_way_ = false;
 };
 

@@ -116,17 +116,16 @@ TEST_F(port_renewals, after_a_denial_each_is_sent_alone) {
   EXPECT_EQ(ttl_in(*streams.back()), 30);
 }
 
-TEST_F(port_renewals, only_a_routine_one_waits_for_the_next_tick) {
+// The waits of a client that renews its leases in turn would add up.
+TEST_F(port_renewals, none_waits_for_a_timer) {
   const lease_id id = grant(6);
   const auto stream = open_and_renew(id);
   EXPECT_EQ(held->release(), 1U);
-  for (const auto& [pause_ms, waits] : {std::pair{100U, false}, {2'000U, true}, {3'000U, false}}) {
+  for (const unsigned pause_ms : {100U, 2'000U, 3'000U}) {
     EXPECT_EQ(ttl_in(*stream), 6);
     pass(pause_ms);
     renew(*stream, id);
-    EXPECT_EQ(held->release(), waits ? 0U : 1U) << pause_ms;
-    pass(100);
-    EXPECT_EQ(held->release(), waits ? 1U : 0U) << pause_ms;
+    EXPECT_EQ(held->release(), 1U) << pause_ms;
   }
 }
 
