@@ -13,6 +13,7 @@
 #include "tools/bench/failover.hpp"
 #include "tools/bench/load.hpp"
 #include "tools/bench/many_clients.hpp"
+#include "tools/bench/process_usage.hpp"
 #include "tools/bench/store_load.hpp"
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/commands.hpp"
@@ -149,6 +150,10 @@ int run_with_servers(const std::string& op, arguments& a) {
 int run_op(const std::string& op, arguments& a) {
   if (a.value_bytes >= value_bytes_max) return refuse_usage("--size: a value must be below 4MiB.");
   a.load.value_bytes = a.value_bytes;
+  if (a.work == "lock" && a.load.outstanding > a.load.clients)
+    return refuse_usage("Each contender needs a session: raise --clients, or lower --outstanding.");
+  if (const auto missing = first_missing(a.load.pids))
+    return refuse_usage(absl::StrCat("--pids: no process here has the id ", *missing, "."));
   if (a.local.members == 0) return with_tls_files(a, [&] { return run_with_servers(op, a); });
   if (a.tls.is_on()) {
     return refuse_usage(
@@ -342,7 +347,10 @@ void add_work(CLI::App& noun, int& exit_code) {
   a->value_bytes = 100;
   add_load(noun, exit_code, "work", "Do what coordination is for, or keep idle clients", a)
       .add_option(
-          "KIND", a->work, "Lists have --keys keys; a watched key has --outstanding watchers")
+          "KIND",
+          a->work,
+          "lock, renew, txn, list, pages, watch or idle. Lists have --keys keys;\na watched key "
+          "has --outstanding watchers")
       ->required()
       ->check(one_of(kinds_of_work()));
 }

@@ -9,13 +9,32 @@
 
 #include <algorithm>
 #include <atomic>
+#include <csignal>
 
 #include "tools/bench/repetition.hpp"
+#include "tools/cli/output.hpp"
 
 namespace atomix::tools {
 namespace {
 
 constexpr std::uint64_t page_keys = 500;
+
+std::atomic<bool> was_signalled{false};
+
+bool is_interrupted() {
+  return was_signalled;
+}
+
+// The clients' threads run already, so it is too late for `stop_signals`.
+void catch_first_signal() {
+  struct sigaction action{};
+  action.sa_handler = [](int) {
+    was_signalled = true;
+  };
+  action.sa_flags = static_cast<int>(SA_RESETHAND | SA_RESTART);
+  for (const int each : {SIGINT, SIGTERM})
+    ::sigaction(each, &action, nullptr);
+}
 
 // One write, which is done when it has its reply and all watchers have its event.
 struct watched_write {
@@ -51,8 +70,6 @@ class prepared_work {
 
   // All clients contend for one lock, and release it at once.
   absl::Status contend() {
-    if (options_.outstanding > clients_.size())
-      return absl::InvalidArgumentError("Each contender needs a session: raise --clients.");
     for (std::size_t i = 0; i < options_.outstanding; ++i)
       loops_.emplace_back(std::bind_front(take_turn, clients_[i].get<lock>(name_).temporary()));
     return absl::OkStatus();
@@ -140,7 +157,7 @@ class prepared_work {
   /// Leaves nothing in the cluster. Returns how many idle clients had lost their locks.
   std::uint64_t clean_up() {
     watches_.clear();
-    if (has_store_) static_cast<void>(store_of(0).destroy().get());
+    if (has_store_) remove_store();
     std::vector<future<bool>> released;
     released.reserve(held_.size());
     for (std::size_t i = 0; i < held_.size(); ++i)
@@ -150,6 +167,11 @@ class prepared_work {
   }
 
  private:
+  void remove_store() {
+    const auto removed = store_of(0).destroy().get_for(std::chrono::seconds{10});
+    if (removed && removed->ok()) return;
+    say(absl::StrCat("The store '", name_, "' may remain: remove it with atomix resource delete."));
+  }
   [[nodiscard]] store<> store_of(std::size_t loop) {
     has_store_ = true;
     return clients_[loop % clients_.size()].get<store<>>(name_);
@@ -160,9 +182,12 @@ class prepared_work {
 
   // One operation reads all keys at one revision, in pages of `limit`.
   absl::Status list(std::uint64_t limit) {
-    for (std::uint64_t number = 0; number < options_.keys;) {
+    const std::uint64_t batch =
+        std::clamp<std::uint64_t>((1U << 20U) / (value_.size() + 1), 1, 100);
+    for (std::uint64_t number = 0; number < options_.keys && !was_signalled;) {
       store_txn<> txn = store_of(0).txn();
-      for (const std::uint64_t end = std::min(options_.keys, number + 100); number < end; ++number)
+      for (const std::uint64_t end = std::min(options_.keys, number + batch); number < end;
+           ++number)
         txn.put(absl::StrFormat("/bench/k%08d", number), value_);
       if (absl::Status done = txn.commit().get().status(); !done.ok()) return done;
     }
@@ -210,14 +235,16 @@ std::vector<std::string> kinds_of_work() {
 
 absl::StatusOr<load_result> measure_work(
     const std::string& kind, const std::vector<client>& clients, const load_options& options) {
+  catch_first_signal();
   prepared_work work{clients, options};
   const auto prepare = std::ranges::find(all_kinds_of_work, kind, &kind_of_work::name)->prepare;
   absl::Status ready = (work.*prepare)();
   if (ready.ok() && options.warmup.count() > 0)
-    ready = repeat_for(options.warmup, work.loops(), {}).status();
-  if (!ready.ok()) return ready;
-  absl::StatusOr<load_result> result = repeat_for(options.time, work.loops(), options.pids);
-  if (result.ok()) result->errors = work.clean_up();
+    ready = repeat_for(options.warmup, work.loops(), {}, is_interrupted).status();
+  absl::StatusOr<load_result> result =
+      ready.ok() ? repeat_for(options.time, work.loops(), options.pids, is_interrupted) : ready;
+  const std::uint64_t lost_locks = work.clean_up();
+  if (result.ok()) result->errors = lost_locks;
   return result;
 }
 

@@ -7,13 +7,20 @@
 #include <unistd.h>
 
 #include <fstream>
+#include <set>
 #include <string>
 
 namespace atomix::tools {
 
+std::optional<pid_t> first_missing(const std::vector<pid_t>& pids) {
+  for (const pid_t pid : pids)
+    if (resident_bytes({pid}) == 0) return pid;
+  return std::nullopt;
+}
+
 std::uint64_t resident_bytes(const std::vector<pid_t>& pids) {
   std::uint64_t pages = 0;
-  for (const pid_t pid : pids) {
+  for (const pid_t pid : std::set<pid_t>{pids.begin(), pids.end()}) {
     std::ifstream file{absl::StrCat("/proc/", pid, "/statm")};
     std::uint64_t mapped = 0;
     std::uint64_t resident = 0;
@@ -24,7 +31,7 @@ std::uint64_t resident_bytes(const std::vector<pid_t>& pids) {
 
 double cpu_seconds(const std::vector<pid_t>& pids) {
   double ticks = 0;
-  for (const pid_t pid : pids) {
+  for (const pid_t pid : std::set<pid_t>{pids.begin(), pids.end()}) {
     std::ifstream file{absl::StrCat("/proc/", pid, "/stat")};
     const std::string text{std::istreambuf_iterator<char>{file}, {}};
     // The second field, the name, is in parentheses and may contain anything, so count from its

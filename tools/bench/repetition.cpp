@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/bench/repetition.hpp"
 
+#include <algorithm>
 #include <condition_variable>
 #include <mutex>
-#include <thread>
 
 #include "tools/bench/process_usage.hpp"
 
@@ -18,15 +18,21 @@ class repetition : public std::enable_shared_from_this<repetition> {
   repetition(std::vector<work_loop> loops, clock::time_point end)
       : loops_(std::move(loops)), end_(end) {}
 
-  absl::StatusOr<histogram> run() {
+  absl::StatusOr<histogram> run(const std::function<bool()>& is_interrupted) {
+    constexpr std::chrono::milliseconds glance{50};
     for (const work_loop& each : loops_)
       begin_one(each);
     std::unique_lock lock{mutex_};
-    const auto is_over = [this] {
-      return running_ == 0 || !error_.ok();
-    };
-    if (!changed_.wait_until(lock, end_ + std::chrono::minutes{1}, is_over))
-      error_ = absl::DeadlineExceededError("Operations are still unanswered after a minute.");
+    while (error_.ok() && (running_ != 0 || clock::now() < end_)) {
+      const clock::time_point now = clock::now();
+      changed_.wait_until(lock, now < end_ ? std::min(end_, now + glance) : now + glance);
+      if (is_interrupted()) error_.Update(absl::CancelledError("The run was interrupted."));
+      if (now > end_ + std::chrono::minutes{1})
+        error_.Update(
+            absl::DeadlineExceededError("Operations are still unanswered after a minute."));
+    }
+    // A late operation would bring back what the caller removes next.
+    changed_.wait_for(lock, std::chrono::seconds{2}, [this] { return running_ == 0; });
     if (!error_.ok()) return error_;
     return latencies_;
   }
@@ -63,12 +69,13 @@ class repetition : public std::enable_shared_from_this<repetition> {
 absl::StatusOr<load_result> repeat_for(
     std::chrono::milliseconds time,
     const std::vector<work_loop>& loops,
-    const std::vector<pid_t>& servers) {
+    const std::vector<pid_t>& servers,
+    const std::function<bool()>& is_interrupted) {
   const double cpu_before = cpu_seconds(servers);
   const auto began = repetition::clock::now();
-  absl::StatusOr<histogram> latencies = std::make_shared<repetition>(loops, began + time)->run();
+  absl::StatusOr<histogram> latencies =
+      std::make_shared<repetition>(loops, began + time)->run(is_interrupted);
   if (!latencies.ok()) return latencies.status();
-  std::this_thread::sleep_until(began + time);
   load_result result;
   result.latencies = *std::move(latencies);
   result.seconds = std::chrono::duration<double>{repetition::clock::now() - began}.count();
