@@ -61,6 +61,8 @@ void complete_sizes(const plan_file& file, plan_world& w) {
 std::string lack_of_kind(fault_kind kind, const std::string& name, const plan_world& w) {
   if (needs_processes(kind) && !w.has_processes)
     return name + " hits nobody: it needs an experiment with processes on the clients' machines";
+  if (kind == fault_kind::interrupted_exchange && w.has_cluster && w.servers < 2)
+    return name + " hits nobody: it needs two servers or more";
   const bool pauses_this_process = kind == fault_kind::client_paused && !w.has_processes;
   if (w.is_real && (!real_fault_kinds().contains(kind) || pauses_this_process))
     return "only the simulator can inject " + name;

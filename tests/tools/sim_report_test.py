@@ -158,6 +158,35 @@ class Reports(unittest.TestCase):
         (self.folder / "place").write_text("x")
         done = self.atomix("sim", "--seeds", "1..1", "--time", "5s", "--progress", "place", code=0)
         self.assertIn("place is damaged. Starting from the beginning", done.stderr)
+        self.assertEqual((self.folder / "place.old").read_text(), "x")
+
+    def test_an_edited_plan_does_not_get_the_verdict_of_the_old_one(self):
+        campaign = ("sim", "--seeds", "1..2", "--plan", "plan.toml", "--progress", "place")
+        for seconds, code in ((1, 0), (6, 2)):
+            (self.folder / "plan.toml").write_text(f'time = "6s"\n[[step]]\nat = "0s"\nkill = "servers"\nfor = "{seconds}s"\n')
+            self.atomix(*campaign, code=code)
+
+    def test_a_campaign_of_short_runs_fails_if_most_show_nothing(self):
+        campaign = ("sim", "--seeds", "1..1", "--time", "5s", "--faults", "none", "--progress", "place")
+        self.atomix(*campaign, code=0)
+        settings, sums, rest = (self.folder / "place").read_text().split("\n", 2)
+        for inconclusive, code in ((50, 0), (51, 2)):
+            counted = json.loads(sums) | {"runs": 100, "inconclusive": inconclusive}
+            (self.folder / "place").write_text("\n".join([settings, json.dumps(counted), rest]))
+            self.atomix(*campaign, code=code)
+
+    def test_a_range_may_end_with_the_largest_seed(self):
+        said = self.atomix("sim", "--seeds", f"{2**64 - 2}..{2**64 - 1}", "--time", "1s", "--faults", "none", code=0)
+        self.assertIn("2 seeds, 0 with", said.stdout)
+        self.assertIn("valid even if no call succeeds", said.stderr)
+
+    def test_the_command_that_repeats_a_run_gives_its_verdict(self):
+        said = self.atomix("sim", "--seed", 1, "--time", "5s", "--until", 10, code=2).stdout
+        self.atomix(*re.search(r"repeat with  atomix (.*)", said)[1].split(), code=2)
+
+    def test_exchanges_cannot_be_interrupted_in_a_cluster_of_one(self):
+        (self.folder / "plan.toml").write_text('[[step]]\nat = "1s"\nrandom = "interrupted-exchange"\n')
+        self.assertIn("hits nobody", self.atomix("sim", "--plan", "plan.toml", "--nodes", 1, code=254).stderr)
 
     def test_what_is_in_the_way_is_told_before_anything_runs(self):
         self.reports.write_text("a file")

@@ -53,6 +53,8 @@ class Torture(unittest.TestCase):
         code, said = torture(*authority.flags("client"))
         self.assertEqual(code, BAD_ARGUMENTS)
         self.assertIn("must also suit servers", said)
+        other_ca = Authority(self.addCleanup).flags("all")[2]
+        self.assertEqual(torture(*authority.flags("all")[:2], other_ca)[0], BAD_ARGUMENTS)
 
     def test_a_server_that_applies_retries_again_is_found_out(self):
         flags = ["--time", "15s", "--bug", "retry-applied-twice", "--faults", "lossy,killed,isolated-leader"]

@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/sim/sim_campaign.hpp"
 
+#include "raft/base/crc32c.hpp"
+
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
 #include <unistd.h>
 
 #include <cstdio>
+#include <filesystem>
 #include <fstream>
 #include <iostream>
+#include <iterator>
 #include <thread>
 #include <utility>
 #include <vector>
@@ -25,6 +29,24 @@ constexpr sim::sim_duration probing_time = 20 * sim::second;
 
 // One in this many runs is also judged by the checker's models.
 constexpr std::uint64_t runs_per_second_opinion = 4;
+
+// An edited plan makes another campaign, although its path is the same.
+std::string checksum_of_plan(const std::string& path) {
+  if (path.empty()) return {};
+  std::ifstream file{path, std::ios::binary};
+  const std::string text{std::istreambuf_iterator<char>{file}, {}};
+  return absl::StrCat(" # plan ", absl::Hex(crc32c(text)));
+}
+
+// Returns the new name of the file, or nothing if it could not be renamed.
+std::optional<std::string> set_aside(const std::string& path) {
+  std::error_code error;
+  std::string aside = path + ".old";
+  for (unsigned number = 2; std::filesystem::exists(aside, error); ++number)
+    aside = absl::StrCat(path, ".old", number);
+  std::filesystem::rename(path, aside, error);
+  return error ? std::nullopt : std::optional{aside};
+}
 
 }  // namespace
 
@@ -71,13 +93,13 @@ int campaign::carry_out() {
   return is_interrupted_ || shows_too_little() ? exit_unknown : exit_valid;
 }
 
-// Faults that the user has chosen may well stop most calls.
+// Short runs, and faults that the user has chosen, may well stop all calls of many runs.
 bool campaign::shows_too_little() const {
   if (sums_.inconclusive == sums_.runs) return true;
-  if (!is_default_mix() || !sums_.has_too_many_inconclusive()) return false;
-  std::cout
-      << "TOO MANY RUNS SHOW NOTHING: usually less than 1 % do. Run one of the seeds above with "
-         "--trace, and see why its calls fail.\n";
+  const bool are_most = sums_.inconclusive > sums_.runs / 2;
+  if (!sums_.has_too_many_inconclusive() || !(are_most || is_default_mix())) return false;
+  std::cout << "TOO MANY RUNS SHOW NOTHING: with the default faults and 20 s, less than 1 % do. "
+               "Raise --time, or run one of the seeds above with --trace.\n";
   return true;
 }
 
@@ -104,7 +126,7 @@ std::optional<std::uint64_t> campaign::take_seed() {
   const std::lock_guard guard{mutex_};
   // Runs in progress finish first, which takes a second at most.
   if (!stop_ && (signals_->take() || is_reader_gone())) stop_ = is_interrupted_ = true;
-  if (stop_ || (interrupted_.empty() && next_ > range_.last)) return std::nullopt;
+  if (stop_ || (interrupted_.empty() && next_ - range_.first >= range_.size())) return std::nullopt;
   std::uint64_t seed = next_;
   if (interrupted_.empty()) {
     ++next_;
@@ -195,7 +217,13 @@ void campaign::draw_progress(double now, bool last) const {
 
 std::string campaign::settings() const {
   return absl::StrCat(
-      "atomix sim --seeds ", range_.first, "..", range_.last, settings_text(flags_));
+      "atomix sim --seeds ",
+      range_.first,
+      "..",
+      range_.last,
+      settings_text(flags_),
+      flags_.twice ? " --twice" : "",
+      checksum_of_plan(flags_.plan));
 }
 
 // The file has the settings, the totals, the next seed, and the earlier seeds that were in progress
@@ -219,8 +247,17 @@ void campaign::save_progress() const {
 
 void campaign::load_progress() {
   std::ifstream file{flags_.progress_file};
-  if (flags_.progress_file.empty() || !file || read_progress(file)) return;
+  if (flags_.progress_file.empty() || !file) return;
+  if (read_progress(file)) {
+    std::cerr << "atomix sim: " << flags_.progress_file << " has the results of " << sums_.runs
+              << " seeds; they are not played again.\n";
+    return;
+  }
   std::cerr << "Starting from the beginning.\n";
+  // The file may be a user's, or hours of another campaign.
+  const bool is_ordinary = std::filesystem::is_regular_file(flags_.progress_file);
+  if (const auto aside = is_ordinary ? set_aside(flags_.progress_file) : std::nullopt)
+    std::cerr << "atomix sim: the file is kept as " << *aside << "\n";
   sums_ = {};
   next_ = range_.first;
 }

@@ -42,6 +42,7 @@ class campaign {
   int carry_out();
   /// Returns the report of the first run that failed, if any.
   [[nodiscard]] const std::optional<sim::run_report>& failure() const { return failure_; }
+  [[nodiscard]] bool was_interrupted() const { return is_interrupted_; }
 
  private:
   void work();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix sim`: runs seeds in the simulator and says what they found.
 #include "actors/config/quantities.hpp"
+#include "sim/report/escape.hpp"
 #include "sim/run/bug_zoo.hpp"
 #include "sim/run/divergence.hpp"
 #include "sim/run/run.hpp"
@@ -81,7 +82,7 @@ int play_one(const sim_flags& flags, const sim::scenario& what, sim::run_options
   if (flags.trace) {
     std::cout << what.faults_text();
     options.trace = [](const std::string& line) {
-      std::cout << line << "\n";
+      std::cout << sim::escape_invalid_utf8(line, "\\x") << "\n";
     };
   }
   const stopwatch watch;
@@ -133,19 +134,36 @@ int replay(const sim_flags& flags, const sim::run_options& options) {
 }
 
 void warn_of_unused_flags(const CLI::App& command) {
-  for (const char* flag :
-       {"--seed", "--seeds", "--time", "--nodes", "--clients", "--faults", "--focus"}) {
-    if (command.count(flag) != 0)
-      std::cerr << "atomix sim: " << flag << " is ignored with --replay: edit the file instead.\n";
+  const auto ignore = [&command](std::initializer_list<const char*> flags, const char* when) {
+    for (const char* flag : flags)
+      if (command.count(flag) != 0)
+        std::cerr << "atomix sim: " << flag << " is ignored " << when << ".\n";
+  };
+  if (command.count("--replay") != 0) {
+    ignore(
+        {"--seed",
+         "--seeds",
+         "--time",
+         "--nodes",
+         "--clients",
+         "--faults",
+         "--focus",
+         "--progress"},
+        "with --replay: edit the file instead");
+  } else if (command.count("--seeds") != 0) {
+    ignore({"--seed", "--until", "--trace"}, "with --seeds");
+  } else {
+    ignore({"--progress"}, "without --seeds");
   }
 }
 
 int run_many(const sim_flags& flags, const sim::run_options& options) {
   seed_range range;
   if (!parse_range(flags.seeds, range)) return refuse_sim("--seeds wants a range such as 1..200");
+  if (range.size() == 0) return refuse_sim("--seeds wants fewer than 2^64 seeds");
   campaign all{flags, options, range, [](std::uint64_t seed) { present_seed = seed; }};
   int code = all.carry_out();
-  if (!all.failure() || !flags.shrink) return code;
+  if (!all.failure() || !flags.shrink || all.was_interrupted()) return code;
   const sim::shrunk small = make_small(*all.failure(), options, flags);
   if (all.failure()->record == nullptr) return code;
   return write_reports(*all.failure(), small, options, flags) ? code : exit_internal_error;
@@ -180,6 +198,11 @@ int sim_command(const sim_flags& flags) {
         sim::read_plan(flags.plan), {flags.nodes, flags.clients, options.time});
     if (!plan.ok()) return refuse_sim(std::string{plan.status().message()});
     options.plan = *plan;
+  }
+  if (flags.replay.empty()
+      && (options.plan ? options.plan->world().time : options.time) <= 3 * sim::second) {
+    std::cerr << "atomix sim: a run of 3 s or less is valid even if no call succeeds during its "
+                 "faults, because an election may take that long.\n";
   }
   const auto focus = sim::parse_focus(flags.focus);
   if (!focus.ok()) return refuse_sim(std::string{focus.status().message()});
@@ -256,7 +279,7 @@ void add_sim_command(CLI::App& app, int& exit_code) {
   command->add_flag("--list-bugs", flags->list_bugs, "List the catalogue of bugs");
   command->add_flag("--lying-disks", flags->disks_lie, "Run with disks that lose synced data");
   command->callback([flags, command, &exit_code] {
-    if (!flags->replay.empty()) warn_of_unused_flags(*command);
+    warn_of_unused_flags(*command);
     if (!flags->plan.empty() && command->count("--time") == 0) flags->time.clear();
     exit_code = sim_command(*flags);
   });

@@ -22,8 +22,12 @@ int verdict_code(checker::verdict v) {
 }
 
 std::string how_to_repeat(const sim_flags& flags, std::uint64_t seed) {
-  return flags.replay.empty() ? absl::StrCat("atomix sim --seed ", seed, settings_text(flags))
-                              : absl::StrCat("atomix sim --replay ", flags.replay);
+  const bool has_end = flags.until != 0 && (flags.seeds.empty() || !flags.replay.empty());
+  const std::string until = has_end ? absl::StrCat(" --until ", flags.until) : "";
+  if (flags.replay.empty())
+    return absl::StrCat("atomix sim --seed ", seed, settings_text(flags), until);
+  const std::string bug = flags.bug.empty() ? "" : " --bug " + flags.bug;
+  return absl::StrCat("atomix sim --replay ", sim::shell_word(flags.replay), bug, until);
 }
 
 std::string settings_text(const sim_flags& flags) {
@@ -59,6 +63,11 @@ std::string show_violations(const std::vector<sim::violation>& found) {
   for (const sim::violation& v : found) {
     const std::string at = sim::show_time(v.moment());
     absl::StrAppendFormat(&text, "  %s %s: %s: %s\n", at, v.where, v.property, v.sentence);
+  }
+  if (!found.empty() && found.front().sentence.starts_with("in the audit")) {
+    text +=
+        "  audit        follows the run, with a cluster, calls and faults of its own. A report has "
+        "its messages, but not its calls and faults\n";
   }
   return sim::escape_invalid_utf8(text, "\\x");
 }

@@ -123,6 +123,13 @@ absl::Status load_tls(tls_options& tls) {
   if (!loaded.ok()) return loaded.status();
   tls = *std::move(loaded);
   if (tls.loaded == nullptr) return absl::OkStatus();
+  for (const std::string& path : {tls.certificate, tls.key, tls.ca}) {
+    if (!std::filesystem::is_regular_file(path))
+      return absl::InvalidArgumentError(
+          absl::StrCat("'", path, "' must be an ordinary file: each server reads it again"));
+  }
+  if (absl::Status valid = net::check_chain(*tls.loaded->identity(), tls); !valid.ok())
+    return valid;
   const auto defects = net::defects_for_member(tls.loaded->identity()->chain, "127.0.0.1");
   if (defects.empty()) return absl::OkStatus();
   return absl::InvalidArgumentError(
