@@ -8,6 +8,7 @@
 #include "actors/runtime/runtime.hpp"
 
 #include "net/address.hpp"
+#include "resources/handle/consistency.hpp"
 
 #include <absl/strings/str_cat.h>
 
@@ -26,6 +27,7 @@ absl::StatusOr<wire::Response> ask_on_new_runtime(
   const auto credentials = net::tls_credentials::open(tls);
   if (!credentials.ok()) return credentials.status();
   actors::runtime runtime{*credentials};
+  const bool only_reads = what.has_status() || what.has_list_sessions() || what.has_snapshot();
   const promise<wire::Response> answer;
   std::shared_ptr<void> question;
   runtime.call([&](caf::actor_system&, const actors::world& world) {
@@ -36,8 +38,9 @@ absl::StatusOr<wire::Response> ask_on_new_runtime(
   const auto result = answer.get_future().get_for(timeout);
   runtime.call([&](caf::actor_system&, const actors::world&) { question.reset(); });
   if (result) return *result;
-  return absl::DeadlineExceededError(
+  const absl::Status late = absl::DeadlineExceededError(
       absl::StrCat(server, " did not answer within ", timeout.count(), " ms"));
+  return only_reads ? late : unknown_outcome(late);
 }
 
 absl::StatusOr<wire::Response> ask_for(

@@ -41,14 +41,16 @@ void judgement::measure_silence(sim_time end_of_faults) {
   std::vector<sim::sim_time> told{0};
   for (const sim::recorded_call& c : book_.calls())
     if (c.ok()) told.push_back(c.returned_at);
+  const bool has_success = told.size() > 1;
   std::sort(told.begin(), told.end());
+  if (!book_.calls().empty() && told.back() < end_of_faults) told.push_back(end_of_faults);
   for (std::size_t i = 1; i < told.size(); ++i) {
     const sim::sim_duration silence = told[i] - told[i - 1];
     if (silence <= report_.longest_silence) continue;
     report_.longest_silence = silence;
     report_.silent_from = told[i - 1];
   }
-  if (told.size() == 1 && !book_.calls().empty()) {
+  if (!has_success && !book_.calls().empty()) {
     report_.doubts.emplace_back("No call was acknowledged.");
   } else if (std::string lack = book_.lack_of_successes(end_of_faults); !lack.empty()) {
     report_.doubts.push_back(std::move(lack));

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Clients that find no cluster, or the wrong one.
+#include <asio/io_context.hpp>
+#include <asio/ip/tcp.hpp>
+
 #include "tests/actors/running_cluster.hpp"
 #include "tests/real_time.hpp"
 
@@ -70,6 +73,15 @@ TEST(status_of, needs_no_leader) {
   ASSERT_TRUE(s.ok()) << s.status();
   EXPECT_EQ(s->name, "n1");
   EXPECT_EQ(s->leader, "");
+}
+
+TEST(set_quota, has_an_unknown_outcome_after_a_timeout) {
+  asio::io_context loop;
+  const asio::ip::tcp::acceptor silent{loop, {asio::ip::address_v4::loopback(), 0}};
+  const auto server = absl::StrCat("127.0.0.1:", silent.local_endpoint().port());
+  const milliseconds timeout{50};
+  EXPECT_EQ(certainty_of(client::set_quota(server, 1U << 20U, timeout)), certainty::unknown);
+  EXPECT_EQ(certainty_of(client::status_of(server, timeout).status()), certainty::not_done);
 }
 
 }  // namespace

@@ -20,6 +20,12 @@ class Store(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stderr)
         return done.stdout.strip()
 
+    def test_one_long_value_does_not_widen_the_other_rows_of_a_list(self):
+        self.start()
+        for key, value in (("a", "v" * 10_000), ("b", "v"), ("c", "v")):
+            self.ok("put", "s", key, value)
+        self.assertLess(len(self.ok("list", "s")), 11_000)
+
     def test_a_watch_has_no_gap_through_a_new_leader_and_an_expired_session(self):
         self.start(3)
         watch = self.enterContext(self.cluster.process("store", "watch", "s", "k/", "--prefix", "--count", "5"))

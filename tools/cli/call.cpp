@@ -22,16 +22,6 @@ int exit_code_for(const call_arguments& a, const absl::Status& why) {
   return is_refused && !is_too_new ? exit_usage : a.failed;
 }
 
-int show_failure(const call_arguments& a, const absl::Status& why) {
-  std::string sentence{why.message()};
-  if (certainty_of(why) == certainty::unknown) {
-    if (!sentence.ends_with('.')) sentence += '.';
-    sentence += " It is unknown whether the call took effect.";
-  }
-  say(sentence);
-  return exit_code_for(a, why);
-}
-
 int use(
     const call_arguments& a,
     const absl::StatusOr<client>& opened,
@@ -116,7 +106,7 @@ absl::Status no_answer(std::chrono::milliseconds waited) {
 }
 
 int show(const call_arguments& a, const absl::Status& done) {
-  if (!done.ok()) return show_failure(a, done);
+  if (!done.ok()) return fail(a, done);
   print_record(
       a.output,
       {a.output == output_format::json ? field{"ok", true} : field{"ok", std::string("ok")}});
@@ -124,25 +114,25 @@ int show(const call_arguments& a, const absl::Status& done) {
 }
 
 int show(const call_arguments& a, const absl::StatusOr<bool>& answer) {
-  if (!answer.ok()) return show_failure(a, answer.status());
+  if (!answer.ok()) return fail(a, answer.status());
   print_record(a.output, {{"result", *answer}});
   return *answer ? exit_ok : exit_no;
 }
 
 int show(const call_arguments& a, const absl::StatusOr<std::int64_t>& number) {
-  if (!number.ok()) return show_failure(a, number.status());
+  if (!number.ok()) return fail(a, number.status());
   print_record(a.output, {{"value", *number}});
   return exit_ok;
 }
 
 int show(const call_arguments& a, const absl::StatusOr<std::uint64_t>& number) {
-  if (!number.ok()) return show_failure(a, number.status());
+  if (!number.ok()) return fail(a, number.status());
   print_record(a.output, {{"value", *number}});
   return exit_ok;
 }
 
 int show(const call_arguments& a, const absl::StatusOr<std::optional<std::string>>& found) {
-  if (!found.ok()) return show_failure(a, found.status());
+  if (!found.ok()) return fail(a, found.status());
   if (!*found) {
     if (a.output == output_format::json) print_record(a.output, {{"value", {}}});
     return exit_no;

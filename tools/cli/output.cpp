@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/cli/output.hpp"
 
+#include "resources/handle/consistency.hpp"
+
 #include "raft/base/visible_text.hpp"
 
 #include <absl/strings/ascii.h>
@@ -156,17 +158,19 @@ std::vector<std::string> table_lines(
     for (const field& f : line)
       cells.back().push_back(visible(to_text(f.value)));
   }
+  // A longer cell widens only its own row. Otherwise one large value would multiply the output.
+  constexpr std::size_t aligned_max = 200;
   std::vector<std::size_t> widths(keys.size());
   for (const auto& row : cells) {
     for (std::size_t i = 0; i < row.size(); ++i)
-      widths[i] = std::max(widths[i], row[i].size());
+      if (row[i].size() <= aligned_max) widths[i] = std::max(widths[i], row[i].size());
   }
   std::vector<std::string> table;
   for (const auto& row : cells) {
     std::string& text = table.emplace_back();
     for (std::size_t i = 0; i < row.size(); ++i) {
       text += row[i];
-      if (i + 1 < row.size()) text.append(widths[i] + 2 - row[i].size(), ' ');
+      if (i + 1 < row.size()) text.append(widths[i] + 2 - std::min(widths[i], row[i].size()), ' ');
     }
   }
   return table;
@@ -202,7 +206,12 @@ int check_output(int code, int failed) {
 }
 
 int fail(const absl::Status& why) {
-  return fail(std::string(why.message()));
+  std::string sentence{why.message()};
+  if (certainty_of(why) == certainty::unknown) {
+    if (!sentence.ends_with('.')) sentence += '.';
+    sentence += " It is unknown whether the call took effect.";
+  }
+  return fail(sentence);
 }
 
 int fail(const std::string& sentence) {
