@@ -81,9 +81,10 @@ run_record write_down(const run_traces& traces, const run_report& report) {
   record.plan = report.played.faults_text();
   for (const violation& v : report.violations)
     record.findings.push_back({v.property, v.sentence, v.where, v.moment()});
-  if (report.ok() && !report.doubt.empty()) {
+  const std::string doubt = report.judged ? report.doubt : "the run ended before it was checked";
+  if (report.ok() && !doubt.empty()) {
     record.valid = false;
-    record.findings.push_back({"doubt", report.doubt, "", 0});
+    record.findings.push_back({"doubt", doubt, "", 0});
   }
   tell_figures(report, record);
   traces.recorded.fill(record);

@@ -184,6 +184,10 @@ class Reports(unittest.TestCase):
         said = self.atomix("sim", "--seed", 1, "--time", "5s", "--until", 10, code=2).stdout
         self.atomix(*re.search(r"repeat with  atomix (.*)", said)[1].split(), code=2)
 
+    def test_the_report_of_a_run_that_was_cut_short_is_not_valid(self):
+        self.sim("--seed", 1, "--time", "5s", "--until", 500, code=2)
+        self.assertIn(":valid? :unknown", (self.reports / "atomix-sim/seed-1/results.edn").read_text())
+
     def test_exchanges_cannot_be_interrupted_in_a_cluster_of_one(self):
         (self.folder / "plan.toml").write_text('[[step]]\nat = "1s"\nrandom = "interrupted-exchange"\n')
         self.assertIn("hits nobody", self.atomix("sim", "--plan", "plan.toml", "--nodes", 1, code=254).stderr)
