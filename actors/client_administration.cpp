@@ -38,9 +38,10 @@ absl::StatusOr<wire::Response> ask_on_new_runtime(
   const auto result = answer.get_future().get_for(timeout);
   runtime.call([&](caf::actor_system&, const actors::world&) { question.reset(); });
   if (result) return *result;
-  const absl::Status late = absl::DeadlineExceededError(
+  absl::Status late = absl::DeadlineExceededError(
       absl::StrCat(server, " did not answer within ", timeout.count(), " ms"));
-  return only_reads ? late : unknown_outcome(late);
+  if (only_reads) return late;
+  return unknown_outcome(std::move(late));
 }
 
 absl::StatusOr<wire::Response> ask_for(

@@ -11,7 +11,8 @@ namespace atomix::tools {
 
 /// Measures one kind of work, and stops at the first error of a call. Only idle clients that lose
 /// their locks count as `errors`. After an error, SIGINT or SIGTERM it also removes what it has
-/// made. Requires: `kind` is one of `kinds_of_work`; each contender for the lock has a client.
+/// made.
+/// Requires: `kind` is one of `kinds_of_work`; each contender for the lock has a client.
 [[nodiscard]] absl::StatusOr<load_result> measure_work(
     const std::string& kind, const std::vector<client>& clients, const load_options& options);
 

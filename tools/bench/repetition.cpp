@@ -27,9 +27,10 @@ class repetition : public std::enable_shared_from_this<repetition> {
       const clock::time_point now = clock::now();
       changed_.wait_until(lock, now < end_ ? std::min(end_, now + glance) : now + glance);
       if (is_interrupted()) error_.Update(absl::CancelledError("The run was interrupted."));
-      if (now > end_ + std::chrono::minutes{1})
+      if (now > end_ + std::chrono::minutes{1}) {
         error_.Update(
             absl::DeadlineExceededError("Operations are still unanswered after a minute."));
+      }
     }
     // A late operation would bring back what the caller removes next.
     changed_.wait_for(lock, std::chrono::seconds{2}, [this] { return running_ == 0; });

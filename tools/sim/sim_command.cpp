@@ -135,9 +135,10 @@ int replay(const sim_flags& flags, const sim::run_options& options) {
 
 void warn_of_unused_flags(const CLI::App& command) {
   const auto ignore = [&command](std::initializer_list<const char*> flags, const char* when) {
-    for (const char* flag : flags)
+    for (const char* flag : flags) {
       if (command.count(flag) != 0)
         std::cerr << "atomix sim: " << flag << " is ignored " << when << ".\n";
+    }
   };
   if (command.count("--replay") != 0) {
     ignore(

@@ -124,9 +124,10 @@ absl::Status load_tls(tls_options& tls) {
   tls = *std::move(loaded);
   if (tls.loaded == nullptr) return absl::OkStatus();
   for (const std::string& path : {tls.certificate, tls.key, tls.ca}) {
-    if (!std::filesystem::is_regular_file(path))
+    if (!std::filesystem::is_regular_file(path)) {
       return absl::InvalidArgumentError(
           absl::StrCat("'", path, "' must be an ordinary file: each server reads it again"));
+    }
   }
   if (absl::Status valid = net::check_chain(*tls.loaded->identity(), tls); !valid.ok())
     return valid;
