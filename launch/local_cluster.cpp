@@ -9,6 +9,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <csignal>
 #include <filesystem>
@@ -146,26 +147,31 @@ std::vector<pid_t> local_cluster::pids() const {
   return all;
 }
 
-absl::StatusOr<std::size_t> local_cluster::leader_in_sync() const {
-  std::optional<std::size_t> leader;
-  std::optional<member_status> first;
+// `goal` is what the leader answered first in its term. Clients may go on writing, so the members'
+// logs need never be equal.
+absl::StatusOr<std::size_t> local_cluster::leader_in_sync(member_status& goal) const {
+  std::vector<member_status> answers;
   for (std::size_t i = 0; i < options_.members; ++i) {
-    const auto answer = status_of(i, milliseconds{500});
+    auto answer = status_of(i, milliseconds{500});
     if (!answer.ok()) return answer.status();
-    if (answer->role == "leader") leader = i;
-    if (!first) first = *answer;
-    if (answer->term != first->term || answer->last != first->last)
-      return absl::UnavailableError(absl::StrCat(members_[i].name, " is behind"));
+    answers.push_back(*std::move(answer));
   }
-  if (!leader) return absl::UnavailableError("nobody leads");
-  return *leader;
+  const auto leader = std::ranges::find(answers, "leader", &member_status::role);
+  if (leader == answers.end()) return absl::UnavailableError("nobody leads");
+  if (leader->term != goal.term) goal = *leader;
+  for (const member_status& each : answers) {
+    if (each.role != "reserve" && (each.term != goal.term || each.commit < goal.last))
+      return absl::UnavailableError(absl::StrCat(each.name, " is behind"));
+  }
+  return static_cast<std::size_t>(leader - answers.begin());
 }
 
 absl::StatusOr<std::size_t> local_cluster::wait_until_in_sync(milliseconds patience) {
   const auto deadline = steady::now() + patience;
   std::string doubt;
+  member_status goal;
   while (steady::now() < deadline) {
-    auto leader = leader_in_sync();
+    auto leader = leader_in_sync(goal);
     if (leader.ok()) return leader;
     doubt = std::string(leader.status().message());
     std::this_thread::sleep_for(milliseconds{20});

@@ -71,8 +71,8 @@ class local_cluster {
     return client::status_of(address_of(place), timeout, options_.tls);
   }
 
-  /// Waits until all members answer, agree on a leader and have the same log; returns the leader's
-  /// index.
+  /// Waits until all members answer, and all but reserves have committed the log that the leader
+  /// has now. Returns the leader's index.
   /// Errors: deadline_exceeded, with what a member said last.
   [[nodiscard]] absl::StatusOr<std::size_t> wait_until_in_sync(std::chrono::milliseconds patience);
   void signal(std::size_t place, int signal) const;
@@ -90,7 +90,7 @@ class local_cluster {
     std::optional<int> exit_code;  // set once the process has ended and was reaped
   };
   [[nodiscard]] absl::Status launch(member& m);
-  [[nodiscard]] absl::StatusOr<std::size_t> leader_in_sync() const;
+  [[nodiscard]] absl::StatusOr<std::size_t> leader_in_sync(member_status& goal) const;
 
   local_cluster_options options_;
   bool directory_is_ours_ = false;

@@ -81,6 +81,10 @@ void judgement::check_log(
     report_.doubts.emplace_back("there was no leader for nine tenths of the time with faults");
   sim::circumstances around{.now = now, .clocks_trusted = clocks_trusted_};
   around.client_lag = static_cast<std::uint64_t>(report_.longest_stall.count()) * sim::millisecond;
+  // An entry of which no client was told counts as committed `now`, when the clients are gone.
+  around.stood_still = [now](std::size_t, sim_time at) {
+    return at >= now;
+  };
   sim::judgement all = sim::judge_and_place(book_, *agreed, around, replicas);
   places_ = std::move(all.places);
   history_violations_ = std::move(all.history_violations);

@@ -18,6 +18,7 @@
 #include <absl/strings/str_format.h>
 
 #include <algorithm>
+#include <limits>
 #include <memory>
 #include <optional>
 #include <thread>
@@ -267,10 +268,10 @@ class one_run {
     }
   }
 
-  // Waits until all members are in sync, and returns their commit index.
+  // Returns a commit index that covers all calls, once all members have reached it.
   std::optional<std::uint64_t> settle() {
     if (options_.members == 0) return std::nullopt;
-    // After a violation, users' processes keep writing, so the members would never be in sync.
+    // After a violation, users' processes keep writing.
     if (options_.about != nullptr && !clients_->found().empty()) return std::nullopt;
     if (!report_.violations.empty() || !report_.doubts.empty()) return std::nullopt;
     const auto leader = cluster_->wait_until_in_sync(calm_patience);
@@ -278,10 +279,22 @@ class one_run {
       violated("liveness", std::string{leader.status().message()});
       return std::nullopt;
     }
-    const auto status = cluster_->status_of(*leader, milliseconds{5'000});
-    if (status.ok()) return status->commit;
-    doubt(status.status());
+    const auto committed = lowest_commit();
+    if (committed.ok()) return *committed;
+    doubt(committed.status());
     return std::nullopt;
+  }
+
+  [[nodiscard]] absl::StatusOr<std::uint64_t> lowest_commit() const {
+    std::uint64_t lowest = std::numeric_limits<std::uint64_t>::max();
+    for (std::size_t i = 0; i < options_.members; ++i) {
+      const auto status = cluster_->status_of(i, milliseconds{5'000});
+      if (!status.ok()) return status.status();
+      if (status->role == "reserve")
+        return absl::FailedPreconditionError(status->name + " is a reserve, and has no log");
+      lowest = std::min(lowest, status->commit);
+    }
+    return lowest;
   }
 
   absl::StatusOr<std::vector<std::vector<raft::entry>>> read_logs() {

@@ -6,11 +6,15 @@ import re
 import subprocess
 import tempfile
 import unittest
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from unittest import mock
 
+from cluster import wait_until
 from secure_cluster import Authority
 
 PROGRAM = os.environ["ATOMIX_PROGRAM"]
-VALID, INVALID, BAD_ARGUMENTS = 0, 1, 254
+VALID, INVALID, UNKNOWN, BAD_ARGUMENTS = 0, 1, 2, 254
 PATIENCE = 110
 PLANS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "examples", "plans")
 
@@ -55,6 +59,32 @@ class Torture(unittest.TestCase):
         self.assertIn("must also suit servers", said)
         other_ca = Authority(self.addCleanup).flags("all")[2]
         self.assertEqual(torture(*authority.flags("all")[:2], other_ca)[0], BAD_ARGUMENTS)
+
+    def test_other_clients_may_write_until_the_end(self):
+        server, address = Path(self.place, "server"), Path(self.place, "server.n1")
+        server.write_text('#!/bin/sh\necho "$7" >"$0.$3"\nexec "$ATOMIX_PROGRAM" "$@"\n')  # $3 is the name, $7 the address
+        server.chmod(0o755)
+        with ThreadPoolExecutor() as pool:
+            run = pool.submit(torture, "--time", "3s", "--faults", "none", "--server", server, directory=self.place)
+            wait_until(lambda: address.exists() and address.read_text(), "a server starts")
+            load = [PROGRAM, "bench", "write", "--connect", address.read_text().strip(), "--size", "1B", "--time", f"{PATIENCE}s"]
+            with subprocess.Popen(load) as writer:
+                try:
+                    code, said = run.result()
+                finally:
+                    writer.kill()
+        self.assertIn("linearizable,", said)
+        if code == VALID:
+            self.assertGreater(int(re.search(r"log of (\d+) entries", said)[1]), 500, "the other client has written")
+        else:
+            self.assertEqual(code, UNKNOWN, said)
+            self.assertIn("begins at index", said)  # it has written so much that the log was cut
+
+    def test_a_reserve_is_no_violation(self):
+        with mock.patch.dict(os.environ, ATOMIX_QUORUM_HINT="3"):
+            code, said = torture("--time", "3s", "--faults", "none", "--servers", 4, directory=self.place)
+        self.assertEqual(code, UNKNOWN, said)
+        self.assertIn("is a reserve, and has no log", said)
 
     def test_a_server_that_applies_retries_again_is_found_out(self):
         flags = ["--time", "15s", "--bug", "retry-applied-twice", "--faults", "lossy,killed,isolated-leader"]

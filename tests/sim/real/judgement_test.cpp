@@ -6,6 +6,7 @@
 
 #include "resources/counter/machine.hpp"
 #include "resources/lock/machine.hpp"
+#include "resources/session.pb.h"
 #include "resources/value/machine.hpp"
 
 #include <gtest/gtest.h>
@@ -192,6 +193,60 @@ raft::entry entry_of(std::uint64_t term, std::uint64_t index, const std::string&
       raft::entry_kind::command,
       log_time{},
       shared_bytes{std::string(data)}};
+}
+
+/// The first session opens and expires. Then the second opens, and adds to a counter.
+judgement::logs log_with_an_expiry() {
+  log::Entry open;
+  open.mutable_open_session()->set_timeout_ms(1'000);
+  log::Entry add;
+  add.mutable_command()->set_session(3);
+  add.mutable_command()->set_sequence(1);
+  add.mutable_command()->set_resource("counter");
+  add.mutable_command()->set_type("counter");
+  resources::counter::proto::Add one;
+  one.set_delta(1);
+  add.mutable_command()->set_operation(encode_op<resources::counter::machine::commands>(one));
+  std::vector<raft::entry> log{
+      entry_of(1, 1, open.SerializeAsString()),
+      entry_of(1, 2, ""),
+      entry_of(1, 3, open.SerializeAsString()),
+      entry_of(1, 4, add.SerializeAsString())};
+  log[1].kind = raft::entry_kind::time;
+  log[1].time = log[2].time = log[3].time = log_time{2'000};
+  return {log};
+}
+
+TEST(judgement, blames_a_client_for_an_expiry_only_if_it_still_ran) {
+  const auto violations = [](bool goes_on) {
+    torture_report report;
+    sim_time time = millisecond;
+    client_history book{[&time] { return time; }, {"c1", "c2"}};
+    book.session_changed(book.add_session(0), session_id{1}, session_state::connected);
+    if (goes_on) {
+      recorded_call add;
+      add.session = book.add_session(1);
+      book.session_changed(add.session, session_id{3}, session_state::connected);
+      add.resource = {"counter", "counter"};
+      resources::counter::proto::Add one;
+      one.set_delta(1);
+      add.operation = encode_op<resources::counter::machine::commands>(one);
+      resources::counter::proto::Moved moved;
+      moved.set_after(1);
+      time = 2 * second;
+      book.add_return(book.add_call(add), outcome{index_t{4}, moved.SerializeAsString()});
+    }
+    judgement{book, true, report}.check_log(log_with_an_expiry(), goes_on ? 4 : 2, 3 * second);
+    std::vector<std::string> sentences;
+    for (const violation& each : report.violations)
+      sentences.push_back(each.sentence);
+    return sentences;
+  };
+  EXPECT_EQ(violations(false), std::vector<std::string>{});
+  EXPECT_EQ(
+      violations(true),
+      std::vector<std::string>{
+          "session 1 expired at 2.000000s, but its client still considers it open"});
 }
 
 TEST(member_logs, agree_on_what_was_committed_and_may_differ_behind_it) {
