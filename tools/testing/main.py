@@ -116,7 +116,7 @@ PARTS: dict[str, Callable[[Run], None]] = {
 
 def parse_arguments(root: Path, arguments: Sequence[str]) -> argparse.Namespace:
     presets = [p["name"] for p in json.loads((root / "CMakePresets.json").read_bytes())["testPresets"] if not p.get("hidden")]
-    parts = "".join(f"\n  {name:<10}{part.__doc__}" for name, part in PARTS.items())
+    parts = "".join(f"\n  {name:<12}{part.__doc__}" for name, part in PARTS.items())
     parser = argparse.ArgumentParser(prog="tools/test", description=__doc__, epilog=f"parts of --full:{parts}",
                                      formatter_class=argparse.RawDescriptionHelpFormatter, allow_abbrev=False)
     parser.add_argument("folders", nargs="*", metavar="FOLDER", help="only the tests in this folder of tests/, such as actors")
