@@ -3,6 +3,7 @@
 #include <dlfcn.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <cstdio>
 #include <filesystem>
@@ -33,6 +34,17 @@ std::ptrdiff_t threads_and_descriptors() {
          + std::distance(directory_iterator{"/proc/self/fd"}, {});
 }
 
+// A sanitizer starts a thread of its own with the first one. It opens pipes to a symbolizer when it
+// first compares a report with its suppressions.
+void let_a_sanitizer_start() {
+  std::thread{[] {}}.join();
+  using symbolizer = void (*)(void*, const char*, char*, std::size_t);
+  const auto symbolize =
+      reinterpret_cast<symbolizer>(::dlsym(RTLD_DEFAULT, "__sanitizer_symbolize_pc"));
+  std::array<char, 64> name{};
+  if (symbolize != nullptr) symbolize(__builtin_return_address(0), "%f", name.data(), name.size());
+}
+
 bool use(const char* path, const char* servers) {
   void* const plugin = ::dlopen(path, RTLD_NOW | RTLD_LOCAL);
   if (plugin == nullptr) {
@@ -49,7 +61,7 @@ bool use(const char* path, const char* servers) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  std::thread{[] {}}.join();  // a sanitizer starts a thread of its own with the first one
+  let_a_sanitizer_start();
   const std::ptrdiff_t before = threads_and_descriptors();
   for (int round = 0; round < 2; ++round) {
     for (const char* path : std::span{argv + 2, argv + argc}) {
