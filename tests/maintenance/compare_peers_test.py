@@ -16,7 +16,8 @@ BUILD = Path(os.environ["ATOMIX_PROGRAM"]).parents[1]  # the generator stays the
 class ComparePeers(unittest.TestCase):
     def test_one_round(self):
         folder = scratch_project(self, (), {})
-        said = output_of("compare_peers", "--systems", ",".join(SYSTEMS), "--cases", CASES, "--rounds=1", "--seconds=0.1",
+        # A virtual disk can stall for 0.2 s, and each load must finish an operation.
+        said = output_of("compare_peers", "--systems", ",".join(SYSTEMS), "--cases", CASES, "--rounds=1", "--seconds=0.4",
                          "--warmup=0.01", "--keys=10", "--listed=600", "--connections=1", "--build", BUILD,
                          "--program", os.environ["ATOMIX_PROGRAM"], "--data", folder / "data", "--json", folder / "results")
         results = [json.loads(line) for line in (folder / "results").read_text(encoding="utf-8").splitlines()]

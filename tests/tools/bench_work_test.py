@@ -27,6 +27,11 @@ class Work(unittest.TestCase):
     def test_large_values_are_written_in_small_batches(self):
         self.cluster.output("bench", "work", "pages", *SMALL, "--size", "64KiB", "--keys", 100, "--time", "100ms")
 
+    def test_a_run_that_is_too_short_says_so(self):
+        done = self.cluster.call("bench", "write", *SMALL, "--size", "3MiB", "--keys", 1, "--time", "1ms")
+        self.assertEqual(done.returncode, 1)
+        self.assertIn("give a longer --time", done.stderr)
+
     def test_wrong_arguments(self):
         for wrong in (("lock", "--clients", 1, "--outstanding", 2), ("renew", "--pids", 99_999_999)):
             self.assertEqual(self.cluster.call("bench", "work", *wrong).returncode, 2)

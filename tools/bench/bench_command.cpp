@@ -144,7 +144,9 @@ int run_with_servers(const std::string& op, arguments& a) {
     return fail("No snapshot was taken during the run: give a longer --time.");
   }
   print_one(a.output, report_of(op, a, *result));
-  return result->latencies.count() > 0 ? exit_ok : exit_failed;
+  if (result->latencies.count() > 0) return exit_ok;
+  if (result->errors > 0) return fail("All operations failed: see atomix status.");
+  return fail("No operation ended during the run: give a longer --time.");
 }
 
 int run_op(const std::string& op, arguments& a) {
