@@ -13,15 +13,11 @@ add_test(NAME examples.earlier_syntax COMMAND python3 -B "${CMAKE_CURRENT_SOURCE
 add_test(NAME examples.earlier_programs CONFIGURATIONS Full COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/earlier_programs_test.py")
 set_tests_properties(examples.earlier_syntax examples.earlier_programs PROPERTIES SKIP_RETURN_CODE 77)
 
-set(timeout 1200)
-if(ATOMIX_SANITIZER)  # the examples run campaigns, and are not optimised
-  set(timeout 4800)
-endif()
 list(JOIN ATOMIX_SANITIZER_FLAGS " " atomix_link_flags)
 set_tests_properties(
   examples.installed examples.subproject examples.headers examples.mistakes examples.projects examples.fetched_client
   examples.earlier_syntax examples.earlier_programs
-  PROPERTIES LABELS "compiles;e2e" TIMEOUT ${timeout}
+  PROPERTIES LABELS "compiles;e2e" TIMEOUT 1200
              ENVIRONMENT "ATOMIX_BUILD=${PROJECT_BINARY_DIR};ATOMIX_SOURCE=${PROJECT_SOURCE_DIR};ATOMIX_CXX=${CMAKE_CXX_COMPILER};ATOMIX_WORK=${CMAKE_CURRENT_BINARY_DIR}/work;ATOMIX_LINK=${atomix_link_flags}")
 set_tests_properties(examples.installed examples.projects examples.earlier_programs PROPERTIES RESOURCE_LOCK installed_package)
 set_tests_properties(examples.subproject examples.fetched_client PROPERTIES RESOURCE_LOCK fetched_sources)
