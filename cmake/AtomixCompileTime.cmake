@@ -22,6 +22,7 @@ endif()
 # Line numbers take 8 % of the time to compile, and change no instruction. Stack traces keep the names of functions.
 if(PROJECT_IS_TOP_LEVEL AND ATOMIX_UNITY AND NOT ATOMIX_SANITIZER)
   add_compile_options($<$<CONFIG:Release>:-g0>)
+  add_link_options($<$<CONFIG:Release>:-g0>)  # with link-time optimisation, g++ 12 crashes if only the link asks for line numbers
 endif()
 # g++ collects its garbage from 128 MB on, and spends a tenth of its time on that. It may use a third of what each
 # job has (Ninja runs up to two more jobs than there are cores), and at most 2 GB, before it begins.
