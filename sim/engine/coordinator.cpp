@@ -135,7 +135,9 @@ void coordinator::stop() {
 void coordinator::kill_all() {
   if (!killed_) {
     killed_ = true;
-    left_ = world_.end_process(owner_);
+    // This destroys the held events. Their destructors may wake actors, which adds to `left_`.
+    const std::vector<caf::resumable*> runnable = world_.end_process(owner_);
+    left_.insert(left_.end(), runnable.begin(), runnable.end());
   }
   // Finishing one actor may wake others, but no actor runs any more: their wake-ups end in `left_`.
   for (std::size_t i = 0; i < seen_.size(); ++i) {

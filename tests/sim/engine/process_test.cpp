@@ -122,6 +122,22 @@ caf::behavior impatient(caf::event_based_actor* self, world* at, bool* inside) {
 
 // The earlier of two was carried out at once then, and the actor that asked for the second could be
 // one of those that the first destroys.
+TEST(process, a_kill_frees_an_actor_that_a_discarded_event_wakes) {
+  world w{1};
+  process p{w, "p", {}};
+  const auto actor =
+      caf::actor_cast<caf::weak_actor_ptr>(p.system().spawn(chatter, std::uint64_t{1}));
+  w.run_until(10 * millisecond);
+  std::shared_ptr<void> wakes_when_destroyed{
+      nullptr, [&](void*) { caf::anon_send(caf::actor_cast<caf::actor>(actor), tick::value); }};
+  w.pause(p.id());
+  w.at(w.now(), p.id(), [held = std::move(wakes_when_destroyed)] {});
+  w.run_until(20 * millisecond);
+  ASSERT_TRUE(actor.lock());
+  p.kill();
+  EXPECT_FALSE(actor.lock());
+}
+
 TEST(process, an_actor_that_runs_is_not_interrupted) {
   world at{6};
   process one{at, "one", local_clock{}};
