@@ -11,6 +11,26 @@
 namespace atomix::actors {
 namespace {
 
+/// Ends a session whose actor is killed before its first step. After that step, the lifecycle does.
+class unstarted_session {
+ public:
+  explicit unstarted_session(std::shared_ptr<session_mailbox> mailbox)
+      : mailbox_(std::move(mailbox)) {}
+  unstarted_session(const unstarted_session&) = delete;
+  unstarted_session& operator=(const unstarted_session&) = delete;
+  ~unstarted_session() {
+    if (mailbox_ == nullptr) return;
+    mailbox_->set_state(session_state::closed, session_id{});
+    mailbox_->take_unsent().fail(session_has_ended());
+    mailbox_->confirm_close();
+  }
+
+  [[nodiscard]] std::shared_ptr<session_mailbox> start() { return std::move(mailbox_); }
+
+ private:
+  std::shared_ptr<session_mailbox> mailbox_;
+};
+
 struct session_actor_state {
   static constexpr const char* name = "session";
 
@@ -59,16 +79,16 @@ void pass_to_port(session_self self, Order& order) {
 session_actor::behavior_type session_behavior(
     session_self self,
     const world& world,
-    const std::shared_ptr<session_mailbox>& mailbox,
+    const std::shared_ptr<unstarted_session>& session,
     const shared_reads& reads) {
   auto& s = self->state;
   s.network = world.network;
-  s.mailbox = mailbox;
+  s.mailbox = session->start();
   s.handler.emplace(session_actor{self});
   // Sessions that share a world must not share a token: it identifies them until they get an id.
   const auto seed = world.seed ^ 0x73657373696f6eULL ^ (self->id() * 0x9e3779b97f4a7c15ULL);
   const auto weak = caf::actor_cast<caf::weak_actor_ptr>(session_actor{self});
-  s.lifecycle.emplace(*world.network, *s.handler, *mailbox, seed, [weak] {
+  s.lifecycle.emplace(*world.network, *s.handler, *s.mailbox, seed, [weak] {
     send_to_session(weak, events_handled{});
   });
   s.reads = reads;
@@ -104,7 +124,7 @@ session_actor spawn_session_actor(
     const world& world,
     const std::shared_ptr<session_mailbox>& mailbox,
     const shared_reads& reads) {
-  return system.spawn(session_behavior, world, mailbox, reads);
+  return system.spawn(session_behavior, world, std::make_shared<unstarted_session>(mailbox), reads);
 }
 
 }  // namespace atomix::actors

@@ -77,6 +77,25 @@ struct session_time : testing::Test {
   void until(std::uint64_t ms) { at.run_until(ms * millisecond); }
 };
 
+TEST(session_start, calls_fail_if_the_actor_is_killed_before_its_first_step) {
+  scripted_server server;
+  sim::world at{1};
+  sim::process life{at, "c1", sim::local_clock{}};
+  world outside;
+  outside.network = &server;
+  session_options options;
+  options.servers = {net::address{"scripted", 1}};
+  absl::Status outcome;
+  bool is_closed = false;
+  const auto subject = start_session(life.system(), outside, options);
+  subject->command({"v", "value"}, "", [&](const auto& answer) { outcome = answer.status(); });
+  subject->close([&] { is_closed = true; });
+  life.kill();
+  EXPECT_EQ(outcome.code(), absl::StatusCode::kFailedPrecondition);
+  EXPECT_EQ(subject->state(), session_state::closed);
+  EXPECT_TRUE(is_closed);
+}
+
 TEST_F(session_time, lives_while_it_is_confirmed) {
   for (int i = 0; i < 20; ++i) {
     pass(500);
