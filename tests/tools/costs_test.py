@@ -13,7 +13,9 @@ TOOL = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "too
 
 
 def count_costs(*arguments):
-    return subprocess.run([sys.executable, "-B", TOOL, "--program", PROGRAM, *arguments], capture_output=True, text=True, check=False)
+    environment = {**os.environ, "LSAN_OPTIONS": "detect_leaks=0"}  # the search for leaks does not work under strace
+    return subprocess.run([sys.executable, "-B", TOOL, "--program", PROGRAM, *arguments], env=environment, capture_output=True, text=True,
+                          check=False)
 
 
 class Costs(unittest.TestCase):
