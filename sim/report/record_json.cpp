@@ -116,8 +116,9 @@ void write_world(const run_record& r, text_table& texts, text_sink& out) {
 // has all of it.
 std::string shown_value(const checker::value& v) {
   constexpr std::size_t bytes_max = 1'000;
-  const std::string text = checker::to_text(v);
-  return text.size() <= bytes_max ? text : text.substr(0, bytes_max) + "...";
+  std::string text = checker::to_text(v);
+  if (text.size() > bytes_max) text.erase(bytes_max).append("...");
+  return text;
 }
 
 /// Returns the position in `OUTCOMES` of page/words.js.
