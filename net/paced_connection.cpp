@@ -107,7 +107,7 @@ void paced_connection::send_part(shared_bytes data, std::uint64_t now) {
   part.set_sent_ms(last_sent_ms_ = now);
   std::string head;
   const std::size_t start = begin_frame(head);
-  part.AppendToString(&head);
+  static_cast<void>(part.AppendToString(&head));  // fails only above 2 GB
   const std::size_t data_field = head.size();
   head.append(protobuf_wire::bytes_size(data.size()) - data.size(), '\0');
   protobuf_wire::writer{&head[data_field]}.bytes_header(wire::Part::kDataFieldNumber, data.size());
