@@ -24,6 +24,8 @@ NODES = range(3)
 WITHOUT_PROXY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 GO_PACKAGES = "apt-get install golang-go golang-etcd-server-dev"
 GO_PATH = "/usr/share/gocode"  # where Debian has etcd's client
+# The import paths of etcd's client. The generator's sources name that of etcd 3.4 (Debian 12); etcd 3.5 (Debian 13) has the second.
+GO_CLIENTS = ("go.etcd.io/etcd/clientv3", "go.etcd.io/etcd/client/v3")
 BUILD_FOR_ZOOKEEPER = ("apt-get install zookeeper default-jre-headless libzookeeper-st-dev && cmake --preset release "
                        "-DATOMIX_PEERS=ON && cmake --build --preset release --target zookeeper_load")
 PLAIN = ("write", "read")
@@ -205,13 +207,18 @@ class Etcd(Peer):
         if self.generator.exists() and all(file.stat().st_mtime <= self.generator.stat().st_mtime for file in sources.iterdir()):
             return
         need("go", GO_PACKAGES)
-        if not Path(GO_PATH, "src/go.etcd.io/etcd/clientv3").is_dir():
+        client = next((path for path in GO_CLIENTS if Path(GO_PATH, "src", path).is_dir()), None)
+        if client is None:
             raise Missing(f"no client for etcd in {GO_PATH}: {GO_PACKAGES}")
         note(f"building {self.generator}")
         self.generator.parent.mkdir(parents=True, exist_ok=True)
         settings = {"GO111MODULE": "off", "GOPATH": GO_PATH, "CGO_ENABLED": "0"}
-        if subprocess.run(["go", "build", "-o", self.generator], cwd=sources, env={**os.environ, **settings}, check=False).returncode != 0:
-            raise Failed(f"{sources} does not compile")
+        with tempfile.TemporaryDirectory() as copy:
+            for file in sources.glob("*.go"):
+                Path(copy, file.name).write_text(file.read_text(encoding="utf-8").replace(GO_CLIENTS[0], client), encoding="utf-8")
+            command = ["go", "build", "-o", str(self.generator.resolve())]
+            if subprocess.run(command, cwd=copy, env={**os.environ, **settings}, check=False).returncode != 0:
+                raise Failed(f"{sources} does not compile")
         self.generator.touch()
 
     def version(self) -> str:
