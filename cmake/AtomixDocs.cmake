@@ -1,51 +1,9 @@
 # The target `docs`: the API reference, in docs/html of the build directory. See docs/use/api_reference.md.
 
-# Installed only because templates, inline functions or private members of other headers need them. Every other
-# header of ATOMIX_PUBLIC_HEADERS is in the reference, so a new header or resource type is checked by default.
-set(atomix_internal_headers
-    raft/base/blocking.hpp
-    raft/base/check.hpp
-    raft/base/forks.hpp
-    resources/handle/call_control.hpp
-    resources/handle/callbacks/callback_guard.hpp
-    resources/handle/callbacks/callback_site.hpp
-    resources/handle/direct_port.hpp
-    resources/handle/future_state.hpp
-    resources/handle/callbacks/off_loop.hpp
-    resources/handle/shared_observers.hpp
-    resources/host/batch_order.hpp
-    resources/host/command_planner.hpp
-    resources/host/directory.hpp
-    resources/host/machine_contexts.hpp
-    resources/host/machine_facts.hpp
-    resources/host/machine_host.hpp
-    resources/host/migration_context.hpp
-    resources/host/session_table.hpp
-    resources/host/time_of_day.hpp
-    resources/host/timers.hpp
-    resources/host/typed_machine_host.hpp
-    resources/host/versioned_machine.hpp
-    resources/local/local_port.hpp
-    resources/machine/failed_commands.hpp
-    resources/machine/machine_check.hpp
-    resources/machine/state_hash.hpp
-    resources/map/layered_map.hpp
-    resources/map/map_copy.hpp
-    resources/state/frozen_map.hpp
-    resources/state/lookup_cache.hpp
-    resources/state/state_check.hpp
-    resources/state/state_reader.hpp
-    resources/state/state_slice.hpp
-    sim/checker/check.hpp
-    sim/checker/history/cat.hpp
-    actors/history/shared.hpp
-    sim/checker/models/machine_walks.hpp
-    sim/checker/models/stand_ins.hpp
-    sim/checker/search/search.hpp
-    sim/testing/checked_machine.hpp
-    sim/testing/generated_operations.hpp)
+# Each installed header is in the reference, unless its first comment says that it is internal. So a new header or
+# resource type is checked by default.
 set(documented ${ATOMIX_PUBLIC_HEADERS})
-list(REMOVE_ITEM documented ${atomix_internal_headers})
+list(REMOVE_ITEM documented ${ATOMIX_INTERNAL_HEADERS})
 list(JOIN documented " " ATOMIX_DOCUMENTED_HEADERS)
 list(SORT ATOMIX_UMBRELLAS)
 list(TRANSFORM ATOMIX_UMBRELLAS REPLACE "(.+):(.+)" "| `<atomix/\\1>` | \\\\ref \\2 \"\\2\" |" OUTPUT_VARIABLE rows)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file A copy-on-write pointer: copies only raise a reference count, and a value takes 16 bytes.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include <atomic>

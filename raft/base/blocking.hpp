@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file Whether this thread may wait for a future.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 namespace atomix {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The one macro of the project: a broken invariant stops the process with a message.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include <string_view>

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file Safety after `fork`: the child has the library's memory, but none of its threads. A mutex
 /// of an inherited object may stay locked forever, so the child locks none.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include <absl/status/status.h>

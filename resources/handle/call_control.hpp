@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file Lets the futures of a waiting call cancel or abandon that call. Copies of a future share
 /// it.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "raft/base/forks.hpp"

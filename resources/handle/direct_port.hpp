@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file Requests and answers between clients, without the cluster.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include <absl/status/statusor.h>

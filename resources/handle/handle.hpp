@@ -42,8 +42,15 @@ class handle {
   /// Deletes the resource and its listeners, which get events for the removed content, then
   /// `on_deleted`. Waiting calls end. The next use, by any client, creates a new resource.
   [[nodiscard]] future<void> destroy() const;
-  /// Deletes the resource; another name for `destroy`.
-  [[nodiscard]] future<void> remove() const { return destroy(); }
+  /// An old name of `destroy`: it deletes the whole resource, with the listeners of all clients.
+  /// To remove only the content, use `unset` of a value, or `clear` of a collection.
+  /// With `ATOMIX_WARN_DEPRECATED` defined, the compiler warns of each use.
+#ifdef ATOMIX_WARN_DEPRECATED
+  [[deprecated("this deletes the whole resource: use destroy(), or unset() or clear()")]]
+#endif
+  [[nodiscard]] future<void> remove() const {
+    return destroy();
+  }
 
   /// Ready when all other clients have handled the events caused by this client's changes so far,
   /// in any resource: their listeners have returned. A client that is out of reach is waited for

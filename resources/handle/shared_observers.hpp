@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file Lets all handles of one session and resource share the state of their waiting calls. With
 /// a state for each handle, each event would be given to all of them.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "raft/base/forks.hpp"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The order in which a batch reaches a machine: see `machine_host::run`.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "resources/host/machine_contexts.hpp"

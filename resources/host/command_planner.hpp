@@ -2,6 +2,7 @@
 /// \file Decides what a command does to the resources: create one, use one, delete one, or nothing.
 /// Pure; used by replicas and by `local_replica`. Its replies are replicated state: a changed text
 /// would make replicas of different versions disagree.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "resources/host/directory.hpp"

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file Which resources a replica has, and which sessions have used them. Replicated state; pure,
 /// owned by the applier. A replica may have millions of resources, so the containers are compact.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "resources/state/large_map.hpp"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The contexts that a host gives to its machine. They collect replies, events and failures.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "resources/host/machine_host.hpp"

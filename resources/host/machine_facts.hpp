@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The part of a machine's host that follows from its type, whatever its state.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "resources/host/machine_host.hpp"

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file One resource on one replica: a machine, its timers, and the decoding around it. Owned by
 /// one resource actor; fed with batches in log order.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "resources/machine/holder.hpp"

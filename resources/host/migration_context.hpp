@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file What `migrate` sees. Its timers and events are held back, because it may still throw.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "resources/machine/machine.hpp"

@@ -5,6 +5,7 @@
 /// Each replica cuts the log into its own batches, and results arrive after the batch that caused
 /// them. So no decision here may depend on when `complete` and `publish` are called: the verdicts
 /// follow from the entries alone, and replicas are equal whenever all results are in.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "resources/machine/answer_limit.hpp"

@@ -2,6 +2,7 @@
 /// \file How a built-in machine learns the time of day. It names the time that it waits for. When
 /// the leader's clock shows that time, the leader writes its clock reading into the log. Times are
 /// milliseconds since 1970 (UTC).
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "resources/machine/contexts.hpp"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The timers of one machine, in log time. Part of the replicated state.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "resources/machine/machine.hpp"

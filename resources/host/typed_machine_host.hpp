@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The machine host of any `replicated_machine`: decodes operations, fires timers, collects
-/// replies and events.
+/// \file Hosts any machine: decodes operations, fires timers, collects replies and events.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "resources/host/batch_order.hpp"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file A machine with the classes of its earlier versions. One of them holds the state.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "resources/host/migration_context.hpp"

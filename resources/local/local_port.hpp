@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file Direct requests between the sessions of a `local_replica`.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "resources/handle/direct_port.hpp"

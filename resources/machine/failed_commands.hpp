@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file Errors of commands that may have changed the state. Replies have no field for this, so the
 /// end of the text says it.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "resources/machine/answer_limit.hpp"

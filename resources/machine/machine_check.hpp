@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file Finds mistakes in a machine at compile time, and names the remedy in a short message.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "resources/machine/machine.hpp"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The 64-bit hash by which replicas compare their state. Not for secrets.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "resources/machine/machine.hpp"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file A map of strings that can change while other threads read an earlier state of it.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include <cstddef>

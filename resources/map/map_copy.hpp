@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file A copy of a map in this process: the part of `atomix::map_cache` that does not depend on
 /// the types.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "resources/handle/future.hpp"

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file A copy-on-write view of a `large_map`, for snapshots. Only entries that change before they
 /// are written are copied. A value that is a large container itself is frozen in turn.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "resources/state/state.hpp"

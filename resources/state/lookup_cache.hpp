@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file Remembers where keys are in a tree, by their hash: a look-up then reads two places in
 /// memory instead of one for each level. It only saves time; no result depends on it.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include <algorithm>

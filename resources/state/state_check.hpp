@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file Finds mistakes in `state()` at compile time, and names the remedy in a short message.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "resources/state/state_fields.hpp"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file Reads what a `state_writer` of resources/state/state.hpp wrote.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "resources/state/state_version.hpp"

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file Passes a state to a walk in slices of bounded size. Equal states are cut at equal places,
 /// so replicas can compare a large state a little at a time.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "resources/state/state.hpp"

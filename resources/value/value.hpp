@@ -74,7 +74,7 @@ class value : public value_base {
       return resources::decode_optional<T>(raw.value);
     });
   }
-  /// Returns the value and its version. Later writes have larger versions, also across `remove`.
+  /// Returns the value and its version. Later writes have larger versions, also across `destroy`.
   [[nodiscard]] future<versioned<T>> get_versioned(freshness level = {}) const {
     return resources::decoded<versioned<T>>(
         read(level), [](const versioned<std::string>& stored) -> absl::StatusOr<versioned<T>> {

@@ -6,6 +6,7 @@
 ///     const checker::history h = *checker::read_history(text, "history.edn");
 ///     const auto report = checker::check(h, *m);
 ///     if (report->answer == checker::verdict::invalid) std::cerr << report->explanation();
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "sim/checker/history/history.hpp"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file A host for a user's machine that checks invariants while it runs. For `experiment`.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "actors/history/value.hpp"

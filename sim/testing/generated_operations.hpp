@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The parts of `linearizability_of` that depend neither on RapidCheck nor on a user's types.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "sim/testing/experiment.hpp"

@@ -84,7 +84,7 @@ class various_program final : public generated_calls {
     const std::size_t one = parts().chance.below(types.size());
     const std::size_t other = (one + 1) % types.size();
     const any_resource mistaken{session_, "odd " + std::string{types[one].name}, types[other].name};
-    wait_for_call(as_caller(), mistaken.remove());
+    wait_for_call(as_caller(), mistaken.destroy());
   }
 
   // There are several subscriptions, so one change may reach a session twice. Null if the type has

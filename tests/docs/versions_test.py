@@ -27,6 +27,9 @@ class Versions(unittest.TestCase):
     def test_the_last_row_is_this_version(self):
         self.assertEqual(VERSIONS[-1], VERSION, REMEDY)
 
+    def test_the_macros_agree(self):
+        self.assertEqual(".".join(found(r"^#define ATOMIX_VERSION_[A-Z]+ (\d+)$", "actors/base/version.hpp")), VERSION)
+
     def test_versions_rise(self):
         numbers = [tuple(map(int, version.split("."))) for version in VERSIONS]
         self.assertEqual(numbers, sorted(set(numbers)))

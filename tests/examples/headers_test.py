@@ -4,8 +4,10 @@
 import concurrent.futures
 import os
 import re
+import subprocess
 import tempfile
 import unittest
+from pathlib import Path
 
 from commands import run
 
@@ -25,6 +27,14 @@ FOR_MACHINES = ("machine", "machine_host", "machine_registry", "typed_machine_ho
                 "testing", "testing_rapidcheck", "command_planner", "versions", "temporary", "machine_check", "machine_contexts",
                 "versioned_machine", "batch_order", "migration_context", "revocation", "generated_operations",
                 "linearizability", "contexts", "machine_facts", "time_of_day")
+OLD_NAME = """
+#include <atomix/value.hpp>
+#include <atomix/version.hpp>
+#if !ATOMIX_VERSION_AT_LEAST(0, 12, 0) || !ATOMIX_VERSION_AT_LEAST(0, 9, 99) || ATOMIX_VERSION_AT_LEAST(ATOMIX_VERSION_MAJOR + 1, 0, 0)
+#error wrong version
+#endif
+auto forget(const atomix::value<>& v) { return v.remove(); }
+"""
 
 
 class Headers(unittest.TestCase):
@@ -54,11 +64,26 @@ class Headers(unittest.TestCase):
                 for library in hidden:
                     self.assertNotIn(library, reached, header)
 
+    def test_all_but_the_umbrellas_say_that_they_are_internal(self):
+        root = Path(BUILD, "include/atomix")
+        for path in root.rglob("*.hpp"):
+            comment = path.read_text(encoding="utf-8").partition("#pragma once")[0]
+            is_marked = "This path is internal" in comment or "/// Internal: " in comment
+            self.assertEqual(is_marked, path.parent != root, path)
+
+    def test_macros(self):
+        source = Path(self.enterContext(tempfile.TemporaryDirectory()), "old_name.cpp")
+        source.write_text(OLD_NAME, encoding="utf-8")
+        compiler = [CXX, *STRICT, "-fsyntax-only", "-I", os.path.join(BUILD, "include"), str(source)]
+        run(*compiler)
+        warned = subprocess.run([*compiler, "-DATOMIX_WARN_DEPRECATED"], capture_output=True, text=True, check=False)
+        self.assertIn("this deletes the whole resource", warned.stderr)
+
     @staticmethod
     def behind(include, header):
         """The header to which this one forwards; itself if it does more."""
         with open(os.path.join(include, header), encoding="utf-8") as file:
-            only = re.fullmatch(r'//.*\n#pragma once\n\n#include "(.*)"\n', file.read())
+            only = re.fullmatch(r'(?://.*\n)+#pragma once\n\n#include "(.*)"\n', file.read())
         return os.path.normpath(os.path.join(os.path.dirname(header), only[1])) if only else header
 
     @staticmethod

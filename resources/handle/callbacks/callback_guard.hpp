@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file Calls a user's code so that an exception fails only the work that this code was doing.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "resources/handle/callbacks/callback_site.hpp"

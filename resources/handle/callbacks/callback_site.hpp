@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file Which callback of a user runs on this thread, and where its exception is reported.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "raft/base/blocking.hpp"

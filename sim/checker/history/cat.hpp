@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file String concatenation. Debian's Abseil does not accept std::string_view.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include <concepts>

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file Walks of a machine's state, to tell states apart and to display them.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "sim/checker/history/cat.hpp"

@@ -5,6 +5,7 @@
 /// A machine returns such numbers as versions, tokens and epochs. A *stand-in* is a number that no
 /// program uses by itself. The first result that shows it binds it to the number that the cluster
 /// really used. Places grow in the order of the commands, so the recorded numbers must grow too.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "actors/history/value.hpp"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file Looks for an order of the operations of one part that its model accepts.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "sim/checker/models/model.hpp"
