@@ -9,8 +9,47 @@
 #include <absl/strings/str_cat.h>
 
 #include <chrono>
+#include <mutex>
+#include <set>
 
 namespace atomix::resources::queue {
+namespace {
+
+// An element that a codec has refused goes back to the head, where the caller or an operator can
+// remove it. If it is refused again, it goes to the end, so that later elements are served.
+// No offer has this place: the log begins with a term and a session.
+constexpr std::uint64_t place_of_refused = 2;
+constexpr std::uint64_t place_at_end = 0;
+
+// The queues at whose head one client has put a refused element. Thread-safe.
+class refusals {
+ public:
+  static std::shared_ptr<refusals> of(invoker& session) {
+    std::shared_ptr<void> made;
+    const auto found = session.observers().find_or_add(
+        "refused elements", [&made] { return made = std::make_shared<refusals>(); });
+    if (made) session.watch_state([made](session_state) {});  // so it outlives the handles
+    return std::static_pointer_cast<refusals>(found);
+  }
+  void add(const std::string& queue) {
+    const std::lock_guard lock{mutex_};
+    queues_.insert(queue);
+  }
+  bool take(const std::string& queue) {
+    const std::lock_guard lock{mutex_};
+    return queues_.erase(queue) != 0;
+  }
+
+ private:
+  std::mutex mutex_;
+  std::set<std::string> queues_;
+};
+
+}  // namespace
+
+bool element_return::take_refusal(invoker& session, const std::string& queue) {
+  return refusals::of(session)->take(queue);
+}
 
 void element_return::start(const std::string& element) {
   if (has_started_.exchange(true)) return;
@@ -33,9 +72,14 @@ void element_return::send(const std::string& operation) {
 }
 
 absl::Status element_return::after_error(const std::string& element, const absl::Status& error) {
+  const auto by = session_.lock();
+  if (by != nullptr && !has_started_) {
+    const bool is_second_time = place_ == place_of_refused;
+    place_ = is_second_time ? place_at_end : place_of_refused;
+    if (!is_second_time) refusals::of(*by)->add(queue_);
+  }
   start(element);
   // The caller may exit as soon as it has the error. A session without a clock has one thread.
-  const auto by = session_.lock();
   const bool waits = may_block() && by != nullptr && by->clock() != nullptr;
   const auto how = returned_.get_future().get_for(std::chrono::seconds{waits ? 2 : 0});
   const auto with = [&error](const std::string& fate) {

@@ -18,14 +18,17 @@ class element_return : public std::enable_shared_from_this<element_return> {
   element_return(const std::shared_ptr<invoker>& session, std::string queue)
       : session_(session), queue_(std::move(queue)) {}
 
+  /// Whether a codec of this client has refused an element of the queue since the last such call.
+  [[nodiscard]] static bool take_refusal(invoker& session, const std::string& queue);
+
   /// Sets the position to which the element returns. Without it, the element goes to the head, or
   /// to the end if another returned element is there.
   void set_place(std::uint64_t place) { place_ = place; }
   /// Puts the element back; only the first call counts. If the session ends before the command is
   /// sent, it is sent in the next one.
   void start(const std::string& element);
-  /// Calls `start`, and waits briefly for the outcome if this thread may block. Returns the codec's
-  /// `error` with that outcome.
+  /// Puts back an element that the codec has refused, and waits briefly for the outcome if this
+  /// thread may block. Returns the codec's `error` with that outcome.
   [[nodiscard]] absl::Status after_error(const std::string& element, const absl::Status& error);
 
  private:

@@ -10,6 +10,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -20,8 +21,8 @@ namespace atomix {
 ///
 /// An element is given to one client once. If that client ends before it has worked on it, the
 /// element is lost: `atomix::tasks` would give it to another client. If `poll` or `take` cannot
-/// decode an element, they put it back and return the codec's error: a `queue<std::string>` can
-/// remove it.
+/// decode an element, they put it back at the head and return the codec's error: a
+/// `queue<std::string>` can remove it. The second time it goes to the end, behind later elements.
 ///
 /// Certainty: after a failed write, `certainty_of` tells whether it may have taken effect.
 template <class T = std::string>
@@ -50,7 +51,9 @@ class queue : public queue_base {
     return offer_bytes(codec<T>::encode(element));
   }
   /// Removes and returns the first element; absent if the queue is empty.
-  [[nodiscard]] future<maybe> poll() const { return removed(begin_poll()); }
+  [[nodiscard]] future<maybe> poll() const {
+    return removed(std::is_same_v<T, std::string> ? begin_poll() : begin_typed_poll());
+  }
   /// Removes and returns the first element, or waits for one. Waiting calls are served in order.
   /// The wait ends when the future is cancelled, or when its last copy is destroyed without a
   /// continuation. An element that was never read then returns to its position in the queue.

@@ -88,6 +88,12 @@ queue_base::removal queue_base::begin_poll() const {
   return {polled.controlled_by(control), std::bind_front(&element_return::after_error, back)};
 }
 
+// Only the reply to a take has the element's place, which tells whether it was refused before.
+queue_base::removal queue_base::begin_typed_poll() const {
+  const bool follows_refusal = element_return::take_refusal(*session(), name());
+  return follows_refusal ? begin_take(std::chrono::milliseconds{0}) : begin_poll();
+}
+
 future<optional_bytes> queue_base::take_bytes(
     std::optional<std::chrono::milliseconds> patience) const {
   return begin_take(patience).element;

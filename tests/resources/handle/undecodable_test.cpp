@@ -32,8 +32,29 @@ struct undecodable : handle_fixture {
 TEST_F(undecodable, element_goes_back_to_the_head_of_its_queue) {
   expect_element_stays([](const queue<int>& from) { return from.take().get().status(); });
   expect_element_stays([](const queue<int>& from) { return from.poll().get().status(); });
+  expect_element_stays([](const queue<int>& from) { return from.poll().get().status(); });
   expect_element_stays(
       [](const queue<int>& from) { return from.take(std::chrono::seconds{1}).get().status(); });
+}
+
+TEST_F(undecodable, elements_do_not_block_a_client_that_goes_on) {
+  const queue<> texts{yours, "q"};
+  for (const char* element : {"x", "x", "y", "1"})
+    ok(texts.offer(element));
+  for (int failures = 0; !queue<int>{mine, "q"}.poll().get().ok();)
+    ASSERT_LT(failures++, 6);
+  EXPECT_EQ(ok(texts.size()), 3U);
+  EXPECT_FALSE(ok(texts.contains("1")));
+}
+
+TEST_F(undecodable, element_does_not_block_clients_that_take_once) {
+  const queue<> texts{yours, "q"};
+  ok(texts.offer("no number"));
+  ok(texts.offer("2"));
+  EXPECT_FALSE(queue<int>(mine, "q").take().get().ok());
+  EXPECT_FALSE(queue<int>(yours, "q").take().get().ok());
+  EXPECT_EQ(ok(queue<int>{mine, "q"}.take()), 2);
+  EXPECT_EQ(ok(texts.poll()), "no number");
 }
 
 TEST_F(undecodable, element_comes_with_the_error_if_it_cannot_be_put_back) {
