@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix resource list|delete|prune`: what all types have in common.
+#include "actors/rules/features.hpp"
+
 #include "resources/barrier/barrier.hpp"
 #include "resources/election/election.hpp"
 #include "resources/handle/handle.hpp"
@@ -11,11 +13,14 @@
 #include <absl/strings/str_cat.h>
 
 #include <cstdint>
+#include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/commands.hpp"
+#include "tools/cli/members.hpp"
 #include "tools/cli/read_in_parts.hpp"
 #include "tools/resources/verb_output.hpp"
 
@@ -46,46 +51,91 @@ int remove(const client& c, const call_arguments& a) {
   return exit_no;
 }
 
-struct prune_call {
-  future<bool> is_gone;
-  bool may_be_unknown = false;  // a cluster that can prune the other types may not know this one
-};
-
-std::vector<prune_call> prune_each(const client& c, const std::vector<resource_name>& all) {
-  std::vector<prune_call> calls;
-  for (const auto& [name, type] : all) {
-    if (type == lock::type_name) calls.push_back({c.get<lock>(name).prune()});
-    if (type == shared_lock::type_name) calls.push_back({c.get<shared_lock>(name).prune()});
-    if (type == election::type_name) calls.push_back({c.get<election>(name).prune()});
-    if (type == topic<>::type_name) calls.push_back({c.get<topic<>>(name).prune()});
-    if (type == semaphore::type_name) calls.push_back({c.get<semaphore>(name).prune(), true});
-    if (type == barrier::type_name) calls.push_back({c.get<barrier>(name).prune(), true});
-  }
-  return calls;
+std::optional<future<bool>> prune_one(const client& c, const resource_name& resource) {
+  const auto& [name, type] = resource;
+  if (type == lock::type_name) return c.get<lock>(name).prune();
+  if (type == shared_lock::type_name) return c.get<shared_lock>(name).prune();
+  if (type == election::type_name) return c.get<election>(name).prune();
+  if (type == topic<>::type_name) return c.get<topic<>>(name).prune();
+  if (type == semaphore::type_name) return c.get<semaphore>(name).prune();
+  if (type == barrier::type_name) return c.get<barrier>(name).prune();
+  return std::nullopt;
 }
+
+// Pruning came with version 1 of these types. A command of that version would turn it on, and the
+// members could not go back to the older program.
+absl::StatusOr<std::set<std::string>> types_that_await_an_upgrade(const call_arguments& a) {
+  std::set<std::string> types;
+  const absl::Status asked = retry_for(a.timeout, [&] {
+    const auto leader = find_leader(a.servers, a.timeout, a.tls, a.cluster);
+    if (!leader.ok()) return leader.status();
+    for (const char* type : {"lock", "election", "topic", "semaphore", "barrier"}) {
+      for (const pending_feature& each : leader->status.pending_features)
+        if (each.name == actors::feature_of_version(type, 1)) types.insert(type);
+    }
+    return absl::OkStatus();
+  });
+  if (!asked.ok()) return asked;
+  return types;
+}
+
+class pruner {
+ public:
+  pruner(const client& c, const call_arguments& a, std::set<std::string> skipped_types)
+      : client_(c), arguments_(a), skipped_types_(std::move(skipped_types)) {}
+
+  absl::Status prune(const std::vector<resource_name>& part) {
+    std::vector<std::pair<std::string, future<bool>>> calls;
+    for (const resource_name& each : part) {
+      if (skipped_types_.contains(each.type)) {
+        report_skipped(each.type);
+      } else if (auto call = prune_one(client_, each)) {
+        calls.emplace_back(each.type, *std::move(call));
+      }
+    }
+    for (const auto& [type, call] : calls) {
+      const absl::StatusOr<bool> is_gone = await(call, arguments_.timeout);
+      removed_ += is_gone.value_or(false) ? 1U : 0U;
+      // A cluster that can prune the other types may not know these.
+      const bool may_be_unknown = type == semaphore::type_name || type == barrier::type_name;
+      if (may_be_unknown && absl::IsInvalidArgument(is_gone.status())) {
+        report_skipped(type);
+      } else if (!is_gone.ok() && !absl::IsFailedPrecondition(is_gone.status())) {
+        return is_gone.status();  // otherwise the name has another type by now
+      }
+    }
+    return absl::OkStatus();
+  }
+  [[nodiscard]] std::uint64_t removed() const { return removed_; }
+
+ private:
+  void report_skipped(const std::string& type) {
+    if (!reported_types_.insert(type).second) return;
+    say(absl::StrCat(
+        "Resources of the type ",
+        type,
+        " stay. To prune them, upgrade all members, and then use: atomix upgrade finish"));
+  }
+
+  const client& client_;
+  const call_arguments& arguments_;
+  const std::set<std::string> skipped_types_;
+  std::set<std::string> reported_types_;
+  std::uint64_t removed_ = 0;
+};
 
 int prune(const client& c, const call_arguments& a) {
   constexpr std::size_t at_once = 1'000;
-  std::uint64_t removed = 0;
-  bool has_skipped = false;
-  const auto give_up = [&](const absl::Status& why) {
-    if (removed != 0)
-      say(absl::StrCat("Removed ", removed, " so far. The command may be repeated."));
-    return show(a, why);
-  };
+  auto skipped_types = types_that_await_an_upgrade(a);
+  if (!skipped_types.ok()) return show(a, skipped_types.status());
+  pruner work{c, a, *std::move(skipped_types)};
   for (std::string after;;) {
     const auto part = await(c.resources_after(after, at_once, a.name), a.timeout);
-    if (!part.ok()) return give_up(part.status());
-    if (part->empty()) return show(a, absl::StatusOr<std::uint64_t>{removed});
-    for (const prune_call& call : prune_each(c, *part)) {
-      const absl::StatusOr<bool> is_gone = await(call.is_gone, a.timeout);
-      const bool is_skipped = call.may_be_unknown && absl::IsInvalidArgument(is_gone.status());
-      if (is_skipped && !std::exchange(has_skipped, true))
-        say("Semaphores and barriers stay: to prune them, upgrade all members of the cluster.");
-      // The name may have another type by now.
-      if (!is_gone.ok() && !is_skipped && !absl::IsFailedPrecondition(is_gone.status()))
-        return give_up(is_gone.status());
-      removed += is_gone.value_or(false) ? 1U : 0U;
+    if (part.ok() && part->empty()) return show(a, absl::StatusOr<std::uint64_t>{work.removed()});
+    if (const absl::Status done = part.ok() ? work.prune(*part) : part.status(); !done.ok()) {
+      if (work.removed() != 0)
+        say(absl::StrCat("Removed ", work.removed(), " so far. The command may be repeated."));
+      return show(a, done);
     }
     after = part->back().name;
   }
