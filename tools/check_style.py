@@ -97,8 +97,8 @@ ONE_THREAD = ("raft/core/", "resources/host/", "resources/state/", "resources/ma
 # Code that has the real world as its job, and hands time and chance to the rest.
 REAL_WORLD = ("actors/runtime/", "actors/history/history_file", "net/tcp", "net/udp", "tools/", "launch/", "sim/real/")
 TEST_TIME = "tests/real_time.hpp"
-# Code that defines the functions of the standard library for users' nodes, and its test.
-STANDARD_LIBRARY = ("sim/testing/standard_library/", "tests/sim/testing/standard_library_test.cpp")
+# Code that defines the functions of the standard library for users' nodes, and its tests.
+STANDARD_LIBRARY = ("sim/testing/standard_library/", "tests/sim/testing/standard_library_test.cpp", "tests/sim/testing/own_time_test.cpp")
 BANS = [
     Ban("random", EVERYWHERE, STANDARD_LIBRARY, r"(?<![\w:])s?rand\(|std::rand\b|std::uniform_|std::mt19937|std::default_random_engine",
         "raft/base/prng.hpp, seeded from outside"),

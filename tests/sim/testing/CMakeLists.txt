@@ -35,6 +35,7 @@ atomix_test(
   LABELS sim)
 # As users include: <atomix/machine.hpp>.
 target_include_directories(testing_test PRIVATE "${PROJECT_BINARY_DIR}/umbrellas")
+atomix_test(own_time_test SOURCES own_time_test.cpp DEPENDS atomix_testing LABELS sim)
 
 # What failures print, pasted into a shell.
 add_executable(testing_failures dying_experiments.cpp failing_experiments.cpp)
