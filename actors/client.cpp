@@ -98,8 +98,10 @@ struct client::parts {
 
 client::client(std::unique_ptr<parts> p) : parts_(std::move(p)) {}
 client::client(client&&) noexcept = default;
+// NOLINTNEXTLINE(bugprone-exception-escape): an exception ends the process
 client& client::operator=(client&& other) noexcept {
   std::swap(parts_, other.parts_);
+  if (this != &other && other.parts_) other.close();
   return *this;
 }
 

@@ -189,7 +189,8 @@ class client {
 
   /// Takes over the session. The source may then only be destroyed or assigned to.
   client(client&&) noexcept;
-  /// Swaps the two clients: the previous session ends when the source is destroyed.
+  /// Takes over the session of the source, and ends the previous one as `close` does. The source
+  /// is left with that closed session.
   client& operator=(client&&) noexcept;
   client(const client&) = delete;
   client& operator=(const client&) = delete;

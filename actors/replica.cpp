@@ -113,8 +113,10 @@ void warn_of_loopback(
 
 replica::replica(std::unique_ptr<parts> p) : parts_(std::move(p)) {}
 replica::replica(replica&&) noexcept = default;
+// NOLINTNEXTLINE(bugprone-exception-escape): an exception ends the process
 replica& replica::operator=(replica&& other) noexcept {
   std::swap(parts_, other.parts_);
+  if (this != &other && other.parts_) other.stop();
   return *this;
 }
 

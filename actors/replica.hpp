@@ -111,7 +111,8 @@ class replica {
 
   /// Takes over the running member. The source may then only be destroyed or assigned to.
   replica(replica&&) noexcept;
-  /// Swaps the two replicas: the previous member stops when the source is destroyed.
+  /// Takes over the member of the source, and stops the previous one. The source is left with that
+  /// stopped member.
   replica& operator=(replica&&) noexcept;
   replica(const replica&) = delete;
   replica& operator=(const replica&) = delete;

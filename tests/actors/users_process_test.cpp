@@ -149,6 +149,21 @@ TEST_F(users_process, gives_the_child_of_a_callback_its_own_signal_mask) {
   on_thread_of(*mine, [&] { EXPECT_EQ(faults_in_child(check_mask), ""); });
 }
 
+TEST_F(users_process, ends_the_session_of_a_client_that_it_assigns_to) {
+  ASSERT_TRUE(await(mine->get<lock>("lock").acquire()).ok());
+  client next = cluster.connect();
+  *mine = std::move(next);
+  EXPECT_TRUE(await(mine->get<lock>("lock").acquire()).ok());
+  // NOLINTNEXTLINE(bugprone-use-after-move): earlier programs may use the source
+  EXPECT_EQ(next.state(), session_state::closed);
+}
+
+TEST_F(users_process, stops_the_member_of_a_replica_that_it_assigns_to) {
+  started_cluster other{1};
+  cluster.at(0) = std::move(other.at(0));
+  EXPECT_TRUE(replica::start(cluster.options(0)).ok()) << "its port and directory are free";
+}
+
 TEST_F(users_process, gets_its_callbacks_after_a_moment_without_threads) {
   if (is_sanitized) GTEST_SKIP();
   log_of<std::string> told;
