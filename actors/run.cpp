@@ -6,6 +6,7 @@
 
 #include "net/udp.hpp"
 
+#include "raft/base/signal_mask.hpp"
 #include "raft/base/visible_text.hpp"
 #include "raft/storage/posix_file_system.hpp"
 
@@ -56,7 +57,10 @@ class real_process {
       signals_.add(SIGTERM);
       await_signal();
     }
+    const signal_mask mask = signal_mask::of_this_thread();
     runtime_.call([&](caf::actor_system& system, actors::world world) {
+      // The whole program is one callback of the calling thread.
+      runtime_.keep(std::make_shared<under_signal_mask>(mask));
       if (hooks_.wrap_tcp) world.network = keep(hooks_.wrap_tcp(*world.network));
       const auto opened =
           session == nullptr ? nullptr : actors::start_session(system, world, *session);

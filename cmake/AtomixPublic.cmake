@@ -32,6 +32,8 @@ set(ATOMIX_PUBLIC_HEADERS
     raft/base/prng.hpp
     raft/base/queue_level.hpp
     raft/base/shared_bytes.hpp
+    raft/base/signal_mask.hpp
+    raft/base/signals.hpp
     raft/base/strong.hpp
     raft/storage/file_system.hpp
     resources/access/access.hpp
@@ -187,7 +189,8 @@ endmacro()
 foreach(header actors/client actors/recovery actors/replica actors/base/version resources/handle/codec
                resources/handle/consistency resources/handle/future resources/handle/handle resources/handle/reply
                resources/host/machine_registry resources/machine/listeners
-               resources/state/large_map sim/testing/testing actors/program/context actors/program/task actors/run)
+               resources/state/large_map sim/testing/testing actors/program/context actors/program/task actors/run
+               raft/base/signals)
   cmake_path(GET header FILENAME name)
   atomix_umbrella(${name} ${header}.hpp)
 endforeach()

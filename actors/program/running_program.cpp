@@ -246,7 +246,7 @@ future<void> running_program::with_files(std::function<absl::Status(raft::file_s
                  : "this program has no directory: set run_options::directory"));
   }
   const auto result = std::make_shared<absl::Status>();
-  auto job = [this, result, work = std::move(work)] {
+  auto job = [this, result, work = resources::with_signal_mask(std::move(work))] {
     if (!has_directory_) *result = world_.files->make_directory(setup_.directory);
     has_directory_ = result->ok();
     if (!has_directory_) return;

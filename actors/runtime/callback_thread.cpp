@@ -2,6 +2,7 @@
 #include "actors/runtime/callback_thread.hpp"
 
 #include "raft/base/forks.hpp"
+#include "raft/base/signal_mask.hpp"
 #include "raft/base/threads.hpp"
 
 #include <utility>
@@ -42,7 +43,7 @@ void callback_thread::run() {
     is_asleep_ = taken.empty();
     lock.unlock();
     if (taken.empty()) news_->wait();
-    for (auto& callback : taken)
+    for (const batch_of_callbacks batch; auto& callback : taken)
       std::exchange(callback, nullptr)();
     lock.lock();
   }

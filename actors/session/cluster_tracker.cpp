@@ -18,7 +18,8 @@ listening cluster_tracker::add(
     listeners<News>& to,
     std::function<void(const News&)> listener,
     const std::vector<News>& first) {
-  const auto owned = resources::owned_off_loop(callbacks_, std::move(listener));
+  const auto owned =
+      resources::owned_off_loop(callbacks_, resources::with_signal_mask(std::move(listener)));
   std::erase_if(to, [](const auto& each) { return each.expired(); });
   to.push_back(owned);
   for (const News& news : first)

@@ -2,7 +2,7 @@
 #include "raft/base/forks.hpp"
 
 #include "raft/base/blocking.hpp"
-#include "raft/base/threads.hpp"
+#include "raft/base/signal_mask.hpp"
 
 #include <pthread.h>
 #include <unistd.h>

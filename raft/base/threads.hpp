@@ -16,8 +16,4 @@ namespace atomix {
 /// `start_thread` for constructors. Throws std::system_error if it fails.
 [[nodiscard]] std::thread start_thread_or_throw(std::function<void()> work);
 
-/// For the child of a `fork` on such a thread: restores the signal mask of the user's thread from
-/// which it descends. Does nothing on other threads. Async-signal-safe.
-void leave_library_thread();
-
 }  // namespace atomix

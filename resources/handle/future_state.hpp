@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file What a promise and its futures share.
+/// Internal: installed only because other headers need it.
 #pragma once
 
 #include "resources/handle/callbacks/callback_guard.hpp"
@@ -7,6 +8,7 @@
 #include "resources/handle/consistency.hpp"
 
 #include "raft/base/forks.hpp"
+#include "raft/base/signal_mask.hpp"
 
 #include <atomic>
 #include <chrono>
@@ -101,15 +103,19 @@ class future_state : public future_signal,
   /// already there.
   bool attach(continuation& added) {
     if (is_inherited()) return false;
+    const signal_mask mask = signal_mask::of_this_thread();
     const auto held = lock();
     if (is_ready() && !is_handing_out_) return false;
     if (next_) {
-      next_ = [this, first = std::move(next_), second = std::move(added)](const Result& result) {
-        call(first);
-        second(result);
-      };
+      next_ =
+          [this, mask, first = std::move(next_), second = std::move(added)](const Result& result) {
+            call(first);
+            const under_signal_mask masked{mask};
+            second(result);
+          };
     } else {
       next_ = std::move(added);
+      mask_of_next_ = mask;
     }
     return true;
   }
@@ -154,8 +160,10 @@ class future_state : public future_signal,
       auto held = lock();
       const continuation attached = std::exchange(next_, nullptr);
       is_handing_out_ = attached != nullptr;
+      const signal_mask mask = mask_of_next_;
       held.unlock();
       if (!attached) return;
+      const under_signal_mask masked{mask};
       call(attached);
     }
   }
@@ -165,6 +173,7 @@ class future_state : public future_signal,
   std::function<Result()> make_;         // never changes once it is ready
   hook at_once_;
   continuation next_;
+  signal_mask mask_of_next_;     // of its first continuation
   bool is_handing_out_ = false;  // `next_` is running; new continuations queue behind it
 };
 

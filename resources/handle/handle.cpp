@@ -24,7 +24,8 @@ future<void> handle::destroy() const {
 }
 
 listening handle::on_denied(std::function<void(const absl::Status&)> listener) const {
-  const auto shared = resources::owned_off_loop(callbacks(), std::move(listener));
+  const auto shared =
+      resources::owned_off_loop(callbacks(), resources::with_signal_mask(std::move(listener)));
   const auto tell = [shared, queue = callbacks(), of = name()](index_t, const auto& notice) {
     run_on(queue, [weak = std::weak_ptr{shared}, queue, of, why = notice.error()] {
       if (const auto wanted = weak.lock()) tell_denial(*wanted, why, of, queue.get());

@@ -10,6 +10,7 @@
 #include "resources/map/map_copy.hpp"
 
 #include "instrumentation/planted.hpp"
+#include "raft/base/signal_mask.hpp"
 
 namespace atomix {
 namespace {
@@ -178,6 +179,7 @@ subscription map_base::listen(bytes key, std::function<void(const raw_event&)> l
 
 std::pair<std::shared_ptr<resources::map_copy>, subscription> map_base::copy() const {
   using resources::map_copy;
+  const own_callbacks internal;
   const std::shared_ptr<invoker> by =
       std::make_shared<resources::without_callback_queue>(session());
   const auto read = [by, owner = session(), of = resource_name{name(), type()}](

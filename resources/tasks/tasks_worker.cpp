@@ -31,7 +31,9 @@ task_worker::task_worker(
     const worker_options& options,
     runs_on where)
     : state_(std::make_shared<state>()) {
-  const auto shared_work = resources::owned_off_loop(session->callbacks(), std::move(work));
+  const auto shared_work =
+      resources::owned_off_loop(session->callbacks(), resources::with_signal_mask(std::move(work)));
+  const own_callbacks internal;
   state_->denied = std::make_shared<resources::loss_notifier<absl::Status>>(
       session->notices(), tasks.name, "An on_denied listener");
   const promise<void> first_denial;

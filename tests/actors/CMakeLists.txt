@@ -2,9 +2,9 @@ set(ATOMIX_TEST_PROFILE actors_test)
 # On real sockets and threads.
 set(real between_clients_test.cpp callback_test.cpp client_test.cpp cluster_test.cpp failure_test.cpp outage_test.cpp
          runtime/reactor_test.cpp runtime/shared_loop_test.cpp session/session_order_test.cpp session/session_test.cpp
-         stalled_client_test.cpp users_process_test.cpp
+         signals_test.cpp stalled_client_test.cpp users_process_test.cpp
          stranger_test.cpp embedded_test.cpp fairness_test.cpp type_upgrade_test.cpp users_machine_test.cpp worker_test.cpp)
-atomix_test(actors_test SOURCES ${real} DEPENDS atomix_actors atomix::asio)
+atomix_test(actors_test SOURCES ${real} DEPENDS atomix_actors atomix_context atomix::asio)
 if(ATOMIX_SANITIZER STREQUAL thread)
   # Each message there is a race that cmake/tsan.supp leaves out, and looking that up takes a millisecond.
   set_source_files_properties(cluster_test.cpp runtime/reactor_test.cpp PROPERTIES COMPILE_DEFINITIONS ATOMIX_THREAD_SANITIZER)

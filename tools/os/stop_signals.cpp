@@ -2,6 +2,7 @@
 #include "tools/os/stop_signals.hpp"
 
 #include "raft/base/check.hpp"
+#include "raft/base/signals.hpp"
 
 #include <poll.h>
 #include <sys/eventfd.h>
@@ -35,6 +36,7 @@ stop_signals::stop_signals()
                                        : std::vector<int>{SIGINT, SIGTERM, SIGHUP}) {}
 
 stop_signals::stop_signals(absl::Span<const int> wanted) {
+  block_signals_in_callbacks(true);  // also in those that are registered already
   const sigset_t all = signal_set(wanted);
   ATOMIX_CHECK(pthread_sigmask(SIG_BLOCK, &all, nullptr) == 0, "signals can be blocked");
   fd_ = signalfd(-1, &all, SFD_NONBLOCK | SFD_CLOEXEC);

@@ -37,6 +37,7 @@ std::shared_ptr<call_control> waiting_calls::send(
   });
   const auto abandon = [=, calls = shared()] {
     steps->cancel();
+    const own_callbacks internal;
     result.then([calls, grants](const absl::StatusOr<index_t>& got) {
       if (grants && got.ok() && !got->is_none()) calls->release(*got);
     });

@@ -29,6 +29,7 @@ class waiting_calls final : public pending_requests<index_t> {
     if (limit) op.set_wait_ms(static_cast<std::uint64_t>(limit->count()));
     const promise<T> result{session()->callbacks()};
     const promise<index_t> token;
+    const own_callbacks internal;
     token.get_future().then([calls = shared(), result](const absl::StatusOr<index_t>& got) {
       result.set(got.ok() ? calls->template convert<T>(*got) : got.status());
     });
