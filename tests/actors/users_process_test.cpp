@@ -162,6 +162,7 @@ TEST_F(users_process, stops_the_member_of_a_replica_that_it_assigns_to) {
   started_cluster other{1};
   cluster.at(0) = std::move(other.at(0));
   EXPECT_TRUE(replica::start(cluster.options(0)).ok()) << "its port and directory are free";
+  std::swap(cluster.at(0), other.at(0));  // a member must not outlive the log of its cluster
 }
 
 TEST_F(users_process, gets_its_callbacks_after_a_moment_without_threads) {
