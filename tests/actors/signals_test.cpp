@@ -8,7 +8,6 @@
 #include "resources/tasks/tasks.hpp"
 
 #include <absl/cleanup/cleanup.h>
-
 #include <pthread.h>
 #include <unistd.h>
 
@@ -101,7 +100,12 @@ TEST_P(signals, each_kind_of_callback_has_the_mask_of_its_registration) {
   ASSERT_TRUE(await(count.increment_and_get()).ok());
   ASSERT_TRUE(await(cluster.connect().get<election>("leaders").destroy()).ok());
   for (const char* each :
-       {"plain ", "listener USR1", "loss USR1", "task USR1", "continuation USR1", "second continuation "})
+       {"plain ",
+        "listener USR1",
+        "loss USR1",
+        "task USR1",
+        "continuation USR1",
+        "second continuation "})
     EXPECT_TRUE(seen.await(each)) << each;
   EXPECT_TRUE(wait_until([] { return other_threads_block(SIGTERM); })) << "while they wait";
 }

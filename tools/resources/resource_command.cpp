@@ -69,7 +69,13 @@ absl::StatusOr<std::set<std::string>> types_that_await_an_upgrade(const call_arg
   const absl::Status asked = retry_for(a.timeout, [&] {
     const auto leader = find_leader(a.servers, a.timeout, a.tls, a.cluster);
     if (!leader.ok()) return leader.status();
-    for (const char* type : {"lock", "election", "topic", "semaphore", "barrier"}) {
+    for (const std::string_view name :
+         {lock::type_name,
+          election::type_name,
+          topic<>::type_name,
+          semaphore::type_name,
+          barrier::type_name}) {
+      const std::string type{name};
       for (const pending_feature& each : leader->status.pending_features)
         if (each.name == actors::feature_of_version(type, 1)) types.insert(type);
     }
