@@ -5,12 +5,14 @@
 #include "resources/queue/machine.hpp"
 #include "resources/queue/queue_base.hpp"
 
+#include "raft/base/crc32c.hpp"
+
 #include <absl/strings/cord.h>
 #include <absl/strings/str_cat.h>
 
 #include <chrono>
+#include <map>
 #include <mutex>
-#include <set>
 
 namespace atomix::resources::queue {
 namespace {
@@ -21,34 +23,44 @@ namespace {
 constexpr std::uint64_t place_of_refused = 2;
 constexpr std::uint64_t place_at_end = 0;
 
-// The queues at whose head one client has put a refused element. Thread-safe.
+// The checksums of the elements that one client has put at the head of queues. The reply to a poll
+// has no place, so only they tell it that an element was refused before. Thread-safe.
 class refusals {
  public:
-  static std::shared_ptr<refusals> of(invoker& session) {
+  static std::shared_ptr<refusals> find(invoker& session) {
+    return std::static_pointer_cast<refusals>(
+        session.observers().find_or_add(key, [] { return nullptr; }));
+  }
+  static std::shared_ptr<refusals> find_or_add(invoker& session) {
     std::shared_ptr<void> made;
     const auto found = session.observers().find_or_add(
-        "refused elements", [&made] { return made = std::make_shared<refusals>(); });
+        key, [&made] { return made = std::make_shared<refusals>(); });
     if (made) session.watch_state([made](session_state) {});  // so it outlives the handles
     return std::static_pointer_cast<refusals>(found);
   }
-  void add(const std::string& queue) {
+  void add(const std::string& queue, std::uint32_t checksum) {
     const std::lock_guard lock{mutex_};
-    queues_.insert(queue);
+    by_queue_[queue] = checksum;
   }
-  bool take(const std::string& queue) {
+  std::optional<std::uint32_t> take(const std::string& queue) {
     const std::lock_guard lock{mutex_};
-    return queues_.erase(queue) != 0;
+    const auto found = by_queue_.extract(queue);
+    return found ? std::optional{found.mapped()} : std::nullopt;
   }
 
  private:
+  static constexpr const char* key = "refusals";
+
   std::mutex mutex_;
-  std::set<std::string> queues_;
+  std::map<std::string, std::uint32_t> by_queue_;
 };
 
 }  // namespace
 
-bool element_return::take_refusal(invoker& session, const std::string& queue) {
-  return refusals::of(session)->take(queue);
+std::optional<std::uint32_t> element_return::take_refusal(
+    invoker& session, const std::string& queue) {
+  const auto all = refusals::find(session);
+  return all == nullptr ? std::nullopt : all->take(queue);
 }
 
 void element_return::start(const std::string& element) {
@@ -74,9 +86,11 @@ void element_return::send(const std::string& operation) {
 absl::Status element_return::after_error(const std::string& element, const absl::Status& error) {
   const auto by = session_.lock();
   if (by != nullptr && !has_started_) {
-    const bool is_second_time = place_ == place_of_refused;
+    const std::uint32_t checksum = crc32c(element);
+    const bool is_second_time =
+        place_ == place_of_refused || (place_ == unknown_place && refused_ == checksum);
     place_ = is_second_time ? place_at_end : place_of_refused;
-    if (!is_second_time) refusals::of(*by)->add(queue_);
+    if (!is_second_time) refusals::find_or_add(*by)->add(queue_, checksum);
   }
   start(element);
   // The caller may exit as soon as it has the error. A session without a clock has one thread.

@@ -8,6 +8,7 @@
 #include <atomic>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 
 namespace atomix::resources::queue {
@@ -16,10 +17,11 @@ namespace atomix::resources::queue {
 class element_return : public std::enable_shared_from_this<element_return> {
  public:
   element_return(const std::shared_ptr<invoker>& session, std::string queue)
-      : session_(session), queue_(std::move(queue)) {}
+      : session_(session), queue_(std::move(queue)), refused_(take_refusal(*session, queue_)) {}
 
-  /// Whether a codec of this client has refused an element of the queue since the last such call.
-  [[nodiscard]] static bool take_refusal(invoker& session, const std::string& queue);
+  /// Call it when a call begins that may remove an element. Returns the checksum of the element
+  /// that this client has put at the head since its last such call.
+  static std::optional<std::uint32_t> take_refusal(invoker& session, const std::string& queue);
 
   /// Sets the position to which the element returns. Without it, the element goes to the head, or
   /// to the end if another returned element is there.
@@ -32,13 +34,16 @@ class element_return : public std::enable_shared_from_this<element_return> {
   [[nodiscard]] absl::Status after_error(const std::string& element, const absl::Status& error);
 
  private:
+  // The first index of a log, which is before all elements.
+  static constexpr std::uint64_t unknown_place = 1;
+
   void send(const std::string& operation);
 
   const std::weak_ptr<invoker> session_;
   const std::string queue_;
+  const std::optional<std::uint32_t> refused_;
   const promise<void> returned_{nullptr};
-  // By default the first index of a log, which is before all elements.
-  std::atomic<std::uint64_t> place_ = 1;
+  std::atomic<std::uint64_t> place_ = unknown_place;
   std::atomic<bool> has_started_ = false;
 };
 

@@ -10,7 +10,6 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -51,9 +50,7 @@ class queue : public queue_base {
     return offer_bytes(codec<T>::encode(element));
   }
   /// Removes and returns the first element; absent if the queue is empty.
-  [[nodiscard]] future<maybe> poll() const {
-    return removed(std::is_same_v<T, std::string> ? begin_poll() : begin_typed_poll());
-  }
+  [[nodiscard]] future<maybe> poll() const { return removed(begin_poll()); }
   /// Removes and returns the first element, or waits for one. Waiting calls are served in order.
   /// The wait ends when the future is cancelled, or when its last copy is destroyed without a
   /// continuation. An element that was never read then returns to its position in the queue.

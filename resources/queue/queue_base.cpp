@@ -46,6 +46,7 @@ future<std::uint64_t> queue_base::size(freshness level) const {
 }
 
 future<void> queue_base::clear() const {
+  element_return::take_refusal(*session(), name());
   return command<queue_machine>(queue_proto::Clear{}, resources::no_reply);
 }
 
@@ -88,12 +89,6 @@ queue_base::removal queue_base::begin_poll() const {
   return {polled.controlled_by(control), std::bind_front(&element_return::after_error, back)};
 }
 
-// Only the reply to a take has the element's place, which tells whether it was refused before.
-queue_base::removal queue_base::begin_typed_poll() const {
-  const bool follows_refusal = element_return::take_refusal(*session(), name());
-  return follows_refusal ? begin_take(std::chrono::milliseconds{0}) : begin_poll();
-}
-
 future<optional_bytes> queue_base::take_bytes(
     std::optional<std::chrono::milliseconds> patience) const {
   return begin_take(patience).element;
@@ -121,6 +116,7 @@ future<optional_bytes> queue_base::peek_bytes(freshness level) const {
 }
 
 future<bool> queue_base::remove_bytes(std::string element) const {
+  element_return::take_refusal(*session(), name());
   queue_proto::Remove op;
   op.set_value(std::move(element));
   return command<queue_machine>(op, resources::yes_or_no<queue_proto::Answer>);

@@ -85,8 +85,6 @@ class queue_base : public handle {
   [[nodiscard]] future<void> offer_bytes(std::string element) const;
   [[nodiscard]] future<bytes> poll_bytes() const;
   [[nodiscard]] removal begin_poll() const;
-  /// `begin_poll` for a codec that may refuse the element.
-  [[nodiscard]] removal begin_typed_poll() const;
   /// Without `patience` it waits forever.
   [[nodiscard]] removal begin_take(std::optional<std::chrono::milliseconds> patience) const;
   /// Without `patience` it waits forever.

@@ -32,9 +32,18 @@ struct undecodable : handle_fixture {
 TEST_F(undecodable, element_goes_back_to_the_head_of_its_queue) {
   expect_element_stays([](const queue<int>& from) { return from.take().get().status(); });
   expect_element_stays([](const queue<int>& from) { return from.poll().get().status(); });
-  expect_element_stays([](const queue<int>& from) { return from.poll().get().status(); });
   expect_element_stays(
       [](const queue<int>& from) { return from.take(std::chrono::seconds{1}).get().status(); });
+}
+
+TEST_F(undecodable, element_is_at_the_head_each_time_for_a_client_that_removes_it) {
+  const queue<> texts{mine, "q"};
+  for (const char* element : {"x", "x", "1"})
+    ok(texts.offer(element));
+  for (int i = 0; i < 2; ++i) {
+    EXPECT_FALSE(queue<int>(mine, "q").poll().get().ok());
+    EXPECT_EQ(ok(texts.poll()), "x");
+  }
 }
 
 TEST_F(undecodable, elements_do_not_block_a_client_that_goes_on) {
