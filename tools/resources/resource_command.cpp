@@ -99,6 +99,8 @@ class pruner {
         calls.emplace_back(each.type, *std::move(call));
       }
     }
+    absl::Status
+        first_error;  // the other calls may have removed their resources, so all are counted
     for (const auto& [type, call] : calls) {
       const absl::StatusOr<bool> is_gone = await(call, arguments_.timeout);
       removed_ += is_gone.value_or(false) ? 1U : 0U;
@@ -107,10 +109,11 @@ class pruner {
       if (may_be_unknown && absl::IsInvalidArgument(is_gone.status())) {
         report_skipped(type);
       } else if (!is_gone.ok() && !absl::IsFailedPrecondition(is_gone.status())) {
-        return is_gone.status();  // otherwise the name has another type by now
+        first_error.Update(is_gone.status());  // otherwise the name has another type by now
+        if (!absl::IsPermissionDenied(is_gone.status())) break;
       }
     }
-    return absl::OkStatus();
+    return first_error;
   }
   [[nodiscard]] std::uint64_t removed() const { return removed_; }
 
