@@ -11,6 +11,7 @@
 #include "net/address.hpp"
 #include "resources/access/machine.hpp"
 
+#include "raft/storage/damage.hpp"
 #include "raft/storage/posix_file_system.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -75,6 +76,7 @@ absl::StatusOr<std::uint64_t> recover(
       *files, options.directory, all_machines(options.machines.get()));
   if (!directory.ok()) return directory.status();
   const survivor found = directory->summary();
+  if (!found.damage.empty() && !options.accept_damage) return raft::damaged(found.damage);
   if (auto s = confirm(found); !s.ok()) return s;
   const actors::recovered_cluster as{
       random_uuid(),

@@ -30,6 +30,8 @@ struct survivor {
   /// Features that are on, and that this program lacks. It cannot run the recovered member.
   std::vector<std::string> missing_features = {};
   bool is_reserve = false;  ///< it was a reserve member, so its log ends where it became one
+  /// What is damaged. The log then ends before the damage, or at the snapshot. Empty: nothing.
+  std::string damage = {};
 };
 
 /// The settings of `recover`. Only `directory` is required.
@@ -39,6 +41,8 @@ struct recovery_options {
   /// As in `replica_options`. Null: only the built-in types.
   std::shared_ptr<const resources::machine_registry> machines;
   std::string address = {};  ///< where others reach the member from now on; empty: as before
+  /// True: a damaged log is used up to the damage, see `survivor::damage`. False: it is an error.
+  bool accept_damage = false;
 };
 
 /// Makes the member the only one of a new cluster, with everything in its log, committed or not.

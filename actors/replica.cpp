@@ -271,7 +271,11 @@ void wind_down(
   });
   // Without a successor the others elect one when the connections close.
   (void)handed_over.get_future().get_for(2 * election_timeout);
-  runtime->call([&](caf::actor_system&, const actors::world&) { actors->stop(); });
+  const promise<void> closed;
+  runtime->call([&](caf::actor_system&, const actors::world&) {
+    actors->close([closed] { closed.set(absl::OkStatus()); });
+  });
+  (void)closed.get_future().get_for(std::chrono::seconds{5});
   actors.reset();
   // Closes the connections: the others notice at once. Then waits for callbacks.
   runtime.reset();

@@ -91,6 +91,8 @@ struct replica_options {
   /// A second name for `cluster` that clients may use. Members with another alias are refused. It
   /// is not stored, so a running cluster can get one, member by member. Empty: none.
   std::string cluster_alias = {};
+  /// The pause between two passes that read all files again, to find damage. 0: there are none.
+  std::chrono::milliseconds scrub_interval{300'000};
 };
 
 /// Reads a configuration file as `atomix server --config` does, on top of `defaults`. The keys

@@ -88,6 +88,7 @@ std::map<std::string, option_setter> setters_of(replica_options& o) {
       {"replace", text_into(o.replace)},
       {"replace-after", parsed_into(o.replace_after, parse_duration)},
       {"segment-size", parsed_into(o.segment_bytes, parse_size)},
+      {"scrub-interval", parsed_into(o.scrub_interval, parse_duration)},
       {"slow-request", parsed_into(o.slow_request, parse_duration)},
       {"storage",
        word_into(o.storage, {{"disk", storage_kind::disk}, {"memory", storage_kind::memory}})},

@@ -146,6 +146,9 @@ absl::StatusOr<replica_setup> setup_from(const replica_options& options) {
     return absl::InvalidArgumentError("--tls-shared-name needs --tls-cert, --tls-key and --tls-ca");
   if (!options.compare_states) setup.withheld.insert(feature_compares);
   setup.machine_thread = options.machine_thread;
+  if (options.scrub_interval.count() < 0 || options.scrub_interval > std::chrono::days{365})
+    return absl::InvalidArgumentError("--scrub-interval must be between 0 and 365 days");
+  setup.mending.scrub_every = options.scrub_interval;
   setup.slow_request = options.slow_request;
   const auto tick = static_cast<std::int64_t>(setup.timing.tick_ms);
   setup.timing.election_ticks = static_cast<unsigned>(options.election_timeout.count() / tick);

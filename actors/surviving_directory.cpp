@@ -15,6 +15,9 @@
 #include "raft/core/configuration.hpp"
 #include "raft/storage/directory_scan.hpp"
 #include "raft/storage/origin.hpp"
+#include "raft/storage/segment.hpp"
+#include "raft/storage/set_aside.hpp"
+#include "raft/storage/setup.hpp"
 
 #include <absl/strings/str_cat.h>
 
@@ -78,9 +81,11 @@ absl::Status surviving_directory::read() {
   identity_ = *std::move(identity);
   const auto names = files_->list(directory_);
   if (!names.ok()) return names.status();
-  auto found = raft::scan_directory(*files_, directory_, owner_, *names);
+  auto found = raft::scan_up_to_damage(*files_, directory_, owner_, *names);
   if (!found.ok()) return found.status();
   log_ = std::move(found->log.recovered);
+  mapped_ = std::move(found->log.mapped);
+  damage_ = std::move(found->log.damage);
   members_ = configurations_in(log_).last.value_or(raft::configuration{});
   if (!last().id.index.is_none()) return absl::OkStatus();
   if (auto s = raft::check_origin(*files_, directory_, found->snapshots); !s.ok()) return s;
@@ -92,6 +97,7 @@ survivor surviving_directory::summary() const {
   const raft::entry_id end = last().id;
   survivor found{owner_.node, {}, {}, end.term.value(), end.index.value(), owner_.cluster};
   found.is_reserve = is_reserve_;
+  found.damage = damage_;
   found.missing_features = missing_features(members_, machines_);
   for (const auto& [id, facts] : members_.members)
     (facts.name == owner_.node ? found.address : found.others[facts.name]) = facts.address;
@@ -109,6 +115,8 @@ absl::Status surviving_directory::recover(const recovered_cluster& as) && {
     snapshot = load_state(*files_, path, machines_);
   }
   if (!snapshot.ok()) return snapshot.status();
+  std::size_t intact = 0;
+  if (auto s = mapped_.copy(log_.entries, intact); !s.ok()) return s;
   log_.entries.push_back(founding_entry(as));
   auto state = replay_log(machines_, *std::move(snapshot), std::move(log_.entries));
   if (!state.ok()) return state.status();
@@ -121,12 +129,31 @@ absl::Status surviving_directory::recover(const recovered_cluster& as) && {
   }
   // From here on the directory never starts as a member of the old cluster.
   const raft::origin from{raft::origin_kind::recovery, as.begins_behind};
+  const absl::Status forgotten =
+      files_->remove(member_notes{*files_, directory_, {}}.path_of(note::cluster));
+  if (!forgotten.ok() && !absl::IsNotFound(forgotten)) return forgotten;
   if (auto s = raft::write_origin(*files_, directory_, from); !s.ok()) return s;
   snapshot_writing file{*files_, directory_, *std::move(state), true};
   for (;;) {
     const auto is_complete = file.write_next();
-    if (!is_complete.ok() || *is_complete) return is_complete.status();
+    if (!is_complete.ok()) return is_complete.status();
+    if (*is_complete) return damage_.empty() ? absl::OkStatus() : replace_damaged_log();
   }
+}
+
+// A start would refuse the damaged log, although the new snapshot makes it needless.
+absl::Status surviving_directory::replace_damaged_log() const {
+  const auto is_segment = [](const std::string& name) {
+    return raft::sequence_of(name).has_value();
+  };
+  if (auto s = raft::set_aside(*files_, directory_, is_segment); !s.ok()) return s;
+  raft::log_options empty;
+  empty.directory = directory_;
+  empty.cluster = owner_.cluster;
+  empty.node = owner_.node;
+  empty.fresh_uuid = owner_.uuid;
+  empty.fresh_format = owner_.made_in;
+  return raft::set_up_directory(*files_, empty, 0).status();
 }
 
 raft::entry surviving_directory::last() const {
@@ -187,6 +214,8 @@ absl::Status recover_directory(
     const recovered_cluster& as) {
   auto found = surviving_directory::open(files, directory, machines);
   if (!found.ok()) return found.status();
+  if (const std::string damage = found->summary().damage; !damage.empty())
+    return raft::damaged(damage);
   return (*std::move(found)).recover(as);
 }
 

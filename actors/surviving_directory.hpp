@@ -11,6 +11,7 @@
 #include "raft/core/entry.hpp"
 #include "raft/storage/file_system.hpp"
 #include "raft/storage/identity.hpp"
+#include "raft/storage/mapped_entries.hpp"
 
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
@@ -49,6 +50,7 @@ class surviving_directory {
       raft::file_system& files, std::string directory, resources::machine_registry machines);
   [[nodiscard]] absl::Status read();
   [[nodiscard]] absl::Status check_types() const;
+  [[nodiscard]] absl::Status replace_damaged_log() const;
   [[nodiscard]] raft::entry last() const;
   [[nodiscard]] raft::entry founding_entry(const recovered_cluster& as) const;
 
@@ -60,10 +62,12 @@ class surviving_directory {
   member_identity identity_;
   raft::recovered_state log_;
   raft::configuration members_;
+  raft::mapped_entries mapped_;
+  std::string damage_;
   bool is_reserve_ = false;
 };
 
-/// `open` and `recover` in one call.
+/// `open` and `recover` in one call. A damaged log is an error.
 [[nodiscard]] absl::Status recover_directory(
     raft::file_system& files,
     const std::string& directory,

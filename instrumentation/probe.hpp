@@ -160,7 +160,11 @@
   X(batch_larger_than_segment, "a write is larger than a segment") \
   X(recovery_meets_replaced_entries, "a recovery reads entries that were replaced later") \
   X(recovery_of_segments, "a recovery reads several segments") \
-  X(recovery_of_torn_write, "a recovery finds a torn write")
+  X(recovery_of_torn_write, "a recovery finds a torn write") \
+  X(log_sealed, "a finished batch of the log is sealed") \
+  X(damage_mended, "a running replica has replaced a damaged file") \
+  X(damaged_member_admitted, "a replica sets its damaged files aside") \
+  X(unsealed_damage_excused, "damage of a batch without an intact seal is undone")
 // clang-format on
 
 namespace atomix {

@@ -177,6 +177,9 @@ void start_run(applier_self self) {
   if (!s.phase.is_idle()) return;
   if (!s.log.has_backlog()) return s.running_since.reset();
   if (pauses_runs(self)) return;
+  if (absl::Status intact = s.mapped ? s.log.check_backlog(*s.mapped) : absl::OkStatus();
+      !intact.ok())
+    return self->send(s.actors.node, log_failed{std::move(intact)});
   s.phase.begin_run();
   s.log.plan_run();
   dispatch(self);
@@ -295,6 +298,7 @@ applier_actor::behavior_type applier(
   // 1,024, unless the simulator makes slices tiny.
   self->state.resource_actors_max = parts.slice_bytes / 32;
   self->state.begins_with = parts.begins_with;
+  self->state.mapped = parts.mapped;
   return {
       [=](committed_entries& in) { on_committed(self, std::move(in.entries)); },
       [=](resource_results& in) { on_results(self, in); },

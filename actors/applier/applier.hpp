@@ -52,6 +52,7 @@ struct applier_state {
   snapshot_plan next_snapshot;
   // A snapshot, kept until the other actors are known.
   std::shared_ptr<decoded_snapshot> begins_with;
+  std::shared_ptr<const raft::mapped_entries> mapped;
   bool has_tls = false;
   std::uint64_t machine_exceptions = 0;
   std::uint64_t member_reads = 0;
@@ -71,6 +72,7 @@ struct applier_parts {
   raft::entry_id last_at_start = {};  ///< the last entry of the log at startup
   std::size_t slice_bytes = slice_bytes_max;
   bool machine_thread = false;
+  std::shared_ptr<const raft::mapped_entries> mapped = nullptr;  ///< null: no entry maps a file
 };
 
 using applier_self = applier_actor::stateful_pointer<applier_state>;

@@ -56,11 +56,6 @@ log_applier::log_applier(
   use_configuration({}, {});
 }
 
-void log_applier::add(std::vector<raft::entry> committed) {
-  if (!backlog_.empty()) sometimes(probe::applier_behind);
-  std::move(committed.begin(), committed.end(), std::back_inserter(backlog_));
-}
-
 void log_applier::plan_run() {
   ATOMIX_CHECK(has_backlog() && applied_ == reached_.id.index, "one run follows the other");
   // A long replay is cut into runs, so that each reuses the memory of the last.
@@ -71,7 +66,7 @@ void log_applier::plan_run() {
   const bool by_last_time = planted(bug::replay_judged_by_now) && applied_.is_none();
   for (std::size_t i = 0; i < count; ++i, backlog_.pop_front()) {
     const raft::entry& entry = backlog_.front();
-    if (needs_next_run(entry)) break;
+    if ((checked_ && entry.id.index > *checked_) || needs_next_run(entry)) break;
     // Sessions go by log time, so they end at the same entry on every replica.
     const clock_mark at{entry.id.index, entry.time};
     clock_.push_back(at);

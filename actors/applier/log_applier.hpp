@@ -16,6 +16,8 @@
 
 #include "resources/host/command_planner.hpp"
 
+#include "raft/storage/mapped_entries.hpp"
+
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -62,6 +64,9 @@ class log_applier {
   void drop_backlog() { backlog_.clear(); }
   [[nodiscard]] bool has_backlog() const { return !backlog_.empty(); }
 
+  /// Gives the entries of the next run their own data, if they map the log's files.
+  /// Errors: data_loss – the next entry is damaged, so no run can begin.
+  [[nodiscard]] absl::Status check_backlog(const raft::mapped_entries& mapped);
   /// Plans as much of the backlog as fits in one time slice.
   /// Requires: there is a backlog, and no run is in progress.
   void plan_run();
@@ -170,6 +175,7 @@ class log_applier {
   bool tells_of_deletions_ = false;
   run_budget budget_;
   std::deque<raft::entry> backlog_;
+  std::optional<index_t> checked_;  // no run goes beyond it; absent: no entry needs a check
   // The following fields belong to the current run.
   std::vector<clock_mark> clock_;
   std::map<resource_number, deletion> deletions_;

@@ -34,6 +34,14 @@ void acceptor::shut() {
   if (std::exchange(paused_, false)) world_.network->resume_accepting();
 }
 
+void acceptor::reopen(peers_actor peers, gateway_actor gateway) {
+  while (!connections_.empty())
+    close(connections_.begin()->first);
+  peers_ = std::move(peers);
+  gateway_ = std::move(gateway);
+  shut_ = false;
+}
+
 void acceptor::complain(const connection& c, const absl::Status& why) const {
   world_.log(
       severity::warning,

@@ -44,6 +44,8 @@ class acceptor final : public net::connection_handler {
   void close(net::connection_id id);
   /// Closes connections that have not sent a hello, and refuses new ones.
   void shut();
+  /// After `shut`: closes all connections, and gives new ones to these actors.
+  void reopen(peers_actor peers, gateway_actor gateway);
   [[nodiscard]] queue_level queue() const {
     return {"connections_before_hello", limits_.awaiting_hello_max, awaiting_hello_.size()};
   }

@@ -51,6 +51,8 @@ class replica_actors {
   virtual void abort(const std::exception_ptr& thrown) = 0;
   /// Ends the actors in order: no new work, connections closed.
   virtual void stop() = 0;
+  /// Like `stop`, and seals the log. `done` is called as for `hand_over`.
+  virtual void close(std::function<void()> done) = 0;
 };
 
 }  // namespace atomix::actors

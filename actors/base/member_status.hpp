@@ -174,6 +174,16 @@ struct status_scope {
   std::optional<std::string> reader = std::nullopt;
 };
 
+/// Damaged files that a member has found since its process started.
+struct damage_status {
+  std::uint64_t found = 0;   ///< how many
+  std::uint64_t mended = 0;  ///< how many of them it has replaced
+  std::string cause = {};    ///< the last damage, with file and offset
+  std::string action = {};   ///< what the member does about it, or has done
+  /// When the member last finished reading all its files again. Empty: not yet.
+  std::optional<std::uint64_t> scrubbed_ms_ago = {};
+};
+
 /// The status of a member and, if it is the leader, of the other members.
 struct member_status {
   /// One entry of the list of members.
@@ -236,6 +246,7 @@ struct member_status {
   /// Filled with `holders`, for administrators: how many resources there are of each type.
   std::vector<resource_summary::figure> resource_counts = {};
   balance_status balance = {};  ///< as this member sees it; ask the leader
+  damage_status damage = {};    ///< of its own files
 };
 
 }  // namespace atomix

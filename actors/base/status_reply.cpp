@@ -43,6 +43,12 @@ void read_resources(const wire::StatusReply& r, member_status& s) {
     s.resource_counts.push_back({each.name(), each.value()});
 }
 
+damage_status read_damage(const wire::DamageStatus& d) {
+  damage_status found{d.found(), d.mended(), d.cause(), d.action()};
+  if (d.has_scrubbed_ms_ago()) found.scrubbed_ms_ago = d.scrubbed_ms_ago();
+  return found;
+}
+
 }  // namespace
 
 session_info read_session(const wire::SessionInfo& r) {
@@ -111,6 +117,7 @@ member_status read_status(const wire::StatusReply& r) {
   s.log_lacks_room = r.log_lacks_room();
   if (r.knows_disk()) s.disk_free_bytes = r.disk_free_bytes();
   s.unfit_snapshot_bytes = r.unfit_snapshot_bytes();
+  s.damage = read_damage(r.damage());
   return s;
 }
 

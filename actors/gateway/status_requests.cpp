@@ -155,6 +155,16 @@ local_figures local_figures_of(
   return found;
 }
 
+void set_damage(const damage_status& from, wire::StatusReply& reply) {
+  if (from.found == 0 && !from.scrubbed_ms_ago) return;
+  wire::DamageStatus& out = *reply.mutable_damage();
+  out.set_found(from.found);
+  out.set_mended(from.mended);
+  out.set_cause(from.cause);
+  out.set_action(from.action);
+  if (from.scrubbed_ms_ago) out.set_scrubbed_ms_ago(*from.scrubbed_ms_ago);
+}
+
 void set_space(const snapshot_view& snapshot, wire::StatusReply& out) {
   out.set_log_bytes(snapshot.log_bytes);
   out.set_snapshot(snapshot.newest.index.value());
@@ -192,6 +202,7 @@ wire::StatusReply status_of(
   out.set_resources(applier.resources);
   out.set_machine_exceptions(applier.machine_exceptions);
   set_space(snapshot, out);
+  set_damage(snapshot.damage, out);
   out.set_leader_for_ms(node.activity.leader_for_ms);
   out.set_leader_changes(node.activity.leader_changes);
   set_latencies(*out.mutable_writes(), node.activity.writes);

@@ -4,6 +4,7 @@
 #include "actors/base/escaped_text.hpp"
 #include "actors/health/balance_findings.hpp"
 #include "actors/health/cluster_health_text.hpp"
+#include "actors/health/damage_findings.hpp"
 #include "actors/health/machine_findings.hpp"
 
 #include "instrumentation/planted.hpp"
@@ -118,7 +119,8 @@ class judge {
   [[nodiscard]] cluster_health verdict() && {
     std::size_t working = 0;
     for (const server& s : servers_)
-      working += has_room(s) && works(s) ? 1U : 0U;
+      working +=
+          has_room(s) && works(s) && s.status->damage.mended == s.status->damage.found ? 1U : 0U;
     for (const listed_member& entry : leader_.members) {
       const auto is_it = [&](const server& s) {
         return is_entry_of(entry, *s.status);
@@ -378,6 +380,7 @@ cluster_health judge_health(
   }
   for (health_finding& f : health_rules::faults_of_machines(health_rules::servers_in(now)))
     found.problems.push_back(std::move(f));
+  health_rules::add_damage_findings(now, found);
   for (const auto& [endpoint, answer] : now)
     if (several.empty() && answer.ok() && found.uuid.empty()) found.uuid = answer->cluster_uuid;
   return found;

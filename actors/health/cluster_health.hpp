@@ -42,6 +42,8 @@ enum class health_issue : std::uint8_t {
   store_full,
   voters_missing,
   options_unused,  ///< only in notes
+  damaged,
+  mended,  ///< only in notes
 };
 /// The name of the enumerator: for columns and labels.
 [[nodiscard]] std::string_view name_of_issue(health_issue issue);

@@ -174,6 +174,10 @@ std::string_view name_of_issue(health_issue issue) {
       return "options_unused";
     case health_issue::not_migrated:
       return "not_migrated";
+    case health_issue::damaged:
+      return "damaged";
+    case health_issue::mended:
+      return "mended";
   }
   return {};
 }

@@ -20,6 +20,8 @@ using log_writer_actor = caf::typed_actor<
     caf::reacts_to<cut_order>,
     caf::reacts_to<write_postponed>,
     caf::reacts_to<write_due>,
+    caf::reacts_to<seal_due>,
+    caf::reacts_to<closing_order>,
     caf::reacts_to<prepare_done>>;
 using peers_actor = caf::typed_actor<
     caf::reacts_to<replica_refs>,
@@ -51,6 +53,11 @@ using snapshots_actor = caf::typed_actor<
     caf::reacts_to<states_compared>,
     caf::reacts_to<space_due>,
     caf::reacts_to<space_measured>,
+    caf::reacts_to<scrub_due>,
+    caf::reacts_to<scrub_step>,
+    caf::reacts_to<damage_found>,
+    caf::reacts_to<mend_due>,
+    caf::reacts_to<segment_left>,
     caf::replies_to<view_request>::with<snapshot_view>>;
 using gateway_actor = caf::typed_actor<
     caf::reacts_to<replica_refs>,
@@ -101,6 +108,7 @@ using node_actor = caf::typed_actor<
     caf::reacts_to<log_saved>,
     caf::reacts_to<log_loaded>,
     caf::reacts_to<log_failed>,
+    caf::reacts_to<mend_impossible>,
     caf::reacts_to<applied_upto>,
     caf::reacts_to<peer_down>,
     caf::reacts_to<peer_greeted>,
@@ -151,6 +159,8 @@ struct replica_refs {
   X(view_request) X(write_done) X(batch_done) X(member_room) X(query_done) X(quota_wanted) \
   X(runs_due) X(space_due) X(space_measured) X(write_due) X(write_postponed) X(waits_due) \
   X(balance_wanted) \
-  X(absent_members) X(kind_change) X(kind_changed) X(lease_due) X(peer_said) X(retirement)
+  X(absent_members) X(kind_change) X(kind_changed) X(lease_due) X(peer_said) X(retirement) \
+  X(closing_order) X(damage_found) X(mend_due) X(mend_impossible) X(scrub_due) X(scrub_step) \
+  X(seal_due) X(segment_left)
 // clang-format on
 ATOMIX_REPLICA_MESSAGES(ATOMIX_DECLARE_MESSAGE)

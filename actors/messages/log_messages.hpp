@@ -7,6 +7,7 @@
 #include <absl/status/status.h>
 
 #include <cstddef>
+#include <functional>
 #include <vector>
 
 namespace atomix::actors {
@@ -30,6 +31,11 @@ struct write_postponed {
   absl::Status why;
 };
 struct write_due {};
+struct seal_due {};
+/// Ends the log writer after it has sealed the log. `done` runs on the actors' thread.
+struct closing_order {
+  std::function<void()> done;
+};
 struct prepare_done {
   absl::Status result;
 };

@@ -5,6 +5,7 @@
 
 #include "actors/base/connection.hpp"
 #include "actors/base/member_status.hpp"
+#include "actors/messages/damage_messages.hpp"
 #include "actors/messages/log_messages.hpp"
 #include "actors/messages/member_messages.hpp"
 #include "actors/messages/query_messages.hpp"

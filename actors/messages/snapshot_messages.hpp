@@ -2,6 +2,7 @@
 /// \file The messages between the actors of a replica about snapshots. Included by messages.hpp.
 #pragma once
 
+#include "actors/base/member_status.hpp"
 #include "actors/state/replica_state.hpp"
 
 #include "net/frame.hpp"
@@ -169,6 +170,7 @@ struct snapshot_view {
   bool log_lacks_room = false;
   std::optional<std::uint64_t> free_bytes = {};
   std::uint64_t unfit_bytes = 0;  ///< the size of a snapshot for which the disk has no room
+  damage_status damage = {};
 };
 
 }  // namespace atomix::actors

@@ -5,9 +5,11 @@
 
 #include "instrumentation/planted.hpp"
 #include "instrumentation/probe.hpp"
+#include "raft/storage/damage.hpp"
 
 #include <absl/strings/str_cat.h>
 
+#include <algorithm>
 #include <chrono>
 #include <memory>
 #include <utility>
@@ -16,6 +18,8 @@ namespace atomix::actors {
 namespace {
 
 using log_writer_self = log_writer_actor::stateful_pointer<log_writer_state>;
+
+constexpr caf::actor_clock::duration_type seal_pause = std::chrono::milliseconds{50};
 
 std::size_t bytes_of(const raft::save_batch& batch) {
   std::size_t sum = 0;
@@ -40,12 +44,45 @@ void prepare_ahead(log_writer_self self) {
   });
 }
 
+// A write that arrives during a seal waits for one more sync. So a seal waits for at least ten.
+void plan_seal(log_writer_self self, caf::actor_clock::duration_type last_write) {
+  auto& s = self->state;
+  if (s.mode == mends::no) return;
+  s.seal_at = self->clock().now() + std::max(seal_pause, 10 * last_write);
+  if (!std::exchange(s.is_seal_timer_set, true))
+    self->delayed_send(log_writer_actor{self}, seal_pause, seal_due{});
+}
+
+void seal(log_writer_self self, std::function<void()> then) {
+  const auto& s = self->state;
+  const auto result = std::make_shared<absl::Status>();
+  s.disk->run(
+      disk_lane::log,
+      [log = s.log, result] { *result = log->seal(); },
+      [node = s.actors.node, result, then = std::move(then)] {
+        if (!result->ok()) caf::anon_send(node, log_failed{*result});
+        if (then) then();
+      });
+}
+
+// The timer is never set far ahead, because the next write may be faster than the last.
+void on_seal_due(log_writer_self self) {
+  auto& s = self->state;
+  const auto left = s.seal_at - self->clock().now();
+  s.is_seal_timer_set = left.count() > 0;
+  if (s.is_seal_timer_set)
+    return self->delayed_send(log_writer_actor{self}, std::min(left, seal_pause), seal_due{});
+  if (!s.is_on_disk) seal(self, nullptr);
+}
+
 void write(log_writer_self self, std::size_t orders, std::vector<raft::save_batch> batches) {
   struct job {
     write_postponed input;
     write_done done;
     bool has_room = true;
   };
+  self->state.is_on_disk = true;
+  self->state.write_began = self->clock().now();
   const write_done done{orders, last_of(batches), {}};
   const auto shared = std::make_shared<job>(job{{orders, std::move(batches), {}}, done});
   self->state.disk->run(
@@ -118,6 +155,7 @@ void finish_write(log_writer_self self, const write_done& done) {
     self->send(s.actors.node, log_failed{done.result});
     return;
   }
+  if (std::exchange(s.is_on_disk, false)) plan_seal(self, self->clock().now() - s.write_began);
   if (std::exchange(s.has_warned, false)) s.say(severity::info, "the log has room again.");
   self->send(s.actors.node, log_saved{done.orders, done.last});
   if (!done.last.index.is_none()) s.saved = done.last.index;
@@ -132,12 +170,16 @@ void load(log_writer_self self, const raft::load_request& what) {
   s.disk->run(
       disk_lane::background,
       [log = s.log, result, what] { *result = log->read(what.from, what.bytes_max); },
-      [node = s.actors.node, result, peer = what.peer] {
-        if (result->ok()) {
-          caf::anon_send(node, log_loaded{raft::loaded{peer, std::move(**result)}});
-        } else {
-          caf::anon_send(node, log_failed{result->status()});
-        }
+      [to = s.actors, result, peer = what.peer, mode = s.mode] {
+        const bool is_damage = mode == mends::yes && raft::damaged_segment(result->status());
+        if (is_damage) caf::anon_send(to.snapshots, damage_found{result->status()});
+        if (!result->ok() && !is_damage)
+          return caf::anon_send(to.node, log_failed{result->status()});
+        // Without entries, the core asks again after the follower's next heartbeat.
+        caf::anon_send(
+            to.node,
+            log_loaded{
+                raft::loaded{peer, std::move(*result).value_or(std::vector<raft::entry>{})}});
       });
 }
 
@@ -148,7 +190,9 @@ log_writer_actor::behavior_type log_writer(
     disk_worker* disk,
     std::shared_ptr<raft::log> log,
     std::uint64_t prepare_distance,
-    const log_sink& say) {
+    const log_sink& say,
+    mends mode) {
+  self->state.mode = mode;
   self->state.say = say;
   self->state.disk = disk;
   self->state.log = std::move(log);
@@ -163,6 +207,12 @@ log_writer_actor::behavior_type log_writer(
       [=](replica_refs& actors) {
         self->state.actors = std::move(actors);
         prepare_ahead(self);
+        plan_seal(self, {});
+      },
+      [=](const seal_due&) { on_seal_due(self); },
+      [=](closing_order& order) {
+        seal(self, std::move(order.done));
+        self->quit(caf::exit_reason::user_shutdown);
       },
       [=](const load_order& order) { load(self, order.what); },
       [=](const cut_order& order) { cut(self, order); },

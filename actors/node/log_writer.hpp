@@ -9,6 +9,9 @@
 
 namespace atomix::actors {
 
+/// Whether the log writer seals batches, and reports damage to the snapshot keeper.
+enum class mends : std::uint8_t { no, yes };
+
 struct log_writer_state {
   static constexpr const char* name = "log_writer";
 
@@ -18,6 +21,7 @@ struct log_writer_state {
   std::shared_ptr<raft::log> log;
   std::vector<raft::save_batch> waiting;  // batches that arrived during a write
   bool writing = false;
+  bool is_on_disk = false;  // that write has batches, and is not only a promise
   bool failed = false;
   write_postponed postponed;           // retried at `write_due`
   index_t saved;                       // the last entry that was written
@@ -26,16 +30,22 @@ struct log_writer_state {
   bool preparing = false;
   std::uint64_t prepare_distance = 0;
   std::uint64_t bytes_since_prepare = 0;
+  mends mode = mends::no;
+  caf::actor_clock::time_point write_began;
+  caf::actor_clock::time_point seal_at;  // unless another write begins before
+  bool is_seal_timer_set = false;
 };
 
 /// Answers to the node: `log_saved` in the order of the save orders, `log_loaded`, or, once,
 /// `log_failed`, after which nothing more is saved. Waits while the disk is full. Preallocates the
-/// log once every `prepare_distance` bytes, because the request is not free.
+/// log once every `prepare_distance` bytes, because the request is not free. Seals the log when no
+/// write has followed for a while.
 log_writer_actor::behavior_type log_writer(
     log_writer_actor::stateful_pointer<log_writer_state> self,
     disk_worker* disk,
     std::shared_ptr<raft::log> log,
     std::uint64_t prepare_distance,
-    const log_sink& say);
+    const log_sink& say,
+    mends mode);
 
 }  // namespace atomix::actors

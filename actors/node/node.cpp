@@ -2,6 +2,7 @@
 #include "actors/node/node.hpp"
 
 #include "actors/node/node_comparison.hpp"
+#include "actors/node/node_damage.hpp"
 #include "actors/node/node_kinds.hpp"
 #include "actors/node/node_members.hpp"
 #include "actors/node/node_reads.hpp"
@@ -58,6 +59,7 @@ void publish_leadership(node_self self) {
 void flush(node_self self) {
   auto& s = self->state;
   auto out = std::exchange(s.gathered, {});
+  check_mapped_entries(self, out.urgent);
   transmit(self, std::move(out.urgent));
   // Promises travel through the log writer even when there is nothing new to save: that is how they
   // queue behind earlier writes.
@@ -125,6 +127,7 @@ void on_saved(node_self self, const log_saved& done) {
 void on_peer_messages(node_self self, peer_messages& in) {
   const auto& s = self->state;
   if (!in.to.is_none() && in.to != s.parts.options.self) return;  // addressed to its former id
+  if (s.parts.on_admitted) return await_admission(self, in);
   for (auto& m : in.messages) {
     const absl::Status sound = raft::check_against(*s.core, m);
     if (!sound.ok() && s.parts.on_contradiction) s.parts.on_contradiction(in.from, sound);
@@ -152,6 +155,7 @@ void note_applied(node_self self, const applied_upto& a) {
   s.timing.applied(a.index);
   s.comparison.note_change(a.changed);
   step(self, raft::applied{a.index, a.deadline});
+  if (s.parts.mapped != nullptr) forget_mapped_entries(self);
   if (s.time_of_day.await(a.awaited_time_of_day)) write_time_of_day(self);
   if (a.overdue.empty()) return;
   proposals closings{closings_of(a.overdue, s.core->unapplied())};
@@ -331,6 +335,7 @@ node_actor::behavior_type node(
       [=](replica_refs& actors) { after_ticks(self, [&] { begin(self, actors); }); },
       [=](log_loaded& in) { after_ticks(self, [&] { step(self, std::move(in.entries)); }); },
       [=](const log_failed& f) { fail(self, f.why); },
+      [=](const mend_impossible& in) { on_mend_impossible(self, in); },
       [=](const peer_down& p) { after_ticks(self, [&] { on_peer_down(self, p); }); },
       [=](peer_greeted& p) { after_ticks(self, [&] { on_peer_hello(self, std::move(p)); }); },
       [=](const removal& order) { after_ticks(self, [&] { remove_member(self, order); }); },

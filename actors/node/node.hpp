@@ -30,6 +30,8 @@
 #include "actors/rules/members/membership.hpp"
 #include "actors/rules/replica_setup.hpp"
 
+#include "raft/storage/mapped_entries.hpp"
+
 #include <chrono>
 #include <functional>
 #include <memory>
@@ -62,6 +64,13 @@ struct node_parts {
   std::function<void(const std::vector<known_member>&)> on_members;
   /// Also for the log: a member sent an impossible message, which was ignored.
   std::function<void(node_id from, const absl::Status& why)> on_contradiction;
+  std::shared_ptr<raft::mapped_entries> mapped;  ///< shared with the applier; null: there are none
+  bool mends = false;                            ///< see `mending_setup::is_on`
+  bool is_rejoining = false;  ///< it has set damaged files aside, and is no full member yet
+  std::string cluster_name;
+  note_values cluster_noted;  ///< the last values of `note::cluster`
+  /// Set for an applicant, and called when a leader has admitted it.
+  std::function<void()> on_admitted;
 };
 
 /// Each part keeps its own state. The functions of this folder pass messages between the parts.

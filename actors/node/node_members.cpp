@@ -3,6 +3,7 @@
 
 #include "actors/base/former_leader.hpp"
 #include "actors/node/node_comparison.hpp"
+#include "actors/node/node_damage.hpp"
 #include "actors/node/node_kinds.hpp"
 #include "actors/rules/format_1.hpp"
 #include "actors/rules/members/admission.hpp"
@@ -82,6 +83,7 @@ void tell(node_self self) {
   if (is_founded && !s.saves.has_log()) return;
   if (auto values = s.members->reserve.update_note(*s.core))
     s.parts.notes.write_later(*s.parts.disk, note::reserve, *std::move(values), [](const auto&) {});
+  note_cluster(self);
   roster now{own_hello(*s.members, *s.core), list_members(*s.members, *s.core), {}, {}, {}};
   if (!s.core->is_cluster_tentative()) now.cluster = now.mine.cluster;
   const bool is_settled = s.core->is_settled();

@@ -41,6 +41,8 @@ class core_observer {
   virtual ~core_observer() = default;
   /// Called before the core's first step, with the state that it recovered.
   virtual void started(const raft::status& /*now*/) {}
+  /// Called before the actors start again in the same process, and read the directory again.
+  virtual void restarts() {}
   virtual void stepped(
       const raft::core& after, const raft::input& in, const raft::effects& out) = 0;
   /// Called when everything up to `now.index` is applied.

@@ -11,8 +11,12 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
 #include <set>
 #include <string>
+#include <vector>
 
 namespace atomix::actors {
 
@@ -23,15 +27,23 @@ enum class note : std::uint8_t {
   copy,              ///< the UUID of the cluster in which the original of this directory runs
   reserve,           ///< the index of a committed configuration in which this member is a reserve
   wrong_state,       ///< how this member's state differs from that of a majority
+  cluster,           ///< see `cluster_note`
 };
 
 using note_values = std::set<std::string>;
 
 /// The notes of one data directory. A note that is left from an earlier directory does not count.
+/// Thread-safe. Copies share what they have read and written.
 class member_notes {
  public:
   member_notes() = default;
   member_notes(raft::file_system& files, std::string directory, std::string uuid);
+
+  [[nodiscard]] static const char* file_name_of(note which);
+  [[nodiscard]] static bool is_note(const std::string& file_name);
+  /// Returns the UUID in a note; empty if the note is missing or damaged.
+  [[nodiscard]] static std::string owner_of(
+      raft::file_system& files, const std::string& directory, note which);
 
   [[nodiscard]] std::string path_of(note which) const;
   /// Reads a note, and blocks meanwhile. The result is empty if there is no such note.
@@ -47,8 +59,20 @@ class member_notes {
       note which,
       note_values values,
       std::function<void(const absl::Status&)> done) const;
+  /// Writes the damaged ones among the notes that were read or written again, and blocks meanwhile.
+  /// Returns what was wrong with each.
+  [[nodiscard]] std::vector<std::string> repair() const;
 
  private:
+  struct memory {
+    std::mutex mutex;  // also held while a file is used
+    std::map<note, note_values> values;
+  };
+
+  [[nodiscard]] absl::StatusOr<note_values> read_file(note which) const;
+  [[nodiscard]] absl::Status write_file(note which, const note_values& values) const;
+
+  std::shared_ptr<memory> known_ = std::make_shared<memory>();
   raft::file_system* files_ = nullptr;
   std::string directory_;
   std::string uuid_;

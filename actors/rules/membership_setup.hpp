@@ -45,6 +45,8 @@ struct membership_setup {
   std::uint64_t replace_after_ms = 0;
   bool is_in_memory = false;
   index_t reserve_at;  ///< see `note::reserve`
+  /// The UUID of the only cluster that it may join while its log names none. Empty: any.
+  std::string own_cluster;
 };
 
 }  // namespace atomix::actors

@@ -2,6 +2,7 @@
 /// \file What a replica is told at its start, and what it publishes of itself.
 #pragma once
 
+#include "actors/rules/damage_record.hpp"
 #include "actors/rules/membership_setup.hpp"
 
 #include "net/address.hpp"
@@ -16,6 +17,7 @@
 #include <cstddef>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -40,6 +42,14 @@ struct member {
 struct connection_limits {
   std::size_t calls_max = 131'072;
   std::size_t bytes_max = 128U << 20U;
+};
+
+struct mending_setup {
+  /// False, as in versions before 0.12.0: batches are not sealed, and damage stops the replica.
+  /// Stored scenarios of the simulator need that.
+  bool is_on = true;
+  std::chrono::milliseconds scrub_every{300'000};  ///< see `replica_options::scrub_interval`
+  std::size_t scrub_bytes = 1U << 20U;             ///< read at once
 };
 
 struct replica_setup {
@@ -83,6 +93,7 @@ struct replica_setup {
   bool is_in_memory = false;
   bool machine_thread = false;
   std::string cluster_alias;  ///< a second name for `cluster`; empty: none
+  mending_setup mending;
   /// Called once with the reason why the replica cannot go on: failed_precondition – it was
   /// removed, or must not run; unknown – an exception; others – its disk failed.
   std::function<void(const absl::Status& why)> on_failure;
@@ -98,6 +109,7 @@ struct replica_view {
   /// Why there is no cluster or leader yet, if empty directories are the cause.
   std::string missing;
   bool directory_is_gone = false;
+  std::shared_ptr<damage_record> damage = std::make_shared<damage_record>();
 };
 
 }  // namespace atomix::actors

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/rules/replica_start.hpp"
 
+#include "actors/rules/cluster_note.hpp"
 #include "actors/rules/format_1.hpp"
 #include "actors/rules/space_rules.hpp"
 
@@ -14,6 +15,7 @@
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
@@ -104,6 +106,19 @@ void warn_of_former_addresses(
           ". If it has only moved, add these members to --cluster."));
 }
 
+/// A member that has lost its log never founds a cluster. A copy of the directory that runs at
+/// another address must not dial the original's cluster.
+void return_to(const cluster_note& known, const replica_setup& setup, membership_setup& m) {
+  m.may_found = false;
+  m.own_cluster = known.cluster;
+  const auto own = known.addresses.find(setup.name);
+  if (own == known.addresses.end()) return;
+  if (setup.address.empty() && listed_address(setup, setup.name).empty()) m.address = own->second;
+  if (m.address != own->second && !setup.members.empty()) return;
+  for (const auto& [name, address] : known.addresses)
+    if (listed_address(setup, name).empty()) m.listed.push_back({{}, name, address});
+}
+
 absl::Status check_state_is_not_wrong(const replica_setup& setup, const member_notes& notes) {
   const auto found = notes.read(note::wrong_state);
   if (!found.ok() || found->empty()) return found.status();
@@ -155,7 +170,9 @@ absl::Status check_start(const world& world, const replica_setup& setup) {
   if (!setup.members.empty() || !setup.join.empty()) return absl::OkStatus();
   const auto known = raft::read_identity(*world.files, setup.directory);
   if (!known.ok()) return known.status();
-  if (known->has_value()) return absl::OkStatus();
+  const bool names_cluster =
+      !member_notes::owner_of(*world.files, setup.directory, note::cluster).empty();
+  if (known->has_value() || names_cluster) return absl::OkStatus();
   if (auto s = raft::check_no_restore_began(*world.files, setup.directory); !s.ok()) return s;
   return permanent(
       absl::InvalidArgumentError(
@@ -268,6 +285,8 @@ absl::StatusOr<membership_setup> members_to_begin_with(
   }
   m.joins = !setup.join.empty();
   m.may_found = !setup.no_new_cluster;
+  const auto noted = cluster_note::parse(notes.read(note::cluster).value_or(note_values{}));
+  if (noted && !known.last && !format_1::has_created(found.made_in)) return_to(*noted, setup, m);
   m.replaces = setup.replaces;
   m.kind = setup.kind;
   m.balance = setup.balance;

@@ -4,6 +4,7 @@
 #include "actors/base/on_disk.hpp"
 
 #include "raft/storage/reserve.hpp"
+#include "raft/storage/set_aside.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -53,6 +54,8 @@ void measure_space(snapshots_self self) {
     if (space->free_bytes < parts.margin_bytes) raft::release_reserve(*files, parts.directory);
     if (space->free_bytes > 2 * (parts.newest_bytes + parts.margin_bytes + reserve))
       raft::keep_reserve(*files, parts.directory, reserve);
+    if (space->free_bytes < 2 * (parts.newest_bytes + parts.margin_bytes + reserve))
+      raft::remove_set_aside(*files, parts.directory);
     return space_measured{files->space(parts.directory).value_or(*space).free_bytes};
   };
   // This lane runs the job after the removal of files by a cut of the log.

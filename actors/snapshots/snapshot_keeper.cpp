@@ -2,6 +2,7 @@
 #include "actors/snapshots/snapshot_keeper.hpp"
 
 #include "actors/base/parse.hpp"
+#include "actors/snapshots/keeper_mending.hpp"
 #include "actors/snapshots/keeper_space.hpp"
 #include "actors/snapshots/keeper_writing.hpp"
 
@@ -216,7 +217,14 @@ void forget_client(snapshots_self self, net::connection_id connection) {
   if (at_least && self->state.taking == stage::encoding) request_snapshot(self, *at_least);
 }
 
-snapshot_view view_of_snapshots(const snapshot_keeper_state& s) {
+void on_checked(snapshots_self self, const snapshot_checked& done) {
+  if (!done.result.ok() && done.snapshot == self->state.parts.newest.index)
+    on_damaged_snapshot(self, done.snapshot, done.result);
+  self->state.sender->on_checked(done);
+}
+
+snapshot_view view_of_snapshots(snapshots_self self) {
+  const auto& s = self->state;
   const bool is_busy = s.taking != stage::idle || s.fetcher->is_receiving();
   return {
       s.parts.newest,
@@ -225,7 +233,8 @@ snapshot_view view_of_snapshots(const snapshot_keeper_state& s) {
       is_busy,
       s.is_disk_full || s.parts.log->lacks_room(),
       s.free_bytes,
-      s.free_bytes.value_or(s.unfit_bytes) < s.unfit_bytes ? s.unfit_bytes : 0};
+      s.free_bytes.value_or(s.unfit_bytes) < s.unfit_bytes ? s.unfit_bytes : 0,
+      s.parts.damage->status(self->clock().now())};
 }
 
 }  // namespace
@@ -272,6 +281,7 @@ snapshots_actor::behavior_type snapshot_keeper(
         self->state.actors = std::move(actors);
         plan_next(self);
         measure_space(self);
+        plan_scrub(self);
       },
       [=](const roster& now) { on_roster(self, now); },
       [=](const snapshot_due& due) { on_due(self, due); },
@@ -290,10 +300,15 @@ snapshots_actor::behavior_type snapshot_keeper(
       [=](const part_stored& done) { self->state.fetcher->on_stored(done); },
       [=](snapshot_fetched& done) { on_fetched(self, done); },
       [=](const asker_gone& gone) { forget_client(self, gone.connection); },
-      [=](const snapshot_checked& done) { self->state.sender->on_checked(done); },
+      [=](const snapshot_checked& done) { on_checked(self, done); },
+      [=](const scrub_due&) { continue_scrub(self); },
+      [=](const scrub_step& step) { on_scrubbed(self, step); },
+      [=](const damage_found& in) { on_damaged_segment(self, in.why); },
+      [=](const mend_due&) { continue_mending(self); },
+      [=](const segment_left& left) { on_segment_left(self, left); },
       [=](const deliveries_due&) { self->state.sender->close_idle_files(); },
       [=](const states_compared& now) { on_compared(self->state, now); },
-      [=](const view_request&) { return view_of_snapshots(self->state); },
+      [=](const view_request&) { return view_of_snapshots(self); },
   };
 }
 

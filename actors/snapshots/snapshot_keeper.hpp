@@ -11,15 +11,19 @@
 
 #include "actors/base/world.hpp"
 #include "actors/messages/interfaces.hpp"
+#include "actors/rules/replica_setup.hpp"
 #include "actors/snapshots/applied_bytes.hpp"
+#include "actors/snapshots/scrubber.hpp"
 #include "actors/snapshots/snapshot_fetcher.hpp"
 #include "actors/snapshots/snapshot_sender.hpp"
 #include "actors/snapshots/space_watch.hpp"
 
 #include "raft/storage/log.hpp"
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -32,14 +36,30 @@ struct snapshot_keeper_parts {
   node_id self;
   std::string directory;
   bool durable = true;
-  std::uint64_t log_bytes = 0;           ///< the least growth of the log between two snapshots
-  std::size_t part_bytes = 0;            ///< the most that one frame carries
-  std::shared_ptr<const raft::log> log;  ///< for its size
+  std::uint64_t log_bytes = 0;  ///< the least growth of the log between two snapshots
+  std::size_t part_bytes = 0;   ///< the most that one frame carries
+  std::shared_ptr<raft::log> log;
   // The snapshots that the directory holds at startup.
   raft::entry_id newest;
   std::uint64_t newest_bytes = 0;
   raft::entry_id older;
   std::uint64_t margin_bytes = 0;  ///< see `space_facts`
+  mending_setup mending = {.is_on = false};
+  member_notes notes = {};
+  std::shared_ptr<damage_record> damage = std::make_shared<damage_record>();
+  bool has_damaged_snapshot = false;  ///< the start has passed over it
+};
+
+/// See keeper_mending.hpp.
+struct mending_state {
+  std::shared_ptr<scrubber> pass;  // null between two passes
+  std::uint64_t scrubbed_bytes = 0;
+  std::map<std::uint64_t, absl::Status> segments;  // the damaged ones
+  std::set<index_t> snapshots;                     // the damaged ones
+  std::uint64_t removed_upto = 0;                  // late reports about these segments are ignored
+  bool is_log_needed = false;                      // a damaged entry was met since the last step
+  bool is_planned = false;                         // the next step comes by itself
+  std::chrono::milliseconds pause{0};
 };
 
 struct snapshot_keeper_state {
@@ -80,6 +100,7 @@ struct snapshot_keeper_state {
   applied_bytes applied;               // bytes applied since the newest snapshot
   index_t trimmed_to;                  // the log was cut up to this snapshot
   std::optional<index_t> trim_wanted;  // cut the log once a snapshot covers this entry
+  mending_state mending;
 };
 
 using snapshots_self = snapshots_actor::stateful_pointer<snapshot_keeper_state>;

@@ -113,6 +113,22 @@ groups:
         annotations:
           summary: "The state of {{ $labels.instance }} differs from that of another member"
           description: atomix status names the resource. A member that differs from a majority stops.
+      - alert: AtomixFileWasDamaged
+        # A member may find the damage before its first scrape.
+        expr: >-
+          increase(atomix_damaged_files_total[1h]) > 0
+          or (atomix_damaged_files_total > 0 unless atomix_damaged_files_total offset 1h)
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has found a damaged file"
+          description: atomix status names the file, and says what the member has done. Check its disk.
+      - alert: AtomixDamageNotMended
+        expr: atomix_damaged_files > 0
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has not replaced a damaged file for ten minutes"
+          description: atomix status says what the member waits for. Restart no other member meanwhile.
       - alert: AtomixMachineThrows
         expr: increase(atomix_machine_exceptions_total[10m]) > 0
         labels: {severity: warning}

@@ -57,7 +57,7 @@ void batch_encoder::add(const entry& e, std::uint64_t batch) {
   h.time = e.time;
   encode_record(buffer_, h, e.data.view(), salt_, offset);
   entries_.push_back(
-      {e.id.index, {static_cast<std::uint32_t>(sequence_), static_cast<std::uint32_t>(offset)}});
+      {e.id, {static_cast<std::uint32_t>(sequence_), static_cast<std::uint32_t>(offset)}});
 }
 
 void batch_encoder::add(const hard_state& state, std::uint64_t batch) {

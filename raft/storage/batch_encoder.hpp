@@ -20,7 +20,7 @@ namespace atomix::raft {
 
 /// Where one entry of the batch will be in the segment.
 struct placed_entry {
-  index_t index;
+  entry_id id;
   entry_location location;
 };
 

@@ -71,4 +71,34 @@ absl::StatusOr<scanned_directory> scan_directory(
   return scanned_directory{*std::move(snapshots), *std::move(log)};
 }
 
+absl::StatusOr<scanned_directory> scan_up_to_damage(
+    file_system& files,
+    const std::string& directory,
+    const identity& owner,
+    const std::vector<std::string>& names) {
+  auto whole = scan_directory(files, directory, owner, names);
+  if (!absl::IsDataLoss(whole.status())) return whole;
+  auto snapshots = find_snapshots(files, directory, names);
+  if (!snapshots.ok()) return snapshots.status();
+  scanned_log best;
+  best.recovered.start = snapshots->newest;
+  // The damage may lie in segments that the snapshot covers, so each segment is tried as the first.
+  const auto exists = [&names](std::uint64_t sequence) {
+    return std::ranges::binary_search(names, segment_name(sequence));
+  };
+  for (std::uint64_t first = owner.first; first <= owner.segments || exists(first); ++first) {
+    if (!exists(first)) continue;
+    std::uint64_t last = first;
+    while (exists(last + 1))
+      ++last;
+    auto log = scan_log(files, directory, owner.uuid, {first, last, snapshots->newest, {}, true});
+    if (absl::IsDataLoss(log.status())) break;  // it begins after the snapshot
+    if (!log.ok()) return log.status();
+    if (log->recovered.entries.size() > best.recovered.entries.size()) best = *std::move(log);
+  }
+  if (best.recovered.entries.empty() && snapshots->newest.id.index.is_none()) return whole;
+  best.damage = cause_of_damage(whole.status());
+  return scanned_directory{*std::move(snapshots), std::move(best)};
+}
+
 }  // namespace atomix::raft

@@ -38,4 +38,12 @@ struct scanned_directory {
     const identity& owner,
     const std::vector<std::string>& names);
 
+/// Like `scan_directory`, but uses a damaged log up to the damage: see `scanned_log::damage`.
+/// Errors: data_loss – no part of the log goes on from an intact snapshot, or from the beginning.
+[[nodiscard]] absl::StatusOr<scanned_directory> scan_up_to_damage(
+    file_system& files,
+    const std::string& directory,
+    const identity& owner,
+    const std::vector<std::string>& names);
+
 }  // namespace atomix::raft

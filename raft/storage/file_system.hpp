@@ -54,6 +54,9 @@ class file {
     if (!copy.ok()) return copy.status();
     return shared_bytes{*std::move(copy)};
   }
+  /// Makes later reads come from the media and not from a cache, where the system allows that.
+  /// Requires: this object is not written to afterwards.
+  virtual void bypass_cache() {}
 };
 
 /// Whether `file_system::open` expects the file or creates it.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "raft/storage/identity.hpp"
 
+#include "raft/storage/damage.hpp"
 #include "raft/storage/text_file.hpp"
 
 #include <absl/strings/numbers.h>
@@ -68,11 +69,7 @@ absl::StatusOr<identity> parse_identity(const std::string& text, const std::stri
             newest_format,
             ". Use the program that wrote it, or a newer one."));
   }
-  return absl::DataLossError(
-      absl::StrCat(
-          path,
-          " is damaged: it does not match its own checksum. Restore this member from the others: "
-          "remove the directory and start the member again with an empty one."));
+  return damaged(absl::StrCat(path, " is damaged: it does not match its own checksum."));
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 
 #include "raft/core/entry.hpp"
 #include "raft/storage/file_system.hpp"
+#include "raft/storage/mapped_entries.hpp"
 
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
@@ -13,6 +14,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -44,11 +46,21 @@ struct log_options {
 /// What `log::open` has found in the directory.
 struct opened_log {
   recovered_state recovered;
-  std::string uuid;                  ///< identity of the data directory
-  unsigned made_in = 2;              ///< the format in which the directory was created
-  std::vector<std::string> notes;    ///< messages for the operator about what was repaired
-  std::uint64_t snapshot_bytes = 0;  ///< the size of the snapshot at `recovered.start`
-  entry_id older_snapshot;           ///< an older snapshot that is also kept; {0, 0}: none
+  std::string uuid;                   ///< identity of the data directory
+  unsigned made_in = 2;               ///< the format in which the directory was created
+  std::vector<std::string> notes;     ///< messages for the operator about what was repaired
+  std::uint64_t snapshot_bytes = 0;   ///< the size of the snapshot at `recovered.start`
+  entry_id older_snapshot;            ///< an older snapshot that is also kept; {0, 0}: none
+  mapped_entries mapped;              ///< checks `recovered.entries` when they are used
+  bool has_damaged_snapshot = false;  ///< recovery has used an older one
+};
+
+/// How far one pass of `log::scrub` has come. A pass begins with the default.
+struct scrub_position {
+  std::uint64_t sequence = 0;
+  std::uint64_t offset = 0;
+  std::uint64_t last = 0;  ///< the pass ends in this segment, at `last_end`
+  std::uint64_t last_end = 0;
 };
 
 class log {
@@ -86,7 +98,7 @@ class log {
   [[nodiscard]] virtual bool lacks_room() const { return false; }
 
   /// Entries from `from` on, about `bytes_max` bytes of data, at least one if there is one.
-  /// May be called while another thread is in `append`.
+  /// May be called while another thread is in `append`. Errors: see `damaged_segment`.
   [[nodiscard]] virtual absl::StatusOr<std::vector<entry>> read(
       index_t from, std::size_t bytes_max) = 0;
 
@@ -95,6 +107,25 @@ class log {
   /// May be called while another thread is in `append`.
   /// Errors: the log stays usable.
   [[nodiscard]] virtual absl::Status cut(entry_id upto, entry_id newest) = 0;
+
+  /// Writes a batch that only repeats the hard state, so that recovery can tell damage of the batch
+  /// before it from a torn write. Does nothing after a seal, or on a full disk. For the appending
+  /// thread. Errors: as `append`.
+  [[nodiscard]] virtual absl::Status seal() = 0;
+
+  /// Reads about `bytes` bytes of records from the media, and checks them. Returns how many it has
+  /// read; 0: the pass is complete. May be called while another thread is in `append`.
+  /// Errors: see `damaged_segment`. The pass goes on with the next segment.
+  [[nodiscard]] virtual absl::StatusOr<std::uint64_t> scrub(
+      scrub_position& at, std::size_t bytes) = 0;
+  /// Writes the file `identity` again if it is damaged, and then says what was wrong. May be called
+  /// at any time. Errors: not_found – the directory was deleted or replaced.
+  [[nodiscard]] virtual absl::StatusOr<std::string> repair_identity() = 0;
+  /// Makes sure that appends go to a later segment. Returns the entry up to which the log must be
+  /// cut to remove this one, or nothing if it is gone. For the appending thread.
+  /// Errors: resource_exhausted – the log stays usable; others as `append`.
+  [[nodiscard]] virtual absl::StatusOr<std::optional<index_t>> leave_segment(
+      std::uint64_t sequence) = 0;
 
   /// The approximate size of the log's files. May be called at any time.
   [[nodiscard]] virtual std::uint64_t bytes() const = 0;

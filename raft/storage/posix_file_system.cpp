@@ -3,6 +3,7 @@
 
 #include "raft/base/forks.hpp"
 #include "raft/base/permanent_error.hpp"
+#include "raft/storage/direct_read.hpp"
 #include "raft/storage/mapped_bytes.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -129,6 +130,14 @@ class posix_file final : public file {
   absl::StatusOr<std::string> read(std::uint64_t offset, std::size_t wanted) override {
     const auto there = available(offset, wanted);
     if (!there.ok()) return there.status();
+    if (is_direct_) {
+      std::string direct;
+      const int error = read_direct(fd_.get(), offset, *there, direct);
+      if (error == 0) return direct;
+      // Some file systems accept the flag, and then refuse the read.
+      if (error != EINVAL) return failure("read", path_, error);
+      is_direct_ = !set_direct(fd_.get(), false);
+    }
     std::string out(*there, '\0');
     std::size_t done = 0;
     while (done < out.size()) {
@@ -149,6 +158,8 @@ class posix_file final : public file {
     if (auto mapped = map_bytes(fd_.get(), offset, *there)) return *std::move(mapped);
     return file::read_shared(offset, wanted);
   }
+
+  void bypass_cache() override { is_direct_ = set_direct(fd_.get(), true); }
 
   absl::Status sync() override {
     // On existing blocks fdatasync avoids the file system's journal. A file that has grown needs
@@ -193,6 +204,7 @@ class posix_file final : public file {
   std::string path_;
   std::uint64_t size_;  // the largest end this handle knows of
   bool grown_ = false;  // the size may have changed since the last sync
+  bool is_direct_ = false;
 };
 
 class posix_lock final : public directory_lock {

@@ -43,6 +43,16 @@ class log_scanner {
       : files_(files), directory_(directory), uuid_(uuid), range_(range) {}
 
   absl::StatusOr<scanned_log> run() {
+    out_.mapped = mapped_entries{directory_, uuid_};
+    const absl::Status read = scan_segments();
+    if (range_.ends_at_damage && absl::IsDataLoss(read)) out_.damage = cause_of_damage(read);
+    if (!read.ok() && out_.damage.empty()) return read;
+    if (auto status = meet_snapshot(); !status.ok()) return status;
+    return std::move(out_);
+  }
+
+ private:
+  absl::Status scan_segments() {
     const std::uint64_t last_file = out_.last_file = range_.last;
     out_.current = range_.first;
     std::uint64_t sequence = range_.first;
@@ -67,11 +77,9 @@ class log_scanner {
               last_file,
               "."));
     }
-    if (auto status = meet_snapshot(); !status.ok()) return status;
-    return std::move(out_);
+    return absl::OkStatus();
   }
 
- private:
   [[nodiscard]] std::string path_of(std::uint64_t sequence) const {
     return absl::StrCat(directory_, "/", segment_name(sequence));
   }
@@ -111,7 +119,7 @@ class log_scanner {
       if (auto status = take_batch(sequence, batch); !status.ok()) return status;
       out_.last_batch = byte_range{sequence, begin, offset};
       out_.current = sequence;
-      out_.position = begin = offset;
+      out_.ends[sequence] = out_.position = begin = offset;
     }
     if (begin == 0 && sequence == range_.first && sequence > 1) return beginning_lost();
     return begin != 0;
@@ -147,7 +155,7 @@ class log_scanner {
   void begin_log(index_t start) {
     out_.index = entry_index{start};
     out_.recovered.entries.clear();
-    terms_.clear();
+    out_.mapped.clear();
   }
 
   /// Reconciles the entries of the log with those that the snapshot covers.
@@ -165,30 +173,21 @@ class log_scanner {
     auto& recovered = out_.recovered;
     recovered.start = snapshot;
     if (snapshot.id.index.is_none()) return absl::OkStatus();
-    const bool is_there = begin < snapshot.id.index && out_.index.last() >= snapshot.id.index
-                          && term_at(snapshot.id.index) == snapshot.id.term;
-    if (begin != snapshot.id.index && !is_there) {
+    if (begin != snapshot.id.index && !out_.index.holds(snapshot.id)) {
       sometimes(probe::log_behind_snapshot);
       out_.is_outdated = true;
       recovered.entries.clear();
+      out_.mapped.clear();
       return absl::OkStatus();
     }
     const entry_id earlier = begin.is_none() ? entry_id{} : range_.earlier;
     if (earlier.index < begin || earlier.index >= snapshot.id.index) return absl::OkStatus();
     recovered.earlier.push_back(earlier);
-    for (const entry_id& first : terms_) {
+    for (const entry_id& first : out_.index.terms()) {
       const bool is_between = first.index > earlier.index && first.index <= snapshot.id.index;
       if (is_between && first.term > earlier.term) recovered.earlier.push_back(first);
     }
     return absl::OkStatus();
-  }
-
-  /// Requires: the log holds the entry.
-  [[nodiscard]] term_t term_at(index_t index) const {
-    term_t found;
-    for (const entry_id& first : terms_)
-      if (first.index <= index) found = first.term;
-    return found;
   }
 
   /// Reads the record at `offset`. Returns false unless it is a valid record of the expected batch.
@@ -202,8 +201,12 @@ class log_scanner {
     const std::uint64_t begin = offset + record_header_bytes;
     auto data = reader.look_at(begin, padded(record.header.data_bytes));
     if (!data.ok()) return data.status();
-    if (!data_intact(record.header, *data, salt, offset)) return false;
-    record.data = reader.share(begin, record.header.data_bytes);
+    if (data->size() < record.header.data_bytes) return false;
+    shared_bytes kept = data->empty() ? shared_bytes{} : reader.share(begin, data->size());
+    // A configuration takes effect without being applied, so it must not stay mapped.
+    if (record.header.kind == entry_kind::configuration) kept = shared_bytes{std::string{*data}};
+    if (!data_intact(record.header, kept.view(), salt, offset)) return false;
+    record.data = kept.slice(0, record.header.data_bytes);
     return true;
   }
 
@@ -266,6 +269,9 @@ class log_scanner {
   }
 
   absl::Status take_batch(std::uint64_t sequence, std::vector<placed_record>& batch) {
+    const record_header& last = batch.back().header;
+    out_.is_sealed = batch.size() == 1 && last.type == record_type::state
+                     && last.state() == out_.recovered.state;
     for (placed_record& record : batch) {
       const record_header& h = record.header;
       if (!h.known) return of_newer_program(path_of(sequence), record.offset);
@@ -290,25 +296,26 @@ class log_scanner {
       if (index <= out_.index.start()) begin_log(index.previous());
       const entry_location where{
           static_cast<std::uint32_t>(sequence), static_cast<std::uint32_t>(record.offset)};
-      if (out_.index.place(index, where)) sometimes(probe::recovery_meets_replaced_entries);
-      take_entry({h.id(), h.kind, h.time, std::move(record.data)});
+      if (out_.index.place(h.id(), where)) sometimes(probe::recovery_meets_replaced_entries);
+      take_entry(h, where, std::move(record.data));
     }
     batch.clear();
     ++out_.next_batch;
     return absl::OkStatus();
   }
 
-  /// Keeps the entries that no snapshot covers, and only the terms of the others.
-  void take_entry(entry e) {
-    const index_t index = e.id.index;
-    while (!terms_.empty() && terms_.back().index >= index)
-      terms_.pop_back();
-    if (terms_.empty() || terms_.back().term != e.id.term) terms_.push_back(e.id);
+  /// Keeps the entries that no snapshot covers.
+  void take_entry(const record_header& h, entry_location where, shared_bytes data) {
+    const index_t index = h.id().index;
     auto& entries = out_.recovered.entries;
     const index_t kept_behind = std::max(range_.snapshot.id.index, out_.index.start());
-    if (index <= kept_behind) return entries.clear();
+    if (index <= kept_behind) {
+      out_.mapped.clear();
+      return entries.clear();
+    }
     entries.resize(static_cast<std::size_t>(index.value() - kept_behind.value() - 1));
-    entries.push_back(std::move(e));
+    entries.push_back({h.id(), h.kind, h.time, std::move(data)});
+    out_.mapped.add(h.id(), where, h.data_crc);
   }
 
   /// Inspects everything after the last good batch: zeros are fine, a later batch is proof of
@@ -367,7 +374,6 @@ class log_scanner {
   const std::string& uuid_;
   const scan_range& range_;
   scanned_log out_;
-  std::vector<entry_id> terms_;  // the first entry of each term
 };
 
 }  // namespace

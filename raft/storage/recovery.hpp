@@ -3,62 +3,26 @@
 ///
 /// Each append is one batch, written at once and synced before the next begins. So only the last
 /// batch may be incomplete, in any of its pages. A bad record that is followed by a record of a
-/// *later* batch had been synced: that is damage, and damage is refused, not repaired.
+/// *later* batch had been synced: that is damage, and recovery refuses it. A *seal* is a batch that
+/// only repeats the hard state, and so proves that the batch before it was synced.
 #pragma once
 
 #include "raft/core/entry.hpp"
+#include "raft/storage/damage.hpp"
+#include "raft/storage/entry_index.hpp"
 #include "raft/storage/file_system.hpp"
+#include "raft/storage/mapped_entries.hpp"
 
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
 
 #include <cstdint>
-#include <deque>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
 namespace atomix::raft {
-
-/// Where an entry's record starts.
-struct entry_location {
-  std::uint32_t sequence = 0;
-  std::uint32_t offset = 0;
-};
-
-/// The locations of a log's entries after `start`.
-class entry_index {
- public:
-  entry_index() = default;
-  explicit entry_index(index_t start) : start_(start) {}
-
-  [[nodiscard]] index_t start() const { return start_; }
-  [[nodiscard]] index_t last() const { return index_t{start_.value() + places_.size()}; }
-  /// Requires: `start() < index <= last()`.
-  [[nodiscard]] const entry_location& at(index_t index) const {
-    return places_[static_cast<std::size_t>(index.value() - start_.value() - 1)];
-  }
-  /// Records the location of entry `index`. Forgets the entries from `index` on that it replaces,
-  /// and returns whether there were any.
-  /// Requires: `start() < index <= last() + 1`.
-  bool place(index_t index, entry_location where) {
-    const auto before = static_cast<std::size_t>(index.value() - start_.value() - 1);
-    const bool replaces = before < places_.size();
-    places_.resize(before);
-    places_.push_back(where);
-    return replaces;
-  }
-  /// Forgets the entries up to `start`. Requires: `start() <= start <= last()`.
-  void begin_behind(index_t start) {
-    const auto gone = static_cast<std::ptrdiff_t>(start.value() - start_.value());
-    places_.erase(places_.begin(), places_.begin() + gone);
-    start_ = start;
-  }
-
- private:
-  index_t start_;
-  std::deque<entry_location> places_;  // growing it never copies what is there
-};
 
 /// Bytes [begin, end) of a segment.
 struct byte_range {
@@ -69,10 +33,11 @@ struct byte_range {
 
 /// What to read of a log.
 struct scan_range {
-  std::uint64_t first = 1;  ///< the first segment; a snapshot covers those before it
-  std::uint64_t last = 1;   ///< the last segment
-  log_start snapshot;       ///< covers the entries that the log may lack; {0, 0}: no snapshot
-  entry_id earlier;         ///< the last entry of an older snapshot, if there is one
+  std::uint64_t first = 1;      ///< the first segment; a snapshot covers those before it
+  std::uint64_t last = 1;       ///< the last segment
+  log_start snapshot;           ///< covers the entries that the log may lack; {0, 0}: no snapshot
+  entry_id earlier;             ///< the last entry of an older snapshot, if there is one
+  bool ends_at_damage = false;  ///< damage is no error: the log is read up to it
 };
 
 struct scanned_log {
@@ -86,6 +51,10 @@ struct scanned_log {
   std::uint64_t position = 0;  ///< the offset for the next append; 0: the segment has no header yet
   std::uint64_t last_file = 1;  ///< segments after `current` hold nothing
   std::optional<byte_range> last_batch;
+  bool is_sealed = true;                        ///< the last batch is a seal, or there is none
+  std::map<std::uint64_t, std::uint64_t> ends;  ///< of the records of each segment
+  mapped_entries mapped;                        ///< the checksums of `recovered.entries`
+  std::string damage;            ///< with `ends_at_damage`: what is damaged; empty: nothing
   std::vector<byte_range> torn;  ///< after the last complete batch; to be overwritten with zeros
 };
 
@@ -107,8 +76,5 @@ struct scanned_log {
 /// Errors: data_loss – one is missing in between.
 [[nodiscard]] absl::StatusOr<std::uint64_t> last_segment(
     const std::string& directory, const std::vector<std::string>& names, std::uint64_t first = 1);
-
-/// Returns a data_loss error that says what is wrong, and the only safe remedy.
-[[nodiscard]] absl::Status damaged(const std::string& what);
 
 }  // namespace atomix::raft

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Damage that recovery finds without reading a record, and what the operator is told.
+// Damage that recovery finds without reading a record.
 #include "raft/storage/recovery.hpp"
 #include "raft/storage/segment.hpp"
 
@@ -8,15 +8,6 @@
 #include <algorithm>
 
 namespace atomix::raft {
-
-absl::Status damaged(const std::string& what) {
-  return absl::DataLossError(
-      absl::StrCat(
-          what,
-          " Restore this member from the others: move the directory away, and start the member "
-          "with an empty one and --no-new-cluster. Do not delete single files by hand: the member "
-          "could then forget what it has promised."));
-}
 
 absl::StatusOr<std::uint64_t> last_segment(
     const std::string& directory, const std::vector<std::string>& names, std::uint64_t first) {

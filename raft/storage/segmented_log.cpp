@@ -45,19 +45,18 @@ segmented_log::segmented_log(file_system& files, const log_options& options, par
       position_(p.scanned.position),
       last_written_(p.scanned.index.last()),
       is_format_1_(p.owner.format == 1),
+      is_sealed_(p.scanned.is_sealed),
       is_outdated_(p.scanned.is_outdated),
       owner_(std::move(p.owner)),
       prepared_(std::move(p.prepared)),
       index_(std::move(p.scanned.index)),
       current_(std::move(p.current)),
       first_(owner_.first),
-      published_(p.scanned.position) {}
+      published_(p.scanned.position),
+      ends_(std::move(p.scanned.ends)) {}
 
 absl::Status segmented_log::append(absl::Span<const save_batch> batches) {
-  {
-    const std::lock_guard guard(state_mutex_);
-    if (!failure_.ok()) return failure_;
-  }
+  if (auto s = failure(); !s.ok()) return s;
   for (std::size_t i = batches.size(); i > 0; --i)
     if (!batches[i - 1].begins_behind.is_none()) return append_anew(batches, i - 1);
   return append_records(batches);
@@ -190,6 +189,7 @@ absl::Status segmented_log::write_batch(absl::Span<const save_batch> batches, st
   fault_point("log.after_sync");
   position_ += bytes.size();
   ++next_batch_;
+  is_sealed_ = false;
   for (const save_batch& b : batches) {
     if (b.state_changed) state_ = b.state;
   }
@@ -199,10 +199,7 @@ absl::Status segmented_log::write_batch(absl::Span<const save_batch> batches, st
 
 // Only zeros are written here, so a failure for lack of room leaves no doubt about the records.
 absl::Status segmented_log::make_room_for(absl::Span<const save_batch> batches) {
-  {
-    const std::lock_guard guard(state_mutex_);
-    if (!failure_.ok()) return failure_;
-  }
+  if (auto s = failure(); !s.ok()) return s;
   const std::uint64_t size = encoded_bytes(batches);
   const bool begins_anew =
       std::ranges::any_of(batches, [](const save_batch& b) { return !b.begins_behind.is_none(); });
@@ -249,6 +246,7 @@ absl::Status segmented_log::switch_segment(std::uint64_t size, std::uint64_t ahe
   if (auto noted = note_prepared(); !noted.ok()) return noted;
   fault_point("log.segment_switched");
   const std::lock_guard guard(state_mutex_);
+  ends_[current_->sequence] = position_;
   current_ = std::exchange(prepared_, nullptr);
   position_ = published_ = 0;
   return absl::OkStatus();
@@ -257,7 +255,7 @@ absl::Status segmented_log::switch_segment(std::uint64_t size, std::uint64_t ahe
 void segmented_log::publish() {
   const std::lock_guard guard(state_mutex_);
   for (const placed_entry& placed : encoder_.entries()) {
-    if (index_.place(placed.index, placed.location)) ++replacements_;
+    if (index_.place(placed.id, placed.location)) ++replacements_;
   }
   published_ = position_;
   last_written_ = index_.last();
@@ -300,11 +298,6 @@ absl::Status segmented_log::prepare() {
 }
 
 absl::Status segmented_log::cut(entry_id upto, entry_id newest) {
-  // The log must hold the snapshot's last entry, or the next start would lack entries that it has
-  // now.
-  const auto held = read(newest.index, 1);
-  if (!held.ok()) return held.status();
-  const bool is_there = !held->empty() && held->front().id == newest;
   std::uint64_t first = 0;
   std::uint64_t needed = 0;
   {
@@ -313,7 +306,9 @@ absl::Status segmented_log::cut(entry_id upto, entry_id newest) {
       const std::lock_guard guard(state_mutex_);
       if (!failure_.ok()) return failure_;
       if (upto.index < index_.start()) return absl::OkStatus();
-      if (!is_there && newest.index != index_.start()) return absl::OkStatus();
+      // The log must hold the snapshot's last entry, or the next start would lack entries that it
+      // has now.
+      if (!index_.holds(newest) && newest.index != index_.start()) return absl::OkStatus();
       needed = current_->sequence;
       if (upto.index < index_.last()) needed = index_.at(upto.index.next()).sequence;
       // A segment that was never written to has no record of the vote, so keep the one before it.
@@ -331,6 +326,7 @@ absl::Status segmented_log::cut(entry_id upto, entry_id newest) {
     owner_ = std::move(now);
     const std::lock_guard guard(state_mutex_);
     first_ = needed;
+    ends_.erase(ends_.begin(), ends_.lower_bound(needed));
   }
   fault_point("log.cut");
   sometimes(probe::log_cut);

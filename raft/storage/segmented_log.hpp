@@ -40,6 +40,10 @@ class segmented_log final : public log {
   absl::Status prepare() override;
   absl::Status cut(entry_id upto, entry_id newest) override;
   [[nodiscard]] std::uint64_t bytes() const override;
+  absl::Status seal() override;
+  absl::StatusOr<std::uint64_t> scrub(scrub_position& at, std::size_t bytes) override;
+  absl::StatusOr<std::string> repair_identity() override;
+  absl::StatusOr<std::optional<index_t>> leave_segment(std::uint64_t sequence) override;
 
   /// Whether a snapshot covers more than the recovered log.
   [[nodiscard]] bool is_outdated() const { return is_outdated_; }
@@ -66,6 +70,9 @@ class segmented_log final : public log {
   void check_contiguous(absl::Span<const save_batch> batches) const;
   void publish();
   absl::Status fail(absl::Status first);
+  [[nodiscard]] absl::Status failure() const;
+  absl::Status write_seal();
+  [[nodiscard]] std::uint64_t end_of_scrub(scrub_position& at) const;
 
   absl::StatusOr<read_plan> plan_read(index_t from, std::size_t bytes_max) const;
   absl::StatusOr<shared_bytes> load_planned(
@@ -88,6 +95,7 @@ class segmented_log final : public log {
   std::uint64_t position_;
   index_t last_written_;  // where a recovery would find the end of the log
   bool is_format_1_;
+  bool is_sealed_;
   const bool is_outdated_;
   std::atomic<bool> lacks_room_ = false;
 
@@ -102,10 +110,11 @@ class segmented_log final : public log {
   mutable std::mutex state_mutex_;  // held for moments only
   absl::Status failure_;
   entry_index index_;
-  std::uint64_t replacements_ = 0;         // how often entries have been replaced
-  std::shared_ptr<segment_file> current_;  // changed under both `fill_mutex_` and this one
-  std::uint64_t first_;                    // the first segment
-  std::uint64_t published_;                // end of what is durable in `current_`
+  std::uint64_t replacements_ = 0;               // how often entries have been replaced
+  std::shared_ptr<segment_file> current_;        // changed under both `fill_mutex_` and this one
+  std::uint64_t first_;                          // the first segment
+  std::uint64_t published_;                      // end of what is durable in `current_`
+  std::map<std::uint64_t, std::uint64_t> ends_;  // of the records of earlier segments
 };
 
 }  // namespace atomix::raft

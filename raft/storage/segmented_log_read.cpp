@@ -102,7 +102,7 @@ absl::StatusOr<std::vector<entry>> segmented_log::read_planned(
   const std::uint64_t sequence = plan.locations.front().sequence;
   const std::uint32_t salt = segment_salt(uuid_, sequence);
   auto chunk = load_planned(bytes_max, plan, salt);
-  if (!chunk.ok()) return chunk.status();
+  if (!chunk.ok()) return in_segment(sequence, chunk.status());
   std::vector<entry> out;
   for (const entry_location& location : plan.locations) {
     const std::size_t at = location.offset - plan.locations.front().offset;
@@ -116,18 +116,7 @@ absl::StatusOr<std::vector<entry>> segmented_log::read_planned(
                           bytes.substr(record_header_bytes, padded(header.data_bytes)),
                           salt,
                           location.offset);
-    if (!good) {
-      return damaged(
-          absl::StrCat(
-              options_.directory,
-              "/",
-              segment_name(sequence),
-              " at offset ",
-              location.offset,
-              ": entry ",
-              index,
-              " can no longer be read."));
-    }
+    if (!good) return unreadable_entry(options_.directory, location, index_t{index});
     out.push_back(
         {header.id(),
          header.kind,

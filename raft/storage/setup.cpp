@@ -230,6 +230,8 @@ absl::StatusOr<std::unique_ptr<log>> log::open(
   }
   found.uuid = owner.uuid;
   found.made_in = owner.made_in;
+  found.mapped = std::move(scanned->mapped);
+  found.has_damaged_snapshot = !contents->snapshots.damaged.empty();
   found.notes = std::move(contents->snapshots.damaged);
   found.snapshot_bytes = contents->snapshots.newest_bytes;
   found.older_snapshot = contents->snapshots.older.id;

@@ -156,9 +156,10 @@ snapshot_reader::snapshot_reader(std::unique_ptr<file> source, std::string path,
     : source_(std::move(source)), path_(std::move(path)), size_(size) {}
 
 absl::StatusOr<std::unique_ptr<snapshot_reader>> snapshot_reader::open(
-    file_system& files, const std::string& path) {
+    file_system& files, const std::string& path, read_from source) {
   auto opened = files.open(path, open_mode::existing);
   if (!opened.ok()) return opened.status();
+  if (source == read_from::media) (*opened)->bypass_cache();
   const auto size = (*opened)->size();
   if (!size.ok()) return size.status();
   std::unique_ptr<snapshot_reader> made{new snapshot_reader(*std::move(opened), path, *size)};
@@ -280,17 +281,21 @@ absl::StatusOr<std::optional<std::string>> snapshot_reader::next() {
   return std::optional<std::string>{*std::move(part)};
 }
 
+absl::StatusOr<bool> snapshot_reader::skip(std::uint64_t bytes) {
+  for (const std::uint64_t from = position_; position_ - from < bytes;) {
+    const auto more = piece();
+    if (!more.ok()) return more.status();
+    if (!more->empty()) continue;
+    if (auto has_more = begin_part(); !has_more.value_or(false)) return has_more;
+  }
+  return true;
+}
+
 absl::StatusOr<snapshot_facts> check_snapshot(file_system& files, const std::string& path) {
   const auto opened = snapshot_reader::open(files, path);
   if (!opened.ok()) return opened.status();
-  for (snapshot_reader& reader = **opened;;) {
-    const auto piece = reader.piece();
-    if (!piece.ok()) return piece.status();
-    if (!piece->empty()) continue;
-    const auto has_more = reader.begin_part();
-    if (!has_more.ok()) return has_more.status();
-    if (!*has_more) return snapshot_facts{reader.start(), reader.bytes()};
-  }
+  if (const auto more = (*opened)->skip(~std::uint64_t{0}); !more.ok()) return more.status();
+  return snapshot_facts{(*opened)->start(), (*opened)->bytes()};
 }
 
 }  // namespace atomix::raft

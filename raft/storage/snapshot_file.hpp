@@ -66,12 +66,14 @@ class snapshot_writer {
   std::uint64_t synced_ = 0;
 };
 
+enum class read_from : std::uint8_t { cache, media };
+
 class snapshot_reader {
  public:
   /// Errors: not_found; data_loss – damaged, the message says where; failed_precondition – written
   ///         by a newer version.
   [[nodiscard]] static absl::StatusOr<std::unique_ptr<snapshot_reader>> open(
-      file_system& files, const std::string& path);
+      file_system& files, const std::string& path, read_from source = read_from::cache);
 
   [[nodiscard]] const log_start& start() const { return start_; }
   /// Returns the next part, or nothing at the end of an intact file.
@@ -83,6 +85,8 @@ class snapshot_reader {
   /// Returns the next piece of the part, valid until the next call. It is empty at the end of the
   /// part.
   [[nodiscard]] absl::StatusOr<std::string_view> piece();
+  /// Reads on without using the data, and checks about `bytes` bytes. Returns false at the end.
+  [[nodiscard]] absl::StatusOr<bool> skip(std::uint64_t bytes);
   [[nodiscard]] const std::string& path() const { return path_; }
   /// The size of the file.
   [[nodiscard]] std::uint64_t bytes() const { return size_; }

@@ -29,6 +29,7 @@ absl::StatusOr<std::optional<std::string>> read_text(file_system& files, const s
   auto opened = files.open(path, open_mode::existing);
   if (absl::IsNotFound(opened.status())) return std::optional<std::string>{};
   if (!opened.ok()) return opened.status();
+  (*opened)->bypass_cache();
   auto text = (*opened)->read(0, size_max);
   if (!text.ok()) return text.status();
   return std::optional<std::string>{*std::move(text)};

@@ -78,6 +78,7 @@ void cluster::add_replica(std::size_t number) {
   if (((options_.older_programs >> number) & 1U) != 0) added->installed = program_age::older;
   added->observer = std::make_unique<replica_observer>(
       properties_, [this, number](node_id renewed) { on_renumbered(number, renewed); });
+  added->observer->on_restart([this, number] { on_restart(number); });
   // Where steps take time, a few queries use up a slice.
   added->observer->on_work([this](std::size_t queries, std::size_t tasks) {
     const sim_duration calls = queries * 600 * microsecond + tasks * options_.step;
@@ -118,6 +119,7 @@ actors::replica_setup cluster::setup_for(const actors::member& server) const {
   setup.compared_bytes = options_.compared_bytes;
   setup.timing = options_.timing;
   setup.machine_thread = options_.machine_thread != 0;
+  setup.mending = {options_.mends(), std::chrono::milliseconds{options_.scrub_ms}, 16U << 10U};
   if (options_.has_rules()) setup.tls = tls_mode::require;
   if (setup.tls && options_.access_rules == shared_certificate) setup.shared_name = "member";
   return setup;
@@ -136,7 +138,8 @@ actors::replica_setup cluster::setup_of(std::size_t replica) {
     if (upgrade_if_too_old(replica, why)) return;
     if (absl::IsFailedPrecondition(why) && replicas_[replica]->leaves_cluster)
       return on_removed(replica);
-    const bool harmed = replicas_[replica]->harm.current() && absl::IsDataLoss(why);
+    const replica_state& m = *replicas_[replica];
+    const bool harmed = (m.harm.current() || m.had_rot) && absl::IsDataLoss(why);
     // A broken invariant arrives as an exception, and is among the findings already.
     if (!harmed && !blames_device(why) && findings_.empty())
       findings_.add("log", absl::StrCat("fails: ", why.ToString()), computer_of(replica).name());
@@ -148,7 +151,7 @@ actors::replica_setup cluster::setup_of(std::size_t replica) {
 /// Sometimes the power fails during the recovery or first set-up of the log. Earlier votes and
 /// acknowledged entries must survive that.
 void cluster::interrupt_start(replica_state& m) {
-  if (options_.starts_until_cut == 0 || m.harm.current() || m.manner.lies) return;
+  if (options_.starts_until_cut == 0 || m.harm.current() || m.manner.lies || m.had_rot) return;
   prng chance = world_.chance_for(absl::StrCat("start ", ++m.starts, " of ", m.box.name()));
   if (!chance.chance(1, options_.starts_until_cut)) return;
   raft::log_options options = log_options_of(m);
@@ -163,6 +166,10 @@ void cluster::start(std::size_t replica) {
   replica_state& m = *replicas_[replica];
   ATOMIX_CHECK(!m.box.is_running(), "only a replica that does not run is started");
   if (m.harm.forget_if_unused(*m.media)) audit_.set_damage(m.number, std::nullopt);
+  excuse_unsealed_rot(m);
+  m.has_closed_log = false;
+  if (options_.mends()) m.media->allow_mappings();
+  m.observer->hide_rot_of(*m.media);
   interrupt_start(m);
   m.box.start();
   m.is_old = m.installed == program_age::older;
@@ -199,7 +206,8 @@ void cluster::start(std::size_t replica) {
   if (upgrade_if_too_old(replica, started.status())) return;
   if (m.harm.current()) return on_damage_found(replica, started.status());
   // After a device error the replica is restarted. Any other error is a violation.
-  if (!blames_device(started.status())) {
+  const bool may_refuse = may_stop_for_damage_ && absl::IsDataLoss(started.status());
+  if (!may_refuse && !blames_device(started.status())) {
     findings_.add(
         "recovery", absl::StrCat("does not start: ", started.status().ToString()), m.box.name());
   }
@@ -286,7 +294,10 @@ void cluster::stop(std::size_t replica) {
   replica_state& m = *replicas_[replica];
   const auto leave = [this, replica, &m, who = m.box.id()] {
     if (!m.box.runs(who) || m.actors == nullptr || std::exchange(m.is_stopping, true)) return;
-    m.actors->stop();
+    m.actors->close([&m, mends = options_.mends()] {
+      const disk_counts& all = m.media->counts();
+      m.has_closed_log = mends && all.failed_writes + all.failed_syncs == 0;
+    });
     after_if_alive(replica, time_to_stop, [this, replica] { end(replica, ending::killed); });
   };
   m.is_stopping = false;

@@ -9,6 +9,7 @@
 #include "sim/cluster/server_programs.hpp"
 #include "sim/disk/disk_damage.hpp"
 #include "sim/disk/disk_worker.hpp"
+#include "sim/disk/file_rot.hpp"
 #include "sim/invariants/disk_audit.hpp"
 #include "sim/invariants/raft_properties.hpp"
 
@@ -106,6 +107,18 @@ class cluster {
     return is_lost(replica) || replicas_[replica]->harm.is_permanent();
   }
 
+  // Damage that replicas must mend (cluster_rot.cpp).
+  /// Whether the replica's disk says durably how it returns to a cluster of three voters or more.
+  [[nodiscard]] bool can_rejoin(std::size_t replica) const;
+  /// See `sim::rot_file`.
+  [[nodiscard]] std::string rot_file(std::size_t replica, rot_place where, prng& chance);
+  /// Whether the replica has damage, or is no full member yet after it.
+  [[nodiscard]] bool is_mending(std::size_t replica) const;
+  /// While damage is about to happen, `can_spare_one` is false.
+  void reserve_damage(bool is_due) { is_due ? ++damage_due_ : --damage_due_; }
+  /// From now on, a replica with damage may refuse to start.
+  void allow_stops_for_damage() { may_stop_for_damage_ = true; }
+
   // Members (cluster_members.cpp).
   /// Whether all replicas are members, no change is under way, and a majority remains without one.
   [[nodiscard]] bool can_spare_one() const;
@@ -190,6 +203,8 @@ class cluster {
     std::unique_ptr<disk> real_media = {};  // while `media` is an earlier image
     disk_manner manner = {};
     disk_damage harm = {};
+    bool had_rot = false;
+    bool has_closed_log = false;  // its last process stopped in order, and its disk did not fail
     bool lost = false;
     bool leaves_cluster = false;   // the leader was asked to remove it
     bool is_removal_open = false;  // a request to remove it may be in flight
@@ -225,6 +240,10 @@ class cluster {
   void check_snapshots(const replica_state& m);
   void record_power_loss(const replica_state& m, const disk_counts& before) const;
 
+  void excuse_unsealed_rot(replica_state& m);
+  void on_restart(std::size_t replica);
+  void on_applicant(replica_state& m);
+
   void register_node(replica_state& m);
   void register_node(replica_state& m, node_id number);
   void write_first_entries();
@@ -243,6 +262,8 @@ class cluster {
   bool are_members_reserved_ = false;
   bool are_names_kept_ = false;
   bool has_gone_back_ = false;
+  bool may_stop_for_damage_ = false;
+  std::size_t damage_due_ = 0;
   std::vector<actors::member> members_;
   std::map<node_id, std::size_t> numbers_;      // the replica of each id that was ever used
   std::vector<std::unique_ptr<disk>> emptied_;  // replaced disks: the audit still reads them

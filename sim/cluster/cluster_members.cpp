@@ -43,12 +43,12 @@ void cluster::write_first_entries() {
 
 bool cluster::can_spare_one() const {
   const raft::configuration& now = properties_.committed_under();
-  return replicas_.size() >= 3 && !are_members_reserved_ && now.outgoing.empty()
+  return replicas_.size() >= 3 && !are_members_reserved_ && damage_due_ == 0 && now.outgoing.empty()
          && now.learners.empty() && now.voters.size() == replicas_.size()
          && std::all_of(replicas_.begin(), replicas_.end(), [&](const auto& m) {
               const bool knows_it = properties_.applied_by(m->number) >= properties_.committed_by();
               return now.voters.contains(m->number) && knows_it && !m->harm.current() && !m->lost
-                     && !m->leaves_cluster && !m->is_removal_open;
+                     && !m->leaves_cluster && !m->is_removal_open && !is_mending(m->box.host());
             });
 }
 
@@ -103,7 +103,9 @@ void cluster::undo_put_back(std::size_t replica) {
 /// The checks treat the replica as a new member, as after an emptied disk.
 void cluster::on_renumbered(std::size_t replica, node_id number) {
   replica_state& m = *replicas_[replica];
-  if (m.real_media == nullptr) {
+  if (m.real_media == nullptr && m.had_rot && has_harmful_rot(*m.media)) {
+    on_applicant(m);
+  } else if (m.real_media == nullptr) {
     findings_.add(
         "acknowledged entries stay",
         "replaces itself for lost entries, though its disk was not put back",

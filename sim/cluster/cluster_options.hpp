@@ -68,6 +68,8 @@ struct cluster_options {
   std::uint64_t container_entries = 0;         ///< see `operator_client`. 0: it writes none
   std::uint64_t tiny_limits = 0;               ///< 1: the replicas have the tiny types too
   std::uint64_t machine_thread = 0;            ///< 1: see `replica_options`
+  /// The pause between two passes of the scrubber. 0: replicas do not mend, see `mending_setup`.
+  std::uint64_t scrub_ms = 0;
   /// Clients (bits) that read at a replica, each at a different one.
   std::uint64_t member_readers = 0;
   /// Not 0: the run has TLS and access rules; see `rule_administrator`.
@@ -82,6 +84,7 @@ struct cluster_options {
   bool disks_lie = false;              ///< for tests of the checks, see `disk_manner::lies`
   bool clients_have_timers = true;     ///< see `run_options`; not in scenario files
 
+  [[nodiscard]] bool mends() const { return scrub_ms != 0; }
   /// Whether the cluster may begin without some features.
   [[nodiscard]] bool has_upgrade() const { return older_programs != 0 || format_1 != 0; }
   /// Whether the run has access rules. Tenants need all features, so an upgrade rules them out.

@@ -5,6 +5,7 @@
 
 #include "actors/base/world.hpp"
 #include "actors/rules/core_observer.hpp"
+#include "sim/disk/disk.hpp"
 
 #include <functional>
 #include <string>
@@ -37,6 +38,15 @@ class replica_observer final : public actors::core_observer {
     on_work_ = std::move(then);
   }
 
+  /// `then` is called before the replica's actors start again in the same process.
+  void on_restart(std::function<void()> then) { on_restart_ = std::move(then); }
+  /// The core does not read the data of entries, so the checks see its effects without the rot of
+  /// this disk. What the replica sends and applies is checked where it arrives.
+  void hide_rot_of(const disk& media) { media_ = &media; }
+
+  void restarts() override {
+    if (on_restart_) on_restart_();
+  }
   void started(const raft::status& now) override {
     if (now.self != number_) renumbered_(now.self);
     if (!is_muted_) checks_.started(now);
@@ -47,7 +57,9 @@ class replica_observer final : public actors::core_observer {
       mute();
       on_founding_();
     }
-    if (!is_muted_) checks_.stepped(after, in, out);
+    if (is_muted_) return;
+    if (media_ == nullptr || !media_->is_mapped()) return checks_.stepped(after, in, out);
+    checks_.stepped(after, in, without_rot(out));
   }
   void applied(node_id /*node*/, const actors::applied_state& now) override {
     if (!is_muted_) checks_.applied(number_, now);
@@ -75,8 +87,21 @@ class replica_observer final : public actors::core_observer {
   }
 
  private:
+  [[nodiscard]] raft::effects without_rot(raft::effects out) const {
+    const auto restore = [this](std::vector<raft::entry>& entries) {
+      for (raft::entry& e : entries)
+        e.data = media_->without_rot(e.data);
+    };
+    restore(out.committed);
+    for (raft::outbound& m : out.urgent)
+      if (auto* const append = std::get_if<raft::append_request>(&m.body)) restore(append->entries);
+    return out;
+  }
+
   actors::core_observer& checks_;
   std::function<void(node_id)> renumbered_;
+  std::function<void()> on_restart_;
+  const disk* media_ = nullptr;
   node_id number_;
   bool is_muted_ = false;
   std::function<void()> on_founding_;

@@ -30,6 +30,11 @@ class disk::open_file final : public raft::file {
     if (!alive()) return dead();
     return owner_.read(target_, path_, offset, size);
   }
+  absl::StatusOr<shared_bytes> read_shared(std::uint64_t offset, std::size_t size) override {
+    auto bytes = read(offset, size);
+    if (!bytes.ok()) return bytes.status();
+    return owner_.map(target_, offset, *std::move(bytes));
+  }
   absl::Status sync() override { return alive() ? owner_.sync(target_) : dead(); }
   absl::Status truncate(std::uint64_t size) override {
     if (!alive()) return dead();
@@ -145,7 +150,7 @@ std::string disk::media_of(const std::string& path, std::uint64_t offset, std::s
 }
 
 void disk::overwrite(const std::string& path, std::uint64_t offset, std::string_view bytes) {
-  was_altered_ = true;
+  was_altered_ = was_overwritten_ = true;
   ++media_version_;
   inode& file = *durable_.at(path);
   file.media.write(offset, bytes);
@@ -160,7 +165,9 @@ absl::StatusOr<std::string> disk::read(
     ++counts_.reads_refused;
     return absl::InternalError(absl::StrCat("The device cannot read ", path, " at ", begin, "."));
   }
-  return source->cache.read(offset, size);
+  std::string bytes = source->cache.read(offset, size);
+  source->add_rot(offset, bytes);
+  return bytes;
 }
 
 void disk::note(operation done) {
@@ -184,6 +191,8 @@ absl::Status disk::write(const inode_ref& target, std::uint64_t offset, std::str
   counts_.bytes += data.size();
   if (!data.empty()) {
     target->cache.write(offset, data);
+    target->rot.erase(
+        target->rot.lower_bound(offset), target->rot.lower_bound(offset + data.size()));
     note(
         {.kind = operation_kind::write,
          .target = target,

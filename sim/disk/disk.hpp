@@ -78,8 +78,26 @@ class disk final : public raft::file_system {
   /// Corrupts bytes, on the media and in the cache.
   /// Requires: the file's name is durable, and no write to these bytes is in flight.
   void overwrite(const std::string& path, std::uint64_t offset, std::string_view bytes);
-  /// Whether `overwrite` was called on this disk, or on the one that it is a copy of.
+  /// Whether `overwrite` or `rot` was called on this disk, or on the one that it is a copy of.
   [[nodiscard]] bool was_altered() const { return was_altered_; }
+  [[nodiscard]] bool was_overwritten() const { return was_overwritten_; }
+
+  // Rot (disk_rot.cpp). Unlike `overwrite`, it leaves the intact bytes to the checks.
+  enum class with_rot : std::uint8_t { no, yes };
+  /// From `offset` on, bytes read as their exclusive or with `masks`, until they are written again.
+  /// Mappings change too. A copy of the media has the intact bytes.
+  void rot(const std::string& path, std::uint64_t offset, std::string_view masks);
+  void undo_rot(const std::string& path, std::uint64_t from);
+  /// The paths of the files with rot, each with the offset of its first rotten byte.
+  [[nodiscard]] std::map<std::string, std::uint64_t> rotten_files() const;
+  /// Returns a disk that holds what processes see now.
+  [[nodiscard]] std::unique_ptr<disk> copy_of_cache(with_rot keeps) const;
+  /// From now on, the results of `read_shared` are mappings.
+  void allow_mappings() { has_mappings_ = true; }
+  [[nodiscard]] bool is_mapped() const;
+  /// If `bytes` are a part of a mapping, returns them as they were written; otherwise `bytes`.
+  [[nodiscard]] shared_bytes without_rot(const shared_bytes& bytes) const;
+
   /// Makes the sector at `offset` unreadable until `find_sectors`. It stays readable in a copy of
   /// the media.
   void lose_sector(const std::string& path, std::uint64_t offset) { lost_.insert({path, offset}); }
@@ -100,6 +118,7 @@ class disk final : public raft::file_system {
 
  private:
   struct inode;
+  struct mapping;
   struct operation;
   class open_file;
   class held_lock;
@@ -118,6 +137,8 @@ class disk final : public raft::file_system {
       const inode_ref& source, const std::string& path, std::uint64_t offset, std::size_t size);
   absl::Status write(const inode_ref& target, std::uint64_t offset, std::string_view data);
   absl::Status sync(const inode_ref& target);
+  shared_bytes map(const inode_ref& source, std::uint64_t offset, std::string bytes);
+  void refresh_mappings();
   void note(operation done);
   void carry_out(std::size_t count, bool all_of_it);
   void settle_files(const std::vector<inode_ref>& touched, bool all_of_it);
@@ -131,6 +152,9 @@ class disk final : public raft::file_system {
   prng crashes_;  // seeds a generator for each crash
   disk_counts counts_;
   bool was_altered_ = false;
+  bool was_overwritten_ = false;
+  bool has_mappings_ = false;
+  std::vector<std::weak_ptr<mapping>> mappings_;
   std::uint64_t media_version_ = 0;
   std::uint64_t life_ = 0;  // identifies the process that may use open files
   std::uint64_t space_bytes_ = ~std::uint64_t{0};

@@ -6,6 +6,7 @@
 #include "sim/disk/pages.hpp"
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -40,10 +41,21 @@ struct disk::operation {
 struct disk::inode {
   pages cache;
   pages media;
-  pages settled;                    // what the cache held after `unsynced`; unused without any
-  std::vector<operation> unsynced;  // certainly in `cache`, but not in `media`
-  std::size_t synced = 0;           // how many of `unsynced` a sync covers
-  bool touched = false;             // it is in the list of inodes to settle
+  pages settled;                      // what the cache held after `unsynced`; unused without any
+  std::vector<operation> unsynced;    // certainly in `cache`, but not in `media`
+  std::size_t synced = 0;             // how many of `unsynced` a sync covers
+  bool touched = false;               // it is in the list of inodes to settle
+  std::map<std::uint64_t, char> rot;  // by offset: the bits that read wrong
+
+  /// Changes `bytes`, which were read at `offset`.
+  void add_rot(std::uint64_t offset, std::string& bytes) const;
+};
+
+struct disk::mapping {
+  inode_ref source;
+  std::uint64_t offset = 0;
+  std::string seen;  // its size never changes, so views stay valid
+  shared_bytes intact;
 };
 
 }  // namespace atomix::sim

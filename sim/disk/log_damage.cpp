@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/disk/log_damage.hpp"
 
+#include "actors/rules/member_notes.hpp"
 #include "sim/disk/pages.hpp"
 #include "sim/disk/whole_files.hpp"
 
@@ -125,6 +126,10 @@ absl::StatusOr<raft::scanned_log> recover_copy(const disk& d, const damage* harm
   auto owner = raft::read_identity(*copy, data_directory);
   if (!owner.ok()) return owner.status();
   if (!owner->has_value()) return nothing;  // nothing was promised yet
+  // The files of a former identity are being set aside.
+  const std::string noted =
+      actors::member_notes::owner_of(*copy, data_directory, actors::note::cluster);
+  if (!noted.empty() && noted != (*owner)->uuid) return nothing;
   auto found = raft::scan_directory(*copy, data_directory, **owner, names);
   if (!found.ok()) return found.status();
   return std::move(found->log);

@@ -95,6 +95,7 @@ constexpr known_kind known_kinds[] = {
     {fault_kind::maintenance, "maintenance", 1, 1},
     {fault_kind::late_keep_alive, "late-keep-alive", 1, 1},
     {fault_kind::greedy_client, "greedy-client", 1, 1},
+    {fault_kind::damaged_file, "damaged-file", 1'000, 4'000},
     {fault_kind::process_killed, "process-killed", 20, 6'000},
     {fault_kind::process_stopped, "process-stopped", 20, 6'000},
     {fault_kind::process_power_loss, "process-power-loss", 20, 6'000},
@@ -207,7 +208,8 @@ void draw_operator(prng chance, const plan_limits& limits, fault_plan& plan) {
   std::set<fault_kind> allowed = limits.kinds;
   const bool loses_replicas = !plan.end();
   std::erase_if(allowed, [&](fault_kind kind) {
-    return !needs_operator(kind) || (loses_replicas && changes_members(kind));
+    return !needs_operator(kind) || kind == fault_kind::damaged_file
+           || (loses_replicas && changes_members(kind));
   });
   if (allowed.empty() || limits.duration == 0) return;
   const fault_kind for_certain = draw_kind(chance, allowed);
@@ -269,6 +271,10 @@ const std::vector<std::string>& fault_aim_names() {
   static const std::vector<std::string> all{
       "target", "leader", "source", "successor", "learner", "role", "hosts"};
   return all;
+}
+
+bool fault_plan::has(fault_kind kind) const {
+  return std::ranges::find(faults, kind, &fault::kind) != faults.end();
 }
 
 bool fault_plan::bends_clocks() const {

@@ -87,6 +87,7 @@ enum class fault_kind : std::uint8_t {
   maintenance,         ///< after the faults: transfers, removals and replacements must succeed
   late_keep_alive,     ///< after the faults: a keep-alive arrives when its session is just overdue
   greedy_client,       ///< after the faults: one client sends many slow commands and queries
+  damaged_file,        ///< any byte of any file of a replica changes, and it must mend itself
   // Faults of users' processes, on the computer of one client.
   process_killed,
   process_stopped,
@@ -117,7 +118,7 @@ enum class fault_kind : std::uint8_t {
          || kind == fault_kind::disk_put_back || kind == fault_kind::emptied_founder
          || kind == fault_kind::twin || kind == fault_kind::wrong_address
          || kind == fault_kind::replaced_member || kind == fault_kind::maintenance
-         || kind == fault_kind::late_keep_alive;
+         || kind == fault_kind::late_keep_alive || kind == fault_kind::damaged_file;
 }
 /// Whether `kind` is a fault of names, handshakes, bandwidth or exchanges. These are drawn beside
 /// the others.
@@ -205,6 +206,7 @@ struct fault {
 
 struct fault_plan {
   std::vector<fault> faults;  ///< by start
+  [[nodiscard]] bool has(fault_kind kind) const;
   /// Whether some replica's clock jumps or runs at another speed.
   [[nodiscard]] bool bends_clocks() const;
   /// When the last temporary fault ends; none if a fault destroys a replica.

@@ -62,6 +62,8 @@ void cluster_operator::begin(const fault& f) {
       if (f.detail % 2 == 0) return disks_.damage_snapshot(f);
       late_damage_ = f;
       return;
+    case fault_kind::damaged_file:
+      return damage_.begin(f);
     case fault_kind::older_snapshot:
       return restart_from_older_snapshot(context_, f);
     case fault_kind::second_cluster:
@@ -100,6 +102,7 @@ void cluster_operator::after_faults() {
 
 void cluster_operator::after_calm() {
   admin_.await_answers();
+  damage_.await_mending();
   changes_.await_members();
   upgrade_.await_finish();
   if (rules_ != nullptr) rules_->finish();
@@ -126,6 +129,7 @@ void cluster_operator::after_judgement() {
   if (disaster_ && !context_.world.halted()) play_disaster();
   run_scripted_drill(context_);
   run_audit(context_);
+  if (!disaster_) damage_.damage_all();
 }
 
 void cluster_operator::play_disaster() {

@@ -9,6 +9,7 @@
 #include "sim/operator/invariants/endless_work.hpp"
 #include "sim/operator/invariants/memory_bounds.hpp"
 #include "sim/operator/invariants/transfer_progress.hpp"
+#include "sim/operator/mistakes/damaged_files.hpp"
 #include "sim/operator/mistakes/disk_mistakes.hpp"
 #include "sim/operator/mistakes/foreign_servers.hpp"
 #include "sim/operator/mistakes/stray_servers.hpp"
@@ -61,6 +62,7 @@ class cluster_operator final : public fault_operator {
   endless_work recovery_{context_};
   transfer_progress transfers_{context_};
   disk_mistakes disks_{context_};
+  damaged_files damage_{context_};
   stray_servers strays_{context_, admin_};
   foreign_servers foreigners_{context_};
   operator_client client_{context_};

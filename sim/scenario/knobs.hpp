@@ -57,6 +57,7 @@ void each_knob(Options& o, Visit visit) {
   visit("access_rules", o.access_rules);
   visit("member_readers", o.member_readers);
   visit("audit_rounds", o.audit_rounds);
+  visit("scrub_ms", o.scrub_ms);
 }
 
 [[nodiscard]] std::size_t count_of_knobs();

@@ -5,6 +5,7 @@
 #include "sim/faults/fault_gap.hpp"
 #include "sim/faults/node_fault_plan.hpp"
 #include "sim/scenario/knobs.hpp"
+#include "sim/scenario/mending.hpp"
 #include "sim/workload/system_under_test.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -360,6 +361,7 @@ scenario draw_scenario(scenario_limits limits) {
   drawn.faults = draw_faults(w, limits, drawn.focus, quiet ? limits.time / 4 : limits.time);
   if (!own_programs && !limits.plan && !limits.steps)
     leave_gap(w.chance_for("gap"), limits.time, drawn.faults);
+  draw_mending(w.chance_for("mending"), limits, {own_programs, quiet}, drawn);
   prng lasting = w.chance_for("lasting");
   const bool struck = quiet && lasting.chance(2, 3) && strike_minority(drawn, limits, lasting);
   const auto& faults = drawn.faults.faults;

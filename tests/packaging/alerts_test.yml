@@ -280,6 +280,40 @@ tests:
             exp_annotations:
               summary: The state of n1 differs from that of another member
               description: atomix status names the resource. A member that differs from a majority stops.
+  - name: AtomixFileWasDamaged
+    interval: 1m
+    input_series:
+      - {series: 'atomix_damaged_files_total{job="a",instance="n1"}', values: 1x90}
+      - {series: 'atomix_damaged_files_total{job="a",instance="n2"}', values: 0x70 1x20}
+    alert_rule_test:
+      - alertname: AtomixFileWasDamaged
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: a, instance: n1}
+            exp_annotations:
+              summary: n1 has found a damaged file
+              description: atomix status names the file, and says what the member has done. Check its disk.
+      - alertname: AtomixFileWasDamaged
+        eval_time: 80m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: a, instance: n2}
+            exp_annotations:
+              summary: n2 has found a damaged file
+              description: atomix status names the file, and says what the member has done. Check its disk.
+  - name: AtomixDamageNotMended
+    interval: 1m
+    input_series:
+      - {series: 'atomix_damaged_files{job="a",instance="n1"}', values: 1x30}
+      - {series: 'atomix_damaged_files{job="a",instance="n2"}', values: 1x3 0x27}
+    alert_rule_test:
+      - {alertname: AtomixDamageNotMended, eval_time: 9m, exp_alerts: []}
+      - alertname: AtomixDamageNotMended
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: a, instance: n1}
+            exp_annotations:
+              summary: n1 has not replaced a damaged file for ten minutes
+              description: atomix status says what the member waits for. Restart no other member meanwhile.
   - name: AtomixMachineThrows
     interval: 1m
     input_series:

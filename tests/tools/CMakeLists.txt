@@ -1,7 +1,7 @@
 # The program with real processes on loopback. Each file is one theme.
 foreach(theme backups verbs all_verbs formats group messaging tasks shell lock_run job_control server leadership membership surroundings crash snapshots recover
               tls certificates access revocation configuration admin monitoring health mistakes releases upgrade limits kinds store sessions space crowds costs
-              bench_work)
+              bench_work damage)
   add_test(NAME tools.${theme} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${theme}_test.py")
   set_tests_properties(tools.${theme} PROPERTIES LABELS e2e TIMEOUT 240 ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>")
 endforeach()

@@ -116,6 +116,18 @@ void add_machines(exposition& out, const member_status& s) {
       .is(s.pending_features.size());
 }
 
+void add_damage(exposition& out, const damage_status& damage) {
+  out.metric("atomix_damaged_files_total", "Damaged files that this member has found.")
+      .is(damage.found);
+  out.metric("atomix_damaged_files", "Damaged files that are not replaced yet.")
+      .is(damage.found - damage.mended);
+  if (!damage.scrubbed_ms_ago) return;
+  out.metric(
+         "atomix_scrub_age_seconds",
+         "Time since this member last finished reading all its files again.")
+      .is(static_cast<double>(*damage.scrubbed_ms_ago) / 1000);
+}
+
 void add_certificates(exposition& out, const local_figures& local) {
   if (local.certificate_expires_s == 0) return;
   out.metric("atomix_certificate_expiry_seconds", "Time until a certificate expires.");
@@ -177,6 +189,7 @@ std::string metrics_text(
   add_clients(out, s);
   add_traffic(out, s.local);
   add_machines(out, s);
+  add_damage(out, s.damage);
   add_certificates(out, s.local);
   out.metric("atomix_log_bytes", "Size of the log on disk.").is(s.log_bytes);
   out.metric("atomix_state_bytes", "Size of the state in the newest snapshot.")

@@ -67,6 +67,12 @@ absl::Status confirm(const survivor& found, const arguments& a) {
       found.name,
       found.last_index,
       found.last_term));
+  if (!found.damage.empty()) {
+    say(absl::StrCat(
+        "The log is damaged, and is used only up to the damage: ",
+        found.damage,
+        " Prefer a member whose log is intact."));
+  }
   if (found.is_reserve) {
     say(found.name
         + " is a reserve, and lacks all writes since it became one. Prefer any other member.");
@@ -108,6 +114,7 @@ int run(const arguments& a) {
 void add_to(CLI::App& app, int& exit_code) {
   const auto a = std::make_shared<arguments>();
   a->timeout = std::chrono::seconds{2};
+  a->options.accept_damage = true;  // `confirm` asks for --accept-data-loss
   CLI::App* const verb = app.add_subcommand(
       "recover",
       "After a majority is lost for good: make a stopped member the only one of a new cluster.\n"

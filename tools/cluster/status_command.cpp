@@ -35,6 +35,16 @@ const std::vector<std::string>& columns() {
   return names;
 }
 
+// A table gets no new column, so these fields are in JSON only.
+void add_damage(const damage_status& damage, record& line) {
+  line.push_back({"damaged_files", damage.found - damage.mended});
+  line.push_back({"mended_files", damage.mended});
+  line.push_back({"damage", unless_empty(damage.cause)});
+  line.push_back(
+      {"scrubbed_ms_ago",
+       damage.scrubbed_ms_ago ? field::datum{*damage.scrubbed_ms_ago} : field::datum{}});
+}
+
 record line_of(const std::string& endpoint, const member_status& s, const examination& found) {
   return {
       {"endpoint", endpoint},
@@ -87,6 +97,7 @@ std::vector<record> lines_of(const examination& found, output_format format) {
   for (const auto& [endpoint, answer] : found.answers) {
     if (answer.ok()) {
       lines.push_back(line_of(endpoint, *answer, found));
+      if (format == output_format::json) add_damage(answer->damage, lines.back());
       continue;
     }
     const silent_member m{

@@ -215,6 +215,11 @@ void add_server_options(CLI::App& command, server_arguments& a) {
       "Time without a leader after which a member starts an election");
   add_duration(command, "--heartbeat", a.options.heartbeat, "Interval of the leader's heartbeats");
   add_size(command, "--segment-size", a.options.segment_bytes, "Size of a segment of the log");
+  add_duration(
+      command,
+      "--scrub-interval",
+      a.options.scrub_interval,
+      "Pause between two passes that read all files again, to find damage; 0: none");
   command.add_flag(
       "--no-sync", a.no_sync, "Do not wait for the disk: a power cut loses acknowledged writes");
   add_member_tls(command, a.options.tls);

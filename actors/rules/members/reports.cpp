@@ -42,6 +42,13 @@ std::string why_not_taken_in(const connected_members& peers) {
         g.address,
         ".");
   }
+  if (!own.own_cluster.empty()) {
+    return absl::StrCat(
+        own.name,
+        " has lost its log, and waits until a leader of its cluster admits it. That needs a "
+        "majority of the voters without it. If those are lost for good, see: atomix recover "
+        "--help");
+  }
   const bool knows_cluster =
       std::ranges::any_of(peers.hellos(), [](const auto& g) { return !g.second.is_new; });
   if (own.is_in_memory && !own.joins && !knows_cluster) {
@@ -93,7 +100,7 @@ peer_hello own_hello(const membership& known, const raft::core& core) {
         known.peers.callers()};
     g.is_new->kind = own.kind;
     g.is_new->reserve_at = known.reserve.noted_at();
-    if (g.is_certain) g.is_new->log_of = c.cluster;
+    if (g.is_certain) g.is_new->log_of = c.cluster.empty() ? own.own_cluster : c.cluster;
   }
   return g;
 }

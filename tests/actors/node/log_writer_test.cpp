@@ -24,6 +24,7 @@ class patient_disk final : public disk_worker {
     work();
     done();
   }
+  [[nodiscard]] bool has_job() const { return !jobs_.empty(); }
   void carry_out_one() {
     ASSERT_FALSE(jobs_.empty());
     const auto job = std::exchange(jobs_.front(), {});
@@ -54,7 +55,17 @@ class unreadable_log final : public raft::log {
     ++times_prepared;
     return absl::OkStatus();
   }
+  absl::Status seal() override {
+    ++seals;
+    return absl::OkStatus();
+  }
+  absl::StatusOr<std::uint64_t> scrub(raft::scrub_position&, std::size_t) override { return 0; }
+  absl::StatusOr<std::string> repair_identity() override { return ""; }
+  absl::StatusOr<std::optional<index_t>> leave_segment(std::uint64_t) override {
+    return std::nullopt;
+  }
 
+  int seals = 0;
   int times_prepared = 0;
   std::vector<std::size_t> writes;  // of how many saves each
   std::vector<std::size_t> writes_before_cuts;
@@ -70,7 +81,8 @@ struct log_writer_test : testing::Test {
   log_writer_actor subject;
 
   log_writer_test() {
-    subject = life.system().spawn(log_writer, &disk, log, std::uint64_t{1'000}, log_sink{});
+    subject =
+        life.system().spawn(log_writer, &disk, log, std::uint64_t{1'000}, log_sink{}, mends::yes);
     replica_refs others;
     others.node = life.system().spawn(hearing_node, &heard);
     tell(std::move(others));
@@ -113,6 +125,28 @@ TEST_F(log_writer_test, a_cut_is_repeated_when_the_log_has_reached_its_snapshot)
   entry(3);
   write_ends();
   EXPECT_EQ(log->writes_before_cuts, (std::vector<std::size_t>{0, 2}));
+}
+
+TEST_F(log_writer_test, a_seal_waits_for_a_pause_of_ten_syncs_and_at_least_50_ms) {
+  const auto seals_after = [this](sim::sim_duration ms) {
+    at.run_until(at.now() + ms * sim::millisecond);
+    while (disk.has_job())
+      disk.carry_out_one();
+    return std::exchange(log->seals, 0);
+  };
+  EXPECT_EQ(seals_after(60), 1) << "after the start";
+  for (std::uint64_t index = 1; index <= 3; ++index) {
+    entry(index);
+    write_ends();
+    EXPECT_EQ(seals_after(40), 0);
+  }
+  EXPECT_EQ(seals_after(20), 1);
+  EXPECT_EQ(seals_after(1'000), 0);
+  entry(4);
+  at.run_until(at.now() + 30 * sim::millisecond);
+  write_ends();
+  EXPECT_EQ(seals_after(290), 0);
+  EXPECT_EQ(seals_after(30), 1);
 }
 
 TEST_F(log_writer_test, what_came_during_a_write_is_written_together) {

@@ -23,7 +23,7 @@
 {{- if regexMatch "^(id|address|listen|admin|data|storage|cluster.*|join|replace|(no-)?new-cluster|tls.*|etcd-(listen|advertise|client-certs))$" . }}
 {{- fail (printf "options.%s: the chart decides this option. Remove it." .) }}
 {{- end }}
-{{- $known := "segment-size no-sync election-timeout heartbeat machine-thread kind quorum-hint backup-count replace-after log-format slow-request etcd-max-request-bytes etcd-max-txn-ops etcd-progress-interval" }}
+{{- $known := "segment-size no-sync election-timeout heartbeat machine-thread kind quorum-hint backup-count replace-after log-format slow-request scrub-interval etcd-max-request-bytes etcd-max-txn-ops etcd-progress-interval" }}
 {{- if not (has . (splitList " " $known)) }}
 {{- fail (printf "options.%s is no option of the server. These are: %s." . $known) }}
 {{- end }}

@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file What the members report about damaged files.
+#pragma once
+
+#include "actors/health/cluster_health.hpp"
+
+namespace atomix::actors::health_rules {
+
+/// Damage that is not mended yet is the first problem, because it explains others. Mended damage
+/// is a note.
+void add_damage_findings(const member_answers& given, cluster_health& to);
+
+}  // namespace atomix::actors::health_rules

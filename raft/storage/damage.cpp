@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "raft/storage/damage.hpp"
+
+#include <absl/strings/cord.h>
+#include <absl/strings/numbers.h>
+#include <absl/strings/str_cat.h>
+#include <absl/strings/strip.h>
+
+namespace atomix::raft {
+namespace {
+
+constexpr const char* restore_advice =
+    " Restore this member from the others: move the directory away, and start the member with an "
+    "empty one and --no-new-cluster. Do not delete single files by hand: the member could then "
+    "forget what it has promised.";
+constexpr const char* segment_payload = "atomix/segment";
+
+}  // namespace
+
+absl::Status damaged(const std::string& what) {
+  return absl::DataLossError(absl::StrCat(what, restore_advice));
+}
+
+std::string cause_of_damage(const absl::Status& error) {
+  return absl::StrCat(
+      absl::StripSuffix(absl::StripSuffix(error.message(), restore_advice), "."), ".");
+}
+
+bool blames_file(const absl::Status& error) {
+  return !error.ok() && !absl::IsResourceExhausted(error) && !absl::IsPermissionDenied(error)
+         && !absl::IsAborted(error);
+}
+
+absl::Status in_segment(std::uint64_t sequence, absl::Status error) {
+  if (blames_file(error)) error.SetPayload(segment_payload, absl::Cord{absl::StrCat(sequence)});
+  return error;
+}
+
+std::optional<std::uint64_t> damaged_segment(const absl::Status& error) {
+  const auto mark = error.GetPayload(segment_payload);
+  std::uint64_t sequence = 0;
+  if (!mark || !absl::SimpleAtoi(std::string{*mark}, &sequence)) return std::nullopt;
+  return sequence;
+}
+
+}  // namespace atomix::raft

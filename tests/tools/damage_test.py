@@ -1,0 +1,192 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Bits flip in the files of real servers. No other member gets the damage, and no acknowledged write is lost."""
+
+import signal
+import unittest
+import urllib.request
+from pathlib import Path
+
+from cluster import PATIENCE, Cluster, call, free_ports, wait_until
+
+WRITTEN, DAMAGED = b"balance=100", b"balance=900"
+OFTEN = ("--scrub-interval", "200ms")
+
+
+class Growing(Cluster):
+    """Members that are added later join the first ones."""
+
+    def command(self, name):
+        if name in self.members:
+            return super().command(name)
+        return [self.program, "server", "--id", name, "--data", str(Path(self.directory, name)), "--join", self.servers,
+                "--address", f"127.0.0.1:{self.ports[name]}", *self.flags]
+
+    def add(self, name):
+        (self.ports[name],) = free_ports(1)
+        self.start(name)
+
+
+class Damage(unittest.TestCase):
+    def begin(self, members=3, flags=()):
+        self.cluster = self.enterContext(Growing(members, ("--election-timeout", "1s", *flags)))
+        self.cluster.output("value", "set", "account", WRITTEN.decode())
+        for name in self.cluster.names:
+            wait_until(lambda: (self.folder(name) / "cluster").exists() and self.read(name) == WRITTEN, f"{name} has the value")
+
+    def folder(self, name):
+        return Path(self.cluster.directory, name)
+
+    def files(self, name):
+        return {path.name: path.read_bytes() for path in self.folder(name).iterdir() if path.name != "lock"}
+
+    def flip(self, name, pattern="*.log", old=WRITTEN, new=DAMAGED):
+        path = max(path for path in self.folder(name).glob(pattern) if old in path.read_bytes())
+        with path.open("r+b") as file:
+            file.seek(path.read_bytes().index(old))
+            file.write(new)
+        return path
+
+    def stop(self, *names):
+        for name in names:
+            self.cluster.kill(name, signal.SIGTERM)
+            self.assertEqual(self.cluster.processes[name].wait(PATIENCE), 0)
+
+    def read(self, name):
+        address = f"127.0.0.1:{self.cluster.ports[name]}"
+        value = self.cluster.call("value", "get", "account", "--read-from", address, "--timeout", "2s").stdout.strip().encode()
+        self.assertNotEqual(value, DAMAGED)
+        return value
+
+    def logs(self, name, text, times=1):
+        wait_until(lambda: self.cluster.log(name).count(text) >= times, f"{name} logs '{text}'")
+
+    def row(self, name):
+        return next((row for row in self.cluster.status() if row["name"] == name), {})
+
+    def is_whole(self):
+        wait_until(lambda: self.cluster.call("status").returncode == 0 and self.row("n1")["survives"] == 1, "all members count")
+        for name in self.cluster.names:
+            self.assertEqual(self.read(name), WRITTEN)
+
+    def test_a_leader_passes_no_damaged_entry_on(self):
+        self.begin(1)
+        self.stop("n1")
+        self.cluster.start("n1")
+        wait_until(lambda: self.read("n1") == WRITTEN, "the log is applied")
+        damaged = self.flip("n1")
+        for name in ("n2", "n3"):
+            self.cluster.add(name)
+        for name in ("n2", "n3"):
+            self.logs(name, "installed snapshot")
+            wait_until(lambda: self.read(name) == WRITTEN, f"{name} has the value")
+        self.logs("n1", "the damage is mended")
+        self.assertIn(f"a file is damaged: {damaged} at offset", self.cluster.log("n1"))
+        self.assertFalse(damaged.exists())
+
+    def test_a_damaged_last_record_is_no_torn_write(self):
+        self.begin()
+        self.stop("n3")
+        self.cluster.output("value", "set", "last", "acknowledged")
+        self.stop("n2", "n1")
+        log = self.folder("n2") / "0000000000000001.log"
+        seal_bytes = 48
+        last = (len(log.read_bytes().rstrip(b"\0")) + 7) // 8 * 8 + 8 - seal_bytes - 24
+        with log.open("r+b") as file:
+            file.seek(last)
+            file.write(bytes([log.read_bytes()[last] ^ 1]))
+        before = self.files("n2")
+        self.cluster.start("n2")
+        self.cluster.start("n3")
+        wait_until(lambda: self.row("n2").get("health") == "damaged", "status names the damage")
+        status = self.cluster.call("status")
+        self.assertEqual(status.returncode, 1)
+        self.assertIn(f"n2 has a damaged file: {log} at offset", status.stderr)
+        self.assertNotEqual(self.cluster.call("value", "get", "last", "--timeout", "3s").returncode, 0, "n3 alone elects nobody")
+        self.assertEqual(self.files("n2"), before)
+        self.cluster.start("n1")
+        self.is_whole()
+        self.assertEqual(self.cluster.output("value", "get", "last"), "acknowledged\n")
+        self.assertEqual(self.files("n2")[log.name + ".damaged"], before[log.name])
+        self.assertIn("n2 has mended a damaged file", self.cluster.call("status").stderr)
+
+    def test_members_mend_each_kind_of_file_at_their_start(self):
+        self.begin()
+        self.flip_and_restart("n1", "identity", b"node n1", b"node n9")
+        self.flip_and_restart("n2", "*.log", WRITTEN, DAMAGED)
+        self.cluster.output("snapshot", "take")
+        self.flip_and_restart("n3", "*.snapshot", WRITTEN, DAMAGED)
+
+    def flip_and_restart(self, name, *where):
+        self.stop(name)
+        self.flip(name, *where)
+        self.cluster.start(name)
+        self.logs(name, "the damage is mended")
+        self.is_whole()
+
+    def test_the_scrubber_finds_each_kind_of_file(self):
+        (port,) = free_ports(1)
+        self.begin(1, (*OFTEN, "--admin", str(port)))
+        cases = [("*.log", WRITTEN, DAMAGED), ("*.snapshot", WRITTEN, DAMAGED), ("identity", b"node", b"nude"), ("cluster", b"name", b"game")]
+        for count, case in enumerate(cases, 1):
+            self.flip("n1", *case)
+            self.logs("n1", "the damage is mended", count)
+        max(self.folder("n1").glob("*.snapshot")).unlink()
+        self.logs("n1", "the damage is mended", 5)
+        row = self.row("n1")
+        self.assertEqual((row["health"], row["damaged_files"], row["mended_files"]), ("ok", 0, 5))
+        with urllib.request.urlopen(f"http://127.0.0.1:{port}/metrics") as answer:
+            metrics = answer.read().decode()
+        for line in ("atomix_damaged_files_total 5\n", "atomix_damaged_files 0\n", "\natomix_scrub_age_seconds "):
+            self.assertIn(line, metrics)
+        self.stop("n1")
+        self.assertEqual(call("log", "verify", self.folder("n1")).returncode, 0)
+        self.cluster.start("n1")
+        wait_until(lambda: self.read("n1") == WRITTEN, "the value is there")
+
+    def test_a_member_mends_an_entry_that_it_has_not_applied(self):
+        self.begin()
+        self.stop("n1", "n2", "n3")
+        self.cluster.start("n1")
+        wait_until(lambda: self.row("n1").get("role") not in (None, "unreachable"), "n1 has read its log")
+        self.flip("n1")
+        self.cluster.start("n2")
+        self.cluster.start("n3")
+        self.logs("n1", "the damage is mended")
+        self.is_whole()
+
+    def test_a_damaged_member_joins_no_other_cluster(self):
+        self.begin()
+        self.stop("n1", "n2", "n3")
+        self.flip("n1")
+        for name in self.cluster.names:
+            self.folder(name).rename(self.folder(name + ".first"))
+            self.cluster.start(name)
+        self.cluster.output("value", "set", "other", "cluster")
+        self.stop("n1")
+        self.folder("n1").rename(self.folder("n1.second"))
+        self.folder("n1.first").rename(self.folder("n1"))
+        before = self.files("n1")
+        self.cluster.start("n1")
+        self.logs("n1", "belongs to another cluster")
+        self.assertEqual(self.files("n1"), before)
+
+    def test_a_lone_member_refuses_to_start_and_is_recovered_up_to_the_damage(self):
+        self.begin(1)
+        self.cluster.output("value", "set", "later", "lost-for-good")
+        self.stop("n1")
+        self.flip("n1", old=b"lost-for-good", new=b"lost-for-food")
+        self.cluster.start("n1")
+        self.assertEqual(self.cluster.processes["n1"].wait(PATIENCE), 1)
+        self.assertIn("fewer than three voters", self.cluster.log("n1"))
+        before = self.files("n1")
+        asked = call("recover", "--data", self.folder("n1"))
+        self.assertIn("is used only up to the damage", asked.stderr)
+        self.assertEqual((asked.returncode, self.files("n1")), (1, before))
+        self.assertEqual(call("recover", "--data", self.folder("n1"), "--accept-data-loss").returncode, 0)
+        self.cluster.start("n1")
+        wait_until(lambda: self.read("n1") == WRITTEN, "the earlier value is there")
+        self.assertEqual(self.cluster.call("value", "get", "later").stdout, "")
+
+
+if __name__ == "__main__":
+    unittest.main()
