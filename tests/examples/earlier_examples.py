@@ -9,7 +9,7 @@ import tarfile
 from pathlib import Path
 
 # Programs that were written for these commits must keep working: docs/operate/versions.md. The oldest is first.
-PROMISED = ("a8c318c", "21483d5", "d13935c8")
+PROMISED = ("a8c318c", "21483d5", "d13935c8", "827f15fa")
 SKIPPED = 77  # SKIP_RETURN_CODE of the tests
 
 

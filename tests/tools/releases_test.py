@@ -75,8 +75,8 @@ class Releases(unittest.TestCase):
             self.assertIn((f"{p}.brief",), self.rows("resource list", "name"))
             wait_until(lambda: self.cluster.call("value", "get", f"{p}.brief").returncode == 1, "the value expires")
 
-    def check_map_is_followed(self, p):
-        session = int((RELEASES / "21483d5" / f"{p}.session").read_text(encoding="utf-8"))
+    def check_map_is_followed(self, release, p):
+        session = int((RELEASES / release / f"{p}.session").read_text(encoding="utf-8"))
         with contextlib.closing(RawClient(self.cluster.ports["n1"], self.cluster.authority.context("root"))) as raw:
             raw.send(CLIENT_HELLO, {})
             raw.request({ATTACH: {1: session, 2: 4, 4: 2}})
@@ -109,7 +109,7 @@ class Releases(unittest.TestCase):
         self.assertEqual(self.rows("status", "snapshot"), [(int(snapshot.stem),)])
         self.check_through_the_upgrade(["snapshot", "log"], FIRST_TYPES + LATER_TYPES, "learners replace voters")
         for part in ("snapshot", "log"):
-            self.check_map_is_followed(part)
+            self.check_map_is_followed("21483d5", part)
 
     def test_the_backup_of_21483d5(self):
         def restore(folder, address):
@@ -157,6 +157,49 @@ class Releases(unittest.TestCase):
 
         self.cluster = Reopened(self.addCleanup, restore)
         self.check_long_revisions_go_on()
+
+    def check_data_of_827f15fa(self, parts):
+        self.check_data(parts, FIRST_TYPES + LATER_TYPES)
+        self.assertEqual(self.rows("quota show", "quota_bytes"), [(1 << 30,)])
+        self.assertEqual(self.answer("access password list --no-header"), "ann\n")
+        for p in parts:
+            self.assertEqual(self.rows(f"semaphore state {p}.semaphore", "permits"), [(3,)])
+            self.assertEqual(self.rows(f"barrier state {p}.barrier", "count"), [(2,)])
+            self.assertEqual(self.rows(f"tasks scheduled {p}.schedule", "next", "every"), [("2100-01-01T00:00:00Z", "1h")])
+            ((lease,),) = self.rows(f"store lease list {p}.store", "id")
+            self.assertEqual(self.rows(f"store list {p}.store", "key", "value", "version", "lease"), [("key", "new", 2, lease)])
+
+    def test_the_snapshot_and_log_of_827f15fa(self):
+        parts = ["snapshot", "log"]
+
+        def check():
+            self.check_data_of_827f15fa(parts)
+            self.check_sessions(parts, FIRST_TYPES + LATER_TYPES)
+            self.assertEqual(self.rows("balance show", "voters", "passive"), [(1, 0)])
+            for p in parts:
+                self.assertEqual(self.rows(f"semaphore state {p}.semaphore", "held"), [(2,)])
+                self.assertEqual(self.rows(f"shared_lock state {p}.shared_lock", "readers"), [(1,)])
+                self.assertEqual(self.rows(f"store history {p}.store key", "value"), [("old",), ("new",)])
+
+        self.open("827f15fa")
+        check()
+        self.answer("upgrade finish")
+        self.answer("snapshot take")
+        self.cluster.restart("n1")
+        check()
+        self.check_timers_fire(parts)
+        for part in parts:
+            self.check_map_is_followed("827f15fa", part)
+
+    def test_the_backup_of_827f15fa(self):
+        def restore(folder, address):
+            done = call("snapshot", "restore", RELEASES / "827f15fa/backup.snapshot", "--id", "n1", "--address", address, "--data", folder)
+            self.assertEqual(done.returncode, 0, done.stderr)
+
+        self.cluster = Reopened(self.addCleanup, restore)
+        self.check_data_of_827f15fa(["snapshot"])
+        self.assertEqual(self.answer("semaphore run snapshot.semaphore --take 3 -- echo mine"), "mine\n", "the old sessions have ended")
+        self.check_timers_fire(["snapshot"])
 
 
 if __name__ == "__main__":

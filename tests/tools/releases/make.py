@@ -48,6 +48,25 @@ def write_later_types(cluster: Cluster, ends: contextlib.ExitStack, p: str) -> N
     hold(cluster, ends, f"group join {p}.group --member ann --data here --stays 1h -- cat", f"group leader {p}.group")
 
 
+def write_newest_types(cluster: Cluster, ends: contextlib.ExitStack, p: str) -> None:
+    for command in (f"semaphore set {p}.semaphore 3", f"barrier set {p}.barrier 2 --once", f"store put {p}.store key old",
+                    f"tasks submit {p}.schedule repeats --at 2100-01-01T00:00:00Z --every 1h"):
+        run(cluster, command)
+    lease = cluster.output("store", "lease", "grant", f"{p}.store", "--ttl", "1000h").strip()
+    run(cluster, f"store put {p}.store key new --lease {lease}")
+    for noun, option in (("semaphore", "--take 2"), ("shared_lock", "--shared")):
+        holder = cluster.process(*f"{noun} run {p}.{noun} {option} --session-timeout 1h -- sh -c".split(), "echo held; cat")
+        ends.callback(holder.end)
+        holder.line_with("held")
+
+
+def write_settings(cluster: SecureCluster) -> None:
+    run(cluster, "quota set 1GiB")
+    run(cluster, "balance set 1 0")
+    done = call("access", "password", "set", "ann", env=cluster.env("root"), input="a password for tests\n")
+    assert done.returncode == 0, done.stderr
+
+
 def listen(cluster: SecureCluster, p: str) -> int:
     """A session of one hour follows a map, subscribes to a topic, and consumes on a bus. Returns its number."""
     token = p.encode().ljust(16)
@@ -73,6 +92,10 @@ def listen(cluster: SecureCluster, p: str) -> int:
 def write_with_snapshot(ends: contextlib.ExitStack, target: Path) -> Cluster:
     cluster = SecureCluster(ends.callback, members=1)
     assert cluster.call("access", "allow", "root", "own", "").returncode == 0
+    has_newest = call("balance", "--help").stdout.startswith("How many voters")
+    if has_newest:
+        write_settings(cluster)
+        write_newest_types(cluster, ends, "snapshot")
     for part in ("snapshot", "log"):
         write_first_types(cluster, ends, part)
         write_later_types(cluster, ends, part)
@@ -80,6 +103,8 @@ def write_with_snapshot(ends: contextlib.ExitStack, target: Path) -> Cluster:
         run(cluster, f"value set {part}.brief x --ttl 6s")
         if part == "snapshot":
             run(cluster, f"snapshot save {target / 'backup.snapshot'}")
+            if has_newest:
+                write_newest_types(cluster, ends, "log")
     run(cluster, "value get snapshot.brief")  # its timer has not fired
     return cluster
 
