@@ -8,6 +8,13 @@ endforeach()
 # These assert on elapsed time, or count per operation.
 set_tests_properties(tools.lock_run tools.crowds tools.costs PROPERTIES RUN_SERIAL ON)
 
+# Today's program against the newest promised release.
+foreach(theme gate way_back)
+  add_test(NAME tools.${theme} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/gate/${theme}_test.py")
+  set_tests_properties(tools.${theme} PROPERTIES LABELS e2e TIMEOUT 600
+                                                 ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>;PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR}")
+endforeach()
+
 # etcd's API, with Debian's Python: it has the client library.
 foreach(theme etcd etcd_answers etcd_locks etcd_operations etcd_passwords etcd_patroni)
   add_test(NAME tools.${theme} COMMAND /usr/bin/python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/etcd/${theme}_test.py")
