@@ -11,17 +11,20 @@ add_test(NAME examples.fetched_client CONFIGURATIONS Full
 # The examples of earlier releases, from the history of the repository: their syntax always, and the running programs in the full test.
 add_test(NAME examples.earlier_syntax COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/earlier_syntax_test.py")
 add_test(NAME examples.earlier_programs CONFIGURATIONS Full COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/earlier_programs_test.py")
-set_tests_properties(examples.earlier_syntax examples.earlier_programs PROPERTIES SKIP_RETURN_CODE 77)
+# The tests of the newest promised release, with today's package.
+add_test(NAME examples.earlier_tests CONFIGURATIONS Full COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/earlier_tests_test.py")
+set_tests_properties(examples.earlier_syntax examples.earlier_programs examples.earlier_tests PROPERTIES SKIP_RETURN_CODE 77)
 
 list(JOIN ATOMIX_SANITIZER_FLAGS " " atomix_link_flags)
 set_tests_properties(
   examples.installed examples.subproject examples.headers examples.mistakes examples.projects examples.fetched_client
-  examples.earlier_syntax examples.earlier_programs
+  examples.earlier_syntax examples.earlier_programs examples.earlier_tests
   PROPERTIES LABELS "compiles;e2e" TIMEOUT 1200
              ENVIRONMENT "ATOMIX_BUILD=${PROJECT_BINARY_DIR};ATOMIX_SOURCE=${PROJECT_SOURCE_DIR};ATOMIX_CXX=${CMAKE_CXX_COMPILER};ATOMIX_WORK=${CMAKE_CURRENT_BINARY_DIR}/work;ATOMIX_LINK=${atomix_link_flags}")
 set_tests_properties(examples.installed examples.projects examples.earlier_programs PROPERTIES RESOURCE_LOCK installed_package)
 set_tests_properties(examples.subproject examples.fetched_client PROPERTIES RESOURCE_LOCK fetched_sources)
 set_tests_properties(examples.projects examples.fetched_client examples.earlier_programs PROPERTIES LABELS "compiles;e2e;examples")
+set_tests_properties(examples.earlier_tests PROPERTIES LABELS "compiles;e2e;promise" TIMEOUT 2400 RUN_SERIAL ON)
 # These two only read headers, and so can run before the build.
 set_tests_properties(examples.headers examples.mistakes PROPERTIES LABELS style)
 

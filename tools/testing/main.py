@@ -63,6 +63,11 @@ class Run:
         self._suite.build("all")
         self._suite.test("Examples", lambda test: "examples" in test.labels, "Full")
 
+    def promise(self) -> None:
+        """the newest promised release's tests of the command line and the client, with today's build"""
+        self._suite.build("all")
+        self._suite.test("Promise", lambda test: "promise" in test.labels, "Full")
+
     def scripts(self) -> None:
         """the scripts of tools/ whose tests take minutes"""
         self._suite.build("all")
@@ -110,8 +115,8 @@ class Run:
 
 PARTS: dict[str, Callable[[Run], None]] = {
     part.__name__: part
-    for part in (Run.style, Run.product, Run.bugs, Run.seeds, Run.compiler, Run.examples, Run.scripts, Run.kubernetes,
-                 Run.upgrade, Run.dev, Run.asan, Run.tsan)}
+    for part in (Run.style, Run.product, Run.bugs, Run.seeds, Run.compiler, Run.examples, Run.promise, Run.scripts,
+                 Run.kubernetes, Run.upgrade, Run.dev, Run.asan, Run.tsan)}
 
 
 def parse_arguments(root: Path, arguments: Sequence[str]) -> argparse.Namespace:
