@@ -28,10 +28,18 @@ def exit_unless_there_is_history() -> None:
             sys.exit(SKIPPED)
 
 
+def has_libraft() -> bool:
+    """The example needs the version of Debian 12."""
+    return subprocess.run(["pkg-config", "--exact-version=0.15.0", "raft"], check=False).returncode == 0
+
+
 def write_examples(commit: str, folder: Path) -> None:
     """Makes `folder` equal to examples/ of the commit. Equal files are left alone, so that they are not compiled again."""
     with tarfile.open(fileobj=io.BytesIO(git("archive", f"{commit}:examples"))) as archive:
         files = {folder / member.name: file.read() for member in archive if (file := archive.extractfile(member))}
+    if not has_libraft():
+        print(f"{commit}: examples/libraft, if it exists, is left out: this system does not have libraft 0.15.0.")
+        files = {path: content for path, content in files.items() if not path.is_relative_to(folder / "libraft")}
     for path in [path for path in folder.rglob("*") if path.is_file() and path not in files]:
         path.unlink()
     for path, content in files.items():

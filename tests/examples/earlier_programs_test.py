@@ -6,6 +6,7 @@ The environment is that of installed_test.py.
 
 import os
 import shutil
+import subprocess
 import sys
 import tempfile
 import unittest
@@ -19,7 +20,7 @@ PREFIX, SOURCES, BUILT = WORK / "prefix", WORK / "sources", WORK / "built"
 
 os.environ["ATOMIX_PROGRAM"] = str(PREFIX / "bin/atomix")
 sys.path.insert(0, os.path.join(os.environ["ATOMIX_SOURCE"], "tests", "tools"))
-from cluster import Cluster, Process, free_ports  # noqa: E402
+from cluster import Cluster, Process, free_ports, wait_until  # noqa: E402
 
 
 def build(project):
@@ -47,7 +48,7 @@ class EarlierPrograms(unittest.TestCase):
                 for program in programs:
                     with self.subTest(f"{commit}: {program.name}"), tempfile.TemporaryDirectory(dir=WORK) as self.folder:
                         self.address = f"127.0.0.1:{free_ports(1)[0]}"
-                        check = "gtest" if program.name.endswith("_test") else program.name
+                        check = "gtest" if program.name.endswith("_test") and program.name != "libraft_test" else program.name
                         getattr(self, f"check_{check}")(str(program))
 
     def check_gtest(self, program):
@@ -105,6 +106,23 @@ class EarlierPrograms(unittest.TestCase):
             with Process(program, "client", self.address) as client:
                 print("acquire build", file=client.process.stdin, flush=True)
                 self.assertRegex(client.line_with(""), r"^\d+$")
+
+    def check_libraft_test(self, program):
+        """Three runs would not reach all that it expects sometimes."""
+        self.assertRegex(run("env", "ATOMIX_RUNS=30", program, folder=self.folder), r"PASSED  . 1 test")
+
+    def check_simulate(self, program):
+        """The protocol of the tutorial has a bug."""
+        done = subprocess.run([program], cwd=self.folder, capture_output=True, text=True, check=False)
+        self.assertEqual(done.returncode, 1, done.stdout + done.stderr)
+        self.assertIn('"linearizability of register" is violated', done.stdout)
+
+    def check_node(self, program):
+        node = ("env", "-C", self.folder, program)
+        addresses = (self.address, f"127.0.0.1:{free_ports(1)[0]}")
+        history = Path(self.folder, "history.edn")
+        with Process(*node, "backup", *addresses), Process(*node, "primary", *addresses), Process(*node, "user", *addresses):
+            wait_until(lambda: history.exists() and ":ok" in history.read_text(encoding="utf-8"), "a call succeeds")
 
 
 if __name__ == "__main__":

@@ -29,7 +29,7 @@ def with_local_headers(path):
 
 def errors_of(source):
     """What the compiler says if it rejects the source; else the empty text."""
-    world = ["-DATOMIX_SIMULATION"] if source.stem.endswith("_test") else []
+    world = ["-DATOMIX_SIMULATION"] if "<atomix/testing" in with_local_headers(source) or source.stem.endswith("_test") else []
     done = subprocess.run([*COMPILER, *world, source], capture_output=True, text=True, check=False)
     return f"exit code {done.returncode}\n{done.stderr[:3000]}" if done.returncode else ""
 
