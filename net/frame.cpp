@@ -57,6 +57,7 @@ bool is_known(std::uint8_t type) {
     case frame_type::room:
     case frame_type::members:
     case frame_type::read_index:
+    case frame_type::quiet_hashes:
     case frame_type::client_hello:
     case frame_type::server_hello:
     case frame_type::requests:

@@ -33,6 +33,7 @@ enum class frame_type : std::uint8_t {
   room = 6,              ///< Room
   members = 7,           ///< Members
   read_index = 8,        ///< ReadIndex
+  quiet_hashes = 9,      ///< QuietHashes
   client_hello = 16,     ///< ClientHello: first frame of a client
   server_hello = 17,     ///< ServerHello: answer to a hello of either kind
   requests = 18,         ///< RequestBatch, client to server

@@ -4,6 +4,7 @@
 #include "actors/applier/applier_queries.hpp"
 #include "actors/applier/applier_view.hpp"
 #include "actors/applier/resource.hpp"
+#include "actors/applier/slice_hashing.hpp"
 #include "actors/base/alarm.hpp"
 #include "actors/base/exceptions.hpp"
 #include "actors/base/free_memory.hpp"
@@ -251,6 +252,19 @@ caf::typed_response_promise<applier_view> on_view_request(
   return answer;
 }
 
+// A follower often gets the order before it learns that the entry is committed.
+void hash_if_due(applier_self self) {
+  auto& s = self->state;
+  if (!s.to_hash || !s.phase.is_idle() || s.log.applied() < s.to_hash->index) return;
+  const auto [round, index] = *std::move(s.to_hash);
+  s.to_hash.reset();
+  const auto began = self->clock().now();
+  auto slice = hash_quiet_slice(s.log, index.is_none() ? s.log.applied() : index, round);
+  if (!slice) return;
+  slice->took = self->clock().now() - began;
+  self->send(s.actors.node, *std::move(slice));
+}
+
 // Does all the work that waits for the applier to be idle.
 void proceed(applier_self self) {
   auto& s = self->state;
@@ -260,6 +274,7 @@ void proceed(applier_self self) {
   if (auto snapshot = s.phase.begin_loading()) return replace_state(self, std::move(snapshot));
   for (const resume_session& r : std::exchange(s.resumes, {}))
     resume(self, r);
+  hash_if_due(self);
   perform(self, s.capture.between_runs(s.log));
   answer_queries(self);
   start_run(self);
@@ -330,6 +345,10 @@ applier_actor::behavior_type applier(
         forget_queries(self->state);  // all clients ask again
       },
       [=](const number_renewed& now) { self->state.role.self = now.self; },
+      [=](hashes_wanted& order) {
+        self->state.to_hash = std::move(order);
+        hash_if_due(self);
+      },
       [=](const snapshot_plan& next) { self->state.next_snapshot = next; },
       [=](const encode_state& order) {
         self->state.capture.request(order.at_least);

@@ -47,8 +47,9 @@ struct applier_state {
   bool has_machine_thread = false;
   bool wants_answer = false;  // the answer of the query on that thread is still needed
   std::vector<std::pair<view_request, caf::typed_response_promise<applier_view>>>
-      views;                            // wait for the machine thread
-  std::vector<resume_session> resumes;  // wait until the phase `has_sessions`
+      views;                             // wait for the machine thread
+  std::vector<resume_session> resumes;   // wait until the phase `has_sessions`
+  std::optional<hashes_wanted> to_hash;  // waits for its entry, or until a newer order arrives
   snapshot_plan next_snapshot;
   // A snapshot, kept until the other actors are known.
   std::shared_ptr<decoded_snapshot> begins_with;

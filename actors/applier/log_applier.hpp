@@ -99,6 +99,8 @@ class log_applier {
   [[nodiscard]] index_t applied() const { return applied_; }
   /// The last entry that changed a resource; none if no entry has.
   [[nodiscard]] index_t changed() const { return changed_; }
+  /// The index of the last snapshot that was loaded; none if no snapshot was.
+  [[nodiscard]] index_t loaded() const { return loaded_; }
   /// The last entry that was planned, with its time and configuration.
   [[nodiscard]] const raft::log_start& reached() const { return reached_; }
   /// See `commit_context::used_revision`. It is replicated state.
@@ -166,7 +168,7 @@ class log_applier {
   raft::log_start reached_;
   index_t applied_;  // behind `reached_` during a run
   index_t changed_;
-  index_t loaded_;  // the index of the last snapshot that was loaded
+  index_t loaded_;
   std::uint64_t bytes_applied_ = 0;
   std::uint64_t used_revision_ = 0;
   // Consecutive commands of one principal share it.

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/applier/slice_hashing.hpp"
 
+#include "actors/applier/log_applier.hpp"
+
 #include "resources/machine/state_hash.hpp"
 #include "resources/state/state_slice.hpp"
+
+#include "raft/base/check.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -41,6 +45,16 @@ hashed_slice hash_slice(
     found.names.push_back(name.substr(0, name_bytes_max));
     if (!slice.next().empty()) found.next = {number, resources::saved(slice.next())};
   }
+  return found;
+}
+
+std::optional<hashed_slice> hash_quiet_slice(
+    const log_applier& log, index_t index, const quiet_round& round) {
+  ATOMIX_CHECK(index <= log.applied(), "a state is hashed after its entry is applied");
+  if (index < std::max(log.changed(), log.loaded())) return std::nullopt;
+  hashed_slice found = hash_slice(log.table(), log.directory(), index, round.from);
+  found.hashes.quiet = round;
+  found.loaded = log.loaded();
   return found;
 }
 

@@ -99,6 +99,7 @@ using applier_actor = caf::typed_actor<
     caf::reacts_to<runs_due>,
     caf::reacts_to<waits_due>,
     caf::reacts_to<query_done>,
+    caf::reacts_to<hashes_wanted>,
     caf::replies_to<view_request>::with<applier_view>>;
 using node_actor = caf::typed_actor<
     caf::reacts_to<replica_refs>,
@@ -158,7 +159,7 @@ struct replica_refs {
   X(state_installed) X(states_compared) X(status_wanted) X(tick_due) X(turn_away) X(turn_ends) \
   X(view_request) X(write_done) X(batch_done) X(member_room) X(query_done) X(quota_wanted) \
   X(runs_due) X(space_due) X(space_measured) X(write_due) X(write_postponed) X(waits_due) \
-  X(balance_wanted) \
+  X(balance_wanted) X(hashes_wanted) \
   X(absent_members) X(kind_change) X(kind_changed) X(lease_due) X(peer_said) X(retirement) \
   X(closing_order) X(damage_found) X(mend_due) X(mend_impossible) X(scrub_due) X(scrub_step) \
   X(seal_due) X(segment_left)

@@ -82,6 +82,12 @@ struct peer_hashes {
   node_id from;
   state_hashes said;
 };
+/// Asks the applier for a `hashed_slice`. It sends none if its resources have changed since
+/// `index`.
+struct hashes_wanted {
+  quiet_round round;
+  index_t index;  ///< none: the last entry that it has applied
+};
 /// Asks the node to turn on features that a client needs. The next `roster` shows the outcome.
 struct features_wanted {
   std::set<std::string> features;

@@ -2,9 +2,9 @@
 #include "actors/node/node_comparison.hpp"
 
 #include "actors/base/escaped_text.hpp"
+#include "actors/rules/hash_frames.hpp"
 #include "actors/rules/replica_start.hpp"
 
-#include "net/wire.pb.h"
 #include "resources/session.pb.h"
 
 #include <absl/strings/str_cat.h>
@@ -22,17 +22,23 @@ std::vector<node_id> comparing_peers(const node_state& s) {
   return s.members->peers.peers_with(*s.core, feature_compares);
 }
 
-std::string frame_of_hashes(const state_hashes& hashes) {
-  wire::StateHashes message;
-  message.set_index(hashes.index.value());
-  message.set_is_independent(hashes.is_independent);
-  for (const auto& [resource, hash] : hashes.all) {
-    message.add_resources(resource);
-    message.add_hashes(hash);
-  }
-  std::string bytes;
-  net::append_message_frame(bytes, net::frame_type::state_hashes, message);
-  return bytes;
+// An older version closes the connection at a frame that it does not know.
+std::vector<node_id> quietly_comparing_peers(const node_state& s) {
+  std::vector<node_id> found = comparing_peers(s);
+  const std::vector<node_id> able = s.members->peers.peers_with(*s.core, feature_compares_quietly);
+  std::erase_if(found, [&able](node_id peer) { return std::ranges::count(able, peer) == 0; });
+  return found;
+}
+
+std::vector<node_id> peers_in_round(const node_state& s, const state_hashes& hashes) {
+  return hashes.quiet ? quietly_comparing_peers(s) : comparing_peers(s);
+}
+
+void request_quiet_round(node_self self) {
+  auto& s = self->state;
+  if (!s.comparing.has_rested(self->clock().now()) || quietly_comparing_peers(s).empty()) return;
+  if (auto round = s.comparison.take_quiet_round(s.parts.compared_bytes))
+    self->send(s.actors.applier, hashes_wanted{*std::move(round), {}});
 }
 
 std::string difference_text(const node_state& s, const std::vector<node_id>& others) {
@@ -70,7 +76,8 @@ void on_outvoted(node_self self, const std::string& finding) {
       [noted](const absl::Status& outcome) { *noted = outcome; });
 }
 
-void judge_round(node_self self, index_t index, const std::vector<node_id>& newly_different) {
+void judge_round(
+    node_self self, const state_hashes& round, const std::vector<node_id>& newly_different) {
   auto& s = self->state;
   for (const node_id other : newly_different) {
     const std::string text = difference_text(s, {other});
@@ -81,7 +88,8 @@ void judge_round(node_self self, index_t index, const std::vector<node_id>& newl
   const raft::configuration& c = s.core->members();
   // In a joint configuration neither half is a majority by itself.
   if (!c.outgoing.empty() || s.comparison.differences().empty()) return;
-  const auto [majority, is_independent] = s.comparison.majority_against(index, c.voters);
+  const auto [majority, is_independent] =
+      s.comparison.majority_against(round.index, c.voters, round.quiet);
   if (majority.empty() || !s.comparison.differences().contains(majority.front())) return;
   const std::string text = difference_text(s, majority) + ", and these are a majority";
   if (is_independent) return on_outvoted(self, text);
@@ -111,7 +119,7 @@ void request_comparison(node_self self) {
   if (!s.comparing.take_turn(self->clock().now(), s.parts.compare_every)) return;
   if (s.told.who_leads().leader != s.parts.options.self || comparing_peers(s).empty()) return;
   const std::optional<slice_start> from = s.comparison.take_request();
-  if (!from) return;
+  if (!from) return request_quiet_round(self);
   log::Entry entry;
   entry.mutable_compare()->set_resource(from->resource);
   entry.mutable_compare()->set_position(from->position);
@@ -123,22 +131,25 @@ void request_comparison(node_self self) {
 
 void on_own_slice(node_self self, hashed_slice own) {
   auto& s = self->state;
-  const index_t index = own.hashes.index;
+  if (own.hashes.quiet) s.comparing.rest_after(self->clock().now(), own.took);
   std::set<node_id> other_voters = s.core->members().voters;
   other_voters.insert(s.core->members().outgoing.begin(), s.core->members().outgoing.end());
   other_voters.erase(s.parts.options.self);
-  const std::string frame = frame_of_hashes(s.comparison.announce(own, other_voters));
-  for (const node_id peer : comparing_peers(s))
+  const state_hashes told = s.comparison.announce(own, other_voters);
+  const std::string frame = frame_of_hashes(told);
+  for (const node_id peer : peers_in_round(s, told))
     self->send(s.actors.peers, peer_frames{peer, frame});
-  judge_round(self, index, s.comparison.add_own(std::move(own)));
+  judge_round(self, told, s.comparison.add_own(std::move(own)));
 }
 
 void on_peer_hashes(node_self self, peer_hashes in) {
   auto& s = self->state;
-  const std::vector<node_id> peers = comparing_peers(s);
+  const std::vector<node_id> peers = peers_in_round(s, in.said);
   if (std::ranges::find(peers, in.from) == peers.end()) return;
-  const index_t index = in.said.index;
-  judge_round(self, index, s.comparison.add(in.from, std::move(in.said)));
+  if (in.said.quiet && in.from == s.told.who_leads().leader)
+    self->send(s.actors.applier, hashes_wanted{*in.said.quiet, in.said.index});
+  const state_hashes round{.index = in.said.index, .all = {}, .quiet = in.said.quiet};
+  judge_round(self, round, s.comparison.add(in.from, std::move(in.said)));
 }
 
 std::vector<state_difference> differences_of(const node_state& s) {

@@ -12,22 +12,39 @@ void state_comparison::start_over() {
 }
 
 std::optional<slice_start> state_comparison::take_request() {
-  if (is_awaited_ || (!next_ && changed_ <= pass_began_)) return std::nullopt;
+  if (is_awaited_ || !is_pass_due()) return std::nullopt;
   is_awaited_ = true;
   return next_.value_or(slice_start{});
+}
+
+std::optional<quiet_round> state_comparison::take_quiet_round(std::uint64_t bytes) {
+  if (is_awaited_ || is_pass_due() || changed_.is_none()) return std::nullopt;
+  ++next_quiet_.number;
+  next_quiet_.from.bytes = bytes;
+  return next_quiet_;
 }
 
 state_hashes state_comparison::announce(
     const hashed_slice& own, const std::set<node_id>& other_voters) {
   independence_.note_slice(own, other_voters);
-  return {own.hashes.index, own.hashes.all, independence_.holds()};
+  return {own.hashes.index, own.hashes.all, independence_.holds(), own.hashes.quiet};
+}
+
+// A pass through the log covers all slices, so the quiet rounds after it begin with the first.
+void state_comparison::advance(const hashed_slice& own) {
+  if (own.hashes.quiet) {
+    next_quiet_.from = own.next.value_or(slice_start{});
+    return;
+  }
+  is_awaited_ = false;
+  next_ = own.next;
+  next_quiet_.from = {};
+  if (own.from.resource == 0) pass_began_ = own.hashes.index;
 }
 
 std::vector<node_id> state_comparison::add_own(hashed_slice own) {
-  is_awaited_ = false;
-  next_ = own.next;
-  if (own.from.resource == 0) pass_began_ = own.hashes.index;
-  round& now = rounds_[own.hashes.index];
+  advance(own);
+  round& now = rounds_[{own.hashes.index, own.hashes.quiet}];
   std::vector<node_id> found;
   for (const auto& [other, theirs] : now.others)
     if (compare(own, other, theirs.all)) found.push_back(other);
@@ -37,7 +54,7 @@ std::vector<node_id> state_comparison::add_own(hashed_slice own) {
 }
 
 std::vector<node_id> state_comparison::add(node_id from, state_hashes said) {
-  round& now = rounds_[said.index];
+  round& now = rounds_[{said.index, said.quiet}];
   std::vector<node_id> found;
   if (now.own && compare(*now.own, from, said.all)) found.push_back(from);
   now.others[from] = std::move(said);
@@ -70,7 +87,8 @@ bool state_comparison::compare(
   const auto known = differences_.find(other);
   if (known != differences_.end() && known->second.resource < found.resource) return false;
   const bool is_new = std::exchange(differences_[other], found).resource != found.resource;
-  // One more pass: a member that has just connected may have missed the hashes of this one.
+  // One more pass: a member that has just connected may have missed the hashes of this one, and an
+  // older version takes no part in quiet rounds.
   if (is_new) pass_began_ = {};
   return is_new;
 }
@@ -86,8 +104,8 @@ void state_comparison::note_agreement(const hashed_slice& own, node_id other) {
 }
 
 state_comparison::majority state_comparison::majority_against(
-    index_t index, const std::set<node_id>& voters) const {
-  const auto found = rounds_.find(index);
+    index_t index, const std::set<node_id>& voters, const std::optional<quiet_round>& quiet) const {
+  const auto found = rounds_.find({index, quiet});
   if (found == rounds_.end()) return {};
   const auto& [own, others] = found->second;
   if (!own) return {};

@@ -4,6 +4,7 @@
 #include "actors/base/escaped_text.hpp"
 #include "actors/base/parse.hpp"
 #include "actors/peers/peer_admission.hpp"
+#include "actors/rules/hash_frames.hpp"
 #include "actors/rules/replica_start.hpp"
 
 #include "net/wire.pb.h"
@@ -65,12 +66,8 @@ void on_refusal(peers_self self, net::connection_id connection, const net::frame
 }
 
 void on_hashes(peers_self self, node_id from, const net::frame& f) {
-  const auto said = parse<wire::StateHashes>(f);
-  if (!said || said->resources_size() != said->hashes_size()) return;
-  state_hashes hashes{index_t{said->index()}, {}, said->is_independent()};
-  for (int i = 0; i < said->resources_size(); ++i)
-    hashes.all.push_back({said->resources(i), said->hashes(i)});
-  self->send(self->state.actors.node, peer_hashes{from, std::move(hashes)});
+  if (auto said = hashes_in(f))
+    self->send(self->state.actors.node, peer_hashes{from, *std::move(said)});
 }
 
 void on_room(peers_self self, node_id from, const net::frame& f) {
@@ -96,7 +93,8 @@ void on_inbound(peers_self self, inbound& in) {
     if (caller == nullptr || !caller->knows_us) continue;
     if (f.type == type::snapshot_request || f.type == type::snapshot_part)
       self->send(s.actors.snapshots, snapshot_said{caller->hello.id, f});
-    if (f.type == type::state_hashes) on_hashes(self, caller->hello.id, f);
+    if (f.type == type::state_hashes || f.type == type::quiet_hashes)
+      on_hashes(self, caller->hello.id, f);
     if (f.type == type::room) on_room(self, caller->hello.id, f);
     if (f.type == type::members || f.type == type::read_index) others.push_back(f);
     if (f.type != type::raft_message) continue;

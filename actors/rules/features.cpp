@@ -33,6 +33,7 @@ std::set<std::string> features_of(const resources::machine_registry& machines) {
   std::set<std::string> features{
       feature_takes_over,
       feature_compares,
+      feature_compares_quietly,
       feature_reports_room,
       feature_grants_reads,
       feature_kinds,
@@ -53,6 +54,7 @@ std::set<std::string> features_of(const resources::machine_registry& machines) {
 std::set<std::string> logged_features(std::set<std::string> features) {
   features.erase(feature_takes_over);
   features.erase(feature_compares);
+  features.erase(feature_compares_quietly);
   features.erase(feature_reports_room);
   features.erase(feature_grants_reads);
   return features;

@@ -23,6 +23,7 @@ namespace atomix::actors {
 // Features of the protocol between members. The log does not record these.
 inline constexpr const char* feature_takes_over = "takes over leadership";
 inline constexpr const char* feature_compares = "compares states";
+inline constexpr const char* feature_compares_quietly = "compares quiet states";
 inline constexpr const char* feature_reports_room = "reports room";
 inline constexpr const char* feature_grants_reads = "grants reads";
 

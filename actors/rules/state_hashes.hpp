@@ -6,6 +6,8 @@
 
 #include "raft/base/ids.hpp"
 
+#include <chrono>
+#include <compare>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -20,6 +22,15 @@ struct slice_start {
   resources::resource_number resource = 0;
   std::string position;
   std::uint64_t bytes = 0;
+  friend auto operator<=>(const slice_start&, const slice_start&) = default;
+};
+
+/// A comparison that a leader asks for without an entry. Many follow the same entry, so the index
+/// alone does not identify one.
+struct quiet_round {
+  std::uint64_t number = 0;  ///< the leader counts them
+  slice_start from;
+  friend auto operator<=>(const quiet_round&, const quiet_round&) = default;
 };
 
 struct resource_hash {
@@ -31,8 +42,9 @@ struct resource_hash {
 /// What one member tells the others.
 struct state_hashes {
   index_t index;
-  std::vector<resource_hash> all;  ///< ascending by resource
-  bool is_independent = false;     ///< see actors/node/independence.hpp
+  std::vector<resource_hash> all;         ///< ascending by resource
+  bool is_independent = false;            ///< see actors/node/independence.hpp
+  std::optional<quiet_round> quiet = {};  ///< none: the entry at `index` names the slice
 };
 
 /// What a member knows of its own slice.
@@ -42,6 +54,7 @@ struct hashed_slice {
   slice_start from;
   std::optional<slice_start> next;  ///< none: this slice was the last one
   index_t loaded = {};  ///< the last snapshot that the state was loaded from; none: no snapshot
+  std::chrono::nanoseconds took = {};  ///< the time of hashing; measured only in quiet rounds
 };
 
 }  // namespace atomix::actors

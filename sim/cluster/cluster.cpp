@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/cluster/cluster.hpp"
 
+#include "actors/rules/features.hpp"
 #include "actors/rules/peer_hello.hpp"
 #include "sim/disk/snapshot_audit.hpp"
 #include "sim/engine/time_of_day.hpp"
@@ -132,6 +133,8 @@ actors::replica_setup cluster::setup_of(std::size_t replica) {
   setup.uuid = replicas_[replica]->uuid;
   setup.replaces = replicas_[replica]->replaces;
   if (replicas_[replica]->is_old) programs_.make_older(setup);
+  if (replicas_[replica]->is_old || options_.quiet_rounds == 0)
+    setup.withheld.insert(actors::feature_compares_quietly);
   for (std::size_t i = 0; replicas_[replica]->joins && i < members_.size(); ++i)
     if (i != replica) setup.join.push_back(members_[i].address);
   setup.on_failure = [this, replica](const absl::Status& why) {

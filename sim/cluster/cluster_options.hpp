@@ -83,6 +83,8 @@ struct cluster_options {
   sim_duration step = 0;               ///< about how long a step of an actor takes
   bool disks_lie = false;              ///< for tests of the checks, see `disk_manner::lies`
   bool clients_have_timers = true;     ///< see `run_options`; not in scenario files
+  /// 1: the replicas offer `feature_compares_quietly`, unless they run the older version.
+  std::uint64_t quiet_rounds = 0;
 
   [[nodiscard]] bool mends() const { return scrub_ms != 0; }
   /// Whether the cluster may begin without some features.

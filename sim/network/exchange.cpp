@@ -68,6 +68,7 @@ std::optional<exchange> exchange_begun_by(const net::frame& f) {
       return request && request->index() != 0 ? exchange::snapshot_part : exchange::newest_snapshot;
     }
     case state_hashes:
+    case quiet_hashes:
       return exchange::state_hashes;
     case room:
       return exchange::room;

@@ -225,6 +225,8 @@ std::string frame_words(
       return "part of a snapshot";
     case net::frame_type::state_hashes:
       return "hashes of a slice of its state";
+    case net::frame_type::quiet_hashes:
+      return "hashes of a slice of its quiet state";
     case net::frame_type::members:
       return "list of members";
     case net::frame_type::read_index:

@@ -127,9 +127,11 @@ void draw_slices(prng chance, cluster_options& drawn) {
 }
 
 void draw_comparison(prng chance, cluster_options& drawn) {
-  if (!chance.chance(1, 4)) return;
-  drawn.compare_ms = draw_step(chance, 50, 3, 2);
-  drawn.compared_bytes = draw_step(chance, 1, 20, 3);
+  if (chance.chance(1, 4)) {
+    drawn.compare_ms = draw_step(chance, 50, 3, 2);
+    drawn.compared_bytes = draw_step(chance, 1, 20, 3);
+  }
+  if (chance.chance(1, 2)) drawn.quiet_rounds = 1;
 }
 
 void draw_upgrade(prng chance, sim_duration time, cluster_options& drawn) {

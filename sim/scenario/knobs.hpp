@@ -58,6 +58,7 @@ void each_knob(Options& o, Visit visit) {
   visit("member_readers", o.member_readers);
   visit("audit_rounds", o.audit_rounds);
   visit("scrub_ms", o.scrub_ms);
+  visit("quiet_rounds", o.quiet_rounds);
 }
 
 [[nodiscard]] std::size_t count_of_knobs();
@@ -83,7 +84,8 @@ void draw_session_limits(prng chance, cluster_options& drawn);
 void draw_extremes(prng chance, cluster_options& drawn);
 /// Draws settings that split snapshots into many slices. Users' machines get no other extremes.
 void draw_slices(prng chance, cluster_options& drawn);
-/// Draws how often replicas compare their states, and the size of the slices.
+/// Draws how often replicas compare their states, the size of the slices, and whether there are
+/// quiet rounds.
 void draw_comparison(prng chance, cluster_options& drawn);
 /// Draws how fast the older versions are replaced in a run of this length, and which are rolled
 /// back.

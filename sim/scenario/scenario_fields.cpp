@@ -75,6 +75,7 @@ constexpr number_field number_fields[] = {
     {"compare_ms", 50, duration_max / millisecond, may_be_absent},
     {"compared_bytes", 1, 4U << 20U, may_be_absent},
     {"scrub_ms", 0, duration_max / millisecond, may_be_absent},
+    {"quiet_rounds", 0, 1, may_be_absent},
     {"machine_thread", 0, 1, may_be_absent},
     {"access_rules", 0, shared_certificate, may_be_absent},
     {"member_readers", 0, 511, may_be_absent},

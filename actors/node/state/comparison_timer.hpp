@@ -7,6 +7,7 @@
 #include <absl/status/status.h>
 #include <absl/strings/str_cat.h>
 
+#include <algorithm>
 #include <chrono>
 #include <memory>
 #include <optional>
@@ -28,6 +29,12 @@ class comparison_timer {
     next_ = now + pause;
     return true;
   }
+  /// Keeps quiet rounds to a hundredth of the time. A state that cannot be cut into slices, such as
+  /// a hash table, may take long.
+  void rest_after(time_point now, std::chrono::nanoseconds hashing) {
+    rested_ = now + std::min<std::chrono::nanoseconds>(100 * hashing, longest_rest);
+  }
+  [[nodiscard]] bool has_rested(time_point now) const { return now >= rested_; }
   /// `noted` gets the outcome of writing `note::wrong_state`. Requires: this is the first verdict.
   void on_outvoted(time_point now, std::string why, std::shared_ptr<const note_outcome> noted) {
     ATOMIX_CHECK(!is_outvoted() && noted != nullptr, "a member is outvoted once, and notes it");
@@ -56,8 +63,11 @@ class comparison_timer {
   // its snapshots.
   static constexpr std::chrono::milliseconds time_to_tell{200};
   static constexpr std::chrono::milliseconds time_to_note{2'000};
+  // The measured time may include a pause of the whole process.
+  static constexpr std::chrono::minutes longest_rest{1};
 
   time_point next_;
+  time_point rested_;
   time_point outvoted_at_;
   std::string verdict_;
   std::shared_ptr<const note_outcome> noted_;

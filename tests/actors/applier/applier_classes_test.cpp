@@ -2,6 +2,7 @@
 // The classes that the applier connects, without actors.
 #include "actors/applier/applier_phase.hpp"
 #include "actors/applier/applier_view.hpp"
+#include "actors/applier/slice_hashing.hpp"
 #include "actors/applier/snapshot_capture.hpp"
 #include "actors/applier/waiting_queries.hpp"
 
@@ -107,6 +108,21 @@ TEST_F(applied_log, a_command_does_not_find_a_temporary_resource_that_a_timer_ha
   ASSERT_TRUE(apply({acknowledgement(0), addition("b")}).replies.empty());
   state.plan_run();
   EXPECT_EQ(finish().replies.at(0).reply.code, absl::StatusCode::kOk);
+}
+
+TEST_F(applied_log, a_quiet_round_is_answered_after_keep_alives_but_not_after_a_change) {
+  apply({addition()});
+  const index_t index = state.applied();
+  const auto hashes = [&] {
+    return hash_quiet_slice(state, index, {1, {0, "", 1'000}}).value_or(hashed_slice{}).hashes;
+  };
+  const state_hashes first = hashes();
+  ASSERT_EQ(first.all.size(), 1U);
+  apply({acknowledgement(0)});
+  EXPECT_EQ(hashes().index, index);
+  EXPECT_EQ(hashes().all, first.all);
+  apply({addition()});
+  EXPECT_FALSE(hashes().quiet);
 }
 
 TEST_F(applied_log, the_view_lists_holders_and_members_by_age) {

@@ -176,6 +176,15 @@ TEST(comparison_timer, the_first_verdict_stands) {
   EXPECT_EQ(timer.reason_to_stop(at_ms(300)).message(), "first");
 }
 
+TEST(comparison_timer, slow_hashing_delays_the_next_quiet_round_by_up_to_a_minute) {
+  comparison_timer timer;
+  timer.rest_after(at_ms(0), milliseconds{50});
+  EXPECT_FALSE(timer.has_rested(at_ms(4'999)));
+  EXPECT_TRUE(timer.has_rested(at_ms(5'000)));
+  timer.rest_after(at_ms(5'000), milliseconds{3'600'000});
+  EXPECT_TRUE(timer.has_rested(at_ms(65'000)));
+}
+
 TEST(time_of_day_pace, writes_one_entry_at_a_time) {
   time_of_day_pace pace;
   EXPECT_NE(check_broken_by([&] { pace.on_written({}, at_ms(0)); }), "");

@@ -24,6 +24,20 @@ struct compared_states : testing::Test {
     return subject.add(from, {index_t{index}, {{1, hash}}, from != copy});
   }
 
+  /// Ends a pass through the log at entry 6.
+  void become_quiet() {
+    subject.note_change(index_t{5});
+    own(6, 0);
+  }
+  quiet_round next_round() { return subject.take_quiet_round(100).value_or(quiet_round{}); }
+  static state_hashes hashes_of(const quiet_round& round, std::uint64_t hash) {
+    return {index_t{6}, {{1, hash}}, true, round};
+  }
+  nodes own_quietly(
+      const quiet_round& round, std::uint64_t hash, std::optional<slice_start> next = {}) {
+    return subject.add_own({hashes_of(round, hash), {"r"}, round.from, std::move(next)});
+  }
+
   const std::set<node_id> voters{node_id{1}, n2, n3};
   node_id copy;  // its state is not independent
   state_comparison subject;
@@ -79,6 +93,47 @@ TEST_F(compared_states, a_difference_stays_until_the_whole_resource_is_equal) {
     other(n2, index++, 10);
   }
   EXPECT_TRUE(subject.differences().empty());
+}
+
+TEST_F(compared_states, quiet_rounds_repeat_all_slices_while_no_pass_is_due) {
+  EXPECT_FALSE(subject.take_quiet_round(100)) << "there is no resource";
+  become_quiet();
+  for (const std::string_view position : {"", "middle", "", "middle", ""}) {
+    const quiet_round round = next_round();
+    EXPECT_EQ(round.from.position, position);
+    EXPECT_EQ(round.from.bytes, 100U);
+    own_quietly(
+        round, 0, position.empty() ? std::optional{slice_start{1, "middle"}} : std::nullopt);
+    EXPECT_FALSE(subject.take_request()) << "nothing is written";
+  }
+  subject.note_change(index_t{7});
+  EXPECT_FALSE(subject.take_quiet_round(100));
+  EXPECT_EQ(subject.take_request().value_or(slice_start{9, ""}).resource, 0U);
+  own(8, 0);
+  EXPECT_EQ(next_round().from, (slice_start{0, "", 100}));
+}
+
+TEST_F(compared_states, hashes_of_other_rounds_at_the_same_index_are_not_compared) {
+  become_quiet();
+  const quiet_round round = next_round();
+  own_quietly(round, 10);
+  EXPECT_EQ(other(n2, 6, 0), nodes{}) << "the slice of the entry";
+  EXPECT_EQ(subject.add(n2, hashes_of({round.number, {1, "middle", 100}}, 20)), nodes{});
+  EXPECT_EQ(subject.add(n2, hashes_of(next_round(), 20)), nodes{});
+  EXPECT_EQ(subject.add(n2, hashes_of(round, 20)), nodes{n2});
+}
+
+TEST_F(compared_states, a_quiet_round_outvotes_a_member_and_causes_one_pass_through_the_log) {
+  become_quiet();
+  for (const bool is_new : {true, false}) {
+    const quiet_round round = next_round();
+    own_quietly(round, 10);
+    subject.add(n2, hashes_of(round, 20));
+    subject.add(n3, hashes_of(round, 20));
+    EXPECT_EQ(subject.majority_against(index_t{6}, voters, round).members, (nodes{n2, n3}));
+    EXPECT_EQ(subject.take_request().has_value(), is_new);
+    own(6, 0);
+  }
 }
 
 TEST_F(compared_states, a_missing_resource_is_a_difference) {
