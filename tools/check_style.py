@@ -122,6 +122,8 @@ BANS = [
         f"an event, or wait_until of {TEST_TIME}"),
     Ban("clock", EVERYWHERE, (*REAL_WORLD, TEST_TIME, *STANDARD_LIBRARY, "sim/testing/campaign/shrinking.cpp"), r"_clock::now\b|clock_gettime|gettimeofday",
         "the clock that the world hands in"),
+    Ban("json-callback", EVERYWHERE, (), r"\bparse_event_t\b|\bparser_callback_t\b",
+        "actors/config/json_shape.hpp: with a callback, the parser's cost is quadratic"),
     Ban("cout", EVERYWHERE, ("tools/", "examples/"), r"std::cout\b", "a returned text, or a sink that is handed in"),
 ]
 # The functions of the Python tests that may sleep: the one that polls, and the proxy whose job is to delay frames.

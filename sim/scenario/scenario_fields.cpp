@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/scenario/scenario_fields.hpp"
 
+#include "actors/config/json_shape.hpp"
 #include "sim/checker/history/brief.hpp"
 #include "sim/checker/history/utf8.hpp"
 #include "sim/engine/time.hpp"
@@ -13,7 +14,6 @@
 #include <cmath>
 #include <optional>
 #include <stdexcept>
-#include <tuple>
 #include <vector>
 
 namespace atomix::sim {
@@ -141,26 +141,13 @@ std::string describe_place(std::string_view text, std::size_t bytes_read) {
   return place;
 }
 
-// Refuses deep nesting, and two fields of one name: the library would take the last and say
-// nothing. It discards each object, because a parser with a callback searches the whole list after
-// each one.
-class form {
- public:
-  bool operator()(int depth, json::parse_event_t event, const json& parsed) {
-    constexpr int depth_max = 8;  // a scenario needs 3; printing a value recurses for each level
-    if (depth > depth_max) throw std::invalid_argument("lists are nested too deeply");
-    if (event == json::parse_event_t::object_start) names_.emplace_back();
-    if (event == json::parse_event_t::object_end) names_.pop_back();
-    if (event != json::parse_event_t::key) return event != json::parse_event_t::object_end;
-    const auto name = parsed.get<std::string>();
-    if (!names_.back().insert(name).second)
-      throw std::invalid_argument(absl::StrCat(checker::brief_text(name), " is there twice"));
-    return true;
-  }
-
- private:
-  std::vector<std::set<std::string>> names_;
-};
+void check_shape(std::string_view text) {
+  constexpr std::size_t depth_max = 9;  // a scenario needs 3; printing recurses for each level
+  const json_shape shape{text, depth_max};
+  if (shape.is_too_deep()) throw std::invalid_argument("lists are nested too deeply");
+  if (const auto& name = shape.repeated_name())
+    throw std::invalid_argument(absl::StrCat(checker::brief_text(*name), " is there twice"));
+}
 
 }  // namespace
 
@@ -245,8 +232,8 @@ void scenario_fields::expect_no_others() const {
 json parse_scenario_text(std::string_view text) {
   std::string converted;
   const std::string_view utf8 = checker::as_utf8(text, converted);
+  check_shape(utf8);
   try {
-    std::ignore = json::parse(utf8, form{});
     return json::parse(utf8);
   } catch (const json::parse_error& wrong) {
     std::string reason = wrong.what();

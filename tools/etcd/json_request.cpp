@@ -19,6 +19,24 @@ absl::Status malformed(const std::string& reason) {
       "the request is malformed (keys and values are in Base64): " + reason);
 }
 
+// The library's parser could check the depth in a callback, but then its cost is quadratic.
+bool is_too_deep(std::string_view text) {
+  int depth = 0;
+  bool is_in_string = false;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    const char next = text[i];
+    if (next == '"') is_in_string = !is_in_string;
+    if (is_in_string) {
+      i += next == '\\' ? 1 : 0;
+    } else if (next == '{' || next == '[') {
+      if (depth++ > nesting_max) return true;
+    } else if (next == '}' || next == ']') {
+      --depth;
+    }
+  }
+  return false;
+}
+
 // Protobuf's option to ignore unknown fields would ignore unknown names of values too.
 absl::Status parse_strictly(const std::string& text, google::protobuf::Message& into) {
   constexpr std::size_t reason_bytes_max = 200;
@@ -53,6 +71,8 @@ class field_check {
       }
       if (field != nullptr && !fits(*each, *field)) wrong_field_ = field->name();
       const Descriptor* const inner = field == nullptr ? &type : field->message_type();
+      // Protobuf would go on, and describe the place of each such element.
+      if (field == nullptr && each->is_primitive() && !each->is_null()) wrong_field_ = "an element";
       if (inner != nullptr) visit(*each, *inner);
       ++each;
     }
@@ -75,13 +95,8 @@ class field_check {
 }  // namespace
 
 absl::Status parse_json_request(const std::string& text, google::protobuf::Message& into) {
-  bool is_too_deep = false;
-  const auto note_depth = [&is_too_deep](int depth, json::parse_event_t, const json&) {
-    is_too_deep = is_too_deep || depth > nesting_max;
-    return !is_too_deep;
-  };
-  json request = json::parse(text, note_depth, false);
-  if (is_too_deep) return malformed("it is nested too deeply");
+  if (is_too_deep(text)) return malformed("it is nested too deeply");
+  json request = json::parse(text, nullptr, false);
   if (request.is_discarded()) return malformed("it is not valid JSON");
   field_check check;
   check.visit(request, *into.GetDescriptor());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The verbs of `atomix store` that read or write JSON: txn, export and import.
 #include "actors/base/byte_order_mark.hpp"
+#include "actors/config/json_shape.hpp"
 
 #include "resources/store/requests.hpp"
 
@@ -14,7 +15,6 @@
 
 #include <cstdio>
 #include <cstring>
-#include <set>
 
 #include "tools/resources/store_import.hpp"
 #include "tools/resources/store_verbs.hpp"
@@ -31,16 +31,12 @@ namespace txn_proto = resources::store::proto;
 }
 
 json parse_json(absl::string_view text) {
-  std::vector<std::set<std::string>> names;  // the field names of each open object
-  const auto refuse_repeats = [&names](int, json::parse_event_t event, const json& read) {
-    if (event == json::parse_event_t::object_start) names.emplace_back();
-    if (event == json::parse_event_t::object_end) names.pop_back();
-    if (event == json::parse_event_t::key && !names.back().insert(read.get<std::string>()).second)
-      reject(read.dump() + " is given twice");
-    return true;
-  };
+  constexpr std::size_t depth_max = 100;  // printing a value recurses for each level
+  const json_shape shape{{text.data(), text.size()}, depth_max};
+  if (shape.is_too_deep()) reject("lists are nested too deeply");
+  if (const auto& name = shape.repeated_name()) reject(json(*name).dump() + " is given twice");
   try {
-    return json::parse(text, refuse_repeats);
+    return json::parse(text);
   } catch (const json::parse_error& e) {
     reject(absl::StrCat("this is not JSON in UTF-8, at byte ", e.byte));
   } catch (const json::out_of_range&) {
