@@ -92,6 +92,9 @@ absl::StatusOr<config_entry> read_toml_entry(
 // TOML.
 std::optional<absl::StatusOr<config_entries>> read_toml(
     const std::string& text, const std::vector<std::string>& lines, std::size_t first) {
+  // The library recurses for each dot in a key, without a limit. No option has a dot in its name.
+  constexpr std::ptrdiff_t dots_max = 10'000;
+  if (std::ranges::count(text, '.') > dots_max) return std::nullopt;
   toml::table table;
   try {
     table = toml::parse(text);
@@ -128,12 +131,13 @@ absl::StatusOr<config_entries> read_line_by_line(const std::vector<std::string>&
 
 // Empties the lines that begin a section. Returns the section prefix for each line's key.
 std::vector<std::string> take_sections(std::vector<std::string>& lines) {
+  constexpr std::size_t name_bytes_max = 100;  // each line gets a copy, which only errors show
   std::vector<std::string> prefixes;
   std::string prefix;
   for (std::string& line : lines) {
     absl::string_view name = trimmed(line);
     if (absl::ConsumePrefix(&name, "[")) {
-      name = trimmed(name.substr(0, name.find(']')));
+      name = trimmed(name.substr(0, name.find(']'))).substr(0, name_bytes_max);
       prefix = absl::EqualsIgnoreCase(name, "default") ? "" : absl::StrCat(name, ".");
       line.clear();
     }

@@ -13,7 +13,6 @@
 #include <cstring>
 #include <fstream>
 #include <map>
-#include <sstream>
 
 namespace atomix {
 namespace {
@@ -36,16 +35,19 @@ std::string pass_on_setting(
 }  // namespace
 
 absl::StatusOr<std::string> read_settings_file(const std::string& path) {
+  constexpr std::size_t bytes_max = 1U << 20U;
   std::ifstream file{path};
-  file.peek();  // succeeds for an empty file, but fails for a directory
+  std::string text(bytes_max + 1, '\0');
+  file.read(text.data(), std::ssize(text));
   if (!file.is_open() || file.bad()) {
     return absl::NotFoundError(
         absl::StrCat(
             "The configuration file '", path, "' cannot be read: ", std::strerror(errno), "."));
   }
-  std::ostringstream text;
-  text << file.rdbuf();
-  return text.str();
+  text.resize(static_cast<std::size_t>(file.gcount()));
+  if (text.size() <= bytes_max) return text;
+  return absl::InvalidArgumentError(
+      absl::StrCat("The configuration file '", path, "' has more than 1 MiB: check the path."));
 }
 
 absl::Status for_each_setting(const std::string& text, const std::string& path, setting_sink take) {
