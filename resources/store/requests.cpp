@@ -5,6 +5,7 @@
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
+#include <span>
 #include <vector>
 
 namespace atomix::resources::store {
@@ -83,27 +84,49 @@ absl::Status validate_parts(const proto::Txn& txn, int room) {
 struct planned_write {
   key_range keys;
   bool is_put = false;
-
-  [[nodiscard]] bool collides_with(const planned_write& other) const {
-    return (is_put && other.keys.contains(keys.begin()))
-           || (other.is_put && keys.contains(other.keys.begin()));
-  }
+  int step = 0;  // the position, in the branch that is being checked, of the step that has it
 };
+
+// Whether the key of a put is also written by another step.
+bool have_collision(std::span<const planned_write> writes) {
+  struct put {
+    std::string_view key;
+    int step = 0;
+    std::size_t next_of_other_step = 0;
+  };
+  std::vector<put> puts;
+  for (const planned_write& each : writes)
+    if (each.is_put) puts.push_back({each.keys.begin(), each.step});
+  std::ranges::sort(puts, {}, &put::key);
+  for (std::size_t next = puts.size(); next > 0; --next) {
+    const bool is_same_step = next < puts.size() && puts[next].step == puts[next - 1].step;
+    puts[next - 1].next_of_other_step = is_same_step ? puts[next].next_of_other_step : next;
+  }
+  return std::ranges::any_of(writes, [&puts](const planned_write& each) {
+    const std::string_view begin = each.keys.begin();
+    const auto first = std::ranges::lower_bound(puts, begin, {}, &put::key);
+    if (first == puts.end()) return false;
+    if (first->step != each.step) return each.keys.contains(first->key);
+    return first->next_of_other_step < puts.size()
+           && each.keys.contains(puts[first->next_of_other_step].key);
+  });
+}
 
 // Appends the writes of both branches. Returns false if two that can happen together collide.
 bool collect_writes(const proto::Txn& txn, std::vector<planned_write>& all) {
   for (const auto* branch : {&txn.success(), &txn.failure()}) {
-    const auto first = std::ssize(all);
+    const std::size_t first = all.size();
+    int position = 0;
     for (const proto::Step& step : *branch) {
-      const auto own = std::ssize(all);
+      const std::size_t own = all.size();
       if (step.has_request_put()) all.push_back({step.request_put().key(), true});
       if (step.has_request_delete_range()) all.push_back({range_of(step.request_delete_range())});
       if (step.has_request_txn() && !collect_writes(step.request_txn(), all)) return false;
-      const auto added = all.begin() + own;
-      const auto collide = std::mem_fn(&planned_write::collides_with);
-      if (std::find_first_of(all.begin() + first, added, added, all.end(), collide) != added)
-        return false;
+      for (planned_write& added : std::span{all}.subspan(own))
+        added.step = position;
+      ++position;
     }
+    if (position > 1 && have_collision(std::span{all}.subspan(first))) return false;
   }
   return true;
 }
