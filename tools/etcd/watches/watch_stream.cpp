@@ -21,6 +21,13 @@ std::ptrdiff_t memory_for(const creation& request) {
   return static_cast<std::ptrdiff_t>(1'024 + 8 * request.ByteSizeLong());
 }
 
+// Each event is compared with the filters, so a long list must not stay.
+void drop_needless_filters(creation& request) {
+  const auto given = std::exchange(*request.mutable_filters(), {});
+  for (const auto filter : {creation::NOPUT, creation::NODELETE})
+    if (std::ranges::find(given, filter) != given.end()) request.add_filters(filter);
+}
+
 // A watcher that starts in the past, or whose client reads slowly, has its own cursor until it has
 // caught up. Then it follows the feed.
 struct watcher {
@@ -66,6 +73,7 @@ class watch_stream final : public call_handler, private feed_reader {
     if (requests_.size() + watchers_.size() >= watchers_max)
       return call_.finish(too_many_requests());
     request_.DiscardUnknownFields();
+    if (request_.has_create_request()) drop_needless_filters(*request_.mutable_create_request());
     call_.hold(memory_for(request_.create_request()));
     requests_.push_back(std::exchange(request_, {}));
     proceed();
@@ -156,6 +164,7 @@ class watch_stream final : public call_handler, private feed_reader {
     if (gone.empty()) return;
     feed_.leave(gone.mapped().joined);
     behind_.erase(id);
+    unchecked_.erase(id);
     call_.hold(-memory_for(gone.mapped().request));
     api::WatchResponse response;
     response.set_canceled(true);
@@ -175,6 +184,7 @@ class watch_stream final : public call_handler, private feed_reader {
     if (w.joined == 0) return fall_behind(id, w.next);
     w.cursor.reset();
     behind_.erase(id);
+    unchecked_.insert(id);
   }
 
   void fall_behind(std::int64_t id, std::int64_t from) {
@@ -265,10 +275,10 @@ class watch_stream final : public call_handler, private feed_reader {
 
   void on_progress() override {
     if (!progress_goal_) return;
-    const auto is_ready = [this](const auto& each) {
-      return feed_.through() >= *progress_goal_ && may_hear_progress(each.second);
-    };
-    if (!behind_.empty() || !std::ranges::all_of(watchers_, is_ready))
+    while (!unchecked_.empty() && may_hear_progress(watchers_.at(*unchecked_.begin())))
+      unchecked_.erase(unchecked_.begin());
+    const bool has_reached_goal = watchers_.empty() || feed_.through() >= *progress_goal_;
+    if (!behind_.empty() || !unchecked_.empty() || !has_reached_goal)
       return feed_.await_progress(*this);
     api::WatchResponse notice;
     send(all_watchers, notice, watchers_.empty() ? *progress_goal_ : feed_.through());
@@ -316,6 +326,8 @@ class watch_stream final : public call_handler, private feed_reader {
   std::list<api::WatchRequest> requests_;
   std::map<std::int64_t, watcher> watchers_;
   std::set<std::int64_t> behind_;  // the watchers that have their own cursor
+  // Watchers on the feed for which `may_hear_progress` was not yet true. Once it is, it stays so.
+  std::set<std::int64_t> unchecked_;
   std::int64_t next_id_ = 0;
   std::int64_t last_turn_ = 0;
   std::optional<std::int64_t> progress_goal_;
