@@ -104,7 +104,7 @@ void call::serve_by(std::shared_ptr<call_handler> handler, bool is_stream) {
   is_stream_ = is_stream;
   if (is_stream) await_cluster(false);
   hold(-std::ssize(early_input_));
-  add_input(std::exchange(early_input_, {}));
+  read_input(std::exchange(early_input_, {}));
   if (has_input_ended_) end_input();
 }
 
@@ -121,6 +121,12 @@ void call::keep_input(std::string_view bytes) {
 }
 
 void call::add_input(std::string_view bytes) {
+  bytes = bytes.substr(0, input_room_);
+  input_room_ -= bytes.size();
+  read_input(bytes);
+}
+
+void call::read_input(std::string_view bytes) {
   if (!refusal_.ok()) return;
   if (handler_ == nullptr) return keep_input(bytes);
   while (!bytes.empty() && !end_ && (is_stream_ || !has_request_)) {
@@ -146,6 +152,7 @@ void call::end_input() {
   has_input_ended_ = true;
   if (!refusal_.ok()) return finish(refusal_);
   if (end_ || handler_ == nullptr) return;
+  if (input_room_ == 0) return has_request_ ? handler_->on_last_request() : dispatch();
   const bool lacks_request = !is_stream_ && !has_request_;
   if (reader_.held_bytes() > 0 || (lacks_request && encoding_ == encoding::grpc))
     return finish(absl::InvalidArgumentError("the request is incomplete"));

@@ -4,6 +4,7 @@
 
 #include <array>
 #include <functional>
+#include <limits>
 #include <list>
 #include <memory>
 #include <optional>
@@ -105,6 +106,9 @@ class call final : public http::exchange, public std::enable_shared_from_this<ca
 
   /// Sets the handler. The call buffers its input until then, and passes it on now.
   void serve_by(std::shared_ptr<call_handler> handler, bool is_stream);
+  /// Ignores all input after the first `bytes`. A request that is not complete by then counts as
+  /// empty. Requires: no input has arrived yet.
+  void read_at_most(std::size_t bytes) { input_room_ = bytes; }
   void send(const message& response);
   /// Requires: `response` has the encoding that `body` returns.
   void send(encoded_response response);
@@ -145,6 +149,7 @@ class call final : public http::exchange, public std::enable_shared_from_this<ca
   void drop_oldest_output();
   void dispatch();
   void keep_input(std::string_view bytes);
+  void read_input(std::string_view bytes);
 
   call_list& list_;
   caller& from_;
@@ -160,6 +165,7 @@ class call final : public http::exchange, public std::enable_shared_from_this<ca
   identity who_;
   call_counts* counts_ = nullptr;
   std::string early_input_;  // input that arrived before the handler was set
+  std::size_t input_room_ = std::numeric_limits<std::size_t>::max();
   bool has_input_ended_ = false;
   absl::Status refusal_;  // an error to send once the input has ended
   bool is_stream_ = false;

@@ -12,6 +12,8 @@ namespace atomix::tools::etcd {
 namespace {
 
 constexpr std::size_t calls_max = 100'000;
+// Of a caller that need not be authenticated. The longest login, with all characters escaped, fits.
+constexpr std::size_t anonymous_bytes_max = 16U << 10U;
 constexpr const char* own_health_path = "/health?serializable=true";
 constexpr const char* spaceless_health_path = "/health?exclude=NOSPACE";
 
@@ -116,7 +118,7 @@ void front_end::add_member_routes() {
       {"maintenance/transfer-leadership"},
       single(members_, &members::move_leader));
   add_probe("/grpc.health.v1.Health/Check", single(members_, &members::check_serving));
-  add_probe("/grpc.health.v1.Health/Watch", single(members_, &members::watch_serving, true));
+  routes_["/grpc.health.v1.Health/Watch"] = {single(members_, &members::watch_serving, true)};
   add_probe("/version", single(members_, &members::version));
   add_probe("/health", single(members_, &members::health));
   add_probe(spaceless_health_path, single(members_, &members::health_without_space));
@@ -127,9 +129,9 @@ void front_end::add_member_routes() {
   add_route("Maintenance/Snapshot", {"maintenance/snapshot"}, [this](call& c) {
     c.serve_by(open_backup(backend_, c), true);
   });
-  add_probe("/metrics", [this](call& c) {
+  routes_["/metrics"].serve = [this](call& c) {
     c.serve_by(open_metrics(backend_, known_, counts_, c), false);
-  });
+  };
   routes_["/metrics"].needs_name = true;
 }
 
@@ -169,7 +171,7 @@ void front_end::add_route(
 }
 
 void front_end::add_probe(const char* path, const server& serve) {
-  routes_[path] = {serve};
+  routes_[path] = {.serve = serve, .answers_at_once = true};
 }
 
 std::shared_ptr<call> front_end::open_call(
@@ -182,16 +184,20 @@ std::shared_ptr<call> front_end::open_call(
 
 absl::Status front_end::dispatch(call& c, const call_head& head) {
   if (is_stopped_) return server_stopped();
-  if (calls_.all.size() > calls_max) return too_many_requests();
+  const auto found = routes_.find(route_name_of(head));
+  const bool is_full = calls_.all.size() > calls_max;
+  if (is_full && (found == routes_.end() || !found->second.answers_at_once))
+    return too_many_requests();
   // Any web page could make a browser send this, also to a port on loopback.
   if (head.is_from_browser)
     return absl::PermissionDeniedError("requests with an Origin header are refused");
-  const auto found = routes_.find(route_name_of(head));
   if (found == routes_.end()) return not_served(head);
   const route& to = found->second;
+  if (to.counts == nullptr || !to.needs_name) c.read_at_most(is_full ? 0 : anonymous_bytes_max);
   // As on the admin port, metrics are open unless there is TLS.
   if (to.counts == nullptr && (!to.needs_name || c.connection().principal.empty())) {
     to.serve(c);
+    if (is_full) c.end_input();  // waiting for the request would take a place
     return absl::OkStatus();
   }
   if (to.counts != nullptr && head.method != "POST") {

@@ -50,6 +50,7 @@ class front_end final : public http::service {
     call_counts* counts = nullptr;  // null: a probe, which takes any method
     bool needs_name = false;    // the caller must authenticate once there are rules or passwords
     bool reaches_keys = false;  // if so, a token is accepted only while the passwords are current
+    bool answers_at_once = false;  // it holds nothing, so it is served beyond the limit of calls
   };
   // A call that waits until this member knows the rules and passwords.
   struct early_call {

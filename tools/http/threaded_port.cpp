@@ -4,8 +4,10 @@
 #include <asio/post.hpp>
 #include <asio/steady_timer.hpp>
 
+#include <algorithm>
 #include <future>
 #include <thread>
+#include <utility>
 
 #include "tools/http/listener.hpp"
 
@@ -45,7 +47,7 @@ class threaded_port::parts final : public service {
     auto opened = std::make_shared<single_exchange>();
     answer found = handlers_.serve(head, from.principal);
     if (auto* const work = std::get_if<std::function<response()>>(&found)) {
-      if (start_job(std::move(*work), opened, on_output)) return opened;
+      if (start_job(head.path(), std::move(*work), opened, on_output)) return opened;
       found = handlers_.refuse(503, "Too many requests are in progress.");
     }
     opened->answer(std::get<response>(std::move(found)));
@@ -58,8 +60,10 @@ class threaded_port::parts final : public service {
   }
 
  private:
-  // A job continues after its client has gone, so jobs have a limit of their own.
+  // A job continues after its client has gone, so jobs have a limit of their own. It counts for
+  // each path, so that slow pages do not take the threads of a probe.
   struct job {
+    std::string path;
     std::weak_ptr<single_exchange> asked;
     std::function<void()> on_output;
     std::future<response> result;
@@ -67,11 +71,13 @@ class threaded_port::parts final : public service {
 
   // Returns false if no thread is available for the job.
   bool start_job(
+      std::string_view path,
       std::function<response()> work,
       const std::shared_ptr<single_exchange>& asked,
       const std::function<void()>& on_output) {
-    if (jobs_.size() >= rules_.connections_max) return false;
-    const auto place = jobs_.insert(jobs_.end(), {asked, on_output, {}});
+    if (std::cmp_greater_equal(std::ranges::count(jobs_, path, &job::path), rules_.connections_max))
+      return false;
+    const auto place = jobs_.insert(jobs_.end(), {std::string{path}, asked, on_output, {}});
     const auto run = [this, place, work = std::move(work)] {
       response made = run_job(work);
       asio::post(loop_, std::bind_front(&parts::end_job, this, place));
