@@ -166,6 +166,8 @@ void log_applier::plan_command(command_view c, clock_mark at) {
     deletions_[plan.resource] = {std::string{c.resource}, std::move(plan.users)};
   }
   if (plan.resource != 0) {
+    if (const auto op = plan.work.operation.view(); audit_trail::concerns(c.type, op))
+      audit(c, op, at.index);
     table_.add_task(plan.resource, std::move(plan.work));
     commands_.push_back({at.index, plan.resource, c.session});
   }
@@ -270,6 +272,7 @@ void log_applier::add_results(resource_results results) {
 finished_run log_applier::finish_run(const replica_role& role) {
   ATOMIX_CHECK(has_all_results(), "a run ends when all its resources have answered");
   complete_replies(role);
+  output_.audited = trail_.take(output_.replies);
   publish_events(role);
   if (!results_.empty()) changed_ = reached_.id.index;
   results_.clear();

@@ -6,6 +6,7 @@
 ///   add --> plan_run --> dispatch --> add_results (of each busy resource) --> finish_run
 #pragma once
 
+#include "actors/applier/audit_trail.hpp"
 #include "actors/applier/resource_table.hpp"
 #include "actors/applier/rule_enforcer.hpp"
 #include "actors/applier/run_budget.hpp"
@@ -156,6 +157,8 @@ class log_applier {
   /// deleted if its type differs.
   void claim_name(const command_view& c, index_t index);
   void delete_provisional(resource_number number, index_t index);
+  /// Adds the command to the audit trail, unless it is replayed.
+  void audit(const command_view& c, std::string_view operation, index_t index);
   void follow_rules(std::string_view operation, index_t index);
   void apply_rules_to_events(resource_results& results);
   void load_rules();
@@ -185,6 +188,7 @@ class log_applier {
   std::vector<planned_command> commands_;
   std::vector<resource_results> results_;
   applied_output output_;
+  audit_trail trail_;
   std::vector<resources::machine_failure> failures_;
   std::optional<slice_start> to_hash_;  // a requested comparison; its entry ends the run
   // Also ends the run, because later entries need the store's revision.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the access rules do to the commands, resources and events of a run.
 #include "actors/applier/log_applier.hpp"
+#include "actors/rules/session_token.hpp"
 
 #include "resources/access/machine.hpp"
 
@@ -38,6 +39,14 @@ void log_applier::delete_provisional(resource_number number, index_t index) {
   deletions_[number] = {gone.name, tells_of_deletions_ ? gone.users : std::vector<session_id>{}};
   tables_->directory.remove(number);
   table_.add_task(number, {resources::task_kind::deleted, index, {}, 0, {}});
+}
+
+void log_applier::audit(const command_view& c, std::string_view operation, index_t index) {
+  if (reached_.id <= last_at_start_) return;
+  const bool has_caller = !c.caller.empty() && c.type == resources::access::type_with_callers;
+  const std::string_view principal =
+      has_caller ? c.caller : session_token::principal_in(sessions().token_of(c.session));
+  trail_.add(c, operation, principal, index);
 }
 
 void log_applier::follow_rules(std::string_view operation, index_t index) {

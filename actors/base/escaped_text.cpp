@@ -4,6 +4,7 @@
 #include "raft/base/visible_text.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_replace.h>
 
 namespace atomix::actors {
 namespace {
@@ -24,6 +25,13 @@ std::string escaped(std::string_view text, std::size_t bytes_max) {
   std::string line = visible(text.substr(0, end));
   if (end < text.size()) absl::StrAppend(&line, "... (", text.size() - end, " more bytes)");
   return line;
+}
+
+std::string in_quotes(std::string_view name) {
+  constexpr std::size_t bytes_max = 1'024;
+  const std::string plain =
+      absl::StrReplaceAll(std::string{name}, {{"\\", "\\x5c"}, {"'", "\\x27"}});
+  return absl::StrCat("'", escaped(plain, bytes_max), "'");
 }
 
 }  // namespace atomix::actors

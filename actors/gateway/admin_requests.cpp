@@ -15,27 +15,67 @@
 namespace atomix::actors {
 namespace {
 
-// A callback that sends its outcome back to the gateway.
-template <class Outcome>
-auto report_as(gateway_self self, net::connection_id connection) {
-  return [me = gateway_actor{self}, connection](const absl::Status& outcome) {
-    caf::anon_send(me, Outcome{connection, outcome});
-  };
-}
+// An administrator whose request is in progress. A change is logged before it begins, because it
+// may take effect after its client has gone, or after this member has stopped leading.
+class requester {
+ public:
+  requester(gateway_self self, const client_connection& client, const std::string& principal)
+      : gateway_(self),
+        log_(self->state.world.log),
+        connection_(client.id),
+        who_(describe_caller("an administrator", principal, client.remote)) {}
 
-void transfer_leadership(gateway_self self, net::connection_id connection, const std::string& to) {
-  const auto done = report_as<handed_over>(self, connection);
+  [[nodiscard]] net::connection_id connection() const { return connection_; }
+
+  // Only the first call logs: a request that waits is examined again and again.
+  void asks_to(std::string change) {
+    if (!change_.empty()) return;
+    change_ = std::move(change);
+    log_(severity::info, absl::StrCat(who_, " asks to ", change_, "."));
+  }
+  void log_failure(const absl::Status& outcome) const {
+    if (outcome.ok() || change_.empty()) return;
+    log_(
+        severity::info,
+        absl::StrCat("the request to ", change_, " has ended with an error: ", outcome.message()));
+  }
+  // Returns a callback that sends its outcome back to the gateway.
+  template <class Outcome>
+  [[nodiscard]] auto report_as() const {
+    return [*this](const absl::Status& outcome) {
+      log_failure(outcome);
+      caf::anon_send(gateway_, Outcome{connection_, outcome});
+    };
+  }
+
+ private:
+  gateway_actor gateway_;
+  log_sink log_;
+  net::connection_id connection_;
+  std::string who_;
+  std::string change_;  // empty until it is logged
+};
+
+void transfer_leadership(gateway_self self, requester by, const std::string& to) {
   const auto& members = self->state.roster.members;
   const auto member = std::ranges::find(members, to, &known_member::name);
   if (!to.empty() && member == members.end()) {
     const auto names = absl::StrJoin(
         members, ", ", [](std::string* out, const known_member& m) { out->append(m.name); });
-    return done(
-        absl::NotFoundError(
-            absl::StrCat("there is no member '", escaped(to), "'; there are ", names)));
+    return by.report_as<handed_over>()(absl::NotFoundError(
+        absl::StrCat("there is no member '", escaped(to), "'; there are ", names)));
   }
   const node_id successor = member == members.end() ? node_id{} : member->id;
-  self->send(self->state.actors.node, hand_over{successor, done});
+  if (self->state.leads() && successor != self->state.roster.mine.id)
+    by.asks_to("hand leadership over to " + (to.empty() ? "another member" : in_quotes(to)));
+  self->send(self->state.actors.node, hand_over{successor, by.report_as<handed_over>()});
+}
+
+void request_removal(gateway_self self, requester by, const std::string& name) {
+  const auto& s = self->state;
+  if (s.leads() && std::ranges::count(s.roster.members, name, &known_member::name) > 0)
+    by.asks_to("remove the member " + in_quotes(name));
+  self->send(s.actors.node, removal{name, by.report_as<member_removed>()});
 }
 
 void send_snapshot_part(gateway_self self, net::connection_id to, const wire::SnapshotRequest& r) {
@@ -60,8 +100,9 @@ void send_snapshot_part(gateway_self self, net::connection_id to, const wire::Sn
 }
 
 // `asked` are the features that this request has asked for so far.
-void finish_upgrade(gateway_self self, net::connection_id to, std::set<std::string> asked) {
+void finish_upgrade(gateway_self self, requester by, std::set<std::string> asked) {
   const auto& s = self->state;
+  const net::connection_id to = by.connection();
   if (!s.clients.contains(to)) return;
   for (const auto& [feature, lacking] : s.roster.pending)
     asked.insert(feature);
@@ -74,8 +115,10 @@ void finish_upgrade(gateway_self self, net::connection_id to, std::set<std::stri
   } else if (!refusal.empty()) {
     outcome = absl::FailedPreconditionError(refusal);
   } else if (!wanted.empty() || !is_committed) {
-    return await_features(self, std::move(wanted), [=] { finish_upgrade(self, to, asked); });
+    if (!wanted.empty()) by.asks_to("finish the upgrade");
+    return await_features(self, std::move(wanted), [=] { finish_upgrade(self, by, asked); });
   }
+  by.log_failure(outcome);
   auto* reply = respond(self, to).mutable_upgrade_finished();
   reply->set_code(static_cast<std::uint32_t>(outcome.code()));
   reply->set_error(std::string(outcome.message()));
@@ -98,8 +141,9 @@ void confirm_quota_when_in_force(gateway_self self, net::connection_id to) {
   answer_quota(self, to, absl::OkStatus());
 }
 
-void set_quota(gateway_self self, net::connection_id to, std::uint64_t bytes) {
+void set_quota(gateway_self self, requester by, std::uint64_t bytes) {
   const auto& s = self->state;
+  const net::connection_id to = by.connection();
   if (!s.clients.contains(to)) return;
   absl::Status outcome;
   if (bytes != 0 && (bytes < quota_bytes_min || bytes > data_room::unlimited / 2)) {
@@ -109,16 +153,30 @@ void set_quota(gateway_self self, net::connection_id to, std::uint64_t bytes) {
   } else if (s.roster.cluster.empty() || s.roster.pending.contains(feature_snapshots)) {
     outcome = absl::FailedPreconditionError("a quota needs snapshots: use atomix upgrade finish");
   } else if (s.roster.quota_bytes != bytes || s.roster.settled.is_none()) {
+    by.asks_to(
+        bytes == 0 ? "remove the quota" : absl::StrCat("set the quota to ", bytes, " bytes"));
     self->send(s.actors.node, quota_wanted{bytes});
-    return await_features(self, {}, [=] { set_quota(self, to, bytes); });
+    return await_features(self, {}, [=] { set_quota(self, by, bytes); });
   } else {
     return confirm_quota_when_in_force(self, to);
   }
+  by.log_failure(outcome);
   answer_quota(self, to, outcome);
 }
 
-void set_balance(gateway_self self, net::connection_id to, balance_goal goal) {
+std::string describe_goal(balance_goal goal) {
+  if (!goal.is_on()) return "turn balancing off";
+  return absl::StrCat(
+      "set the goal of balancing to ",
+      goal.quorum_hint,
+      " active and ",
+      goal.backup_count,
+      " passive");
+}
+
+void set_balance(gateway_self self, requester by, balance_goal goal) {
   const auto& s = self->state;
+  const net::connection_id to = by.connection();
   if (!s.clients.contains(to)) return;
   std::set<std::string> needed{feature_balance_goal};
   if (goal.is_on()) needed.insert(feature_kinds);
@@ -138,24 +196,32 @@ void set_balance(gateway_self self, net::connection_id to, balance_goal goal) {
   } else if (!refusal.empty()) {
     outcome = absl::FailedPreconditionError(refusal);
   } else if (!is_committed) {
+    by.asks_to(describe_goal(goal));
     if (wanted.empty()) self->send(s.actors.node, balance_wanted{goal});
-    return await_features(self, std::move(wanted), [=] { set_balance(self, to, goal); });
+    return await_features(self, std::move(wanted), [=] { set_balance(self, by, goal); });
   }
+  by.log_failure(outcome);
   auto* reply = respond(self, to).mutable_balance_set();
   reply->set_code(static_cast<std::uint32_t>(outcome.code()));
   reply->set_error(std::string(outcome.message()));
 }
 
-void set_kind(gateway_self self, net::connection_id to, const wire::SetKind& r) {
+void set_kind(gateway_self self, requester by, const wire::SetKind& r) {
   const auto& s = self->state;
-  const auto done = report_as<kind_changed>(self, to);
+  const auto done = by.report_as<kind_changed>();
   if (!s.leads())
     return done(absl::UnavailableError(s.setup.name + " does not lead: ask the leader"));
   auto [wanted, refusal] = s.features.check({feature_kinds});
   if (!refusal.empty()) return done(absl::FailedPreconditionError(refusal));
   if (!wanted.empty())
-    return await_features(self, std::move(wanted), [=] { set_kind(self, to, r); });
-  self->send(s.actors.node, kind_change{r.name(), member_kind_from(r.kind()), done});
+    return await_features(self, std::move(wanted), [=] { set_kind(self, by, r); });
+  const member_kind kind = member_kind_from(r.kind());
+  const auto member = std::ranges::find(s.roster.members, r.name(), &known_member::name);
+  if (member != s.roster.members.end() && member->kind != kind) {
+    by.asks_to(
+        absl::StrCat("make the member ", in_quotes(r.name()), " ", std::string{to_string(kind)}));
+  }
+  self->send(s.actors.node, kind_change{r.name(), kind, by.report_as<kind_changed>()});
 }
 
 }  // namespace
@@ -167,28 +233,28 @@ absl::Status administer(
       r.has_snapshot() ? r.snapshot().caller() : r.transfer_leadership().caller();
   if (!caller.empty() && !may_name_callers(s, client))
     return absl::PermissionDeniedError("only members may call on behalf of others");
-  auto verdict = s.access.authorize_administration(
-      caller.empty() ? client.principal : caller, s.roster, s.elected.term);
+  const std::string& principal = caller.empty() ? client.principal : caller;
+  auto verdict = s.access.authorize_administration(principal, s.roster, s.elected.term);
   if (!verdict.ok()) return verdict;
   if (r.has_end_session())
     return close_as_administrator(self, client, session_id{r.end_session().session()});
+  const requester by{self, client, principal};
   if (r.has_transfer_leadership()) {
-    transfer_leadership(self, client.id, r.transfer_leadership().to());
+    transfer_leadership(self, by, r.transfer_leadership().to());
   } else if (r.has_remove_member()) {
-    const auto done = report_as<member_removed>(self, client.id);
-    self->send(s.actors.node, removal{r.remove_member().name(), done});
+    request_removal(self, by, r.remove_member().name());
   } else if (r.has_set_kind()) {
-    set_kind(self, client.id, r.set_kind());
+    set_kind(self, by, r.set_kind());
   } else if (r.has_set_balance()) {
-    set_balance(self, client.id, {r.set_balance().quorum_hint(), r.set_balance().backup_count()});
+    set_balance(self, by, {r.set_balance().quorum_hint(), r.set_balance().backup_count()});
   } else if (r.has_set_quota()) {
-    set_quota(self, client.id, r.set_quota().bytes());
+    set_quota(self, by, r.set_quota().bytes());
   } else if (r.has_list_sessions()) {
     const bool fits = client.status_requests < statuses_max;
     if (auto ok = check_limit(fits, "questions for the sessions"); !ok.ok()) return ok;
     list_sessions(self, client.id, session_id{r.list_sessions().after()});
   } else if (r.has_finish_upgrade()) {
-    finish_upgrade(self, client.id, {});
+    finish_upgrade(self, by, {});
   } else {
     send_snapshot_part(self, client.id, r.snapshot());
   }

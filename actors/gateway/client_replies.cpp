@@ -168,6 +168,20 @@ void expire_slow_consumer(gateway_self self, session_id session) {
           " bytes. Its session ends."));
 }
 
+// A new leader may not know the client's address yet.
+void log_change(gateway_state& s, const audited_change& change) {
+  const char* const role = change.needs_administrator ? "an administrator" : "a client";
+  s.world.log(
+      severity::info,
+      absl::StrCat(
+          describe_caller(role, change.principal, s.faces.of(change.session).address),
+          " has ",
+          change.what,
+          " (entry ",
+          change.index.value(),
+          ")."));
+}
+
 }  // namespace
 
 void on_applied(gateway_self self, applied_output& out) {
@@ -178,6 +192,8 @@ void on_applied(gateway_self self, applied_output& out) {
     s.costs.record(cost, s.now_ms);
   for (const auto& [session, timeout_ms] : out.resumed)
     if (attachment* const a = s.sessions.find(session)) a->resume(timeout_ms, out.replies);
+  for (const audited_change& change : out.audited)
+    log_change(s, change);
   deliver_results(self, out);
   deliver_session_changes(self, out);
   for (const session_id session : out.overflowed)

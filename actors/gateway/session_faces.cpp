@@ -5,8 +5,20 @@
 #include "actors/base/session_label.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_replace.h>
 
 namespace atomix::actors {
+
+std::string describe_caller(
+    const char* role, const std::string& principal, const std::string& address) {
+  std::string text = role;
+  if (!principal.empty()) {
+    const std::string plain = absl::StrReplaceAll(principal, {{"\\", "\\x5c"}, {")", "\\x29"}});
+    absl::StrAppend(&text, " (", escaped(plain, sentence_bytes_max), ")");
+  }
+  if (!address.empty()) absl::StrAppend(&text, " at ", address);
+  return text;
+}
 
 void session_faces::note(session_id session, const std::shared_ptr<const client_face>& face) {
   if (entry& known = all_[session]; known.face != face) known.face = face;

@@ -19,6 +19,10 @@ struct client_face {
   std::string address;
 };
 
+/// For the log: "an administrator (alice) at 10.0.0.1:4000", without the parts that are empty.
+[[nodiscard]] std::string describe_caller(
+    const char* role, const std::string& principal, const std::string& address);
+
 class session_faces {
  public:
   /// Records the session's client.

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/gateway/session_requests.hpp"
 
-#include "actors/base/escaped_text.hpp"
 #include "actors/base/parse.hpp"
 
 #include "resources/session.pb.h"
@@ -68,10 +67,7 @@ void log_closing(const gateway_state& s, session_id session, const client_face& 
   s.world.log(
       severity::info,
       absl::StrCat(
-          "an administrator ",
-          by.principal.empty() ? "" : absl::StrCat("(", escaped(by.principal), ") "),
-          "at ",
-          by.address,
+          describe_caller("an administrator", by.principal, by.address),
           " has closed ",
           s.faces.describe(session),
           "."));
@@ -130,7 +126,7 @@ void record_end(gateway_self self, const gone_session& gone) {
   if (first == last) return;
   absl::Status outcome;
   if (gone.is_expiring) {
-    log_closing(s, gone.session, *first->second.by);
+    if (!s.faces.is_closed(gone.session)) log_closing(s, gone.session, *first->second.by);
     s.faces.mark_closed(gone.session);
   } else {
     outcome = absl::NotFoundError(

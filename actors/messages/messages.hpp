@@ -206,6 +206,14 @@ struct event_for {
   session_id session;
   resources::session_event event;
 };
+/// An applied command that the leader logs with its principal.
+struct audited_change {
+  index_t index;
+  session_id session;
+  std::string principal;  ///< empty without TLS
+  std::string what;       ///< continues the sentence "a client has ..."
+  bool needs_administrator = false;
+};
 /// The output for sessions of one applied run of the log.
 struct applied_output {
   std::vector<opened_session> opened;
@@ -223,6 +231,7 @@ struct applied_output {
   std::vector<session_id> awaited;
   measured_costs costs = {};        ///< of all kinds of commands in the run
   std::uint64_t bytes_applied = 0;  ///< log bytes applied since startup; 0 outside a run
+  std::vector<audited_change> audited = {};
 };
 /// The outcome of a request to hand leadership over.
 struct handed_over {

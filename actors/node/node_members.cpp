@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/node/node_members.hpp"
 
+#include "actors/base/escaped_text.hpp"
 #include "actors/base/former_leader.hpp"
 #include "actors/node/node_comparison.hpp"
 #include "actors/node/node_damage.hpp"
@@ -136,12 +137,26 @@ void answer_removals(node_self self) {
   });
 }
 
+/// With TLS, a server's name is its principal, unless it has the shared certificate.
+void announce_admissions(node_self self, const raft::configuration& before) {
+  const auto& s = self->state;
+  if (before.members.empty()) return;
+  for (const auto& [id, facts] : s.core->members().members) {
+    if (before.members.contains(id)) continue;
+    s.parts.log(
+        severity::info,
+        absl::StrCat(
+            "the server ", in_quotes(facts.name), " at ", facts.address, " joins the cluster."));
+  }
+}
+
 /// A learner that has no entry yet cannot learn from the log that it is removed. It would ask to
 /// join again.
 void change_members(node_self self, const raft::input& change) {
   auto& s = self->state;
   const raft::configuration before = s.core->members();
   step(self, change);
+  announce_admissions(self, before);
   for (const auto& [id, facts] : before.members) {
     if (s.core->members().members.contains(id) || !s.members->peers.is_newcomer(id)) continue;
     if (planted(bug::unreachable_newcomer_admitted)) continue;
