@@ -5,6 +5,7 @@
 #include "actors/client.hpp"
 #include "actors/replica_options.hpp"
 #include "actors/replica_parts.hpp"
+#include "actors/runtime/queued_output.hpp"
 #include "actors/runtime/reactor.hpp"
 
 #include "net/tcp/tcp_lookup.hpp"
@@ -15,9 +16,9 @@
 #include "raft/storage/posix_file_system.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <unistd.h>
 
 #include <algorithm>
-#include <cstdio>
 #include <mutex>
 #include <tuple>
 #include <utility>
@@ -54,9 +55,11 @@ actors::log_sink sink_of(const replica_options& options) {
     resources::run_callback({"The log function"}, [&] { log(severity_name(level), sentence); });
   };
   if (options.log) return own;
-  return [](actors::severity level, const std::string& sentence) {
+  const auto output = std::make_shared<actors::queued_output>(
+      STDERR_FILENO, [](const std::string& sentence) { return "warning: " + sentence + "\n"; });
+  return [output](actors::severity level, const std::string& sentence) {
     if (level == actors::severity::debug) return;
-    std::fprintf(stderr, "%s: %s\n", std::string(severity_name(level)).c_str(), sentence.c_str());
+    output->write(absl::StrCat(std::string(severity_name(level)), ": ", sentence, "\n"));
   };
 }
 

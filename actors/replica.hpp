@@ -49,9 +49,9 @@ struct replica_options {
   /// Resource types beyond the built-in ones, see resources/host/machine_registry.hpp. Must be the
   /// same on every member. Null: only the built-in types.
   std::shared_ptr<const resources::machine_registry> machines;
-  /// Receives the log messages; empty: they go to standard error, from `info` up. It also receives
-  /// the exceptions of callbacks of this replica's handles. Its own exceptions go to standard
-  /// error.
+  /// Receives the log messages; empty: they go to standard error, from `info` up, and are dropped
+  /// if that stays blocked. It must not block. It also receives the exceptions of callbacks of this
+  /// replica's handles. Its own exceptions go to standard error.
   std::function<void(std::string_view severity, std::string_view sentence)> log;
   /// Addresses of members of an existing cluster, which this replica joins with an empty directory.
   std::vector<std::string> join;

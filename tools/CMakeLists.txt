@@ -70,7 +70,8 @@ add_library(
   cli/health_watch.cpp
   cli/members.cpp
   server/server_command.cpp
-  server/server_run.cpp)
+  server/server_run.cpp
+  server/standard_error.cpp)
 target_include_directories(atomix_serving SYSTEM PRIVATE "${PROJECT_BINARY_DIR}/generated")
 target_compile_definitions(atomix_serving PRIVATE ATOMIX_COMMON)
 target_link_libraries(atomix_serving PRIVATE atomix_command_line atomix_options atomix::asio OpenSSL::SSL

@@ -2,6 +2,11 @@
 // What a program can do with a replica of its own.
 #include "actors/base/former_leader.hpp"
 
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <array>
+
 #include "tests/actors/running_cluster.hpp"
 
 namespace atomix::embedded_test {
@@ -44,6 +49,47 @@ TEST(embedded, a_replica_has_the_calls_of_a_client) {
   cluster.at(0).stop();
   EXPECT_TRUE(states.await(session_state::closed));
   EXPECT_TRUE(absl::IsFailedPrecondition(member.create<lock>("door").status()));
+}
+
+// Standard error is a full pipe for as long as this lives.
+class blocked_standard_error {
+ public:
+  blocked_standard_error() {
+    EXPECT_EQ(::pipe(ends_.data()), 0);
+    const std::string filling(static_cast<std::size_t>(::fcntl(ends_[1], F_GETPIPE_SZ)), ' ');
+    EXPECT_EQ(::write(ends_[1], filling.data(), filling.size()), std::ssize(filling));
+    ::dup2(ends_[1], STDERR_FILENO);
+  }
+  blocked_standard_error(const blocked_standard_error&) = delete;
+  blocked_standard_error& operator=(const blocked_standard_error&) = delete;
+  ~blocked_standard_error() {
+    ::dup2(original_, STDERR_FILENO);
+    for (const int each : {original_, ends_[0], ends_[1]})
+      ::close(each);
+  }
+
+  void read_until(std::string_view text) const {
+    std::string seen;
+    for (char next = 0; !seen.ends_with(text) && ::read(ends_[0], &next, 1) == 1;)
+      seen += next;
+  }
+
+ private:
+  int original_ = ::dup(STDERR_FILENO);
+  std::array<int, 2> ends_ = {};
+};
+
+TEST(embedded, a_blocked_standard_error_does_not_stop_a_replica) {
+  running_cluster cluster{1};
+  replica_options options = cluster.options(0);
+  options.log = nullptr;
+  const blocked_standard_error pipe;
+  const auto member = replica::start(options);
+  ASSERT_TRUE(member.ok()) << member.status();
+  const auto number = member->get<counter>("number");
+  EXPECT_TRUE(await(number.increment_and_get()).ok());
+  EXPECT_TRUE(await(number.destroy()).ok());
+  pipe.read_until("has deleted 'number'");
 }
 
 TEST(embedded, a_passive_member_reads_its_writes_also_without_a_leader) {

@@ -244,7 +244,7 @@ class port::parts {
           "error",
           "etcd port: a session has failed, perhaps for lack of memory. The server ends; start it "
           "again.");
-      std::_Exit(EXIT_FAILURE);
+      std::quick_exit(EXIT_FAILURE);
     }
   }
 

@@ -23,27 +23,32 @@
 #include "tools/os/open_files.hpp"
 #include "tools/os/stop_signals.hpp"
 #include "tools/server/service_notices.hpp"
+#include "tools/server/standard_error.hpp"
 
 namespace atomix::tools {
 namespace {
 
 struct server_log {
-  const server_settings& settings;
+  std::string member;
+  log_format format;
 
-  void operator()(std::string_view severity, std::string_view sentence) const {
-    if (severity == "debug") return;
+  [[nodiscard]] std::string line(std::string_view severity, std::string_view sentence) const {
     const std::string when =
         absl::FormatTime("%Y-%m-%dT%H:%M:%E3SZ", absl::Now(), absl::UTCTimeZone());
     const std::string level{severity};
     const std::string text{sentence};
-    const record fields{
-        {"time", when}, {"level", level}, {"member", settings.options.name}, {"message", text}};
-    const bool is_json = settings.logs == log_format::json;
+    const record fields{{"time", when}, {"level", level}, {"member", member}, {"message", text}};
+    const bool is_json = format == log_format::json;
     const std::string body =
         is_json ? json_text(fields) : absl::StrCat(when, " ", level, ": ", visible(text));
-    const std::string line = absl::StrCat(std::string(journal_priority(severity)), body, "\n");
+    return absl::StrCat(std::string(journal_priority(severity)), body, "\n");
+  }
+
+  void operator()(std::string_view severity, std::string_view sentence) const {
+    if (severity == "debug") return;
+    const std::string text = line(severity, sentence);
     // One call per line, so that lines of several threads do not mix.
-    std::fwrite(line.data(), 1, line.size(), stderr);
+    std::fwrite(text.data(), 1, text.size(), stderr);
   }
 
   void tell_manager(const std::string& state) const {
@@ -54,7 +59,7 @@ struct server_log {
   // Logs why the server ends, and returns the exit code.
   [[nodiscard]] int fatal(const absl::Status& why) const {
     const int code = is_permanent(why) ? exit_usage : exit_failed;
-    if (settings.logs == log_format::json) {
+    if (format == log_format::json) {
       (*this)("error", std::string(why.message()));
       return code;
     }
@@ -101,7 +106,9 @@ int run_server(const server_settings& settings) {
   allow_all_open_files();
   std::signal(SIGXFSZ, SIG_IGN);  // a limit on file sizes is handled like a full disk
   etcd::silence_protobuf();
-  const server_log log{settings};
+  const server_log log{settings.options.name, settings.logs};
+  queue_standard_error(
+      [log](const std::string& sentence) { return log.line("warning", sentence); });
   replica_options options = settings.options;
   options.log = log;
   // Load the files once for the member and its admin port, so that both keep the old files if new
