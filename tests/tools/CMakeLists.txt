@@ -1,7 +1,7 @@
 # The program with real processes on loopback. Each file is one theme.
 foreach(theme quiet_states backups verbs all_verbs formats group messaging tasks shell lock_run job_control server leadership membership surroundings crash snapshots recover
               tls certificates access revocation configuration admin monitoring health mistakes releases upgrade limits kinds store sessions space crowds costs
-              bench_work damage)
+              bench_work damage input_costs blocked_log)
   add_test(NAME tools.${theme} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${theme}_test.py")
   set_tests_properties(tools.${theme} PROPERTIES LABELS e2e TIMEOUT 240 ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>")
 endforeach()
@@ -16,7 +16,7 @@ foreach(theme gate way_back)
 endforeach()
 
 # etcd's API, with Debian's Python: it has the client library.
-foreach(theme etcd etcd_answers etcd_locks etcd_operations etcd_passwords etcd_patroni)
+foreach(theme etcd etcd_answers etcd_audit etcd_costs etcd_locks etcd_operations etcd_passwords etcd_patroni)
   add_test(NAME tools.${theme} COMMAND /usr/bin/python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/etcd/${theme}_test.py")
   set_tests_properties(tools.${theme} PROPERTIES LABELS e2e TIMEOUT 240
                                                  ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>;PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR}")

@@ -18,6 +18,14 @@ def b64(text):
     return base64.b64encode(text.encode()).decode()
 
 
+def frame(kind, flags, stream, body=b""):
+    """Of HTTP/2."""
+    return len(body).to_bytes(3, "big") + bytes([kind, flags]) + stream.to_bytes(4, "big") + body
+
+
+HTTP2_START = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(4, 0, 0)
+
+
 class Gateway:
     def __init__(self, cleanup, port, tls=None):
         self.cleanup, self.port, self.tls = cleanup, port, tls

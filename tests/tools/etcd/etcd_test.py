@@ -11,14 +11,10 @@ import unittest
 import etcd3
 
 from cluster import PATIENCE, PROGRAM, Process, call, free_ports, wait_until
-from etcd_cluster import EVERYTHING, EtcdCluster, Gateway, b64, start_etcd
+from etcd_cluster import EVERYTHING, HTTP2_START, EtcdCluster, Gateway, b64, frame, start_etcd
 
 WATCH_ALL = {"create_request": EVERYTHING}
 Frame = collections.namedtuple("Frame", "kind flags stream body")
-
-
-def frame(kind, flags, stream, body=b""):
-    return len(body).to_bytes(3, "big") + bytes([kind, flags]) + stream.to_bytes(4, "big") + body
 
 
 class Clients(unittest.TestCase):
@@ -208,7 +204,7 @@ class OneMember(unittest.TestCase):
     def frames_after(self, sent):
         """What the server sends on a new connection of HTTP/2."""
         self.raw = self.enterContext(socket.create_connection(("127.0.0.1", self.gateway.port), PATIENCE))
-        self.raw.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(4, 0, 0) + sent)
+        self.raw.sendall(HTTP2_START + sent)
         answers = self.enterContext(self.raw.makefile("rb"))
         return (Frame(head[3], head[4], int.from_bytes(head[5:], "big"), answers.read(int.from_bytes(head[:3], "big")))
                 for head in iter(lambda: answers.read(9), b""))
@@ -228,7 +224,7 @@ class OneMember(unittest.TestCase):
         path = b"/etcdserverpb.Watch/Watch"
         calls = [frame(1, 4, i, bytes([0x83, 4, len(path)]) + path) + frame(3, 0, i, bytes([0, 0, 0, 8])) for i in range(1, 6000, 2)]
         with socket.create_connection(("127.0.0.1", self.gateway.port), PATIENCE) as raw:
-            raw.sendall(b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + frame(4, 0, 0) + b"".join(calls) + frame(1, 5, 6001, b"\x82\x04\x08/version"))
+            raw.sendall(HTTP2_START + b"".join(calls) + frame(1, 5, 6001, b"\x82\x04\x08/version"))
             self.assertTrue(any(b"3.5.24" in seen for seen in itertools.accumulate(iter(lambda: raw.recv(4096), b""))))
 
     def test_stalled_readers_give_way_to_one_that_reads(self):
