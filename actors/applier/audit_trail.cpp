@@ -52,7 +52,8 @@ std::string describe_limits(std::string_view store, std::string_view operation) 
   std::string given;
   for (const auto& [name, value] : limits)
     if (value != 0) absl::StrAppend(&given, " ", name, "=", value);
-  return given.empty() ? "" : absl::StrCat("set limits of the store ", in_quotes(store), ":", given);
+  return given.empty() ? ""
+                       : absl::StrCat("set limits of the store ", in_quotes(store), ":", given);
 }
 
 std::string describe_command(const command_view& c, std::string_view operation) {

@@ -25,7 +25,8 @@ class audit_trail {
   /// Notes a command that is about to be applied. Requires: indexes ascend.
   void add(
       const command_view& c, std::string_view operation, std::string_view principal, index_t index);
-  /// Returns the noted commands that have changed something according to `replies`, and forgets all.
+  /// Returns the noted commands that have changed something according to `replies`, and forgets
+  /// all.
   [[nodiscard]] std::vector<audited_change> take(const std::vector<session_reply>& replies);
 
  private:

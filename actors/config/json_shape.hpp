@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Internal. Finds what the JSON library accepts in silence: deep nesting, and repeated names.
+/// \file Internal. Finds what the JSON library accepts in silence: deep nesting, and repeated
+/// names.
 ///
 /// The library's parser with a callback could do that too. But it searches the whole list after
 /// each object in it, so its cost is quadratic.

@@ -24,6 +24,7 @@ atomix_compile_as(atomix_storage_lab test)
 atomix_test(
   storage_test
   SOURCES storage_damage_test.cpp
+          storage_seal_test.cpp
           storage_fault_test.cpp
           storage_log_test.cpp
           storage_members_test.cpp
