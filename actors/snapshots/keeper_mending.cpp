@@ -42,6 +42,13 @@ void begin_mending(snapshots_self self, const absl::Status& why, const char* pla
   plan_mending(self);
 }
 
+void on_damaged_segment(snapshots_self self, const absl::Status& why) {
+  auto& m = self->state.mending;
+  const std::uint64_t sequence = raft::damaged_segment(why).value_or(0);
+  if (sequence > m.removed_upto && m.segments.emplace(sequence, why).second)
+    begin_mending(self, why, "This member replaces the file with a snapshot of its state.");
+}
+
 void report_mended(const snapshot_keeper_state& s, const std::string& file) {
   sometimes(probe::damage_mended);
   s.parts.damage->mended(s.world.log, absl::StrCat("This member has replaced ", file, "."));
@@ -126,12 +133,9 @@ void on_scrubbed(snapshots_self self, const scrub_step& step) {
   plan_scrub(self);
 }
 
-void on_damaged_segment(snapshots_self self, const absl::Status& why) {
-  auto& m = self->state.mending;
-  const std::uint64_t sequence = raft::damaged_segment(why).value_or(0);
-  m.is_log_needed = true;
-  if (sequence > m.removed_upto && m.segments.emplace(sequence, why).second)
-    begin_mending(self, why, "This member replaces the file with a snapshot of its state.");
+void on_unsendable_entry(snapshots_self self, const absl::Status& why) {
+  self->state.mending.is_log_needed = true;
+  on_damaged_segment(self, why);
 }
 
 void on_damaged_snapshot(snapshots_self self, index_t snapshot, const absl::Status& why) {

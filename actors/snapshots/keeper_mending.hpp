@@ -14,7 +14,7 @@ void continue_scrub(snapshots_self self);
 void on_scrubbed(snapshots_self self, const scrub_step& step);
 
 /// `why` has a `raft::damaged_segment`.
-void on_damaged_segment(snapshots_self self, const absl::Status& why);
+void on_unsendable_entry(snapshots_self self, const absl::Status& why);
 void on_damaged_snapshot(snapshots_self self, index_t snapshot, const absl::Status& why);
 /// Takes the next step, and repeats that until no damaged file is left.
 void continue_mending(snapshots_self self);

@@ -303,7 +303,7 @@ snapshots_actor::behavior_type snapshot_keeper(
       [=](const snapshot_checked& done) { on_checked(self, done); },
       [=](const scrub_due&) { continue_scrub(self); },
       [=](const scrub_step& step) { on_scrubbed(self, step); },
-      [=](const damage_found& in) { on_damaged_segment(self, in.why); },
+      [=](const damage_found& in) { on_unsendable_entry(self, in.why); },
       [=](const mend_due&) { continue_mending(self); },
       [=](const segment_left& left) { on_segment_left(self, left); },
       [=](const deliveries_due&) { self->state.sender->close_idle_files(); },

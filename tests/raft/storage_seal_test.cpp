@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Damage is noticed wherever it is: by the seal at a start, by the scrubber, and when a mapped entry
-// is used.
+// Damage is noticed wherever it is: by the seal at a start, by the scrubber, and when a mapped
+// entry is used.
 #include "raft/storage/damage.hpp"
 #include "raft/storage/record.hpp"
 

@@ -64,10 +64,11 @@ class lease_audit final : public audit_subject {
       }
     }
     if (unknown.empty()) return {};
+    if (!may_be_left) return "the store has a lease that no client holds";
     // Revoke the leases that may be left over. They would only end with their time to live.
-    for (const lease_id id : may_be_left ? unknown : std::set<lease_id>{})
+    for (const lease_id id : unknown)
       static_cast<void>(truth_.revoke(id));
-    return "the store has a lease that no client holds";
+    return {};
   }
 
   void end_round(prng& /*chance*/) override {

@@ -37,6 +37,8 @@ transfer_progress::~transfer_progress() {
 /// Returns a number that grows with each event that may end a transfer.
 std::uint64_t transfer_progress::excuses_for(const transfer& one) const {
   std::uint64_t sum = term_.value();
+  // A leader does not wait for lost parts. It asks the next member, and in the end takes its own.
+  if (context_.cluster.leader() == one.to) sum += context_.network.counts().frames_lost;
   for (const host_id host : {one.from, one.to}) {
     if (host >= context_.cluster.replicas()) continue;
     const disk_counts& counts = context_.cluster.disk_of(host).counts();

@@ -19,9 +19,22 @@ TEST(damaged_files, are_mended_by_running_and_by_starting_replicas) {
   for (options.seed = 1; options.seed <= 8; ++options.seed) {
     options.nodes = options.seed % 2 == 0 ? 5 : 3;
     const run_report report = clean_run(options);
-    std::erase_if(missing, [&](probe p) { return report.probed[static_cast<std::size_t>(p)] != 0; });
+    std::erase_if(
+        missing, [&](probe p) { return report.probed[static_cast<std::size_t>(p)] != 0; });
   }
   EXPECT_TRUE(missing.empty());
+}
+
+// Each pass of the scrubber made an isolated replica repeat the same cut of its log.
+TEST(regression, a_replica_that_waits_to_mend_does_not_cut_its_log_again_and_again) {
+  run_options options;
+  options.seed = 632;
+  options.time = 20 * second;
+  options.nodes = options.clients = 0;
+  options.focus = run_focus::none;
+  options.faults = {
+      fault_kind::damaged_file, fault_kind::killed, fault_kind::power_loss, fault_kind::isolated};
+  clean_run(options);
 }
 
 }  // namespace
