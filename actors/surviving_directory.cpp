@@ -5,6 +5,7 @@
 
 #include "actors/assembly/log_replay.hpp"
 #include "actors/assembly/snapshot_backup.hpp"
+#include "actors/rules/cluster_note.hpp"
 #include "actors/rules/format_1.hpp"
 #include "actors/rules/missing_features.hpp"
 #include "actors/rules/refused_command.hpp"
@@ -14,6 +15,7 @@
 
 #include "raft/core/configuration.hpp"
 #include "raft/storage/directory_scan.hpp"
+#include "raft/storage/end_mark.hpp"
 #include "raft/storage/origin.hpp"
 #include "raft/storage/segment.hpp"
 #include "raft/storage/set_aside.hpp"
@@ -21,6 +23,8 @@
 
 #include <absl/strings/str_cat.h>
 
+#include <optional>
+#include <set>
 #include <utility>
 
 namespace atomix::actors {
@@ -47,6 +51,32 @@ absl::Status check_fit_to_recover(const member_notes& notes) {
           "."));
 }
 
+/// Derives a lost identity from the note `cluster` and the names of the segments.
+std::optional<raft::identity> derive_identity(
+    raft::file_system& files, const std::string& directory) {
+  raft::identity id;
+  id.uuid = member_notes::owner_of(files, directory, note::cluster);
+  const auto known = cluster_note::parse(
+      member_notes{files, directory, id.uuid}.read(note::cluster).value_or(note_values{}));
+  std::set<std::uint64_t> segments;
+  for (const std::string& name : files.list(directory).value_or(std::vector<std::string>{}))
+    if (const auto sequence = raft::sequence_of(name)) segments.insert(*sequence);
+  if (!known || segments.empty()) return std::nullopt;
+  id.cluster = known->cluster_name;
+  id.node = known->name;
+  id.made_in = raft::format_with_members;
+  id.first = *segments.begin();
+  id.segments = *segments.rbegin();
+  return id;
+}
+
+/// Who recovers cannot restore this member from the others.
+absl::Status as_last_resort(const absl::Status& error) {
+  if (!absl::IsDataLoss(error)) return error;
+  return absl::DataLossError(
+      raft::cause_of_damage(error) + " Recover another member, or restore a backup.");
+}
+
 }  // namespace
 
 surviving_directory::surviving_directory(
@@ -62,8 +92,15 @@ absl::StatusOr<surviving_directory> surviving_directory::open(
 }
 
 absl::Status surviving_directory::read() {
-  const auto owner = raft::read_identity(*files_, directory_);
-  if (!owner.ok()) return owner.status();
+  auto owner = raft::read_identity(*files_, directory_);
+  if (absl::IsDataLoss(owner.status()) || (owner.ok() && !owner->has_value())) {
+    if (auto derived = derive_identity(*files_, directory_)) {
+      damage_ =
+          owner.ok() ? directory_ + "/identity is missing." : raft::cause_of_damage(owner.status());
+      owner = std::move(derived);
+    }
+  }
+  if (!owner.ok()) return as_last_resort(owner.status());
   if (!owner->has_value()) {
     if (auto s = raft::check_no_restore_began(*files_, directory_); !s.ok()) return s;
     return absl::NotFoundError(
@@ -82,10 +119,10 @@ absl::Status surviving_directory::read() {
   const auto names = files_->list(directory_);
   if (!names.ok()) return names.status();
   auto found = raft::scan_up_to_damage(*files_, directory_, owner_, *names);
-  if (!found.ok()) return found.status();
+  if (!found.ok()) return as_last_resort(found.status());
   log_ = std::move(found->log.recovered);
   mapped_ = std::move(found->log.mapped);
-  damage_ = std::move(found->log.damage);
+  if (!found->log.damage.empty()) damage_ = std::move(found->log.damage);
   members_ = configurations_in(log_).last.value_or(raft::configuration{});
   if (!last().id.index.is_none()) return absl::OkStatus();
   if (auto s = raft::check_origin(*files_, directory_, found->snapshots); !s.ok()) return s;
@@ -143,10 +180,10 @@ absl::Status surviving_directory::recover(const recovered_cluster& as) && {
 
 // A start would refuse the damaged log, although the new snapshot makes it needless.
 absl::Status surviving_directory::replace_damaged_log() const {
-  const auto is_segment = [](const std::string& name) {
-    return raft::sequence_of(name).has_value();
+  const auto is_of_log = [](const std::string& name) {
+    return raft::sequence_of(name).has_value() || name == raft::end_mark_name;
   };
-  if (auto s = raft::set_aside(*files_, directory_, is_segment); !s.ok()) return s;
+  if (auto s = raft::set_aside(*files_, directory_, is_of_log); !s.ok()) return s;
   raft::log_options empty;
   empty.directory = directory_;
   empty.cluster = owner_.cluster;

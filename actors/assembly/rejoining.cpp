@@ -4,6 +4,7 @@
 #include "actors/rules/replica_start.hpp"
 
 #include "instrumentation/probe.hpp"
+#include "raft/storage/end_mark.hpp"
 #include "raft/storage/identity.hpp"
 #include "raft/storage/memory_file_system.hpp"
 #include "raft/storage/reserve.hpp"
@@ -51,8 +52,8 @@ std::string why_no_rejoin(const noted_directory& found, const replica_setup& set
 }
 
 bool belongs_to_old_identity(const std::string& name) {
-  return name == "identity" || name == "origin" || name == "members" || raft::sequence_of(name)
-         || !raft::snapshots_among({name}).empty()
+  return name == "identity" || name == "origin" || name == "members" || name == raft::end_mark_name
+         || raft::sequence_of(name) || !raft::snapshots_among({name}).empty()
          || (member_notes::is_note(name) && name != member_notes::file_name_of(note::cluster));
 }
 

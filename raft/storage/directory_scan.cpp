@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "raft/storage/directory_scan.hpp"
 
+#include "raft/storage/end_mark.hpp"
 #include "raft/storage/segment.hpp"
 #include "raft/storage/snapshot_file.hpp"
 
@@ -27,6 +28,22 @@ absl::Status take_newest(absl::StatusOr<snapshot_facts> facts, found_snapshots& 
     found.damaged.push_back(absl::StrCat(std::string(facts.status().message()), "."));
   }
   return absl::OkStatus();
+}
+
+absl::Status end_is_lost(
+    const std::string& directory, const scanned_log& log, std::uint64_t written) {
+  return damaged(
+      absl::StrCat(
+          directory,
+          "/",
+          segment_name(log.current),
+          " at offset ",
+          log.position,
+          ": the log ends before batch ",
+          log.next_batch,
+          ", but batch ",
+          written,
+          " had been made durable."));
 }
 
 }  // namespace
@@ -61,8 +78,12 @@ absl::StatusOr<scanned_directory> scan_directory(
   }
   auto snapshots = find_snapshots(files, directory, names);
   if (!snapshots.ok()) return snapshots.status();
+  // The mark is read first, because a running member may append meanwhile.
+  const bool has_mark = std::ranges::find(names, end_mark_name) != names.end();
+  const std::uint64_t written = has_mark ? read_end_mark(files, directory, owner.uuid) : 0;
   auto log = scan_log(
       files, directory, owner.uuid, {owner.first, *last, snapshots->newest, snapshots->older.id});
+  if (log.ok() && log->next_batch <= written) log = end_is_lost(directory, *log, written);
   if (!log.ok()) {
     // Also report damaged snapshots, which may be why the log is unusable.
     snapshots->damaged.emplace_back(log.status().message());

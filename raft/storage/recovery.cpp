@@ -6,6 +6,7 @@
 #include "raft/base/zeros.hpp"
 #include "raft/storage/chunk_reader.hpp"
 #include "raft/storage/record.hpp"
+#include "raft/storage/recovery_errors.hpp"
 #include "raft/storage/segment.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -23,15 +24,6 @@ struct placed_record {
   shared_bytes data;
   std::uint64_t offset = 0;
 };
-
-absl::Status of_newer_program(const std::string& path, std::uint64_t offset) {
-  return absl::FailedPreconditionError(
-      absl::StrCat(
-          path,
-          " at offset ",
-          offset,
-          ": this record is of a newer program. Use that one, or a newer one."));
-}
 
 class log_scanner {
  public:
@@ -93,9 +85,10 @@ class log_scanner {
     if (!head.ok()) return head.status();
     // The first segment is preallocated before the directory has an identity.
     if (sequence == range_.first && head->size() < segment_header_bytes)
-      return cut_short(head->size());
+      return header_is_cut_short(path_of(sequence), head->size());
     const auto header = decode_segment_header(*head);
-    if (!header && sequence == range_.first && sequence > 1) return beginning_lost();
+    if (!header && sequence == range_.first && sequence > 1)
+      return beginning_is_lost(path_of(sequence));
     if (!header) return false;
     if (auto status = check_header(*header, sequence); !status.ok()) {
       if (planted(bug::damage_taken_for_torn)) return false;
@@ -111,7 +104,12 @@ class log_scanner {
       placed_record& record = batch.emplace_back();
       const auto found = read_record(reader, salt, offset, record);
       if (!found.ok()) return found.status();
-      if (!*found) break;
+      if (!*found) {
+        if (!skip_damage(**opened, salt, offset)) break;
+        batch.clear();
+        begin = offset;
+        continue;
+      }
       offset += record_bytes(record.header.data_bytes);
       if (!record.header.last_of_batch) continue;
       // A segment header counts only with a complete batch; without one, nothing was acknowledged.
@@ -121,28 +119,20 @@ class log_scanner {
       out_.current = sequence;
       out_.ends[sequence] = out_.position = begin = offset;
     }
-    if (begin == 0 && sequence == range_.first && sequence > 1) return beginning_lost();
+    if (begin == 0 && sequence == range_.first && sequence > 1)
+      return beginning_is_lost(path_of(sequence));
     return begin != 0;
   }
 
-  [[nodiscard]] absl::Status cut_short(std::size_t size) const {
-    return damaged(
-        absl::StrCat(
-            path_of(range_.first),
-            " at offset ",
-            size,
-            ": the file ends within its header of ",
-            segment_header_bytes,
-            " bytes, and votes and acknowledged writes of the member are lost. A full disk, a "
-            "power "
-            "failure or a copy "
-            "that was interrupted can leave such a file."));
-  }
-
-  [[nodiscard]] absl::Status beginning_lost() const {
-    return damaged(
-        absl::StrCat(
-            path_of(range_.first), " at offset 0: the log begins here, and no records are left."));
+  /// Moves `offset` to the next record if the snapshot may cover all that lies in between.
+  bool skip_damage(file& source, std::uint32_t salt, std::uint64_t& offset) {
+    if (!range_.ends_at_damage || out_.index.last() >= range_.snapshot.id.index) return false;
+    const auto next = next_record(source, salt, offset + record_align);
+    if (!next) return false;
+    offset = next->offset;
+    out_.next_batch = next->batch;
+    has_skipped_ = true;
+    return true;
   }
 
   /// The first segment says where the log begins. Later ones may restart it after a snapshot.
@@ -280,6 +270,8 @@ class log_scanner {
         continue;
       }
       const index_t index{h.index_or_vote};
+      if (std::exchange(has_skipped_, false) && index <= range_.snapshot.id.index)
+        begin_log(index.previous());
       if (index.is_none() || index > out_.index.last().next()) {
         return damaged(
             absl::StrCat(
@@ -374,6 +366,7 @@ class log_scanner {
   const std::string& uuid_;
   const scan_range& range_;
   scanned_log out_;
+  bool has_skipped_ = false;  // entries before the next one may be missing
 };
 
 }  // namespace

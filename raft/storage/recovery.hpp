@@ -37,7 +37,8 @@ struct scan_range {
   std::uint64_t last = 1;       ///< the last segment
   log_start snapshot;           ///< covers the entries that the log may lack; {0, 0}: no snapshot
   entry_id earlier;             ///< the last entry of an older snapshot, if there is one
-  bool ends_at_damage = false;  ///< damage is no error: the log is read up to it
+  bool ends_at_damage = false;  ///< damage is no error: the log is read up to it, or past it if the
+                                ///< snapshot covers it
 };
 
 struct scanned_log {
@@ -71,6 +72,14 @@ struct scanned_log {
 /// earlier process another sync alone would not make it so.) It is safe to interrupt and repeat.
 [[nodiscard]] absl::Status settle_log(
     file_system& files, const std::string& directory, const scanned_log& scanned, bool durable);
+
+struct found_record {
+  std::uint64_t offset = 0;
+  std::uint64_t batch = 0;
+};
+/// Searches a segment for the first intact record header from `offset` on.
+[[nodiscard]] std::optional<found_record> next_record(
+    file& segment, std::uint32_t salt, std::uint64_t offset);
 
 /// Returns the last segment among `names` from `first` on, or 0 if there is none.
 /// Errors: data_loss – one is missing in between.

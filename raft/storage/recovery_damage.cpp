@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Damage that recovery finds without reading a record.
+// What recovery finds out about damage without reading entries.
+#include "raft/storage/chunk_reader.hpp"
+#include "raft/storage/record.hpp"
 #include "raft/storage/recovery.hpp"
 #include "raft/storage/segment.hpp"
 
@@ -8,6 +10,15 @@
 #include <algorithm>
 
 namespace atomix::raft {
+
+std::optional<found_record> next_record(file& segment, std::uint32_t salt, std::uint64_t offset) {
+  chunk_reader reader{segment};
+  for (record_header header;; offset += record_align) {
+    const auto bytes = reader.look_at(offset, record_header_bytes);
+    if (!bytes.ok() || bytes->size() < record_header_bytes) return std::nullopt;
+    if (decode_header(*bytes, salt, offset, header)) return found_record{offset, header.batch};
+  }
+}
 
 absl::StatusOr<std::uint64_t> last_segment(
     const std::string& directory, const std::vector<std::string>& names, std::uint64_t first) {

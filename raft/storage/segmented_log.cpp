@@ -19,6 +19,9 @@
 namespace atomix::raft {
 namespace {
 
+// A busy log gets no seals.
+constexpr std::uint64_t batches_per_mark = 256;
+
 // Appends wait while the disk writes zeros, so those go in small steps.
 std::uint64_t fill_step_bytes(std::uint64_t segment_bytes) {
   return std::min<std::uint64_t>(fill_ahead_bytes(segment_bytes), 512U << 10U);
@@ -170,6 +173,7 @@ void segmented_log::check_contiguous(absl::Span<const save_batch> batches) const
 absl::Status segmented_log::write_batch(absl::Span<const save_batch> batches, std::uint64_t size) {
   if (auto status = make_room(size, fill_ahead_bytes(options_.segment_bytes)); !status.ok())
     return status;
+  if (marks_end_ && next_batch_ % batches_per_mark == 0) mark_end();
   segment_header header;
   header.sequence = current_->sequence;
   header.uuid = uuid_;

@@ -72,6 +72,7 @@ class segmented_log final : public log {
   absl::Status fail(absl::Status first);
   [[nodiscard]] absl::Status failure() const;
   absl::Status write_seal();
+  void mark_end();
   [[nodiscard]] std::uint64_t end_of_scrub(scrub_position& at) const;
 
   absl::StatusOr<read_plan> plan_read(index_t from, std::size_t bytes_max) const;
@@ -96,6 +97,7 @@ class segmented_log final : public log {
   index_t last_written_;  // where a recovery would find the end of the log
   bool is_format_1_;
   bool is_sealed_;
+  bool marks_end_ = false;  // from the first call of `seal` on
   const bool is_outdated_;
   std::atomic<bool> lacks_room_ = false;
 

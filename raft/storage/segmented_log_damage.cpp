@@ -2,6 +2,7 @@
 // Makes damage visible, finds it, and leaves it behind.
 #include "instrumentation/probe.hpp"
 #include "raft/storage/damage.hpp"
+#include "raft/storage/end_mark.hpp"
 #include "raft/storage/record.hpp"
 #include "raft/storage/segmented_log.hpp"
 
@@ -73,8 +74,18 @@ absl::Status segmented_log::write_seal() {
   return status;
 }
 
+/// A seal is not counted, because nothing is lost with it.
+void segmented_log::mark_end() {
+  marks_end_ = true;
+  const std::uint64_t uncounted = is_sealed_ ? 2 : 1;
+  if (durable() && next_batch_ > uncounted)
+    write_end_mark(files_, options_.directory, uuid_, next_batch_ - uncounted);
+}
+
 absl::Status segmented_log::seal() {
-  if (is_sealed_ || !failure().ok()) return absl::OkStatus();
+  if (!failure().ok()) return absl::OkStatus();
+  mark_end();
+  if (is_sealed_) return absl::OkStatus();
   // The reserve is for entries. Without room, the batch stays unsealed.
   const absl::Status room = make_room(record_bytes(0), 0);
   if (absl::IsResourceExhausted(room)) return absl::OkStatus();

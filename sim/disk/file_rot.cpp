@@ -8,6 +8,7 @@
 #include "instrumentation/probe.hpp"
 #include "raft/base/zeros.hpp"
 #include "raft/storage/directory_scan.hpp"
+#include "raft/storage/end_mark.hpp"
 #include "raft/storage/record.hpp"
 #include "raft/storage/segment.hpp"
 #include "raft/storage/set_aside.hpp"
@@ -89,7 +90,7 @@ bool has_harmful_rot(const disk& media) {
       return log->ends.contains(*sequence) && each.second < log->ends.at(*sequence);
     const bool is_draft = name.ends_with(".new") && !name.ends_with(".snapshot.new");
     // The list of format 1 is not read once the log names the members.
-    return !is_draft && name != "reserve" && name != "members"
+    return !is_draft && name != "reserve" && name != raft::end_mark_name && name != "members"
            && !name.ends_with(raft::set_aside_suffix);
   });
 }

@@ -54,6 +54,28 @@ TEST_F(sealed_log, loses_nothing_whichever_byte_is_damaged) {
   }
 }
 
+TEST_F(sealed_log, notices_that_its_end_is_cut_off_or_zeroed_with_the_seal) {
+  for (std::size_t at = 0; at < end - record_bytes(0); at += 8) {
+    contents files = contents_of(media);
+    const std::size_t size = files[segment].size();
+    for (const std::size_t new_size : {at, size}) {
+      files[segment].resize(new_size);
+      const auto damaged = disk_with(files);
+      ASSERT_TRUE(absl::IsDataLoss(open_log(*damaged).writer.status())) << at;
+    }
+  }
+}
+
+TEST_F(sealed_log, opens_whichever_byte_of_its_end_mark_is_damaged) {
+  const contents intact = contents_of(media);
+  for (std::size_t at = 0; at < intact.at("written").size(); ++at) {
+    contents files = intact;
+    files["written"][at] ^= 0x01;
+    const auto damaged = disk_with(files);
+    ASSERT_EQ(model_of(open_log(*damaged).found.recovered), written) << at;
+  }
+}
+
 TEST_F(sealed_log, is_not_sealed_again) {
   const contents before = contents_of(media);
   ASSERT_TRUE(subject.seal().ok());

@@ -25,7 +25,9 @@ endforeach()
 # Only atomix-sim has the simulated clients of the port. Here a watcher that starts after the newest revision holds back
 # the progress of another one, as in etcd: that is no violation.
 add_test(NAME tools.etcd_seed_2883 COMMAND atomix-sim sim --replay "${CMAKE_CURRENT_SOURCE_DIR}/etcd/scenarios/seed_2883.json")
-set_tests_properties(tools.etcd_seed_2883 PROPERTIES LABELS sim TIMEOUT 60)
+# A client without a rule had left a lease behind, which the audit first saw at its last look.
+add_test(NAME tools.etcd_seed_568 COMMAND atomix-sim sim --replay "${CMAKE_CURRENT_SOURCE_DIR}/etcd/scenarios/seed_568.json")
+set_tests_properties(tools.etcd_seed_2883 tools.etcd_seed_568 PROPERTIES LABELS sim TIMEOUT 60)
 
 # Real servers under faults, about a minute. A pause of the machine would spoil the verdict.
 add_test(NAME tools.torture COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/torture_test.py")

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Bits flip in the files of real servers. No other member gets the damage, and no acknowledged write is lost."""
 
+import os
 import signal
 import unittest
 import urllib.request
@@ -109,6 +110,52 @@ class Damage(unittest.TestCase):
         self.assertEqual(self.files("n2")[log.name + ".damaged"], before[log.name])
         self.assertIn("n2 has mended a damaged file", self.cluster.call("status").stderr)
 
+    def test_a_truncated_log_is_no_torn_write(self):
+        self.begin()
+        self.stop("n3")
+        self.cluster.output("value", "set", "last", "acknowledged")
+        self.stop("n2", "n1")
+        log = self.folder("n2") / "0000000000000001.log"
+        os.truncate(log, log.read_bytes().index(b"acknowledged"))
+        self.cluster.start("n2")
+        self.cluster.start("n3")
+        wait_until(lambda: self.row("n2").get("health") == "damaged", "status names the damage")
+        self.cluster.start("n1")
+        self.is_whole()
+        self.assertEqual(self.cluster.output("value", "get", "last"), "acknowledged\n")
+
+    def test_damage_does_not_undo_a_removal(self):
+        self.begin()
+        self.cluster.add("n4")
+        wait_until(lambda: (self.folder("n4") / "cluster").exists() and self.row("n4").get("role") == "follower", "n4 votes")
+        self.stop("n4")
+        self.cluster.output("member", "remove", "n4")
+        self.flip("n4", "identity", b"node", b"nude")
+        self.cluster.start("n4")
+        self.assertEqual(self.cluster.processes["n4"].wait(PATIENCE), 2)
+        self.assertNotIn("n4", self.cluster.output("member", "list"))
+
+    def recover_and_read(self, name):
+        self.assertEqual(call("recover", "--data", self.folder("n1"), "--accept-data-loss").returncode, 0)
+        self.cluster.start("n1")
+        wait_until(lambda: self.read("n1") == WRITTEN, "the earlier value is there")
+        return self.cluster.call("value", "get", name).stdout
+
+    def test_recovery_keeps_what_follows_damage_that_a_snapshot_covers(self):
+        self.begin(1)
+        self.cluster.output("snapshot", "take")
+        self.cluster.output("value", "set", "later", "kept")
+        self.stop("n1")
+        self.flip("n1")
+        self.assertEqual(self.recover_and_read("later"), "kept\n")
+
+    def test_recovery_needs_no_intact_identity(self):
+        self.begin(1)
+        self.cluster.output("value", "set", "later", "kept")
+        self.stop("n1")
+        self.flip("n1", "identity", b"uuid ", b"uuid_")
+        self.assertEqual(self.recover_and_read("later"), "kept\n")
+
     def test_members_mend_each_kind_of_file_at_their_start(self):
         self.begin()
         self.flip_and_restart("n1", "identity", b"node n1", b"node n9")
@@ -182,10 +229,7 @@ class Damage(unittest.TestCase):
         asked = call("recover", "--data", self.folder("n1"))
         self.assertIn("is used only up to the damage", asked.stderr)
         self.assertEqual((asked.returncode, self.files("n1")), (1, before))
-        self.assertEqual(call("recover", "--data", self.folder("n1"), "--accept-data-loss").returncode, 0)
-        self.cluster.start("n1")
-        wait_until(lambda: self.read("n1") == WRITTEN, "the earlier value is there")
-        self.assertEqual(self.cluster.call("value", "get", "later").stdout, "")
+        self.assertEqual(self.recover_and_read("later"), "")
 
 
 if __name__ == "__main__":

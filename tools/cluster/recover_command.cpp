@@ -71,7 +71,7 @@ absl::Status confirm(const survivor& found, const arguments& a) {
     say(absl::StrCat(
         "The log is damaged, and is used only up to the damage: ",
         found.damage,
-        " Prefer a member whose log is intact."));
+        " Its last usable entry counts when you compare members."));
   }
   if (found.is_reserve) {
     say(found.name

@@ -68,9 +68,12 @@ absl::Status check_place(
     return absl::FailedPreconditionError(
         absl::StrCat("there is a member '", g.name, "' already: choose another name"));
   }
-  if (!holders.empty() || g.is_new->joins) return absl::OkStatus();
-  // The newcomer was admitted, and removed again before it learned of that.
-  if (!g.is_new->is_blank)
+  // A member that has lost its log cannot know of its removal, and must not undo it.
+  const bool has_lost_log =
+      g.is_new->is_blank && !g.is_new->log_of.empty() && g.is_new->reserve_at.is_none();
+  if (!holders.empty() || (g.is_new->joins && !has_lost_log)) return absl::OkStatus();
+  // A newcomer with a log was admitted, and removed again before it learned of that.
+  if (!g.is_new->is_blank || has_lost_log)
     return absl::AbortedError(absl::StrCat(g.name, " was removed from the cluster"));
   return absl::FailedPreconditionError(
       absl::StrCat(

@@ -346,7 +346,7 @@ void recover_after_disaster(
   const resources::machine_registry machines = context.cluster.setup_for(self).registry;
   const auto copy = image.copy_of_media();
   const auto directory = actors::surviving_directory::open(*copy, data_directory, machines);
-  if (!directory.ok()) return;  // the disk was empty or damaged
+  if (!directory.ok() || !directory->summary().damage.empty()) return;  // empty or damaged
   const survivor found = directory->summary();
   index_t begins = first_index;
   const auto recover = [&](disk& media) {

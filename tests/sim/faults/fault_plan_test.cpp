@@ -2,6 +2,7 @@
 #include "sim/faults/fault_plan.hpp"
 
 #include "sim/faults/partition_shapes.hpp"
+#include "sim/scenario/scenario.hpp"
 
 #include <gtest/gtest.h>
 
@@ -26,6 +27,11 @@ TEST(fault_plan, every_kind_comes_up_within_two_hundred_seeds) {
   for (std::uint64_t seed = 0; seed < 200; ++seed) {
     for (const fault& f : draw_fault_plan(prng{seed}, all_kinds()).faults)
       ++seen[f.kind];
+  }
+  // Damaged files are drawn with the scenario, because the cluster must be set to mend them.
+  for (std::uint64_t seed = 0; seed < 200; ++seed) {
+    const scenario drawn = draw_scenario({seed, 5 * second, 3, 1, all_kinds().kinds, false});
+    if (drawn.faults.has(fault_kind::damaged_file)) ++seen[fault_kind::damaged_file];
   }
   for (const fault_kind kind : all_fault_kinds())
     EXPECT_GT(seen[kind], 20) << to_string(kind);

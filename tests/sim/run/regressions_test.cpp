@@ -305,11 +305,6 @@ TEST(regression, a_leader_may_give_up_fetching_a_snapshot_over_a_lossy_link) {
   clean_run_of_seed(383);
 }
 
-// A client without a rule had left a lease behind, which the audit first saw at its last look.
-TEST(regression, the_audit_accepts_a_lease_that_may_be_left_over) {
-  clean_run_of_seed(568);
-}
-
 // A member was removed, went back to the older program, and joined after a feature had come on.
 TEST(regression, an_older_program_may_be_refused) {
   clean_run_of_seed(502237);

@@ -56,7 +56,8 @@ TEST(knobs, each_is_usual_in_many_runs_and_turned_in_many_others) {
   }
   ASSERT_EQ(usual.size(), count_of_knobs());
   for (const auto& [name, value] : usual) {
-    EXPECT_GT(as_usual[name], 40) << name;
+    // The default, no mending, is for stored scenarios. Real servers always mend.
+    EXPECT_TRUE(as_usual[name] > 40 || name == "scrub_ms") << name;
     EXPECT_GT(turned[name], 20) << name;
   }
 }
