@@ -166,7 +166,7 @@ absl::Status surviving_directory::recover(const recovered_cluster& as) && {
   }
   // From here on the directory never starts as a member of the old cluster.
   const raft::origin from{raft::origin_kind::recovery, as.begins_behind};
-  const absl::Status forgotten =
+  absl::Status forgotten =
       files_->remove(member_notes{*files_, directory_, {}}.path_of(note::cluster));
   if (!forgotten.ok() && !absl::IsNotFound(forgotten)) return forgotten;
   if (auto s = raft::write_origin(*files_, directory_, from); !s.ok()) return s;

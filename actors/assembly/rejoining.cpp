@@ -40,9 +40,10 @@ struct noted_directory {
 
 std::string why_no_rejoin(const noted_directory& found, const replica_setup& setup) {
   if (!found.known || found.has_other_owner) return "no intact file names its cluster";
-  if (found.known->name != setup.name || found.known->cluster_name != setup.cluster)
+  if (found.known->name != setup.name || found.known->cluster_name != setup.cluster) {
     return absl::StrCat(
         "the directory is that of ", found.known->name, " of cluster ", found.known->cluster_name);
+  }
   if (found.known->voters < voters_to_rejoin) return "its cluster has fewer than three voters";
   for (const note stops : {note::duplicate, note::copy, note::wrong_state}) {
     if (!found.notes.read(stops).value_or(note_values{"damaged"}).empty())

@@ -245,9 +245,10 @@ node_parts running_replica::parts_of_node(opened_directory& from) {
   parts.members = from.members;
   parts.notes = from.notes;
   parts.disk = world_.disk;
-  if (from.snapshot != nullptr && from.known.last)
+  if (from.snapshot != nullptr && from.known.last) {
     parts.old_sessions =
         from.snapshot->sessions.below(session_id{from.known.last->restored_at.value()});
+  }
   parts.options =
       core_options(world_of_actors(), setup_, from.found, from.known, parts.members.self);
   parts.mapped = std::make_shared<raft::mapped_entries>(std::move(from.found.mapped));
@@ -299,7 +300,9 @@ void running_replica::spawn_actors(opened_directory from) {
   log_ = from.log;
   const mends mode = setup_.mending.is_on ? mends::yes : mends::no;
   all_.log_writer = system_.spawn(
-      log_writer, around.disk, from.log, raft::prepare_distance(from.options), around.log, mode);
+      log_writer,
+      log_writer_parts{
+          around.disk, from.log, raft::prepare_distance(from.options), around.log, mode});
   // `acceptor_` exists before the first connection is accepted.
   const auto hang_up = [this](net::connection_id connection) {
     acceptor_->close(connection);

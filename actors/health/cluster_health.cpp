@@ -119,8 +119,7 @@ class judge {
   [[nodiscard]] cluster_health verdict() && {
     std::size_t working = 0;
     for (const server& s : servers_)
-      working +=
-          has_room(s) && works(s) && s.status->damage.mended == s.status->damage.found ? 1U : 0U;
+      if (has_room(s) && works(s) && s.status->damage.mended == s.status->damage.found) ++working;
     for (const listed_member& entry : leader_.members) {
       const auto is_it = [&](const server& s) {
         return is_entry_of(entry, *s.status);

@@ -185,19 +185,13 @@ void load(log_writer_self self, const raft::load_request& what) {
 
 }  // namespace
 
-log_writer_actor::behavior_type log_writer(
-    log_writer_self self,
-    disk_worker* disk,
-    std::shared_ptr<raft::log> log,
-    std::uint64_t prepare_distance,
-    const log_sink& say,
-    mends mode) {
-  self->state.mode = mode;
-  self->state.say = say;
-  self->state.disk = disk;
-  self->state.log = std::move(log);
-  self->state.prepare_distance = prepare_distance;
-  self->state.bytes_since_prepare = prepare_distance;
+log_writer_actor::behavior_type log_writer(log_writer_self self, const log_writer_parts& parts) {
+  self->state.mode = parts.mode;
+  self->state.say = parts.say;
+  self->state.disk = parts.disk;
+  self->state.log = parts.log;
+  self->state.prepare_distance = parts.prepare_distance;
+  self->state.bytes_since_prepare = parts.prepare_distance;
   return {
       [=](const write_done& done) { finish_write(self, done); },
       [=](save_order& order) {

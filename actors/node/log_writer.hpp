@@ -12,6 +12,14 @@ namespace atomix::actors {
 /// Whether the log writer seals batches, and reports damage to the snapshot keeper.
 enum class mends : std::uint8_t { no, yes };
 
+struct log_writer_parts {
+  disk_worker* disk = nullptr;
+  std::shared_ptr<raft::log> log;
+  std::uint64_t prepare_distance = 0;
+  log_sink say;
+  mends mode = mends::no;
+};
+
 struct log_writer_state {
   static constexpr const char* name = "log_writer";
 
@@ -41,11 +49,6 @@ struct log_writer_state {
 /// log once every `prepare_distance` bytes, because the request is not free. Seals the log when no
 /// write has followed for a while.
 log_writer_actor::behavior_type log_writer(
-    log_writer_actor::stateful_pointer<log_writer_state> self,
-    disk_worker* disk,
-    std::shared_ptr<raft::log> log,
-    std::uint64_t prepare_distance,
-    const log_sink& say,
-    mends mode);
+    log_writer_actor::stateful_pointer<log_writer_state> self, const log_writer_parts& parts);
 
 }  // namespace atomix::actors

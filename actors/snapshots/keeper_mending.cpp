@@ -172,9 +172,10 @@ void on_segment_left(snapshots_self self, const segment_left& left) {
   if (!left.upto.ok() && !absl::IsResourceExhausted(left.upto.status()))
     return self->send(s.actors.node, log_failed{left.upto.status()});
   plan_mending(self);
-  if (!left.upto.ok() || s.unfit_bytes != 0)
+  if (!left.upto.ok() || s.unfit_bytes != 0) {
     s.parts.damage->change_plan(
         s.world.log, "The disk has no room to replace the damaged file: free some space.");
+  }
   if (left.upto.ok() && !left.upto->has_value()) {
     m.removed_upto = left.sequence;
     while (!m.segments.empty() && m.segments.begin()->first <= left.sequence)

@@ -41,8 +41,11 @@ scrub_step scrubber::check_snapshot() {
   } else {
     const std::string path = absl::StrCat(parts_.directory, "/", raft::snapshot_name(index));
     auto opened = raft::snapshot_reader::open(*parts_.files, path, raft::read_from::media);
-    if (opened.ok()) reader_ = *std::move(opened);
-    if (reader_ == nullptr) has_more = opened.status();
+    if (opened.ok()) {
+      reader_ = *std::move(opened);
+    } else {
+      has_more = opened.status();
+    }
   }
   scrub_step done{
       .bytes = reader_ ? std::min<std::uint64_t>(reader_->bytes(), parts_.step_bytes) : 0};

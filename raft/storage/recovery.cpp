@@ -36,7 +36,7 @@ class log_scanner {
 
   absl::StatusOr<scanned_log> run() {
     out_.mapped = mapped_entries{directory_, uuid_};
-    const absl::Status read = scan_segments();
+    absl::Status read = scan_segments();
     if (range_.ends_at_damage && absl::IsDataLoss(read)) out_.damage = cause_of_damage(read);
     if (!read.ok() && out_.damage.empty()) return read;
     if (auto status = meet_snapshot(); !status.ok()) return status;

@@ -108,9 +108,10 @@ rot_at_end undo_rot_at_end(disk& media) {
         .substr(last.begin, last.end - last.begin);
   };
   const bool is_last_intact = read_last(disk::with_rot::yes) == read_last(disk::with_rot::no);
-  for (std::uint64_t sequence = seen->current; sequence <= last.sequence; ++sequence)
+  for (std::uint64_t sequence = seen->current; sequence <= last.sequence; ++sequence) {
     media.undo_rot(
         data_path(raft::segment_name(sequence)), sequence == seen->current ? seen->position : 0);
+  }
   if (!intact->is_sealed) return rot_at_end::unsealed;
   return is_last_intact ? rot_at_end::seal_is_ignored : rot_at_end::seal_is_damaged;
 }

@@ -66,7 +66,7 @@ std::optional<future<bool>> prune_one(const client& c, const resource_name& reso
 // members could not go back to the older program.
 absl::StatusOr<std::set<std::string>> types_that_await_an_upgrade(const call_arguments& a) {
   std::set<std::string> types;
-  const absl::Status asked = retry_for(a.timeout, [&] {
+  absl::Status asked = retry_for(a.timeout, [&] {
     const auto leader = find_leader(a.servers, a.timeout, a.tls, a.cluster);
     if (!leader.ok()) return leader.status();
     for (const std::string_view name :

@@ -81,7 +81,12 @@ class port_cluster::tap final : public invoker {
   }
   void when_there_is_room(std::function<void(const absl::Status&)> then) override {
     const auto owner = owner_.lock();
-    owner == nullptr ? then(closed()) : owner->session_->when_there_is_room(std::move(then));
+    if (owner == nullptr) return then(closed());
+    owner->session_->when_there_is_room(
+        [weak = owner_, then = std::move(then)](const absl::Status& how) {
+          if (const auto self = weak.lock(); self != nullptr && !how.ok()) record_error(*self, how);
+          then(how);
+        });
   }
   void call_after(std::chrono::milliseconds delay, const std::function<void()>& then) override {
     if (const auto owner = owner_.lock()) owner->session_->call_after(delay, then);
@@ -89,6 +94,13 @@ class port_cluster::tap final : public invoker {
 
  private:
   static absl::Status closed() { return absl::FailedPreconditionError("the port is closed"); }
+  // A call may fail while it waits for room, and so without an exchange of its own.
+  static void record_error(port_cluster& owner, const absl::Status& error) {
+    const auto failed = std::make_shared<store_exchange>();
+    failed->reply = error;
+    for (const auto& each : owner.records_)
+      if (const auto list = each.lock()) list->push_back(failed);
+  }
   void send(const resource_name& to, store_exchange sent, completion done) const {
     const auto owner = owner_.lock();
     owner == nullptr ? done(closed()) : owner->send(kind_, to, std::move(sent), std::move(done));

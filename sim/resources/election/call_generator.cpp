@@ -72,7 +72,7 @@ class contended_election final : public election_calls {
 
   void bind(const std::shared_ptr<invoker>& session) override {
     calls_of::bind(session);
-    hears_of_loss_ = it().on_lost([this](index_t epoch) { grant_.told_lost(epoch); });
+    hears_of_loss_ = it().on_lost([this](index_t epoch) { lost(epoch); });
     enters_again_ = false;
     next_session();
   }
@@ -129,8 +129,15 @@ class contended_election final : public election_calls {
   }
   void elected(index_t epoch, std::uint64_t run) {
     if (run != run_) return by().report("election", "won by a session after it had expired");
+    last_won_ = epoch;
     if (!resigning_ && !by().is_leaving()) grant_.granted(epoch);
     believe_in(epoch, 0);
+  }
+  // If a leadership is lost before `elected` could begin, the handle reports only the loss.
+  void lost(index_t epoch) {
+    const bool was_unheard = run_ != 0 && epoch > last_won_;
+    if (!was_unheard) return grant_.told_lost(epoch);
+    entered_ = enters_again_ = false;
   }
   void resign() {
     by().call_began();
@@ -179,7 +186,8 @@ class contended_election final : public election_calls {
   listening hears_of_loss_;
   bool resigned_ = false;          // the client has resigned, or tried to
   std::optional<index_t> former_;  // the last epoch that the client has resigned
-  bool candidate_ = false;         // the client is a candidate, or about to become one
+  index_t last_won_;
+  bool candidate_ = false;  // the client is a candidate, or about to become one
   bool entered_ = false;
   bool enters_again_ = false;  // the session expired while it waited; the handle runs again
   bool resigning_ = false;

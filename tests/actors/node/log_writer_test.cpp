@@ -81,8 +81,7 @@ struct log_writer_test : testing::Test {
   log_writer_actor subject;
 
   log_writer_test() {
-    subject =
-        life.system().spawn(log_writer, &disk, log, std::uint64_t{1'000}, log_sink{}, mends::yes);
+    subject = life.system().spawn(log_writer, log_writer_parts{&disk, log, 1'000, {}, mends::yes});
     replica_refs others;
     others.node = life.system().spawn(hearing_node, &heard);
     tell(std::move(others));
