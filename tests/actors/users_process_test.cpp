@@ -154,7 +154,7 @@ TEST_F(users_process, ends_the_session_of_a_client_that_it_assigns_to) {
   client next = cluster.connect();
   *mine = std::move(next);
   EXPECT_TRUE(await(mine->get<lock>("lock").acquire()).ok());
-  // NOLINTNEXTLINE(bugprone-use-after-move): earlier programs may use the source
+  // NOLINTNEXTLINE(bugprone-use-after-move,clang-analyzer-cplusplus.Move): earlier programs do this
   EXPECT_EQ(next.state(), session_state::closed);
 }
 

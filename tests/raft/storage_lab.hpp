@@ -15,6 +15,7 @@
 namespace atomix::raft {
 
 /// For messages of failed tests.
+// NOLINTNEXTLINE(readability-identifier-naming): GoogleTest looks for this name
 inline void PrintTo(const entry& e, std::ostream* out) {
   *out << e.id.term << "/" << e.id.index << " (" << e.data.size() << " bytes)";
 }
@@ -41,6 +42,7 @@ struct model {
   void take(const save_batch& batch);
   friend bool operator==(const model&, const model&) = default;
 };
+// NOLINTNEXTLINE(readability-identifier-naming): GoogleTest looks for this name
 inline void PrintTo(const model& m, std::ostream* out) {
   *out << "term " << m.state.term << ", vote " << m.state.vote << ", " << m.entries.size()
        << " entries";

@@ -27,11 +27,11 @@ endforeach()
 add_test(NAME tools.etcd_seed_2883 COMMAND atomix-sim sim --replay "${CMAKE_CURRENT_SOURCE_DIR}/etcd/scenarios/seed_2883.json")
 # A client without a rule had left a lease behind, which the audit first saw at its last look.
 add_test(NAME tools.etcd_seed_568 COMMAND atomix-sim sim --replay "${CMAKE_CURRENT_SOURCE_DIR}/etcd/scenarios/seed_568.json")
-# A session expired while a read waited for room, and the check of errors knew no cause.
-add_test(NAME tools.etcd_seed_1267 COMMAND atomix-sim sim --replay "${CMAKE_CURRENT_SOURCE_DIR}/etcd/scenarios/seed_1267.json")
+# A session expired while a call waited for room, and the check of errors knew no cause.
+add_test(NAME tools.etcd_seed_1271 COMMAND atomix-sim sim --replay "${CMAKE_CURRENT_SOURCE_DIR}/etcd/scenarios/seed_1271.json")
 # A candidate was elected in the moment when its session expired, and so heard only of the loss.
 add_test(NAME tools.etcd_seed_1875 COMMAND atomix-sim sim --replay "${CMAKE_CURRENT_SOURCE_DIR}/etcd/scenarios/seed_1875.json")
-set_tests_properties(tools.etcd_seed_2883 tools.etcd_seed_1875 tools.etcd_seed_568 tools.etcd_seed_1267 PROPERTIES LABELS sim TIMEOUT 60)
+set_tests_properties(tools.etcd_seed_2883 tools.etcd_seed_1875 tools.etcd_seed_568 tools.etcd_seed_1271 PROPERTIES LABELS sim TIMEOUT 60)
 
 # Real servers under faults, about a minute. A pause of the machine would spoil the verdict.
 add_test(NAME tools.torture COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/torture_test.py")

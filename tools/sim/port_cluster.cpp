@@ -98,6 +98,7 @@ class port_cluster::tap final : public invoker {
   static void record_error(port_cluster& owner, const absl::Status& error) {
     const auto failed = std::make_shared<store_exchange>();
     failed->reply = error;
+    owner.errors_.emplace(etcd_error_for(error).message());
     for (const auto& each : owner.records_)
       if (const auto list = each.lock()) list->push_back(failed);
   }
