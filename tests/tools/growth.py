@@ -36,6 +36,8 @@ def expect_linear(send, limit, pid=None):
     for _ in range(3):
         fixed, tenth, whole = (cpu_time(lambda: send(size), pid) for size in (limit // 100, limit // 10, limit))
         # Without the fixed cost, the two steps are 9 and 90 hundredths of the limit.
-        if whole - tenth <= GROWTH_MAX * max(tenth - fixed, 0) + NOISE_S:
+        # The start of a program varies by more than a quarter, and that can hide the first step.
+        hidden = 0 if pid else fixed / 4
+        if whole - tenth <= GROWTH_MAX * (max(tenth - fixed, 0) + hidden) + NOISE_S:
             return
     raise Failed(f"a size of {limit} takes {whole:.3f} s, a tenth of it {tenth:.3f} s, and a hundredth {fixed:.3f} s")
