@@ -89,8 +89,10 @@ absl::Status element_return::after_error(const std::string& element, const absl:
     const std::uint32_t checksum = crc32c(element);
     const bool is_second_time =
         place_ == place_of_refused || (place_ == unknown_place && refused_ == checksum);
+    // Only a poll needs the checksum: a take knows its element by the place.
+    if (!is_second_time && place_ == unknown_place)
+      refusals::find_or_add(*by)->add(queue_, checksum);
     place_ = is_second_time ? place_at_end : place_of_refused;
-    if (!is_second_time) refusals::find_or_add(*by)->add(queue_, checksum);
   }
   start(element);
   // The caller may exit as soon as it has the error. A session without a clock has one thread.

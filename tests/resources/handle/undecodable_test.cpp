@@ -20,16 +20,13 @@ struct undecodable : handle_fixture {
   void expect_element_stays(const std::function<absl::Status(const queue<int>&)>& remove) {
     const queue<> texts{yours, "q"};
     ok(texts.clear());
-    bad += "!";  // one that this client has refused before would go to the end
-    ok(texts.offer(bad));
+    ok(texts.offer("no number"));
     ok(texts.offer("2"));
     const absl::Status error = remove(queue<int>{mine, "q"});
     EXPECT_TRUE(absl::IsInvalidArgument(error) && certainty_of(error) == certainty::not_done);
     EXPECT_EQ(ok(texts.size()), 2U);
-    EXPECT_EQ(ok(texts.poll()), bad);
+    EXPECT_EQ(ok(texts.poll()), "no number");
   }
-
-  std::string bad = "no number";
 };
 
 TEST_F(undecodable, element_goes_back_to_the_head_of_its_queue) {
