@@ -80,8 +80,9 @@ struct disk_space {
   std::uint64_t total_bytes = 0;  ///< the capacity of the disk
 };
 
-/// Paths are plain strings with '/'. A created, renamed or removed name survives a power cut only
-/// after `sync_directory` of its folder. Errors name the path and the cause.
+/// Paths are plain strings with '/'. A created, renamed or removed name, of a file or of a folder,
+/// survives a power cut only after `sync_directory` of the folder that holds the name. Errors name
+/// the path and the cause.
 class file_system {
  public:
   file_system() = default;
@@ -92,14 +93,16 @@ class file_system {
   /// Opens a file for reading and writing. It closes with the result. Errors: see `open_mode`.
   [[nodiscard]] virtual absl::StatusOr<std::unique_ptr<file>> open(
       const std::string& path, open_mode mode) = 0;
-  /// Renames a file atomically. A file at `to` is replaced.
+  /// Renames a file or a directory atomically. A file or an empty directory at `to` is replaced.
   [[nodiscard]] virtual absl::Status rename(const std::string& from, const std::string& to) = 0;
-  /// Deletes a file. The change is durable only after `sync_directory`.
+  /// Deletes a name of a file. The change is durable only after `sync_directory`. A file that is
+  /// open stays usable.
   [[nodiscard]] virtual absl::Status remove(const std::string& path) = 0;
   /// Names (not paths) in `directory`, sorted.
   [[nodiscard]] virtual absl::StatusOr<std::vector<std::string>> list(
       const std::string& directory) = 0;
-  /// Creates `directory` and its parents; ok if it exists.
+  /// Creates `directory` and its parents; ok if it exists. A new directory is durable only after
+  /// `sync_directory` of its parent.
   [[nodiscard]] virtual absl::Status make_directory(const std::string& directory) = 0;
   /// Makes all earlier changes of names in `directory` survive a power cut.
   [[nodiscard]] virtual absl::Status sync_directory(const std::string& directory) = 0;
@@ -111,6 +114,17 @@ class file_system {
   /// Errors: failed_precondition, naming the holder's process if known.
   [[nodiscard]] virtual absl::StatusOr<std::unique_ptr<directory_lock>> lock(
       const std::string& directory) = 0;
+  /// Gives the file at `existing` the further name `added`: a hard link.
+  /// Errors: already_exists if `added` is taken.
+  [[nodiscard]] virtual absl::Status link(
+      const std::string& /*existing*/, const std::string& added) {
+    return absl::UnimplementedError("Cannot create " + added + ": this file system has no links.");
+  }
+  /// Deletes an empty directory.
+  [[nodiscard]] virtual absl::Status remove_directory(const std::string& directory) {
+    return absl::UnimplementedError(
+        "This file system cannot remove the directory " + directory + ".");
+  }
 };
 
 }  // namespace atomix::raft

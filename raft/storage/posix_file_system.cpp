@@ -55,6 +55,8 @@ absl::Status failure(
     case ENAMETOOLONG:
     case ELOOP:
       return permanent(absl::UnavailableError(absl::StrCat(what, " Correct the path.")));
+    case ENOTEMPTY:
+      return absl::FailedPreconditionError(absl::StrCat(what, " Remove what it holds first."));
     case ENOSPC:
     case EDQUOT:
       return absl::ResourceExhaustedError(absl::StrCat(what, " Free some space on that disk."));
@@ -254,6 +256,16 @@ class posix final : public file_system {
   absl::Status remove(const std::string& path) override {
     if (::unlink(path.c_str()) == 0) return absl::OkStatus();
     return failure("remove", path, errno);
+  }
+
+  absl::Status link(const std::string& existing, const std::string& added) override {
+    if (::link(existing.c_str(), added.c_str()) == 0) return absl::OkStatus();
+    return failure("link", absl::StrCat(existing, " to ", added), errno);
+  }
+
+  absl::Status remove_directory(const std::string& directory) override {
+    if (::rmdir(directory.c_str()) == 0) return absl::OkStatus();
+    return failure("remove directory", directory, errno);
   }
 
   absl::StatusOr<std::vector<std::string>> list(const std::string& directory) override {
