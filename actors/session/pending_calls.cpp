@@ -84,7 +84,7 @@ void pending_calls::send(command& c, net::request_writer& out) const {
 // The cluster applies one command for each number, so the first copy that it gets counts.
 void pending_calls::send_late(command& c, net::request_writer& out) {
   log::Entry entry;
-  if (const withdrawable* const gone = as_withdrawn(c.done);
+  if (const withdrawal* const gone = as_withdrawn(c.done);
       gone != nullptr && entry.ParseFromString(c.entry)) {
     entry.mutable_command()->set_operation(std::string{gone->substitute});
     bytes_ -= c.entry.size();

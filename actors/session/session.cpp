@@ -6,6 +6,7 @@
 #include "actors/session/member_reads.hpp"
 #include "actors/session/session_actor.hpp"
 #include "actors/session/session_clock.hpp"
+#include "actors/session/withdrawable.hpp"
 
 #include "resources/handle/serving/background_work.hpp"
 
@@ -122,6 +123,14 @@ class session_proxy final : public session {
     if (!is_inherited()) mailbox_->forget(listener);
   }
   [[nodiscard]] std::shared_ptr<direct_port> direct() override { return port_; }
+  void withdrawable_command(
+      const resource_name& resource,
+      std::string operation,
+      completion done,
+      const withdrawal& how) override {
+    if (how.is_withdrawn) done = withdrawable{std::move(done), how};
+    command(resource, std::move(operation), std::move(done));
+  }
   [[nodiscard]] std::shared_ptr<callback_queue> callbacks() const override {
     return mailbox_->options().callbacks;
   }

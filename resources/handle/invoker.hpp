@@ -18,6 +18,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace atomix {
 
@@ -55,6 +56,18 @@ struct outcome {
 /// Gets the reply to one call, or its error. Runs on the session's thread, and must not block.
 using completion = std::function<void(absl::StatusOr<outcome>)>;
 
+/// Lets a caller give a command up, so that it is not sent long after the caller has gone on. A
+/// copy that is on its way already can still be applied.
+struct withdrawal {
+  /// Whether the caller has withdrawn the command. Once true, it stays true. The completion then
+  /// gets an error, or the reply to the command or its substitute. Runs on the session's thread.
+  /// Null: the command is never withdrawn.
+  std::function<bool()> is_withdrawn;
+  /// A no-op that is sent in place of a withdrawn command that already has its sequence number. The
+  /// bytes outlive the call.
+  std::string_view substitute;
+};
+
 /// Identifies a listener of one `invoker`, for `invoker::forget`.
 using listener_id = strong<struct listener_tag>;
 /// Gets an encoded event (tag and message) of one resource, and the log index of its cause.
@@ -85,6 +98,15 @@ class invoker {
   virtual listener_id watch_state(state_listener listener) = 0;
   /// Removes a listener of `listen` or `watch_state`.
   virtual void forget(listener_id listener) = 0;
+
+  /// Like `command`, for a command that its caller may withdraw. By default it is sent in any case.
+  virtual void withdrawable_command(
+      const resource_name& resource,
+      std::string operation,
+      completion done,
+      const withdrawal& /*how*/) {
+    command(resource, std::move(operation), std::move(done));
+  }
 
   /// Calls `then` once more calls may be sent, or with an error if the session ends first. Use it
   /// after a refusal for which `is_too_many_at_once` holds.

@@ -31,7 +31,8 @@ recording_invoker::recording_invoker(
     std::size_t client,
     std::shared_ptr<actors::session> session,
     bool reopens)
-    : book_(book),
+    : forwarding_invoker(session),
+      book_(book),
       session_(std::move(session)),
       client_(client),
       reopens_(reopens),
@@ -51,8 +52,8 @@ recording_invoker::recording_invoker(
   });
 }
 
-void recording_invoker::command(
-    const resource_name& resource, std::string operation, completion done) {
+void recording_invoker::withdrawable_command(
+    const resource_name& resource, std::string operation, completion done, const withdrawal& how) {
   if (book_life_.expired()) return done(run_has_ended());
   recorded_call call;
   call.resource = resource;
@@ -60,7 +61,7 @@ void recording_invoker::command(
   const std::shared_ptr<listener_set> to = audiences_.at(resource.name);
   to->asked_for = tells_who_asked(resource.type);
   ++to->under_way;
-  session_->command(
+  session_->withdrawable_command(
       resource,
       std::move(operation),
       [to, writes = writes_, name = resource.name, told = std::move(told)](
@@ -70,7 +71,8 @@ void recording_invoker::command(
         to->refused = to->refused || !answer.ok();
         if (answer.ok()) to->told = std::max(to->told, answer->index);
         told(std::move(answer));
-      });
+      },
+      how);
 }
 
 void recording_invoker::query(
@@ -87,14 +89,6 @@ void recording_invoker::query(
   call.level = level;
   completion told = record(std::move(call), operation, std::move(done));
   session_->query(resource, std::move(operation), level, std::move(told));
-}
-
-void recording_invoker::when_there_is_room(std::function<void(const absl::Status&)> then) {
-  session_->when_there_is_room(std::move(then));
-}
-
-std::shared_ptr<direct_port> recording_invoker::direct() {
-  return session_->direct();
 }
 
 void recording_invoker::leave() {
@@ -164,10 +158,6 @@ listener_id recording_invoker::listen(const std::string& resource, event_listene
   ++of->listening;
   handles_[id] = of;
   return id;
-}
-
-listener_id recording_invoker::watch_state(state_listener listener) {
-  return session_->watch_state(std::move(listener));
 }
 
 void recording_invoker::forget(listener_id listener) {

@@ -6,7 +6,7 @@
 #include "actors/session/session.hpp"
 #include "sim/history/client_history.hpp"
 
-#include "resources/handle/invoker.hpp"
+#include "resources/handle/forwarding_invoker.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -20,7 +20,7 @@ namespace atomix::sim {
 
 /// Records each of the client's sessions separately. It keeps the session alive, as a handle would.
 /// Used by one thread; `book` outlives the session's actor.
-class recording_invoker final : public invoker {
+class recording_invoker final : public resources::forwarding_invoker {
  public:
   /// `reopens`: another session follows by itself if this one expires.
   recording_invoker(
@@ -29,27 +29,18 @@ class recording_invoker final : public invoker {
       std::shared_ptr<actors::session> session,
       bool reopens);
 
-  void command(const resource_name& resource, std::string operation, completion done) override;
+  void withdrawable_command(
+      const resource_name& resource,
+      std::string operation,
+      completion done,
+      const withdrawal& how) override;
   void query(
       const resource_name& resource,
       std::string operation,
       consistency level,
       completion done) override;
   listener_id listen(const std::string& resource, event_listener listener) override;
-  listener_id watch_state(state_listener listener) override;
-  void call_after(std::chrono::milliseconds delay, const std::function<void()>& then) override {
-    session_->call_after(delay, then);
-  }
   void forget(listener_id listener) override;
-  void when_there_is_room(std::function<void(const absl::Status&)> then) override;
-  [[nodiscard]] std::shared_ptr<direct_port> direct() override;
-  void finish_before_close(const std::weak_ptr<background_work>& work) override {
-    session_->finish_before_close(work);
-  }
-  [[nodiscard]] std::shared_ptr<grant_deadline> deadline() const override {
-    return session_->deadline();
-  }
-  [[nodiscard]] std::shared_ptr<alarm_clock> clock() const override { return session_->clock(); }
 
   /// Closes the session.
   void leave();

@@ -19,7 +19,7 @@ call_monitor::call_monitor(
     resource_name resource,
     const machine_messages& messages,
     std::uint64_t seed)
-    : session_(std::move(session)),
+    : forwarding_invoker(std::move(session)),
       resource_(std::move(resource)),
       messages_(messages),
       noise_(seed),
@@ -30,10 +30,11 @@ void call_monitor::start() {
     const auto self = weak.lock();
     if (self && state == session_state::expired) self->registered_.on_session_ended();
   };
-  states_ = {session_, session_->watch_state(on_state)};
+  states_ = {inner(), inner()->watch_state(on_state)};
 }
 
-void call_monitor::command(const resource_name& resource, std::string operation, completion done) {
+void call_monitor::withdrawable_command(
+    const resource_name& resource, std::string operation, completion done, const withdrawal& how) {
   ++calls_;
   registration_step step = registration_step::of(messages_.commands, operation);
   const bool is_own = !captured_ || step.listener != 0;
@@ -42,7 +43,7 @@ void call_monitor::command(const resource_name& resource, std::string operation,
   if (!captured_ && on_reply_) done = show_reply(operation, std::move(done));
   if (is_own) done = track(std::move(step), std::move(done));
   if (is_own && refuses()) return done(busy_client());
-  session_->command(resource, std::move(operation), std::move(done));
+  inner()->withdrawable_command(resource, std::move(operation), std::move(done), how);
 }
 
 void call_monitor::query(
@@ -53,13 +54,13 @@ void call_monitor::query(
   if (captured_) done = capture({resource, level, operation}, std::move(done));
   if (!captured_ && on_answer_) done = show_answer(std::move(done));
   if (operation != until_events_are_handled)
-    return session_->query(resource, std::move(operation), level, std::move(done));
+    return inner()->query(resource, std::move(operation), level, std::move(done));
   auto note = [weak = weak_from_this(), sent = calls_, done = std::move(done)](
                   absl::StatusOr<outcome> reply) {
     if (const auto self = weak.lock(); self && reply.ok()) self->barrier_ = sent;
     done(std::move(reply));
   };
-  session_->query(resource, std::move(operation), level, std::move(note));
+  inner()->query(resource, std::move(operation), level, std::move(note));
 }
 
 completion call_monitor::capture(captured_call call, completion done) {
@@ -113,7 +114,7 @@ std::vector<std::shared_ptr<captured_call>> call_monitor::end_capture() {
 }
 
 listener_id call_monitor::listen(const std::string& resource, event_listener listener) {
-  return session_->listen(
+  return inner()->listen(
       resource,
       [weak = weak_from_this(), listener = std::move(listener)](index_t at, std::string_view e) {
         if (const auto self = weak.lock()) self->on_event(at, e);
@@ -133,13 +134,9 @@ void call_monitor::show_first(index_t at, const any_message& event) {
     (*each.lock())(at, event);
 }
 
-listener_id call_monitor::watch_state(state_listener listener) {
-  return session_->watch_state(std::move(listener));
-}
-
 void call_monitor::forget(listener_id listener) {
   registered_.on_forgotten(listener.value());
-  session_->forget(listener);
+  inner()->forget(listener);
 }
 
 void call_monitor::when_there_is_room(std::function<void(const absl::Status&)> then) {
@@ -147,7 +144,7 @@ void call_monitor::when_there_is_room(std::function<void(const absl::Status&)> t
   // The history does not show this monitor's refusals. So expect events while an `Unlisten` waits
   // for room.
   const auto expected = std::make_shared<listening>(observe([](index_t, const any_message&) {}));
-  session_->when_there_is_room(
+  inner()->when_there_is_room(
       [weak = weak_from_this(), expected, then = std::move(then)](const absl::Status& room) {
         if (const auto self = weak.lock()) --self->own_calls_;
         then(room);
@@ -160,7 +157,7 @@ listening call_monitor::observe(event_observer observer) {
                     index_t at, std::string_view event) {
     if (const auto decoded = events.decode(event)) observer(at, *decoded);
   };
-  return {session_, session_->listen(resource_.name, std::move(decode))};
+  return {inner(), inner()->listen(resource_.name, std::move(decode))};
 }
 
 void call_monitor::observe_first(std::weak_ptr<event_observer> observer) {

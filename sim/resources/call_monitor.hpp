@@ -6,7 +6,7 @@
 #include "sim/resources/machine_messages.hpp"
 #include "sim/resources/registrations.hpp"
 
-#include "resources/handle/invoker.hpp"
+#include "resources/handle/forwarding_invoker.hpp"
 #include "resources/handle/listening.hpp"
 
 #include "raft/base/prng.hpp"
@@ -34,7 +34,8 @@ using event_observer = std::function<void(index_t, const any_message&)>;
 /// Half of all monitors refuse some of the calls that handles make by themselves, as a session does
 /// while other threads have too many calls under way. Used by one thread, on which the session runs
 /// its callbacks too.
-class call_monitor final : public invoker, public std::enable_shared_from_this<call_monitor> {
+class call_monitor final : public resources::forwarding_invoker,
+                           public std::enable_shared_from_this<call_monitor> {
  public:
   call_monitor(
       std::shared_ptr<invoker> session,
@@ -44,24 +45,19 @@ class call_monitor final : public invoker, public std::enable_shared_from_this<c
   /// Requires: owned by a shared pointer; called once, before a handle is made.
   void start();
 
-  void command(const resource_name& resource, std::string operation, completion done) override;
+  void withdrawable_command(
+      const resource_name& resource,
+      std::string operation,
+      completion done,
+      const withdrawal& how) override;
   void query(
       const resource_name& resource,
       std::string operation,
       consistency level,
       completion done) override;
   listener_id listen(const std::string& resource, event_listener listener) override;
-  listener_id watch_state(state_listener listener) override;
-  void call_after(std::chrono::milliseconds delay, const std::function<void()>& then) override {
-    session_->call_after(delay, then);
-  }
   void forget(listener_id listener) override;
   void when_there_is_room(std::function<void(const absl::Status&)> then) override;
-  [[nodiscard]] std::shared_ptr<direct_port> direct() override { return session_->direct(); }
-  [[nodiscard]] std::shared_ptr<grant_deadline> deadline() const override {
-    return session_->deadline();
-  }
-  [[nodiscard]] std::shared_ptr<alarm_clock> clock() const override { return session_->clock(); }
   [[nodiscard]] std::optional<std::chrono::system_clock::time_point> time_of_day() const override {
     return time_of_day_;
   }
@@ -115,7 +111,6 @@ class call_monitor final : public invoker, public std::enable_shared_from_this<c
   void on_event(index_t at, std::string_view event);
   void show_first(index_t at, const any_message& event);
 
-  std::shared_ptr<invoker> session_;
   std::optional<std::chrono::system_clock::time_point> time_of_day_;
   resource_name resource_;
   const machine_messages& messages_;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/generated_operations.hpp"
 
+#include "resources/handle/forwarding_invoker.hpp"
+
 #include <absl/strings/str_cat.h>
 #include <google/protobuf/descriptor.h>
 #include <google/protobuf/text_format.h>
@@ -72,35 +74,26 @@ struct sent_operation {
 using sent_operations = std::vector<std::shared_ptr<sent_operation>>;
 
 /// Notes what a handle sends.
-class watched_session final : public invoker {
+class watched_session final : public resources::forwarding_invoker {
  public:
-  explicit watched_session(std::shared_ptr<invoker> session) : session_(std::move(session)) {}
+  using forwarding_invoker::forwarding_invoker;
   sent_operations take_sent() { return std::exchange(sent_, {}); }
 
-  void command(const resource_name& resource, std::string operation, completion done) override {
-    session_->command(resource, operation, noting({false, operation}, std::move(done)));
+  void withdrawable_command(
+      const resource_name& resource,
+      std::string operation,
+      completion done,
+      const withdrawal& how) override {
+    inner()->withdrawable_command(
+        resource, operation, noting({false, operation}, std::move(done)), how);
   }
   void query(
       const resource_name& resource,
       std::string operation,
       consistency level,
       completion done) override {
-    session_->query(resource, operation, level, noting({true, operation, level}, std::move(done)));
+    inner()->query(resource, operation, level, noting({true, operation, level}, std::move(done)));
   }
-  listener_id listen(const std::string& resource, event_listener listener) override {
-    return session_->listen(resource, std::move(listener));
-  }
-  listener_id watch_state(state_listener listener) override {
-    return session_->watch_state(std::move(listener));
-  }
-  void call_after(std::chrono::milliseconds delay, const std::function<void()>& then) override {
-    session_->call_after(delay, then);
-  }
-  void forget(listener_id listener) override { session_->forget(listener); }
-  [[nodiscard]] std::shared_ptr<grant_deadline> deadline() const override {
-    return session_->deadline();
-  }
-  [[nodiscard]] std::shared_ptr<alarm_clock> clock() const override { return session_->clock(); }
 
  private:
   completion noting(sent_operation what, completion done) {
@@ -111,7 +104,6 @@ class watched_session final : public invoker {
     };
   }
 
-  std::shared_ptr<invoker> session_;
   sent_operations sent_;
 };
 

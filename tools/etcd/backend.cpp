@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/etcd/backend.hpp"
 
-#include "actors/session/withdrawable.hpp"
-
 namespace atomix::tools::etcd {
 
 // FNV-1a.
@@ -31,10 +29,11 @@ void backend::send_write(call& c, std::string operation, completion done) {
     return open == nullptr || open->has_ended();
   };
   entry_for(traffic::writes, c.principal())
-      .first->command(
+      .first->withdrawable_command(
           {store_name, std::string{operations::type_name}},
           std::move(operation),
-          actors::withdrawable{std::move(done), has_ended, nothing});
+          std::move(done),
+          {has_ended, nothing});
 }
 
 void backend::fill(kv::Header& header, std::int64_t revision) {

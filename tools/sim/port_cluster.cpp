@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/sim/port_cluster.hpp"
 
-#include "actors/session/withdrawable.hpp"
-
 #include "resources/access/machine.hpp"
 #include "resources/store/requests.hpp"
 
@@ -56,9 +54,15 @@ class port_cluster::tap final : public invoker {
       : owner_(std::move(owner)), kind_(kind), is_for_caller_(is_for_caller) {}
 
   void command(const resource_name& resource, std::string operation, completion done) override {
+    withdrawable_command(resource, std::move(operation), std::move(done), {});
+  }
+  void withdrawable_command(
+      const resource_name& resource,
+      std::string operation,
+      completion done,
+      const withdrawal& how) override {
     store_exchange sent{std::move(operation), std::nullopt, is_for_caller_};
-    if (const auto* const write = done.target<actors::withdrawable>())
-      sent.is_withdrawn = write->is_withdrawn;
+    sent.is_withdrawn = how.is_withdrawn;
     send(resource, std::move(sent), std::move(done));
   }
   void query(

@@ -5,6 +5,8 @@
 #include "actors/session/session.hpp"
 #include "sim/operator/context/operator_context.hpp"
 
+#include "resources/handle/forwarding_invoker.hpp"
+
 #include <algorithm>
 #include <memory>
 #include <string>
@@ -28,19 +30,20 @@ struct audit_entry {
 };
 using audit_trail = std::vector<audit_entry>;
 
-class audited_session final : public invoker {
+class audited_session final : public resources::forwarding_invoker {
  public:
-  /// It hears all events of `resources`, whether a handle listens or not. With a `caller`, the
-  /// session is a member's, which calls on behalf of that principal.
+  /// It hears all events of the resources `heard`, whether a handle listens or not. With a
+  /// `caller`, the session is a member's, which calls on behalf of that principal.
   audited_session(
       operator_context& context,
       std::shared_ptr<actors::session> session,
-      const std::vector<std::string>& resources,
+      const std::vector<std::string>& heard,
       const std::string& caller = {})
-      : context_(context),
+      : forwarding_invoker(session),
+        context_(context),
         session_(std::move(session)),
         calls_(caller.empty() ? session_ : session_->on_behalf_of(caller)) {
-    for (const std::string& name : resources) {
+    for (const std::string& name : heard) {
       session_->listen(name, [trail = trail_, name](index_t at, std::string_view event) {
         trail->push_back({audit_entry::kind::event, {}, {name, {}}, std::string{event}, {}, at});
       });
@@ -53,10 +56,14 @@ class audited_session final : public invoker {
     return session_->state() == session_state::connecting && trail_->empty();
   }
 
-  void command(const resource_name& resource, std::string operation, completion done) override {
+  void withdrawable_command(
+      const resource_name& resource,
+      std::string operation,
+      completion done,
+      const withdrawal& how) override {
     completion noted =
         noting({audit_entry::kind::command, {}, resource, operation}, true, std::move(done));
-    calls_->command(resource, std::move(operation), std::move(noted));
+    calls_->withdrawable_command(resource, std::move(operation), std::move(noted), how);
   }
   void query(
       const resource_name& resource,
@@ -68,23 +75,6 @@ class audited_session final : public invoker {
     completion noted =
         noting({audit_entry::kind::query, {}, resource, operation}, is_current, std::move(done));
     calls_->query(resource, std::move(operation), level, std::move(noted));
-  }
-  listener_id listen(const std::string& resource, event_listener listener) override {
-    return session_->listen(resource, std::move(listener));
-  }
-  listener_id watch_state(state_listener listener) override {
-    return session_->watch_state(std::move(listener));
-  }
-  void call_after(std::chrono::milliseconds delay, const std::function<void()>& then) override {
-    session_->call_after(delay, then);
-  }
-  void forget(listener_id listener) override { session_->forget(listener); }
-  [[nodiscard]] std::shared_ptr<grant_deadline> deadline() const override {
-    return session_->deadline();
-  }
-  [[nodiscard]] std::shared_ptr<alarm_clock> clock() const override { return session_->clock(); }
-  void when_there_is_room(std::function<void(const absl::Status&)> then) override {
-    session_->when_there_is_room(std::move(then));
   }
 
  private:

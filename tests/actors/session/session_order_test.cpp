@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The order in which a session delivers replies, events and answers to queries.
-#include "actors/session/withdrawable.hpp"
 
+#include "resources/handle/forwarding_invoker.hpp"
 #include "resources/session.pb.h"
 
 #include <atomic>
@@ -70,11 +70,12 @@ TEST_F(scripted, an_answer_that_waited_for_an_earlier_one_ends_with_the_session)
 TEST_F(scripted, a_withdrawn_command_is_sent_again_as_its_substitute) {
   connect();
   const auto is_withdrawn = std::make_shared<std::atomic<bool>>(false);
-  session->command(
+  // The withdrawal passes through a wrapper.
+  resources::forwarding_invoker{session}.withdrawable_command(
       {"r", "t"},
       "write",
-      withdrawable{
-          tell(told, "write"), [is_withdrawn] { return is_withdrawn->load(); }, "nothing"});
+      tell(told, "write"),
+      {[is_withdrawn] { return is_withdrawn->load(); }, "nothing"});
   const auto sent = [this](std::size_t number) {
     log::Entry entry;
     EXPECT_TRUE(entry.ParseFromString(request(body::kCommand, number).command().entry()));
