@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The base of wrappers of a session. It passes every call on, so a wrapper overrides only what
-/// it changes, and gets functions that `invoker` gains later.
+/// \file The base of wrappers of a session. It passes every call on, so a wrapper overrides only
+/// what it changes, and gets functions that `invoker` gains later.
 #pragma once
 
 #include "resources/handle/invoker.hpp"
@@ -20,11 +20,17 @@ class forwarding_invoker : public invoker {
     withdrawable_command(resource, std::move(operation), std::move(done), {});
   }
   void withdrawable_command(
-      const resource_name& resource, std::string operation, completion done, const withdrawal& how) override {
+      const resource_name& resource,
+      std::string operation,
+      completion done,
+      const withdrawal& how) override {
     inner_->withdrawable_command(resource, std::move(operation), std::move(done), how);
   }
   void query(
-      const resource_name& resource, std::string operation, consistency level, completion done) override {
+      const resource_name& resource,
+      std::string operation,
+      consistency level,
+      completion done) override {
     inner_->query(resource, std::move(operation), level, std::move(done));
   }
   listener_id listen(const std::string& resource, event_listener listener) override {
@@ -41,16 +47,24 @@ class forwarding_invoker : public invoker {
     inner_->call_after(delay, then);
   }
   [[nodiscard]] std::shared_ptr<direct_port> direct() override { return inner_->direct(); }
-  [[nodiscard]] std::shared_ptr<callback_queue> callbacks() const override { return inner_->callbacks(); }
-  [[nodiscard]] std::shared_ptr<callback_queue> notices() const override { return inner_->notices(); }
-  [[nodiscard]] std::shared_ptr<callback_queue> new_thread() const override { return inner_->new_thread(); }
+  [[nodiscard]] std::shared_ptr<callback_queue> callbacks() const override {
+    return inner_->callbacks();
+  }
+  [[nodiscard]] std::shared_ptr<callback_queue> notices() const override {
+    return inner_->notices();
+  }
+  [[nodiscard]] std::shared_ptr<callback_queue> new_thread() const override {
+    return inner_->new_thread();
+  }
   [[nodiscard]] std::optional<std::chrono::system_clock::time_point> time_of_day() const override {
     return inner_->time_of_day();
   }
   void finish_before_close(const std::weak_ptr<background_work>& work) override {
     inner_->finish_before_close(work);
   }
-  [[nodiscard]] std::shared_ptr<grant_deadline> deadline() const override { return inner_->deadline(); }
+  [[nodiscard]] std::shared_ptr<grant_deadline> deadline() const override {
+    return inner_->deadline();
+  }
   [[nodiscard]] std::shared_ptr<alarm_clock> clock() const override { return inner_->clock(); }
 
  protected:

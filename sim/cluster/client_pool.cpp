@@ -17,8 +17,8 @@ void client_pool::start(world& w, network& n) {
       [this](host_id to, const net::frame& hello) { check_one_cluster(to, hello); });
   for (std::size_t i = 0; i < options_.clients; ++i) {
     const std::string name = absl::StrCat("c", i + 1);
-    client_state& added = *clients_.emplace_back(
-        std::make_unique<client_state>(client_state{{w, n, name, name, options_.drift_ppm}}));
+    client_state& added =
+        *clients_.emplace_back(new client_state{{w, n, name, name, options_.drift_ppm}});
     if (recorder* const record = w.recording()) {
       record->add_lane(name, false);
       record->clock(added.box.host(), added.box.clock_at_start(), true);

@@ -69,8 +69,8 @@ cluster::~cluster() {
 
 void cluster::add_replica(std::size_t number) {
   const actors::member& self = members_[number];
-  auto added = std::make_unique<replica_state>(
-      replica_state{{world_, network_, self.name, self.address.host, options_.drift_ppm}});
+  auto added = std::unique_ptr<replica_state>(
+      new replica_state{{world_, network_, self.name, self.address.host, options_.drift_ppm}});
   added->media = std::make_unique<disk>(world_.chance_for("media of " + self.name));
   added->manner.lies = options_.disks_lie;
   added->manner.has_tiny_steps = options_.slice_bytes != 0;

@@ -29,13 +29,6 @@ inline constexpr std::uint16_t member_port = 5000;
 inline constexpr sim_duration time_to_hand_over = 500 * millisecond;
 inline constexpr sim_duration time_to_stop = 50 * millisecond;
 
-/// How a process ends.
-enum class ending : std::uint8_t {
-  power_loss,  ///< the whole computer: peers are not told, unsynced writes are lost or torn
-  killed,      ///< the process: its kernel resets connections and keeps what was written
-  stopped,     ///< a normal shutdown
-};
-
 /// Replica `i` is host `i` of the network; the hosts of the clients follow.
 class cluster {
  public:

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/cluster/computer.hpp"
 
-#include "sim/recording/recorder.hpp"
-
 #include "raft/base/check.hpp"
 #include "raft/base/crc32c.hpp"
 
@@ -18,10 +16,9 @@ actors::log_sink log_to_trace(world& w, process_id who, std::string prefix) {
 
 computer::computer(
     world& w, network& n, std::string name, const std::string& host, std::uint64_t drift_ppm)
-    : world_(w),
+    : fault_target(w, n.paths().add_host(host), true),
       network_(n),
       name_(std::move(name)),
-      host_(n.paths().add_host(host)),
       chance_(w.chance_for("machine " + name_)),
       drift_ppm_(drift_ppm) {
   draw_clock();
@@ -35,88 +32,42 @@ void computer::draw_clock() {
 
 void computer::start() {
   ATOMIX_CHECK(!is_running(), "a computer runs one process at a time");
-  network_.paths().set_power(host_, true);
-  process_ = std::make_unique<process>(world_, name_, clock_);
-  port_ = network_.attach(host_, id());
+  network_.paths().set_power(host(), true);
+  set_process(std::make_unique<process>(where(), name_, clock_));
+  port_ = network_.attach(host(), id());
   announce(computer_event::started);
 }
 
 void computer::kill(bool kernel_alive) {
   if (!is_running()) return;
-  is_paused_ = false;
-  stalls_ = 0;
   port_->detach_now(kernel_alive);
-  process_->kill();
+  running().kill();
 }
 
 void computer::end(bool kernel_alive) {
   kill(kernel_alive);
   announce(kernel_alive ? computer_event::killed : computer_event::lost_power);
   port_.reset();
-  process_.reset();
+  set_process(nullptr);
 }
 
 void computer::switch_off() {
-  network_.paths().set_power(host_, false);
+  network_.paths().set_power(host(), false);
   draw_clock();
 }
 
-void computer::pause() {
-  if (!is_running() || is_paused_) return;
-  is_paused_ = true;
-  paused_at_ = world_.now();
-  ++clock_jumps_;
-  if (recorder* const record = world_.recording()) record->paused(host_, true);
-  world_.pause(id());
-  announce(computer_event::paused);
+void computer::step_clock(const clock_step& step) {
+  if (is_running()) ++clock_jumps_;
+  fault_target::step_clock(step);
 }
 
-void computer::unpause() {
-  if (!std::exchange(is_paused_, false)) return;
-  if (recorder* const record = world_.recording()) record->paused(host_, false);
-  world_.unpause(id());
-  announce(computer_event::unpaused);
-}
-
-void computer::thaw() {
-  if (!is_paused_) return;
-  process_->hold_clock(paused_at_);
-  record_clock();
-  unpause();
-}
-
-void computer::stall() {
-  if (!is_running() || stalls_++ != 0) return;
-  world_.stall(id());
-  announce(computer_event::stalled);
-}
-
-void computer::unstall() {
-  if (stalls_ == 0) return;
-  if (--stalls_ != 0) return;
-  world_.unstall(id());
-  announce(computer_event::unstalled);
-}
-
-void computer::jump_clock(sim_duration by) {
-  if (!is_running()) return;
-  process_->jump_clock(by);
-  ++clock_jumps_;
-  record_clock();
-}
-
-void computer::set_clock_rate(std::uint64_t rate_ppm) {
-  if (!is_running()) return;
-  process_->set_clock_rate(rate_ppm);
-  record_clock();
+void computer::on_event(computer_event what) {
+  if (what == computer_event::paused) ++clock_jumps_;
+  announce(what);
 }
 
 std::uint64_t computer::clock_ms() const {
-  return is_running() ? process_->clock().local(world_.now()) / millisecond : 0;
-}
-
-void computer::record_clock() const {
-  if (recorder* const record = world_.recording()) record->clock(host_, process_->clock(), false);
+  return is_running() ? running().clock().local(where().now()) / millisecond : 0;
 }
 
 }  // namespace atomix::sim

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "actors/base/world.hpp"
-#include "sim/engine/process.hpp"
+#include "sim/cluster/fault_target.hpp"
 #include "sim/network/network.hpp"
 
 #include <cstdint>
@@ -15,25 +15,13 @@ namespace atomix::sim {
 /// Writes the log of a process into the trace. `prefix` does not enter the hash.
 [[nodiscard]] actors::log_sink log_to_trace(world& w, process_id who, std::string prefix = {});
 
-enum class computer_event : std::uint8_t {
-  started,
-  stopping,
-  killed,
-  lost_power,
-  paused,
-  unpaused,
-  stalled,
-  unstalled
-};
-
-class computer {
+class computer final : public fault_target {
  public:
   /// Its clock is up to `drift_ppm` slow or fast.
   computer(
       world& w, network& n, std::string name, const std::string& host, std::uint64_t drift_ppm);
 
   [[nodiscard]] const std::string& name() const { return name_; }
-  [[nodiscard]] host_id host() const { return host_; }
   /// The computer's own generator, so that what happens to other computers does not change its
   /// numbers.
   [[nodiscard]] prng& chance() { return chance_; }
@@ -45,8 +33,6 @@ class computer {
   void announce(computer_event what) const {
     if (watcher_) watcher_(what);
   }
-  [[nodiscard]] bool is_paused() const { return is_paused_; }
-  [[nodiscard]] bool is_stalled() const { return stalls_ != 0; }
 
   /// Switches the computer on and starts a process. Requires: no process runs.
   void start();
@@ -57,29 +43,16 @@ class computer {
   /// Switches the computer off. It comes back with another clock.
   void switch_off();
 
-  [[nodiscard]] bool is_running() const { return process_ != nullptr; }
   [[nodiscard]] bool runs(process_id who) const { return is_running() && id() == who; }
-  // These four require a running process.
-  [[nodiscard]] process_id id() const { return process_->id(); }
-  [[nodiscard]] caf::actor_system& system() const { return process_->system(); }
-  [[nodiscard]] std::shared_ptr<alarm_clock> timer() const { return process_->timer(); }
+  // These three require a running process.
+  [[nodiscard]] caf::actor_system& system() const { return running().system(); }
+  [[nodiscard]] std::shared_ptr<alarm_clock> timer() const { return running().timer(); }
   [[nodiscard]] endpoint* port() const { return port_.get(); }
 
-  // These do nothing if no process runs.
-  void pause();
-  void unpause();
-  /// Resumes a paused process whose clock was stopped too, as in a frozen virtual machine.
-  void thaw();
-  /// Stalls the event loop until each call of `stall` has had its `unstall`.
-  void stall();
-  void unstall();
-  void jump_clock(sim_duration by);
-  void set_clock_rate(std::uint64_t rate_ppm);
+  void step_clock(const clock_step& step) override;
 
-  /// Whether the process is paused or stalled, and has work waiting.
-  [[nodiscard]] bool is_held_up() const { return is_running() && world_.is_held_up(id()); }
   /// Whether the process runs, and has no work left from a pause or a stall.
-  [[nodiscard]] bool is_responsive() const { return is_running() && !world_.is_behind(id()); }
+  [[nodiscard]] bool is_responsive() const { return is_running() && !where().is_behind(id()); }
   /// The time on the process's clock; 0 if no process runs.
   [[nodiscard]] std::uint64_t clock_ms() const;
   /// The number of clock jumps. Pauses count too, because they look like jumps to the process.
@@ -87,21 +60,15 @@ class computer {
 
  private:
   void draw_clock();
-  void record_clock() const;
+  void on_event(computer_event what) override;
 
-  world& world_;
   network& network_;
   std::string name_;
-  host_id host_;
   prng chance_;
   std::uint64_t drift_ppm_;
   local_clock clock_;
   std::function<void(computer_event)> watcher_;
-  bool is_paused_ = false;
-  sim_time paused_at_ = 0;
-  unsigned stalls_ = 0;
   std::uint64_t clock_jumps_ = 0;
-  std::unique_ptr<process> process_;
   std::unique_ptr<endpoint> port_;
 };
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Faults of bandwidth, handshakes and the DNS.
 #include "sim/faults/fault_actions.hpp"
+#include "sim/faults/fault_details.hpp"
 
 #include <absl/strings/str_cat.h>
 
@@ -19,7 +20,7 @@ void fault_actions::hinder_connecting(const fault& f) {
 void fault_actions::thin_links(const fault& f) {
   if (cluster_.clients() == 0) return;
   link_quality thin = network_.paths().normal();
-  thin.bytes_per_second = std::uint64_t{500} << (f.detail % 8);
+  thin.bytes_per_second = bytes_per_second_of(f);
   thin.thin_until = world_.now() + f.duration;
   change_links(f, pairs_around(host_of_client(f), hosts()), thin);
 }
@@ -36,7 +37,7 @@ void fault_actions::reset_connections_to(std::size_t replica, host_id first_dial
 }
 
 void fault_actions::slow_handshakes(const fault& f) {
-  const std::uint64_t each_ms = 50 + f.detail * 25;
+  const std::uint64_t each_ms = handshake_time_of(f) / millisecond;
   describe(
       to_string(f.kind), f.duration, {{}, absl::StrCat("each handshake takes ", each_ms, " ms")});
   set_handshake_cost(each_ms * millisecond);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/faults/fault_actions.hpp"
 
-#include "sim/faults/node_fault_plan.hpp"
 #include "sim/recording/recorder.hpp"
 
 #include <absl/status/status.h>
@@ -25,12 +24,18 @@ condition has_changed_on(links& paths, const host_pairs& pairs, std::uint64_t li
   };
 }
 
-std::string ending_words(ending how) {
-  if (how == ending::power_loss) return "loses power";
-  return how == ending::killed ? "killed" : "stopped";
+condition has_worked(const disk& media) {
+  return [&now = media.counts(), before = media.counts().writes + media.counts().syncs] {
+    return now.writes + now.syncs != before;
+  };
 }
 
 }  // namespace
+
+const char* ending_words(ending how) {
+  if (how == ending::power_loss) return "loses power";
+  return how == ending::killed ? "killed" : "stopped";
+}
 
 void fault_actions::undo_later(const fault& f, condition mattered, action undo) {
   const std::size_t effect = effects_.open(f.kind, std::move(mattered));
@@ -73,13 +78,13 @@ void fault_actions::partition(const fault& f, const host_pairs& pairs) {
 
 void fault_actions::worsen_links(const fault& f) {
   link_quality worse = network_.paths().normal();
-  const auto strength = static_cast<std::uint32_t>(f.detail % 4 + 1);
+  const std::uint32_t strength = strength_of(f);
   const auto of_one = f.aim == fault_aim::hosts ? pairs_of_group(f.group, hosts())
                                                 : pairs_around(replica_of(f), hosts());
   switch (f.kind) {
     case fault_kind::slow_link:
-      worse.base = f.detail * 4 * millisecond;
-      worse.tail = f.detail * millisecond;
+      worse.base = added_delay_of(f);
+      worse.tail = worse.base / 4;
       return change_links(f, of_one, worse);
     case fault_kind::clogged:
       worse.base = f.duration;
@@ -100,7 +105,7 @@ void fault_actions::worsen_links(const fault& f) {
 void fault_actions::fade_client(const fault& f) {
   const host_id client = host_of_client(f);
   link_quality late = network_.paths().normal();
-  late.base = std::min(f.duration / 2, (300 + f.detail * 20) * millisecond);
+  late.base = std::min(f.duration / 2, answer_delay_of(f));
   const std::string words = absl::StrCat("receives ", late.base / millisecond, " ms late");
   describe(to_string(f.kind), f.duration, {{client}, words});
   host_pairs requests;
@@ -129,11 +134,6 @@ void fault_actions::change_links(
   });
 }
 
-void fault_actions::open_half(const fault& f) {
-  open_half(
-      f, aims_at_client(f.kind) ? host_of_client(f) : cluster_.host_of_replica(replica_of(f)));
-}
-
 void fault_actions::open_half(const fault& f, host_id host) {
   const std::size_t broken = network_.open_half(host, f.detail);
   if (broken == 0) return;
@@ -145,18 +145,16 @@ void fault_actions::crash(const fault& f, std::size_t replica, ending how) {
   if (!cluster_.is_running(replica)) return;
   effects_.count_fired(f.kind);
   describe(f, replica, ending_words(how));
-  // Half of the crashes come while the actors are busy.
-  const std::uint64_t steps =
-      f.kind == fault_kind::blackout || f.detail % 2 == 0 ? 0 : f.detail / 2;
-  world_.after_actor_steps(steps, [this, kind = f.kind, replica, how, down = f.duration] {
-    end_replica(kind, replica, how);
-    restart(replica, how == ending::stopped ? down + time_to_hand_over + time_to_stop : down);
-  });
+  world_.after_actor_steps(
+      steps_before_crash(f), [this, kind = f.kind, replica, how, down = f.duration] {
+        end_replica(kind, replica, how);
+        restart(replica, how == ending::stopped ? down + time_to_hand_over + time_to_stop : down);
+      });
 }
 
 void fault_actions::crash_at_point(const fault& f, std::size_t replica, std::string_view point) {
   effects_.count_fired(f.kind);
-  const ending how = f.detail % 2 == 0 ? ending::power_loss : ending::killed;
+  const ending how = ending_at_point(f);
   describe(f, replica, absl::StrCat(ending_words(how), " at the fault point ", std::string{point}));
   // The current step ends first. Its writes and messages are cut off with the process.
   world_.after_actor_steps(
@@ -180,29 +178,21 @@ void fault_actions::restart(std::size_t replica, sim_duration after) {
   });
 }
 
-void fault_actions::pause(const fault& f) {
-  computer& m = cluster_.computer_of(replica_of(f));
-  if (!m.is_running()) return;
-  const bool frozen = f.detail % 2 == 1;
-  describe(f, replica_of(f), frozen ? "paused, with its clock stopped" : "paused");
-  m.pause();
-  undo_later(f, [&m] { return m.is_held_up(); }, [&m, frozen] { frozen ? m.thaw() : m.unpause(); });
+void fault_actions::suspend(const fault& f, fault_target& one, bool has_clock_stood) {
+  if (!one.is_running()) return;
+  const bool stalls = f.kind == fault_kind::client_stalled;
+  const char* const pause = has_clock_stood ? "paused, with its clock stopped" : "paused";
+  describe(f, one.host(), stalls ? "has a stalled event loop" : pause);
+  stalls ? one.stall() : one.pause();
+  undo_later(
+      f,
+      [&one] { return one.is_held_up(); },
+      [=, &one] { stalls ? one.unstall() : one.unpause(has_clock_stood); });
 }
 
 void fault_actions::pause_client(const fault& f) {
-  computer& m = cluster_.all_clients().computer_of(f.target % cluster_.clients());
-  describe(to_string(f.kind), f.duration, {{m.host()}, "paused"});
-  if (f.kind == fault_kind::client_paused) client_pauses_.emplace_back(f).start = world_.now();
-  m.pause();
-  undo_later(f, [&m] { return m.is_held_up(); }, [&m] { m.unpause(); });
-}
-
-void fault_actions::stall_client(const fault& f) {
-  computer& m = cluster_.all_clients().computer_of(f.target % cluster_.clients());
-  describe(to_string(f.kind), f.duration, {{m.host()}, "has a stalled event loop"});
-  client_pauses_.emplace_back(f).start = world_.now();
-  m.stall();
-  undo_later(f, [&m] { return m.is_held_up(); }, [&m] { m.unstall(); });
+  if (f.kind != fault_kind::hunted_newcomer) client_pauses_.emplace_back(f).start = world_.now();
+  suspend(f, cluster_.all_clients().computer_of(f.target % cluster_.clients()), false);
 }
 
 bool fault_actions::was_client_paused(std::size_t client, sim_time at) const {
@@ -211,25 +201,60 @@ bool fault_actions::was_client_paused(std::size_t client, sim_time at) const {
   });
 }
 
-void fault_actions::change_clock(const fault& f) {
+void fault_actions::harm_replica(const fault& f, fault_kind effect) {
   const std::size_t replica = replica_of(f);
-  computer& m = cluster_.computer_of(replica);
-  if (!m.is_running()) return;
-  const bool leads = cluster_.leader() == replica;  // a leader's clock drives the log time
-  if (f.kind == fault_kind::clock_jump) {
-    const std::uint64_t by_ms = clock_step_of(f).by / millisecond;
-    effects_.open(f.kind, [leads] { return leads; });
-    describe(
-        f.with_duration(0), replica, absl::StrCat("has its clock jump ahead by ", by_ms, " ms"));
-    return m.jump_clock(by_ms * millisecond);
+  computer& box = cluster_.computer_of(replica);
+  if (effect == fault_kind::paused) return suspend(f, box, stops_clock(f));
+  if (has_trait<kind_facts::of_disk>(effect)) {
+    const bool is_error = effect == fault_kind::failed_sync || effect == fault_kind::failed_write;
+    if (is_error && !box.is_running()) return;
+    return harm_disk(f, effect, replica, cluster_.disk_of(replica), cluster_.manner_of(replica));
   }
-  const std::uint64_t rate = clock_rate_of(f);
-  describe(f, replica, absl::StrCat("has a clock at ", rate / 10'000, " % of normal speed"));
-  m.set_clock_rate(rate);
-  const auto mattered = [this, leads, replica, since = world_.now()] {
-    return leads || active_[replica] > since;
+  // The clock of a leader drives the log time, and that of a candidate its elections.
+  change_clock(f, box, [=, this, leads = cluster_.leader() == replica, since = world_.now()] {
+    return leads || (effect == fault_kind::clock_rate && active_[replica] > since);
+  });
+}
+
+void fault_actions::change_clock(const fault& f, fault_target& one, condition mattered) {
+  if (!one.is_running()) return;
+  if (f.kind == fault_kind::clock_rate) {
+    const std::uint64_t rate = clock_rate_of(f);
+    describe(f, one.host(), absl::StrCat("has a clock at ", rate / 10'000, " % of normal speed"));
+    one.set_clock_rate(rate);
+    return undo_later(f, std::move(mattered), [&one] { one.set_clock_rate(1'000'000); });
+  }
+  const clock_step step = clock_step_of(f);
+  const char* const words =
+      step.is_back ? "has its time of day set back by " : "has its clock jump ahead by ";
+  effects_.open(f.kind, std::move(mattered));
+  describe(f.with_duration(0), one.host(), absl::StrCat(words, step.by / millisecond, " ms"));
+  one.step_clock(step);
+}
+
+void fault_actions::harm_disk(
+    const fault& f, fault_kind effect, host_id host, disk& media, disk_manner& manner) {
+  const disk_counts& counts = media.counts();
+  if (effect == fault_kind::slow_disk) {
+    manner.slower = slowdown_of(f);
+    describe(f, host, absl::StrCat("has a disk ", manner.slower, " times as slow"));
+    return undo_later(f, has_worked(media), [&manner] { manner.slower = 1; });
+  }
+  if (effect == fault_kind::full_disk) {
+    describe(f, host, "has a full disk");
+    media.space_bytes(media.used_bytes() + room_left_by(f));
+    return undo_later(
+        f, has_changed(counts.failed_writes), [&media] { media.space_bytes(~std::uint64_t{0}); });
+  }
+  const bool syncs = effect == fault_kind::failed_sync;
+  describe(f, host, syncs ? "will fail its next sync" : "will fail its next write");
+  const auto fail_next = [&media, syncs](const absl::Status& error) {
+    syncs ? media.fail_next_sync(error) : media.fail_next_write(error);
   };
-  undo_later(f, mattered, [&m] { m.set_clock_rate(1'000'000); });
+  fail_next(absl::InternalError("The device reports an error."));
+  undo_later(f, has_changed(syncs ? counts.failed_syncs : counts.failed_writes), [fail_next] {
+    fail_next(absl::OkStatus());
+  });
 }
 
 void fault_actions::slow_disks(
@@ -240,8 +265,7 @@ void fault_actions::slow_disks(
   std::vector<condition> worked;
   for (const std::size_t replica : replicas) {
     cluster_.manner_of(replica).slower = slower;
-    worked.push_back(has_changed(cluster_.disk_of(replica).counts().writes));
-    worked.push_back(has_changed(cluster_.disk_of(replica).counts().syncs));
+    worked.push_back(has_worked(cluster_.disk_of(replica)));
   }
   const auto mattered = [worked] {
     return std::any_of(worked.begin(), worked.end(), [](const condition& one) { return one(); });
@@ -249,29 +273,6 @@ void fault_actions::slow_disks(
   undo_later(f, mattered, [this, replicas] {
     for (const std::size_t replica : replicas)
       cluster_.manner_of(replica).slower = 1;
-  });
-}
-
-void fault_actions::fail_disk(const fault& f) {
-  if (!cluster_.is_running(replica_of(f))) return;
-  const bool syncs = f.kind == fault_kind::failed_sync;
-  describe(f, replica_of(f), syncs ? "will fail its next sync" : "will fail its next write");
-  disk& media = cluster_.disk_of(replica_of(f));
-  const auto fail_next = [&media, syncs](absl::Status error) {
-    syncs ? media.fail_next_sync(std::move(error)) : media.fail_next_write(std::move(error));
-  };
-  fail_next(absl::InternalError("The device reports an error."));
-  const std::uint64_t& failures =
-      syncs ? media.counts().failed_syncs : media.counts().failed_writes;
-  undo_later(f, has_changed(failures), [fail_next] { fail_next(absl::OkStatus()); });
-}
-
-void fault_actions::fill_disk(const fault& f) {
-  describe(f, replica_of(f), "has a full disk");
-  disk& media = cluster_.disk_of(replica_of(f));
-  media.space_bytes(media.used_bytes() + f.detail * 64);
-  undo_later(f, has_changed(media.counts().failed_writes), [&media] {
-    media.space_bytes(~std::uint64_t{0});
   });
 }
 

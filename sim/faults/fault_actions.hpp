@@ -4,6 +4,7 @@
 #pragma once
 
 #include "sim/cluster/cluster.hpp"
+#include "sim/faults/fault_details.hpp"
 #include "sim/faults/fault_effects.hpp"
 #include "sim/faults/fault_words.hpp"
 
@@ -15,6 +16,8 @@ namespace atomix::sim {
 
 /// The duration that reports show for a permanent fault.
 inline constexpr sim_duration permanently = 3'600 * second;
+
+[[nodiscard]] const char* ending_words(ending how);
 
 class fault_actions {
  public:
@@ -28,6 +31,9 @@ class fault_actions {
   [[nodiscard]] std::size_t replica_of(const fault& f) const {
     return f.target % cluster_.replicas();
   }
+  [[nodiscard]] host_id host_of_client(const fault& f) const {
+    return cluster_.host_of_client(f.target % cluster_.clients());
+  }
   [[nodiscard]] fault_effects& effects() { return effects_; }
 
   void partition(const fault& f, const host_pairs& pairs);
@@ -36,22 +42,23 @@ class fault_actions {
   void fade_client(const fault& f);
   /// Requires: `is_of_connecting(f.kind)`.
   void hinder_connecting(const fault& f);
-  void open_half(const fault& f);
   void open_half(const fault& f, host_id host);
   /// Ends the replica, if it runs, and starts it again after the fault.
   void crash(const fault& f, std::size_t replica, ending how);
   /// Like `crash`, right after the current step, which has reached this fault point.
   void crash_at_point(const fault& f, std::size_t replica, std::string_view point);
-  void pause(const fault& f);
+  /// Pauses the client or, for `client_stalled`, stalls its event loop.
   void pause_client(const fault& f);
-  void stall_client(const fault& f);
   /// Whether a fault of the kind `client_paused` or `client_stalled` held that client at that time.
   [[nodiscard]] bool was_client_paused(std::size_t client, sim_time at) const;
-  void change_clock(const fault& f);
-  void slow_disk(const fault& f) { slow_disks(f, {replica_of(f)}, 4 + f.detail * f.detail / 4); }
   void slow_disks(const fault& f, const std::vector<std::size_t>& replicas, std::uint64_t slower);
-  void fail_disk(const fault& f);
-  void fill_disk(const fault& f);
+  /// Does `effect` to the replica that `f` names: a pause, or a fault of its clock or disk.
+  void harm_replica(const fault& f, fault_kind effect);
+
+  // These serve replicas, clients and users' programs alike.
+  void suspend(const fault& f, fault_target& one, bool has_clock_stood);
+  void change_clock(const fault& f, fault_target& one, condition mattered);
+  void harm_disk(const fault& f, fault_kind effect, host_id host, disk& media, disk_manner& manner);
 
   /// Ends the replica now. The fault counts as having mattered if the replica led, or lost writes.
   void end_replica(fault_kind kind, std::size_t replica, ending how);
@@ -63,9 +70,8 @@ class fault_actions {
   void schedule(sim_duration wait, action act);
   /// Writes what a fault does into the trace and the report.
   void describe(std::string_view kind, sim_duration lasts, told_fault what) const;
-  void describe(const fault& f, std::size_t replica, std::string words) const {
-    describe(
-        to_string(f.kind), f.duration, {{cluster_.host_of_replica(replica)}, std::move(words)});
+  void describe(const fault& f, host_id host, std::string words) const {
+    describe(to_string(f.kind), f.duration, {{host}, std::move(words)});
   }
   /// Records that the replica leads or asks for votes, so that the rate of its clock matters now.
   void note_active(std::size_t replica) { active_[replica] = world_.now(); }
@@ -82,9 +88,6 @@ class fault_actions {
   [[nodiscard]] bool is_healed() const { return is_healed_; }
 
  private:
-  [[nodiscard]] host_id host_of_client(const fault& f) const {
-    return cluster_.host_of_client(f.target % cluster_.clients());
-  }
   void thin_links(const fault& f);
   void slow_handshakes(const fault& f);
   void swap_addresses(const fault& f);

@@ -25,21 +25,12 @@ fault_injector::~fault_injector() {
   listen_to_fault_points(listener_before_);
 }
 
-void fault_injector::play(const fault_plan& plan) {
-  for (const fault& f : plan.faults) {
-    if (f.aim == fault_aim::hosts || !f.tags.awaited.empty()) continue;
-    world_.at(f.start, process_id{}, [this, f] {
-      f.trigger ? triggers_.wait_for(f) : start(f, std::nullopt);
-    });
-  }
+void fault_injector::start_now(const fault& f) {
+  f.trigger ? triggers_.wait_for(f) : start(f, std::nullopt);
 }
 
 void fault_injector::start(const fault& planned, std::optional<host_id> source) {
   if (actions_.is_healed()) return;
-  if (planned.aim == fault_aim::role) {
-    without_leader_.insert(planned.start);
-    return start_at_leader(planned);
-  }
   const fault f = aimed(planned, source);
   world_.note(trace_kind::fault, process_id{}, static_cast<std::uint64_t>(f.kind), [&] {
     return absl::StrCat(
@@ -51,21 +42,13 @@ void fault_injector::start(const fault& planned, std::optional<host_id> source) 
         f.trigger ? " at " + probe_name(static_cast<std::size_t>(f.trigger->at)) : "");
   });
   if (share_) share_(f);
-  if (f.kind == fault_kind::cut) return actions_.partition(f, blocked_by(f, actions_.hosts(), {}));
+  if (has_trait<kind_facts::partitions>(f.kind))
+    return actions_.partition(f, blocked_by(f, actions_.hosts(), cluster_.leader()));
+  if (has_trait<kind_facts::worsens_links>(f.kind)) return actions_.worsen_links(f);
+  if (has_trait<kind_facts::of_disk>(f.kind)) return actions_.harm_replica(f, f.kind);
   if (f.kind == fault_kind::interrupted_exchange) return exchanges_.begin(f);
   if (is_of_connecting(f.kind)) return actions_.hinder_connecting(f);
   if (!needs_processes(f.kind)) begin(f);
-}
-
-// Starts the fault in an event of its own, so that all faults of one moment see the same leader.
-void fault_injector::start_at_leader(const fault& f) {
-  if (const auto leader = cluster_.leader()) {
-    without_leader_.erase(without_leader_.find(f.start));
-    const fault placed = counted_from(*leader, f, cluster_.replicas());
-    return actions_.schedule(0, [this, placed] { start(placed, std::nullopt); });
-  }
-  if (world_.now() < f.start + wait_for_leader)
-    actions_.schedule(20 * millisecond, [this, f] { start_at_leader(f); });
 }
 
 std::optional<std::size_t> fault_injector::replica_for(
@@ -86,36 +69,19 @@ fault fault_injector::aimed(fault f, std::optional<host_id> source) const {
       f.target = *source - cluster_.replicas();
     return f;
   }
-  // Half of the lasting faults hit the leader.
-  const auto replica =
-      replica_for(f.lasting && f.detail % 2 == 1 ? fault_aim::leader : f.aim, source);
+  const auto replica = replica_for(lasts_at_leader(f) ? fault_aim::leader : f.aim, source);
   if (!replica) return f;
   f.target = *replica;
-  // For other kinds, `group` is one side of a partition, or unused.
-  const bool hits_group = f.kind == fault_kind::killed || f.kind == fault_kind::power_loss
-                          || f.kind == fault_kind::partial;
-  if (hits_group || f.lasting) f.group = std::uint64_t{1} << *replica;
+  if (hits_group(f.kind) || f.lasting) f.group = bit_of(*replica);
   return f;
 }
 
 void fault_injector::begin(const fault& f) {
   switch (f.kind) {
-    case fault_kind::halves:
-    case fault_kind::isolated:
-    case fault_kind::isolated_leader:
-    case fault_kind::one_way:
-    case fault_kind::bridge:
-    case fault_kind::ring:
-    case fault_kind::chain:
-    case fault_kind::star:
-    case fault_kind::leader_sees_few:
-    case fault_kind::partial:
-    case fault_kind::client_cut:
-    case fault_kind::clients_cut:
-      return actions_.partition(f, blocked_by(f, actions_.hosts(), cluster_.leader()));
     case fault_kind::half_open:
+      return actions_.open_half(f, actions_.replica_of(f));
     case fault_kind::client_reset:
-      return actions_.open_half(f);
+      return actions_.open_half(f, actions_.host_of_client(f));
     case fault_kind::killed:
       return crash_group(f, f.group, ending::killed);
     case fault_kind::power_loss:
@@ -127,26 +93,15 @@ void fault_injector::begin(const fault& f) {
     case fault_kind::struck:
       return arm(f);
     case fault_kind::paused:
-      return actions_.pause(f);
-    case fault_kind::client_paused:
-    case fault_kind::client_stalled:
-    case fault_kind::client_fading:
-      return delay_client(f);
     case fault_kind::clock_jump:
     case fault_kind::clock_rate:
-      return actions_.change_clock(f);
-    case fault_kind::clogged:
-    case fault_kind::lossy:
-    case fault_kind::corrupting:
-    case fault_kind::slow_link:
-      return actions_.worsen_links(f);
-    case fault_kind::slow_disk:
-      return actions_.slow_disk(f);
-    case fault_kind::failed_sync:
-    case fault_kind::failed_write:
-      return actions_.fail_disk(f);
-    case fault_kind::full_disk:
-      return actions_.fill_disk(f);
+      return actions_.harm_replica(f, f.kind);
+    case fault_kind::client_paused:
+      return pauses_before_answer(f) ? hunt(f) : actions_.pause_client(f);
+    case fault_kind::client_stalled:
+      return actions_.pause_client(f);
+    case fault_kind::client_fading:
+      return actions_.fade_client(f);
     case fault_kind::hunted_leader:
     case fault_kind::hunted_candidate:
     case fault_kind::hunted_newcomer:
@@ -166,13 +121,6 @@ void fault_injector::begin(const fault& f) {
     default:
       return operator_.begin(f);
   }
-}
-
-void fault_injector::delay_client(const fault& f) {
-  if (f.kind == fault_kind::client_stalled) return actions_.stall_client(f);
-  if (f.kind == fault_kind::client_fading) return actions_.fade_client(f);
-  // Half of the pauses begin just when the client is about to be answered.
-  return f.detail % 2 == 0 ? hunt(f) : actions_.pause_client(f);
 }
 
 void fault_injector::crash_group(const fault& f, std::uint64_t group, ending how) {

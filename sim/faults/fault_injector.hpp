@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Carries out a fault plan: begins each fault at its time, or at the step that it waits for.
+/// \file Carries out the faults of a cluster, at once or at the step that they wait for.
 #pragma once
 
 #include "sim/faults/exchange_hunt.hpp"
@@ -30,15 +30,12 @@ class fault_injector final : public fault_point_listener, public step_watcher {
   fault_injector(world& w, network& n, cluster& c, fault_actions& actions, fault_operator& o);
   ~fault_injector() override;
 
-  /// Schedules the plan's faults, except those that aim at users' computers or wait for a tag. None
-  /// begins after `fault_actions::heal`.
-  void play(const fault_plan& plan);
-  void start_now(const fault& f) { start(f, std::nullopt); }
+  /// No fault begins after `fault_actions::heal`. Requires: `f` aims at no role, tag or user's
+  /// host.
+  void start_now(const fault& f);
 
   /// `listener` is offered every fault that begins, for the workload and users' processes.
   void share_with(std::function<void(const fault&)> listener) { share_ = std::move(listener); }
-  /// The planned starts of the faults that found no leader.
-  [[nodiscard]] const std::multiset<sim_time>& missed() const { return without_leader_; }
 
   void reached(std::string_view point) override;
   void stepped(const raft::status& now, const raft::effects& out) override;
@@ -61,9 +58,7 @@ class fault_injector final : public fault_point_listener, public step_watcher {
   [[nodiscard]] std::optional<std::size_t> replica_for(
       fault_aim aim, std::optional<host_id> source) const;
   [[nodiscard]] fault aimed(fault f, std::optional<host_id> source) const;
-  void start_at_leader(const fault& f);
   void begin(const fault& f);
-  void delay_client(const fault& f);
   void crash_group(const fault& f, std::uint64_t group, ending how);
   void hunt(const fault& f) { hunts_.emplace_back(world_, cluster_, actions_, f); }
   void arm(const fault& f);
@@ -79,7 +74,6 @@ class fault_injector final : public fault_point_listener, public step_watcher {
       world_, cluster_, [this](const fault& f, host_id source) { start(f, source); }};
   node_id successor_;  // see `fault_aim`
   node_id learner_;
-  std::multiset<sim_time> without_leader_;
   std::function<void(const fault&)> share_;
   fault_point_listener* listener_before_;
   std::vector<passed_point> points_;    // about a dozen, each reached a thousand times a second

@@ -3,12 +3,6 @@
 
 #include "sim/engine/random_delay.hpp"
 
-#include "instrumentation/probe.hpp"
-
-#include <absl/status/status.h>
-#include <absl/strings/str_cat.h>
-#include <absl/strings/str_split.h>
-
 #include <algorithm>
 #include <bit>
 #include <functional>
@@ -17,101 +11,8 @@
 namespace atomix::sim {
 namespace {
 
-std::string text_of(std::string_view s) {
-  return std::string{s};
-}
-
-/// The name of a kind of fault, and the range of its duration in milliseconds.
-struct known_kind {
-  fault_kind kind;
-  std::string_view name;
-  std::uint64_t shortest;
-  std::uint64_t longest;
-};
-constexpr known_kind known_kinds[] = {
-    {fault_kind::halves, "halves", 200, 6'000},
-    {fault_kind::isolated, "isolated", 200, 6'000},
-    {fault_kind::isolated_leader, "isolated-leader", 200, 6'000},
-    {fault_kind::one_way, "one-way", 200, 6'000},
-    {fault_kind::bridge, "bridge", 200, 6'000},
-    {fault_kind::ring, "ring", 200, 6'000},
-    {fault_kind::chain, "chain", 200, 6'000},
-    {fault_kind::star, "star", 200, 6'000},
-    {fault_kind::leader_sees_few, "leader-sees-few", 200, 6'000},
-    {fault_kind::partial, "partial", 200, 6'000},
-    {fault_kind::client_cut, "client-cut", 200, 9'000},
-    {fault_kind::clients_cut, "clients-cut", 200, 9'000},
-    {fault_kind::half_open, "half-open", 1, 1},
-    {fault_kind::clogged, "clogged", 50, 3'000},
-    {fault_kind::killed, "killed", 20, 4'000},
-    {fault_kind::power_loss, "power-loss", 20, 4'000},
-    {fault_kind::blackout, "blackout", 50, 2'000},
-    {fault_kind::struck, "struck", 20, 2'000},
-    {fault_kind::stopped, "stopped", 20, 4'000},
-    {fault_kind::paused, "paused", 50, 3'000},
-    {fault_kind::clock_jump, "clock-jump", 1, 1},
-    {fault_kind::clock_rate, "clock-rate", 500, 6'000},
-    {fault_kind::lossy, "lossy", 200, 6'000},
-    {fault_kind::corrupting, "corrupting", 200, 6'000},
-    {fault_kind::slow_link, "slow-link", 200, 6'000},
-    {fault_kind::slow_disk, "slow-disk", 200, 6'000},
-    {fault_kind::failed_sync, "failed-sync", 500, 3'000},
-    {fault_kind::failed_write, "failed-write", 500, 3'000},
-    {fault_kind::full_disk, "full-disk", 200, 4'000},
-    {fault_kind::hunted_leader, "hunted-leader", 1'000, 8'000},
-    {fault_kind::hunted_candidate, "hunted-candidate", 1'000, 8'000},
-    {fault_kind::bit_rot, "bit-rot", 300, 3'000},
-    {fault_kind::stray_write, "stray-write", 300, 3'000},
-    {fault_kind::bad_sector, "bad-sector", 300, 3'000},
-    {fault_kind::lost_disk, "lost-disk", 1, 1},
-    {fault_kind::client_paused, "client-paused", 50, 9'000},
-    {fault_kind::client_fading, "client-fading", 1'000, 9'000},
-    {fault_kind::client_reset, "client-reset", 1, 1},
-    {fault_kind::hunted_newcomer, "hunted-newcomer", 4'000, 14'000},
-    {fault_kind::emptied_disk, "emptied-disk", 20, 4'000},
-    {fault_kind::removed_member, "removed-member", 20, 4'000},
-    {fault_kind::moved_member, "moved-member", 20, 2'000},
-    {fault_kind::client_stalled, "client-stalled", 200, 10'000},
-    {fault_kind::thin_link, "thin-link", 1'000, 9'000},
-    {fault_kind::slow_handshakes, "slow-handshakes", 1'000, 9'000},
-    {fault_kind::stale_dns, "stale-dns", 200, 3'000},
-    {fault_kind::dns_outage, "dns-outage", 500, 6'000},
-    {fault_kind::interrupted_exchange, "interrupted-exchange", 4'000, 16'000},
-    {fault_kind::slow_disks, "slow-disks", 1'000, 6'000},
-    {fault_kind::damaged_snapshot, "damaged-snapshot", 6'000, 20'000},
-    {fault_kind::disk_put_back, "disk-put-back", 1'000, 6'000},
-    {fault_kind::emptied_founder, "emptied-founder", 500, 4'000},
-    {fault_kind::twin, "twin", 500, 9'000},
-    {fault_kind::wrong_address, "wrong-address", 1'000, 5'000},
-    {fault_kind::cloned_disks, "cloned-disks", 500, 3'000},
-    {fault_kind::older_snapshot, "older-snapshot", 1'000, 6'000},
-    {fault_kind::second_cluster, "second-cluster", 1'000, 3'000},
-    {fault_kind::older_program, "older-program", 500, 3'000},
-    {fault_kind::inspection, "inspection", 1, 1},
-    {fault_kind::restored_backup, "restored-backup", 1, 1},
-    {fault_kind::recovered_disk, "recovered-disk", 1, 1},
-    {fault_kind::transferred_leader, "transferred-leader", 20, 4'000},
-    {fault_kind::replaced_member, "replaced-member", 20, 4'000},
-    {fault_kind::maintenance, "maintenance", 1, 1},
-    {fault_kind::late_keep_alive, "late-keep-alive", 1, 1},
-    {fault_kind::greedy_client, "greedy-client", 1, 1},
-    {fault_kind::damaged_file, "damaged-file", 1'000, 4'000},
-    {fault_kind::process_killed, "process-killed", 20, 6'000},
-    {fault_kind::process_stopped, "process-stopped", 20, 6'000},
-    {fault_kind::process_power_loss, "process-power-loss", 20, 6'000},
-    {fault_kind::process_failed_sync, "process-failed-sync", 500, 3'000},
-    {fault_kind::process_failed_write, "process-failed-write", 500, 3'000},
-    {fault_kind::process_full_disk, "process-full-disk", 200, 4'000},
-    {fault_kind::process_slow_disk, "process-slow-disk", 200, 6'000},
-    {fault_kind::cut, "cut", 1, 1},
-};
-
-const known_kind& facts_of_kind(fault_kind kind) {
-  return known_kinds[static_cast<std::size_t>(kind)];
-}
-
 sim_duration draw_duration(prng& chance, fault_kind kind) {
-  return chance.between(facts_of_kind(kind).shortest, facts_of_kind(kind).longest) * millisecond;
+  return chance.between(facts_of(kind).shortest, facts_of(kind).longest) * millisecond;
 }
 
 std::uint64_t draw_up_to(prng& chance, std::size_t most, std::size_t replicas) {
@@ -215,7 +116,7 @@ void draw_operator(prng chance, const plan_limits& limits, fault_plan& plan) {
   const fault_kind for_certain = draw_kind(chance, allowed);
   for (const fault_kind kind : allowed) {
     if (kind != for_certain && !chance.chance(1, 3)) continue;
-    const bool is_repeated = facts_of_kind(kind).longest > 1;
+    const bool is_repeated = facts_of(kind).longest > 1;
     for (std::uint64_t times = is_repeated ? chance.between(1, 3) : 1; times > 0; --times)
       plan.faults.push_back(draw_fault(chance, kind, chance.below(limits.duration), limits));
   }
@@ -223,49 +124,6 @@ void draw_operator(prng chance, const plan_limits& limits, fault_plan& plan) {
 }
 
 }  // namespace
-
-const std::vector<fault_kind>& known_fault_kinds() {
-  static const std::vector<fault_kind> all = [] {
-    std::vector<fault_kind> kinds;
-    for (const known_kind& each : known_kinds)
-      kinds.push_back(each.kind);
-    return kinds;
-  }();
-  return all;
-}
-
-const std::vector<fault_kind>& all_fault_kinds() {
-  static const std::vector<fault_kind> all{
-      known_fault_kinds().begin(), std::ranges::find_if(known_fault_kinds(), needs_processes)};
-  return all;
-}
-
-std::string_view to_string(fault_kind kind) {
-  return facts_of_kind(kind).name;
-}
-
-absl::StatusOr<std::set<fault_kind>> parse_fault_kinds(std::string_view text) {
-  if (text == "all") return std::set(all_fault_kinds().begin(), all_fault_kinds().end());
-  std::vector<fault_kind> all = known_fault_kinds();
-  std::erase(all, fault_kind::cut);
-  std::set<fault_kind> chosen;
-  if (text == "none") return chosen;
-  for (const auto part : absl::StrSplit(absl::string_view{text.data(), text.size()}, ',')) {
-    const std::string name{part};
-    const auto found = std::find_if(
-        all.begin(), all.end(), [&](fault_kind kind) { return to_string(kind) == name; });
-    if (found != all.end()) {
-      chosen.insert(*found);
-      continue;
-    }
-    std::string known = "all, none";
-    for (const fault_kind kind : all)
-      absl::StrAppend(&known, ", ", text_of(to_string(kind)));
-    return absl::InvalidArgumentError(
-        absl::StrCat("No fault is called \"", name, "\"; there are: ", known, "."));
-  }
-  return chosen;
-}
 
 const std::vector<std::string>& fault_aim_names() {
   static const std::vector<std::string> all{
@@ -296,18 +154,9 @@ std::optional<sim_time> fault_plan::end() const {
 }
 
 bool spares_majority(const fault& f, std::size_t replicas) {
-  switch (f.kind) {
-    case fault_kind::paused:
-      return replicas > 2;
-    case fault_kind::partial:
-    case fault_kind::killed:
-    case fault_kind::power_loss: {
-      const std::uint64_t hindered = f.group & ((std::uint64_t{1} << replicas) - 1);
-      return 2 * static_cast<std::size_t>(std::popcount(hindered)) < replicas;
-    }
-    default:
-      return false;
-  }
+  if (!hits_group(f.kind)) return f.kind == fault_kind::paused && replicas > 2;
+  const std::uint64_t hindered = f.group & ((std::uint64_t{1} << replicas) - 1);
+  return 2 * static_cast<std::size_t>(std::popcount(hindered)) < replicas;
 }
 
 fault draw_fault(prng& chance, fault_kind kind, sim_time at, const plan_limits& limits) {

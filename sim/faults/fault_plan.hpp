@@ -103,42 +103,48 @@ enum class fault_kind : std::uint8_t {
 [[nodiscard]] const std::vector<fault_kind>& all_fault_kinds();
 /// All kinds, including those of processes and of plan files.
 [[nodiscard]] const std::vector<fault_kind>& known_fault_kinds();
-[[nodiscard]] std::string_view to_string(fault_kind kind);
-/// Whether the fault destroys a replica. Such faults are rare, or the others would mostly meet
-/// small clusters.
-[[nodiscard]] constexpr bool costs_replicas(fault_kind kind) {
-  return kind == fault_kind::bit_rot || kind == fault_kind::stray_write
-         || kind == fault_kind::bad_sector || kind == fault_kind::lost_disk;
-}
 
-/// Whether the fault replaces or moves members, or needs all of them.
-[[nodiscard]] constexpr bool changes_members(fault_kind kind) {
-  return kind == fault_kind::emptied_disk || kind == fault_kind::removed_member
-         || kind == fault_kind::moved_member || kind == fault_kind::damaged_snapshot
-         || kind == fault_kind::disk_put_back || kind == fault_kind::emptied_founder
-         || kind == fault_kind::twin || kind == fault_kind::wrong_address
-         || kind == fault_kind::replaced_member || kind == fault_kind::maintenance
-         || kind == fault_kind::late_keep_alive || kind == fault_kind::damaged_file;
+/// One row of the table of kinds, in fault_kinds.cpp.
+struct kind_facts {
+  enum trait : std::uint16_t {
+    partitions = 1,
+    worsens_links = 2,
+    of_disk = 4,        ///< it makes a disk slow, full or failing
+    of_connecting = 8,  ///< of names, handshakes, bandwidth or exchanges; drawn beside the others
+    of_client = 16,     ///< `fault::target` is a client
+    of_process = 32,    ///< only runs with users' processes have it; its target is a client too
+    by_operator = 64,   ///< only runs with an operator have it
+    costs_replicas = 128,  ///< such faults are rare, or the others would mostly meet small clusters
+    changes_members = 256,  ///< it replaces or moves members, or needs all of them
+    hits_computers = 512,   ///< it is drawn for all computers of users, too
+    hits_nodes = 1024,      ///< it is drawn for users' nodes, too
+  };
+  fault_kind kind;
+  std::string_view name;
+  std::uint64_t shortest;  ///< Units: milliseconds
+  std::uint64_t longest;
+  int traits = 0;
+  fault_kind effect = kind;  ///< what it does to a process: `killed` for `process_killed`
+};
+[[nodiscard]] const kind_facts& facts_of(fault_kind kind);
+[[nodiscard]] inline std::string_view to_string(fault_kind kind) {
+  return facts_of(kind).name;
 }
-/// Whether `kind` is a fault of names, handshakes, bandwidth or exchanges. These are drawn beside
-/// the others.
-[[nodiscard]] constexpr bool is_of_connecting(fault_kind kind) {
-  return kind >= fault_kind::thin_link && kind <= fault_kind::interrupted_exchange;
+template <int Traits>
+[[nodiscard]] bool has_trait(fault_kind kind) {
+  return (facts_of(kind).traits & Traits) != 0;
 }
-/// Faults that only runs with an operator have.
-[[nodiscard]] constexpr bool needs_operator(fault_kind kind) {
-  return kind >= fault_kind::slow_disks && kind < fault_kind::process_killed;
-}
-/// Faults that only runs with users' processes have.
-[[nodiscard]] constexpr bool needs_processes(fault_kind kind) {
-  return kind >= fault_kind::process_killed && kind < fault_kind::cut;
-}
-
-/// Whether `fault::target` is a client.
-[[nodiscard]] constexpr bool aims_at_client(fault_kind kind) {
-  return kind == fault_kind::client_cut || kind == fault_kind::client_paused
-         || kind == fault_kind::client_fading || kind == fault_kind::client_reset
-         || kind == fault_kind::client_stalled || needs_processes(kind);
+inline constexpr auto costs_replicas = has_trait<kind_facts::costs_replicas>;
+inline constexpr auto changes_members = has_trait<kind_facts::changes_members>;
+inline constexpr auto is_of_connecting = has_trait<kind_facts::of_connecting>;
+inline constexpr auto needs_operator = has_trait<kind_facts::by_operator>;
+inline constexpr auto needs_processes = has_trait<kind_facts::of_process>;
+inline constexpr auto aims_at_client = has_trait<kind_facts::of_client | kind_facts::of_process>;
+/// Whether `fault::group` holds the replicas that it hits. For other kinds it is one side of a
+/// partition, or unused.
+[[nodiscard]] constexpr bool hits_group(fault_kind kind) {
+  return kind == fault_kind::killed || kind == fault_kind::power_loss
+         || kind == fault_kind::partial;
 }
 
 /// Parses "all", "none", or names separated by commas.
@@ -188,7 +194,7 @@ struct fault {
   sim_duration duration = 0;
   std::size_t target = 0;    ///< replica or client, modulo how many there are
   std::uint64_t group = 0;   ///< bits: the hosts of a partition, or the replicas that crash
-  std::uint64_t detail = 0;  ///< what else was drawn: strength, direction, steps before a crash
+  std::uint64_t detail = 0;  ///< what else was drawn: see fault_details.hpp
   bool lasting = false;      ///< it never ends, and hits only a minority
   fault_aim aim = fault_aim::target;
   /// With a trigger, `start` and `duration` are the window in which it waits, happens and ends.
@@ -196,7 +202,9 @@ struct fault {
   std::uint64_t others = 0;  ///< bits: the other side of a `cut`
   fault_tags tags = {};
   [[nodiscard]] fault with_duration(sim_duration other) const {
-    return {kind, start, other, target, group, detail, lasting, aim, trigger, others, tags};
+    fault changed = *this;
+    changed.duration = other;
+    return changed;
   }
   friend bool operator==(const fault&, const fault&) = default;
 };

@@ -204,9 +204,4 @@ fault_plan fitted_plan::faults(prng chance) const {
   return plan;
 }
 
-std::string missed_steps_text(const std::multiset<sim_time>& starts) {
-  if (starts.empty()) return {};
-  return "the step at " + show_time(*starts.begin()) + " hit nobody: there was no leader";
-}
-
 }  // namespace atomix::sim

@@ -45,8 +45,4 @@ class fitted_plan {
   plan_world world_;
 };
 
-/// Explains that a run is inconclusive because these faults found no leader; empty if there are
-/// none.
-[[nodiscard]] std::string missed_steps_text(const std::multiset<sim_time>& starts);
-
 }  // namespace atomix::sim

@@ -135,9 +135,9 @@ void leader_hunt::strike_leader(const fault& one) {
     case 2:
       return strike_process(one, ending::killed);
     case 3:
-      return actions_.fill_disk(one);
+      return actions_.harm_replica(one, fault_kind::full_disk);
     case 4:
-      return actions_.slow_disk(one);
+      return actions_.harm_replica(one, fault_kind::slow_disk);
     default:
       return cut_off(one);
   }
@@ -162,7 +162,7 @@ void leader_hunt::strike_process(fault one, std::optional<ending> how) {
   const sim_duration wait = waits * chance_.between(50, 3'000) * microsecond;
   one.detail = 0;
   actions_.schedule(wait, [&actions = actions_, one, how] {
-    how ? actions.crash(one, one.target, *how) : actions.pause(one);
+    how ? actions.crash(one, one.target, *how) : actions.harm_replica(one, fault_kind::paused);
   });
 }
 

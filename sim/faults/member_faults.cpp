@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/faults/member_faults.hpp"
 
+#include "sim/faults/fault_details.hpp"
+
 #include <set>
 
 namespace atomix::sim {
@@ -28,11 +30,11 @@ std::optional<std::size_t> member_faults::expendable(std::size_t first) const {
 /// Damages the log while the computer is off, or while it runs. A running replica finds the damage
 /// when it reads the log for a lagging follower, or when it is restarted at the end of the fault.
 void member_faults::damage_log(const fault& f, damage_kind how) {
-  const bool is_temporary = how == damage_kind::bad_sector && f.detail % 4 >= 2;
+  const bool is_temporary = is_damage_temporary(f);
   const auto found = is_temporary ? std::optional{actions_.replica_of(f)} : expendable(f.target);
   if (!found || !cluster_.is_running(*found)) return;
   const std::size_t replica = *found;
-  const bool keeps_running = f.detail % 2 == 0;
+  const bool keeps_running = damages_while_running(f);
   if (!keeps_running) cluster_.end(replica, ending::power_loss);
   const permanence lasts = is_temporary ? permanence::temporary : permanence::permanent;
   const auto words = cluster_.damage_log(replica, how, prng{(f.group << 16U) ^ f.detail}, lasts);

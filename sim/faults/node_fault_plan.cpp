@@ -26,19 +26,9 @@ std::uint64_t draw_some_of(prng& chance, std::uint64_t hosts) {
 }  // namespace
 
 bool fault_pools::pool::takes(fault_kind kind) const {
-  using enum fault_kind;
-  // clang-format off
-  static const std::set<fault_kind> of_computers{
-      halves, isolated, isolated_leader, one_way, bridge, ring, chain, star, leader_sees_few,
-      partial, half_open, clogged, lossy, corrupting, slow_link, clock_jump, clock_rate, slow_disk,
-      failed_sync, failed_write, full_disk};
-  // For processes on the computers of clients, these kinds have other names, such as
-  // "process-killed".
-  static const std::set<fault_kind> of_processes{
-      killed, power_loss, blackout, struck, stopped, paused, hunted_leader};
-  // clang-format on
-  if (costs_replicas(kind) || kind == emptied_disk) return has_disk_damage;
-  return of_computers.contains(kind) || (are_nodes && of_processes.contains(kind));
+  if (costs_replicas(kind) || kind == fault_kind::emptied_disk) return has_disk_damage;
+  return has_trait<kind_facts::hits_computers>(kind)
+         || (are_nodes && has_trait<kind_facts::hits_nodes>(kind));
 }
 
 fault_pools::fault_pools(const host_counts& hosts, bool has_processes)
@@ -117,12 +107,6 @@ void fault_pools::add_faults(prng chance, plan_limits limits, fault_plan& plan) 
   for (const fault& f : drawn.faults)
     plan.faults.push_back(aim(chance, f));
   std::ranges::stable_sort(plan.faults, {}, &fault::start);
-}
-
-clock_step clock_step_of(const fault& f) {
-  constexpr std::uint64_t sizes = 14;  // from 5 ms to 41 s
-  return {
-      (5 * millisecond) << (f.detail % sizes), f.aim == fault_aim::hosts && f.detail >= 3 * sizes};
 }
 
 }  // namespace atomix::sim

@@ -44,15 +44,4 @@ class fault_pools {
   bool has_cluster_;
 };
 
-/// What a `clock_jump` does to a user's computer.
-struct clock_step {
-  sim_duration by = 0;
-  bool is_back = false;  ///< true: only the time of day goes back; false: both clocks jump ahead
-};
-[[nodiscard]] clock_step clock_step_of(const fault& f);
-/// The speed of a clock under `clock_rate`. Units: parts per million.
-[[nodiscard]] constexpr std::uint64_t clock_rate_of(const fault& f) {
-  return 500'000 + f.detail * 23'000;
-}
-
 }  // namespace atomix::sim

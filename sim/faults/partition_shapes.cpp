@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/faults/partition_shapes.hpp"
 
+#include "sim/faults/fault_details.hpp"
+
 #include <absl/functional/function_ref.h>
 
 #include <algorithm>
@@ -26,7 +28,7 @@ host_pairs between_groups(const fault& f, const host_counts& hosts) {
     return ((f.group >> one) & (f.others >> other) & 1U) != 0;
   };
   return only(all_pairs(hosts), [&](host_id from, host_id to) {
-    return is_cut(from, to) || (f.detail == 0 && is_cut(to, from));
+    return is_cut(from, to) || (cuts_both_ways(f) && is_cut(to, from));
   });
 }
 
@@ -50,40 +52,32 @@ host_pairs figure_of(
 // Returns a random quarter, half or three quarters of the one-way links between the hosts `among`.
 host_pairs some_of(const fault& f, std::uint64_t among, const host_counts& hosts) {
   prng chance{(f.target << 8U) ^ f.detail};
-  const std::uint64_t quarters = 1 + f.detail % 3;
+  const std::uint64_t quarters = quarters_cut_by(f);
   return only(all_pairs(hosts), [&](host_id from, host_id to) {
     const bool theirs = is_in(f.group, from) || is_in(f.group, to);
     return is_in(among, from) && is_in(among, to) && theirs && chance.chance(quarters, 4);
   });
 }
 
-host_pairs blocked_among_nodes(const fault& f, const host_counts& hosts) {
-  const auto first_of = [](std::uint64_t group) {
-    return static_cast<host_id>(std::countr_zero(group));
-  };
-  switch (f.kind) {
-    case fault_kind::isolated:
-    case fault_kind::isolated_leader:
-      return pairs_of_group(f.group, hosts);
-    case fault_kind::one_way:
-      return only(pairs_of_group(f.group, hosts), [&](host_id from, host_id to) {
-        return is_in(f.group, f.detail % 2 == 0 ? to : from);
-      });
-    case fault_kind::halves:
-    case fault_kind::bridge:
-      return across(f.group, first_of(f.others), hosts);
-    case fault_kind::ring:
-    case fault_kind::chain:
-    case fault_kind::star:
-      return figure_of(f.kind, f.others, first_of(f.group), hosts);
-    case fault_kind::partial:
-      return some_of(f, f.others, hosts);
-    case fault_kind::leader_sees_few:
-    case fault_kind::cut:
-      return between_groups(f, hosts);
-    default:
-      return {};
+// Names the hosts of a cluster's partition as one among users' computers does: see
+// node_fault_plan.hpp.
+fault with_hosts(fault f, const host_counts& hosts, std::optional<host_id> leader) {
+  using enum fault_kind;
+  const std::uint64_t replicas = bits_of(0, hosts.replicas);
+  const std::uint64_t one = bit_of(f.target % hosts.replicas);
+  if (f.kind == cut) return f;
+  f.others = f.kind == halves ? 0 : f.kind == bridge ? one : replicas;
+  if (f.kind == leader_sees_few) f.others &= ~f.group;
+  if (f.kind == clients_cut) f.others = ~replicas;
+  if (f.kind == leader_sees_few || f.kind == clients_cut) f.detail = 0;  // both ways
+  if (f.kind == isolated_leader || f.kind == leader_sees_few) {
+    f.group = leader ? bit_of(*leader) : 0;
+  } else if (f.kind == client_cut) {
+    f.group = bit_of(hosts.replicas + f.target % hosts.clients);
+  } else if (f.kind != halves && f.kind != bridge && f.kind != partial) {
+    f.group = f.kind == clients_cut ? replicas : one;
   }
+  return f;
 }
 
 }  // namespace
@@ -99,13 +93,7 @@ host_pairs all_pairs(const host_counts& hosts) {
 }
 
 host_pairs pairs_around(host_id one, const host_counts& hosts) {
-  host_pairs pairs;
-  for (host_id other = 0; other < hosts.all(); ++other) {
-    if (other == one) continue;
-    pairs.emplace_back(one, other);
-    pairs.emplace_back(other, one);
-  }
-  return pairs;
+  return pairs_of_group(bit_of(one), hosts);
 }
 
 host_pairs pairs_of_group(std::uint64_t group, const host_counts& hosts) {
@@ -114,48 +102,32 @@ host_pairs pairs_of_group(std::uint64_t group, const host_counts& hosts) {
   });
 }
 
-host_pairs blocked_by(const fault& f, const host_counts& hosts, std::optional<host_id> leader) {
-  if (f.aim == fault_aim::hosts) return blocked_among_nodes(f, hosts);
-  const host_id one = f.target % hosts.replicas;
-  const host_id nobody = hosts.all();
-  const auto is_replica = [&](host_id host) {
-    return host < hosts.replicas;
+host_pairs blocked_by(
+    const fault& planned, const host_counts& hosts, std::optional<host_id> leader) {
+  const fault f = planned.aim == fault_aim::hosts ? planned : with_hosts(planned, hosts, leader);
+  const auto first_of = [](std::uint64_t group) {
+    return static_cast<host_id>(std::countr_zero(group));
   };
   switch (f.kind) {
     case fault_kind::isolated:
-      return pairs_around(one, hosts);
     case fault_kind::isolated_leader:
-      return leader ? pairs_around(*leader, hosts) : host_pairs{};
-    case fault_kind::one_way:
-      return only(pairs_around(one, hosts), [&](host_id from, host_id to) {
-        return (f.detail % 2 == 0 ? to : from) == one;
-      });
     case fault_kind::client_cut:
-      return pairs_around(hosts.replicas + f.target % hosts.clients, hosts);
-    case fault_kind::clients_cut:
-      return only(all_pairs(hosts), [&](host_id from, host_id to) {
-        return is_replica(from) != is_replica(to);
+      return pairs_of_group(f.group, hosts);
+    case fault_kind::one_way:
+      return only(pairs_of_group(f.group, hosts), [&](host_id from, host_id to) {
+        return is_in(f.group, cuts_incoming(f) ? to : from);
       });
+    case fault_kind::halves:
     case fault_kind::bridge:
-      return across(f.group, one, hosts);
-    case fault_kind::leader_sees_few:
-      if (!leader) return {};
-      return only(pairs_around(*leader, hosts), [&](host_id from, host_id to) {
-        const host_id other = from == *leader ? to : from;
-        return is_replica(other) && ((f.group >> other) & 1U) == 0;
-      });
+      return across(f.group, first_of(f.others), hosts);
     case fault_kind::ring:
     case fault_kind::chain:
     case fault_kind::star:
-      return figure_of(f.kind, bits_of(0, hosts.replicas), one, hosts);
+      return figure_of(f.kind, f.others, first_of(f.group), hosts);
     case fault_kind::partial:
-      return some_of(f, bits_of(0, hosts.replicas), hosts);
-    case fault_kind::cut:
-      return between_groups(f, hosts);
-    case fault_kind::halves:
-      return across(f.group, nobody, hosts);
+      return some_of(f, f.others, hosts);
     default:
-      return {};
+      return has_trait<kind_facts::partitions>(f.kind) ? between_groups(f, hosts) : host_pairs{};
   }
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/faults/plan_text.hpp"
 
+#include "sim/faults/fault_details.hpp"
 #include "sim/faults/fault_words.hpp"
 #include "sim/faults/node_fault_plan.hpp"
 
@@ -37,14 +38,13 @@ std::string text_of_replicas(const fault& f, const host_counts& hosts) {
   if (f.kind == hunted_candidate) return "each candidate";
   if (f.kind == hunted_newcomer) return "each new client";
   if (f.kind == isolated_leader || f.kind == leader_sees_few || f.aim == fault_aim::leader
-      || (f.lasting && f.detail % 2 == 1))
+      || lasts_at_leader(f))
     return "the leader";
   if (f.aim == fault_aim::source) return "the host that reaches the probe";
   if (f.aim == fault_aim::successor) return "the leader's successor";
   if (f.aim == fault_aim::learner) return "the learner";
   if (aims_at_client(f.kind)) return hosts.name_of(hosts.replicas + f.target % hosts.clients);
-  const bool hits_group = f.kind == killed || f.kind == power_loss || f.kind == partial;
-  const std::uint64_t group = hits_group ? f.group : bit_of(f.target % hosts.replicas);
+  const std::uint64_t group = hits_group(f.kind) ? f.group : bit_of(f.target % hosts.replicas);
   const std::string names = text_of_group(f, group & bits_of(0, hosts.replicas), hosts);
   return names.empty() ? "nobody" : names;
 }
@@ -63,7 +63,7 @@ std::string text_of_targets(const fault& f, const host_counts& hosts) {
   std::string one_side = text_of_side(f, f.group, f.tags.of_group, hosts);
   if (f.kind == fault_kind::hunted_leader) return "each of " + one_side + " that gets a tag";
   if (f.kind != fault_kind::cut && f.kind != fault_kind::leader_sees_few) return one_side;
-  const char* const verb = f.detail == 0 ? " cut from " : " cannot send to ";
+  const char* const verb = cuts_both_ways(f) ? " cut from " : " cannot send to ";
   return one_side + verb + text_of_side(f, f.others, f.tags.of_others, hosts);
 }
 

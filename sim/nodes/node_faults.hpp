@@ -25,13 +25,9 @@ class node_faults {
   void strike(user_process& one, const fault& f);
   void lose(user_process& one, const fault& f);
   void damage_disk(user_process& one, const fault& f);
-  void suspend(user_process& one, const fault& f);
-  void change_clock(user_process& one, const fault& f);
-  void harm_disk(user_process& one, fault_kind effect, const fault& f);
   /// Keeps the process down for the fault. Returns false if another fault already does.
   bool hold_down(user_process& one, const fault& f);
   void count(const user_process& one, const fault& f, std::string words);
-  void describe(const user_process& one, const fault& f, std::string words) const;
 
   fault_actions& actions_;
   user_processes& processes_;

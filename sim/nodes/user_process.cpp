@@ -9,14 +9,12 @@
 
 #include "raft/base/visible_text.hpp"
 
-#include <optional>
 #include <utility>
 
 namespace atomix::sim {
 
 // The parts of one incarnation of the process. They are destroyed in reverse order.
 struct user_process::life {
-  std::unique_ptr<process> host;
   std::unique_ptr<endpoint> port;
   std::unique_ptr<datagram_network::endpoint> datagrams;
   std::unique_ptr<disk_worker> worker;
@@ -24,8 +22,6 @@ struct user_process::life {
   std::shared_ptr<process_environment> environment;
   program_alarm* alarm = nullptr;  // owned by the program
   std::unique_ptr<actors::running_program> program;
-  std::optional<sim_time> paused_at;
-  unsigned stalls = 0;
   bool is_stopping = false;
   bool has_failed = false;
 };
@@ -35,7 +31,8 @@ user_process::user_process(
     process_network& shared,
     process_program program,
     process_place place)
-    : parts_(parts),
+    : fault_target(parts.world, place.computer.host(), program.is_role),
+      parts_(parts),
       shared_(shared),
       program_(std::move(program)),
       place_(std::move(place)),
@@ -72,15 +69,15 @@ void user_process::boot() {
   day_ahead_ =
       first_time_of_day_ms * millisecond + w.now() + ahead - error_max - clock_.local(w.now());
   if (program_.is_role) parts_.network.paths().set_power(host(), true);
-  if (recorder* const record = own_lane()) record->clock(host(), clock_, true);
+  if (recorder* const record = lane()) record->clock(host(), clock_, true);
 }
 
 void user_process::launch() {
   world& w = parts_.world;
   if (!has_power_) boot();
   life_ = std::make_unique<life>();
-  life_->host = std::make_unique<process>(w, place_.computer.name(), clock_);
-  const process_id id = life_->host->id();
+  set_process(std::make_unique<process>(w, place_.computer.name(), clock_));
+  const process_id id = running().id();
   life_->port = parts_.network.attach(host(), id);
   life_->datagrams = std::make_unique<datagram_network::endpoint>(shared_.datagrams, host(), id);
   life_->worker = std::make_unique<disk_worker>(w, id, disk_.media(), disk_.manner());
@@ -88,7 +85,7 @@ void user_process::launch() {
   life_->environment = std::make_shared<process_environment>(
       parts_,
       program_,
-      *life_->host,
+      running(),
       clock_.local(w.now()) + day_ahead_,
       std::bind_front(&user_process::on_tag, this));
   if (is_healed_) life_->environment->heal();
@@ -99,12 +96,12 @@ void user_process::launch() {
       life_->worker.get(),
       w.chance_of_life(id, "program").next(),
       log_to_trace(w, id)};
-  outside.timer = life_->host->timer();
+  outside.timer = running().timer();
   note("starts");
-  if (recorder* const record = own_lane()) record->started(host());
+  if (recorder* const record = lane()) record->started(host());
   health_.on_start();
   life_->program = std::make_unique<actors::running_program>(
-      life_->host->system(), outside, setup_of_life(outside), program_.main);
+      running().system(), outside, setup_of_life(outside), program_.main);
   if (place_.computer.is_paused()) pause();
   if (place_.computer.is_stalled()) stall();
 }
@@ -123,7 +120,7 @@ actors::program_setup user_process::setup_of_life(const actors::world& outside) 
   setup.on_result = [this](const absl::Status& result) {
     life_->environment->when_unblocked([this, result] { on_result(result); });
   };
-  setup.on_end = [this, id = life_->host->id()] {
+  setup.on_end = [this, id = running().id()] {
     parts_.world.at(parts_.world.now_for_actor(), process_id{}, [this, id] {
       if (parts_.world.is_alive(id)) on_exit();
     });
@@ -133,7 +130,7 @@ actors::program_setup user_process::setup_of_life(const actors::world& outside) 
   setup.observer = life_->environment;
   setup.datagrams = life_->datagrams.get();
   setup.blocking_files = life_->blocking_files.get();
-  auto alarm = std::make_unique<program_alarm>(parts_.world, *life_->host);
+  auto alarm = std::make_unique<program_alarm>(parts_.world, running());
   life_->alarm = alarm.get();
   setup.alarm = std::move(alarm);
   return setup;
@@ -143,7 +140,7 @@ void user_process::open_session(const actors::world& outside, actors::program_se
   actors::session_options options = parts_.cluster.all_clients().session_options(false);
   options.has_one_thread = true;  // as in `atomix::run`
   options.label = setup.name;
-  setup.session = actors::start_session(life_->host->system(), outside, options);
+  setup.session = actors::start_session(running().system(), outside, options);
   const auto calls =
       std::make_shared<recording_invoker>(parts_.book, place_.caller, setup.session, true);
   calls->disturb();
@@ -154,7 +151,7 @@ void user_process::open_session(const actors::world& outside, actors::program_se
 
 void user_process::note(const std::string& text) const {
   const std::string prefix = program_.is_role ? "" : program_.name + ": ";
-  log_to_trace(parts_.world, life_->host->id(), prefix)(actors::severity::info, text);
+  log_to_trace(parts_.world, running().id(), prefix)(actors::severity::info, text);
 }
 
 void user_process::on_result(const absl::Status& result) {
@@ -173,21 +170,13 @@ void user_process::on_result(const absl::Status& result) {
 void user_process::on_tag(const std::string& tag, bool is_set) {
   note((is_set ? "gets the tag " : "loses the tag ") + visible(tag));
   shared_.tags.set(host(), tag, is_set);
-  if (recorder* const record = own_lane()) record->tagged(host(), shared_.tags.text_of(host()));
-}
-
-recorder* user_process::own_lane() const {
-  return program_.is_role ? parts_.world.recording() : nullptr;
+  if (recorder* const record = lane()) record->tagged(host(), shared_.tags.text_of(host()));
 }
 
 bool user_process::is_settled() const {
   if (!is_wanted_) return true;
   if (program_.after_faults) return has_succeeded_;
   return !(is_running() && life_->is_stopping) && health_.is_settled();
-}
-
-bool user_process::is_held_up() const {
-  return is_running() && parts_.world.is_held_up(life_->host->id());
 }
 
 // --- Ending
@@ -226,7 +215,7 @@ void user_process::crash_at_file_call(
       life_->program->mute();
     }
     world& w = parts_.world;
-    w.after(is_now ? 0 : 10 * microsecond, process_id{}, [this, how, id = life_->host->id()] {
+    w.after(is_now ? 0 : 10 * microsecond, process_id{}, [this, how, id = running().id()] {
       if (parts_.world.is_alive(id)) crash(how);
     });
   });
@@ -250,70 +239,32 @@ void user_process::destroy_life(bool has_power) {
   if (!is_running()) return;
   if (!parts_.world.halted()) life_->environment->release_held_back();
   const muted_callbacks muted;
-  clock_ = life_->host->clock();
+  clock_ = running().clock();
   day_ahead_ = life_->environment->time_of_day_ns() - life_->environment->monotonic_ns();
   disk_.end_life(has_power);
   life_->port->detach_now(has_power);
   life_->program->kill();
-  life_->host->kill();
+  running().kill();
   life_.reset();
+  set_process(nullptr);
   shared_.tags.clear(host());
-  if (recorder* const record = own_lane()) record->ended(host());
+  if (recorder* const record = lane()) record->ended(host());
 }
 
 // --- Other faults
 
-void user_process::pause() {
-  if (!is_running() || life_->paused_at) return;
-  life_->paused_at = parts_.world.now();
-  parts_.world.pause(life_->host->id());
-  if (recorder* const record = own_lane()) record->paused(host(), true);
-}
-
-void user_process::unpause(bool has_clock_stood) {
-  const auto since = is_running() ? std::exchange(life_->paused_at, std::nullopt) : std::nullopt;
-  if (!since) return;
-  // The program has seen its clock up to the end of its last blocking call.
-  const sim_time last_seen = std::max(*since, parts_.world.blocked_until(life_->host->id()));
-  if (has_clock_stood && last_seen < parts_.world.now()) {
-    life_->host->hold_clock(last_seen);
-    on_clock_changed();
-  }
-  parts_.world.unpause(life_->host->id());
-  if (recorder* const record = own_lane()) record->paused(host(), false);
-}
-
-void user_process::stall() {
-  if (is_running() && life_->stalls++ == 0) parts_.world.stall(life_->host->id());
-}
-
-void user_process::unstall() {
-  if (!is_running() || life_->stalls == 0) return;
-  if (--life_->stalls == 0) parts_.world.unstall(life_->host->id());
-}
-
 void user_process::step_clock(const clock_step& step) {
-  if (!is_running()) return;
-  if (step.is_back) return life_->environment->step_time_of_day_back(step.by);
-  life_->host->jump_clock(step.by);
-  on_clock_changed();
+  if (is_running() && step.is_back) life_->environment->step_time_of_day_back(step.by);
+  fault_target::step_clock(step);
 }
 
 void user_process::set_clock_rate(std::uint64_t rate_ppm) {
-  world& w = parts_.world;
-  if (!is_running()) return clock_.set_rate(w.now(), rate_ppm);
-  // A slower clock must not show an earlier time than the program has seen in its last blocking
-  // call.
-  const sim_time seen_at = std::max(w.now(), w.blocked_until(life_->host->id()));
-  const sim_time seen = life_->host->clock().local(seen_at);
-  life_->host->set_clock_rate(rate_ppm);
-  life_->host->jump_clock(seen - std::min(seen, life_->host->clock().local(seen_at)));
-  on_clock_changed();
+  is_running() ? fault_target::set_clock_rate(rate_ppm)
+               : clock_.set_rate(parts_.world.now(), rate_ppm);
 }
 
-void user_process::on_clock_changed() {
-  life_->alarm->on_clock_changed();
-  if (recorder* const record = own_lane()) record->clock(host(), life_->host->clock(), false);
+void user_process::on_event(computer_event what) {
+  if (what == computer_event::clock_changed) life_->alarm->on_clock_changed();
 }
 
 void user_process::heal() {
@@ -322,7 +273,7 @@ void user_process::heal() {
   disk_.heal();
   if (is_running()) life_->environment->heal();
   if (program_.is_role) unpause();
-  while (program_.is_role && is_running() && life_->stalls != 0)
+  while (program_.is_role && is_stalled())
     unstall();
   set_clock_rate(1'000'000);
   if (std::exchange(holds_, 0) != 0) launch_if_due();
@@ -346,6 +297,8 @@ void user_process::on_computer_event(computer_event what) {
       return stall();
     case computer_event::unstalled:
       return unstall();
+    case computer_event::clock_changed:
+      return;  // the process has a clock of its own
   }
 }
 

@@ -4,9 +4,9 @@
 #pragma once
 
 #include "sim/faults/node_fault_plan.hpp"
+#include "sim/faults/node_tags.hpp"
 #include "sim/network/datagrams.hpp"
 #include "sim/nodes/node_disk.hpp"
-#include "sim/nodes/node_tags.hpp"
 #include "sim/nodes/process_parts.hpp"
 #include "sim/workload/process_health.hpp"
 
@@ -29,16 +29,14 @@ struct process_place {
 
 /// A user's process. It runs while the run wants it to, and no fault holds it down.
 /// Requires, for all calls: between two steps of the world.
-class user_process {
+class user_process final : public fault_target {
  public:
   user_process(
       const process_parts& parts,
       process_network& shared,
       process_program program,
       process_place place);
-  user_process(const user_process&) = delete;
-  user_process& operator=(const user_process&) = delete;
-  ~user_process();
+  ~user_process() override;
 
   /// Makes the process run. If it is stopping, it starts again once it has ended.
   void start();
@@ -56,28 +54,18 @@ class user_process {
   void crash(ending how);
   /// Like `crash`, in the file call after the next `skip` ones. `before` is called first.
   void crash_at_file_call(ending how, std::uint64_t skip, std::function<void()> before);
-  // These do nothing if the process is not running.
-  void pause();
-  /// With `has_clock_stood`, its clock has stopped too, as in a frozen virtual machine.
-  void unpause(bool has_clock_stood = false);
-  void stall();
-  void unstall();
-  void step_clock(const clock_step& step);
+  void step_clock(const clock_step& step) override;
   /// Sets the clock's rate, also for later lives.
-  void set_clock_rate(std::uint64_t rate_ppm);
+  void set_clock_rate(std::uint64_t rate_ppm) override;
   /// Ends all faults.
   void heal();
 
-  [[nodiscard]] bool is_running() const { return life_ != nullptr; }
   /// Whether the run wants the process to run, whatever faults do to it meanwhile.
   [[nodiscard]] bool is_wanted() const { return is_wanted_; }
-  /// Whether the process is paused or stalled, and has work waiting.
-  [[nodiscard]] bool is_held_up() const;
   /// Whether the process is not wanted, or has run for a while without an error. A process that
   /// runs after the faults must have returned ok.
   [[nodiscard]] bool is_settled() const;
   [[nodiscard]] std::string name() const { return place_.computer.name() + " " + program_.name; }
-  [[nodiscard]] host_id host() const { return place_.computer.host(); }
   [[nodiscard]] const process_program& program() const { return program_; }
   [[nodiscard]] process_health& health() { return health_; }
   [[nodiscard]] node_disk& storage() { return disk_; }
@@ -93,9 +81,7 @@ class user_process {
   void note(const std::string& text) const;
   void on_result(const absl::Status& result);
   void on_tag(const std::string& tag, bool is_set);
-  void on_clock_changed();
-  /// Null unless the run is recorded, and the computer is this program's own.
-  [[nodiscard]] recorder* own_lane() const;
+  void on_event(computer_event what) override;
   void on_exit();
   void interrupt(ending how);
   void destroy_life(bool has_power);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/operator/cluster_operator.hpp"
 
+#include "sim/faults/fault_details.hpp"
 #include "sim/operator/access/rule_administrator.hpp"
 #include "sim/operator/audits/audit.hpp"
 #include "sim/operator/disaster/disaster.hpp"
@@ -59,7 +60,7 @@ void cluster_operator::begin(const fault& f) {
       has_slowed_disks_ = true;
       return disks_.slow_down_all(f);
     case fault_kind::damaged_snapshot:
-      if (f.detail % 2 == 0) return disks_.damage_snapshot(f);
+      if (is_first_variant(f)) return disks_.damage_snapshot(f);
       late_damage_ = f;
       return;
     case fault_kind::damaged_file:

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/real/real_faults.hpp"
 
-#include "sim/faults/fitted_plan.hpp"
+#include "sim/faults/fault_details.hpp"
 
 #include <absl/strings/str_cat.h>
 
@@ -29,41 +29,20 @@ real_faults::real_faults(
       network_(n),
       hosts_(hosts),
       hooks_(std::move(outside)),
-      injector_(
+      schedule_(
           tags_,
           {[this] { return now_; },
            std::bind_front(&real_faults::after, this),
-           std::bind_front(&real_faults::start_now, this)}) {
+           [this](const fault& f) {
+             if (!healed_) begin(f);
+           },
+           [this] { return healed_ ? std::nullopt : leader(); },
+           hosts.replicas}) {
   for (const pid_t process : c.pids())
     members_.push_back({.exists = process != 0});
 }
 
 // --- When faults begin
-
-void real_faults::play(const fault_plan& plan) {
-  for (const fault& f : plan.faults) {
-    if (f.aim != fault_aim::hosts && f.tags.awaited.empty())
-      calendar_.emplace(f.start, [this, f] { start_now(f); });
-  }
-  injector_.play(plan);
-}
-
-void real_faults::start_now(const fault& f) {
-  if (healed_) return;
-  if (f.aim != fault_aim::role) return begin(f);
-  without_leader_.insert(f.start);
-  begin_at_leader(f);
-}
-
-// Starts after the other faults of this moment, so that all of them see the same leader.
-void real_faults::begin_at_leader(const fault& f) {
-  if (healed_) return;
-  if (const auto found = leader()) {
-    without_leader_.erase(without_leader_.find(f.start));
-    return after(0, [this, placed = counted_from(*found, f, hosts_.replicas)] { begin(placed); });
-  }
-  if (now_ < f.start + wait_for_leader) after(20 * millisecond, [this, f] { begin_at_leader(f); });
-}
 
 void real_faults::on_tag(const tag_change& change) {
   if (!healed_ && !members_[change.host].down) tags_.set(change.host, change.tag, change.is_set);
@@ -123,7 +102,7 @@ std::uint64_t real_faults::group_of(const fault& f) const {
 // --- The network
 
 void real_faults::open_half(const fault& f) {
-  const lost_end which = f.detail % 2 == 0 ? lost_end::near_member : lost_end::far_from_member;
+  const lost_end which = cuts_incoming(f) ? lost_end::near_member : lost_end::far_from_member;
   for (const host_id one : hosts_in(group_of(f))) {
     if (network_.lose_end(one, which, std::chrono::milliseconds{f.detail * 50}) || !is_users())
       took_effect(f, {{one}, {}});
@@ -144,13 +123,13 @@ void real_faults::partition(const fault& f) {
   after(f.duration, [this, pairs, f] {
     if (healed_) return;
     // Some partitions reset their connections; the others deliver the data in the end.
-    if (f.kind != fault_kind::clogged && f.detail % 4 >= 2) network_.reset(pairs);
+    if (f.kind != fault_kind::clogged && resets_connections(f)) network_.reset(pairs);
     network_.unblock(pairs);
   });
 }
 
 void real_faults::harm_links(const fault& f) {
-  const auto strength = static_cast<std::uint32_t>(f.detail % 4 + 1);
+  const std::uint32_t strength = strength_of(f);
   auto pairs = all_pairs(hosts_);
   link_harm how;
   if (f.kind == fault_kind::lossy) {
@@ -159,7 +138,7 @@ void real_faults::harm_links(const fault& f) {
   }
   if (f.kind == fault_kind::corrupting) how.flipped_per_thousand = strength * 5;
   if (f.kind == fault_kind::slow_link) {
-    how.delay = std::chrono::milliseconds{f.detail * 4};
+    how.delay = std::chrono::milliseconds{added_delay_of(f) / millisecond};
     pairs = pairs_of_group(group_of(f), hosts_);
   }
   watch_links(f, {concerned_by(pairs), {}}, {f.kind, pairs, &path_effects::harmed});
@@ -281,10 +260,6 @@ std::vector<real_faults::trouble> real_faults::troubles() {
     if (code) on_crash(i, *code);
   }
   return std::exchange(troubles_, {});
-}
-
-std::string real_faults::missed_step() const {
-  return without_leader_.empty() ? injector_.missed_step() : missed_steps_text(without_leader_);
 }
 
 std::optional<host_id> real_faults::leader() const {

@@ -5,8 +5,8 @@
 #include "launch/local_cluster.hpp"
 #include "sim/engine/time.hpp"
 #include "sim/faults/fault_plan.hpp"
+#include "sim/faults/fault_schedule.hpp"
 #include "sim/faults/fault_words.hpp"
-#include "sim/nodes/node_injector.hpp"
 #include "sim/real/fault_network.hpp"
 #include "sim/real/tag_changes.hpp"
 
@@ -14,7 +14,6 @@
 #include <functional>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -40,7 +39,7 @@ class real_faults {
 
   /// Starts the process of a user's computer, unless it has been started before.
   void launch(host_id host);
-  void play(const fault_plan& plan);
+  void play(const fault_plan& plan) { schedule_.play(plan); }
   /// Carries out what is due, and returns when the next action is.
   std::optional<sim_time> run(sim_time now);
   void on_tag(const tag_change& change);
@@ -54,7 +53,7 @@ class real_faults {
   /// In a user's run, a fault of the network counts at its end, if it has hit any traffic.
   [[nodiscard]] const std::map<fault_kind, std::uint64_t>& fired() const { return fired_; }
   /// Explains that the run is inconclusive because a step had no target. Empty if all had one.
-  [[nodiscard]] std::string missed_step() const;
+  [[nodiscard]] std::string missed_step() const { return schedule_.missed_step(); }
 
  private:
   struct member {
@@ -70,8 +69,6 @@ class real_faults {
     std::uint64_t before = 0;
   };
 
-  void start_now(const fault& f);
-  void begin_at_leader(const fault& f);
   void begin(const fault& f);
   [[nodiscard]] std::uint64_t group_of(const fault& f) const;
   void open_half(const fault& f);
@@ -93,10 +90,9 @@ class real_faults {
   host_counts hosts_;
   hooks hooks_;
   std::vector<member> members_;  // the servers, then users' processes
-  std::multiset<sim_time> without_leader_;
   std::multimap<sim_time, std::function<void()>> calendar_;
   node_tags tags_;
-  node_injector injector_;
+  fault_schedule schedule_;
   sim_time now_ = 0;
   bool healed_ = false;
   std::map<std::uint64_t, link_fault> link_faults_;  // the active ones, by number

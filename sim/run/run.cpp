@@ -4,10 +4,10 @@
 #include "sim/cluster/cluster.hpp"
 #include "sim/engine/numbered_names.hpp"
 #include "sim/faults/fault_injector.hpp"
+#include "sim/faults/fault_schedule.hpp"
 #include "sim/history/client_history.hpp"
 #include "sim/history/log_order_check.hpp"
 #include "sim/nodes/node_faults.hpp"
-#include "sim/nodes/node_injector.hpp"
 #include "sim/operator/cluster_operator.hpp"
 #include "sim/recording/recorder.hpp"
 #include "sim/run/callback_check.hpp"
@@ -64,7 +64,7 @@ class simulation {
         injector_(world_, network_, cluster_, faults_, operator_),
         processes_({world_, network_, cluster_, findings_, book_, *system_}, what.nodes),
         node_faults_(faults_, processes_),
-        node_injector_(processes_.tags(), injector_hooks()) {
+        schedule_(processes_.tags(), schedule_hooks()) {
     injector_.share_with([this](const fault& f) { on_fault(f); });
     world_.set_grain(what.cluster.grain);
     world_.set_step_time(what.cluster.step);
@@ -91,8 +91,7 @@ class simulation {
     run_report report;
     report.played = scenario_;
     faults_.set_core(scenario_.core);
-    injector_.play(scenario_.faults);
-    node_injector_.play(scenario_.faults);
+    schedule_.play(scenario_.faults);
     if (options_.about == nullptr) operator_.monitor(quiet_);
     workload_.trust_clocks(!scenario_.faults.bends_clocks());
     until_broken([this] { go_through(); });
@@ -116,7 +115,7 @@ class simulation {
     }
   }
 
-  node_injector::hooks injector_hooks() {
+  fault_schedule::hooks schedule_hooks() {
     const auto begin = [this](const fault& f) {
       if (f.aim != fault_aim::hosts) return injector_.start_now(f);
       world_.mix(trace_kind::fault, process_id{}, f.group ^ static_cast<std::uint64_t>(f.kind));
@@ -125,7 +124,9 @@ class simulation {
     return {
         [this] { return world_.now(); },
         std::bind_front(&fault_actions::schedule, &faults_),
-        begin};
+        begin,
+        [this] { return cluster_.leader(); },
+        cluster_.replicas()};
   }
 
   void on_fault(const fault& f) {
@@ -314,8 +315,7 @@ class simulation {
   void fill(run_report& report) {
     report.violations = findings_.all();
     report.judged = !report.ok() || !world_.halted();
-    report.doubt = missed_steps_text(injector_.missed());
-    if (report.doubt.empty()) report.doubt = node_injector_.missed_step();
+    report.doubt = schedule_.missed_step();
     if (report.doubt.empty()) report.doubt = system_->doubt();
     if (report.doubt.empty()) report.doubt = book_.lack_of_successes(scenario_.time);
     faults_.effects().close_all();
@@ -361,7 +361,7 @@ class simulation {
   fault_injector injector_;
   user_processes processes_;
   node_faults node_faults_;
-  node_injector node_injector_;
+  fault_schedule schedule_;
 };
 
 }  // namespace

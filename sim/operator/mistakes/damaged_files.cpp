@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/operator/mistakes/damaged_files.hpp"
 
+#include "sim/faults/fault_details.hpp"
+
 #include <absl/strings/str_cat.h>
 
 namespace atomix::sim {
@@ -86,7 +88,7 @@ void damaged_files::await_mending() {
 }
 
 void damaged_files::damage_all() {
-  if (!last_ || last_->detail % 2 != 0) return;
+  if (!last_ || !is_first_variant(*last_)) return;
   cluster& c = context_.cluster;
   c.allow_stops_for_damage();
   prng chance{last_->start ^ last_->detail};

@@ -2,6 +2,7 @@
 #include "sim/operator/mistakes/disk_mistakes.hpp"
 
 #include "sim/disk/whole_files.hpp"
+#include "sim/faults/fault_details.hpp"
 
 #include "raft/storage/snapshot_file.hpp"
 
@@ -120,7 +121,7 @@ void disk_mistakes::start_image(const fault& f, std::size_t replica, std::unique
   }
   block(image_->blocked, true);
   c.reserve_members(true);
-  c.end(replica, f.detail % 2 == 0 ? ending::killed : ending::power_loss);
+  c.end(replica, is_first_variant(f) ? ending::killed : ending::power_loss);
   c.put_back(replica, std::move(image));
   c.start_again(replica);
 }
@@ -158,7 +159,7 @@ void disk_mistakes::empty_founder(const fault& f) {
                   == c.members()[replica].address.to_string();
   };
   context_.when(can_act, f.start + f.duration / 2, [this, &c, replica, f] {
-    const bool is_forbidden = f.detail % 2 == 0;
+    const bool is_forbidden = is_first_variant(f);
     context_.announce(
         f,
         {{c.host_of_replica(replica)},

@@ -2,6 +2,7 @@
 #include "sim/operator/mistakes/foreign_servers.hpp"
 
 #include "actors/rules/replica_start.hpp"
+#include "sim/faults/fault_details.hpp"
 
 #include <absl/strings/str_cat.h>
 
@@ -50,7 +51,7 @@ void foreign_servers::found_second_cluster(const fault& f, std::size_t replica) 
   actors::replica_setup setup = c.setup_for({foreign_name, context_.new_address()});
   setup.uuid = context_.new_uuid();
   // A member whose log began in format 1 is not certain of its cluster right after a start.
-  if (f.detail % 4 == 0 || c.options().format_1 != 0) setup.cluster = "second";
+  if (is_rare_variant(f) || c.options().format_1 != 0) setup.cluster = "second";
   const cluster_age::founder self{
       actors::id_of(setup.uuid), {setup.uuid, setup.name, setup.listen.to_string()}};
   auto members = cluster_age::first_configuration({self}, setup.registry, setup.sessions);
@@ -127,7 +128,8 @@ void foreign_servers::start_older_program(const fault& f) {
            && context_.cluster.properties().committed_under().features.contains(lacks);
   };
   context_.when(can_act, f.start + f.duration / 2, [this, f, lacks] {
-    f.detail % 4 == 0 ? start_copy_with_older_program(f, lacks) : join_with_older_program(f, lacks);
+    is_rare_variant(f) ? start_copy_with_older_program(f, lacks)
+                       : join_with_older_program(f, lacks);
   });
 }
 

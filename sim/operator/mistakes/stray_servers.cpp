@@ -2,6 +2,7 @@
 #include "sim/operator/mistakes/stray_servers.hpp"
 
 #include "actors/rules/replica_start.hpp"
+#include "sim/faults/fault_details.hpp"
 
 #include "raft/core/configuration.hpp"
 
@@ -107,7 +108,7 @@ void stray_servers::clone_disks(const fault& f) {
   for (const actors::member& m : c.members())
     list.push_back({m.name, context_.new_address()});
   // Some lists leave out the last member, which was not cloned.
-  if (f.detail % 2 == 0) list.pop_back();
+  if (is_first_variant(f)) list.pop_back();
   for (std::size_t i = 0; i < list.size(); ++i) {
     actors::replica_setup setup = c.setup_for(list[i]);
     setup.members = list;

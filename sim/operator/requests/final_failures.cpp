@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/operator/requests/final_failures.hpp"
 
+#include "sim/faults/fault_details.hpp"
+
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
@@ -30,7 +32,7 @@ bool is_steady(const cluster& c) {
 }
 
 std::vector<std::size_t> victims_of(const cluster& c, const fault& f, std::size_t count) {
-  const std::size_t first = f.detail % 2 == 0 ? c.leader().value_or(f.target) : f.target;
+  const std::size_t first = is_first_variant(f) ? c.leader().value_or(f.target) : f.target;
   std::vector<std::size_t> victims;
   for (std::size_t i = 0; i < c.replicas() && victims.size() < count; ++i)
     if (c.is_running((first + i) % c.replicas())) victims.push_back((first + i) % c.replicas());
@@ -78,10 +80,10 @@ void inspect(operator_context& context, admin_client& admin, const fault& f) {
   for (const std::size_t victim : victims) {
     told.who.push_back(c.host_of_replica(victim));
     c.hold(victim, true);
-    c.end(victim, f.detail % 4 < 2 ? ending::killed : ending::power_loss);
+    c.end(victim, is_severe_variant(f) ? ending::power_loss : ending::killed);
   }
   context.announce(f, told, [] { return true; });
-  if (f.detail % 2 == 1) remove_needed_member(context, admin);
+  if (!is_first_variant(f)) remove_needed_member(context, admin);
   if (!writes_go_on(context, 10 * second + 40 * c.election_timeout())) {
     context.report(
         "status is a promise",

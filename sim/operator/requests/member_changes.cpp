@@ -2,6 +2,7 @@
 #include "sim/operator/requests/member_changes.hpp"
 
 #include "actors/rules/member_lists.hpp"
+#include "sim/faults/fault_details.hpp"
 
 #include <absl/strings/str_cat.h>
 
@@ -18,7 +19,7 @@ constexpr sim_duration time_to_change_members = 30 * second;
 /// Returns the leader in half of the cases, and otherwise the fault's target.
 std::size_t member_hit_by(const fault& f, const cluster& c) {
   const std::size_t target = f.target % c.replicas();
-  return f.detail % 2 == 0 ? c.leader().value_or(target) : target;
+  return is_first_variant(f) ? c.leader().value_or(target) : target;
 }
 
 }  // namespace
@@ -61,7 +62,7 @@ void member_changes::remove_members(const fault& f) {
   if (!c.leader() || !c.can_spare_one()) return;
   remove_by_fault(f, replica);
   // Remove a second member at the same time. Its change must wait for the first.
-  if (c.replicas() >= 5 && f.detail % 4 >= 2) remove_by_fault(f, (replica + 1) % c.replicas());
+  if (c.replicas() >= 5 && is_severe_variant(f)) remove_by_fault(f, (replica + 1) % c.replicas());
 }
 
 void member_changes::remove_by_fault(const fault& f, std::size_t replica) {
@@ -113,7 +114,7 @@ bool member_changes::replace(std::size_t replica, ending how) {
 void member_changes::replace_member(const fault& f) {
   cluster& c = context_.cluster;
   const std::size_t replica = member_hit_by(f, c);
-  if (!replace(replica, f.detail % 4 < 2 ? ending::killed : ending::power_loss)) return;
+  if (!replace(replica, is_severe_variant(f) ? ending::power_loss : ending::killed)) return;
   context_.announce(
       f, {{c.host_of_replica(replica)}, "is replaced by " + c.members()[replica].name}, [&c] {
         return c.can_spare_one();

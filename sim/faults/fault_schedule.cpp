@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/nodes/node_injector.hpp"
+#include "sim/faults/fault_schedule.hpp"
 
 #include "raft/base/visible_text.hpp"
 
@@ -21,26 +21,43 @@ std::string needed_tag(const fault& f) {
 
 }  // namespace
 
-node_injector::node_injector(node_tags& tags, hooks outside)
+fault_schedule::fault_schedule(node_tags& tags, hooks outside)
     : tags_(tags), hooks_(std::move(outside)) {
   tags_.listen([this](host_id host, const std::string& tag) { on_tag(host, tag); });
 }
 
-void node_injector::play(const fault_plan& plan) {
-  for (const fault& f : plan.faults) {
-    if (f.aim != fault_aim::hosts && f.tags.awaited.empty()) continue;
+void fault_schedule::play(const fault_plan& plan) {
+  for (const fault& f : plan.faults)
     hooks_.after(f.start - std::min(f.start, hooks_.now()), [this, f] { start(f); });
-  }
 }
 
-std::string node_injector::missed_step() const {
+std::string fault_schedule::missed_step() const {
+  if (!without_leader_.empty())
+    return "the step at " + show_time(*without_leader_.begin())
+           + " hit nobody: there was no leader";
   if (missed_.empty()) return {};
   const auto& [start, tag] = *missed_.begin();
   return "the step at " + show_time(start) + " hit nobody: no node had the tag '" + visible(tag)
          + "'";
 }
 
-void node_injector::start(const fault& f) {
+// Begins the fault in an event of its own, so that all faults of one moment see the same leader.
+void fault_schedule::start_at_leader(const fault& f) {
+  if (const auto leader = hooks_.leader()) {
+    without_leader_.erase(without_leader_.find(f.start));
+    return hooks_.after(
+        0, [this, placed = counted_from(*leader, f, hooks_.replicas)] { hooks_.begin(placed); });
+  }
+  if (hooks_.now() < f.start + wait_for_leader)
+    hooks_.after(20 * millisecond, [this, f] { start_at_leader(f); });
+}
+
+void fault_schedule::start(const fault& f) {
+  if (f.trigger && f.tags.awaited.empty() && f.aim != fault_aim::hosts) return hooks_.begin(f);
+  if (f.aim == fault_aim::role && !f.trigger) {
+    without_leader_.insert(f.start);
+    return start_at_leader(f);
+  }
   const bool is_later_round = f.trigger && f.trigger->skip != 0;
   if (!needed_tag(f).empty() && !is_later_round) missed_.emplace(f.start, needed_tag(f));
   if (f.trigger) return waiting_.push_back(f);
@@ -48,7 +65,7 @@ void node_injector::start(const fault& f) {
   hunts_.push_back({f, prng{(f.start << 8U) ^ f.detail}});
 }
 
-void node_injector::strike_off(const fault& f) {
+void fault_schedule::strike_off(const fault& f) {
   const auto [first, last] = missed_.equal_range(f.start);
   const auto found = std::find_if(first, last, [&f](auto& m) { return m.second == needed_tag(f); });
   if (found != last) missed_.erase(found);
@@ -56,7 +73,7 @@ void node_injector::strike_off(const fault& f) {
 
 // Starts `f` at the hosts that hold its tags. A host that is on both sides counts for the first
 // one.
-void node_injector::start_at_holders(const fault& f) {
+void fault_schedule::start_at_holders(const fault& f) {
   fault placed = f;
   placed.tags = {};
   if (f.tags == fault_tags{}) return hooks_.begin(placed);
@@ -73,7 +90,7 @@ void node_injector::start_at_holders(const fault& f) {
     hooks_.after(20 * millisecond, [this, f] { start_at_holders(f); });
 }
 
-void node_injector::on_tag(host_id host, const std::string& tag) {
+void fault_schedule::on_tag(host_id host, const std::string& tag) {
   const sim_time now = hooks_.now();
   waiting_.remove_if([&](fault& f) {
     if (f.start + f.duration <= now) return true;
@@ -87,7 +104,7 @@ void node_injector::on_tag(host_id host, const std::string& tag) {
 }
 
 // Without a delay the fault begins right after the present step.
-void node_injector::fire(const fault& waiting, host_id host) {
+void fault_schedule::fire(const fault& waiting, host_id host) {
   strike_off(waiting);
   const fault_trigger trigger = waiting.trigger.value_or(fault_trigger{});
   fault due = waiting.with_duration(trigger.length);
@@ -104,7 +121,7 @@ void node_injector::fire(const fault& waiting, host_id host) {
 
 // Only tags that a minority has are hunted, and only a minority is struck at a time. Half of the
 // hosts are spared, so that the system makes progress.
-void node_injector::strike(hunt& h, host_id host, const std::string& tag) {
+void fault_schedule::strike(hunt& h, host_id host, const std::string& tag) {
   constexpr fault_kind kinds[] = {
       fault_kind::killed,
       fault_kind::power_loss,

@@ -1,33 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Begins the faults of a plan that aim at users' computers, or wait for a tag: at their
-/// time, when a node has the tag that they aim at, or when one has just got it.
+/// \file Begins the faults of a plan: at their time, when there is a leader or a node with the tag
+/// that they aim at, or when a node has just got that tag.
 #pragma once
 
-#include "sim/nodes/node_tags.hpp"
+#include "sim/faults/node_tags.hpp"
 
 #include <functional>
 #include <list>
 #include <map>
+#include <set>
 #include <string>
 
 namespace atomix::sim {
 
-/// The injector knows time only through `after`, so real runs use it too.
-class node_injector {
+/// The schedule knows time only through `after`, so real runs use it too.
+class fault_schedule {
  public:
   struct hooks {
     std::function<sim_time()> now;
     /// Runs the function after that time, between two steps, unless the faults have ended by then.
     std::function<void(sim_duration, std::function<void()>)> after;
-    /// Gets a fault that is due now, without tags and trigger. Its aim need not be `hosts`. A
+    /// Gets a fault that is due now, without roles and tags; it may still wait for a probe. A
     /// `hunted_leader` comes before each strike of a hunt, and only needs to be counted.
     std::function<void(const fault&)> begin;
+    std::function<std::optional<std::size_t>()> leader;
+    std::size_t replicas = 0;
   };
 
-  node_injector(node_tags& tags, hooks outside);
-  node_injector(const node_injector&) = delete;
-  node_injector& operator=(const node_injector&) = delete;
-  ~node_injector() { tags_.listen(nullptr); }
+  fault_schedule(node_tags& tags, hooks outside);
+  fault_schedule(const fault_schedule&) = delete;
+  fault_schedule& operator=(const fault_schedule&) = delete;
+  ~fault_schedule() { tags_.listen(nullptr); }
 
   void play(const fault_plan& plan);
   /// Explains that the run is inconclusive because a step of its plan had no target. Empty if all
@@ -42,6 +45,7 @@ class node_injector {
   };
 
   void start(const fault& f);
+  void start_at_leader(const fault& f);
   void start_at_holders(const fault& f);
   void on_tag(host_id host, const std::string& tag);
   void fire(const fault& waiting, host_id host);
@@ -52,6 +56,7 @@ class node_injector {
   hooks hooks_;
   std::list<fault> waiting_;  // faults that wait for a tag; `skip` counts down
   std::list<hunt> hunts_;
+  std::multiset<sim_time> without_leader_;       // planned starts
   std::multimap<sim_time, std::string> missed_;  // planned starts, and the tags that they lack
 };
 
