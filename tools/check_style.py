@@ -29,7 +29,7 @@ ANY = ("",)
 # Folders of the simulator: each may use those before it.
 SIMULATOR = ("engine/", "report/", "resources/", "recording/", "network/", "disk/", "history/", "invariants/",
              "cluster/", "faults/", "operator/context/", "operator/requests/", "operator/mistakes/", "operator/invariants/",
-             "operator/disaster/", "operator/access/", "operator/drills/", "operator/audits/", "operator/", "workload/", "nodes/",
+             "operator/disaster/", "operator/access/", "operator/", "epilogues/", "workload/", "nodes/",
              "scenario/", "run/", "real/", "testing/")
 LAYERS = {
     "instrumentation/": (("instrumentation/",), ("std", "absl/")),

@@ -3,7 +3,7 @@
 
 #include "actors/rules/features.hpp"
 #include "actors/rules/peer_hello.hpp"
-#include "sim/disk/snapshot_audit.hpp"
+#include "sim/disk/snapshot_check.hpp"
 #include "sim/engine/time_of_day.hpp"
 #include "sim/recording/recorder.hpp"
 
@@ -37,9 +37,9 @@ cluster::cluster(
       options_(options),
       programs_(options, std::move(machines)),
       properties_(f),
-      audit_(f, properties_.given()) {
+      durability_(f, properties_.given()) {
   if (options.has_rules()) n.set_default_certificate({administrator_name});
-  properties_.audit_by(audit_);
+  properties_.check_durability_by(durability_);
   properties_.know_timing(options.timing);
   properties_.know_machines({&programs_.machines(), &programs_.older_machines()});
   properties_.know_waking([this](node_id one) -> quorum_properties::waking {
@@ -168,7 +168,7 @@ void cluster::interrupt_start(replica_state& m) {
 void cluster::start(std::size_t replica) {
   replica_state& m = *replicas_[replica];
   ATOMIX_CHECK(!m.box.is_running(), "only a replica that does not run is started");
-  if (m.harm.forget_if_unused(*m.media)) audit_.set_damage(m.number, std::nullopt);
+  if (m.harm.forget_if_unused(*m.media)) durability_.set_damage(m.number, std::nullopt);
   excuse_unsealed_rot(m);
   m.has_closed_log = false;
   if (options_.mends()) m.media->allow_mappings();
@@ -246,7 +246,7 @@ void cluster::end(std::size_t replica, ending how) {
   } else {
     m.box.switch_off();
     m.media->crash();
-    audit_soon();
+    check_disks_soon();
     record_power_loss(m, before);
   }
   m.actors.reset();
@@ -256,12 +256,12 @@ void cluster::end(std::size_t replica, ending how) {
   ++restarts_;
 }
 
-// Audits the disks once for all replicas that lose power at the same moment.
-void cluster::audit_soon() {
-  if (std::exchange(audit_due_, true)) return;
+// Checks the disks once for all replicas that lose power at the same moment.
+void cluster::check_disks_soon() {
+  if (std::exchange(is_disk_check_due_, true)) return;
   world_.after(0, process_id{}, [this] {
-    audit_due_ = false;
-    audit_.check(properties_.last_committed(), properties_.committed_under());
+    is_disk_check_due_ = false;
+    durability_.check(properties_.last_committed(), properties_.committed_under());
     for (const auto& m : replicas_)
       if (!m->box.is_running()) check_snapshots(*m);
   });
@@ -269,13 +269,13 @@ void cluster::audit_soon() {
 
 void cluster::check_snapshots(const replica_state& m) {
   if (world_.halted() || m.manner.lies) return;
-  std::string problem = audit_snapshots(*m.media);
+  std::string problem = check_snapshot_files(*m.media);
   if (!problem.empty())
     findings_.add("snapshots have a fallback", std::move(problem), m.box.name());
 }
 
 void cluster::check_disks() {
-  audit_.check_contents(properties_.log(), properties_.committed_under());
+  durability_.check_contents(properties_.log(), properties_.committed_under());
   for (const auto& m : replicas_)
     check_snapshots(*m);
 }
@@ -342,13 +342,13 @@ std::optional<std::string> cluster::damage_log(
     std::size_t replica, damage_kind how, prng chance, permanence lasts) {
   replica_state& m = *replicas_[replica];
   if (!m.harm.inflict(*m.media, how, chance, lasts)) return std::nullopt;
-  audit_.set_damage(m.number, m.harm.current());
+  durability_.set_damage(m.number, m.harm.current());
   return m.harm.current()->words();
 }
 
 void cluster::repair_log(std::size_t replica) {
   replica_state& m = *replicas_[replica];
-  if (!m.lost && m.harm.repair(*m.media)) audit_.set_damage(m.number, std::nullopt);
+  if (!m.lost && m.harm.repair(*m.media)) durability_.set_damage(m.number, std::nullopt);
 }
 
 /// After permanent damage the replica stays down: no operator replaces it.

@@ -10,7 +10,7 @@
 #include "sim/disk/disk_damage.hpp"
 #include "sim/disk/disk_worker.hpp"
 #include "sim/disk/file_rot.hpp"
-#include "sim/invariants/disk_audit.hpp"
+#include "sim/invariants/durability_check.hpp"
 #include "sim/invariants/raft_properties.hpp"
 
 #include "raft/storage/identity.hpp"
@@ -229,7 +229,7 @@ class cluster {
   void on_failed(std::size_t replica);
   [[nodiscard]] bool upgrade_if_too_old(std::size_t replica, const absl::Status& why);
   void on_damage_found(std::size_t replica, const absl::Status& why);
-  void audit_soon();
+  void check_disks_soon();
   void check_snapshots(const replica_state& m);
   void record_power_loss(const replica_state& m, const disk_counts& before) const;
 
@@ -250,16 +250,17 @@ class cluster {
   cluster_options options_;
   server_programs programs_;
   raft_properties properties_;
-  disk_audit audit_;
-  bool audit_due_ = false;
+  durability_check durability_;
+  bool is_disk_check_due_ = false;
   bool are_members_reserved_ = false;
   bool are_names_kept_ = false;
   bool has_gone_back_ = false;
   bool may_stop_for_damage_ = false;
   std::size_t damage_due_ = 0;
   std::vector<actors::member> members_;
-  std::map<node_id, std::size_t> numbers_;      // the replica of each id that was ever used
-  std::vector<std::unique_ptr<disk>> emptied_;  // replaced disks: the audit still reads them
+  std::map<node_id, std::size_t> numbers_;  // the replica of each id that was ever used
+  std::vector<std::unique_ptr<disk>>
+      emptied_;  // replaced disks: the check of durability still reads them
   std::vector<std::unique_ptr<replica_state>> replicas_;
   client_pool clients_{findings_, options_, members_};
   std::uint64_t restarts_ = 0;

@@ -23,7 +23,7 @@ void cluster::register_node(replica_state& m, node_id number) {
   m.observer->follow(number);
   numbers_[m.number] = m.box.host();
   properties_.add_node(m.number, m.box.name(), m.box.host());
-  audit_.add_node(m.number, m.box.name(), *m.media);
+  durability_.add_node(m.number, m.box.name(), *m.media);
 }
 
 void cluster::write_first_entries() {

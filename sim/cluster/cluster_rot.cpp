@@ -54,7 +54,7 @@ void cluster::on_restart(std::size_t replica) {
 /// The checks go on to read the former member's disk as it was, without the damage.
 void cluster::on_applicant(replica_state& m) {
   emptied_.push_back(m.media->copy_of_media());
-  audit_.add_node(m.number, m.box.name(), *emptied_.back());
+  durability_.add_node(m.number, m.box.name(), *emptied_.back());
   m.format = raft::format_with_members;
 }
 

@@ -60,7 +60,8 @@ void fault_target::set_clock_rate(std::uint64_t rate_ppm) {
   const sim_time seen_at = std::max(world_.now(), world_.blocked_until(id()));
   const sim_time seen = process_->clock().local(seen_at);
   process_->set_clock_rate(rate_ppm);
-  if (const sim_time shown = process_->clock().local(seen_at); shown < seen) process_->jump_clock(seen - shown);
+  if (const sim_time shown = process_->clock().local(seen_at); shown < seen)
+    process_->jump_clock(seen - shown);
   on_clock_changed();
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What faults do to a running process and its clock. Replicas, clients and users' programs share it.
+/// \file What faults do to a running process and its clock. Replicas, clients and users' programs
+/// share it.
 #pragma once
 
 #include "sim/engine/process.hpp"
@@ -19,7 +20,15 @@ enum class ending : std::uint8_t {
 };
 
 enum class computer_event : std::uint8_t {
-  started, stopping, killed, lost_power, paused, unpaused, stalled, unstalled, clock_changed
+  started,
+  stopping,
+  killed,
+  lost_power,
+  paused,
+  unpaused,
+  stalled,
+  unstalled,
+  clock_changed
 };
 
 struct clock_step {
@@ -54,7 +63,8 @@ class fault_target {
 
  protected:
   /// `has_lane`: the report shows this process as its computer.
-  fault_target(world& w, host_id host, bool has_lane) : world_(w), host_(host), has_lane_(has_lane) {}
+  fault_target(world& w, host_id host, bool has_lane)
+      : world_(w), host_(host), has_lane_(has_lane) {}
 
   virtual void on_event(computer_event what) = 0;
   [[nodiscard]] world& where() const { return world_; }

@@ -32,8 +32,8 @@ std::string damage_newest_snapshot(disk& media, prng chance) {
   // Other checks report a log that cannot be read.
   const auto log = recover_copy(media, nullptr);
   if (snapshots.empty() || !log.ok()) return {};
-  // A snapshot that was just installed has no fallback. `audit_snapshots` checks that all others
-  // have one.
+  // A snapshot that was just installed has no fallback. `check_snapshot_files` checks that all
+  // others have one.
   const index_t fallback = snapshots.size() > 1 ? snapshots[1] : index_t{};
   if (log->is_outdated || log->index.start() > fallback) return {};
   const std::string name = raft::snapshot_name(snapshots.front());

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What `fault::detail`, a number below 64, means for each kind. Scenario files hold that number,
-/// so these meanings never change.
+/// \file What `fault::detail`, a number below 64, means for each kind. Scenario files hold that
+/// number, so these meanings never change.
 #pragma once
 
 #include "sim/cluster/fault_target.hpp"

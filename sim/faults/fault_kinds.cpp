@@ -122,7 +122,8 @@ absl::StatusOr<std::set<fault_kind>> parse_fault_kinds(std::string_view text) {
   if (text == "none") return chosen;
   for (const auto part : absl::StrSplit(absl::string_view{text.data(), text.size()}, ',')) {
     const std::string name{part};
-    const auto found = std::ranges::find(all, name, [](fault_kind kind) { return to_string(kind); });
+    const auto found =
+        std::ranges::find(all, name, [](fault_kind kind) { return to_string(kind); });
     if (found != all.end()) {
       chosen.insert(*found);
       continue;

@@ -121,7 +121,8 @@ void raft_properties::stepped(
     committed_by_ = after.configured_by();
   }
   if (now.role == raft::role_name::leader) quorums_.committed(now.self, last_committed());
-  if (audit_ != nullptr && is_due(commits_)) audit_->check(last_committed(), committed_under_);
+  if (durability_ != nullptr && is_due(commits_))
+    durability_->check(last_committed(), committed_under_);
 }
 
 // A promise counts when it arrives. One that a crash cut off before it was durable was never given.
@@ -131,13 +132,13 @@ void raft_properties::saw_message(
     if (!vote->granted || vote->kind != raft::ballot::vote) return;
     saw_vote(in.from, now.self, vote->term);
     promises_.voted(in.from, now.self, vote->term);
-    if (audit_ != nullptr) audit_->look_at(in.from);
+    if (durability_ != nullptr) durability_->look_at(in.from);
   }
   // A candidate has voted for itself, so after a restart it must not vote for another in that term.
   const auto* asks = std::get_if<raft::vote_request>(&in.body);
   if (asks != nullptr && asks->kind == raft::ballot::vote) {
     promises_.voted(in.from, in.from, asks->term);
-    if (audit_ != nullptr) audit_->look_at(in.from);
+    if (durability_ != nullptr) durability_->look_at(in.from);
   }
   const auto* ack = std::get_if<raft::append_reply>(&in.body);
   const bool counts = ack != nullptr && ack->accepted && now.role == raft::role_name::leader
@@ -148,7 +149,7 @@ void raft_properties::saw_message(
   const term_t acknowledged = after.term_at(ack->index);
   if (!acknowledged.is_none())
     promises_.acknowledged(in.from, ack->term, {acknowledged, ack->index});
-  if (audit_ != nullptr && (first || is_due(acknowledged_))) audit_->look_at(in.from);
+  if (durability_ != nullptr && (first || is_due(acknowledged_))) durability_->look_at(in.from);
 }
 
 bool raft_properties::is_due(std::uint64_t& since_last) const {

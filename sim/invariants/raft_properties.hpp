@@ -11,7 +11,7 @@
 #include "sim/history/log_order_check.hpp"
 #include "sim/history/log_time.hpp"
 #include "sim/invariants/appended_entries.hpp"
-#include "sim/invariants/disk_audit.hpp"
+#include "sim/invariants/durability_check.hpp"
 #include "sim/invariants/equal_states.hpp"
 #include "sim/invariants/promises.hpp"
 #include "sim/invariants/quorum_properties.hpp"
@@ -59,7 +59,7 @@ class raft_properties final : public actors::core_observer {
   void gone(node_id id) { quorums_.gone(id); }
   /// Sets the audit that also checks promises on the media, now and then at the moment when they
   /// arrive.
-  void audit_by(disk_audit& audit) { audit_ = &audit; }
+  void check_durability_by(durability_check& audit) { durability_ = &audit; }
   /// Sets the watcher of steps; it may be null.
   void watch_by(step_watcher* watcher) { watcher_ = watcher; }
   /// `check` sees each step. Null: there is none.
@@ -166,7 +166,7 @@ class raft_properties final : public actors::core_observer {
   redundant_traffic needless_;
   appended_entries appended_;
   leaders_time times_;
-  disk_audit* audit_ = nullptr;
+  durability_check* durability_ = nullptr;
   step_watcher* watcher_ = nullptr;
   std::function<void(const core_step&)> other_check_;
   // The acknowledgements and commits since the media were last read for one.

@@ -3,9 +3,7 @@
 
 #include "sim/faults/fault_details.hpp"
 #include "sim/operator/access/rule_administrator.hpp"
-#include "sim/operator/audits/audit.hpp"
 #include "sim/operator/disaster/disaster.hpp"
-#include "sim/operator/drills/scripted_drills.hpp"
 #include "sim/operator/mistakes/older_snapshot.hpp"
 #include "sim/operator/requests/final_failures.hpp"
 #include "sim/operator/requests/greedy_client.hpp"
@@ -119,7 +117,7 @@ void cluster_operator::after_calm() {
   if (has_slowed_disks_) elect_with_slow_disks(context_);
 }
 
-void cluster_operator::after_judgement() {
+void cluster_operator::after_judgement(void (*epilogue)(operator_context&)) {
   if (monitors_) {
     recovery_.check_at_rest();
     disk_use_.check_at_rest();
@@ -128,8 +126,7 @@ void cluster_operator::after_judgement() {
   if (greedy_client_) play_greedy_client(context_, *greedy_client_);
   if (late_keep_alive_) send_late_keep_alive(context_, admin_, *late_keep_alive_);
   if (disaster_ && !context_.world.halted()) play_disaster();
-  run_scripted_drill(context_);
-  run_audit(context_);
+  epilogue(context_);
   if (!disaster_) damage_.damage_all();
 }
 

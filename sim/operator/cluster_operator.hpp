@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The simulated operator: changes members and makes ordinary mistakes during the faults,
-/// runs drills after them, and watches disks and memory.
+/// maintains the cluster after them, and watches disks and memory.
 #pragma once
 
 #include "sim/faults/fault_injector.hpp"
@@ -47,7 +47,9 @@ class cluster_operator final : public fault_operator {
   /// Call this when all replicas have caught up.
   void after_calm();
   /// Call this when the history has been checked, so that the cluster may be destroyed.
-  void after_judgement();
+  /// `epilogue` runs before the operator's last act.
+  void after_judgement(void (*epilogue)(operator_context&));
+  [[nodiscard]] operator_context& context() { return context_; }
 
  private:
   void save_backup(std::size_t replica);

@@ -29,7 +29,6 @@
 namespace atomix::sim {
 
 class call_monitor;
-class exclusive_holders;
 class listener_check;
 
 /// The client that makes the calls.
@@ -94,9 +93,8 @@ struct generator_parts {
   std::string client;    ///< the name of the calling client
   std::string host;      ///< where others reach that client
   repertoire calls = repertoire::everything;
-  exclusive_holders& holders;  ///< shared by all clients; for `modelled`
-  grant_beliefs& beliefs;      ///< shared by all clients
-  client_notes& notes;         ///< shared by all clients
+  grant_beliefs& beliefs;  ///< shared by all clients
+  client_notes& notes;     ///< shared by all clients
   calling_client& by;
   prng noise{0};  ///< randomness for what happens between the planned calls
   claim_sink claim = {};

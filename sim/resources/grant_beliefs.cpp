@@ -54,9 +54,19 @@ std::shared_ptr<belief> grant_beliefs::add(belief granted, const future<void>& l
   return kept;
 }
 
+// A client may hear of a grant late if it was paused, or if a clock jump has ended its session.
+void grant_beliefs::check_token(const std::string& client, std::uint64_t token) {
+  if (token == last_token_ || (token < last_token_ && is_reliable(client))) {
+    const auto said =
+        absl::StrCat(resource_, " was granted with token ", token, " after token ", last_token_);
+    findings_.add("fencing token", said, client);
+  }
+  last_token_ = std::max(last_token_, token);
+}
+
 std::vector<std::shared_ptr<belief>> grant_beliefs::accountable() {
   std::vector<std::shared_ptr<belief>> all;
-  if (!clocks_trusted_) return all;
+  if (!trust_.clocks_trusted) return all;
   for (const auto& weak : beliefs_) {
     const auto one = weak.lock();
     const auto concerns_it = [&one](const revocation& r) {

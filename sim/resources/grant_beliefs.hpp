@@ -47,14 +47,29 @@ struct belief {
   call_moment added = 0;
 };
 
+/// When clients can be blamed for what they believe.
+struct client_trust {
+  bool clocks_trusted = true;  ///< true if no clock jumps or runs at another speed
+  /// Whether a client is paused or stalled, so that its session may have ended without its
+  /// knowledge.
+  std::function<bool(const std::string& client)> may_err;
+};
+
 class grant_beliefs {
  public:
   /// Gets the result of a call.
   using call_end = std::function<void(const absl::Status&)>;
 
-  /// Deadlines are checked only while `clocks_trusted`, which must outlive this object.
-  grant_beliefs(findings& f, std::string resource, const bool& clocks_trusted)
-      : findings_(f), resource_(std::move(resource)), clocks_trusted_(clocks_trusted) {}
+  /// `trust` must outlive this object.
+  grant_beliefs(findings& f, std::string resource, const client_trust& trust)
+      : findings_(f), resource_(std::move(resource)), trust_(trust) {}
+
+  /// Whether this client, while it is connected, must have a session that lives.
+  [[nodiscard]] bool is_reliable(const std::string& client) const {
+    return trust_.clocks_trusted && !trust_.may_err(client);
+  }
+  /// Checks that the tokens of an exclusive resource grow.
+  void check_token(const std::string& client, std::uint64_t token);
 
   /// Returns a new moment, which is larger at each call.
   [[nodiscard]] call_moment now() { return ++moments_; }
@@ -103,7 +118,8 @@ class grant_beliefs {
 
   findings& findings_;
   const std::string resource_;
-  const bool& clocks_trusted_;
+  const client_trust& trust_;
+  std::uint64_t last_token_ = 0;
   call_moment moments_ = 1;
   std::vector<std::weak_ptr<belief>> beliefs_;
   std::vector<revocation> revocations_;

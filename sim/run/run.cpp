@@ -3,6 +3,7 @@
 
 #include "sim/cluster/cluster.hpp"
 #include "sim/engine/numbered_names.hpp"
+#include "sim/epilogues/epilogues.hpp"
 #include "sim/faults/fault_injector.hpp"
 #include "sim/faults/fault_schedule.hpp"
 #include "sim/history/client_history.hpp"
@@ -11,7 +12,6 @@
 #include "sim/operator/cluster_operator.hpp"
 #include "sim/recording/recorder.hpp"
 #include "sim/run/callback_check.hpp"
-#include "sim/run/final_drills.hpp"
 #include "sim/run/invariant_check.hpp"
 #include "sim/run/judge_calls.hpp"
 #include "sim/run/run_record.hpp"
@@ -98,7 +98,7 @@ class simulation {
     if (options_.calm_end) {
       judge_histories();
       system_->judge(book_);
-      if (!world_.halted()) until_broken([this] { operator_.after_judgement(); });
+      if (!world_.halted()) until_broken([this] { operator_.after_judgement(run_side_clusters); });
     }
     fill(report);
     if (recorder_ != nullptr) report.record = record_of(report);
@@ -286,7 +286,7 @@ class simulation {
     if (!world_.halted()) check_convergence();
     if (!world_.halted()) operator_.after_calm();
     if (!world_.halted()) cluster_.check_disks();
-    run_final_drills(findings_, scenario_.cluster, options_);
+    run_bare_drills(operator_.context(), options_.trace);
   }
 
   // Every replica must apply all entries in the end. Their states were compared on the way.

@@ -21,7 +21,6 @@ void generated_calls::use(
        parts().client,
        parts().host,
        calls,
-       holdings.of(resource),
        holdings.beliefs_of(resource),
        holdings.notes_of(resource),
        *this,

@@ -114,15 +114,8 @@ void program::check_outcome() {
   parts_.at.after(0, parts_.process, [this] { go_on(); });
 }
 
-exclusive_holders& client_holdings::of(const std::string& resource) {
-  const auto is_reliable = [this](const std::string& client) {
-    return clocks_trusted && !may_err(client);
-  };
-  return holders_.try_emplace(resource, findings_, resource, is_reliable).first->second;
-}
-
 grant_beliefs& client_holdings::beliefs_of(const std::string& resource) {
-  return beliefs_.try_emplace(resource, findings_, resource, clocks_trusted).first->second;
+  return beliefs_.try_emplace(resource, findings_, resource, *this).first->second;
 }
 
 void client_holdings::on_stall(

@@ -7,7 +7,7 @@
 #include "sim/engine/violations.hpp"
 #include "sim/engine/world.hpp"
 #include "sim/history/client_history.hpp"
-#include "sim/resources/exclusive_holders.hpp"
+#include "sim/resources/call_generator.hpp"
 #include "sim/resources/grant_beliefs.hpp"
 #include "sim/workload/planned_call.hpp"
 
@@ -149,26 +149,19 @@ class program {
 };
 
 /// Who holds which exclusive resource, and what else the programs of all clients were told.
-class client_holdings {
+class client_holdings : public client_trust {
  public:
   explicit client_holdings(findings& f) : findings_(f) {}
   client_holdings(const client_holdings&) = delete;
   client_holdings& operator=(const client_holdings&) = delete;
 
-  [[nodiscard]] exclusive_holders& of(const std::string& resource);
   [[nodiscard]] grant_beliefs& beliefs_of(const std::string& resource);
   /// See `grant_beliefs::on_stall`.
   void on_stall(const std::string& client, process_id who, sim_duration session_timeout);
   [[nodiscard]] client_notes& notes_of(const std::string& resource) { return notes_[resource]; }
 
-  bool clocks_trusted = true;  ///< true if no clock jumps or runs at another speed
-  /// Whether a client is paused or stalled, so that its session may have ended without its
-  /// knowledge.
-  std::function<bool(const std::string& client)> may_err;
-
  private:
   findings& findings_;
-  std::map<std::string, exclusive_holders> holders_;  // by resource
   std::map<std::string, grant_beliefs> beliefs_;
   std::map<std::string, client_notes> notes_;
 };
@@ -190,7 +183,7 @@ class workload {
   void start(system_under_test& about, std::size_t programs);
   /// Starts no new operations. `at_rest` becomes true once all have ended.
   void stop();
-  /// Sets whether clocks keep to the speed that sessions rely on; see `exclusive_holders`.
+  /// Sets whether clocks keep to the speed that sessions rely on; see `grant_beliefs`.
   void trust_clocks(bool trusted) { holdings_.clocks_trusted = trusted; }
   /// Call this when the event loop of client `number` stalls.
   void on_stall(std::size_t number, sim_duration session_timeout);

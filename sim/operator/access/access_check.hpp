@@ -3,7 +3,7 @@
 #pragma once
 
 #include "sim/history/reference_replay.hpp"
-#include "sim/operator/access/audited_session.hpp"
+#include "sim/operator/access/observed_session.hpp"
 
 #include <optional>
 #include <string>
@@ -13,7 +13,7 @@ namespace atomix::sim {
 
 struct principal_trail {
   std::string principal;
-  const audit_trail* calls = nullptr;
+  const observations* calls = nullptr;
 };
 
 struct access_violation {

@@ -107,8 +107,7 @@ void rule_administrator::start_impostor() {
     return made;
   }();
   const std::string& name = tenants_.front().principal();
-  impostor_ =
-      std::make_unique<standalone_client>(context_, options, context_.host(), operator_name, name);
+  impostor_ = std::make_unique<standalone_client>(context_, options, name);
   const auto disguised = impostor_->session().on_behalf_of(administrator_name);
   resources::store::remote{disguised, shared_store}.command<store_proto::Leases>(
       store_proto::Renew{}, [&context = context_, name](const auto& reply) {

@@ -23,7 +23,7 @@ actors::session_options options_of_port(const cluster& servers, prng& chance) {
 store_tenant::store_tenant(
     operator_context& context,
     const std::string& principal,
-    std::shared_ptr<audited_session> own,
+    std::shared_ptr<observed_session> own,
     std::size_t client)
     : home_(principal.substr(0, 1) + "/"),
       chance_(context.world.chance_for("store of tenant " + principal)),
@@ -35,14 +35,14 @@ store_tenant::store_tenant(
           context.cluster.all_clients().name_of_client(client),
           {}),
       by_member_(
-          std::make_shared<audited_session>(
+          std::make_shared<observed_session>(
               context, member_.shared_session(), std::vector<std::string>{}, principal)) {
   member_.show(certificate_for(context.cluster.setup_for(context.cluster.members().front())));
 }
 
 void store_tenant::act() {
   constexpr std::size_t under_way_max = 4;
-  const std::shared_ptr<audited_session>& by = chance_.chance(1, 2) ? own_ : by_member_;
+  const std::shared_ptr<observed_session>& by = chance_.chance(1, 2) ? own_ : by_member_;
   if (state_->under_way == under_way_max || by->is_opening()) return;
   ++state_->under_way;
   const store_draws::terms near{state_->revision, absl::StrCat(home_, ++values_), 0, home_};

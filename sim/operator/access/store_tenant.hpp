@@ -3,7 +3,7 @@
 /// prefix. Half of its calls go through a member's session, as those of etcd's port do.
 #pragma once
 
-#include "sim/operator/access/audited_session.hpp"
+#include "sim/operator/access/observed_session.hpp"
 #include "sim/operator/context/standalone_client.hpp"
 
 #include "resources/store/store.hpp"
@@ -21,7 +21,7 @@ class store_tenant {
   store_tenant(
       operator_context& context,
       const std::string& principal,
-      std::shared_ptr<audited_session> own,
+      std::shared_ptr<observed_session> own,
       std::size_t client);
 
   /// Makes one random operation.
@@ -33,7 +33,7 @@ class store_tenant {
 
   /// Returns the prefix of the tenant's keys.
   [[nodiscard]] const std::string& home() const { return home_; }
-  [[nodiscard]] const audit_trail& trail_at_member() const { return by_member_->trail(); }
+  [[nodiscard]] const observations& trail_at_member() const { return by_member_->trail(); }
 
  private:
   /// Shared with callbacks, which may outlive the tenant.
@@ -46,9 +46,9 @@ class store_tenant {
   prng chance_;
   std::uint64_t values_ = 0;
   const std::shared_ptr<progress> state_ = std::make_shared<progress>();
-  const std::shared_ptr<audited_session> own_;
+  const std::shared_ptr<observed_session> own_;
   standalone_client member_;
-  const std::shared_ptr<audited_session> by_member_;
+  const std::shared_ptr<observed_session> by_member_;
   store_watch watch_;
   std::optional<store_mirror<>> mirror_;
 };

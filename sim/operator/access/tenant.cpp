@@ -38,11 +38,10 @@ tenant::tenant(operator_context& context, std::string principal, std::size_t cli
       client_(
           context,
           tenant_options(context.cluster),
-          context.cluster.host_of_client(client),
-          context.cluster.all_clients().name_of_client(client),
-          principal_),
+          principal_,
+          context.cluster.host_of_client(client)),
       session_(
-          std::make_shared<audited_session>(context, client_.shared_session(), guarded_names())),
+          std::make_shared<observed_session>(context, client_.shared_session(), guarded_names())),
       keys_(context, principal_, session_, client) {}
 
 void tenant::act() {

@@ -3,7 +3,7 @@
 /// is, and runs on the host of a client of the workload, whose network faults it shares.
 #pragma once
 
-#include "sim/operator/access/audited_session.hpp"
+#include "sim/operator/access/observed_session.hpp"
 #include "sim/operator/access/store_tenant.hpp"
 #include "sim/operator/context/standalone_client.hpp"
 
@@ -54,7 +54,7 @@ class tenant {
   void wait_for_all();
 
   [[nodiscard]] const std::string& principal() const { return principal_; }
-  [[nodiscard]] const audit_trail& trail() const { return session_->trail(); }
+  [[nodiscard]] const observations& trail() const { return session_->trail(); }
   [[nodiscard]] store_tenant& keys() { return keys_; }
   [[nodiscard]] const store_tenant& keys() const { return keys_; }
   /// Returns a resource at which a call still waits, or at which the tenant has not been told that
@@ -93,7 +93,7 @@ class tenant {
   std::uint64_t writes_ = 0;
   const std::shared_ptr<progress> state_ = std::make_shared<progress>();
   standalone_client client_;
-  const std::shared_ptr<audited_session> session_;
+  const std::shared_ptr<observed_session> session_;
   const atomix::value<std::string> value_{session_, guarded::value};
   const atomix::value<std::string> disputed_{session_, guarded::disputed};
   const atomix::lock lock_{session_, guarded::lock};

@@ -26,32 +26,46 @@ namespace atomix::sim {
 
 class standalone_client {
  public:
-  standalone_client(operator_context& context, const actors::session_options& options)
-      : standalone_client(context, options, context.host(), operator_name, {}) {}
-  /// Runs the client on another host, whose lane is `lane`. `principal` is empty for the usual one.
+  /// `principal` is empty for the usual one. `host` is the operator's if absent. The client has no
+  /// session until `open`.
+  explicit standalone_client(
+      operator_context& context, std::optional<host_id> host, const std::string& principal = {})
+      : process_(
+            context.world,
+            host ? context.network.paths().name_of(*host) : operator_name,
+            local_clock{}),
+        port_(context.network.attach(host ? *host : context.host(), process_.id())),
+        seed_(context.world.chance_of_life(process_.id(), "client").next()) {
+    if (!principal.empty()) port_->show({principal});
+    context.network.expect_refusals(process_.id());
+  }
   standalone_client(
       operator_context& context,
       const actors::session_options& options,
-      host_id host,
-      const std::string& lane,
-      const std::string& principal)
-      : process_(context.world, lane, local_clock{}),
-        port_(context.network.attach(host, process_.id())) {
-    if (!principal.empty()) port_->show({principal});
-    context.network.expect_refusals(process_.id());
-    actors::world where;
-    where.network = &filter_;
-    where.timer = process_.timer();
-    where.seed = context.world.chance_of_life(process_.id(), "client").next();
-    session_ = actors::start_session(process_.system(), where, options);
+      const std::string& principal = {},
+      std::optional<host_id> host = {})
+      : standalone_client(context, host, principal) {
+    open(options);
   }
   standalone_client(const standalone_client&) = delete;
   standalone_client& operator=(const standalone_client&) = delete;
-  ~standalone_client() {
-    port_->detach_now(true);
+  ~standalone_client() { end(); }
+
+  void open(const actors::session_options& options) {
+    actors::world where;
+    where.network = &filter_;
+    where.timer = process_.timer();
+    where.seed = seed_;
+    session_ = actors::start_session(process_.system(), where, options);
+  }
+  /// Kills the client's process. Its handles may live on.
+  void end() {
+    if (!std::exchange(has_ended_, true)) port_->detach_now(true);
     process_.kill();
   }
 
+  [[nodiscard]] process_id id() const { return process_.id(); }
+  [[nodiscard]] net::transport& network() const { return *port_; }
   [[nodiscard]] const actors::session& session() const { return *session_; }
   /// For handles.
   [[nodiscard]] const std::shared_ptr<actors::session>& shared_session() const { return session_; }
@@ -62,6 +76,8 @@ class standalone_client {
  private:
   process process_;
   std::unique_ptr<endpoint> port_;
+  std::uint64_t seed_;
+  bool has_ended_ = false;
   response_filter filter_{*port_};
   std::shared_ptr<actors::session> session_;
 };

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/resources/calls_of.hpp"
-#include "sim/resources/exclusive_holders.hpp"
+#include "sim/resources/exclusive_grant.hpp"
 #include "sim/resources/resource_type.hpp"
 
 #include "resources/election/election.hpp"
@@ -64,8 +64,8 @@ class election_calls : public calls_of<election, resources::election::machine> {
   std::shared_ptr<belief> belief_;  // the belief in the last leadership; kept after its end
 };
 
-/// All clients run for one leadership. Two connected clients must never lead at once, and epochs
-/// must increase.
+/// All clients run for one leadership. Two clients must never believe that they lead at once, and
+/// epochs must increase.
 class contended_election final : public election_calls {
  public:
   explicit contended_election(const generator_parts& p) : election_calls(p), grant_(parts()) {}

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/resources/calls_of.hpp"
-#include "sim/resources/exclusive_holders.hpp"
+#include "sim/resources/exclusive_grant.hpp"
 #include "sim/resources/resource_type.hpp"
 
 #include "resources/lock/lock.hpp"
@@ -67,8 +67,8 @@ class lock_calls : public calls_of<lock, resources::lock::machine> {
   }
 };
 
-/// All clients contend for one lock. Two connected clients must never hold it at once, and tokens
-/// must increase.
+/// All clients contend for one lock. Two clients must never believe that they hold it at once, and
+/// tokens must increase.
 class contended_lock final : public lock_calls {
  public:
   explicit contended_lock(const generator_parts& p) : lock_calls(p), grant_(parts()) {}
@@ -139,7 +139,6 @@ class contended_lock final : public lock_calls {
   }
   void release() {
     const lock_grant held{*grant_.token()};
-    parts().holders.given_up(parts().client);
     release_of(held.token)
         .from(it().release(held), [this, g = generation_](const absl::StatusOr<bool>& released) {
           if (released.ok() && !*released && g == generation_) report_loss();

@@ -84,7 +84,7 @@ operator_context& drill_world::context_of_world() const {
   return parts_->context;
 }
 
-drill::drill() : drill_world(GetParam()), drill_cluster(context_of_world()) {}
+drill::drill() : drill_world(GetParam()), side_cluster(context_of_world()) {}
 
 drill::drill(std::size_t size, const adjustment& adjust) : drill() {
   EXPECT_TRUE(found(size, adjust));

@@ -3,7 +3,7 @@
 /// faults. Each violation that the simulator finds fails the test.
 #pragma once
 
-#include "sim/operator/drills/drill_cluster.hpp"
+#include "sim/operator/context/side_cluster.hpp"
 
 #include <gtest/gtest.h>
 
@@ -45,7 +45,7 @@ class drill_world {
 
 class drill : public ::testing::TestWithParam<std::uint64_t>,
               private drill_world,
-              public drill_cluster {
+              public side_cluster {
  protected:
   using enum absl::StatusCode;
 
@@ -68,7 +68,7 @@ class drill : public ::testing::TestWithParam<std::uint64_t>,
   [[nodiscard]] std::unique_ptr<actors::member_connection> dial() const;
 
   // All of the following let the world run.
-  using drill_cluster::ask;
+  using side_cluster::ask;
   /// Asks the leader.
   [[nodiscard]] absl::StatusOr<wire::Response> ask(const wire::Request& request) const;
   /// A command or query without a handle.

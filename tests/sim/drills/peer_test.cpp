@@ -31,7 +31,7 @@ namespace {
 /// Listens at the address of a member that has ended, and calls another member.
 class scripted_peer final : private net::connection_handler {
  public:
-  scripted_peer(const drill_cluster& cluster, net::address own)
+  scripted_peer(const side_cluster& cluster, net::address own)
       : network_(*cluster.context().actor_world().network), own_(std::move(own)) {
     EXPECT_TRUE(is_ok(network_.listen(own_, *this).status()));
   }

@@ -25,7 +25,7 @@ namespace {
 /// Connections to one server that send bytes as they are, or nothing.
 class plain_connections final : private net::connection_handler {
  public:
-  explicit plain_connections(const drill_cluster& to)
+  explicit plain_connections(const side_cluster& to)
       : network_(*to.context().actor_world().network), server_(to.leader().setup().listen) {}
   ~plain_connections() override {
     while (!open_.empty())

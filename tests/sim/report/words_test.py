@@ -21,7 +21,7 @@ def known(table):
 
 def checks():
     sources = [p.read_text() for p in (*SIM.rglob("*.cpp"), *SIM.glob("run/*.hpp"), *SIM.glob("workload/*.hpp"),
-                                       *SIM.glob("operator/drills/*.hpp"), SIM / "testing/campaign/outcome.hpp")]
+                                       *SIM.glob("epilogues/drills/*.hpp"), SIM / "testing/campaign/outcome.hpp")]
     return {name for text in sources for names in NAMED.findall(text) for name in names if name}
 
 

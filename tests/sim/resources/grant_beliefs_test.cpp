@@ -32,8 +32,8 @@ struct grant_beliefs_test : testing::Test {
   world at{1};
   const process_id c1 = at.add_process("c1");
   findings found{at};
-  bool clocks_trusted = true;
-  grant_beliefs all{found, "resource", clocks_trusted};
+  client_trust trust{true, [](const std::string& client) { return client == "paused"; }};
+  grant_beliefs all{found, "resource", trust};
   std::vector<std::shared_ptr<belief>> kept;
 };
 
@@ -45,8 +45,22 @@ TEST_F(grant_beliefs_test, two_believers_are_found) {
   EXPECT_EQ(failed_check(), "believed grants");
 }
 
+TEST_F(grant_beliefs_test, a_repeated_token_is_found) {
+  all.check_token("c1", 5);
+  all.check_token("paused", 5);
+  EXPECT_EQ(failed_check(), "fencing token");
+}
+
+TEST_F(grant_beliefs_test, only_a_paused_client_may_hear_of_an_older_token) {
+  all.check_token("c1", 9);
+  all.check_token("paused", 5);
+  EXPECT_EQ(failed_check(), "");
+  all.check_token("c3", 6);
+  EXPECT_EQ(failed_check(), "fencing token");
+}
+
 TEST_F(grant_beliefs_test, wrong_clocks_are_an_excuse) {
-  clocks_trusted = false;
+  trust.clocks_trusted = false;
   grant("c1");
   grant("c2");
   EXPECT_EQ(failed_check(), "");
