@@ -1,20 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/sim/sim_campaign.hpp"
 
+#include "sim/run/campaign_loop.hpp"
+
 #include "raft/base/crc32c.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
 #include <unistd.h>
 
+#include <condition_variable>
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
 #include <iostream>
 #include <iterator>
+#include <map>
+#include <mutex>
 #include <thread>
 #include <utility>
-#include <vector>
 
 #include "tools/cli/output.hpp"
 #include "tools/cli/verdict_codes.hpp"
@@ -63,16 +67,10 @@ campaign::campaign(
 
 int campaign::carry_out() {
   load_progress();
-  signals_.emplace();  // before the threads, which inherit the blocked signals
-  std::vector<std::thread> workers;
-  for (unsigned i = 1; i < flags_.jobs; ++i)
-    workers.emplace_back([this] { work(); });
-  work();
-  for (std::thread& w : workers)
-    w.join();
+  const stop_signals signals;  // before the threads, which inherit the blocked signals
+  play_seeds(signals);
   stop_signals::let_next_one_kill();
   show_progress(true);
-  save_progress();
   std::cout << sums_.text(watch_.seconds()) << sums_.failures_text();
   std::cout << sums_.inconclusive_text();
   if (flags_.probes) std::cout << sums_.probes.table();
@@ -122,73 +120,86 @@ bool campaign::reached_all_probes() const {
   return false;
 }
 
-std::optional<std::uint64_t> campaign::take_seed() {
-  const std::lock_guard guard{mutex_};
-  // Runs in progress finish first, which takes a second at most.
-  if (!stop_ && (signals_->take() || is_reader_gone())) stop_ = is_interrupted_ = true;
-  if (stop_ || (interrupted_.empty() && next_ - range_.first >= range_.size())) return std::nullopt;
-  std::uint64_t seed = next_;
-  if (interrupted_.empty()) {
-    ++next_;
-  } else {
-    seed = interrupted_.back();
-    interrupted_.pop_back();
-  }
-  under_way_.insert(seed);
-  return seed;
+void campaign::play_seeds(const stop_signals& signals) {
+  const auto seed_of = [left = unfinished_, first = next_](std::uint64_t i) {
+    return i < left.size() ? left[i] : first + i - left.size();
+  };
+  std::mutex mutex;
+  std::condition_variable has_ended;
+  std::map<std::uint64_t, played_seed> ended;
+  std::map<std::uint64_t, std::jthread> threads;
+  const std::uint64_t left = range_.size() - std::min(range_.size(), next_ - range_.first);
+  sim::campaign_loop<played_seed> all{
+      unfinished_.size() + left, std::max(flags_.jobs, 1U), {}, {}, {}};
+  all.start = [&](std::uint64_t i) {
+    is_interrupted_ = is_interrupted_ || signals.take() || is_reader_gone();
+    if (is_interrupted_) return absl::CancelledError();  // runs in progress finish first
+    threads.try_emplace(i, [&, i] {
+      played_seed played = play(seed_of(i));
+      const std::lock_guard guard{mutex};
+      ended.emplace(i, std::move(played));
+      has_ended.notify_one();
+    });
+    return absl::OkStatus();
+  };
+  all.wait = [&](std::uint64_t /*first*/) {
+    std::unique_lock lock{mutex};
+    has_ended.wait(lock, [&ended] { return !ended.empty(); });
+    auto one = ended.extract(ended.begin());
+    threads.erase(one.key());
+    return std::pair{one.key(), std::move(one.mapped())};
+  };
+  bool has_stopped = false;
+  all.take = [&](std::uint64_t i, played_seed played) {
+    has_stopped = !add(seed_of(i), std::move(played));
+    return !has_stopped;
+  };
+  all.play().IgnoreError();
+  if (!has_stopped) save_progress();
 }
 
-void campaign::work() {
-  while (const auto next = take_seed()) {
-    const std::uint64_t seed = *next;
-    starting_(seed);
-    sim::run_options options = options_;
-    options.seed = seed;
-    options.checkpoints = flags_.twice;
-    // The seed alone decides whether the models judge too, so that a campaign is repeatable.
-    options.models = seed % runs_per_second_opinion == 0;
-    const stopwatch one;
-    sim::run_report report = sim::run(options);
-    const double took = one.seconds();
-    const auto parted = flags_.twice ? sim::find_divergence(report.played, options, report)
-                                     : std::optional<sim::divergence>{};
-    if (!report.ok() && !flags_.report.empty()) report_failure(report, options);
-    note(seed, std::move(report), took, parted);
-  }
+sim::run_options campaign::options_for(std::uint64_t seed) const {
+  sim::run_options options = options_;
+  options.seed = seed;
+  options.checkpoints = flags_.twice;
+  // The seed alone decides whether the models judge too, so that a campaign is repeatable.
+  options.models = seed % runs_per_second_opinion == 0;
+  return options;
 }
 
-// Only failures are played again with recording, so that the many other runs stay cheap.
-void campaign::report_failure(sim::run_report& report, const sim::run_options& options) {
-  if (reported_++ >= flags_.reports_max) return;
-  sim::run_options again = options;
-  again.record = true;
-  report.record = sim::run(report.played, again).record;
-  const std::lock_guard guard{writing_};
-  if (!write_reports(report, std::nullopt, options, flags_)) all_written_ = false;
+campaign::played_seed campaign::play(std::uint64_t seed) const {
+  starting_(seed);
+  const stopwatch one;
+  played_seed played{sim::run(options_for(seed)), one.seconds(), {}};
+  if (flags_.twice)
+    played.parted = sim::find_divergence(played.report.played, options_for(seed), played.report);
+  return played;
 }
 
-void campaign::note(
-    std::uint64_t seed,
-    sim::run_report report,
-    double took,
-    const std::optional<sim::divergence>& parted) {
-  const std::lock_guard guard{mutex_};
-  const bool bad = !report.ok() || parted;
-  if (bad && flags_.stop_at_first && !stop_) {
-    save_progress();
-    stop_ = has_failed_ = true;
+bool campaign::add(std::uint64_t seed, played_seed played) {
+  sim::run_report& report = played.report;
+  const bool is_bad = !report.ok() || played.parted;
+  const bool ends = is_bad && flags_.stop_at_first;
+  if (ends) save_progress();  // a campaign that continues begins with this seed
+  unfinished_.empty() ? void(++next_) : unfinished_.pop_front();
+  sums_.add(report, played.seconds);
+  // Only failures are played again with recording, so that the many other runs stay cheap.
+  if (!report.ok() && !flags_.report.empty() && reported_++ < flags_.reports_max) {
+    sim::run_options again = options_for(seed);
+    again.record = true;
+    report.record = sim::run(report.played, again).record;
+    if (!write_reports(report, std::nullopt, options_for(seed), flags_)) all_written_ = false;
   }
-  under_way_.erase(seed);
-  sums_.add(report, took);
-  if (bad) {
+  if (is_bad) {
     sums_.add_failure(seed);
-    if (parted) std::cout << "seed " << seed << ": " << parted->words();
+    if (played.parted) std::cout << "seed " << seed << ": " << played.parted->words();
     std::cout << "seed " << seed << ": VIOLATION\n"
               << show_violations(report.violations) << "  repeat with  "
               << how_to_repeat(flags_, seed) << std::endl;
     if (!failure_ && !report.ok()) failure_ = std::move(report);
   }
-  show_progress(false);
+  if (!ends) show_progress(false);
+  return !ends;
 }
 
 void campaign::show_progress(bool last) {
@@ -229,15 +240,13 @@ std::string campaign::settings() const {
 // The file has the settings, the totals, the next seed, and the earlier seeds that were in progress
 // and must be repeated.
 void campaign::save_progress() const {
-  if (flags_.progress_file.empty() || has_failed_) return;
+  if (flags_.progress_file.empty()) return;
   campaign_totals until_now = sums_;
   until_now.wall_ms += static_cast<std::uint64_t>(watch_.seconds() * 1e3);
   const std::string fresh = flags_.progress_file + ".new";
   std::ofstream file{fresh};
   file << settings() << "\n" << until_now.to_json() << "\n" << next_;
-  for (const std::uint64_t seed : interrupted_)
-    file << " " << seed;
-  for (const std::uint64_t seed : under_way_)
+  for (const std::uint64_t seed : unfinished_)
     file << " " << seed;
   file << "\n";
   file.close();
@@ -277,7 +286,7 @@ bool campaign::read_progress(std::istream& file) {
     return false;
   }
   for (std::uint64_t seed = 0; file >> seed;)
-    interrupted_.push_back(seed);
+    unfinished_.push_back(seed);
   return true;
 }
 

@@ -5,15 +5,12 @@
 #include "sim/run/divergence.hpp"
 #include "sim/run/run.hpp"
 
-#include <atomic>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <iosfwd>
-#include <mutex>
 #include <optional>
-#include <set>
 #include <string>
-#include <vector>
 
 #include "tools/os/stop_signals.hpp"
 #include "tools/os/stopwatch.hpp"
@@ -45,15 +42,18 @@ class campaign {
   [[nodiscard]] bool was_interrupted() const { return is_interrupted_; }
 
  private:
-  void work();
-  /// Returns the next seed to play; nothing if the campaign is over.
-  [[nodiscard]] std::optional<std::uint64_t> take_seed();
-  void note(
-      std::uint64_t seed,
-      sim::run_report report,
-      double took,
-      const std::optional<sim::divergence>& parted);
-  void report_failure(sim::run_report& report, const sim::run_options& options);
+  struct played_seed {
+    sim::run_report report;
+    double seconds = 0;
+    std::optional<sim::divergence> parted;
+  };
+
+  void play_seeds(const stop_signals& signals);
+  [[nodiscard]] sim::run_options options_for(std::uint64_t seed) const;
+  /// Runs on any thread.
+  [[nodiscard]] played_seed play(std::uint64_t seed) const;
+  /// Returns false if this failure ends the campaign.
+  [[nodiscard]] bool add(std::uint64_t seed, played_seed played);
   /// Saves the progress, and shows it if standard error is a terminal.
   void show_progress(bool last);
   void draw_progress(double now, bool last) const;
@@ -73,22 +73,15 @@ class campaign {
   const sim::run_options& options_;
   seed_range range_;
   std::function<void(std::uint64_t)> starting_;
-  std::atomic<std::size_t> reported_ = 0;
-  std::atomic<bool> all_written_ = true;
-  std::mutex writing_;
-  std::mutex mutex_;  // guards what is below
+  std::size_t reported_ = 0;
+  bool all_written_ = true;
   stopwatch watch_;
   double shown_at_ = 0;
   campaign_totals sums_;
   std::uint64_t next_;
-  bool stop_ = false;
+  // Seeds before `next_` that an earlier release left unfinished; they come first.
+  std::deque<std::uint64_t> unfinished_;
   bool is_interrupted_ = false;  // a signal has ended the campaign
-  // A failure has ended the campaign; a resumed one plays that seed again early.
-  bool has_failed_ = false;
-  std::optional<stop_signals> signals_;
-  std::set<std::uint64_t> under_way_;  // seeds that were begun and have not ended
-  // Seeds that the previous process left unfinished; they come first.
-  std::vector<std::uint64_t> interrupted_;
   std::optional<sim::run_report> failure_;
 };
 

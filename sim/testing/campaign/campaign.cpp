@@ -2,8 +2,8 @@
 #include "sim/testing/campaign/campaign.hpp"
 
 #include "sim/report/store.hpp"
+#include "sim/run/campaign_loop.hpp"
 #include "sim/scenario/scenario_file.hpp"
-#include "sim/testing/campaign/jobs.hpp"
 #include "sim/testing/campaign/repro_file.hpp"
 #include "sim/testing/campaign/running_test.hpp"
 #include "sim/testing/real_run.hpp"
@@ -96,21 +96,29 @@ void campaign::play_seeds(const options& how, const shard& part, bool compares_f
   const auto seed_of = [&](std::size_t i) {
     return how.seed + part.position_of(i);
   };
-  parallel_runs all{part.share_of(how.runs), where_.jobs, where_.hang_limit, {}, {}, {}};
-  all.play = [&](std::size_t i) {
+  child_pool children;
+  sim::campaign_loop<run_outcome> all{
+      part.share_of(how.runs), std::max<std::size_t>(where_.jobs, 1), {}, {}, {}};
+  const auto play = [&](std::uint64_t i) {
     return play_seed(seed_of(i), compares_first && i == 0);
   };
-  all.on_wait = [&](std::size_t i) {
-    watch_seed("played", seed_of(i));
+  all.start = [&](std::uint64_t i) {
+    if (where_.jobs == 0) return absl::OkStatus();
+    return children.start(
+        i, {[&] { return answer_of([&] { return play(i); }); }, where_.hang_limit});
   };
-  all.take = [&](std::size_t i, run_outcome played) {
+  all.wait = [&](std::uint64_t first) -> std::pair<std::uint64_t, run_outcome> {
+    watch_seed("played", seed_of(first));
+    if (where_.jobs == 0) return {first, play(first)};
+    const auto [i, end] = children.wait();
+    return {i, outcome_of(end)};
+  };
+  all.take = [&](std::uint64_t i, run_outcome played) {
     add(seed_of(i), std::move(played));
+    return !is_over();
   };
-  if (where_.jobs != 0) require(play_in_children(all));
-  for (std::size_t i = 0; where_.jobs == 0 && i < all.count && !is_over(); ++i) {
-    all.on_wait(i);
-    all.take(i, all.play(i));
-  }
+  require(all.play());
+  children.end_all();
   if (all.count == 0 && how.runs != 0)
     result_.sums.warnings.insert("this shard has no seeds: there are fewer runs than shards");
   if (result_.runs == 0) return;

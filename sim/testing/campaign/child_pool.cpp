@@ -183,6 +183,10 @@ class child_pool::child {
 child_pool::child_pool() = default;
 child_pool::~child_pool() = default;
 
+void child_pool::end_all() {
+  children_.clear();
+}
+
 absl::Status child_pool::start(std::size_t number, const child_work& work) {
   auto made = std::make_unique<child>();
   absl::Status started = made->start(work);

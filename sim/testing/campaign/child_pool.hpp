@@ -57,7 +57,7 @@ class child_pool {
   /// Waits for the next child that ends, and returns its number and how it ended.
   /// Requires: one is running.
   [[nodiscard]] std::pair<std::size_t, child_end> wait();
-  [[nodiscard]] std::size_t running() const { return children_.size(); }
+  void end_all();
 
  private:
   class child;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/campaign/outcome.hpp"
 
+#include "sim/testing/campaign/running_test.hpp"
+
 #include <absl/strings/ascii.h>
 #include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
@@ -182,7 +184,17 @@ void add_to(tally& total, const tally& more) {
   for_each_sum([](auto& sum, const auto& other) { add_sum(sum, other); }, total, more);
 }
 
-std::string to_answer(run_outcome played) {
+// GoogleTest keeps a failed EXPECT in the memory of the child, where the test would never see it.
+std::string answer_of(const std::function<run_outcome()>& play) {
+  const bool had_failed = has_test_failed();
+  run_outcome played = play();
+  if (played.ok() && !had_failed && has_test_failed()) {
+    played.found = {
+        expectation_check,
+        "an assertion of GoogleTest failed in this run. Its message is in the output above",
+        static_cast<sim::sim_time>(played.sums.simulated.count()),
+        "the experiment"};
+  }
   answer_writer out;
   carry(out, played);
   return out.take();

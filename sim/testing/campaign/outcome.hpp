@@ -31,8 +31,8 @@ struct run_outcome {
 
 void add_to(tally& total, const tally& more);
 
-/// Serializes an outcome, for a child to send to its parent.
-[[nodiscard]] std::string to_answer(run_outcome played);
+/// Plays a run in a child, and serializes its outcome for the parent.
+[[nodiscard]] std::string answer_of(const std::function<run_outcome()>& play);
 /// Returns the outcome that a child has sent, or one that describes how the child died.
 [[nodiscard]] run_outcome outcome_of(const child_end& end);
 

@@ -3,7 +3,6 @@
 
 #include "sim/run/shrink.hpp"
 #include "sim/testing/accidents/seed_note.hpp"
-#include "sim/testing/campaign/jobs.hpp"
 
 #include <absl/strings/str_format.h>
 
@@ -55,18 +54,22 @@ std::chrono::milliseconds limit_of_tries(const failure& failed, const isolation&
   return std::min(where.hang_limit, std::max(shortest, where.hang_limit / 25));
 }
 
-// A run whose child cannot start counts as passed.
+// Plays one run, and suppresses its standard error. A run whose child cannot start gives
+// `otherwise`.
 run_outcome try_in_child(
-    player& runs, const sim::scenario& what, bool calm_end, std::chrono::milliseconds limit) {
-  return play_in_child([&] { return runs.play(what, calm_end); }, limit).value_or(run_outcome{});
+    const std::function<run_outcome()>& play,
+    std::chrono::milliseconds limit,
+    const run_outcome& otherwise = {}) {
+  const auto end = run_in_child({[&play] { return answer_of(play); }, limit, true});
+  return end.ok() ? outcome_of(*end) : otherwise;
 }
 
 }  // namespace
 
 bool dies_again(player& runs, const failure& failed, const isolation& where) {
-  const auto again =
-      play_in_child([&] { return runs.play(failed.what); }, limit_of_tries(failed, where));
-  return !again.ok() || again->found.property == failed.played.found.property;
+  const auto again = try_in_child(
+      [&] { return runs.play(failed.what); }, limit_of_tries(failed, where), failed.played);
+  return again.found.property == failed.played.found.property;
 }
 
 failure shrink(player& runs, const failure& failed, std::size_t tries_max, const isolation& where) {
@@ -79,7 +82,8 @@ failure shrink(player& runs, const failure& failed, std::size_t tries_max, const
   limits.play = [&](const sim::scenario& what, const sim::run_options& how) {
     progress.on_try();
     if (where.jobs == 0) return sim::run(what, how).violations;
-    const run_outcome tried = try_in_child(runs, what, how.calm_end, limit_of_tries(failed, where));
+    const run_outcome tried =
+        try_in_child([&] { return runs.play(what, how.calm_end); }, limit_of_tries(failed, where));
     return tried.ok() ? std::vector<sim::violation>{} : std::vector{tried.found};
   };
   sim::shrunk small = sim::shrink(failed.what, failed.played.found, runs.plain_options(), limits);
@@ -88,7 +92,7 @@ failure shrink(player& runs, const failure& failed, std::size_t tries_max, const
   if (!failed.played.died_in_step) return smallest;
   // Confirm with the full limit, so that a step that is only slow does not count as an endless
   // loop.
-  smallest.played = try_in_child(runs, smallest.what, true, where.hang_limit);
+  smallest.played = try_in_child([&] { return runs.play(smallest.what); }, where.hang_limit);
   return smallest.played.found.property == failed.played.found.property ? smallest : failed;
 }
 
