@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The loop of every campaign. Runs are numbered from 0, and may be played side by side. Their
-/// outcomes are taken in order, so the number of jobs changes nothing but the time.
+/// \file The loop of every campaign. Runs are numbered from 0, and may be played side by side.
+/// Their outcomes are taken in order, so the number of jobs changes nothing but the time.
 #pragma once
 
 #include <absl/status/status.h>
@@ -17,7 +17,8 @@ template <class Outcome>
 struct campaign_loop {
   std::uint64_t count = 0;
   std::size_t jobs = 1;
-  /// Begins a run in a thread or a child process. If that fails, it is tried again after another run has ended.
+  /// Begins a run in a thread or a child process. If that fails, it is tried again after another
+  /// run has ended.
   std::function<absl::Status(std::uint64_t)> start;
   /// Waits until any run ends. The argument is the first run that has not ended.
   std::function<std::pair<std::uint64_t, Outcome>(std::uint64_t)> wait;
@@ -31,7 +32,8 @@ struct campaign_loop {
     for (std::uint64_t next = 0; next < count; ++next) {
       while (!ended.contains(next)) {
         absl::Status begun;
-        while (started < count && started - next - ended.size() < jobs && (begun = start(started)).ok())
+        while (started < count && started - next - ended.size() < jobs
+               && (begun = start(started)).ok())
           ++started;
         if (started == next) return begun;
         ended.insert(wait(next));

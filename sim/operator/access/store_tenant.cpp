@@ -31,9 +31,8 @@ store_tenant::store_tenant(
       member_(
           context,
           options_of_port(context.cluster, chance_),
-          context.cluster.host_of_client(client),
-          context.cluster.all_clients().name_of_client(client),
-          {}),
+          "",
+          context.cluster.host_of_client(client)),
       by_member_(
           std::make_shared<observed_session>(
               context, member_.shared_session(), std::vector<std::string>{}, principal)) {
