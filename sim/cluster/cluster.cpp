@@ -71,7 +71,8 @@ void cluster::add_replica(std::size_t number) {
   const actors::member& self = members_[number];
   auto added = std::unique_ptr<replica_state>(
       new replica_state{{world_, network_, self.name, self.address.host, options_.drift_ppm}});
-  added->media = std::make_unique<disk>(world_.chance_for("media of " + self.name));
+  added->media = std::make_unique<disk>(
+      options_.disk_chance(world_.chance_for("media of " + self.name)), options_.disks);
   added->manner.lies = options_.disks_lie;
   added->manner.has_tiny_steps = options_.slice_bytes != 0;
   added->uuid = absl::StrFormat("00000000-0000-4000-8000-%012d", number);
@@ -238,7 +239,6 @@ void cluster::end(std::size_t replica, ending how) {
   if (how == ending::stopped && m.actors != nullptr) return stop(replica);
   world_.mix(trace_kind::fault, m.box.id(), static_cast<std::uint64_t>(how));
   const bool has_power = how != ending::power_loss;
-  const disk_counts before = m.media->counts();
   m.box.kill(has_power);
   if (recorder* const record = world_.recording()) record->ended(m.box.host());
   if (has_power) {
@@ -247,7 +247,9 @@ void cluster::end(std::size_t replica, ending how) {
     m.box.switch_off();
     m.media->crash();
     check_disks_soon();
-    record_power_loss(m, before);
+    report_power_cut(world_, m.box.name(), *m.media);
+    if (recorder* const record = world_.recording())
+      record->clock(m.box.host(), m.box.clock_at_start(), true);
   }
   m.actors.reset();
   m.worker.reset();
@@ -278,18 +280,6 @@ void cluster::check_disks() {
   durability_.check_contents(properties_.log(), properties_.committed_under());
   for (const auto& m : replicas_)
     check_snapshots(*m);
-}
-
-void cluster::record_power_loss(const replica_state& m, const disk_counts& before) const {
-  recorder* const record = world_.recording();
-  if (record == nullptr) return;
-  record->clock(m.box.host(), m.box.clock_at_start(), true);
-  const std::uint64_t lost = m.media->counts().pages_lost - before.pages_lost;
-  const std::uint64_t torn = m.media->counts().pages_torn - before.pages_torn;
-  if (lost + torn == 0) return;
-  const std::string what = absl::StrCat(lost, " unsynced pages are lost, ", torn, " are torn");
-  record->disk_worked(
-      m.box.name(), {0, world_.now(), world_.now(), torn > 0 ? "torn" : "lost", what});
 }
 
 // As in `replica::stop`, a leader transfers its leadership first, and stops even if that fails.

@@ -231,7 +231,6 @@ class cluster {
   void on_damage_found(std::size_t replica, const absl::Status& why);
   void check_disks_soon();
   void check_snapshots(const replica_state& m);
-  void record_power_loss(const replica_state& m, const disk_counts& before) const;
 
   void excuse_unsealed_rot(replica_state& m);
   void on_restart(std::size_t replica);

@@ -58,7 +58,8 @@ void cluster::empty_disk(std::size_t replica) {
   properties_.gone(m.number);
   emptied_.push_back(std::exchange(m.media, nullptr));
   const std::size_t number = emptied_.size();
-  m.media = std::make_unique<disk>(world_.chance_for(absl::StrFormat("new media %d", number)));
+  m.media = std::make_unique<disk>(
+      world_.chance_for(absl::StrFormat("new media %d", number)), options_.disks);
   m.uuid = absl::StrFormat("00000000-0000-4000-9%03d-%012d", number, m.box.host());
   m.format = raft::format_with_members;
   m.installed = program_age::newer;

@@ -4,6 +4,7 @@
 
 #include "actors/session/session.hpp"
 #include "sim/cluster/cluster_age.hpp"
+#include "sim/disk/disk.hpp"
 #include "sim/engine/time.hpp"
 
 #include "resources/host/session_table.hpp"
@@ -85,7 +86,14 @@ struct cluster_options {
   bool clients_have_timers = true;     ///< see `run_options`; not in scenario files
   /// 1: the replicas offer `feature_compares_quietly`, unless they run the older version.
   std::uint64_t quiet_rounds = 0;
+  disk_model disks =
+      disk_model::posix_with_durable_folders;  ///< of replicas and of users' computers
+  /// Changes what power cuts leave on the disks, and nothing else.
+  std::uint64_t disk_noise = 0;
 
+  [[nodiscard]] prng disk_chance(prng drawn) const {
+    return disk_noise == 0 ? drawn : prng{drawn.next() ^ disk_noise};
+  }
   [[nodiscard]] bool mends() const { return scrub_ms != 0; }
   /// Whether the cluster may begin without some features.
   [[nodiscard]] bool has_upgrade() const { return older_programs != 0 || format_1 != 0; }

@@ -6,22 +6,18 @@
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 namespace atomix::sim {
-namespace {
-
-std::string parent_of(const std::string& path) {
-  const std::size_t slash = path.rfind('/');
-  return slash == std::string::npos ? std::string() : path.substr(0, slash);
-}
-
-}  // namespace
 
 class disk::open_file final : public raft::file {
  public:
   open_file(disk& owner, inode_ref target, std::string path)
-      : owner_(owner), target_(std::move(target)), path_(std::move(path)), life_(owner.life_) {}
+      : owner_(owner), target_(std::move(target)), path_(std::move(path)), life_(owner.life_) {
+    ++target_->handles;
+  }
+  ~open_file() override { --target_->handles; }
 
   absl::Status write(std::uint64_t offset, std::string_view data) override {
     return alive() ? owner_.write(target_, offset, data) : dead();
@@ -38,7 +34,9 @@ class disk::open_file final : public raft::file {
   absl::Status sync() override { return alive() ? owner_.sync(target_) : dead(); }
   absl::Status truncate(std::uint64_t size) override {
     if (!alive()) return dead();
+    const std::uint64_t before = target_->cache.size();
     target_->cache.truncate(size);
+    owner_.count_growth(*target_, before);
     owner_.note({.kind = operation_kind::truncate, .target = target_, .offset = size});
     return absl::OkStatus();
   }
@@ -71,7 +69,11 @@ class disk::held_lock final : public raft::directory_lock {
   std::string directory_;
 };
 
-disk::disk(prng chance) : chance_(chance.fork()), crashes_(chance) {}
+disk::disk(prng chance, disk_model model)
+    : model_(model), chance_(chance.fork()), crashes_(chance), root_(std::make_shared<inode>()) {
+  root_->is_folder = true;
+}
+
 disk::~disk() = default;
 
 absl::Status disk::planned_fault::due() {
@@ -98,10 +100,14 @@ void disk::forget_faults() {
 }
 
 std::uint64_t disk::used_bytes() const {
-  std::uint64_t sum = 0;
-  for (const auto& [path, file] : cached_)
-    sum += file->cache.size();
+  std::uint64_t sum = named_bytes_;
+  for (const inode_ref& file : removed_)
+    sum += file->handles == 0 ? 0 : file->cache.size();
   return sum;
+}
+
+void disk::count_growth(const inode& file, std::uint64_t size_before) {
+  if (file.links != 0) named_bytes_ += file.cache.size() - size_before;
 }
 
 std::optional<raft::disk_space> disk::space(const std::string& /*directory*/) {
@@ -109,52 +115,22 @@ std::optional<raft::disk_space> disk::space(const std::string& /*directory*/) {
   return raft::disk_space{space_bytes_ - std::min(space_bytes_, used_bytes()), size_};
 }
 
-std::unique_ptr<disk> disk::copy_of_media() const {
-  auto copy = std::make_unique<disk>(prng{0});
-  copy->directories_ = directories_;
-  copy->was_altered_ = was_altered_;
-  for (const auto& [path, file] : durable_) {
-    auto same = std::make_shared<inode>();
-    same->cache = same->media = file->media;  // shares the pages
-    copy->durable_[path] = copy->cached_[path] = std::move(same);
-  }
-  return copy;
-}
-
-std::unique_ptr<disk> disk::copy_after_crash(prng chance) const {
-  auto copy = std::make_unique<disk>(chance);
-  copy->directories_ = directories_;
-  copy->was_altered_ = was_altered_;
-  copy->durable_ = durable_;
-  copy->unsynced_names_ = unsynced_names_;
-  copy->in_flight_ = in_flight_;
-  std::map<const inode*, inode_ref> twins;  // only looked up: the order does not matter
-  const auto use_twin = [&twins](inode_ref& file) {
-    if (file == nullptr) return;
-    inode_ref& twin = twins[file.get()];
-    if (twin == nullptr) twin = std::make_shared<inode>(*file);
-    file = twin;
-  };
-  for (auto& [path, file] : copy->durable_)
-    use_twin(file);
-  for (operation& each : copy->unsynced_names_)
-    use_twin(each.target);
-  for (operation& each : copy->in_flight_)
-    use_twin(each.target);
-  copy->crash();
-  return copy;
+bool disk::has_durable(const std::string& path) const {
+  return find(path, &inode::durable_entries) != nullptr;
 }
 
 std::string disk::media_of(const std::string& path, std::uint64_t offset, std::size_t size) const {
-  return durable_.at(path)->media.read(offset, size);
+  return find(path, &inode::durable_entries)->media.read(offset, size);
 }
 
 void disk::overwrite(const std::string& path, std::uint64_t offset, std::string_view bytes) {
   was_altered_ = was_overwritten_ = true;
   ++media_version_;
-  inode& file = *durable_.at(path);
+  inode& file = *find(path, &inode::durable_entries);
   file.media.write(offset, bytes);
+  const std::uint64_t before = file.cache.size();
   file.cache.write(offset, bytes);
+  count_growth(file, before);
   if (!file.unsynced.empty()) file.settled.write(offset, bytes);
 }
 
@@ -171,7 +147,30 @@ absl::StatusOr<std::string> disk::read(
 }
 
 void disk::note(operation done) {
+  done.sequence = ++sequence_;
+  done.replaces = done.to.found != nullptr;
+  done.from.found = done.to.found = nullptr;
   in_flight_.push_back(std::move(done));
+}
+
+std::string disk::describe_work(std::size_t count) const {
+  constexpr const char* verbs[] = {
+      "write", "truncate", "sync", "fail to sync", "create", "rename", "remove", "sync"};
+  std::string text;
+  std::string last;
+  for (const operation& each : std::span{in_flight_}.last(count)) {
+    const std::string& path = each.from.path.empty() ? each.target->path : each.from.path;
+    std::string words =
+        absl::StrCat(verbs[static_cast<std::size_t>(each.kind)], " ", path.empty() ? "/" : path);
+    if (each.kind == operation_kind::rename) absl::StrAppend(&words, " to ", each.to.path);
+    if (words != last) absl::StrAppend(&text, text.empty() ? "" : ", ", words);
+    last = std::move(words);
+  }
+  return text;
+}
+
+std::unique_ptr<raft::file> disk::handle_of(inode_ref file, std::string path) {
+  return std::make_unique<open_file>(*this, std::move(file), std::move(path));
 }
 
 absl::Status disk::write(const inode_ref& target, std::uint64_t offset, std::string_view data) {
@@ -190,7 +189,9 @@ absl::Status disk::write(const inode_ref& target, std::uint64_t offset, std::str
   ++(error.ok() ? counts_.writes : counts_.failed_writes);
   counts_.bytes += data.size();
   if (!data.empty()) {
+    const std::uint64_t before = target->cache.size();
     target->cache.write(offset, data);
+    count_growth(*target, before);
     target->rot.erase(
         target->rot.lower_bound(offset), target->rot.lower_bound(offset + data.size()));
     note(
@@ -209,110 +210,29 @@ absl::Status disk::sync(const inode_ref& target) {
   return error;
 }
 
-absl::StatusOr<std::unique_ptr<raft::file>> disk::open(
-    const std::string& path, raft::open_mode mode) {
-  const auto found = cached_.find(path);
-  if (mode == raft::open_mode::existing) {
-    if (found == cached_.end()) return absl::NotFoundError(absl::StrCat("No file ", path, "."));
-    return std::make_unique<open_file>(*this, found->second, path);
-  }
-  if (found != cached_.end()) {
-    return absl::AlreadyExistsError(absl::StrCat("There is a file ", path, " already."));
-  }
-  if (!directories_.contains(parent_of(path))) {
-    return absl::NotFoundError(absl::StrCat("No directory for ", path, "."));
-  }
-  auto created = std::make_shared<inode>();
-  cached_[path] = created;
-  note({.kind = operation_kind::create, .target = created, .path = path});
-  return std::make_unique<open_file>(*this, std::move(created), path);
-}
-
-absl::Status disk::rename(const std::string& from, const std::string& to) {
-  const auto found = cached_.find(from);
-  if (found == cached_.end()) return absl::NotFoundError(absl::StrCat("No file ", from, "."));
-  note({.kind = operation_kind::rename, .target = found->second, .path = from, .to = to});
-  apply(cached_, in_flight_.back());
-  return absl::OkStatus();
-}
-
-absl::Status disk::remove(const std::string& path) {
-  const auto found = cached_.find(path);
-  if (found == cached_.end()) return absl::NotFoundError(absl::StrCat("No file ", path, "."));
-  note({.kind = operation_kind::remove, .target = found->second, .path = path});
-  apply(cached_, in_flight_.back());
-  return absl::OkStatus();
-}
-
-absl::StatusOr<std::vector<std::string>> disk::list(const std::string& directory) {
-  if (!directories_.contains(directory)) {
-    return absl::NotFoundError(absl::StrCat("No directory ", directory, "."));
-  }
-  std::vector<std::string> found;
-  for (const auto& [path, file] : cached_) {
-    if (parent_of(path) == directory) found.push_back(path.substr(directory.size() + 1));
-  }
-  for (const std::string& path : directories_) {
-    if (path != directory && parent_of(path) == directory) {
-      found.push_back(path.substr(directory.size() + 1));
-    }
-  }
-  std::sort(found.begin(), found.end());
-  return found;
-}
-
-absl::Status disk::make_directory(const std::string& directory) {
-  std::size_t slash = directory.find('/', 1);
-  for (; slash != std::string::npos; slash = directory.find('/', slash + 1)) {
-    directories_.insert(directory.substr(0, slash));
-  }
-  directories_.insert(directory);
-  ++media_version_;
-  return absl::OkStatus();
-}
-
 absl::Status disk::sync_directory(const std::string& directory) {
+  const auto at = locate_existing("sync the directory", directory + "/");
+  if (!at.ok()) return at.status();
   absl::Status error = sync_fault_.due();
   ++(error.ok() ? counts_.syncs : counts_.failed_syncs);
   if (!error.ok()) return error;
-  note({.kind = operation_kind::sync_directory, .path = directory});
+  note({.kind = operation_kind::sync_directory, .target = at->found});
   return absl::OkStatus();
 }
 
 absl::StatusOr<std::unique_ptr<raft::directory_lock>> disk::lock(const std::string& directory) {
-  if (!locks_->insert(directory).second) {
+  const auto at = locate("lock", directory);
+  if (!at.ok()) return at.status();
+  if (!locks_->insert(at->path).second) {
     return absl::FailedPreconditionError(
         absl::StrCat("The data directory is in use: ", directory, " is locked."));
   }
-  return std::make_unique<held_lock>(locks_, directory);
-}
-
-void disk::complete_syncs() {
-  carry_out(in_flight_.size(), true);
-}
-
-void disk::crash() {
-  // Each crash has its own random stream, so that what one tears does not affect the next.
-  prng chance = crashes_.fork();
-  const auto happened = static_cast<std::size_t>(chance.below(in_flight_.size() + 1));
-  counts_.cut_off += in_flight_.size() - happened;
-  carry_out(happened, false);
-  lose_unsynced(chance);
-  end_process();
-}
-
-void disk::kill() {
-  // A sync during which the process died must not count as completed.
-  std::size_t count = in_flight_.size();
-  while (count > 0 && is_sync(in_flight_[count - 1].kind))
-    --count;
-  counts_.cut_off += in_flight_.size() - count;
-  carry_out(count, false);
-  end_process();
+  return std::make_unique<held_lock>(locks_, at->path);
 }
 
 void disk::end_process() {
   ++life_;
+  removed_.clear();
   locks_ = std::make_shared<std::set<std::string>>();
 }
 

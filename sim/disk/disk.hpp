@@ -20,6 +20,8 @@
 
 namespace atomix::sim {
 
+class pages;
+
 /// Statistics of a disk since it was made.
 struct disk_counts {
   std::uint64_t writes = 0;
@@ -33,17 +35,30 @@ struct disk_counts {
   std::uint64_t reads_refused = 0;
 };
 
-/// A file system in memory. Owned by the simulator's one thread.
+/// What a power cut may do to changes that were not synced. The numbers are in scenario files.
+enum class disk_model : std::uint8_t {
+  /// As `posix`, but a new folder is durable at once. Scenario files without a model mean this.
+  posix_with_durable_folders,
+  /// The weakest that POSIX allows. Each change of a name is kept or lost by itself. Each page is
+  /// kept, lost or torn at 512-byte borders, and a file has any size between its old and its new
+  /// one.
+  posix,
+  /// Like ext4 with its default options. Changes of names and sizes are kept in order, and a sync
+  /// also commits earlier ones. Appended bytes are never garbage. A file that replaces another by a
+  /// rename keeps its data. Overwritten pages fare as with `posix`.
+  ext4,
+};
+
+/// A file system in memory. Owned by the simulator's one thread. Relative paths begin at its root.
 ///
-/// Model: writes go to the cache, in order. What a process does between two `complete_syncs` is
-/// work in flight: `crash` cuts it at a random point. Syncs before the cut took effect; what was
-/// written before the cut without a later sync is kept, lost or torn page by page, at 512-byte
-/// borders; what comes after the cut never happened. After a failed sync the pages it concerned
-/// look clean: no later sync makes them durable unless they are written again. Directories
-/// themselves are durable at once; names in them only after `sync_directory`.
+/// Writes go to the cache, in order. What a process does between two `complete_syncs` is work in
+/// flight: `crash` cuts it at a random point. Syncs before the cut took effect; the model decides
+/// the fate of other changes before the cut; what comes after the cut never happened. After a
+/// failed sync the pages it concerned look clean: no later sync makes them durable unless they are
+/// written again.
 class disk final : public raft::file_system {
  public:
-  explicit disk(prng chance);
+  explicit disk(prng chance, disk_model model = disk_model::posix_with_durable_folders);
   ~disk() override;
 
   /// Makes all syncs so far durable, because the virtual time of their jobs has passed.
@@ -54,6 +69,13 @@ class disk final : public raft::file_system {
   /// The process dies, the kernel lives: all that was written stays readable, open files and locks
   /// die. What was not synced is still lost in a later `crash`.
   void kill();
+  /// Does what ext4 does every five seconds. Other models ignore it.
+  void commit_journal();
+  /// What the last `crash` has changed for processes: one sentence for each path.
+  [[nodiscard]] const std::vector<std::string>& last_loss() const { return last_loss_; }
+  /// Describes the last `count` operations in flight, as in "write /data/1.log, sync /data/1.log".
+  [[nodiscard]] std::string describe_work(std::size_t count) const;
+  [[nodiscard]] std::size_t operations_in_flight() const { return in_flight_.size(); }
 
   /// Lets `after` syncs (of files or directories) pass, then fails one with `error`.
   void fail_next_sync(absl::Status error, std::size_t after = 0);
@@ -70,8 +92,12 @@ class disk final : public raft::file_system {
   [[nodiscard]] std::uint64_t media_version() const { return media_version_; }
   /// Returns a disk that holds what `crash` could leave of this one now.
   [[nodiscard]] std::unique_ptr<disk> copy_after_crash(prng chance) const;
+  /// Returns a disk with the same files, synced or not, but without this one's faults.
+  [[nodiscard]] std::unique_ptr<disk> clone(prng chance) const;
+  /// Replaces all files by those of `other`, and ends the process. Faults and counts stay.
+  void take_files_of(disk& other);
   /// Whether the media hold a file of that name.
-  [[nodiscard]] bool has_durable(const std::string& path) const { return durable_.contains(path); }
+  [[nodiscard]] bool has_durable(const std::string& path) const;
   /// Reads the durable bytes of a file. Requires: the file's name is durable.
   [[nodiscard]] std::string media_of(
       const std::string& path, std::uint64_t offset, std::size_t size) const;
@@ -106,10 +132,13 @@ class disk final : public raft::file_system {
   void forget_faults();
   [[nodiscard]] const disk_counts& counts() const { return counts_; }
 
+  // Names and folders are in disk_names.cpp.
   absl::StatusOr<std::unique_ptr<raft::file>> open(
       const std::string& path, raft::open_mode mode) override;
   absl::Status rename(const std::string& from, const std::string& to) override;
+  absl::Status link(const std::string& existing, const std::string& added) override;
   absl::Status remove(const std::string& path) override;
+  absl::Status remove_directory(const std::string& directory) override;
   absl::StatusOr<std::vector<std::string>> list(const std::string& directory) override;
   absl::Status make_directory(const std::string& directory) override;
   absl::Status sync_directory(const std::string& directory) override;
@@ -120,10 +149,12 @@ class disk final : public raft::file_system {
   struct inode;
   struct mapping;
   struct operation;
+  struct place;
   class open_file;
   class held_lock;
   using inode_ref = std::shared_ptr<inode>;
-  using names = std::map<std::string, inode_ref>;
+  using names = std::map<std::string, inode_ref, std::less<>>;
+  using view = names inode::*;  // a folder's names in the cache, or on the media
 
   /// A fault that is due after some calls.
   struct planned_fault {
@@ -139,15 +170,36 @@ class disk final : public raft::file_system {
   absl::Status sync(const inode_ref& target);
   shared_bytes map(const inode_ref& source, std::uint64_t offset, std::string bytes);
   void refresh_mappings();
+  [[nodiscard]] std::unique_ptr<raft::file> handle_of(inode_ref file, std::string path);
   void note(operation done);
+  void count_growth(const inode& file, std::uint64_t size_before);
+  void end_process();
+
+  [[nodiscard]] absl::StatusOr<place> locate(const char* verb, const std::string& path) const;
+  [[nodiscard]] absl::StatusOr<place> locate_existing(
+      const char* verb, const std::string& path) const;
+  /// Null if there is no such name.
+  [[nodiscard]] inode_ref find(const std::string& path, view in) const;
+  /// Returns all files and folders, by path.
+  [[nodiscard]] names walk(view in) const;
+  void add_name(const place& at, const inode_ref& target);
+  void drop_name(const place& at);
+  void forget_link(const inode_ref& file);
+  [[nodiscard]] std::unique_ptr<disk> copy_of(view in, with_rot keeps) const;
+  void recount_links();
+
   void carry_out(std::size_t count, bool all_of_it);
-  void settle_files(const std::vector<inode_ref>& touched, bool all_of_it);
-  void settle_names(const std::string& directory);
+  void settle_files(bool all_of_it);
+  void settle_names(const inode_ref& folder);
+  void commit_journal_up_to(std::uint64_t sequence);
+  void touch(const inode_ref& file);
   void lose_unsynced(prng& chance);
   void tear(inode& file, prng& chance);
-  void end_process();
-  static void apply(names& in, const operation& change);
+  void tear_in_order(inode& file, prng& chance);
+  void mix_pages(pages& left, const pages& wanted, std::size_t count, prng& chance);
+  static void apply(const operation& change, view in);
 
+  disk_model model_;
   prng chance_;   // decides how much of a failing write is written
   prng crashes_;  // seeds a generator for each crash
   disk_counts counts_;
@@ -162,13 +214,17 @@ class disk final : public raft::file_system {
   planned_fault sync_fault_;
   planned_fault write_fault_;
   std::set<std::pair<std::string, std::uint64_t>> lost_;  // unreadable sectors: file and offset
-  std::set<std::string> directories_;
   // The directory locks of the current process.
   std::shared_ptr<std::set<std::string>> locks_ = std::make_shared<std::set<std::string>>();
-  names cached_;                           // the file names as processes see them
-  names durable_;                          // the file names as the media hold them
+  inode_ref root_;
+  std::uint64_t named_bytes_ = 0;          // the sizes of all files that have a name
+  std::vector<inode_ref> removed_;         // files without a name that were open at their removal
   std::vector<operation> in_flight_;       // since `complete_syncs`
   std::vector<operation> unsynced_names_;  // older changes of names that are not durable yet
+  std::vector<inode_ref> touched_;         // files that `settle_files` must look at
+  std::uint64_t sequence_ = 0;             // of the last operation
+  std::uint64_t committed_ = 0;            // ext4: the journal holds the operations up to this one
+  std::vector<std::string> last_loss_;
 };
 
 }  // namespace atomix::sim

@@ -18,7 +18,7 @@ enum class operation_kind : std::uint8_t {
   truncate,
   sync,
   failed_sync,
-  create,
+  create,  ///< a new name: of a new file or folder, or a hard link
   rename,
   remove,
   sync_directory,
@@ -28,17 +28,41 @@ enum class operation_kind : std::uint8_t {
   return kind == operation_kind::sync || kind == operation_kind::sync_directory;
 }
 
+/// A name in a folder.
+struct disk::place {
+  inode_ref folder = {};  // null for the root
+  std::string path = {};  // without "//", "." and ".."
+  inode_ref found = {};   // what had this name when it was looked up
+
+  [[nodiscard]] std::string_view name() const {
+    return std::string_view{path}.substr(path.rfind('/') + 1);
+  }
+};
+
 struct disk::operation {
   operation_kind kind = operation_kind::write;
   inode_ref target = {};
   std::uint64_t offset = 0;  // for a truncate: the new size
   std::string data = {};
-  std::string path = {};
-  std::string to = {};     // for a rename: the new name
+  place from = {};         // the name that it takes away
+  place to = {};           // the name that it gives
   bool abandoned = false;  // its sync failed, so it looks clean but is not durable
+  bool replaces = false;   // a rename that takes the name of another file
+  std::uint64_t sequence = 0;
+
+  [[nodiscard]] bool moves_folder() const;
 };
 
+/// A file or a folder.
 struct disk::inode {
+  bool is_folder = false;
+  names entries;          // of a folder, as processes see them
+  names durable_entries;  // of a folder, as the media hold them
+  std::string path;       // its latest name, for reports
+  std::size_t links = 0;  // of a file: its names in the cache
+  std::size_t handles = 0;
+  std::uint64_t named_at = 0;  // the sequence of the last change of its names
+
   pages cache;
   pages media;
   pages settled;                      // what the cache held after `unsynced`; unused without any
@@ -50,6 +74,10 @@ struct disk::inode {
   /// Changes `bytes`, which were read at `offset`.
   void add_rot(std::uint64_t offset, std::string& bytes) const;
 };
+
+inline bool disk::operation::moves_folder() const {
+  return kind == operation_kind::rename && target->is_folder;
+}
 
 struct disk::mapping {
   inode_ref source;

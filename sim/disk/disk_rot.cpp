@@ -11,7 +11,7 @@ namespace atomix::sim {
 
 void disk::rot(const std::string& path, std::uint64_t offset, std::string_view masks) {
   was_altered_ = true;
-  const inode_ref& file = cached_.at(path);
+  const inode_ref file = find(path, &inode::entries);
   for (const char mask : masks) {
     if (mask != 0) file->rot[offset] = mask;
     ++offset;
@@ -20,30 +20,18 @@ void disk::rot(const std::string& path, std::uint64_t offset, std::string_view m
 }
 
 void disk::undo_rot(const std::string& path, std::uint64_t from) {
-  auto& rot = cached_.at(path)->rot;
+  auto& rot = find(path, &inode::entries)->rot;
   rot.erase(rot.lower_bound(from), rot.end());
   refresh_mappings();
 }
 
 std::map<std::string, std::uint64_t> disk::rotten_files() const {
   std::map<std::string, std::uint64_t> found;
-  for (const auto& [path, file] : cached_) {
+  for (const auto& [path, file] : walk(&inode::entries)) {
     if (!file->rot.empty() && file->rot.begin()->first < file->cache.size())
       found[path] = file->rot.begin()->first;
   }
   return found;
-}
-
-std::unique_ptr<disk> disk::copy_of_cache(with_rot keeps) const {
-  auto copy = std::make_unique<disk>(prng{0});
-  copy->directories_ = directories_;
-  for (const auto& [path, file] : cached_) {
-    auto same = std::make_shared<inode>();
-    same->cache = same->media = file->cache;
-    if (keeps == with_rot::yes) same->rot = file->rot;
-    copy->durable_[path] = copy->cached_[path] = std::move(same);
-  }
-  return copy;
 }
 
 void disk::inode::add_rot(std::uint64_t offset, std::string& bytes) const {

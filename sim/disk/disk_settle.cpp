@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides which writes become durable, and what a power cut leaves of the others.
+// Decides which changes become durable.
 #include "sim/disk/disk_operation.hpp"
 
 #include <algorithm>
@@ -8,11 +8,6 @@
 
 namespace atomix::sim {
 namespace {
-
-std::string_view folder_of(std::string_view path) {
-  const std::size_t slash = path.rfind('/');
-  return slash == std::string_view::npos ? std::string_view{} : path.substr(0, slash);
-}
 
 template <class Operation>
 void apply_data(pages& to, const Operation& change) {
@@ -30,22 +25,39 @@ void abandon_unsynced(Inode& file) {
     file.unsynced[i].abandoned = true;
 }
 
+template <class Inode>
+bool changes_size(const Inode& file) {
+  return std::ranges::any_of(file.unsynced, [&file](const auto& change) {
+    return change.kind == operation_kind::truncate
+           || change.offset + change.data.size() > file.media.size();
+  });
+}
+
 }  // namespace
 
-void disk::apply(names& in, const operation& change) {
-  if (change.kind != operation_kind::create) in.erase(change.path);
-  if (change.kind == operation_kind::create) in[change.path] = change.target;
-  if (change.kind == operation_kind::rename) in[change.to] = change.target;
+void disk::complete_syncs() {
+  carry_out(in_flight_.size(), true);
+}
+
+void disk::kill() {
+  // A sync during which the process died must not count as completed.
+  std::size_t count = in_flight_.size();
+  while (count > 0 && is_sync(in_flight_[count - 1].kind))
+    --count;
+  counts_.cut_off += in_flight_.size() - count;
+  carry_out(count, false);
+  end_process();
+}
+
+void disk::touch(const inode_ref& file) {
+  if (!std::exchange(file->touched, true)) touched_.push_back(file);
 }
 
 /// Applies the first `count` operations in flight, and drops the rest. `all_of_it` says that there
 /// is no rest, so the cache already shows the resulting state.
 void disk::carry_out(std::size_t count, bool all_of_it) {
   ++media_version_;
-  std::vector<inode_ref> touched;
-  const auto touch = [&](const inode_ref& file) {
-    if (!std::exchange(file->touched, true)) touched.push_back(file);
-  };
+  const bool has_journal = model_ == disk_model::ext4;
   for (std::size_t i = 0; i < count; ++i) {
     operation& done = in_flight_[i];
     inode* file = done.target.get();
@@ -59,6 +71,8 @@ void disk::carry_out(std::size_t count, bool all_of_it) {
         file->unsynced.back().target = nullptr;  // a reference to its own file would never be freed
         break;
       case operation_kind::sync:
+        // As fdatasync does, an overwrite leaves other files' changes in the journal.
+        if (has_journal) commit_journal_up_to(changes_size(*file) ? done.sequence : file->named_at);
         file->synced = file->unsynced.size();
         touch(done.target);
         break;
@@ -68,22 +82,23 @@ void disk::carry_out(std::size_t count, bool all_of_it) {
       case operation_kind::create:
       case operation_kind::rename:
       case operation_kind::remove:
+        file->named_at = done.sequence;
         unsynced_names_.push_back(std::move(done));
         break;
       case operation_kind::sync_directory:
-        settle_names(done.path);
+        has_journal ? commit_journal_up_to(done.sequence) : settle_names(done.target);
         break;
     }
   }
   in_flight_.clear();
-  settle_files(touched, all_of_it);
+  settle_files(all_of_it);
 }
 
-void disk::settle_files(const std::vector<inode_ref>& touched, bool all_of_it) {
+void disk::settle_files(bool all_of_it) {
   const auto covers = [](const operation& o) {
     return !o.abandoned;
   };
-  for (const inode_ref& file : touched) {
+  for (const inode_ref& file : std::exchange(touched_, {})) {
     file->touched = false;
     auto& waiting = file->unsynced;
     const auto end = waiting.begin() + static_cast<std::ptrdiff_t>(std::exchange(file->synced, 0));
@@ -100,49 +115,54 @@ void disk::settle_files(const std::vector<inode_ref>& touched, bool all_of_it) {
   }
 }
 
-void disk::settle_names(const std::string& directory) {
-  const auto inside = [&](const operation& o) {
-    return folder_of(o.path) == directory;
-  };
-  for (const operation& o : unsynced_names_) {
-    if (inside(o)) apply(durable_, o);
+// A rename is atomic, so the sync of either folder settles all of it. That needs the earlier
+// changes of its two names too. Folders move in order, or one could end up inside itself.
+void disk::settle_names(const inode_ref& folder) {
+  std::set<std::pair<const inode*, std::string_view>> needed;  // only looked up
+  bool moves_folder = false;
+  std::vector<bool> is_due(unsynced_names_.size());
+  for (std::size_t i = is_due.size(); i-- > 0;) {
+    const operation& change = unsynced_names_[i];
+    const auto is_needed = [&](const place& at) {
+      return at.folder == folder || needed.contains({at.folder.get(), at.name()});
+    };
+    is_due[i] =
+        is_needed(change.from) || is_needed(change.to) || (moves_folder && change.moves_folder());
+    if (!is_due[i]) continue;
+    moves_folder = moves_folder || change.moves_folder();
+    for (const place* at : {&change.from, &change.to})
+      if (at->folder != nullptr && at->folder != folder)
+        needed.emplace(at->folder.get(), at->name());
   }
-  std::erase_if(unsynced_names_, inside);
+  std::vector<operation> left;
+  for (std::size_t i = 0; i < is_due.size(); ++i) {
+    if (is_due[i]) apply(unsynced_names_[i], &inode::durable_entries);
+    if (!is_due[i]) left.push_back(std::move(unsynced_names_[i]));
+  }
+  unsynced_names_ = std::move(left);
 }
 
-void disk::lose_unsynced(prng& chance) {
-  for (const operation& o : unsynced_names_) {
-    if (chance.chance(1, 2)) apply(durable_, o);
+void disk::commit_journal_up_to(std::uint64_t sequence) {
+  committed_ = std::max(committed_, sequence);
+  auto change = unsynced_names_.begin();
+  for (; change != unsynced_names_.end() && change->sequence <= committed_; ++change) {
+    apply(*change, &inode::durable_entries);
+    if (!change->replaces) continue;
+    // ext4's option auto_da_alloc writes the data of such a file first.
+    inode& file = *change->target;
+    while (file.synced < file.unsynced.size()
+           && file.unsynced[file.synced].sequence < change->sequence)
+      ++file.synced;
+    touch(change->target);
   }
-  unsynced_names_.clear();
-  cached_ = durable_;
-  for (auto& [path, file] : durable_) {
-    tear(*file, chance);
-    file->cache = file->media;
-  }
+  unsynced_names_.erase(unsynced_names_.begin(), change);
 }
 
-/// Leaves each page old, new or torn, because the cache writes pages back in any order.
-void disk::tear(inode& file, prng& chance) {
-  if (file.unsynced.empty()) return;
-  file.unsynced.clear();
-  const pages wanted = std::exchange(file.settled, pages());
-  pages& left = file.media;
-  const std::uint64_t sizes[] = {left.size(), wanted.size()};
-  const auto [least, most] = std::minmax(sizes[0], sizes[1]);
-  for (std::size_t i = 0; i < std::max(left.count(), wanted.count()); ++i) {
-    if (!left.may_differ(wanted, i)) continue;
-    const std::uint64_t fate = chance.below(3);  // old, new, torn
-    if (fate == 0) ++counts_.pages_lost;
-    if (fate == 2) ++counts_.pages_torn;
-    if (fate == 0) continue;
-    for (std::size_t s = 0; s < pages::page_bytes / pages::sector_bytes; ++s) {
-      if (fate == 1 || chance.chance(1, 2)) left.take_sector(wanted, i, s);
-    }
-  }
-  const std::uint64_t size =
-      chance.chance(1, 3) ? chance.between(least, most) : sizes[chance.below(2)];
-  left.truncate(size);
+void disk::commit_journal() {
+  if (model_ != disk_model::ext4) return;
+  complete_syncs();
+  commit_journal_up_to(sequence_);
+  settle_files(true);
 }
 
 }  // namespace atomix::sim

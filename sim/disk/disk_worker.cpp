@@ -5,8 +5,10 @@
 #include "sim/recording/recorder.hpp"
 
 #include "instrumentation/limit.hpp"
+#include "raft/base/visible_text.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
 
 #include <algorithm>
 #include <optional>
@@ -18,6 +20,19 @@ namespace {
 constexpr sim_duration longest_latency = 5 * second;
 
 }  // namespace
+
+void report_power_cut(world& w, const std::string& computer, const disk& media) {
+  if (!w.trace().is_read()) return;
+  constexpr std::size_t shown_max = 8;
+  const std::vector<std::string>& all = media.last_loss();
+  for (const std::string& each : all)
+    w.remark(trace_kind::disk, "after the power cut of " + computer + ", " + visible(each));
+  recorder* const record = w.recording();
+  if (record == nullptr || all.empty()) return;
+  std::string words = absl::StrJoin(absl::MakeSpan(all).subspan(0, shown_max), "; ");
+  if (all.size() > shown_max) absl::StrAppend(&words, "; and ", all.size() - shown_max, " more");
+  record->disk_worked(computer, {0, w.now(), w.now(), "lost", visible(words)});
+}
 
 disk_worker::disk_worker(world& w, process_id owner, disk& d, const disk_manner& manner)
     : world_(w),
@@ -44,13 +59,14 @@ void disk_worker::start_next(actors::disk_lane lane) {
   job next = std::move(state.waiting.front());
   state.waiting.pop_front();
   const disk_counts before = disk_.counts();
+  const std::size_t operations = disk_.operations_in_flight();
   const sim_duration worked = world_.time_apart([&] {
     std::optional<tiny_limits> limits;
     if (manner_.has_tiny_steps && lane == actors::disk_lane::snapshots) limits.emplace();
     world_.run_for(owner_, next.work);
   });
   const sim_duration latency = worked + draw_latency(lane, disk_.counts().bytes - before.bytes);
-  tell_work(before, latency);
+  if (world_.trace().is_read()) tell_work(before, operations, latency);
   // The device works on while the process is paused; only a power cut, or the end of the process,
   // stops it.
   world_.after(
@@ -59,25 +75,21 @@ void disk_worker::start_next(actors::disk_lane lane) {
       });
 }
 
-// Adds the disk work to the record of the run, if there is one.
-void disk_worker::tell_work(const disk_counts& before, sim_duration latency) const {
-  recorder* const record = world_.recording();
-  if (record == nullptr) return;
+// Adds the disk work to the trace, and to the record of the run if there is one.
+void disk_worker::tell_work(
+    const disk_counts& before, std::size_t operations, sim_duration latency) const {
   const disk_counts& now = disk_.counts();
-  const std::uint64_t writes = now.writes - before.writes;
-  const std::uint64_t syncs = now.syncs - before.syncs;
   const bool failed =
       now.failed_writes != before.failed_writes || now.failed_syncs != before.failed_syncs;
-  if (writes + syncs == 0 && !failed) return;
-  record->disk_worked(
-      world_.name_of(owner_),
-      {0,
-       world_.now(),
-       world_.now() + latency,
-       failed      ? "failed"
-       : syncs > 0 ? "sync"
-                   : "write",
-       absl::StrCat(now.bytes - before.bytes, " bytes in ", writes, " writes, ", syncs, " syncs")});
+  const std::size_t added = std::max(disk_.operations_in_flight(), operations) - operations;
+  if (added == 0 && !failed) return;
+  const std::string words =
+      absl::StrCat(visible(disk_.describe_work(added)), " (", now.bytes - before.bytes, " bytes)");
+  world_.remark(trace_kind::disk, "a job begins: " + words, owner_);
+  const char* const what = failed ? "failed" : now.syncs != before.syncs ? "sync" : "write";
+  if (recorder* const record = world_.recording())
+    record->disk_worked(
+        world_.name_of(owner_), {0, world_.now(), world_.now() + latency, what, words});
 }
 
 void disk_worker::finish(actors::disk_lane lane, std::function<void()> done) {

@@ -28,6 +28,9 @@ struct disk_manner {
   std::uint64_t bytes_per_second = 500'000'000;  ///< the write speed; divided by `slower`
 };
 
+/// Shows in the trace and the report what the last power cut has done to the disk of that computer.
+void report_power_cut(world& w, const std::string& computer, const disk& media);
+
 /// The disk worker of one process. Jobs of a lane follow one another; lanes do not wait for each
 /// other. Syncs become durable when the job's latency is over: a power cut before may lose them.
 class disk_worker final : public actors::disk_worker {
@@ -48,7 +51,7 @@ class disk_worker final : public actors::disk_worker {
   };
   void start_next(actors::disk_lane lane);
   void finish(actors::disk_lane lane, std::function<void()> done);
-  void tell_work(const disk_counts& before, sim_duration latency) const;
+  void tell_work(const disk_counts& before, std::size_t operations, sim_duration latency) const;
   [[nodiscard]] sim_duration draw_latency(actors::disk_lane lane, std::uint64_t written_bytes);
   [[nodiscard]] lane_state& state_of(actors::disk_lane lane) {
     return lanes_[static_cast<std::size_t>(lane)];

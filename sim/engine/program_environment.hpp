@@ -51,16 +51,18 @@ class program_environment {
 /// The world that this thread runs; null if there is none. A signal handler may call it.
 [[nodiscard]] const world* running_world();
 
-/// While it lives, `running_environment` looks at the processes of this world.
+/// While it lives, `running_environment` looks at the processes of this world, or returns `acting`
+/// if that is not null.
 class environment_scope {
  public:
-  explicit environment_scope(const world& w);
+  explicit environment_scope(const world& w, program_environment* acting = nullptr);
   environment_scope(const environment_scope&) = delete;
   environment_scope& operator=(const environment_scope&) = delete;
   ~environment_scope();
 
  private:
   const world* outer_;
+  program_environment* outer_acting_;
 };
 
 }  // namespace atomix::sim

@@ -156,8 +156,8 @@ class world {
     trace_.add(stamp(kind, who), fingerprint);
   }
   /// Adds a line to the text of the trace only.
-  void remark(trace_kind kind, std::string text) {
-    trace_.print(stamp(kind, process_id{}), std::move(text));
+  void remark(trace_kind kind, std::string text, process_id who = {}) {
+    trace_.print(stamp(kind, who), std::move(text));
   }
 
   /// `r` records the run and its trace, until `end_recording`.

@@ -201,6 +201,9 @@ struct fault {
   std::optional<fault_trigger> trigger = {};
   std::uint64_t others = 0;  ///< bits: the other side of a `cut`
   fault_tags tags = {};
+  /// Not 0: a crash of a user's program falls into the file call that completes this much work, as
+  /// `file_call::weight` counts it.
+  std::uint64_t file_work = 0;
   [[nodiscard]] fault with_duration(sim_duration other) const {
     fault changed = *this;
     changed.duration = other;

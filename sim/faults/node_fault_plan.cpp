@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/faults/node_fault_plan.hpp"
 
+#include "sim/faults/fault_details.hpp"
+
 #include <algorithm>
 #include <bit>
 
@@ -21,6 +23,12 @@ std::uint64_t draw_some_of(prng& chance, std::uint64_t hosts) {
   for (std::uint64_t left = chance.between(1, most); left > 0; --left)
     some |= draw_one_of(chance, hosts);
   return some;
+}
+
+// Programs make from a few to millions of calls in a burst, so the scale is logarithmic.
+std::uint64_t draw_file_work(prng& chance) {
+  const std::uint64_t bits = chance.chance(1, 8) ? chance.between(13, 22) : chance.between(4, 12);
+  return chance.between(1, std::uint64_t{1} << bits);
 }
 
 }  // namespace
@@ -106,6 +114,29 @@ void fault_pools::add_faults(prng chance, plan_limits limits, fault_plan& plan) 
   draw_accidents(chance.fork(), limits, drawn);
   for (const fault& f : drawn.faults)
     plan.faults.push_back(aim(chance, f));
+  std::ranges::stable_sort(plan.faults, {}, &fault::start);
+}
+
+void aim_at_file_calls(prng chance, const plan_limits& limits, fault_plan& plan) {
+  using enum fault_kind;
+  std::vector<fault> in_recovery;
+  for (fault& f : plan.faults) {
+    const fault_kind effect = facts_of(f.kind).effect;
+    const bool is_crash = effect == killed || effect == power_loss;
+    if (f.aim != fault_aim::hosts && !needs_processes(f.kind)) continue;
+    if (effect == struck || (is_crash && waits_to_crash(f))) f.file_work = draw_file_work(chance);
+    const sim_time back = f.start + f.duration;
+    const bool has_time = back + 2 * second < limits.duration && f.duration > 10 * millisecond;
+    const bool is_placed = f.aim == fault_aim::hosts && f.tags == fault_tags{};
+    if (!is_crash || !is_placed || !has_time || !limits.kinds.contains(struck)
+        || !chance.chance(1, 3))
+      continue;
+    fault& cut = in_recovery.emplace_back(f.with_duration(chance.between(50, 500) * millisecond));
+    cut.kind = struck;
+    cut.start = back - millisecond;
+    cut.file_work = chance.between(1, std::uint64_t{16} << chance.below(6));
+  }
+  plan.faults.insert(plan.faults.end(), in_recovery.begin(), in_recovery.end());
   std::ranges::stable_sort(plan.faults, {}, &fault::start);
 }
 

@@ -44,4 +44,8 @@ class fault_pools {
   bool has_cluster_;
 };
 
+/// Lets the crashes of users' programs that wait for a file call fall into any call, and adds power
+/// cuts during the recovery from some crashes.
+void aim_at_file_calls(prng chance, const plan_limits& limits, fault_plan& plan);
+
 }  // namespace atomix::sim

@@ -2,9 +2,10 @@
 #include "sim/nodes/node_disk.hpp"
 
 #include "sim/engine/random_delay.hpp"
-#include "sim/nodes/watched_files.hpp"
+#include "sim/faults/fault_details.hpp"
 #include "sim/recording/recorder.hpp"
 
+#include "raft/base/check.hpp"
 #include "raft/base/visible_text.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -14,71 +15,113 @@
 
 namespace atomix::sim {
 
-node_disk::node_disk(world& w, std::string lane, const std::string& name)
-    : world_(w), lane_(std::move(lane)), chance_(w.chance_for("media of " + name)) {
-  replace();
+node_disk::node_disk(
+    world& w, std::string lane, const std::string& name, const cluster_options& options)
+    : world_(w),
+      lane_(std::move(lane)),
+      options_(options),
+      chance_(w.chance_for("media of " + name)) {
   manner_.on_job = [this] {
-    on_call(false);
+    if (!counts_weights_) count_down(1, false);
   };
 }
 
+std::unique_ptr<disk> node_disk::new_disk() {
+  auto made = std::make_unique<disk>(options_.disk_chance(chance_.fork()), options_.disks);
+  ATOMIX_CHECK(
+      made->make_directory(node_directory).ok() && made->sync_directory("/").ok(),
+      "a new disk can be written to");
+  made->complete_syncs();
+  return made;
+}
+
 void node_disk::replace() {
-  disks_.push_back(std::make_unique<disk>(chance_.fork()));
+  media().take_files_of(*new_disk());
+  media().forget_faults();
+  media().find_sectors();
 }
 
-std::unique_ptr<raft::file_system> node_disk::blocking_files() {
+std::unique_ptr<raft::file_system> node_disk::files(
+    thread of, std::function<void(std::string)> show) {
+  const auto begin_call = [this, life = life_] {
+    commit_if_due();
+    return life == life_;
+  };
   return watch_files(
-      media(),
-      {[this, life = life_] { return life == life_; },
-       [this](bool is_sync) { on_blocking_call(is_sync); }});
+      media(), {begin_call, [this, of, show = std::move(show)](const file_call& call) {
+                  on_call(call, of, show);
+                }});
 }
 
-void node_disk::at_call(std::uint64_t skip, std::function<void(bool)> then) {
-  calls_to_skip_ = skip;
+// The disk has no clock. All that it holds is older than the commit that was due since its last
+// use.
+void node_disk::commit_if_due() {
+  constexpr sim_duration period = 5 * second;
+  if (world_.now_for_actor() < next_commit_) return;
+  next_commit_ = (world_.now_for_actor() / period + 1) * period;
+  media().commit_journal();
+}
+
+void node_disk::at_call(const fault& f, std::function<void(bool)> then) {
+  counts_weights_ = f.file_work != 0;
+  work_left_ = counts_weights_ ? f.file_work : calls_before_crash(f) + 1;
   at_call_ = std::move(then);
 }
 
-void node_disk::on_call(bool is_blocking) {
-  if (at_call_ && calls_to_skip_-- == 0) std::exchange(at_call_, nullptr)(is_blocking);
+void node_disk::count_down(std::uint64_t work, bool is_in_call) {
+  work_left_ -= std::min(work_left_, work);
+  if (at_call_ && work_left_ == 0) std::exchange(at_call_, nullptr)(is_in_call);
 }
 
-// The call is still in flight during `on_call`, so a power cut there may lose or tear it.
-void node_disk::on_blocking_call(bool is_sync) {
+// The call is still in flight, so a power cut now may lose or tear it.
+void node_disk::on_call(
+    const file_call& call, thread of, const std::function<void(std::string)>& show) {
   constexpr sim_duration longest_call = 5 * second;
-  on_call(true);
-  if (after_cut_ != nullptr) return;
-  const sim_duration usual =
-      is_sync ? 50 * microsecond + draw_exponential(chance_, 100 * microsecond) : 2 * microsecond;
+  if (at_crash_ != nullptr) return;
+  is_used_ = true;
+  if (world_.trace().is_read()) show(call.words());
+  const std::uint64_t weight = call.weight(std::exchange(last_call_, call.does));
+  if (counts_weights_ || of == thread::own) count_down(counts_weights_ ? weight : 1, true);
+  if (of == thread::helper) return;  // the disk worker times and records its job
+  const bool is_sync = call.does == file_call::effect::sync;
   const sim_time began = world_.now_for_actor();
-  world_.block_for(std::min(usual * manner_.slower, longest_call));
+  if (at_crash_ == nullptr) {
+    const sim_duration usual =
+        is_sync ? 50 * microsecond + draw_exponential(chance_, 100 * microsecond) : 2 * microsecond;
+    world_.block_for(std::min(usual * manner_.slower, longest_call));
+  }
   if (faults_end_ != 0 && world_.now_for_actor() >= faults_end_) {
     faults_end_ = 0;
     media().forget_faults();
     manner_.slower = 1;
   }
-  if (!is_sync) return;
-  media().complete_syncs();
-  if (recorder* const record = world_.recording())
-    record->disk_worked(lane_, {0, began, world_.now_for_actor(), "sync", "a blocking sync"});
+  if (is_sync) media().complete_syncs();
+  recorder* const record = world_.recording();
+  if (record == nullptr || call.does == file_call::effect::none) return;
+  const bool is_fault = absl::IsInternal(call.result) || absl::IsResourceExhausted(call.result);
+  const char* const what = is_fault ? "failed" : is_sync ? "sync" : "write";
+  record->disk_worked(lane_, {0, began, world_.now_for_actor(), what, call.words()});
 }
 
-void node_disk::cut_power_in_step() {
-  if (after_cut_ == nullptr) after_cut_ = media().copy_after_crash(chance_.fork());
+void node_disk::crash_in_step(bool has_power) {
+  if (at_crash_ != nullptr) return;
+  ++crashes_.in_calls;
+  at_crash_ = media().clone(options_.disk_chance(chance_.fork()));
+  had_power_at_crash_ = has_power;
 }
 
 void node_disk::end_life(bool has_power) {
   ++life_;
-  const disk_counts before = media().counts();
-  has_power ? media().kill() : media().crash();
-  const bool was_cut = after_cut_ != nullptr;
-  if (was_cut) disks_.push_back(std::move(after_cut_));
-  const disk_counts& now = media().counts();
-  const std::uint64_t lost = now.pages_lost - (was_cut ? 0 : before.pages_lost);
-  const std::uint64_t torn = now.pages_torn - (was_cut ? 0 : before.pages_torn);
-  recorder* const record = world_.recording();
-  if (record == nullptr || lost + torn == 0) return;
-  const std::string what = absl::StrCat(lost, " unsynced pages are lost, ", torn, " are torn");
-  record->disk_worked(lane_, {0, world_.now(), world_.now(), torn > 0 ? "torn" : "lost", what});
+  if (at_crash_ == nullptr) {
+    commit_if_due();
+  } else {
+    media().take_files_of(*std::exchange(at_crash_, nullptr));
+    has_power = has_power && had_power_at_crash_;
+  }
+  if (has_power) return media().kill();
+  media().crash();
+  if (!media().last_loss().empty()) ++crashes_.lossy;
+  report_power_cut(world_, lane_, media());
 }
 
 std::vector<std::pair<std::string, std::uint64_t>> node_disk::sizes_of_files() {
@@ -125,7 +168,7 @@ void node_disk::heal() {
   media().forget_faults();
   media().find_sectors();
   manner_.slower = 1;
-  at_call_ = nullptr;
+  forget_crash();
 }
 
 }  // namespace atomix::sim

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The disk of a user's process, through all its lives: blocking calls, a power cut in the
+/// \file The disk of a user's process, through all its lives: the time of its calls, a crash in the
 /// middle of the program's code, and damage.
 #pragma once
 
+#include "sim/cluster/cluster_options.hpp"
 #include "sim/disk/disk_worker.hpp"
 #include "sim/faults/fault_plan.hpp"
+#include "sim/nodes/watched_files.hpp"
 
 #include <functional>
 #include <memory>
@@ -15,26 +17,38 @@ namespace atomix::sim {
 
 inline constexpr const char* node_directory = "/files";
 
+/// What crashes have done to programs that had made file calls.
+struct crash_counts {
+  std::uint64_t all = 0;
+  std::uint64_t in_calls = 0;
+  std::uint64_t lossy = 0;  ///< power cuts that changed a file or a name
+};
+
 class node_disk {
  public:
+  enum class thread : std::uint8_t { own, helper };
+
   /// `lane` is the name of its computer, and `name` is unique in the world.
-  node_disk(world& w, std::string lane, const std::string& name);
+  node_disk(world& w, std::string lane, const std::string& name, const cluster_options& options);
   node_disk(const node_disk&) = delete;
   node_disk& operator=(const node_disk&) = delete;
 
-  /// References stay valid when the disk is replaced.
-  [[nodiscard]] disk& media() { return *disks_.back(); }
+  [[nodiscard]] disk& media() { return *media_; }
   [[nodiscard]] disk_manner& manner() { return manner_; }
-  /// The files for the blocking calls of one life. They refuse all calls once that has ended.
-  [[nodiscard]] std::unique_ptr<raft::file_system> blocking_files();
+  [[nodiscard]] const crash_counts& crashes() const { return crashes_; }
+  /// The files of one life. They refuse all calls once that has ended. Calls of the program's own
+  /// thread block it. If the trace is read, `show` gets each call as text.
+  [[nodiscard]] std::unique_ptr<raft::file_system> files(
+      thread of, std::function<void(std::string)> show);
 
-  /// Calls `then` once, in the blocking call or background job after the next `skip` ones.
-  /// Null: nothing is called.
-  void at_call(std::uint64_t skip, std::function<void(bool is_blocking)> then);
-  /// Cuts the power in the middle of a step. The program goes on with a disk that is thrown away at
-  /// `end_life`.
-  void cut_power_in_step();
+  /// Calls `then` once, in the call that the crash `f` waits for. Its argument is false at the
+  /// start of a job of the helper thread, which only faults without `file_work` wait for.
+  void at_call(const fault& f, std::function<void(bool is_in_call)> then);
+  void forget_crash() { at_call_ = nullptr; }
+  /// Crashes in the middle of a step. The program goes on with files that `end_life` throws away.
+  void crash_in_step(bool has_power);
   void end_life(bool has_power);
+  void count_crash() { crashes_.all += is_used_ ? 1 : 0; }
 
   // These two require that no process runs, and that the last one lost its power.
   void replace();
@@ -49,19 +63,28 @@ class node_disk {
   void heal();
 
  private:
-  void on_call(bool is_blocking);
-  void on_blocking_call(bool is_sync);
+  [[nodiscard]] std::unique_ptr<disk> new_disk();
+  void count_down(std::uint64_t work, bool is_in_call);
+  void on_call(const file_call& call, thread of, const std::function<void(std::string)>& show);
+  void commit_if_due();
   [[nodiscard]] std::vector<std::pair<std::string, std::uint64_t>> sizes_of_files();
 
   world& world_;
   std::string lane_;
+  const cluster_options& options_;
   prng chance_;
-  std::vector<std::unique_ptr<disk>> disks_;  // the last one is in use
-  std::unique_ptr<disk> after_cut_;           // what `cut_power_in_step` has left
+  std::unique_ptr<disk> media_ = new_disk();
+  std::unique_ptr<disk> at_crash_;  // the files at `crash_in_step`
+  bool had_power_at_crash_ = true;
   disk_manner manner_;
+  crash_counts crashes_;
   sim_time faults_end_ = 0;  // 0: not set
+  sim_time next_commit_ = 0;
   std::uint64_t life_ = 0;
-  std::uint64_t calls_to_skip_ = 0;
+  bool is_used_ = false;
+  file_call::effect last_call_ = file_call::effect::none;
+  std::uint64_t work_left_ = 0;  // until `at_call_`
+  bool counts_weights_ = false;  // otherwise each blocking call and each job counts as 1
   std::function<void(bool)> at_call_;
 };
 

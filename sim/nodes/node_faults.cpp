@@ -76,10 +76,10 @@ void node_faults::take_down(user_process& one, ending how, const fault& f) {
     *has_crashed = true;
     count(one, f, words);
   };
-  one.crash_at_file_call(how, calls_before_crash(f), on_crash);
+  one.crash_at_file_call(how, f, on_crash);
   actions_.schedule(f.duration / 2, [&one, how, has_crashed, on_crash] {
     if (*has_crashed) return;
-    one.storage().at_call(0, nullptr);
+    one.storage().forget_crash();
     on_crash();
     one.crash(how);
   });
@@ -87,11 +87,11 @@ void node_faults::take_down(user_process& one, ending how, const fault& f) {
 
 // A process that makes too few file calls during the fault does not crash.
 void node_faults::strike(user_process& one, const fault& f) {
-  one.crash_at_file_call(ending::power_loss, calls_before_crash(f), [this, &one, f] {
+  one.crash_at_file_call(ending::power_loss, f, [this, &one, f] {
     hold_down(one, f);
     count(one, f, "loses power in a file call");
   });
-  actions_.schedule(f.duration, [&one] { one.storage().at_call(0, nullptr); });
+  actions_.schedule(f.duration, [&one] { one.storage().forget_crash(); });
 }
 
 // Loses a process permanently, but only if more than half of its role remains.

@@ -96,6 +96,7 @@ void process_environment::on_clock_read() {
 }
 
 bool process_environment::on_real_call(const std::string& what, const std::string& stack) {
+  if (has_ended_) return true;
   const std::string sentence = absl::StrCat(program_.name, " ", what, "\n", stack);
   if (program_.is_role) {
     parts_.findings.add("nodes stay in the simulator", sentence, computer());

@@ -30,6 +30,15 @@ class process_environment final : public actors::program_observer, public progra
   /// Calls `act` when the blocking calls that the program has made so far have taken their time.
   /// All of these keep their order.
   void when_unblocked(std::function<void()> act);
+  /// Calls `act` right after all that is held back. Unlike `when_unblocked`, it changes nothing in
+  /// the run.
+  void in_order(std::function<void()> act) {
+    held_back_.empty() ? act()
+                       : void(held_back_.emplace_back(held_back_.back().first, std::move(act)));
+  }
+  /// From now on only destructors run. A real crash would run none, so their calls are no
+  /// violations.
+  void end() { has_ended_ = true; }
   /// Runs at once all that `when_unblocked` still holds back. Call it when the program ends.
   void release_held_back() { release_up_to(~sim_time{0}); }
 
@@ -70,6 +79,7 @@ class process_environment final : public actors::program_observer, public progra
   std::map<std::string, rare_path, std::less<>> rare_paths_;
   std::deque<std::pair<sim_time, std::function<void()>>> held_back_;
   bool is_healed_ = false;
+  bool has_ended_ = false;
 };
 
 }  // namespace atomix::sim

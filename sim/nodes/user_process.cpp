@@ -19,6 +19,7 @@ struct user_process::life {
   std::unique_ptr<datagram_network::endpoint> datagrams;
   std::unique_ptr<disk_worker> worker;
   std::unique_ptr<raft::file_system> blocking_files;
+  std::unique_ptr<raft::file_system> files;
   std::shared_ptr<process_environment> environment;
   program_alarm* alarm = nullptr;  // owned by the program
   std::unique_ptr<actors::running_program> program;
@@ -37,7 +38,7 @@ user_process::user_process(
       program_(std::move(program)),
       place_(std::move(place)),
       health_(parts.findings, program_.name, place_.computer.name()),
-      disk_(parts.world, place_.computer.name(), name()) {}
+      disk_(parts.world, place_.computer.name(), name(), parts.cluster.options()) {}
 
 user_process::~user_process() {
   destroy_life(false);
@@ -81,7 +82,12 @@ void user_process::launch() {
   life_->port = parts_.network.attach(host(), id);
   life_->datagrams = std::make_unique<datagram_network::endpoint>(shared_.datagrams, host(), id);
   life_->worker = std::make_unique<disk_worker>(w, id, disk_.media(), disk_.manner());
-  life_->blocking_files = disk_.blocking_files();
+  const auto show = [this, id](std::string call) {
+    life_->environment->in_order(
+        [this, id, call = std::move(call)] { parts_.world.remark(trace_kind::disk, call, id); });
+  };
+  life_->blocking_files = disk_.files(node_disk::thread::own, show);
+  life_->files = disk_.files(node_disk::thread::helper, show);
   life_->environment = std::make_shared<process_environment>(
       parts_,
       program_,
@@ -92,7 +98,7 @@ void user_process::launch() {
   w.set_environment(id, *life_->environment);
   actors::world outside{
       life_->port.get(),
-      &disk_.media(),
+      life_->files.get(),
       life_->worker.get(),
       w.chance_of_life(id, "program").next(),
       log_to_trace(w, id)};
@@ -200,25 +206,28 @@ void user_process::crash(ending how) {
   launch_if_due();
 }
 
-// A program that was killed in a blocking call would leave the same files as one that was killed
-// a little later, so only a power cut needs to end it in the middle of its step.
-void user_process::crash_at_file_call(
-    ending how, std::uint64_t skip, std::function<void()> before) {
-  disk_.at_call(skip, [this, how, before = std::move(before)](bool is_blocking) {
-    before();
-    const bool is_now = is_blocking && how == ending::power_loss;
-    if (is_now) {
-      note("loses power in a file call");
-      disk_.cut_power_in_step();
-      life_->port->detach_now(false);
-      life_->datagrams->detach();
-      life_->program->mute();
-    }
-    world& w = parts_.world;
-    w.after(is_now ? 0 : 10 * microsecond, process_id{}, [this, how, id = running().id()] {
-      if (parts_.world.is_alive(id)) crash(how);
-    });
-  });
+// Without `file_work`, a kill follows the step in which its call is made.
+void user_process::crash_at_file_call(ending how, const fault& f, std::function<void()> before) {
+  const bool has_power = how != ending::power_loss;
+  disk_.at_call(
+      f,
+      [=, this, is_exact = !has_power || f.file_work != 0, before = std::move(before)](
+          bool is_in_call) {
+        before();
+        const bool is_now = is_in_call && is_exact;
+        if (is_now) {
+          life_->environment->release_held_back();
+          note(has_power ? "is killed in a file call" : "loses power in a file call");
+          disk_.crash_in_step(has_power);
+          life_->port->detach_now(has_power);
+          life_->datagrams->detach();
+          life_->program->mute();
+        }
+        world& w = parts_.world;
+        w.after(is_now ? 0 : 10 * microsecond, process_id{}, [this, how, id = running().id()] {
+          if (parts_.world.is_alive(id)) crash(how);
+        });
+      });
 }
 
 void user_process::interrupt(ending how) {
@@ -229,6 +238,7 @@ void user_process::interrupt(ending how) {
   }
   const bool loses_power = how == ending::power_loss;
   if (loses_power && !is_running()) disk_.end_life(false);
+  if (is_running()) disk_.count_crash();
   destroy_life(!loses_power);
   if (!loses_power) return;
   has_power_ = false;
@@ -243,9 +253,15 @@ void user_process::destroy_life(bool has_power) {
   day_ahead_ = life_->environment->time_of_day_ns() - life_->environment->monotonic_ns();
   disk_.end_life(has_power);
   life_->port->detach_now(has_power);
-  life_->program->kill();
-  running().kill();
-  life_.reset();
+  {
+    // The destructors of the program's objects run now, and must still see its clocks.
+    const std::shared_ptr<process_environment> environment = life_->environment;
+    environment->end();
+    const environment_scope of_destructors{parts_.world, environment.get()};
+    life_->program->kill();
+    running().kill();
+    life_.reset();
+  }
   set_process(nullptr);
   shared_.tags.clear(host());
   if (recorder* const record = lane()) record->ended(host());

@@ -52,8 +52,8 @@ class user_process final : public fault_target {
   [[nodiscard]] bool is_held_down() const { return holds_ != 0; }
   /// Ends the process, which starts again at once unless it is held down.
   void crash(ending how);
-  /// Like `crash`, in the file call after the next `skip` ones. `before` is called first.
-  void crash_at_file_call(ending how, std::uint64_t skip, std::function<void()> before);
+  /// Like `crash`, in the file call that `f` waits for. `before` is called first.
+  void crash_at_file_call(ending how, const fault& f, std::function<void()> before);
   void step_clock(const clock_step& step) override;
   /// Sets the clock's rate, also for later lives.
   void set_clock_rate(std::uint64_t rate_ppm) override;

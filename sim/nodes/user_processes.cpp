@@ -65,6 +65,15 @@ std::vector<user_process*> user_processes::on(std::uint64_t hosts) {
   return found;
 }
 
+crash_counts user_processes::crashes() {
+  crash_counts sum;
+  for (user_process& one : all_) {
+    const crash_counts& own = one.storage().crashes();
+    sum = {sum.all + own.all, sum.in_calls + own.in_calls, sum.lossy + own.lossy};
+  }
+  return sum;
+}
+
 void user_processes::start() {
   for (user_process& one : all_)
     if (!one.program().embeds_replica && !one.program().after_faults) one.start();

@@ -34,6 +34,7 @@ class user_processes {
 
   /// Returns the processes on these hosts.
   [[nodiscard]] std::vector<user_process*> on(std::uint64_t hosts);
+  [[nodiscard]] crash_counts crashes();
   [[nodiscard]] node_tags& tags() { return shared_.tags; }
 
  private:

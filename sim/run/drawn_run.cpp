@@ -15,6 +15,7 @@ scenario scenario_of(const run_options& options) {
   limits.focus = options.focus;
   limits.plan = options.plan;
   limits.steps = options.steps;
+  limits.disks = options.disks;
   if (const system_description* const about = options.about.get()) {
     limits.programs = about->programs.size();
     limits.has_versions = about->has_versions;

@@ -325,6 +325,7 @@ class simulation {
     report.points = injector_.points();
     report.probed = take_probes();
     report.clients = workload_.counts();
+    report.crashes = processes_.crashes();
     report.network = network_.counts();
     report.trace_hash = world_.trace().hash();
     report.checkpoints = world_.trace().checkpoints();

@@ -7,6 +7,7 @@
 #include "sim/engine/world.hpp"
 #include "sim/faults/fault_plan.hpp"
 #include "sim/network/network.hpp"
+#include "sim/nodes/node_disk.hpp"
 #include "sim/report/record.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/workload/system_under_test.hpp"
@@ -58,6 +59,7 @@ struct run_options {
   sim_time record_until = ~sim_time{0};
   std::shared_ptr<const fitted_plan> plan = nullptr;   ///< see `scenario_limits`
   std::shared_ptr<const fitted_plan> steps = nullptr;  ///< see `scenario_limits`
+  disk_model disks = disk_model::posix;
 };
 
 struct run_report {
@@ -70,6 +72,7 @@ struct run_report {
   probe_counts probed{};
   workload_counts clients;
   network_counts network;
+  crash_counts crashes;  ///< of users' programs
   std::uint64_t trace_hash = 0;
   std::vector<std::uint64_t> checkpoints;  ///< filled if `run_options::checkpoints` is set
   std::vector<trace_mark> marks;           ///< filled if `run_options::mark_after` is set

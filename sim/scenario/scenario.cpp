@@ -27,6 +27,7 @@ cluster_options draw_cluster(prng chance, const scenario_limits& limits) {
   drawn.replicas = limits.nodes;
   drawn.clients = limits.clients;
   drawn.disks_lie = limits.disks_lie;
+  drawn.disks = limits.disks;
   drawn.drift_ppm = std::uint64_t{100} << chance.below(7);
   const auto scale = static_cast<unsigned>(chance.between(1, 3));
   drawn.timing.election_ticks = 20 * scale;
@@ -254,6 +255,7 @@ fault_plan draw_faults(
     const fault_pools pools{
         {limits.nodes, limits.clients, limits.user_nodes}, limits.has_processes};
     pools.add_faults(w.chance_for("node faults"), plan, drawn);
+    aim_at_file_calls(w.chance_for("file calls"), plan, drawn);
   }
   return drawn;
 }
@@ -264,6 +266,7 @@ scenario draw_without_cluster(const world& w, scenario_limits limits) {
   drawn.seed = limits.seed;
   drawn.time = limits.time;
   drawn.nodes = limits.user_nodes;
+  drawn.cluster.disks = limits.disks;
   drawn.cluster.replicas = drawn.cluster.clients = limits.nodes = limits.clients = 0;
   drawn.network = draw_network(w.chance_for("network"));
   if (!limits.kinds.contains(fault_kind::lossy))

@@ -77,6 +77,7 @@ struct scenario_limits {
   std::shared_ptr<const fitted_plan> plan = nullptr;
   /// A plan whose faults are added to the others. It also fixes the sizes.
   std::shared_ptr<const fitted_plan> steps = nullptr;
+  disk_model disks = disk_model::posix;
 };
 
 [[nodiscard]] scenario draw_scenario(scenario_limits limits);

@@ -79,6 +79,8 @@ constexpr number_field number_fields[] = {
     {"machine_thread", 0, 1, may_be_absent},
     {"access_rules", 0, shared_certificate, may_be_absent},
     {"member_readers", 0, 511, may_be_absent},
+    {"disk_model", 0, static_cast<std::uint64_t>(disk_model::ext4), may_be_absent},
+    {"disk_noise", 0, no_limit, may_be_absent},
     // Clients allow for clocks that differ by a tenth (`session_lease`).
     {"drift_ppm", 0, ppm_max / 20, needed},
     {"delay_ns", 0, 10 * millisecond, needed},
@@ -95,6 +97,7 @@ constexpr number_field number_fields[] = {
     {"group", 0, all_hosts, needed},
     {"others", 0, all_hosts, may_be_absent},
     {"detail", 0, 63, needed},
+    {"file_work", 0, no_limit, may_be_absent},
     // The fields of a fault's trigger.
     {"skip", 0, no_limit, needed},
     {"after_ns", 0, duration_max, needed},

@@ -40,6 +40,8 @@ void each_number(Scenario& s, Visit visit) {
     visit("step_ns", s.cluster.step);
   }
   visit("drift_ppm", s.cluster.drift_ppm);
+  visit("disk_model", s.cluster.disks);
+  visit("disk_noise", s.cluster.disk_noise);
   visit("disks_lie", s.cluster.disks_lie);
   visit("delay_ns", s.network.base);
   visit("delay_tail_ns", s.network.tail);
@@ -72,6 +74,7 @@ ordered_json json_of(const fault& f) {
   j["group"] = f.group;
   j["detail"] = f.detail;
   if (f.others != 0) j["others"] = f.others;
+  if (f.file_work != 0) j["file_work"] = f.file_work;
   if (f.lasting) j["lasting"] = true;
   if (f.aim != fault_aim::target) j["aim"] = fault_aim_names()[static_cast<std::size_t>(f.aim)];
   if (!f.tags.of_group.empty()) j["group_tag"] = f.tags.of_group;
@@ -153,6 +156,7 @@ fault read_fault(const json& j, std::string place, const host_counts& hosts) {
   fields.read("detail", f.detail);
   fields.read("lasting", f.lasting, presence::optional);
   if (fields.has("others")) fields.read("others", f.others);
+  fields.read("file_work", f.file_work);
   if (fields.has("aim")) f.aim = read_aim(fields);
   if (fields.has("group_tag")) f.tags.of_group = fields.text("group_tag");
   if (fields.has("others_tag")) f.tags.of_others = fields.text("others_tag");

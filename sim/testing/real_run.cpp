@@ -70,6 +70,8 @@ absl::Status check_options(const options& how) {
     return absl::InvalidArgumentError(
         "from 1 to 9 nodes and clients can run, or 0 to draw how many");
   }
+  if (how.disk != "posix" && how.disk != "ext4")
+    return absl::InvalidArgumentError("the disk is \"" + how.disk + "\", not posix or ext4");
   if (how.time < std::chrono::milliseconds{100})
     return absl::InvalidArgumentError("a run takes 100 ms at least");
   return absl::OkStatus();

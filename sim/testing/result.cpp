@@ -28,6 +28,22 @@ std::string show_faults(const tally& sums) {
   return effective + (effective.empty() ? "" : "\n") + idle + (idle.empty() ? "" : "\n");
 }
 
+std::string show_crashes(const tally& sums) {
+  if (sums.crashes == 0) return {};
+  return absl::StrFormat(
+      "  files: %d crashes, %d of them in a file call; %d power cuts lost changes\n",
+      sums.crashes,
+      sums.crashes_in_file_calls,
+      sums.lossy_power_cuts);
+}
+
+std::string show_other_disk(bool happens_there) {
+  return happens_there ? "this also happens on a disk like ext4\n"
+                       : "this needs the weakest disk that POSIX allows, it seems: on a disk like "
+                         "ext4 the same\n"
+                         "faults did not cause it. ATOMIX_DISK=ext4 plays all seeds on that disk\n";
+}
+
 std::string show_sometimes(const tally& sums) {
   std::string text;
   for (const auto& [claim, count] : sums.sometimes)
@@ -68,7 +84,7 @@ std::string show_sums(const result& r) {
         r.inconclusive,
         " runs had too few successful calls, or a step that hit nobody\n");
   }
-  return text + show_faults(sums) + show_sometimes(sums) + show_warnings(sums);
+  return text + show_faults(sums) + show_crashes(sums) + show_sometimes(sums) + show_warnings(sums);
 }
 
 }  // namespace
@@ -90,6 +106,7 @@ std::string result::text() const {
         show(*found));
     if (smallest)
       absl::StrAppend(&text, "shrunk to:\n", smallest->to_string(), "which shows:\n", show(*shown));
+    if (happens_on_ext4) text += show_other_disk(*happens_on_ext4);
     text += again;
   }
   if (!report.empty()) absl::StrAppend(&text, "report: ", report, "\n");

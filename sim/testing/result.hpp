@@ -51,6 +51,9 @@ struct tally {
   /// The kinds of faults that a run planned or the options name. Kinds that are missing from
   /// `faults` never changed anything.
   std::set<std::string> planned_faults = {};
+  std::uint64_t crashes = 0;                ///< kills and power cuts of programs that use files
+  std::uint64_t crashes_in_file_calls = 0;  ///< those that interrupted a file call
+  std::uint64_t lossy_power_cuts = 0;       ///< power cuts that changed a file or a name
 };
 
 /// The outcome of a test. Use it as `ASSERT_TRUE(result.ok()) << result;`
@@ -74,6 +77,9 @@ struct result {
       0;                 ///< runs with too few successful calls, or with a step that had no target
   bool is_real = false;  ///< it ran on real processes
   bool has_cluster = true;  ///< false after `experiment::without_cluster`
+  /// Whether the failure also happens on a disk like ext4. Absent unless it happened on the disk
+  /// "posix", after a power cut that changed files.
+  std::optional<bool> happens_on_ext4 = {};
 
   /// True if the test passed: nothing was found.
   [[nodiscard]] bool ok() const { return !found.has_value(); }

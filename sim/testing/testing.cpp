@@ -22,6 +22,7 @@ options adapted_to(const environment& chosen, options how) {
   how.seed = chosen.seed.value_or(how.seed);
   how.jobs = static_cast<std::size_t>(chosen.jobs.value_or(how.jobs));
   if (!chosen.plan.empty()) how.plan_file = chosen.plan;
+  if (!chosen.disk.empty()) how.disk = chosen.disk;
   // Play in this process, because a debugger follows only one.
   if (chosen.seed || chosen.repro) how.jobs = 0;
   return how;

@@ -36,9 +36,9 @@ namespace atomix::testing {
 /// Environment variables override the options: ATOMIX_SEED=N runs only that seed,
 /// ATOMIX_REPLAY=FILE only what a failure left behind, ATOMIX_RUNS=N another number of them;
 /// ATOMIX_TRACE=FILE writes the trace of that run there. ATOMIX_REPORT=DIR leaves a report page and
-/// a history of that run, or of a failure. ATOMIX_PLAN=FILE sets `options::plan_file`. With
-/// ATOMIX_WORLD=real this is `torture`. ATOMIX_JOBS sets `options::jobs`, and ATOMIX_SHARD=3/16
-/// plays a part of the seeds: see docs/use/campaigns.md.
+/// a history of that run, or of a failure. ATOMIX_PLAN=FILE sets `options::plan_file`, and
+/// ATOMIX_DISK `options::disk`. With ATOMIX_WORLD=real this is `torture`. ATOMIX_JOBS sets
+/// `options::jobs`, and ATOMIX_SHARD=3/16 plays a part of the seeds: see docs/use/campaigns.md.
 ///
 /// Requires: `what` returns the same experiment every time. An option that is out of range is
 ///           reported in the result.

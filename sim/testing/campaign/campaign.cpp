@@ -123,7 +123,12 @@ void campaign::play_seeds(const options& how, const shard& part, bool compares_f
     result_.sums.warnings.insert("this shard has no seeds: there are fewer runs than shards");
   if (result_.runs == 0) return;
   last_.what = runs_.draw(result_.seed);
-  if (!last_.played.ok()) on_failure(how);
+  if (last_.played.ok()) return;
+  on_failure(how);
+  // Further plays would add to the trace.
+  if (!last_.played.difference.empty() || runs_.is_traced()) return;
+  watch_seed("tried a disk like ext4 for", result_.seed);
+  result_.happens_on_ext4 = happens_on_ext4(runs_, smallest_.value_or(last_), where_);
 }
 
 void campaign::watch_seed(const char* verb, std::uint64_t seed, const std::string& more) {

@@ -78,6 +78,7 @@ absl::StatusOr<environment> read_environment() {
   if (const char* trace = std::getenv("ATOMIX_TRACE")) read.trace = trace;
   if (const char* report = std::getenv("ATOMIX_REPORT")) read.report = report;
   if (const char* plan = std::getenv("ATOMIX_PLAN")) read.plan = plan;
+  if (const char* disk = std::getenv("ATOMIX_DISK")) read.disk = disk;
   if (const char* world = std::getenv("ATOMIX_WORLD")) {
     const std::string name = world;
     read.is_real = name == "real";

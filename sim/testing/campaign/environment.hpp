@@ -32,6 +32,7 @@ struct environment {
   std::string trace;                     ///< ATOMIX_TRACE: a file to write
   std::string report;                    ///< ATOMIX_REPORT: a directory for reports
   std::string plan;                      ///< ATOMIX_PLAN: a file
+  std::string disk;                      ///< ATOMIX_DISK
   bool is_real = false;                  ///< ATOMIX_WORLD
   std::optional<std::uint64_t> jobs;     ///< ATOMIX_JOBS
   std::optional<std::uint64_t> hang_ms;  ///< ATOMIX_HANG_MS

@@ -104,6 +104,9 @@ void for_each_sum(Act act, Tally&... sums) {
   act(sums.checked_calls...);
   act(sums.warnings...);
   act(sums.planned_faults...);
+  act(sums.crashes...);
+  act(sums.crashes_in_file_calls...);
+  act(sums.lossy_power_cuts...);
 }
 
 template <class Stream>

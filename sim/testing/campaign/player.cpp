@@ -15,6 +15,9 @@ namespace {
 void add_report_to(tally& sums, const sim::run_report& report) {
   sums.elections += report.elections;
   sums.restarts += report.restarts;
+  sums.crashes += report.crashes.all;
+  sums.crashes_in_file_calls += report.crashes.in_calls;
+  sums.lossy_power_cuts += report.crashes.lossy;
   sums.simulated += std::chrono::nanoseconds{report.simulated};
   for (const auto& [kind, count] : report.effective) {
     if (count != 0) sums.faults[std::string(sim::to_string(kind))] += count;
@@ -44,6 +47,7 @@ absl::Status player::prepare(const options& how) {
   options_.plan = chosen->plan;
   options_.steps = chosen->steps;
   options_.time = static_cast<sim::sim_duration>(how.time.count()) * sim::millisecond;
+  options_.disks = how.disk == "ext4" ? sim::disk_model::ext4 : sim::disk_model::posix;
   options_.nodes = how.nodes;
   options_.clients = how.clients;
   return absl::OkStatus();

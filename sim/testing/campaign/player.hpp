@@ -33,6 +33,8 @@ class player {
   /// Makes `play` write its trace to `path`. Errors: invalid_argument – the file cannot be written.
   [[nodiscard]] absl::Status write_trace(const std::string& path);
 
+  [[nodiscard]] bool is_traced() const { return options_.trace != nullptr; }
+
   /// `calm_end`: see `sim::run_options`.
   [[nodiscard]] run_outcome play(const sim::scenario& what, bool calm_end = true);
   /// Plays the scenario of the last `play` again, and returns how the run differs; empty if it does

@@ -87,7 +87,7 @@ std::string command_again(const std::string& variable, const std::string& value)
   // GoogleTest's sharding might skip this test.
   if (std::getenv("GTEST_TOTAL_SHARDS") != nullptr)
     absl::StrAppend(&command, " -u GTEST_TOTAL_SHARDS");
-  std::vector<const char*> inherited{"ATOMIX_PLAN", "ATOMIX_WORLD"};
+  std::vector<const char*> inherited{"ATOMIX_PLAN", "ATOMIX_WORLD", "ATOMIX_DISK"};
   // The seeds that a number of runs covers depend on the shard.
   if (variable == "ATOMIX_RUNS") inherited.push_back("ATOMIX_SHARD");
   for (const char* kept : inherited) {

@@ -72,6 +72,31 @@ bool dies_again(player& runs, const failure& failed, const isolation& where) {
   return again.found.property == failed.played.found.property;
 }
 
+std::optional<bool> happens_on_ext4(player& runs, const failure& failed, const isolation& where) {
+  constexpr std::uint64_t outcomes = 40;
+  const auto play = [&](const sim::scenario& what) {
+    if (where.jobs == 0) return runs.play(what);
+    return try_in_child([&] { return runs.play(what); }, limit_of_tries(failed, where));
+  };
+  if (failed.what.cluster.disks == sim::disk_model::ext4) return std::nullopt;
+  // A run that dies leaves no counts.
+  const auto cuts_power = [](const sim::fault& f) {
+    const sim::fault_kind effect = sim::facts_of(f.kind).effect;
+    return effect == sim::fault_kind::power_loss || effect == sim::fault_kind::blackout
+           || effect == sim::fault_kind::struck;
+  };
+  if (std::ranges::none_of(failed.what.faults.faults, cuts_power)) return std::nullopt;
+  if (!failed.played.died_in_step && play(failed.what).sums.lossy_power_cuts == 0)
+    return std::nullopt;
+  sim::scenario other = failed.what;
+  other.cluster.disks = sim::disk_model::ext4;
+  for (other.cluster.disk_noise = 0; other.cluster.disk_noise < outcomes;
+       ++other.cluster.disk_noise) {
+    if (play(other).found.property == failed.played.found.property) return true;
+  }
+  return false;
+}
+
 failure shrink(player& runs, const failure& failed, std::size_t tries_max, const isolation& where) {
   shrink_progress progress{failed.what, tries_max};
   sim::shrink_limits limits;

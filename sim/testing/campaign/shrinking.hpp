@@ -28,4 +28,10 @@ struct isolation {
 [[nodiscard]] failure shrink(
     player& runs, const failure& failed, std::size_t tries_max, const isolation& where);
 
+/// Plays the failure on a disk like ext4, with several outcomes of its power cuts. Returns whether
+/// one of them violates the same claim; nothing if the failure has no power cut, or is on that
+/// disk.
+[[nodiscard]] std::optional<bool> happens_on_ext4(
+    player& runs, const failure& failed, const isolation& where);
+
 }  // namespace atomix::testing
