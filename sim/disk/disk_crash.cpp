@@ -30,9 +30,16 @@ std::string describe_difference(const pages& before, const pages& now) {
     ++count;
   }
   std::string text;
-  if (now.size() != before.size()) text = absl::StrFormat(" has %d bytes instead of %d", now.size(), before.size());
+  if (now.size() != before.size())
+    text = absl::StrFormat(" has %d bytes instead of %d", now.size(), before.size());
   if (!first) return text;
-  return absl::StrFormat("%s lost writes between bytes %d and %d, in %d page%s", text.empty() ? "" : text + ", and", *first, last, count, count == 1 ? "" : "s");
+  return absl::StrFormat(
+      "%s lost writes between bytes %d and %d, in %d page%s",
+      text.empty() ? "" : text + ", and",
+      *first,
+      last,
+      count,
+      count == 1 ? "" : "s");
 }
 
 }  // namespace
@@ -57,7 +64,7 @@ void disk::crash() {
   auto content = contents.begin();
   for (const auto& [path, each] : before) {
     const auto left = now.extract(path);
-    const std::string change = !left                  ? " is gone"
+    const std::string change = !left                   ? " is gone"
                                : left.mapped() != each ? " is an older one of that name again"
                                                        : describe_difference(*content, each->cache);
     if (!change.empty()) last_loss_.push_back(path + change);
@@ -76,7 +83,8 @@ void disk::lose_unsynced(prng& chance) {
   }
   bool may_move_folders = true;  // see `settle_names`
   for (const operation& change : std::exchange(unsynced_names_, {})) {
-    const bool is_kept = !has_journal && chance.chance(1, 2) && (may_move_folders || !change.moves_folder());
+    const bool is_kept =
+        !has_journal && chance.chance(1, 2) && (may_move_folders || !change.moves_folder());
     if (is_kept) apply(change, &inode::durable_entries);
     if (!is_kept && change.moves_folder()) may_move_folders = false;
   }
@@ -92,8 +100,8 @@ void disk::lose_unsynced(prng& chance) {
   recount_links();
 }
 
-/// Leaves each page old, new or torn, because the cache writes pages back in any order. `left` grows
-/// to at most `count` pages.
+/// Leaves each page old, new or torn, because the cache writes pages back in any order. `left`
+/// grows to at most `count` pages.
 void disk::mix_pages(pages& left, const pages& wanted, std::size_t count, prng& chance) {
   for (std::size_t i = 0; i < std::max(count, left.count()); ++i) {
     if (!left.may_differ(wanted, i)) continue;
@@ -130,7 +138,8 @@ void disk::tear_in_order(inode& file, prng& chance) {
     }
   }
   const std::uint64_t least = file.media.size();
-  const std::uint64_t whole_pages = chance.between(least, most) / pages::page_bytes * pages::page_bytes;
+  const std::uint64_t whole_pages =
+      chance.between(least, most) / pages::page_bytes * pages::page_bytes;
   const std::uint64_t sizes[] = {least, most, std::max(least, whole_pages)};
   const std::uint64_t size = sizes[chance.below(3)];
   mix_pages(file.media, wanted, 0, chance);

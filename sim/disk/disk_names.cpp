@@ -12,7 +12,8 @@ namespace {
 
 using enum absl::StatusCode;
 
-absl::Status refusal(absl::StatusCode code, const char* verb, const std::string& path, const char* cause) {
+absl::Status refusal(
+    absl::StatusCode code, const char* verb, const std::string& path, const char* cause) {
   return {code, absl::StrFormat("Cannot %s %s: %s.", verb, path, cause)};
 }
 
@@ -36,7 +37,8 @@ absl::StatusOr<disk::place> disk::locate(const char* verb, const std::string& pa
   place at{.found = root_};
   for (const std::string& part : parts_of(path)) {
     if (at.found == nullptr) return refusal(kNotFound, verb, path, "its directory does not exist");
-    if (!at.found->is_folder) return refusal(kUnavailable, verb, path, "a part of it is no directory");
+    if (!at.found->is_folder)
+      return refusal(kUnavailable, verb, path, "a part of it is no directory");
     at.folder = std::move(at.found);
     at.path.append("/").append(part);
     const auto entry = at.folder->entries.find(part);
@@ -79,8 +81,10 @@ disk::names disk::walk(view in) const {
 }
 
 void disk::apply(const operation& change, view in) {
-  if (change.from.folder != nullptr) ((*change.from.folder).*in).erase(std::string{change.from.name()});
-  if (change.to.folder != nullptr) ((*change.to.folder).*in)[std::string{change.to.name()}] = change.target;
+  if (change.from.folder != nullptr)
+    ((*change.from.folder).*in).erase(std::string{change.from.name()});
+  if (change.to.folder != nullptr)
+    ((*change.to.folder).*in)[std::string{change.to.name()}] = change.target;
 }
 
 void disk::add_name(const place& at, const inode_ref& target) {
@@ -104,13 +108,17 @@ void disk::forget_link(const inode_ref& file) {
   if (file->handles != 0) removed_.push_back(file);
 }
 
-absl::StatusOr<std::unique_ptr<raft::file>> disk::open(const std::string& path, raft::open_mode mode) {
+absl::StatusOr<std::unique_ptr<raft::file>> disk::open(
+    const std::string& path, raft::open_mode mode) {
   const bool creates = mode == raft::open_mode::create;
   auto at = creates ? locate("create", path) : locate_existing("open", path);
   if (!at.ok()) return at.status();
-  if (creates && must_be_folder(path)) return refusal(kUnavailable, "create", path, "it names a directory");
-  if (creates && at->found != nullptr) return refusal(kAlreadyExists, "create", path, "it exists already");
-  if (!creates && at->found->is_folder) return refusal(kUnavailable, "open", path, "it is a directory");
+  if (creates && must_be_folder(path))
+    return refusal(kUnavailable, "create", path, "it names a directory");
+  if (creates && at->found != nullptr)
+    return refusal(kAlreadyExists, "create", path, "it exists already");
+  if (!creates && at->found->is_folder)
+    return refusal(kUnavailable, "open", path, "it is a directory");
   inode_ref file = creates ? std::make_shared<inode>() : at->found;
   if (creates) add_name(*at, file);
   return handle_of(std::move(file), std::move(at->path));
@@ -123,12 +131,15 @@ absl::Status disk::rename(const std::string& from, const std::string& to) {
   if (!next.ok()) return next.status();
   const inode_ref& moved = old->found;
   const inode_ref& replaced = next->found;
-  if (!moved->is_folder && must_be_folder(to)) return refusal(kUnavailable, "rename to", to, "it names a directory");
+  if (!moved->is_folder && must_be_folder(to))
+    return refusal(kUnavailable, "rename to", to, "it names a directory");
   if (replaced == moved) return absl::OkStatus();
-  if (next->path.starts_with(old->path + "/")) return refusal(kUnavailable, "rename", from, "the new name is inside it");
+  if (next->path.starts_with(old->path + "/"))
+    return refusal(kUnavailable, "rename", from, "the new name is inside it");
   const bool holds_old = old->path.starts_with(next->path + "/");
   if (replaced != nullptr && replaced->is_folder != moved->is_folder && !holds_old)
-    return refusal(kUnavailable, "rename to", to, "a file and a directory cannot replace each other");
+    return refusal(
+        kUnavailable, "rename to", to, "a file and a directory cannot replace each other");
   if (replaced != nullptr && !replaced->entries.empty())
     return refusal(kFailedPrecondition, "rename to", to, "that directory is not empty");
   moved->path = next->path;
@@ -145,7 +156,8 @@ absl::Status disk::link(const std::string& existing, const std::string& added) {
   if (!next.ok()) return next.status();
   if (next->found != nullptr) return refusal(kAlreadyExists, "create", added, "it exists already");
   if (must_be_folder(added)) return refusal(kNotFound, "create", added, "it names a directory");
-  if (old->found->is_folder) return refusal(kPermissionDenied, "link", existing, "it is a directory");
+  if (old->found->is_folder)
+    return refusal(kPermissionDenied, "link", existing, "it is a directory");
   add_name(*next, old->found);
   return absl::OkStatus();
 }
@@ -153,7 +165,8 @@ absl::Status disk::link(const std::string& existing, const std::string& added) {
 absl::Status disk::remove(const std::string& path) {
   const auto at = locate_existing("remove", path);
   if (!at.ok()) return at.status();
-  if (at->found->is_folder) return refusal(kUnavailable, "remove", path, "it is a directory; use remove_directory");
+  if (at->found->is_folder)
+    return refusal(kUnavailable, "remove", path, "it is a directory; use remove_directory");
   drop_name(*at);
   return absl::OkStatus();
 }
@@ -162,7 +175,8 @@ absl::Status disk::remove_directory(const std::string& directory) {
   const auto at = locate_existing("remove", directory + "/");
   if (!at.ok()) return at.status();
   if (at->folder == nullptr) return refusal(kUnavailable, "remove", directory, "it is the root");
-  if (!at->found->entries.empty()) return refusal(kFailedPrecondition, "remove", directory, "it is not empty");
+  if (!at->found->entries.empty())
+    return refusal(kFailedPrecondition, "remove", directory, "it is not empty");
   drop_name(*at);
   return absl::OkStatus();
 }

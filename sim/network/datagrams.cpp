@@ -21,7 +21,10 @@ class datagram_network::bound_port final : public net::datagram_port {
 
   [[nodiscard]] const net::address& local() const override { return local_; }
   void send(const net::address& to, std::string_view bytes) override {
-    if (!owner_.is_detached_) owner_.network_.send(where(), to, bytes);
+    datagram_network& network = owner_.network_;
+    if (!owner_.is_detached_
+        && !network.is_private(local_, owner_.host_, network.host_at(owner_.host_, to)))
+      network.send(where(), to, bytes);
   }
 
   [[nodiscard]] process_id process() const { return owner_.process_; }
@@ -58,6 +61,12 @@ host_id datagram_network::host_at(host_id from, const net::address& remote) cons
   for (const auto& [at, port] : ports_)
     if (at.second == remote.port && !links_.is_apart(at.first)) return at.first;
   return from;
+}
+
+// The hosts that are not apart count as one computer, as in a real run.
+bool datagram_network::is_private(const net::address& bound, host_id one, host_id other) const {
+  return is_loopback(bound) && one != other && other != links_.hosts()
+         && (links_.is_apart(one) || links_.is_apart(other));
 }
 
 void datagram_network::send(place from, const net::address& remote, std::string_view bytes) {
@@ -100,7 +109,7 @@ void datagram_network::post(
   // meanwhile.
   const process_id reader = found == ports_.end() ? process_id{} : found->second->process();
   world_.at(at, reader, [this, from, to, content = std::string{bytes}, arrow, fate]() mutable {
-    if (!ports_.contains(to)) return;
+    if (!ports_.contains(to) || is_private(ports_.at(to)->local(), from.first, to.first)) return;
     draw_end(arrow, fate);
     arrive(from, to, std::move(content));
   });

@@ -46,6 +46,8 @@ class datagram_network {
   class bound_port;
   using place = std::pair<host_id, std::uint16_t>;
 
+  /// Whether a socket at `bound` is of no use between these hosts.
+  [[nodiscard]] bool is_private(const net::address& bound, host_id one, host_id other) const;
   [[nodiscard]] host_id host_at(host_id from, const net::address& remote) const;
   void send(place from, const net::address& remote, std::string_view bytes);
   void post(place from, place to, sim_duration delay, std::string_view bytes, message_fate fate);

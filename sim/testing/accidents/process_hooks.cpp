@@ -41,8 +41,12 @@ std::array<hooked_signal, 9> hooked_signals{{
     {SIGBUS, hooked_event::crash, "crashed with SIGBUS (a bad address)"},
     {SIGINT, hooked_event::interrupt, "was interrupted by SIGINT"},
     {SIGTERM, hooked_event::interrupt, "was interrupted by SIGTERM"},
-    {tick_signal, hooked_event::tick, ""},
+    {tick_signal, hooked_event::cpu_tick, ""},
 }};
+
+// The addresses of these tell our ticks from those of the test.
+hooked_event cpu_tick = hooked_event::cpu_tick;
+hooked_event real_tick = hooked_event::real_tick;
 
 std::mutex hooks_guard;
 std::size_t hooks_users = 0;
@@ -71,10 +75,12 @@ void pass_on(const hooked_signal& hooked, siginfo_t* info, void* context) {
 void on_hooked_signal(int number, siginfo_t* info, void* context) {
   const int error = errno;
   const hooked_signal& hooked = *std::ranges::find(hooked_signals, number, &hooked_signal::number);
-  const bool is_our_tick = info != nullptr && info->si_code == SI_TIMER
-                           && info->si_value.sival_ptr == hooked_signals.data();
+  const void* const source =
+      info != nullptr && info->si_code == SI_TIMER ? info->si_value.sival_ptr : nullptr;
+  const bool is_our_tick = source == &cpu_tick || source == &real_tick;
   if (number != tick_signal || is_our_tick)
-    tell_listener(hooked.event, hooked.what, __builtin_return_address(0));
+    tell_listener(
+        source == &real_tick ? real_tick : hooked.event, hooked.what, __builtin_return_address(0));
   if (!is_our_tick) pass_on(hooked, info, context);
   errno = error;
 }
@@ -185,7 +191,8 @@ void process_hooks::enter_child() {
   });
 }
 
-cpu_ticks::cpu_ticks(std::int64_t period_ns) {
+thread_ticks::thread_ticks(hooked_event tick, std::int64_t period_ns)
+    : period_{period_ns / 1'000'000'000, period_ns % 1'000'000'000} {
   sigset_t ticks;
   sigemptyset(&ticks);
   sigaddset(&ticks, tick_signal);
@@ -193,17 +200,20 @@ cpu_ticks::cpu_ticks(std::int64_t period_ns) {
   sigevent to_this_thread{};
   to_this_thread.sigev_notify = SIGEV_THREAD_ID;
   to_this_thread.sigev_signo = tick_signal;
-  to_this_thread.sigev_value.sival_ptr = hooked_signals.data();
+  to_this_thread.sigev_value.sival_ptr = tick == real_tick ? &real_tick : &cpu_tick;
   to_this_thread._sigev_un._tid = ::gettid();
   timer_t made{};
-  if (::timer_create(CLOCK_THREAD_CPUTIME_ID, &to_this_thread, &made) != 0) return;
-  timer_ = made;
-  const timespec period{period_ns / 1'000'000'000, period_ns % 1'000'000'000};
-  const itimerspec repeated{period, period};
-  ::timer_settime(made, 0, &repeated, nullptr);
+  const clockid_t clock = tick == real_tick ? CLOCK_MONOTONIC : CLOCK_THREAD_CPUTIME_ID;
+  if (::timer_create(clock, &to_this_thread, &made) == 0) timer_ = made;
+  restart();
 }
 
-cpu_ticks::~cpu_ticks() {
+void thread_ticks::restart() const {
+  const itimerspec repeated{period_, period_};
+  if (timer_) ::timer_settime(*timer_, 0, &repeated, nullptr);
+}
+
+thread_ticks::~thread_ticks() {
   if (timer_) ::timer_delete(*timer_);
   if (sigismember(&mask_before_, tick_signal) == 1)
     ::pthread_sigmask(SIG_SETMASK, &mask_before_, nullptr);

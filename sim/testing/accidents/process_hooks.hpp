@@ -15,7 +15,8 @@ enum class hooked_event : std::uint8_t {
   crash,
   report,     ///< a sanitizer's report; the process may continue
   interrupt,  ///< concerns all threads
-  tick,       ///< a tick of `cpu_ticks`
+  cpu_tick,   ///< a tick of `thread_ticks`
+  real_tick,
 };
 
 /// Runs in a signal handler. `what` is a literal that follows "the test". `caller` is the return
@@ -41,17 +42,21 @@ class process_hooks {
   std::unique_ptr<signal_stack> stack_;
 };
 
-/// Sends a tick to the calling thread whenever that has used `period_ns` of CPU time. A forked
-/// child inherits no ticks.
+/// Sends ticks to the calling thread: a `cpu_tick` whenever that has used `period_ns` of CPU time,
+/// or a `real_tick` whenever that much real time has passed. A forked child inherits no ticks.
 /// Requires: `process_hooks` outlive it.
-class cpu_ticks {
+class thread_ticks {
  public:
-  explicit cpu_ticks(std::int64_t period_ns);
-  cpu_ticks(const cpu_ticks&) = delete;
-  cpu_ticks& operator=(const cpu_ticks&) = delete;
-  ~cpu_ticks();
+  thread_ticks(hooked_event tick, std::int64_t period_ns);
+  thread_ticks(const thread_ticks&) = delete;
+  thread_ticks& operator=(const thread_ticks&) = delete;
+  ~thread_ticks();
+
+  /// The next tick comes a whole period from now.
+  void restart() const;
 
  private:
+  timespec period_;
   std::optional<timer_t> timer_;  // absent if the system has no timer left
   sigset_t mask_before_{};
 };

@@ -19,7 +19,8 @@ namespace atomix::testing {
 /// without a watch.
 class run_watch {
  public:
-  /// A step counts as hanging once it has used `hang_limit` of CPU time.
+  /// A step counts as hanging once it has used `hang_limit` of CPU time, or has waited for that
+  /// long.
   explicit run_watch(std::chrono::milliseconds hang_limit);
   /// For use in a forked child, which exits before this object is destroyed. An accident is written
   /// to `record` and not printed, and a hang ends the child.
@@ -34,7 +35,9 @@ class run_watch {
 
  private:
   static void on_event(hooked_event event, const char* what, const void* caller);
-  void on_tick(const void* caller);
+  void on_cpu_tick(const void* caller);
+  void on_real_tick(const void* caller);
+  void on_hang(const char* what, const void* caller);
   void tell(const char* what, bool is_hang, const void* caller);
 
   accident* record_ = nullptr;
@@ -46,8 +49,13 @@ class run_watch {
   std::atomic<bool> has_report_ = false;
   std::atomic<std::uint64_t> steps_at_tick_ = 0;
   std::atomic<std::uint64_t> ticks_in_step_ = 0;
+  std::atomic<std::uint64_t> steps_at_real_tick_ = 0;
+  std::atomic<long> waits_at_real_tick_ = 0;
+  std::atomic<std::uint64_t> ticks_in_wait_ = 0;
+  std::atomic<bool> is_known_as_slow_ = false;
   process_hooks hooks_{on_event};
-  cpu_ticks ticks_;
+  thread_ticks cpu_ticks_;
+  thread_ticks real_ticks_;
   run_watch* outer_;
 };
 
