@@ -102,13 +102,18 @@ absl::Status segmented_log::restart_behind(index_t index) {
   return absl::OkStatus();
 }
 
+/// Requires: `fill_mutex_` is held.
+std::uint64_t segmented_log::last_segment() const {
+  return prepared_ == nullptr ? current_->sequence : prepared_->sequence;
+}
+
 /// Programs that do not know snapshots refuse the directory from then on.
 absl::Status segmented_log::begin_format_3() {
   const std::lock_guard filling(fill_mutex_);
   if (owner_.format >= format_with_cuts) return absl::OkStatus();
   identity now = owner_;
   now.format = format_with_cuts;
-  now.segments = std::max(now.segments, current_->sequence);
+  now.segments = std::max(now.segments, last_segment());
   if (auto s = write_identity(files_, options_.directory, now, durable()); !s.ok()) return s;
   owner_ = std::move(now);
   is_format_1_ = false;
@@ -137,7 +142,7 @@ absl::Status segmented_log::begin_format_2(absl::Span<const save_batch> batches)
   const std::lock_guard filling(fill_mutex_);
   identity now = owner_;
   now.format = std::max(now.format, format_with_members);  // a cut may have raised it
-  now.segments = prepared_ == nullptr ? current_->sequence : prepared_->sequence;
+  now.segments = last_segment();
   if (auto s = write_identity(files_, options_.directory, now, durable()); !s.ok()) return s;
   owner_ = std::move(now);
   is_format_1_ = false;
@@ -304,6 +309,7 @@ absl::Status segmented_log::prepare() {
 absl::Status segmented_log::cut(entry_id upto, entry_id newest) {
   std::uint64_t first = 0;
   std::uint64_t needed = 0;
+  std::uint64_t last = 0;
   {
     const std::lock_guard filling(fill_mutex_);
     {
@@ -314,6 +320,7 @@ absl::Status segmented_log::cut(entry_id upto, entry_id newest) {
       // has now.
       if (!index_.holds(newest) && newest.index != index_.start()) return absl::OkStatus();
       needed = current_->sequence;
+      last = last_segment();
       if (upto.index < index_.last()) needed = index_.at(upto.index.next()).sequence;
       // A segment that was never written to has no record of the vote, so keep the one before it.
       if (needed == current_->sequence && published_ == 0) --needed;
@@ -324,7 +331,8 @@ absl::Status segmented_log::cut(entry_id upto, entry_id newest) {
     identity now = owner_;
     now.format = format_with_cuts;
     now.first = needed;
-    now.segments = std::max(now.segments, needed);
+    // Format 1 records no segments, so the identity may know none of those that follow.
+    now.segments = std::max(now.segments, last);
     fault_point("log.before_cut");
     if (auto s = write_identity(files_, options_.directory, now, durable()); !s.ok()) return s;
     owner_ = std::move(now);
