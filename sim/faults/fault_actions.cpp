@@ -305,6 +305,12 @@ void fault_actions::heal() {
   }
 }
 
+bool fault_actions::are_all_in_core() const {
+  for (std::size_t i = 0; i < cluster_.replicas(); ++i)
+    if (!in_core(i)) return false;
+  return true;
+}
+
 void fault_actions::leave_out(std::size_t replica) {
   const bool is_down = ((core_ >> (replica + 32)) & 1U) != 0;
   const char* const words = is_down || cluster_.is_lost(replica) ? "stays down" : "stays cut off";

@@ -83,6 +83,7 @@ class fault_actions {
   [[nodiscard]] bool in_core(std::size_t replica) const {
     return ((core_ >> replica) & 1U) != 0 && !cluster_.is_doomed(replica);
   }
+  [[nodiscard]] bool are_all_in_core() const;
   /// Ends all faults.
   void heal();
   [[nodiscard]] bool is_healed() const { return is_healed_; }

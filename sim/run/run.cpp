@@ -278,7 +278,9 @@ class simulation {
     if (!scenario_.nodes.empty()) run_checked(world_.now() + calm_time_of_nodes);
     run_to_rest(scenario_.has_cluster() ? "the pending calls" : "the programs after the faults");
     if (world_.halted()) return;
-    workload_.check_outcome();
+    // A cluster of format 1 turns other types on only when all members have offered them.
+    workload_.check_outcome(
+        scenario_.cluster.format_1 != 0 && !faults_.are_all_in_core() && options_.about == nullptr);
     run_to_rest("the last reads");
     processes_.stop();
     run_to_rest("the processes");

@@ -252,10 +252,12 @@ void workload::on_stall(std::size_t number, sim_duration session_timeout) {
       computers_.name_of_client(number), computers_.process_of_client(number), session_timeout);
 }
 
-void workload::check_outcome() {
+void workload::check_outcome(bool are_unused_left_out) {
   for (auto& c : clients_) {
-    for (auto& p : c->programs)
-      p->check_outcome();
+    for (std::size_t i = 0; i < c->programs.size(); ++i) {
+      if (!are_unused_left_out || std::ranges::count(calls_, i, &planned_call::program) != 0)
+        c->programs[i]->check_outcome();
+    }
   }
 }
 

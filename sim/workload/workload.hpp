@@ -188,7 +188,8 @@ class workload {
   /// Call this when the event loop of client `number` stalls.
   void on_stall(std::size_t number, sim_duration session_timeout);
   /// Starts the final reads. `at_rest` becomes true again once they have succeeded.
-  void check_outcome();
+  /// With `are_unused_left_out`, programs without planned calls do nothing.
+  void check_outcome(bool are_unused_left_out = false);
   [[nodiscard]] bool at_rest() const;
   /// Returns the programs that are not at rest, such as "c1 counter, c2 lock (the lock is held
   /// still)".

@@ -133,9 +133,9 @@ class contended_election final : public election_calls {
     if (!resigning_ && !by().is_leaving()) grant_.granted(epoch);
     believe_in(epoch, 0);
   }
-  // If a leadership is lost before `elected` could begin, the handle reports only the loss.
+  // If the session ends before `elected` could begin, the handle reports only the loss.
   void lost(index_t epoch) {
-    const bool was_unheard = run_ != 0 && epoch > last_won_;
+    const bool was_unheard = run_ != 0 && epoch > last_won_ && by().is_without_session();
     if (!was_unheard) return grant_.told_lost(epoch);
     entered_ = enters_again_ = false;
   }
