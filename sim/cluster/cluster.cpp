@@ -133,6 +133,7 @@ actors::replica_setup cluster::setup_of(std::size_t replica) {
   setup.members = setup.no_new_cluster ? std::vector{members_[replica]} : members_;
   setup.uuid = replicas_[replica]->uuid;
   setup.replaces = replicas_[replica]->replaces;
+  if (((options_.balance_options >> replica) & 1U) != 0) setup.balance = {voters_of_options, 1};
   if (replicas_[replica]->is_old) programs_.make_older(setup);
   if (replicas_[replica]->is_old || options_.quiet_rounds == 0)
     setup.withheld.insert(actors::feature_compares_quietly);

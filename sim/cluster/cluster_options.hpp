@@ -30,6 +30,8 @@ inline constexpr std::uint64_t finish_never = 2;
 /// The certificates of the members, in a run with access rules. The numbers are in scenario files.
 inline constexpr std::uint64_t own_certificates = 1;
 inline constexpr std::uint64_t shared_certificate = 2;
+/// The `--quorum-hint` of replicas with options for balancing. No run has that many members.
+inline constexpr std::uint64_t voters_of_options = 16;
 /// The principal of the operator and of the clients of the workload.
 inline constexpr const char* administrator_name = "root";
 
@@ -86,6 +88,9 @@ struct cluster_options {
   bool clients_have_timers = true;     ///< see `run_options`; not in scenario files
   /// 1: the replicas offer `feature_compares_quietly`, unless they run the older version.
   std::uint64_t quiet_rounds = 0;
+  /// Replicas (bits) that have options for balancing. Not 0: the operator also sets goals.
+  std::uint64_t balance_options = 0;
+  std::uint64_t storage_cuts = 0;  ///< 1: the storage drill cuts its log at any moment
   disk_model disks =
       disk_model::posix_with_durable_folders;  ///< of replicas and of users' computers
   /// Changes what power cuts leave on the disks, and nothing else.

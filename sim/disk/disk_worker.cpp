@@ -34,7 +34,7 @@ void report_power_cut(world& w, const std::string& computer, const disk& media) 
   record->disk_worked(computer, {0, w.now(), w.now(), "lost", visible(words)});
 }
 
-disk_worker::disk_worker(world& w, process_id owner, disk& d, const disk_manner& manner)
+disk_worker::disk_worker(world& w, process_id owner, disk& d, disk_manner& manner)
     : world_(w),
       owner_(owner),
       disk_(d),
@@ -55,6 +55,14 @@ void disk_worker::start_next(actors::disk_lane lane) {
   lane_state& state = state_of(lane);
   if (state.waiting.empty()) return;
   state.busy = true;
+  const disk_stall stall = manner_.stall;
+  const bool is_stalled = stall.lane == lane && world_.now() < stall.until;
+  manner_.stalled_jobs += is_stalled ? 1 : 0;
+  if (is_stalled && stall.is_before_work) {
+    return world_.at(stall.until, owner_, [this, lane, alive = alive_] {
+      if (*alive) start_next(lane);
+    });
+  }
   if (manner_.on_job) manner_.on_job();
   job next = std::move(state.waiting.front());
   state.waiting.pop_front();
@@ -65,7 +73,8 @@ void disk_worker::start_next(actors::disk_lane lane) {
     if (manner_.has_tiny_steps && lane == actors::disk_lane::snapshots) limits.emplace();
     world_.run_for(owner_, next.work);
   });
-  const sim_duration latency = worked + draw_latency(lane, disk_.counts().bytes - before.bytes);
+  const sim_duration latency = worked + draw_latency(lane, disk_.counts().bytes - before.bytes)
+                               + (is_stalled ? stall.until - world_.now() : 0);
   if (world_.trace().is_read()) tell_work(before, operations, latency);
   // The device works on while the process is paused; only a power cut, or the end of the process,
   // stops it.

@@ -16,6 +16,13 @@
 
 namespace atomix::sim {
 
+/// Jobs of one lane wait until some time, which may span elections.
+struct disk_stall {
+  actors::disk_lane lane = actors::disk_lane::log;
+  bool is_before_work = false;  ///< otherwise the work is done, and its end is reported late
+  sim_time until = 0;
+};
+
 /// How fast, and how honest, a node's disk is. Changed by faults while the node runs.
 struct disk_manner {
   std::uint64_t slower = 1;     ///< latencies are multiplied by it
@@ -26,6 +33,8 @@ struct disk_manner {
   bool has_tiny_steps = false;                   ///< snapshots are written under `tiny_limits`
   std::function<void()> on_job = nullptr;        ///< called when a job begins
   std::uint64_t bytes_per_second = 500'000'000;  ///< the write speed; divided by `slower`
+  disk_stall stall = {};
+  std::uint64_t stalled_jobs = 0;
 };
 
 /// Shows in the trace and the report what the last power cut has done to the disk of that computer.
@@ -35,7 +44,7 @@ void report_power_cut(world& w, const std::string& computer, const disk& media);
 /// other. Syncs become durable when the job's latency is over: a power cut before may lose them.
 class disk_worker final : public actors::disk_worker {
  public:
-  disk_worker(world& w, process_id owner, disk& d, const disk_manner& manner);
+  disk_worker(world& w, process_id owner, disk& d, disk_manner& manner);
   ~disk_worker() override;
 
   void run(actors::disk_lane lane, std::function<void()> work, std::function<void()> done) override;
@@ -60,7 +69,7 @@ class disk_worker final : public actors::disk_worker {
   world& world_;
   process_id owner_;
   disk& disk_;
-  const disk_manner& manner_;
+  disk_manner& manner_;
   prng chance_;
   lane_state lanes_[actors::disk_lanes];
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);

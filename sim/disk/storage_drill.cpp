@@ -26,7 +26,10 @@ namespace {
 
 class storage_drill {
  public:
-  explicit storage_drill(prng chance) : chance_(chance), media_(chance_.fork()) {
+  storage_drill(prng chance, const storage_drill_options& how)
+      : chance_(chance),
+        media_(chance_.fork(), how.model),
+        cuts_at_any_time_(how.cuts_at_any_time) {
     options_.directory = data_directory;
     options_.cluster = "drill";
     options_.node = "n1";
@@ -98,7 +101,11 @@ class storage_drill {
 
   absl::Status operate() {
     survives_errors_ = false;
-    if (is_cut_due_ && chance_.chance(2, 3)) return cut();
+    // The log's other jobs may come between a snapshot and its cut, and a cut may be repeated.
+    const bool has_snapshot = !model_.newest_snapshot().id.index.is_none();
+    if (cuts_at_any_time_ ? has_snapshot && chance_.chance(1, is_cut_due_ ? 4 : 16)
+                          : is_cut_due_ && chance_.chance(2, 3))
+      return cut();
     const std::uint64_t kind = is_restart_due_ ? 0 : chance_.below(20);
     if (kind < 12) return append();
     if (kind < 16) return kind == 12 ? install_snapshot() : take_snapshot();
@@ -272,6 +279,7 @@ class storage_drill {
   prng chance_;
   const bool is_large_ = chance_.chance(1, 32);
   disk media_;
+  const bool cuts_at_any_time_;
   std::unique_ptr<disk> earlier_image_ = media_.copy_of_media();
   raft::log_options options_;
   storage_model model_;
@@ -290,12 +298,12 @@ class storage_drill {
 
 }  // namespace
 
-std::string run_storage_drill(prng chance, std::uint64_t steps) {
+std::string run_storage_drill(prng chance, std::uint64_t steps, const storage_drill_options& how) {
   const uncounted no_probes;
   const absl::Cleanup restore = [listener = listen_to_fault_points(nullptr)] {
     listen_to_fault_points(listener);
   };
-  return storage_drill{chance}.run(steps);
+  return storage_drill{chance, how}.run(steps);
 }
 
 }  // namespace atomix::sim

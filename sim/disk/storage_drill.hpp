@@ -4,6 +4,8 @@
 /// between two given system calls; without actors, trying each of them costs little.
 #pragma once
 
+#include "sim/disk/disk.hpp"
+
 #include "raft/base/prng.hpp"
 
 #include <cstdint>
@@ -11,7 +13,13 @@
 
 namespace atomix::sim {
 
+struct storage_drill_options {
+  disk_model model = disk_model::posix;
+  bool cuts_at_any_time = true;  ///< false: only soon after a snapshot
+};
+
 /// Returns the first violation; empty if there is none. It reaches no probes or fault points.
-[[nodiscard]] std::string run_storage_drill(prng chance, std::uint64_t steps);
+[[nodiscard]] std::string run_storage_drill(
+    prng chance, std::uint64_t steps, const storage_drill_options& how = {});
 
 }  // namespace atomix::sim

@@ -13,8 +13,10 @@ void run_bare_drills(
   const world& w = context.world;
   const cluster_options& options = context.cluster.options();
   if (options.storage_steps != 0 && !w.halted()) {
-    const std::string problem =
-        run_storage_drill(w.chance_for("storage drill"), options.storage_steps);
+    const std::string problem = run_storage_drill(
+        w.chance_for("storage drill"),
+        options.storage_steps,
+        {options.disks, options.storage_cuts != 0});
     if (!problem.empty()) context.report("storage drill", problem, "disk");
   }
   // A drill's trace is long, so the drill is traced only if it fails, by playing it again.

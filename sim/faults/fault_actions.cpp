@@ -235,6 +235,16 @@ void fault_actions::change_clock(const fault& f, fault_target& one, condition ma
 void fault_actions::harm_disk(
     const fault& f, fault_kind effect, host_id host, disk& media, disk_manner& manner) {
   const disk_counts& counts = media.counts();
+  if (effect == fault_kind::slow_disk && f.stall != 0) {
+    constexpr const char* kinds[actors::disk_lanes] = {
+        "log writes", "short jobs", "snapshots", "calls of machines", "filling of segments"};
+    manner.stall = stall_of(f, world_.now());
+    describe(
+        f,
+        host,
+        absl::StrCat("has its ", kinds[static_cast<std::size_t>(manner.stall.lane)], " stalled"));
+    return undo_later(f, has_changed(manner.stalled_jobs), [] {});
+  }
   if (effect == fault_kind::slow_disk) {
     manner.slower = slowdown_of(f);
     describe(f, host, absl::StrCat("has a disk ", manner.slower, " times as slow"));

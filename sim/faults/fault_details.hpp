@@ -4,6 +4,7 @@
 #pragma once
 
 #include "sim/cluster/fault_target.hpp"
+#include "sim/disk/disk_worker.hpp"
 #include "sim/faults/fault_plan.hpp"
 
 namespace atomix::sim {
@@ -41,6 +42,9 @@ constexpr clock_step clock_step_of(const fault& f) {
 constexpr std::uint64_t slowdown_of(const fault& f) { return 4 + f.detail * f.detail / 4; }
 constexpr std::uint64_t room_left_by(const fault& f) {
   return f.aim == fault_aim::hosts || f.kind == fault_kind::process_full_disk ? 0 : f.detail * 64;
+}
+constexpr disk_stall stall_of(const fault& f, sim_time now) {
+  return {static_cast<actors::disk_lane>((f.stall - 1) / 2), f.stall % 2 == 0, now + f.duration};
 }
 constexpr bool is_damage_temporary(const fault& f) { return f.kind == fault_kind::bad_sector && f.detail % 4 >= 2; }
 constexpr bool damages_while_running(const fault& f) { return f.detail % 2 == 0; }

@@ -85,7 +85,7 @@ enum class fault_kind : std::uint8_t {
   transferred_leader,  ///< the leader is asked to hand over, again and again while the fault lasts
   replaced_member,     ///< a server with another name takes the place of a replica
   maintenance,         ///< after the faults: transfers, removals and replacements must succeed
-  late_keep_alive,     ///< after the faults: a keep-alive arrives when its session is just overdue
+  late_keep_alive,     ///< keep-alives arrive when their sessions are just overdue
   greedy_client,       ///< after the faults: one client sends many slow commands and queries
   damaged_file,        ///< any byte of any file of a replica changes, and it must mend itself
   // Faults of users' processes, on the computer of one client.
@@ -204,6 +204,11 @@ struct fault {
   /// Not 0: a crash of a user's program falls into the file call that completes this much work, as
   /// `file_call::weight` counts it.
   std::uint64_t file_work = 0;
+  /// Not 0: a `slow_disk` stalls one kind of disk work until it ends, and slows nothing else. See
+  /// `stall_of`.
+  std::uint64_t stall = 0;
+  /// Not 0: a `late_keep_alive` has this many sessions, and happens among the other faults.
+  std::uint64_t sessions = 0;
   [[nodiscard]] fault with_duration(sim_duration other) const {
     fault changed = *this;
     changed.duration = other;

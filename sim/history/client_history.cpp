@@ -10,7 +10,13 @@ client_history::client_history(std::function<sim_time()> now, std::vector<std::s
 
 std::size_t client_history::add_session(std::size_t client) {
   sessions_.emplace_back().client = client;
-  return sessions_.size() - 1;
+  return sessions_.back().first = sessions_.size() - 1;
+}
+
+std::size_t client_history::add_next_session(std::size_t previous) {
+  const std::size_t added = add_session(sessions_[previous].client);
+  sessions_[added].first = sessions_[previous].first;
+  return added;
 }
 
 void client_history::session_changed(std::size_t session, session_id id, session_state state) {
@@ -51,7 +57,7 @@ std::size_t client_history::add_call(recorded_call call) {
   call.call_order = ++order_;
   call.floor = told_;
   call.floor_from = told_first_;
-  call.session_floor = s.seen;
+  call.session_floor = sessions_[s.first].seen;
   s.calls.push_back(calls_.size());
   calls_.push_back(std::move(call));
   return calls_.size() - 1;
@@ -73,7 +79,8 @@ void client_history::add_return(std::size_t position, const absl::StatusOr<outco
   }
   call.index = answer->index;
   call.result = answer->result;
-  s.seen = std::max(s.seen, call.index);
+  index_t& seen = sessions_[s.first].seen;
+  seen = std::max(seen, call.index);
   // Whatever a weaker query shows was also committed before the query returned.
   if (call.index <= told_) return;
   told_ = call.index;
@@ -85,7 +92,8 @@ void client_history::add_event(std::size_t session, recorded_event heard) {
   recorded_session& s = sessions_[session];
   heard.order = ++order_;
   heard.at = now_();
-  s.seen = std::max(s.seen, heard.index);
+  index_t& seen = sessions_[s.first].seen;
+  seen = std::max(seen, heard.index);
   s.events.push_back(std::move(heard));
 }
 

@@ -38,7 +38,7 @@ struct recorded_call {
   std::uint64_t call_order = 0;  ///< calls, returns and events are numbered together
   index_t floor;                 ///< highest index that any client had been told before the call
   std::size_t floor_from = 0;    ///< the call that was told `floor`, unless that is none
-  index_t session_floor;         ///< the highest index that this session had been told
+  index_t session_floor;  ///< the highest index that this client had been told, in any session
 
   bool returned = false;
   certainty outcome = certainty::unknown;
@@ -87,7 +87,9 @@ struct recorded_session {
   /// The session may end at any time, through a test or with its process. Only its answers are
   /// checked.
   bool is_disturbed = false;
-  index_t seen;
+  /// The first of the sessions that one client object has opened one after the other.
+  std::size_t first = 0;
+  index_t seen;  ///< in the first of them: the highest index that any of them was told
   std::vector<std::size_t>
       calls;  ///< positions in `client_history::calls`, in the order of the calls
   std::vector<recorded_event> events;
@@ -107,6 +109,8 @@ class client_history {
   }
 
   std::size_t add_session(std::size_t client);
+  /// Adds the session that a client opens by itself after `previous`.
+  std::size_t add_next_session(std::size_t previous);
   void session_changed(std::size_t session, session_id id, session_state state);
   void session_left(std::size_t session);
   void disturb(std::size_t session) { sessions_[session].is_disturbed = true; }

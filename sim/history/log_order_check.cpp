@@ -164,7 +164,7 @@ class log_order_check {
           call.floor_from);
     }
     if (call.level != consistency::local && call.index < call.session_floor)
-      object("session", position, "sees an older state than its session had seen");
+      object("session", position, "sees an older state than its client had seen");
   }
 
   // Commands have the numbers 1, 2, ... in the order of the calls, apart from those that were

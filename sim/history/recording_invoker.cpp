@@ -34,22 +34,19 @@ recording_invoker::recording_invoker(
     : forwarding_invoker(session),
       book_(book),
       session_(std::move(session)),
-      client_(client),
       reopens_(reopens),
       numbers_(std::make_shared<session_numbers>(session_numbers{book.add_session(client)})) {
   // The session outlives its watchers, because it drops them when it ends.
-  session_->watch_state([&to = book_,
-                         client,
-                         reopens,
-                         numbers = numbers_,
-                         s = std::weak_ptr<actors::session>(session_)](session_state state) {
-    const auto alive = s.lock();
-    to.session_changed(numbers->present, alive == nullptr ? session_id{} : alive->id(), state);
-    if (state != session_state::expired || !reopens) return;
-    const bool is_disturbed = to.sessions()[numbers->present].is_disturbed;
-    *numbers = {numbers->next ? *numbers->next : to.add_session(client)};
-    if (is_disturbed) to.disturb(numbers->present);
-  });
+  session_->watch_state(
+      [&to = book_, reopens, numbers = numbers_, s = std::weak_ptr<actors::session>(session_)](
+          session_state state) {
+        const auto alive = s.lock();
+        to.session_changed(numbers->present, alive == nullptr ? session_id{} : alive->id(), state);
+        if (state != session_state::expired || !reopens) return;
+        const bool is_disturbed = to.sessions()[numbers->present].is_disturbed;
+        *numbers = {numbers->next ? *numbers->next : to.add_next_session(numbers->present)};
+        if (is_disturbed) to.disturb(numbers->present);
+      });
 }
 
 void recording_invoker::withdrawable_command(
@@ -107,7 +104,7 @@ std::size_t recording_invoker::number_for_call() {
   const bool is_open = state == session_state::connected || state == session_state::suspended;
   const auto until = reopens_ && is_open ? deadline() : nullptr;
   if (until == nullptr || !until->was_seen_passed()) return numbers_->present;
-  if (!numbers_->next) numbers_->next = book_.add_session(client_);
+  if (!numbers_->next) numbers_->next = book_.add_next_session(numbers_->present);
   return *numbers_->next;
 }
 

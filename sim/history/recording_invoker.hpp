@@ -78,7 +78,6 @@ class recording_invoker final : public resources::forwarding_invoker {
   client_history& book_;
   std::weak_ptr<void> book_life_ = book_.life();
   std::shared_ptr<actors::session> session_;
-  std::size_t client_;
   bool reopens_;
   std::shared_ptr<session_numbers> numbers_;
   std::shared_ptr<client_writes> writes_ = std::make_shared<client_writes>();

@@ -7,7 +7,6 @@
 #include "sim/operator/mistakes/older_snapshot.hpp"
 #include "sim/operator/requests/final_failures.hpp"
 #include "sim/operator/requests/greedy_client.hpp"
-#include "sim/operator/requests/late_keep_alive.hpp"
 #include "sim/operator/requests/maintenance.hpp"
 
 namespace atomix::sim {
@@ -49,8 +48,7 @@ void cluster_operator::begin(const fault& f) {
       maintenance_ = f;
       return;
     case fault_kind::late_keep_alive:
-      late_keep_alive_ = f;
-      return;
+      return begin_overdue_sessions(f);
     case fault_kind::greedy_client:
       greedy_client_ = f;
       return;
@@ -90,6 +88,23 @@ void cluster_operator::begin(const fault& f) {
   }
 }
 
+void cluster_operator::begin_overdue_sessions(const fault& f) {
+  if (context_.cluster.replicas() < 3) return;
+  if (f.sessions == 0) late_keep_alive_ = f;
+  if (f.sessions != 0 && context_.cluster.leader()) overdue_.emplace_back(context_, admin_, f);
+}
+
+void cluster_operator::check_overdue_sessions() {
+  for (const overdue_sessions& each : overdue_)
+    each.check(false);
+  if (!late_keep_alive_ || !context_.wait_until_steady(3 * second)) return;
+  const sim_duration time = overdue_sessions::timeouts_needed * context_.cluster.election_timeout();
+  const overdue_sessions& alone =
+      overdue_.emplace_back(context_, admin_, late_keep_alive_->with_duration(time));
+  context_.wait(time);
+  alone.check(true);
+}
+
 void cluster_operator::save_backup(std::size_t replica) {
   backup_ = std::make_unique<backup_download>(context_, replica);
 }
@@ -124,7 +139,8 @@ void cluster_operator::after_judgement(void (*epilogue)(operator_context&)) {
     memory_use_.check_at_rest();
   }
   if (greedy_client_) play_greedy_client(context_, *greedy_client_);
-  if (late_keep_alive_) send_late_keep_alive(context_, admin_, *late_keep_alive_);
+  goals_.check_at_rest();
+  check_overdue_sessions();
   if (disaster_ && !context_.world.halted()) play_disaster();
   epilogue(context_);
   if (!disaster_) damage_.damage_all();

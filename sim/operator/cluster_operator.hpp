@@ -13,10 +13,13 @@
 #include "sim/operator/mistakes/disk_mistakes.hpp"
 #include "sim/operator/mistakes/foreign_servers.hpp"
 #include "sim/operator/mistakes/stray_servers.hpp"
+#include "sim/operator/requests/goal_commands.hpp"
 #include "sim/operator/requests/member_changes.hpp"
 #include "sim/operator/requests/operator_client.hpp"
+#include "sim/operator/requests/overdue_sessions.hpp"
 #include "sim/operator/requests/rolling_upgrade.hpp"
 
+#include <list>
 #include <memory>
 #include <optional>
 
@@ -54,6 +57,8 @@ class cluster_operator final : public fault_operator {
  private:
   void save_backup(std::size_t replica);
   void play_disaster();
+  void begin_overdue_sessions(const fault& f);
+  void check_overdue_sessions();
 
   operator_context context_;
   admin_client admin_{context_};
@@ -68,6 +73,8 @@ class cluster_operator final : public fault_operator {
   stray_servers strays_{context_, admin_};
   foreign_servers foreigners_{context_};
   operator_client client_{context_};
+  goal_commands goals_{context_};
+  std::list<overdue_sessions> overdue_;
   std::unique_ptr<rule_administrator> rules_;  // null in a run without rules
   bool monitors_ = false;
   std::optional<fault> maintenance_;

@@ -59,6 +59,8 @@ void each_knob(Options& o, Visit visit) {
   visit("audit_rounds", o.audit_rounds);
   visit("scrub_ms", o.scrub_ms);
   visit("quiet_rounds", o.quiet_rounds);
+  visit("balance_options", o.balance_options);
+  visit("storage_cuts", o.storage_cuts);
 }
 
 [[nodiscard]] std::size_t count_of_knobs();

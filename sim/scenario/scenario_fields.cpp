@@ -79,6 +79,8 @@ constexpr number_field number_fields[] = {
     {"machine_thread", 0, 1, may_be_absent},
     {"access_rules", 0, shared_certificate, may_be_absent},
     {"member_readers", 0, 511, may_be_absent},
+    {"balance_options", 0, (1U << computers_max) - 1, may_be_absent},
+    {"storage_cuts", 0, 1, may_be_absent},
     {"disk_model", 0, static_cast<std::uint64_t>(disk_model::ext4), may_be_absent},
     {"disk_noise", 0, no_limit, may_be_absent},
     // Clients allow for clocks that differ by a tenth (`session_lease`).
@@ -98,6 +100,8 @@ constexpr number_field number_fields[] = {
     {"others", 0, all_hosts, may_be_absent},
     {"detail", 0, 63, needed},
     {"file_work", 0, no_limit, may_be_absent},
+    {"stall", 0, 2 * actors::disk_lanes, may_be_absent},
+    {"sessions", 0, 64, may_be_absent},
     // The fields of a fault's trigger.
     {"skip", 0, no_limit, needed},
     {"after_ns", 0, duration_max, needed},

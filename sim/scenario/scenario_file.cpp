@@ -75,6 +75,8 @@ ordered_json json_of(const fault& f) {
   j["detail"] = f.detail;
   if (f.others != 0) j["others"] = f.others;
   if (f.file_work != 0) j["file_work"] = f.file_work;
+  if (f.stall != 0) j["stall"] = f.stall;
+  if (f.sessions != 0) j["sessions"] = f.sessions;
   if (f.lasting) j["lasting"] = true;
   if (f.aim != fault_aim::target) j["aim"] = fault_aim_names()[static_cast<std::size_t>(f.aim)];
   if (!f.tags.of_group.empty()) j["group_tag"] = f.tags.of_group;
@@ -157,6 +159,8 @@ fault read_fault(const json& j, std::string place, const host_counts& hosts) {
   fields.read("lasting", f.lasting, presence::optional);
   if (fields.has("others")) fields.read("others", f.others);
   fields.read("file_work", f.file_work);
+  fields.read("stall", f.stall);
+  fields.read("sessions", f.sessions);
   if (fields.has("aim")) f.aim = read_aim(fields);
   if (fields.has("group_tag")) f.tags.of_group = fields.text("group_tag");
   if (fields.has("others_tag")) f.tags.of_others = fields.text("others_tag");
