@@ -153,6 +153,10 @@ void disk::note(operation done) {
   in_flight_.push_back(std::move(done));
 }
 
+std::size_t disk::operations_in_flight() const {
+  return in_flight_.size();
+}
+
 std::string disk::describe_work(std::size_t count) const {
   constexpr const char* verbs[] = {
       "write", "truncate", "sync", "fail to sync", "create", "rename", "remove", "sync"};

@@ -75,7 +75,7 @@ class disk final : public raft::file_system {
   [[nodiscard]] const std::vector<std::string>& last_loss() const { return last_loss_; }
   /// Describes the last `count` operations in flight, as in "write /data/1.log, sync /data/1.log".
   [[nodiscard]] std::string describe_work(std::size_t count) const;
-  [[nodiscard]] std::size_t operations_in_flight() const { return in_flight_.size(); }
+  [[nodiscard]] std::size_t operations_in_flight() const;
 
   /// Lets `after` syncs (of files or directories) pass, then fails one with `error`.
   void fail_next_sync(absl::Status error, std::size_t after = 0);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Adds situations to ordinary runs that need several things at once, and so hardly ever arise
-/// from faults that are drawn one by one.
+/// \file Adds situations to ordinary runs that need several things at once, and so hardly ever
+/// arise from faults that are drawn one by one.
 #pragma once
 
 #include "sim/scenario/scenario.hpp"

@@ -261,6 +261,29 @@ fault_plan draw_faults(
   return drawn;
 }
 
+/// Draws the network, and the knobs and past of the cluster.
+void draw_settings(
+    const world& w, const scenario_limits& limits, bool own_programs, scenario& drawn) {
+  drawn.cluster = draw_cluster(w.chance_for("cluster"), limits);
+  drawn.network = draw_network(w.chance_for("network"));
+  draw_knobs(w.chance_for("knobs"), drawn.network, drawn.cluster);
+  // Clients allow for clocks that differ by a tenth (`session_lease`); these clocks differ by up to
+  // half of that.
+  if (w.chance_for("drift").chance(1, 6)) drawn.cluster.drift_ppm = 25'000;
+  drawn.cluster.before = cluster_age::draw(w.chance_for("earlier life"));
+  const bool may_lose_power = limits.kinds.contains(fault_kind::power_loss);
+  if (may_lose_power && w.chance_for("cut starts").chance(1, 3)) drawn.cluster.starts_until_cut = 4;
+  // Snapshots are taken anywhere from every few entries to hardly ever.
+  if (auto chance = w.chance_for("snapshots"); chance.chance(3, 4))
+    drawn.cluster.snapshot_bytes = std::uint64_t{256} << chance.below(10);
+  if (!own_programs) draw_session_limits(w.chance_for("session limits"), drawn.cluster);
+  if (!own_programs) draw_extremes(w.chance_for("extremes"), drawn.cluster);
+  if (own_programs) draw_slices(w.chance_for("slices"), drawn.cluster);
+  if (!own_programs || limits.has_upgrade)
+    draw_comparison(w.chance_for("comparison"), drawn.cluster);
+  draw_focus_knobs(w.chance_for("focus knobs"), drawn.focus, drawn.cluster);
+}
+
 /// Here only the allowed kinds of faults lose datagrams or make clocks drift much.
 scenario draw_without_cluster(const world& w, scenario_limits limits) {
   scenario drawn;
@@ -301,24 +324,7 @@ scenario draw_scenario(scenario_limits limits) {
   complete(limits, w.chance_for("size"));
   drawn.seed = limits.seed;
   drawn.time = limits.time;
-  drawn.cluster = draw_cluster(w.chance_for("cluster"), limits);
-  drawn.network = draw_network(w.chance_for("network"));
-  draw_knobs(w.chance_for("knobs"), drawn.network, drawn.cluster);
-  // Clients allow for clocks that differ by a tenth (`session_lease`); these clocks differ by up to
-  // half of that.
-  if (w.chance_for("drift").chance(1, 6)) drawn.cluster.drift_ppm = 25'000;
-  drawn.cluster.before = cluster_age::draw(w.chance_for("earlier life"));
-  const bool may_lose_power = limits.kinds.contains(fault_kind::power_loss);
-  if (may_lose_power && w.chance_for("cut starts").chance(1, 3)) drawn.cluster.starts_until_cut = 4;
-  // Snapshots are taken anywhere from every few entries to hardly ever.
-  if (auto chance = w.chance_for("snapshots"); chance.chance(3, 4))
-    drawn.cluster.snapshot_bytes = std::uint64_t{256} << chance.below(10);
-  if (!own_programs) draw_session_limits(w.chance_for("session limits"), drawn.cluster);
-  if (!own_programs) draw_extremes(w.chance_for("extremes"), drawn.cluster);
-  if (own_programs) draw_slices(w.chance_for("slices"), drawn.cluster);
-  if (!own_programs || limits.has_upgrade)
-    draw_comparison(w.chance_for("comparison"), drawn.cluster);
-  draw_focus_knobs(w.chance_for("focus knobs"), drawn.focus, drawn.cluster);
+  draw_settings(w, limits, own_programs, drawn);
   const bool quiet = may_be_quiet && drawn.focus == run_focus::none;
   drawn.faults = draw_faults(w, limits, drawn.focus, quiet ? limits.time / 4 : limits.time);
   if (!own_programs && !limits.plan && !limits.steps)

@@ -13,7 +13,8 @@ namespace atomix::sim {
 namespace {
 
 std::string text_of_goal(const std::optional<actors::balance_goal>& goal) {
-  return goal ? absl::StrFormat("%d voters and %d backups", goal->quorum_hint, goal->backup_count) : "that of the options";
+  return goal ? absl::StrFormat("%d voters and %d backups", goal->quorum_hint, goal->backup_count)
+              : "that of the options";
 }
 
 }  // namespace
@@ -27,7 +28,10 @@ void goal_commands::ask_later() {
     ask_later();
     const auto leader = context_.cluster.leader();
     if (!leader) return;
-    const actors::balance_goal goal = chance_.chance(1, 3) ? actors::balance_goal{} : actors::balance_goal{voters_of_options + chance_.between(1, 3), chance_.below(3)};
+    const actors::balance_goal goal =
+        chance_.chance(1, 3)
+            ? actors::balance_goal{}
+            : actors::balance_goal{voters_of_options + chance_.between(1, 3), chance_.below(3)};
     asked_.push_back(goal);
     wire::Request request;
     request.mutable_set_balance()->set_quorum_hint(goal.quorum_hint);
@@ -35,12 +39,14 @@ void goal_commands::ask_later() {
     connection_ = context_.connect(*leader);
     const std::size_t before = context_.cluster.properties().log().size();
     connection_->ask(request, [this, goal, before](const absl::StatusOr<wire::Response>& answer) {
-      if (answer.ok() && answer->has_balance_set() && answer->balance_set().code() == 0) on_answer(goal, before);
+      if (answer.ok() && answer->has_balance_set() && answer->balance_set().code() == 0)
+        on_answer(goal, before);
     });
   });
 }
 
-std::vector<std::optional<actors::balance_goal>> goal_commands::goals_since(std::size_t skipped) const {
+std::vector<std::optional<actors::balance_goal>> goal_commands::goals_since(
+    std::size_t skipped) const {
   std::vector<std::optional<actors::balance_goal>> goals;
   for (const committed_entry& e : context_.cluster.properties().log()) {
     if (e.entry.kind != raft::entry_kind::configuration) continue;
@@ -53,7 +59,9 @@ std::vector<std::optional<actors::balance_goal>> goal_commands::goals_since(std:
 
 void goal_commands::on_answer(const actors::balance_goal& goal, std::size_t entries_before) {
   if (std::ranges::count(goals_since(entries_before), std::optional{goal}) == 0)
-    report("a command that sets " + text_of_goal(goal) + " succeeds, but no committed configuration has that goal");
+    report(
+        "a command that sets " + text_of_goal(goal)
+        + " succeeds, but no committed configuration has that goal");
 }
 
 void goal_commands::check_at_rest() {
@@ -61,7 +69,9 @@ void goal_commands::check_at_rest() {
   std::optional<actors::balance_goal> last;
   for (const auto& goal : goals_since(0)) {
     if (goal ? std::ranges::count(asked_, *goal) == 0 : last.has_value())
-      report("the goal changes from " + text_of_goal(last) + " to " + text_of_goal(goal) + " without a command");
+      report(
+          "the goal changes from " + text_of_goal(last) + " to " + text_of_goal(goal)
+          + " without a command");
     last = goal;
   }
   const auto leader = context_.cluster.leader();
@@ -70,7 +80,9 @@ void goal_commands::check_at_rest() {
   const actors::balance_goal followed{status->balance.quorum_hint, status->balance.backup_count};
   // A command that is still on its way may change the goal.
   if (!status->balance.is_set || std::ranges::count(asked_, followed) == 0)
-    report("the leader follows " + text_of_goal(followed) + ", but a command has set " + text_of_goal(last));
+    report(
+        "the leader follows " + text_of_goal(followed) + ", but a command has set "
+        + text_of_goal(last));
 }
 
 }  // namespace atomix::sim

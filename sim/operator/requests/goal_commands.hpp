@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Sets goals of balancing during the faults, while some members have options for it. All goals
-/// leave every member its vote, so that the other checks of a run hold.
+/// \file Sets goals of balancing during the faults, while some members have options for it. All
+/// goals leave every member its vote, so that the other checks of a run hold.
 #pragma once
 
 #include "sim/operator/context/operator_context.hpp"
@@ -23,10 +23,13 @@ class goal_commands {
  private:
   void ask_later();
   void on_answer(const actors::balance_goal& goal, std::size_t entries_before);
-  /// Returns the goals of the committed configurations after the first `skipped` entries, and of the
-  /// one in force there. Nothing stands for a goal that no command has set.
-  [[nodiscard]] std::vector<std::optional<actors::balance_goal>> goals_since(std::size_t skipped) const;
-  void report(const std::string& sentence) const { context_.report("goals are kept", sentence, operator_name); }
+  /// Returns the goals of the committed configurations after the first `skipped` entries, and of
+  /// the one in force there. Nothing stands for a goal that no command has set.
+  [[nodiscard]] std::vector<std::optional<actors::balance_goal>> goals_since(
+      std::size_t skipped) const;
+  void report(const std::string& sentence) const {
+    context_.report("goals are kept", sentence, operator_name);
+  }
 
   operator_context& context_;
   prng chance_ = context_.world.chance_for("goals of balancing");
