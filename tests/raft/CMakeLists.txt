@@ -26,6 +26,7 @@ atomix_test(
   SOURCES storage_damage_test.cpp
           storage_seal_test.cpp
           storage_fault_test.cpp
+          storage_identity_test.cpp
           storage_log_test.cpp
           storage_members_test.cpp
           storage_property_test.cpp

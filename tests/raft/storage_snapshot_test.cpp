@@ -12,32 +12,11 @@
 #include <utility>
 #include <vector>
 
+#include "tests/raft/snapshot_lab.hpp"
 #include "tests/raft/storage_lab.hpp"
 
 namespace atomix::raft::lab::storage_snapshot_test {
 namespace {
-
-log_start start_at(std::uint64_t index, std::uint64_t term = 1) {
-  log_start start{{term_t{term}, index_t{index}}, log_time{index * 10}, index_t{1}, {}};
-  start.members.voters = {node_id{1}, node_id{2}};
-  return start;
-}
-
-std::string path_of(std::uint64_t index) {
-  return absl::StrCat(directory, "/", snapshot_name(index_t{index}));
-}
-
-/// As a replica does: beside the final name, then in place.
-absl::Status take(
-    file_system& files, const log_start& start, const std::vector<std::string>& parts) {
-  const std::string draft = absl::StrCat(directory, "/taken.snapshot.new");
-  auto writer = snapshot_writer::create(files, draft, start, true);
-  if (!writer.ok()) return writer.status();
-  for (const std::string& part : parts)
-    if (auto s = (*writer)->add(part); !s.ok()) return s;
-  if (auto s = (*writer)->finish(); !s.ok()) return s;
-  return put_in_place(files, directory, draft, path_of(start.id.index.value()), true);
-}
 
 absl::StatusOr<std::vector<std::string>> parts_in(file_system& files, const std::string& path) {
   const auto reader = snapshot_reader::open(files, path);
@@ -201,25 +180,6 @@ TEST(logs, remove_old_segments_at_a_start_only_when_the_cut_is_durable) {
     const auto left = d->copy_after_crash(prng{seed});
     ASSERT_EQ(open_log(*left).writer.status(), absl::OkStatus());
   }
-}
-
-// The first configuration set the format back to 2, which does not record the first segment.
-TEST(logs, of_format_1_keep_their_cut_when_a_configuration_follows) {
-  sim::disk d(prng(1));
-  log_options options = options_for_tests();
-  options.fresh_format = 1;
-  {
-    const opened o = open_log(d, options);
-    for (std::uint64_t i = 1; i <= 40; ++i)
-      ASSERT_TRUE(append_one(**o.writer, entries_of(1, i, i, 600)).ok());
-    ASSERT_TRUE(take(d, start_at(30), {"state"}).ok());
-    ASSERT_TRUE((*o.writer)->cut(start_at(20).id, start_at(30).id).ok());
-    save_batch members = entries_of(1, 41, 41);
-    members.entries.front().kind = entry_kind::configuration;
-    ASSERT_TRUE(append_one(**o.writer, members).ok());
-  }
-  EXPECT_GT(read_identity(d, directory).value().value().first, 1U);
-  EXPECT_EQ(open_log(d, options).writer.status(), absl::OkStatus());
 }
 
 TEST(logs, begin_anew_while_they_are_in_use) {

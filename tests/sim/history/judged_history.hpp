@@ -28,6 +28,17 @@ class judged_history : public testing::Test {
     book.session_changed(session_, id_, session_state::connected);
   }
 
+  /// The client's session expires, and it goes on in another one: by itself, or as a new client.
+  void continue_in_next_session(bool is_same_client) {
+    book.session_changed(session_, id_, session_state::expired);
+    log::Entry open;
+    open.mutable_open_session()->set_timeout_ms(3'600'000);
+    open.mutable_open_session()->set_token("next");
+    id_ = session_id{append(open).value()};
+    session_ = is_same_client ? book.add_next_session(session_) : book.add_session(0);
+    book.session_changed(session_, id_, session_state::connected);
+  }
+
   /// An addition reaches the log.
   index_t commit_add(std::int64_t delta, std::uint64_t sequence) {
     return commit(sequence, add_of(delta));
@@ -49,8 +60,9 @@ class judged_history : public testing::Test {
     c.operation = add_of(delta);
     return book.add_call(c);
   }
-  std::size_t call_get() {
+  std::size_t call_get(consistency level = consistency::atomic) {
     recorded_call c = blank();
+    c.level = level;
     c.is_query = true;
     c.operation = resources::encode_op<resources::counter::machine::queries>(
         resources::counter::proto::Get{});

@@ -34,6 +34,24 @@ TEST_F(judged_history, a_stale_read_is_found) {
   EXPECT_EQ(history_violations().front(), "linearizability");
 }
 
+TEST_F(judged_history, a_client_must_not_go_back_in_its_next_session) {
+  const auto add = call_add(5);
+  const index_t at = commit_add(5, 1);
+  answer_add(add, at, 0, 5);
+  continue_in_next_session(true);
+  answer_get(call_get(consistency::sequential), at.previous(), 0);
+  EXPECT_EQ(history_violations(), std::vector<std::string>{"session"});
+}
+
+TEST_F(judged_history, a_new_client_may_see_an_older_state) {
+  const auto add = call_add(5);
+  const index_t at = commit_add(5, 1);
+  answer_add(add, at, 0, 5);
+  continue_in_next_session(false);
+  answer_get(call_get(consistency::sequential), at.previous(), 0);
+  EXPECT_TRUE(history_violations().empty());
+}
+
 TEST_F(judged_history, an_acknowledged_command_that_is_not_in_the_log_is_found) {
   const auto add = call_add(5);
   answer_add(add, index_t{3}, 0, 5);

@@ -142,6 +142,52 @@ TEST(regression, a_held_keep_alive_keeps_an_overdue_session) {
   EXPECT_EQ(report.mattered[f.kind], 1U);
 }
 
+// n3 and n4 never offered the later types, so the last reads could not use them.
+TEST(regression, a_cluster_of_format_1_with_lost_members_is_not_asked_for_later_types) {
+  clean_run_of_seed(600711);
+}
+
+TEST(cluster_operator, sessions_become_overdue_together_among_other_faults) {
+  fault f{
+      .kind = fault_kind::late_keep_alive,
+      .start = 2 * second,
+      .duration = 10 * second,
+      .detail = 2};
+  f.sessions = 6;
+  scenario s = scenario_with(f);
+  s.time = 12 * second;
+  run_report report = clean_run(s);
+  EXPECT_EQ(report.mattered[f.kind], 1U);
+  EXPECT_GE(report.probed[static_cast<std::size_t>(probe::overdue_session_closed)], 2U);
+}
+
+TEST(cluster_operator, sets_goals_beside_the_options_of_members) {
+  scenario s = scenario_with({fault_kind::isolated_leader, 8 * second, 2 * second});
+  s.time = 20 * second;
+  s.cluster.balance_options = 7;
+  run_options options;
+  std::set<std::string> goals;
+  options.trace = [&goals](const std::string& line) {
+    if (const std::size_t at = line.find("balancing"); at != std::string::npos)
+      goals.insert(line.substr(at));
+  };
+  expect_no_violations(run(s, options), s.seed);
+  EXPECT_GE(goals.size(), 3U);
+}
+
+TEST(cluster_operator, a_stalled_write_outlasts_the_leader) {
+  fault f{fault_kind::slow_disk, second, 2 * second};
+  f.aim = fault_aim::leader;
+  f.stall = 1;
+  scenario s = scenario_with(f);
+  s.faults.faults.push_back(
+      {fault_kind::isolated_leader, 1'500 * millisecond, 1'400 * millisecond});
+  s.calls = {{1'100 * millisecond, 0, 0, 1}};
+  run_report report = clean_run(s);
+  EXPECT_EQ(report.mattered[f.kind], 1U);
+  EXPECT_GE(report.elections, 2U);
+}
+
 // The next leader had no acknowledgement yet, refused the repeated request, and then completed the
 // removal.
 TEST(regression, a_removal_that_is_under_way_is_not_refused) {

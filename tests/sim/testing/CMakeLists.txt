@@ -22,6 +22,7 @@ atomix_test(
           machine_test.cpp
           node_context_test.cpp
           node_faults_test.cpp
+          node_files_test.cpp
           options_test.cpp
           own_calls_test.cpp
           process_test.cpp
@@ -36,6 +37,11 @@ atomix_test(
 # As users include: <atomix/machine.hpp>.
 target_include_directories(testing_test PRIVATE "${PROJECT_BINARY_DIR}/umbrellas")
 atomix_test(own_time_test SOURCES own_time_test.cpp DEPENDS atomix_testing LABELS sim)
+
+find_package(SQLite3)
+if(SQLite3_FOUND)
+  atomix_test(sqlite_test SOURCES sqlite_files.cpp sqlite_test.cpp DEPENDS atomix_testing SQLite::SQLite3 LABELS sim)
+endif()
 
 # What failures print, pasted into a shell.
 add_executable(testing_failures dying_experiments.cpp failing_experiments.cpp)

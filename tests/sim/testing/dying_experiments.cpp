@@ -4,15 +4,18 @@
 #include "sim/testing/testing.hpp"
 
 #include <gtest/gtest.h>
+#include <poll.h>
 #include <unistd.h>
 
 #include <array>
 #include <atomic>
+#include <condition_variable>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
 #include <exception>
 #include <latch>
+#include <mutex>
 #include <stdexcept>
 #include <string>
 #include <thread>
@@ -35,6 +38,17 @@ std::atomic<bool> goes_on = true;
   }
 }
 
+[[gnu::noinline]] void wait_for_ever() {
+  std::mutex mutex;
+  std::unique_lock lock{mutex};
+  std::condition_variable{}.wait(lock, [] { return !goes_on; });
+}
+
+[[gnu::noinline]] void sleep_for_ever() {
+  while (goes_on)
+    ::poll(nullptr, 0, 1);
+}
+
 void die() {
   const char* const given = std::getenv("DEATH");
   const std::string death = given == nullptr ? "" : given;
@@ -44,6 +58,8 @@ void die() {
   if (death == "exit") std::exit(0);
   if (death == "loop") loop_for_ever();
   if (death == "block") ::pause();
+  if (death == "wait") wait_for_ever();
+  if (death == "sleeps") sleep_for_ever();
   if (death == "expect") {
     ADD_FAILURE() << "an expectation in a run";
     return;
@@ -67,6 +83,18 @@ simulated::experiment doomed() {
 
 simulated::options from_seed(std::uint64_t seed) {
   return {.seed = seed, .runs = 3, .time = std::chrono::seconds{1}, .faults = "none"};
+}
+
+main_task poll_for_ever(atomix::context& c) {
+  while (!c.stopping())
+    co_await c.sleep({});
+  co_return absl::OkStatus();
+}
+
+TEST(DISABLED_dying, by_polling) {
+  simulated::options how = from_seed(41);
+  how.time = std::chrono::hours{1};
+  EXPECT_TRUE(simulated::check([] { return with_a_server(poll_for_ever); }, how).ok());
 }
 
 TEST(DISABLED_dying, in_check) {

@@ -178,6 +178,14 @@ class Dying(InAFolder):
             self.assertIn(f"interrupted by {interrupt.name} while it played seed 41", started.stdout.read())
             self.assertEqual(started.wait(), -interrupt)
 
+    def test_a_wait_without_an_end_and_a_loop_of_sleeps_name_their_seed(self) -> None:
+        for test, death, said in (("in_check", "wait", "stuck in one step"), ("in_check", "sleeps", "stuck in one step"),
+                                  ("by_polling", "", "hardly let simulated time pass")):
+            with self.subTest(death):
+                started = self.doom(test, death, ATOMIX_HANG_MS="300")
+                self.assertRegex(self.read_until(started, "was running"), rf"(?s){said} .* seed 41\n.*server1 was running")
+                started.kill()
+
     def test_a_crash_names_its_own_thread_and_an_interrupt_all(self) -> None:
         for death, seeds in (("terminate", ["41"]), (signal.SIGTERM, ["41", "7"])):
             text = self.doom("beside_another_thread", death).stdout.read()
@@ -186,11 +194,12 @@ class Dying(InAFolder):
     def test_with_jobs_a_death_is_shrunk(self) -> None:
         for death, claim, words in ((signal.SIGSEGV, "crash", "SIGSEGV"), ("overflow", "crash", "overflow_the_stack"),
                                     ("exit", "crash", "called exit()"), (signal.SIGKILL, "crash", "killed by signal 9"),
-                                    ("loop", "endless loop", "loop_for_ever"), ("expect", "test assertion", "GoogleTest")):
+                                    ("loop", "endless loop", "loop_for_ever"), ("wait", "endless loop", "no other thread"),
+                                    ("expect", "test assertion", "GoogleTest")):
             if death == "overflow" and not SEES_OVERFLOWS:
                 continue
             with self.subTest(death):
-                started = self.doom("in_check", death, ATOMIX_JOBS="2", ATOMIX_HANG_MS="300" if death == "loop" else "")
+                started = self.doom("in_check", death, ATOMIX_JOBS="2", ATOMIX_HANG_MS="300" if death in ("loop", "wait") else "")
                 text = started.stdout.read()
                 self.assertEqual(started.wait(), 1, text)
                 self.assertEqual(claims_in(text), [claim], text)
