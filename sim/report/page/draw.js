@@ -30,12 +30,15 @@ function fitCanvas(target, width, height) {
   return context;
 }
 
+let writtenTexts = [];  // see putText
+
 function drawPicture() {
   view.width = $('stage').clientWidth;
   if (!drag || !drag.moved) place = layout($('stage').clientHeight);  // lanes hold still under the hand
   view.height = Math.max(place.height, $('stage').clientHeight);
   fitCanvas(canvas, view.width, view.height);
   targets = [];
+  writtenTexts = [];
   pen.textBaseline = 'middle';
   pen.save();
   pen.beginPath();
@@ -70,7 +73,7 @@ function drawGrid() {
     const flag = cursorFlag();
     if (flag && x + 4 + pen.measureText(text).width > flag.left && x < flag.left + flag.width) continue;
     pen.fillStyle = ink.soft;
-    pen.fillText(text, x + 4, AXIS / 2);
+    putText(text, x + 4, AXIS / 2);
   }
   place.lanes.forEach(({y, height}, i) => {
     if (i % 2 === 1) {
@@ -95,6 +98,13 @@ function line(x0, y0, x1, y1, colour, width = 1) {
 }
 
 // As much of `text` as fits, or nothing.
+// Writes with the pen's font, and remembers the place, so that labels of messages can keep clear of it.
+function putText(text, x, y) {
+  const width = pen.measureText(text).width;
+  writtenTexts.push({x: pen.textAlign === 'center' ? x - width / 2 : x, y, width});
+  pen.fillText(text, x, y);
+}
+
 function fitText(text, width) {
   if (width < 8) return '';
   if (pen.measureText(text).width <= width) return text;
@@ -146,7 +156,7 @@ function drawFaultLabel(f, x, width, colour) {
   pen.fillStyle = ink['fault-ink'];
   const named = faultText(record, f);
   const text = ['fault ' + named, named, faultEffect(record, f)].find((t) => pen.measureText(t).width <= width - 8) || fitText(named, width - 6);
-  pen.fillText(text, Math.max(x, GUTTER) + 5, y + FAULT_ROW / 2);
+  putText(text, Math.max(x, GUTTER) + 5, y + FAULT_ROW / 2);
   targets.push({x0: x, x1: x + width, y0: y, y1: y + FAULT_ROW, thing: {fault: f}});
 }
 
@@ -183,7 +193,7 @@ function drawClocks() {
     const width = pen.measureText(label.name).width;
     pen.fillRect(x - 2, label.y - 6, width + 4, 12);
     pen.fillStyle = label.colour;
-    pen.fillText(label.name, x, label.y);
+    putText(label.name, x, label.y);
     x += width + 10;
   }
 }
@@ -214,7 +224,7 @@ function drawCursor() {
   pen.fill();
   pen.fillStyle = ink['cursor-ink'];
   pen.textAlign = 'center';
-  pen.fillText(text, left + width / 2, AXIS / 2);
+  putText(text, left + width / 2, AXIS / 2);
   pen.textAlign = 'left';
 }
 
@@ -227,7 +237,7 @@ function drawNames() {
   const put = (text, y, font, colour) => {
     pen.font = font;
     pen.fillStyle = colour;
-    pen.fillText(text, 10, y);
+    putText(text, 10, y);
   };
   if (place.top > AXIS) put('faults', place.faults + FAULT_ROW / 2, UI, ink.soft);
   record.lanes.forEach((l, i) => {

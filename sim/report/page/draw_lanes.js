@@ -68,7 +68,7 @@ function drawRole(s, x, width, top) {
       pen.fillRect(visible + 2, top + 2, pen.measureText(text).width + 7, REPLICA.barHeight - 4);
     }
     pen.fillStyle = ink[look + '-ink'] || ink.ink;
-    pen.fillText(text, visible + 5, top + REPLICA.barHeight / 2 + 0.5);
+    putText(text, visible + 5, top + REPLICA.barHeight / 2 + 0.5);
   }
   targets.push({x0: x, x1: x + width, y0: top, y1: top + REPLICA.barHeight, thing: {role: s}});
 }
@@ -105,7 +105,7 @@ function drawDiskTrouble(d, x0, x1, top) {
   pen.fillStyle = ink.card;
   pen.fillRect(x0 + 6, top - 3, width, 13);
   pen.fillStyle = ink.bad;
-  pen.fillText(text, x0 + 9, top + 4);
+  putText(text, x0 + 9, top + 4);
   targets.push({x0: x0 - 4, x1: Math.max(x1, x0 + 6 + width), y0: top - 4, y1: top + 11, thing: {disk: d}});
 }
 
@@ -166,7 +166,7 @@ function drawContradiction(c) {
   pen.fillStyle = ink['bad-soft'];
   pen.fillRect(left, a.y, width, CALL.height);
   pen.fillStyle = ink.bad;
-  pen.fillText(text, left + 4, a.y + CALL.height / 2 + 0.5);
+  putText(text, left + 4, a.y + CALL.height / 2 + 0.5);
 }
 
 // A red line through everything at the moment of a finding, and a frame around whom it is about.
@@ -249,7 +249,7 @@ function drawCallText(c, x, y, width) {
     const size = pen.measureText(place).width;
     if (size < right - left) {
       pen.fillStyle = ink['order'];
-      pen.fillText(place, left, y + CALL.height / 2 + 0.5);
+      putText(place, left, y + CALL.height / 2 + 0.5);
       left += size + 5;
     }
   }
@@ -259,7 +259,7 @@ function drawCallText(c, x, y, width) {
   const short = mark + callText(c);
   pen.fillStyle = c.impossible ? ink.bad : ink['call-ink'];
   const text = pen.measureText(full).width <= right - left ? full : fitText(short, right - left);
-  pen.fillText(text, left, y + CALL.height / 2 + 0.5);
+  putText(text, left, y + CALL.height / 2 + 0.5);
 }
 
 // The sentence beside what is impossible is text of the page, not of the picture: it can be read

@@ -108,30 +108,28 @@ function arrowHead(x, y, angle) {
   pen.fill();
 }
 
-// What a message says, beside the end where there is room. On top of everything, and never on each other.
+// What a message says, beside the end where there is room. On top of everything, and never on another text.
 function labelArrows() {
   if (canvas.dataset.density === '1') return;
   const dropped = drawnArrows.filter(([i]) => isDropped(record.messages.fate[i]));
   const others = drawnArrows.length > LABELS_MAX ? [] : drawnArrows.filter(([i]) => !isDropped(record.messages.fate[i]));
   if (dropped.length > LABELS_MAX) return;
-  const taken = [];
   pen.font = '10' + UI.slice(2);
   for (const [i, x0, y0, x1, y1] of [...dropped, ...others]) {
     const text = fitText(record.texts[record.messages.label[i]], 190);
     const size = pen.measureText(text).width + 6;
     const way = Math.sign(y1 - y0) || 1;
-    const spots = [[x0, y0 + way * 9], [x1, y1 - way * 14], [(x0 + x1) / 2, (y0 + y1) / 2], [x0 - size - 8, y0 + way * 9]];
-    const spot = spots.find(([x, y]) => x > GUTTER - size && x < view.width &&
-      !taken.some((t) => x < t.x + t.size && t.x < x + size && Math.abs(y - t.y) < 13));
+    const spots = [[x0 + 4, y0 + way * 9], [x1 + 4, y1 - way * 14], [(x0 + x1) / 2 + 4, (y0 + y1) / 2], [x0 - size - 4, y0 + way * 9]];
+    const spot = spots.find(([x, y]) => x > GUTTER + 2 && x + size < view.width &&
+      !writtenTexts.some((t) => x < t.x + t.width + 8 && t.x < x + size + 2 && Math.abs(y - t.y) < 14));
     if (!spot) continue;
-    const [x, y] = [spot[0] + 4, spot[1]];
-    taken.push({x, y, size});
+    const [x, y] = spot;
     pen.fillStyle = ink.card;
     pen.globalAlpha = 0.88;
     pen.fillRect(x - 2, y - 6, size, 12);
     pen.globalAlpha = 1;
     pen.fillStyle = ink['fate-' + FATES[record.messages.fate[i]]];
-    pen.fillText(text, x + 1, y + 0.5);
+    putText(text, x + 1, y + 0.5);
   }
 }
 

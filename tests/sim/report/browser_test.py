@@ -445,6 +445,29 @@ class OwnNodes(unittest.TestCase):
         b.type("#search", "server1 serves")
         self.assertIn("serves <b>all</b> keys", b.text("#trace"))
 
+    def test_labels_of_messages_cover_no_other_text(self):
+        b = self.show(self.lost)
+        labels, overlaps = b.script("""
+            const texts = [], plain = pen.fillText, sent = [...record.messages.sent];
+            pen.fillText = function(text, x, y) {
+              if (x > GUTTER) texts.push({text, x, y, end: x + this.measureText(text).width, isLabel: this.font.startsWith('10px')});
+              plain.call(this, text, x, y);
+            };
+            let labels = 0;
+            const overlaps = [];
+            for (let i = 0; i + 12 < sent.length && i < 120; i += 4) {
+              [view.from, view.to, texts.length] = [sent[i], sent[i + 12] + 1e6, 0];
+              drawPicture();
+              for (const [n, a] of texts.entries()) {
+                labels += a.isLabel;
+                const other = a.isLabel && texts.slice(0, n).find((t) => a.x < t.end && t.x < a.end && Math.abs(a.y - t.y) < 11);
+                if (other) overlaps.push([a.text, other.text]);
+              }
+            }
+            return [labels, overlaps];""")
+        self.assertGreater(labels, 20)
+        self.assertEqual(overlaps, [])
+
     def test_nothing_speaks_of_a_cluster(self):
         text = self.show(self.lost).script("document.querySelectorAll('script').forEach((s) => s.remove());"
                                            "return document.body.innerHTML.replace(/class=\"[^\"]*\"/g, '')")
