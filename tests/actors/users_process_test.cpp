@@ -172,10 +172,12 @@ TEST_F(users_process, gets_its_callbacks_after_a_moment_without_threads) {
   const client holder = cluster.connect();
   auto held = *holder.get<lock>("lock").hold();
   held.on_lost([&] { told.add("lost"); });
-  const auto changes =
-      holder.get<counter>("count").on_change([&](const counter_change&) { told.add("changed"); });
+  subscription changes;
   {
     const without_threads shortage;
+    // Any earlier, the answer to this call might start the thread for callbacks.
+    changes =
+        holder.get<counter>("count").on_change([&](const counter_change&) { told.add("changed"); });
     ASSERT_TRUE(await(changes.ready()).ok());
     ASSERT_TRUE(await(other.get<counter>("count").increment_and_get()).ok());
     ASSERT_TRUE(await(other.get<lock>("lock").destroy()).ok());
