@@ -119,8 +119,11 @@ bool ask_others(snapshots_self self, const snapshot_due& due) {
   if (!due.leads || s.others.empty() || s.states_differ) return false;
   const bool is_under_way = s.fetcher->makes_progress();
   s.failed_attempts = is_under_way ? 0 : s.failed_attempts + 1;
-  if (s.failed_attempts > attempts_max) return false;
-  if (!is_under_way) ++s.asked;
+  const bool gives_up = s.failed_attempts > attempts_max;
+  // Under load, these calls may come faster than the parts of a transfer. To begin anew each time
+  // would never end.
+  if (!is_under_way && (gives_up || !s.fetcher->is_receiving())) ++s.asked;
+  if (gives_up) return false;
   const std::uint64_t had = std::min(s.parts.newest.index.value(), due.applied.value());
   const index_t at_least{had + (due.applied.value() - had) / 2 + 1};
   s.fetcher->fetch(s.others[s.asked % s.others.size()].id, at_least, snapshot_use::keep);
