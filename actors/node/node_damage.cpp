@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/node/node_damage.hpp"
 
+#include "actors/node/node_transfer.hpp"
 #include "actors/rules/cluster_note.hpp"
 
 #include "raft/storage/damage.hpp"
@@ -20,6 +21,23 @@ bool are_others_a_majority(const node_state& s) {
   return !c.cluster.empty() && c.voters.size() >= voters_to_rejoin && s.core->is_settled()
          && c.successors.empty() && !s.core->view().leader.is_none()
          && std::ranges::all_of(c.voters, is_there);
+}
+
+// A member that lags may need the damaged entries, and may itself keep this one from being mended.
+// The choice turns with the term, because other voters may be damaged too.
+void hand_over_if_log_is_needed(node_self self) {
+  const auto& s = self->state;
+  bool is_needed = false;
+  std::vector<node_id> others;
+  for (const auto& [id, peer] : s.core->peers()) {
+    const bool needs_disk = peer.match.next() < s.core->first_cached();
+    is_needed = is_needed || (peer.active && needs_disk);
+    if (peer.active && !needs_disk && s.core->members().voters.contains(id)) others.push_back(id);
+  }
+  if (!is_needed || others.empty()) return;
+  on_transfer(
+      self,
+      {others[s.core->view().state.term.value() % others.size()], [](const absl::Status&) {}});
 }
 
 }  // namespace
@@ -61,6 +79,7 @@ void on_mend_impossible(node_self self, const mend_impossible& in) {
       "This member takes no snapshots, so only the other members can replace the damaged file. "
       "That "
       "needs three voters that all run. Do not restart it meanwhile.");
+  hand_over_if_log_is_needed(self);
 }
 
 void await_admission(node_self self, const peer_messages& in) {
