@@ -48,22 +48,28 @@ disk_bounds::~disk_bounds() {
   context_.network.remove_watcher(*this);
 }
 
+/// A computer that returns with an empty disk is another member, and finishes no earlier transfer.
+node_id disk_bounds::member_at(host_id host) const {
+  return host < context_.cluster.replicas() ? context_.cluster.number_of(host) : node_id{host};
+}
+
 /// A transfer counts as running from a request until the last part arrives.
 void disk_bounds::on_frame(const arriving_frame& frame) {
   const auto& [from, to, sender, receiver, f] = frame;
   if (f.type == net::frame_type::snapshot_request) {
     const auto request = actors::parse<wire::SnapshotRequest>(f);
-    if (request && request->index() != 0) transfers_.emplace(to, index_t{request->index()}, from);
+    if (request && request->index() != 0)
+      transfers_.emplace(to, index_t{request->index()}, member_at(from));
     return;
   }
   if (f.type != net::frame_type::snapshot_part) return;
   const auto part = actors::parse<wire::SnapshotPart>(f);
   if (part && !part->data().empty() && part->offset() + part->data().size() == part->size())
-    transfers_.erase({from, index_t{part->index()}, to});
+    transfers_.erase({from, index_t{part->index()}, member_at(to)});
 }
 
 bool disk_bounds::is_sending(host_id sender, index_t snapshot) const {
-  const auto first = transfers_.lower_bound({sender, snapshot, 0});
+  const auto first = transfers_.lower_bound({sender, snapshot, node_id{}});
   return first != transfers_.end() && std::get<0>(*first) == sender
          && std::get<1>(*first) == snapshot;
 }

@@ -44,6 +44,7 @@ class disk_bounds final : public frame_watcher {
   using file_names = std::vector<std::string>;
 
   void on_frame(const arriving_frame& frame) override;
+  [[nodiscard]] node_id member_at(host_id host) const;
   [[nodiscard]] bool is_sending(host_id sender, index_t snapshot) const;
   void check_progress(std::size_t replica, log_cuts& cuts, index_t upto);
 
@@ -56,7 +57,7 @@ class disk_bounds final : public frame_watcher {
 
   operator_context& context_;
   std::map<node_id, log_cuts> cuts_;
-  std::set<std::tuple<host_id, index_t, host_id>> transfers_;  // sender, snapshot, receiver
+  std::set<std::tuple<host_id, index_t, node_id>> transfers_;  // sender, snapshot, receiver
 };
 
 }  // namespace atomix::sim

@@ -52,7 +52,10 @@ std::string fault_of_transfer(
         return "it has not handed over as it was asked to";
       return unless_true(std::ranges::any_of(states, has_won), "that member has not taken over");
     case absl::StatusCode::kFailedPrecondition:
-      return unless_true(facts.followed || facts.handed_over, "it leads, and is not handing over");
+      return unless_true(
+          facts.followed || facts.handed_over
+              || std::ranges::any_of(states, &server_state::is_named_spare),
+          "it leads, and is not handing over");
     case absl::StatusCode::kNotFound:
       return unless_true(
           !request.name.empty() && (facts.followed || facts.may_lack_member), "the member exists");

@@ -47,6 +47,7 @@ struct server_state {
   std::optional<std::string> successor = {};  ///< the member to which it hands over
   member_standing named = member_standing::unknown;
   upgrade_standing upgrade = upgrade_standing::open;
+  bool is_named_spare = false;  ///< the named member is passive or a reserve
   friend bool operator==(const server_state&, const server_state&) = default;
 };
 

@@ -127,6 +127,8 @@ void admin_client::note_state(open_request& open) {
       name_in(view, view.status.leader),
       name_in(view, view.status.successor),
       standing_in(view.members, open.request.name)};
+  for (const node_id id : actors::members_called(view.members, open.request.name))
+    now.is_named_spare = now.is_named_spare || view.members.spares.contains(id);
   if (open.request.verb == admin_verb::finish) now.upgrade = upgrade_in(view.members);
   if (open.states.empty() || open.states.back() != now) open.states.push_back(std::move(now));
 }

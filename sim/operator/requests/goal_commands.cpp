@@ -26,23 +26,36 @@ goal_commands::goal_commands(operator_context& context) : context_(context) {
 void goal_commands::ask_later() {
   context_.faults.schedule(chance_.between(200, 8'000) * millisecond, [this] {
     ask_later();
-    const auto leader = context_.cluster.leader();
-    if (!leader) return;
-    const actors::balance_goal goal =
-        chance_.chance(1, 3)
-            ? actors::balance_goal{}
-            : actors::balance_goal{voters_of_options + chance_.between(1, 3), chance_.below(3)};
-    asked_.push_back(goal);
-    wire::Request request;
-    request.mutable_set_balance()->set_quorum_hint(goal.quorum_hint);
-    request.mutable_set_balance()->set_backup_count(goal.backup_count);
-    connection_ = context_.connect(*leader);
-    const std::size_t before = context_.cluster.properties().log().size();
-    connection_->ask(request, [this, goal, before](const absl::StatusOr<wire::Response>& answer) {
-      if (answer.ok() && answer->has_balance_set() && answer->balance_set().code() == 0)
-        on_answer(goal, before);
-    });
+    if (!context_.cluster.leader()) return;
+    if (chance_.chance(1, 3)) return ask({});
+    ask({voters_of_options + chance_.between(1, 3), chance_.below(3)});
   });
+}
+
+void goal_commands::ask(const actors::balance_goal& goal) {
+  const auto leader = context_.cluster.leader();
+  if (!leader) return;
+  asked_.push_back(goal);
+  wire::Request request;
+  request.mutable_set_balance()->set_quorum_hint(goal.quorum_hint);
+  request.mutable_set_balance()->set_backup_count(goal.backup_count);
+  connection_ = context_.connect(*leader);
+  const std::size_t before = context_.cluster.properties().log().size();
+  connection_->ask(request, [this, goal, before](const absl::StatusOr<wire::Response>& answer) {
+    if (answer.ok() && answer->has_balance_set() && answer->balance_set().code() == 0)
+      on_answer(goal, before);
+  });
+}
+
+void goal_commands::promote_spares() {
+  const auto has_spares = [this] {
+    return !context_.cluster.properties().committed_under().spares.empty();
+  };
+  for (int tries = 0; tries < 10 && context_.cluster.options().balance_options != 0 && has_spares();
+       ++tries) {
+    ask({voters_of_options + 1, 0});
+    context_.wait(second);
+  }
 }
 
 std::vector<std::optional<actors::balance_goal>> goal_commands::goals_since(

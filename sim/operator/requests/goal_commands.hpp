@@ -16,12 +16,16 @@ class goal_commands {
   goal_commands(const goal_commands&) = delete;
   goal_commands& operator=(const goal_commands&) = delete;
 
+  /// Members that joined during balancing stay spares if it is turned off. This turns it on again
+  /// in that case. Lets the world run.
+  void promote_spares();
   /// Checks that a goal that was set has only been changed by commands, and that the leader follows
   /// it. Lets the world run.
   void check_at_rest();
 
  private:
   void ask_later();
+  void ask(const actors::balance_goal& goal);
   void on_answer(const actors::balance_goal& goal, std::size_t entries_before);
   /// Returns the goals of the committed configurations after the first `skipped` entries, and of
   /// the one in force there. Nothing stands for a goal that no command has set.

@@ -100,7 +100,11 @@ void rolling_upgrade::finish_later() {
 /// follower.
 void rolling_upgrade::finish() {
   const cluster& c = context_.cluster;
-  if (is_over_ || is_finished()) return;
+  if (is_over_) return;
+  // The configuration in force may yet be lost with its leader.
+  if (is_finished()
+      && std::ranges::includes(context_.committed_members().features, c.programs().features()))
+    return;
   const bool is_soon =
       c.options().finish == finish_soon && (to_go_back_.empty() || !are_all_newer());
   const std::size_t any = chance_.below(c.replicas());
