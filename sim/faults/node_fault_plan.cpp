@@ -114,6 +114,15 @@ void fault_pools::add_faults(prng chance, plan_limits limits, fault_plan& plan) 
   draw_accidents(chance.fork(), limits, drawn);
   for (const fault& f : drawn.faults)
     plan.faults.push_back(aim(chance, f));
+  // Among all kinds, few faults would fall into a file call. These cost a program without files
+  // nothing.
+  if (limits.kinds.contains(fault_kind::struck) && chance.chance(1, 2)) {
+    for (sim_time at = 0; (at += chance.between(500, 4'000) * millisecond) < limits.duration;) {
+      fault cut = draw_fault(chance, fault_kind::struck, at, limits);
+      cut.duration = std::min(cut.duration, chance.between(100, 1'000) * millisecond);
+      plan.faults.push_back(aim(chance, cut));
+    }
+  }
   std::ranges::stable_sort(plan.faults, {}, &fault::start);
 }
 
