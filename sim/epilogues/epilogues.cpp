@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/epilogues/epilogues.hpp"
 
-#include "sim/cluster/core_drill.hpp"
-#include "sim/disk/storage_drill.hpp"
+#include "sim/epilogues/drills/core_drill.hpp"
+#include "sim/epilogues/drills/storage_drill.hpp"
 
 #include "instrumentation/probe.hpp"
 

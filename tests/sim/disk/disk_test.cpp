@@ -27,14 +27,16 @@ void must(const absl::Status& done) {
   EXPECT_EQ(done, absl::OkStatus());
 }
 
-std::unique_ptr<raft::file> create(disk& d, const std::string& path, std::string_view content, bool syncs) {
+std::unique_ptr<raft::file> create(
+    disk& d, const std::string& path, std::string_view content, bool syncs) {
   auto made = d.open(path, open_mode::create).value();
   must(made->write(0, content));
   if (syncs) must(made->sync());
   return made;
 }
 
-/// Returns all names below `folder`, with the contents of files: "a/ a/b=text". A zero shows as '0'.
+/// Returns all names below `folder`, with the contents of files: "a/ a/b=text". A zero shows as
+/// '0'.
 std::string tree_of(file_system& files, const std::string& folder = "") {
   std::vector<std::string> parts;
   for (std::vector<std::string> left{"/"}; !left.empty();) {
@@ -71,12 +73,18 @@ constexpr disk_model both_models[] = {disk_model::posix, disk_model::ext4};
 std::string draw_path(prng& chance) {
   std::string path;
   for (std::uint64_t depth = chance.between(1, 3); depth > 0; --depth)
-    absl::StrAppend(&path, chance.chance(1, 8) ? "//" : chance.chance(1, 16) ? "/./" : "/", std::string(1, "abc"[chance.below(3)]));
+    absl::StrAppend(
+        &path,
+        chance.chance(1, 8)    ? "//"
+        : chance.chance(1, 16) ? "/./"
+                               : "/",
+        std::string(1, "abc"[chance.below(3)]));
   return chance.chance(1, 10) ? path + "/" : path;
 }
 
 // Makes one call that `chance` draws, so that two file systems can get the same one.
-absl::Status call_at_random(file_system& files, const std::string& root, prng chance, std::string& words) {
+absl::Status call_at_random(
+    file_system& files, const std::string& root, prng chance, std::string& words) {
   const std::string path = root + draw_path(chance);
   const std::string other = root + draw_path(chance);
   const std::uint64_t kind = chance.below(10);
@@ -202,7 +210,8 @@ TEST(disk, replaces_a_file_with_its_data_only_on_ext4) {
     must(d.rename("/b", "/a"));
   };
   EXPECT_THAT(outcomes(disk_model::posix, work), AllOf(Contains("a="), Contains("a=000")));
-  EXPECT_THAT(outcomes(disk_model::ext4, work), ElementsAre("a=new", "a=old", "a=old b=", "a=old b=new"));
+  EXPECT_THAT(
+      outcomes(disk_model::ext4, work), ElementsAre("a=new", "a=old", "a=old b=", "a=old b=new"));
 }
 
 TEST(disk, may_leave_a_file_empty_that_is_rewritten_in_place_on_ext4_too) {
@@ -241,7 +250,13 @@ TEST(disk, says_what_a_power_cut_has_changed) {
     d.crash();
     said.insert(d.last_loss().begin(), d.last_loss().end());
   }
-  EXPECT_THAT(said, ElementsAre("/kept lost writes between bytes 1 and 2, in 1 page", "/new has 0 bytes instead of 4", "/new is gone", "/removed is back"));
+  EXPECT_THAT(
+      said,
+      ElementsAre(
+          "/kept lost writes between bytes 1 and 2, in 1 page",
+          "/new has 0 bytes instead of 4",
+          "/new is gone",
+          "/removed is back"));
 }
 
 }  // namespace

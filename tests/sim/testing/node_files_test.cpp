@@ -56,8 +56,10 @@ main_task keep_two_files(context& c, int reads_first, bool is_on_helper) {
   co_return done;
 }
 
-simulated::result check_two_files(int reads_first, bool is_on_helper, const simulated::options& how) {
-  return check_servers(1, [=](context& c) { return keep_two_files(c, reads_first, is_on_helper); }, how);
+simulated::result check_two_files(
+    int reads_first, bool is_on_helper, const simulated::options& how) {
+  return check_servers(
+      1, [=](context& c) { return keep_two_files(c, reads_first, is_on_helper); }, how);
 }
 
 TEST(node_files, crashes_fall_between_any_two_calls) {
@@ -125,7 +127,9 @@ TEST(node_files, the_trace_names_calls_and_losses_and_changes_nothing) {
   std::remove(path.c_str());
   EXPECT_THAT(trace.str(), HasSubstr("write /files/state.new, 5 bytes at 0\n"));
   EXPECT_THAT(trace.str(), HasSubstr("rename /files/state.new to /files/state\n"));
-  EXPECT_THAT(trace.str(), ContainsRegex("after the power cut of server1, /files/state (has|lost|is an older)"));
+  EXPECT_THAT(
+      trace.str(),
+      ContainsRegex("after the power cut of server1, /files/state (has|lost|is an older)"));
 }
 // NOLINTEND(concurrency-mt-unsafe)
 
@@ -147,7 +151,10 @@ main_task read_clock_at_end(context& c, std::vector<std::time_t>* seen) {
 
 TEST(node_files, the_destructors_of_a_killed_node_see_its_clock) {
   std::vector<std::time_t> seen;
-  const auto r = check_servers(1, [&seen](context& c) { return read_clock_at_end(c, &seen); }, runs_with("killed,power-loss"));
+  const auto r = check_servers(
+      1,
+      [&seen](context& c) { return read_clock_at_end(c, &seen); },
+      runs_with("killed,power-loss"));
   ASSERT_TRUE(r.ok() && r.sums.faults.contains("killed")) << r;
   constexpr std::time_t year_2021 = 1'609'459'200;
   EXPECT_THAT(seen, ::testing::Each(::testing::Lt(year_2021)));
@@ -158,7 +165,10 @@ main_task exchange_datagrams(context& c, std::string first, std::string second) 
   const bool is_first = c.name() == "server1";
   const auto socket = c.open_datagrams((is_first ? first : second) + ":9000");
   if (!socket.ok()) co_return socket.status();
-  const auto handle = c.on_datagram(*socket, [&c](const atomix::datagram& d) { c.require(d.bytes == c.name(), "nothing foreign arrives"); c.sometimes(true, "its own arrives"); });
+  const auto handle = c.on_datagram(*socket, [&c](const atomix::datagram& d) {
+    c.require(d.bytes == c.name(), "nothing foreign arrives");
+    c.sometimes(true, "its own arrives");
+  });
   co_await c.sleep(100ms);
   (*socket)->send(is_first ? "server2:9000" : "server1:9000", c.name()).IgnoreError();
   (*socket)->send("127.0.0.1:9000", c.name()).IgnoreError();
@@ -167,7 +177,8 @@ main_task exchange_datagrams(context& c, std::string first, std::string second) 
 
 TEST(node_datagrams, at_the_loopback_stay_on_their_computer) {
   const auto with = [](const char* first, const char* second) {
-    return check_servers(2, [=](context& c) { return exchange_datagrams(c, first, second); }, runs_with("none", 3));
+    return check_servers(
+        2, [=](context& c) { return exchange_datagrams(c, first, second); }, runs_with("none", 3));
   };
   const auto apart = with("127.0.0.1", "0.0.0.0");
   EXPECT_TRUE(apart.ok()) << apart;

@@ -44,7 +44,8 @@ int read_file(sqlite3_file* file, void* out, int count, sqlite3_int64 offset) {
 int sync_file(sqlite3_file* file, int /*flags*/) {
   open_file& it = own(file);
   absl::Status done = it.file->sync();
-  if (done.ok() && std::exchange(it.has_new_name, false)) done = it.node->files().sync_directory(it.node->directory());
+  if (done.ok() && std::exchange(it.has_new_name, false))
+    done = it.node->files().sync_directory(it.node->directory());
   return code_of(done);
 }
 
@@ -57,23 +58,34 @@ sqlite3_io_methods file_methods() {
   };
   m.xRead = read_file;
   m.xWrite = [](sqlite3_file* file, const void* bytes, int count, sqlite3_int64 offset) {
-    return code_of(own(file).file->write(place(offset), {static_cast<const char*>(bytes), static_cast<std::size_t>(count)}));
+    return code_of(own(file).file->write(
+        place(offset), {static_cast<const char*>(bytes), static_cast<std::size_t>(count)}));
   };
-  m.xTruncate = [](sqlite3_file* file, sqlite3_int64 size) { return code_of(own(file).file->truncate(place(size))); };
+  m.xTruncate = [](sqlite3_file* file, sqlite3_int64 size) {
+    return code_of(own(file).file->truncate(place(size)));
+  };
   m.xSync = sync_file;
   m.xFileSize = [](sqlite3_file* file, sqlite3_int64* out) {
     const auto size = own(file).file->size();
     *out = static_cast<sqlite3_int64>(size.value_or(0));
     return code_of(size.status());
   };
-  m.xLock = m.xUnlock = [](sqlite3_file*, int) { return SQLITE_OK; };
+  m.xLock = m.xUnlock = [](sqlite3_file*, int) {
+    return SQLITE_OK;
+  };
   m.xCheckReservedLock = [](sqlite3_file*, int* is_locked) {
     *is_locked = 0;
     return SQLITE_OK;
   };
-  m.xFileControl = [](sqlite3_file*, int, void*) { return SQLITE_NOTFOUND; };
-  m.xSectorSize = [](sqlite3_file*) { return 512; };
-  m.xDeviceCharacteristics = [](sqlite3_file*) { return 0; };
+  m.xFileControl = [](sqlite3_file*, int, void*) {
+    return SQLITE_NOTFOUND;
+  };
+  m.xSectorSize = [](sqlite3_file*) {
+    return 512;
+  };
+  m.xDeviceCharacteristics = [](sqlite3_file*) {
+    return 0;
+  };
   return m;
 }
 
@@ -84,9 +96,11 @@ int open_path(sqlite3_vfs* vfs, const char* path, sqlite3_file* out, int flags, 
   atomix::context& node = node_of(vfs);
   const bool may_create = (flags & SQLITE_OPEN_CREATE) != 0;
   auto file = node.files().open(path, open_mode::existing);
-  if (may_create && absl::IsNotFound(file.status())) file = node.files().open(path, open_mode::create);
+  if (may_create && absl::IsNotFound(file.status()))
+    file = node.files().open(path, open_mode::create);
   if (!file.ok()) return SQLITE_CANTOPEN;
-  new (out) open_file{{&methods}, &node, *std::move(file), may_create && (flags & SQLITE_OPEN_MAIN_JOURNAL) != 0};
+  new (out) open_file{
+      {&methods}, &node, *std::move(file), may_create && (flags & SQLITE_OPEN_MAIN_JOURNAL) != 0};
   if (out_flags != nullptr) *out_flags = flags;
   return SQLITE_OK;
 }

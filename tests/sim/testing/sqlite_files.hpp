@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file A virtual file system for SQLite on `context::files`. It serves one connection at a time, and
-/// no temporary files.
+/// \file A virtual file system for SQLite on `context::files`. It serves one connection at a time,
+/// and no temporary files.
 #pragma once
 
 #include "actors/program/context.hpp"

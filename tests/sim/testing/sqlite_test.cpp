@@ -30,7 +30,9 @@ absl::StatusOr<std::string> execute(sqlite3* db, const std::string& sql) {
   const int code = sqlite3_exec(db, sql.c_str(), on_row, &last, nullptr);
   if (code == SQLITE_OK) return last;
   const bool blames_disk = code == SQLITE_IOERR || code == SQLITE_FULL || code == SQLITE_CANTOPEN;
-  return absl::Status{blames_disk ? absl::StatusCode::kUnavailable : absl::StatusCode::kDataLoss, sqlite3_errmsg(db)};
+  return absl::Status{
+      blames_disk ? absl::StatusCode::kUnavailable : absl::StatusCode::kDataLoss,
+      sqlite3_errmsg(db)};
 }
 
 // Each account fills a page, so a transfer from all to one changes many pages of the file.
@@ -48,36 +50,50 @@ own_nodes::main_task bank(context& c, settings how) {
   const files_vfs vfs{c};
   const std::string path = c.directory() + "/bank.db";
   const std::string journal = path + "-journal";
-  c.sometimes(c.files().open(journal, atomix::raft::open_mode::existing).ok(), "a start finds a journal");
+  c.sometimes(
+      c.files().open(journal, atomix::raft::open_mode::existing).ok(), "a start finds a journal");
   if (how.deletes_journal) c.files().remove(journal).IgnoreError();
   sqlite3* opened = nullptr;
   sqlite3_open(path.c_str(), &opened);
   const std::unique_ptr<sqlite3, int (*)(sqlite3*)> db{opened, sqlite3_close};
-  auto answer = execute(opened, absl::StrFormat("PRAGMA synchronous = %s; %s", how.synchronous, create_tables));
-  c.require(absl::IsUnavailable(answer.status()) || answer.value_or("") == "0 ok", "the database is consistent", answer.value_or(answer.status().ToString()));
+  auto answer = execute(
+      opened, absl::StrFormat("PRAGMA synchronous = %s; %s", how.synchronous, create_tables));
+  c.require(
+      absl::IsUnavailable(answer.status()) || answer.value_or("") == "0 ok",
+      "the database is consistent",
+      answer.value_or(answer.status().ToString()));
   if (answer.ok()) answer = execute(opened, "SELECT count FROM transfers");
   while (answer.ok() && !c.stopping()) {
     c.log(*answer);
     co_await c.sleep(std::chrono::milliseconds{c.random().between(1, 200)});
     const std::uint64_t to = c.random().below(8);
-    answer = execute(opened, absl::StrFormat(R"(
+    answer = execute(
+        opened,
+        absl::StrFormat(
+            R"(
       BEGIN;
       UPDATE accounts SET balance = balance - 1;
       UPDATE accounts SET balance = balance + 8 WHERE id = %d;
       UPDATE transfers SET count = count + 1;
       COMMIT;
-      SELECT count FROM transfers)", to));
+      SELECT count FROM transfers)",
+            to));
   }
   co_return answer.status();
 }
 
-simulated::result check_bank(const settings& how, const simulated::options& options, bool checks_commits = true) {
-  return simulated::check([=] {
+simulated::result check_bank(
+    const settings& how, const simulated::options& options, bool checks_commits = true) {
+  return simulated::check(
+      [=] {
         const auto is_durable = [=, committed = 0L](const simulated::log_line& line) mutable {
-          return std::exchange(committed, std::stol(line.text)) <= std::stol(line.text) || !checks_commits;
+          return std::exchange(committed, std::stol(line.text)) <= std::stol(line.text)
+                 || !checks_commits;
         };
-        return own_nodes::servers(1, [how](context& c) { return bank(c, how); }).log_invariant("commits are durable", is_durable);
-      }, options);
+        return own_nodes::servers(1, [how](context& c) { return bank(c, how); })
+            .log_invariant("commits are durable", is_durable);
+      },
+      options);
 }
 
 simulated::options crashes(std::size_t runs, const char* disk = "posix") {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/cluster/bare_node.hpp"
+#include "sim/epilogues/drills/bare_node.hpp"
 
 #include "raft/base/check.hpp"
 #include "raft/core/configuration.hpp"

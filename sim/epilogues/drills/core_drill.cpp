@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/cluster/core_drill.hpp"
+#include "sim/epilogues/drills/core_drill.hpp"
 
-#include "sim/cluster/bare_node.hpp"
+#include "sim/epilogues/drills/bare_node.hpp"
 
 #include "instrumentation/probe.hpp"
 #include "raft/core/configuration.hpp"

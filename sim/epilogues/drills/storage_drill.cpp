@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/disk/storage_drill.hpp"
+#include "sim/epilogues/drills/storage_drill.hpp"
 
 #include "sim/disk/damage_trials.hpp"
 #include "sim/disk/log_damage.hpp"
