@@ -238,5 +238,36 @@ TEST(regression, only_a_cluster_of_all_replicas_needs_the_member) {
   clean_run_of_seed(12888);
 }
 
+// Snapshots fell due faster than parts arrived, and the leader gave up each transfer.
+TEST(regression, a_leader_finishes_a_snapshot_transfer_that_it_has_begun) {
+  clean_run_of_seed(1002267);
+}
+
+// The leader waited for a member that was being mended, and that member for entries that the leader
+// could not read.
+TEST(regression, a_damaged_leader_without_snapshots_hands_over) {
+  clean_run_of_seed(1002703);
+}
+
+// The leader kept its log for a transfer that the check no longer counted.
+TEST(regression, a_member_with_an_emptied_disk_finishes_no_earlier_transfer) {
+  clean_run_of_seed(1000683);
+}
+
+// A goal had made a member a spare, and the check expected that it votes again.
+TEST(regression, a_spare_stays_one_when_balancing_is_turned_off) {
+  clean_run_of_seed(1000811);
+}
+
+// A goal had made the successor a spare.
+TEST(regression, a_transfer_to_a_spare_may_be_refused) {
+  clean_run_of_seed(1002352);
+}
+
+// The configuration that ended the upgrade was lost with its leader.
+TEST(regression, an_upgrade_is_finished_again_if_its_entry_was_lost) {
+  clean_run_of_seed(1002425);
+}
+
 }  // namespace
 }  // namespace atomix::sim::operator_test
