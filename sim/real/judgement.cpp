@@ -20,8 +20,7 @@ constexpr std::chrono::seconds check_time_max{20};
 /// Whether clock errors could explain `v`: a client that trusts an expired session would cause it
 /// too.
 bool rests_on_clocks(const sim::violation& v) {
-  constexpr std::array<std::string_view, 4> properties{
-      "mutual exclusion", "believed grants", "lock", "election"};
+  constexpr std::array<std::string_view, 3> properties{"believed grants", "lock", "election"};
   return std::find(properties.begin(), properties.end(), v.property) != properties.end();
 }
 

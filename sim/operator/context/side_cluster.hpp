@@ -15,6 +15,8 @@
 
 namespace atomix::sim {
 
+inline constexpr const char* drill_check = "scripted drill";
+
 class side_cluster {
  public:
   using adjustment = std::function<void(actors::replica_setup&)>;
@@ -22,7 +24,7 @@ class side_cluster {
 
   /// Violations of the expectations below are reported as `check`.
   explicit side_cluster(
-      operator_context& context, const char* name = "drill", const char* check = "scripted drill");
+      operator_context& context, const char* name = "drill", const char* check = drill_check);
 
   [[nodiscard]] operator_context& context() const { return context_; }
   [[nodiscard]] sim_time now() const { return context_.world.now(); }

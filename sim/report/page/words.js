@@ -118,7 +118,6 @@ const CHECK_WORDS = {
   'events': ['Events came to a client in the wrong order, twice, or never.', 'Events come as they were published, each once, without a gap.'],
   'unknown outcomes': ['A call ended with an unknown outcome, although its session is open.',
     'As long as a session is open, each of its calls ends with a known outcome.'],
-  'mutual exclusion': ['Two clients held one lock at the same time.', 'Two clients never hold the same lock at once.'],
   'believed grants': ['A client believed in a lock, a leadership, permits, a task or a lease that the cluster had ended.',
     'is_held() is false before the cluster gives a grant to another client, even if the holder is stalled or suspended.'],
   'losses are reported': ['A client whose event loop was stalled was not told that its grant had expired.',

@@ -21,7 +21,7 @@ def known(table):
 
 def checks():
     sources = [p.read_text() for p in (*SIM.rglob("*.cpp"), *SIM.glob("run/*.hpp"), *SIM.glob("workload/*.hpp"),
-                                       *SIM.glob("epilogues/drills/*.hpp"), SIM / "testing/campaign/outcome.hpp")]
+                                       *SIM.glob("operator/*/*.hpp"), SIM / "testing/campaign/outcome.hpp")]
     return {name for text in sources for names in NAMED.findall(text) for name in names if name}
 
 
@@ -30,7 +30,7 @@ class Words(unittest.TestCase):
         self.assertEqual(known("CHECK_WORDS"), checks())
 
     def test_each_kind_of_fault_has_words(self):
-        table = re.findall(r'\{fault_kind::\w+, "([a-z-]+)"', (SIM / "faults/fault_plan.cpp").read_text())
+        table = re.findall(r'^    \{\w+, "([a-z-]+)"', (SIM / "faults/fault_kinds.cpp").read_text(), re.M)
         self.assertGreater(len(table), 30)
         self.assertEqual(known("FAULT_WORDS"), {*table, "left-out"})
 
