@@ -213,7 +213,7 @@ std::pair<std::shared_ptr<resources::map_copy>, subscription> map_base::copy() c
           made->change(e->key(), e->has_new_value() ? bytes{e->new_value()} : std::nullopt);
         if (decode_as<map_machine::events, map_proto::Cleared>(event)) made->clear();
         const auto gone = decode_as<map_machine::events, map_proto::Dismissed>(event);
-        if (gone && gone->listener() == listener) made->begin();
+        if (gone && gone->listener() == listener) made->begin(map_copy::registration::sent);
       });
   changes.on_missed([made] { made->begin(); });
   changes.on_denied([made](const absl::Status& why) { made->invalidate(why); });

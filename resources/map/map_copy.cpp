@@ -46,7 +46,7 @@ absl::Status map_copy::why_not_filled() const {
   return absl::UnavailableError("The copy of the map is not complete yet: ask the map itself.");
 }
 
-void map_copy::begin() {
+void map_copy::begin(registration registered) {
   std::uint64_t reading = 0;
   std::shared_ptr<const void> old;
   {
@@ -54,6 +54,8 @@ void map_copy::begin() {
     old = entries_.take_all();
     changed_.clear();
     last_.reset();
+    has_doubtful_events_ = false;
+    awaits_registration_ = registered == registration::sent;
     ended_ = absl::OkStatus();
     is_filled_ = false;
     if (std::exchange(is_reported_, false)) filled_ = promise<void>{callbacks_};
@@ -75,8 +77,13 @@ void map_copy::take(std::uint64_t reading, std::size_t count, const absl::Status
   std::optional<std::string> after;
   const absl::Status& how = next.status();
   {
-    const std::lock_guard lock{mutex_};
+    std::unique_lock lock{mutex_};
     if (reading != reading_ || is_filled_) return;
+    awaits_registration_ = false;  // a read is answered after the session's earlier commands
+    if (has_doubtful_events_) {
+      lock.unlock();
+      return begin();
+    }
     if (next.ok()) {
       for (const auto& [key, value] : *next)
         if (!changed_.contains(key)) entries_.set(key, value);
@@ -105,6 +112,7 @@ void map_copy::report(const absl::Status& how) {
 
 void map_copy::change(const std::string& key, const std::optional<std::string>& value) {
   const std::lock_guard lock{mutex_};
+  if (awaits_registration_) has_doubtful_events_ = true;
   if (!is_filled_) changed_.insert(key);
   entries_.set(key, value);
 }
@@ -115,7 +123,8 @@ void map_copy::clear() {
   {
     const std::lock_guard lock{mutex_};
     // Before `begin` the event is for another listener of the session, and later ones may not come.
-    if (reading_ == 0 || !ended_.ok()) return;
+    if (awaits_registration_) has_doubtful_events_ = true;
+    if (reading_ == 0 || !ended_.ok() || awaits_registration_) return;
     old = entries_.take_all();
     changed_.clear();
     is_filled_ = true;

@@ -42,8 +42,12 @@ class map_copy : public std::enable_shared_from_this<map_copy> {
   /// Requires: owned by a shared pointer; called once.
   void watch(const std::shared_ptr<invoker>& session);
 
+  /// Until the cluster has the registration of the copy, only the events for other listeners of the
+  /// session arrive, and they may leave changes out.
+  enum class registration : std::uint8_t { sent, confirmed };
   /// Reads the map from the start. What was known is forgotten.
-  void begin();
+  void begin(registration registered);
+  void begin() { begin(registration::confirmed); }
   /// Makes reads fail with `why` until the next `begin`.
   void invalidate(const absl::Status& why);
   void change(const std::string& key, const std::optional<std::string>& value);
@@ -75,7 +79,9 @@ class map_copy : public std::enable_shared_from_this<map_copy> {
   std::uint64_t reading_ = 0;      // counts calls of `begin` and `invalidate`
   absl::Status ended_;             // not ok: the session has ended since the last `begin`
   bool is_filled_ = false;
-  std::optional<std::string> last_;  // the last key that was read
+  bool awaits_registration_ = false;
+  bool has_doubtful_events_ = false;  // they came while it awaited its registration
+  std::optional<std::string> last_;   // the last key that was read
   promise<void> filled_{callbacks_};
   bool is_reported_ = false;  // `filled_` has been set
 };

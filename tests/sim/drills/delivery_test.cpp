@@ -82,6 +82,30 @@ TEST_P(delivery_drill, late_entries_undo_no_change_of_a_cache) {
   EXPECT_TRUE(cached.ok() && *cached == wanted) << "late entries undo no change of a cache";
 }
 
+// The cache registers again after the deletion. Before that, it hears the events of a listener that
+// leaves changes out.
+TEST_P(delivery_drill, events_for_another_listener_do_not_fill_a_cache) {
+  for (const bool clears : {false, true}) {
+    const std::string name = clears ? "cleared" : "added";
+    const map<> writer{other_, name};
+    const map<> own{session_, name};
+    const auto cache = own.cache();
+    ASSERT_TRUE(succeeds(cache.ready()));
+    filter_.hold(wire::Response::kEvent);
+    ASSERT_TRUE(succeeds(writer.destroy()));
+    const subscription other = own.on_add("key", [](const auto&) {});
+    let_messages_arrive();
+    ASSERT_TRUE(succeeds(writer.set("key", "old")));
+    ASSERT_TRUE(succeeds(clears ? writer.clear() : writer.set("key", "new")));
+    ASSERT_TRUE(succeeds(writer.set("unheard", "value")));
+    let_messages_arrive();
+    filter_.release();
+    let_messages_arrive();
+    ASSERT_TRUE(succeeds(cache.ready()));
+    EXPECT_EQ(cache.entries().value(), value_of(writer.entries())) << name;
+  }
+}
+
 TEST_P(delivery_drill, events_handled_ignores_the_events_of_others) {
   const subscription slow = map<>{session_, "slow"}.on_change([](const auto&) {});
   ASSERT_TRUE(succeeds(slow.ready()));
