@@ -23,6 +23,9 @@ constexpr bool resets_connections(const fault& f) { return f.detail % 4 >= 2; }
 
 // Processes. Half of the crashes wait for some steps of actors, or for a file call of a user's.
 constexpr bool waits_to_crash(const fault& f) { return f.detail % 2 == 1 && f.kind != fault_kind::blackout; }
+constexpr bool crashes_only_in_file_call(const fault& f) {
+  return f.kind == fault_kind::struck || (f.file_work != 0 && !waits_to_crash(f));
+}
 constexpr std::uint64_t steps_before_crash(const fault& f) { return waits_to_crash(f) ? f.detail / 2 : 0; }
 constexpr std::uint64_t calls_before_crash(const fault& f) {
   return f.kind == fault_kind::struck ? f.detail % 16 : f.detail / 2 % 4;

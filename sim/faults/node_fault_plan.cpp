@@ -31,6 +31,15 @@ std::uint64_t draw_file_work(prng& chance) {
   return chance.between(1, std::uint64_t{1} << bits);
 }
 
+// Returns a crash like `f` that falls into the file calls of a start at `at`, or does not happen.
+fault crash_in_start(prng& chance, fault f, sim_time at, const plan_limits& limits) {
+  f.start = at;
+  f.duration = std::min(chance.between(50, 500) * millisecond, limits.duration - at);
+  f.detail = 0;
+  f.file_work = chance.between(1, std::uint64_t{16} << chance.below(6));
+  return f;
+}
+
 }  // namespace
 
 bool fault_pools::pool::takes(fault_kind kind) const {
@@ -128,24 +137,30 @@ void fault_pools::add_faults(prng chance, plan_limits limits, fault_plan& plan) 
 
 void aim_at_file_calls(prng chance, const plan_limits& limits, fault_plan& plan) {
   using enum fault_kind;
-  std::vector<fault> in_recovery;
+  std::vector<fault> crashes;  // drawn ones, whose hosts are known in advance
   for (fault& f : plan.faults) {
     const fault_kind effect = facts_of(f.kind).effect;
-    const bool is_crash = effect == killed || effect == power_loss;
     if (f.aim != fault_aim::hosts && !needs_processes(f.kind)) continue;
-    if (effect == struck || (is_crash && waits_to_crash(f))) f.file_work = draw_file_work(chance);
+    if (effect != killed && effect != power_loss && effect != struck) continue;
+    if (effect == struck || waits_to_crash(f)) f.file_work = draw_file_work(chance);
+    if (limits.kinds.contains(f.kind) && f.tags == fault_tags{} && !f.trigger && !f.lasting)
+      crashes.push_back(f);
+  }
+  if (crashes.empty()) return;
+  // A program creates its files at its first start, and recovers them at each later one.
+  if (chance.chance(1, 2)) {
+    crashes.push_back(crash_in_start(chance, crashes[chance.below(crashes.size())], 0, limits));
+    plan.faults.push_back(crashes.back());
+  }
+  for (const fault& f : crashes) {
     const sim_time back = f.start + f.duration;
     const bool has_time = back + 2 * second < limits.duration && f.duration > 10 * millisecond;
-    const bool is_placed = f.aim == fault_aim::hosts && f.tags == fault_tags{};
-    if (!is_crash || !is_placed || !has_time || !limits.kinds.contains(struck)
-        || !chance.chance(1, 3))
-      continue;
-    fault& cut = in_recovery.emplace_back(f.with_duration(chance.between(50, 500) * millisecond));
-    cut.kind = struck;
-    cut.start = back - millisecond;
-    cut.file_work = chance.between(1, std::uint64_t{16} << chance.below(6));
+    const bool is_end_known = f.start == 0 || !crashes_only_in_file_call(f);
+    if (!has_time || !is_end_known || !chance.chance(1, 3)) continue;
+    fault& cut = plan.faults.emplace_back(crash_in_start(chance, f, back - millisecond, limits));
+    if (f.aim == fault_aim::hosts && limits.kinds.contains(struck) && chance.chance(1, 2))
+      cut.kind = struck;
   }
-  plan.faults.insert(plan.faults.end(), in_recovery.begin(), in_recovery.end());
   std::ranges::stable_sort(plan.faults, {}, &fault::start);
 }
 

@@ -63,6 +63,7 @@ void node_disk::commit_if_due() {
 }
 
 void node_disk::at_call(const fault& f, std::function<void(bool)> then) {
+  waits_since_ = f.start;
   counts_weights_ = f.file_work != 0;
   work_left_ = counts_weights_ ? f.file_work : calls_before_crash(f) + 1;
   at_call_ = std::move(then);
@@ -168,7 +169,7 @@ void node_disk::heal() {
   media().forget_faults();
   media().find_sectors();
   manner_.slower = 1;
-  forget_crash();
+  at_call_ = nullptr;
 }
 
 }  // namespace atomix::sim

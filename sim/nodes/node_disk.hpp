@@ -44,7 +44,10 @@ class node_disk {
   /// Calls `then` once, in the call that the crash `f` waits for. Its argument is false at the
   /// start of a job of the helper thread, which only faults without `file_work` wait for.
   void at_call(const fault& f, std::function<void(bool is_in_call)> then);
-  void forget_crash() { at_call_ = nullptr; }
+  /// Gives up the wait of `f`. Without `file_work`, it gives up that of a later fault too.
+  void forget_crash(const fault& f) {
+    if (f.file_work == 0 || f.start == waits_since_) at_call_ = nullptr;
+  }
   /// Crashes in the middle of a step. The program goes on with files that `end_life` throws away.
   void crash_in_step(bool has_power);
   void end_life(bool has_power);
@@ -83,6 +86,7 @@ class node_disk {
   std::uint64_t life_ = 0;
   bool is_used_ = false;
   file_call::effect last_call_ = file_call::effect::none;
+  sim_time waits_since_ = 0;
   std::uint64_t work_left_ = 0;  // until `at_call_`
   bool counts_weights_ = false;  // otherwise each blocking call and each job counts as 1
   std::function<void(bool)> at_call_;

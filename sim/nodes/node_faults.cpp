@@ -37,9 +37,8 @@ void node_faults::hit(user_process& one, fault_kind effect, const fault& f) {
       return take_down(one, ending::stopped, f);
     case fault_kind::power_loss:
     case fault_kind::blackout:
-      return take_down(one, ending::power_loss, f);
     case fault_kind::struck:
-      return strike(one, f);
+      return take_down(one, ending::power_loss, f);
     case fault_kind::paused:
     case fault_kind::client_stalled:
       return actions_.suspend(f, one, stops_clock(f));
@@ -65,6 +64,7 @@ bool node_faults::hold_down(user_process& one, const fault& f) {
 
 // Half of the crashes wait for a file call: a random moment would hardly ever hit one.
 void node_faults::take_down(user_process& one, ending how, const fault& f) {
+  if (crashes_only_in_file_call(f)) return strike(one, how, f);
   const char* const words = ending_words(how);
   const bool was_up = hold_down(one, f);
   if (!was_up || !waits_to_crash(f) || how == ending::stopped) {
@@ -77,21 +77,21 @@ void node_faults::take_down(user_process& one, ending how, const fault& f) {
     count(one, f, words);
   };
   one.crash_at_file_call(how, f, on_crash);
-  actions_.schedule(f.duration / 2, [&one, how, has_crashed, on_crash] {
+  actions_.schedule(f.duration / 2, [&one, how, f, has_crashed, on_crash] {
     if (*has_crashed) return;
-    one.storage().forget_crash();
+    one.storage().forget_crash(f);
     on_crash();
     one.crash(how);
   });
 }
 
 // A process that makes too few file calls during the fault does not crash.
-void node_faults::strike(user_process& one, const fault& f) {
-  one.crash_at_file_call(ending::power_loss, f, [this, &one, f] {
+void node_faults::strike(user_process& one, ending how, const fault& f) {
+  one.crash_at_file_call(how, f, [this, &one, how, f] {
     hold_down(one, f);
-    count(one, f, "loses power in a file call");
+    count(one, f, std::string{ending_words(how)} + " in a file call");
   });
-  actions_.schedule(f.duration, [&one] { one.storage().forget_crash(); });
+  actions_.schedule(f.duration, [&one, f] { one.storage().forget_crash(f); });
 }
 
 // Loses a process permanently, but only if more than half of its role remains.

@@ -22,7 +22,7 @@ class node_faults {
   /// Does to `one` what a fault of the kind `effect` does. It is counted as `f.kind`.
   void hit(user_process& one, fault_kind effect, const fault& f);
   void take_down(user_process& one, ending how, const fault& f);
-  void strike(user_process& one, const fault& f);
+  void strike(user_process& one, ending how, const fault& f);
   void lose(user_process& one, const fault& f);
   void damage_disk(user_process& one, const fault& f);
   /// Keeps the process down for the fault. Returns false if another fault already does.

@@ -73,6 +73,44 @@ TEST(node_files, crashes_fall_between_any_two_calls) {
   }
 }
 
+// Wrong: the first start creates two files one after the other, and no later one mends that.
+main_task create_two_files(context& c) {
+  const std::string first = c.directory() + "/first";
+  const std::string second = c.directory() + "/second";
+  if (c.files().open(first, open_mode::existing).ok()) {
+    c.require(c.files().open(second, open_mode::existing).ok(), "both files exist");
+  } else {
+    for (const std::string& path : {first, second})
+      if (put(c.files(), path, "", true).ok())
+        c.files().sync_directory(c.directory()).IgnoreError();
+  }
+  co_return co_await c.stop_requested();
+}
+
+// Wrong: each later start removes a file before it creates it again.
+main_task renew_at_start(context& c) {
+  const auto ensure = [&](const char* name) {
+    if (put(c.files(), c.directory() + name, "", true).ok())
+      c.files().sync_directory(c.directory()).IgnoreError();
+  };
+  if (c.files().open(c.directory() + "/created", open_mode::existing).ok()) {
+    c.require(c.files().remove(c.directory() + "/state").ok(), "the state exists");
+    c.files().sync_directory(c.directory()).IgnoreError();
+  }
+  ensure("/state");
+  ensure("/created");
+  co_return co_await c.stop_requested();
+}
+
+TEST(node_files, crashes_fall_into_the_first_start_and_into_recoveries) {
+  for (const char* kind : {"killed", "power-loss", "struck"}) {
+    const auto first = check_servers(1, create_two_files, runs_with(kind, 200));
+    EXPECT_THAT(first.text(), HasSubstr("both files exist")) << kind;
+    const auto later = check_servers(1, renew_at_start, runs_with(kind, 1'000));
+    EXPECT_THAT(later.text(), HasSubstr("the state exists")) << kind;
+  }
+}
+
 // Right on ext4 only: the new file is not synced before it replaces the old one.
 main_task replace_without_sync(context& c) {
   const std::string path = c.directory() + "/state";
