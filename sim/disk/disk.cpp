@@ -10,6 +10,16 @@
 #include <utility>
 
 namespace atomix::sim {
+namespace {
+
+absl::Status check_end_of_file(std::uint64_t offset, std::size_t size) {
+  constexpr std::uint64_t file_bytes_max = std::uint64_t{16} << 30U;
+  if (offset <= file_bytes_max && size <= file_bytes_max - offset) return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      absl::StrCat("Cannot reach the offset ", offset, ": a simulated file has at most 16 GiB."));
+}
+
+}  // namespace
 
 class disk::open_file final : public raft::file {
  public:
@@ -20,7 +30,9 @@ class disk::open_file final : public raft::file {
   ~open_file() override { --target_->handles; }
 
   absl::Status write(std::uint64_t offset, std::string_view data) override {
-    return alive() ? owner_.write(target_, offset, data) : dead();
+    if (!alive()) return dead();
+    if (absl::Status fits = check_end_of_file(offset, data.size()); !fits.ok()) return fits;
+    return owner_.write(target_, offset, data);
   }
   absl::StatusOr<std::string> read(std::uint64_t offset, std::size_t size) override {
     if (!alive()) return dead();
@@ -34,6 +46,7 @@ class disk::open_file final : public raft::file {
   absl::Status sync() override { return alive() ? owner_.sync(target_) : dead(); }
   absl::Status truncate(std::uint64_t size) override {
     if (!alive()) return dead();
+    if (absl::Status fits = check_end_of_file(size, 0); !fits.ok()) return fits;
     const std::uint64_t before = target_->cache.size();
     target_->cache.truncate(size);
     owner_.count_growth(*target_, before);
@@ -60,13 +73,14 @@ class disk::open_file final : public raft::file {
 /// A lock may outlive the disk, because unfinished work of an ended process holds the log.
 class disk::held_lock final : public raft::directory_lock {
  public:
-  held_lock(std::shared_ptr<std::set<std::string>> locks, std::string directory)
-      : locks_(std::move(locks)), directory_(std::move(directory)) {}
-  ~held_lock() override { locks_->erase(directory_); }
+  held_lock(std::shared_ptr<std::set<std::string>> locks, std::string key, inode_ref file)
+      : locks_(std::move(locks)), key_(std::move(key)), file_(std::move(file)) {}
+  ~held_lock() override { locks_->erase(key_); }
 
  private:
   std::shared_ptr<std::set<std::string>> locks_;
-  std::string directory_;
+  std::string key_;
+  inode_ref file_;  // keeps its address, which is the key, from being used again
 };
 
 disk::disk(prng chance, disk_model model)
@@ -215,7 +229,7 @@ absl::Status disk::sync(const inode_ref& target) {
 }
 
 absl::Status disk::sync_directory(const std::string& directory) {
-  const auto at = locate_existing("sync the directory", directory + "/");
+  const auto at = locate_folder("sync the directory", directory);
   if (!at.ok()) return at.status();
   absl::Status error = sync_fault_.due();
   ++(error.ok() ? counts_.syncs : counts_.failed_syncs);
@@ -225,13 +239,18 @@ absl::Status disk::sync_directory(const std::string& directory) {
 }
 
 absl::StatusOr<std::unique_ptr<raft::directory_lock>> disk::lock(const std::string& directory) {
-  const auto at = locate("lock", directory);
+  const std::string path = has_lock_files_ ? directory + "/lock" : directory;
+  if (has_lock_files_ && !open(path, raft::open_mode::existing).ok()) {
+    if (const auto made = open(path, raft::open_mode::create); !made.ok()) return made.status();
+  }
+  const auto at = locate("lock", path);
   if (!at.ok()) return at.status();
-  if (!locks_->insert(at->path).second) {
+  const std::string key = has_lock_files_ ? absl::StrCat(absl::Hex(at->found.get())) : at->path;
+  if (!locks_->insert(key).second) {
     return absl::FailedPreconditionError(
         absl::StrCat("The data directory is in use: ", directory, " is locked."));
   }
-  return std::make_unique<held_lock>(locks_, at->path);
+  return std::make_unique<held_lock>(locks_, key, at->found);
 }
 
 void disk::end_process() {

@@ -128,6 +128,8 @@ class disk final : public raft::file_system {
   /// the media.
   void lose_sector(const std::string& path, std::uint64_t offset) { lost_.insert({path, offset}); }
   void find_sectors() { lost_.clear(); }
+  /// From now on a lock is held on the file `lock` in its directory, as on a real disk.
+  void use_lock_files() { has_lock_files_ = true; }
   /// Cancels the planned faults that have not happened yet, and lifts the limit on space.
   void forget_faults();
   [[nodiscard]] const disk_counts& counts() const { return counts_; }
@@ -178,7 +180,9 @@ class disk final : public raft::file_system {
   [[nodiscard]] absl::StatusOr<place> locate(const char* verb, const std::string& path) const;
   [[nodiscard]] absl::StatusOr<place> locate_existing(
       const char* verb, const std::string& path) const;
-  /// Null if there is no such name.
+  [[nodiscard]] absl::StatusOr<place> locate_folder(
+      const char* verb, const std::string& path) const;
+  /// Null if there is no such name. Requires: the path has no "." and no "..".
   [[nodiscard]] inode_ref find(const std::string& path, view in) const;
   /// Returns all files and folders, by path.
   [[nodiscard]] names walk(view in) const;
@@ -193,6 +197,7 @@ class disk final : public raft::file_system {
   void settle_names(const inode_ref& folder);
   void commit_journal_up_to(std::uint64_t sequence);
   void touch(const inode_ref& file);
+  void keep_some_names(prng& chance);
   void lose_unsynced(prng& chance);
   void tear(inode& file, prng& chance);
   void tear_in_order(inode& file, prng& chance);
@@ -206,6 +211,7 @@ class disk final : public raft::file_system {
   bool was_altered_ = false;
   bool was_overwritten_ = false;
   bool has_mappings_ = false;
+  bool has_lock_files_ = false;
   std::vector<std::weak_ptr<mapping>> mappings_;
   std::uint64_t media_version_ = 0;
   std::uint64_t life_ = 0;  // identifies the process that may use open files

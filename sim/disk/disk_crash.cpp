@@ -74,6 +74,25 @@ void disk::crash() {
     last_loss_.push_back(path + " is back");
 }
 
+void disk::keep_some_names(prng& chance) {
+  std::vector<bool> is_kept;
+  bool may_move_folders = true;  // see `settle_names`
+  for (const operation& change : unsynced_names_) {
+    is_kept.push_back(chance.chance(1, 2) && (may_move_folders || !change.moves_folder()));
+    if (!is_kept.back() && change.moves_folder()) may_move_folders = false;
+  }
+  // A rename needs the earlier ones of its file, or the file would keep an old name as well.
+  std::set<const inode*> renamed;  // only looked up
+  for (std::size_t i = is_kept.size(); model_ == disk_model::posix && i-- > 0;) {
+    const operation& change = unsynced_names_[i];
+    if (change.kind != operation_kind::rename) continue;
+    if (is_kept[i]) renamed.insert(change.target.get());
+    is_kept[i] = renamed.contains(change.target.get());
+  }
+  for (std::size_t i = 0; i < is_kept.size(); ++i)
+    if (is_kept[i]) apply(unsynced_names_[i], &inode::durable_entries);
+}
+
 void disk::lose_unsynced(prng& chance) {
   const bool has_journal = model_ == disk_model::ext4;
   if (has_journal) {
@@ -81,13 +100,8 @@ void disk::lose_unsynced(prng& chance) {
     commit_journal_up_to(ends[chance.below(3)]);
     settle_files(false);
   }
-  bool may_move_folders = true;  // see `settle_names`
-  for (const operation& change : std::exchange(unsynced_names_, {})) {
-    const bool is_kept =
-        !has_journal && chance.chance(1, 2) && (may_move_folders || !change.moves_folder());
-    if (is_kept) apply(change, &inode::durable_entries);
-    if (!is_kept && change.moves_folder()) may_move_folders = false;
-  }
+  if (!has_journal) keep_some_names(chance);
+  unsynced_names_.clear();
   root_->entries = root_->durable_entries;
   for (const auto& [path, each] : walk(&inode::durable_entries)) {
     if (!each->unsynced.empty()) has_journal ? tear_in_order(*each, chance) : tear(*each, chance);

@@ -18,27 +18,33 @@ absl::Status refusal(
 }
 
 std::vector<std::string> parts_of(const std::string& path) {
-  std::vector<std::string> parts;
-  for (const absl::string_view part : absl::StrSplit(path, '/', absl::SkipEmpty())) {
-    if (part == ".." && !parts.empty()) parts.pop_back();
-    if (part != ".." && part != ".") parts.emplace_back(part);
-  }
-  return parts;
+  return absl::StrSplit(path, '/', absl::SkipEmpty());
 }
 
 bool must_be_folder(const std::string& path) {
-  return path.ends_with('/') || path.ends_with("/.");
+  return path.ends_with('/');
+}
+
+bool ends_in_dots(const std::string& path) {
+  const std::vector<std::string> parts = parts_of(path);
+  return !parts.empty() && (parts.back() == "." || parts.back() == "..");
 }
 
 }  // namespace
 
+// NOLINTNEXTLINE(misc-no-recursion): the path of a parent has no ".."
 absl::StatusOr<disk::place> disk::locate(const char* verb, const std::string& path) const {
   if (path.empty()) return refusal(kNotFound, verb, "a file", "the path is empty");
+  constexpr std::size_t name_bytes_max = 255;
   place at{.found = root_};
   for (const std::string& part : parts_of(path)) {
     if (at.found == nullptr) return refusal(kNotFound, verb, path, "its directory does not exist");
     if (!at.found->is_folder)
       return refusal(kUnavailable, verb, path, "a part of it is no directory");
+    if (part.size() > name_bytes_max)
+      return refusal(kInvalidArgument, verb, path, "a name has more than 255 bytes");
+    if (part == "..") at = *locate(verb, at.path.substr(0, at.path.rfind('/')) + "/");
+    if (part == "." || part == "..") continue;
     at.folder = std::move(at.found);
     at.path.append("/").append(part);
     const auto entry = at.folder->entries.find(part);
@@ -53,6 +59,10 @@ absl::StatusOr<disk::place> disk::locate_existing(const char* verb, const std::s
   auto at = locate(verb, path);
   if (at.ok() && at->found == nullptr) return refusal(kNotFound, verb, path, "it does not exist");
   return at;
+}
+
+absl::StatusOr<disk::place> disk::locate_folder(const char* verb, const std::string& path) const {
+  return locate_existing(verb, path.empty() ? path : path + "/");
 }
 
 disk::inode_ref disk::find(const std::string& path, view in) const {
@@ -133,6 +143,8 @@ absl::Status disk::rename(const std::string& from, const std::string& to) {
   const inode_ref& replaced = next->found;
   if (!moved->is_folder && must_be_folder(to))
     return refusal(kUnavailable, "rename to", to, "it names a directory");
+  if (ends_in_dots(from) || ends_in_dots(to))
+    return refusal(kUnavailable, "rename", from, "a path ends in dots");
   if (replaced == moved) return absl::OkStatus();
   if (next->path.starts_with(old->path + "/"))
     return refusal(kUnavailable, "rename", from, "the new name is inside it");
@@ -172,9 +184,10 @@ absl::Status disk::remove(const std::string& path) {
 }
 
 absl::Status disk::remove_directory(const std::string& directory) {
-  const auto at = locate_existing("remove", directory + "/");
+  const auto at = locate_folder("remove", directory);
   if (!at.ok()) return at.status();
   if (at->folder == nullptr) return refusal(kUnavailable, "remove", directory, "it is the root");
+  if (ends_in_dots(directory)) return refusal(kUnavailable, "remove", directory, "it ends in dots");
   if (!at->found->entries.empty())
     return refusal(kFailedPrecondition, "remove", directory, "it is not empty");
   drop_name(*at);
@@ -182,7 +195,7 @@ absl::Status disk::remove_directory(const std::string& directory) {
 }
 
 absl::StatusOr<std::vector<std::string>> disk::list(const std::string& directory) {
-  const auto at = locate_existing("list", directory + "/");
+  const auto at = locate_folder("list", directory);
   if (!at.ok()) return at.status();
   std::vector<std::string> found;
   found.reserve(at->found->entries.size());
@@ -192,6 +205,7 @@ absl::StatusOr<std::vector<std::string>> disk::list(const std::string& directory
 }
 
 absl::Status disk::make_directory(const std::string& directory) {
+  if (directory.empty()) return locate("create", directory).status();
   std::string path;
   for (const std::string& part : parts_of(directory)) {
     const auto at = locate("create the directory", path.append("/").append(part) + "/");

@@ -79,6 +79,8 @@ std::string draw_path(prng& chance) {
         : chance.chance(1, 16) ? "/./"
                                : "/",
         std::string(1, "abc"[chance.below(3)]));
+  if (chance.chance(1, 10)) path += chance.chance(1, 2) ? "/.." : "/.";
+  if (chance.chance(1, 20)) path += chance.chance(1, 4) ? "/" + std::string(256, 'x') : "/a";
   return chance.chance(1, 10) ? path + "/" : path;
 }
 
@@ -119,6 +121,40 @@ TEST(disk, answers_like_the_real_file_system) {
     }
     std::filesystem::remove_all(root);
   }
+}
+
+TEST(disk, locks_and_refuses_like_the_real_file_system) {
+  const auto real = raft::posix_file_system();
+  disk simulated{prng{1}, disk_model::posix};
+  simulated.use_lock_files();
+  const std::string root = absl::StrCat(::testing::TempDir(), "atomix-locks-", ::getpid());
+  for (file_system* files : {real.get(), static_cast<file_system*>(&simulated)}) {
+    must(files->make_directory(root + "/a"));
+    EXPECT_TRUE(absl::IsNotFound(files->lock(root + "/b").status()));
+    const auto held = files->lock(root + "/a");
+    EXPECT_THAT(files->list(root + "/a").value(), ElementsAre("lock"));
+    must(files->rename(root + "/a", root + "/b"));
+    EXPECT_FALSE(files->lock(root + "/b").ok());
+    must(files->make_directory(root + "/a"));
+    EXPECT_TRUE(files->lock(root + "/a").ok());
+    EXPECT_FALSE(files->list("").ok() || files->sync_directory("").ok());
+    EXPECT_FALSE(files->make_directory("").ok());
+    const auto file = files->open(root + "/file", open_mode::create).value();
+    EXPECT_FALSE(file->write(~std::uint64_t{0}, "ab").ok());
+    EXPECT_FALSE(file->truncate(~std::uint64_t{0}).ok());
+  }
+  std::filesystem::remove_all(root);
+}
+
+TEST(disk, leaves_a_file_one_name_after_two_renames) {
+  const auto work = [](disk& d) {
+    create(d, "/a", "x", true);
+    must(d.sync_directory("/"));
+    must(d.rename("/a", "/b"));
+    must(d.rename("/b", "/c"));
+  };
+  for (const disk_model model : both_models)
+    EXPECT_THAT(outcomes(model, work), ElementsAre("a=x", "b=x", "c=x"));
 }
 
 TEST(disk, is_a_tree_after_any_crash_and_loses_nothing_after_a_kill) {
