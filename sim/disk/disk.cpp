@@ -176,8 +176,14 @@ std::string disk::describe_work(std::size_t count) const {
       "write", "truncate", "sync", "fail to sync", "create", "rename", "remove", "sync"};
   std::string text;
   std::string last;
-  for (const operation& each : std::span{in_flight_}.last(count)) {
-    const std::string& path = each.from.path.empty() ? each.target->path : each.from.path;
+  const auto work = std::span{in_flight_}.last(count);
+  for (auto next = work.begin(); next != work.end();) {
+    const operation& each = *next;
+    const auto renamed = std::find_if(next++, work.end(), [&each](const operation& later) {
+      return later.kind == operation_kind::rename && later.target == each.target;
+    });
+    const std::string& name = renamed == work.end() ? each.target->path : renamed->from.path;
+    const std::string& path = each.kind == operation_kind::remove ? each.from.path : name;
     std::string words =
         absl::StrCat(verbs[static_cast<std::size_t>(each.kind)], " ", path.empty() ? "/" : path);
     if (each.kind == operation_kind::rename) absl::StrAppend(&words, " to ", each.to.path);

@@ -91,10 +91,13 @@ void disk_worker::tell_work(
   const bool failed =
       now.failed_writes != before.failed_writes || now.failed_syncs != before.failed_syncs;
   const std::size_t added = std::max(disk_.operations_in_flight(), operations) - operations;
+  std::string words = manner_.take_calls ? manner_.take_calls() : "";
   if (added == 0 && !failed) return;
-  const std::string words =
-      absl::StrCat(visible(disk_.describe_work(added)), " (", now.bytes - before.bytes, " bytes)");
-  world_.remark(trace_kind::disk, "a job begins: " + words, owner_);
+  if (!manner_.take_calls) {
+    words = absl::StrCat(
+        visible(disk_.describe_work(added)), " (", now.bytes - before.bytes, " bytes)");
+    world_.remark(trace_kind::disk, "a job begins: " + words, owner_);
+  }
   const char* const what = failed ? "failed" : now.syncs != before.syncs ? "sync" : "write";
   if (recorder* const record = world_.recording())
     record->disk_worked(
@@ -103,6 +106,7 @@ void disk_worker::tell_work(
 
 void disk_worker::finish(actors::disk_lane lane, std::function<void()> done) {
   world_.note(trace_kind::disk, owner_, static_cast<std::uint64_t>(lane), [&] {
+    if (manner_.take_calls) return std::string{"a job ends"};
     return std::string{lane == actors::disk_lane::log ? "a log job" : "a background job"} + " ends";
   });
   if (!manner_.lies) disk_.complete_syncs();

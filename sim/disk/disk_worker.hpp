@@ -33,6 +33,8 @@ struct disk_manner {
   bool has_tiny_steps = false;                   ///< snapshots are written under `tiny_limits`
   std::function<void()> on_job = nullptr;        ///< called when a job begins
   std::uint64_t bytes_per_second = 500'000'000;  ///< the write speed; divided by `slower`
+  /// Returns the calls of a job, if the trace has shown them one by one.
+  std::function<std::string()> take_calls = nullptr;
   disk_stall stall = {};
   std::uint64_t stalled_jobs = 0;
 };

@@ -24,6 +24,9 @@ node_disk::node_disk(
   manner_.on_job = [this] {
     if (!counts_weights_) count_down(1, false);
   };
+  manner_.take_calls = [this] {
+    return std::exchange(job_calls_, {});
+  };
 }
 
 std::unique_ptr<disk> node_disk::new_disk() {
@@ -84,7 +87,14 @@ void node_disk::on_call(
   if (world_.trace().is_read()) show(call.words());
   const std::uint64_t weight = call.weight(std::exchange(last_call_, call.does));
   if (counts_weights_ || of == thread::own) count_down(counts_weights_ ? weight : 1, true);
-  if (of == thread::helper) return;  // the disk worker times and records its job
+  if (of == thread::helper) {  // the disk worker times and records its job
+    constexpr std::size_t shown_bytes = 1'000;
+    if (!world_.trace().is_read() || call.does == file_call::effect::none) return;
+    if (job_calls_.size() > shown_bytes) return;
+    absl::StrAppend(&job_calls_, job_calls_.empty() ? "" : "; ", call.words());
+    if (job_calls_.size() > shown_bytes) job_calls_ += "; and more";
+    return;
+  }
   const bool is_sync = call.does == file_call::effect::sync;
   const sim_time began = world_.now_for_actor();
   if (at_crash_ == nullptr) {

@@ -86,6 +86,7 @@ class node_disk {
   std::uint64_t life_ = 0;
   bool is_used_ = false;
   file_call::effect last_call_ = file_call::effect::none;
+  std::string job_calls_;  // of the helper thread
   sim_time waits_since_ = 0;
   std::uint64_t work_left_ = 0;  // until `at_call_`
   bool counts_weights_ = false;  // otherwise each blocking call and each job counts as 1

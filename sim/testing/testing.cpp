@@ -32,6 +32,13 @@ void play_file(campaign& one, const environment& chosen) {
   one.write_trace(chosen.trace);
   const auto what = one.read(*chosen.repro);
   if (!what) return;
+  const std::string disk = what->cluster.disks == sim::disk_model::ext4 ? "ext4" : "posix";
+  if (!chosen.disk.empty() && chosen.disk != disk) {
+    return one.require(
+        absl::InvalidArgumentError(
+            "The file of ATOMIX_REPLAY is a run on the disk " + disk + ", but ATOMIX_DISK is "
+            + chosen.disk + ". Unset one of them."));
+  }
   const std::string path = path_from_start(chosen.replay);
   one.play(*what, absl::StrCat(path, ", seed ", what->seed), command_again("ATOMIX_REPLAY", path));
   one.judge(extent::part);

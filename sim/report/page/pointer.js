@@ -28,7 +28,7 @@ function wordsFor(thing) {
   }
   if (thing.disk) {
     const d = thing.disk;
-    return ['Disk of ' + laneName(record, d.lane) + ': ' + d.what, (d.label ? d.label + ', ' : '') + showTime(d.from) +
+    return [diskTitle(record, d), (d.label ? d.label + ', ' : '') + showTime(d.from) +
       (d.to > d.from ? ', ' + showDuration(d.to - d.from) : '')];
   }
   if (thing.fault) {

@@ -58,6 +58,11 @@ function faultWords(record, kind) {
     .replace('in the log', 'in a file').replace('of the log', 'of a file').replace('about an election timeout', 'long');
 }
 
+function diskTitle(record, d) {
+  const name = laneName(record, d.lane);
+  return d.what === 'lost' ? 'The power cut of ' + name + ' loses changes' : 'Disk of ' + name + ', ' + d.what;
+}
+
 // What hits several at one moment is one fault.
 function joinFaults(faults) {
   const joined = new Map();

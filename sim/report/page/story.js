@@ -12,7 +12,7 @@ function storyOf(record) {
   for (const spans of record.rolesOf) spans.forEach((s, i) => (record.lanes[s.lane].node ? tellNode : tellRole)(record, s, spans[i - 1], tell));
   for (const d of record.disk) {
     if (d.what !== 'write' && d.what !== 'sync')
-      tell(d.from, 'disk', 'Disk of ' + laneName(record, d.lane) + ': ' + d.what + (d.label ? ', ' + d.label : '') + '.');
+      tell(d.from, 'disk', diskTitle(record, d) + (d.label ? ': ' + d.label : '') + '.');
   }
   for (const l of record.losses.slice(-LOSSES_TOLD)) tell(l.at, 'lost', 'A message does not arrive (' + l.fate + '), ' + l.text + '.');
   for (const e of record.entries) tellConflict(record, e, tell);

@@ -273,6 +273,15 @@ TEST(disk, counts_a_file_once_until_its_last_name_and_handle_are_gone) {
   EXPECT_EQ(d.used_bytes(), 0U);
 }
 
+TEST(disk, describes_work_by_the_names_of_that_moment) {
+  disk d{prng{1}, disk_model::posix};
+  create(d, "/new", "x", true);
+  must(d.rename("/new", "/state"));
+  EXPECT_EQ(
+      d.describe_work(d.operations_in_flight()),
+      "create /new, write /new, sync /new, rename /new to /state");
+}
+
 TEST(disk, says_what_a_power_cut_has_changed) {
   std::set<std::string> said;
   for (std::uint64_t seed = 0; seed < 100; ++seed) {

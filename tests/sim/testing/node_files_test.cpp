@@ -169,6 +169,19 @@ TEST(node_files, the_trace_names_calls_and_losses_and_changes_nothing) {
       trace.str(),
       ContainsRegex("after the power cut of server1, /files/state (has|lost|is an older)"));
 }
+
+TEST(node_files, a_replay_on_another_disk_is_refused) {
+  const simulated::options how = runs_with("struck", 30);
+  const std::string path = absl::StrCat(::testing::TempDir(), "node_files_replay_", ::getpid());
+  std::ofstream{path} << check_servers(1, replace_without_sync, how).repro;
+  ::setenv("ATOMIX_REPLAY", path.c_str(), 1);
+  ::setenv("ATOMIX_DISK", "ext4", 1);
+  const auto replayed = check_servers(1, replace_without_sync, how);
+  ::unsetenv("ATOMIX_REPLAY");
+  ::unsetenv("ATOMIX_DISK");
+  std::remove(path.c_str());
+  EXPECT_THAT(replayed.text(), HasSubstr("is a run on the disk posix, but ATOMIX_DISK is ext4"));
+}
 // NOLINTEND(concurrency-mt-unsafe)
 
 class clock_reader {
