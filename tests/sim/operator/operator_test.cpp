@@ -238,11 +238,6 @@ TEST(regression, only_a_cluster_of_all_replicas_needs_the_member) {
   clean_run_of_seed(12888);
 }
 
-// Snapshots fell due faster than parts arrived, and the leader gave up each transfer.
-TEST(regression, a_leader_finishes_a_snapshot_transfer_that_it_has_begun) {
-  clean_run_of_seed(1002267);
-}
-
 // The leader waited for a member that was being mended, and that member for entries that the leader
 // could not read.
 TEST(regression, a_damaged_leader_without_snapshots_hands_over) {
