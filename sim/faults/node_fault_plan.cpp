@@ -25,8 +25,10 @@ std::uint64_t draw_some_of(prng& chance, std::uint64_t hosts) {
   return some;
 }
 
-// Programs make from a few to millions of calls in a burst, so the scale is logarithmic.
+// Programs make from a few to millions of calls in a burst, so the scale is logarithmic. That
+// favours the first calls of a burst, so half of the draws are even over some dozens of calls.
 std::uint64_t draw_file_work(prng& chance) {
+  if (chance.chance(1, 2)) return chance.between(64, 512);
   const std::uint64_t bits = chance.chance(1, 8) ? chance.between(13, 22) : chance.between(4, 12);
   return chance.between(1, std::uint64_t{1} << bits);
 }
@@ -125,10 +127,11 @@ void fault_pools::add_faults(prng chance, plan_limits limits, fault_plan& plan) 
     plan.faults.push_back(aim(chance, f));
   // Among all kinds, few faults would fall into a file call. These cost a program without files
   // nothing.
-  if (limits.kinds.contains(fault_kind::struck) && chance.chance(1, 2)) {
-    for (sim_time at = 0; (at += chance.between(500, 4'000) * millisecond) < limits.duration;) {
+  if (limits.kinds.contains(fault_kind::struck) && chance.chance(2, 3)) {
+    const sim_duration scale = (125 * millisecond) << chance.below(3);
+    for (sim_time at = 0; (at += chance.between(scale, 8 * scale)) < limits.duration;) {
       fault cut = draw_fault(chance, fault_kind::struck, at, limits);
-      cut.duration = std::min(cut.duration, chance.between(100, 1'000) * millisecond);
+      cut.duration = std::min(cut.duration, chance.between(scale / 2, 2 * scale));
       plan.faults.push_back(aim(chance, cut));
     }
   }

@@ -86,8 +86,7 @@ std::optional<bool> happens_on_ext4(player& runs, const failure& failed, const i
            || effect == sim::fault_kind::struck;
   };
   if (std::ranges::none_of(failed.what.faults.faults, cuts_power)) return std::nullopt;
-  if (!failed.played.died_in_step && play(failed.what).sums.lossy_power_cuts == 0)
-    return std::nullopt;
+  if (!failed.played.died_in_step && play(failed.what).sums.crashes == 0) return std::nullopt;
   sim::scenario other = failed.what;
   other.cluster.disks = sim::disk_model::ext4;
   for (other.cluster.disk_noise = 0; other.cluster.disk_noise < outcomes;

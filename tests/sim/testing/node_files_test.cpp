@@ -171,7 +171,8 @@ TEST(node_files, the_trace_names_calls_and_losses_and_changes_nothing) {
 }
 
 TEST(node_files, a_replay_on_another_disk_is_refused) {
-  const simulated::options how = runs_with("struck", 30);
+  simulated::options how = runs_with("struck", 30);
+  how.shrink_runs = 20;
   const std::string path = absl::StrCat(::testing::TempDir(), "node_files_replay_", ::getpid());
   std::ofstream{path} << check_servers(1, replace_without_sync, how).repro;
   ::setenv("ATOMIX_REPLAY", path.c_str(), 1);
