@@ -116,7 +116,6 @@ void cluster_operator::after_faults() {
 
 void cluster_operator::after_calm() {
   admin_.await_answers();
-  goals_.promote_spares();
   damage_.await_mending();
   changes_.await_members();
   upgrade_.await_finish();

@@ -47,6 +47,8 @@ class cluster_operator final : public fault_operator {
   // These let the world run, if the plan asks for them.
   /// Call this right after the faults are healed.
   void after_faults();
+  /// Gives a vote, and so a log, to members that were spares when balancing was turned off.
+  void promote_spares() { goals_.promote_spares(); }
   /// Call this when all replicas have caught up.
   void after_calm();
   /// Call this when the history has been checked, so that the cluster may be destroyed.

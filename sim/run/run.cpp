@@ -285,6 +285,7 @@ class simulation {
     processes_.stop();
     run_to_rest("the processes");
     if (!scenario_.has_cluster()) return;
+    if (!world_.halted()) operator_.promote_spares();
     if (!world_.halted()) check_convergence();
     if (!world_.halted()) operator_.after_calm();
     if (!world_.halted()) cluster_.check_disks();
