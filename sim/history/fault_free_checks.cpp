@@ -3,6 +3,9 @@
 
 #include "sim/engine/time_of_day.hpp"
 
+#include "resources/host/wait_table.hpp"
+#include "resources/machine/revisions.hpp"
+
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
 
@@ -23,6 +26,18 @@ constexpr sim_duration punctuality = 300 * millisecond;
 /// Clients send a keep-alive after a quarter of the timeout.
 constexpr sim_duration time_for_keep_alive = 2 * second;
 constexpr std::uint64_t far_ms = 3'600'000;  // beyond the end of any history
+/// How long the leader keeps a query of a store that waits for a change.
+constexpr sim_duration wait_for_change = resources::wait_table::wait_ms_max * millisecond;
+
+// Reordered frames may break a connection even without a fault. The query is then sent again.
+bool may_wait_anew(const recorded_call& call, const recorded_session& session, sim_time until) {
+  const auto interrupts = [&](const std::pair<sim_time, session_state>& change) {
+    return change.second == session_state::suspended && change.first > call.called
+           && change.first < until;
+  };
+  return call.is_query && call.resource.type == resources::type_with_revisions
+         && std::ranges::any_of(session.states, interrupts);
+}
 
 }  // namespace
 
@@ -93,7 +108,9 @@ void fault_free_checks::check_calls() {
     const recorded_call& call = book_.calls()[i];
     if (call.called < quiet_.begin || book_.sessions()[call.session].is_disturbed) continue;
     const sim_time until = call.returned ? call.returned_at : book_.now();
-    if (!quiet_.is_too_long(call.called, until, promptness)) continue;
+    const bool waits_anew = may_wait_anew(call, book_.sessions()[call.session], until);
+    const sim_duration limit = promptness + (waits_anew ? wait_for_change : 0);
+    if (!quiet_.is_too_long(call.called, until, limit)) continue;
     found_.push_back(violation_by_call(
         book_,
         "promptness",

@@ -264,5 +264,10 @@ TEST(regression, an_upgrade_is_finished_again_if_its_entry_was_lost) {
   clean_run_of_seed(1002425);
 }
 
+// Reordered parts of a large message broke the connection while a watch waited for a change.
+TEST(regression, a_query_that_is_sent_again_may_wait_anew) {
+  clean_run_of_seed(1008230);
+}
+
 }  // namespace
 }  // namespace atomix::sim::operator_test
