@@ -183,7 +183,7 @@ absl::StatusOr<identity> set_up_directory(
   }
   const bool durable = o.level == durability::disk;
   // The directory's own name may be new. A parent that does not allow a sync was not changed by us.
-  const absl::Status named = durable ? files.sync_directory(o.directory + "/..") : absl::OkStatus();
+  absl::Status named = durable ? files.sync_directory(o.directory + "/..") : absl::OkStatus();
   if (!named.ok() && !absl::IsPermissionDenied(named) && !absl::IsUnavailable(named)) return named;
   for (std::uint64_t sequence = last_file; sequence >= 1; --sequence) {
     if (auto s = files.remove(absl::StrCat(o.directory, "/", segment_name(sequence))); !s.ok())

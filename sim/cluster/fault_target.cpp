@@ -43,7 +43,8 @@ void fault_target::stall() {
 }
 
 void fault_target::unstall() {
-  if (stalls_ == 0 || --stalls_ != 0) return;
+  if (stalls_ == 0) return;
+  if (--stalls_ != 0) return;
   world_.unstall(id());
   on_event(computer_event::unstalled);
 }

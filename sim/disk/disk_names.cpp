@@ -149,9 +149,10 @@ absl::Status disk::rename(const std::string& from, const std::string& to) {
   if (next->path.starts_with(old->path + "/"))
     return refusal(kUnavailable, "rename", from, "the new name is inside it");
   const bool holds_old = old->path.starts_with(next->path + "/");
-  if (replaced != nullptr && replaced->is_folder != moved->is_folder && !holds_old)
+  if (replaced != nullptr && replaced->is_folder != moved->is_folder && !holds_old) {
     return refusal(
         kUnavailable, "rename to", to, "a file and a directory cannot replace each other");
+  }
   if (replaced != nullptr && !replaced->entries.empty())
     return refusal(kFailedPrecondition, "rename to", to, "that directory is not empty");
   moved->path = next->path;

@@ -130,9 +130,10 @@ void disk::settle_names(const inode_ref& folder) {
         is_needed(change.from) || is_needed(change.to) || (moves_folder && change.moves_folder());
     if (!is_due[i]) continue;
     moves_folder = moves_folder || change.moves_folder();
-    for (const place* at : {&change.from, &change.to})
+    for (const place* at : {&change.from, &change.to}) {
       if (at->folder != nullptr && at->folder != folder)
         needed.emplace(at->folder.get(), at->name());
+    }
   }
   std::vector<operation> left;
   for (std::size_t i = 0; i < is_due.size(); ++i) {

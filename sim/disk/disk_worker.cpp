@@ -99,9 +99,10 @@ void disk_worker::tell_work(
     world_.remark(trace_kind::disk, "a job begins: " + words, owner_);
   }
   const char* const what = failed ? "failed" : now.syncs != before.syncs ? "sync" : "write";
-  if (recorder* const record = world_.recording())
+  if (recorder* const record = world_.recording()) {
     record->disk_worked(
         world_.name_of(owner_), {0, world_.now(), world_.now() + latency, what, words});
+  }
 }
 
 void disk_worker::finish(actors::disk_lane lane, std::function<void()> done) {

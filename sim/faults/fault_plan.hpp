@@ -105,7 +105,7 @@ enum class fault_kind : std::uint8_t {
 [[nodiscard]] const std::vector<fault_kind>& known_fault_kinds();
 
 /// One row of the table of kinds, in fault_kinds.cpp.
-struct kind_facts {
+struct kind_facts {  // NOLINT(clang-analyzer-optin.performance.Padding): rows begin with the kind
   enum trait : std::uint16_t {
     partitions = 1,
     worsens_links = 2,

@@ -32,9 +32,10 @@ void fault_schedule::play(const fault_plan& plan) {
 }
 
 std::string fault_schedule::missed_step() const {
-  if (!without_leader_.empty())
+  if (!without_leader_.empty()) {
     return "the step at " + show_time(*without_leader_.begin())
            + " hit nobody: there was no leader";
+  }
   if (missed_.empty()) return {};
   const auto& [start, tag] = *missed_.begin();
   return "the step at " + show_time(start) + " hit nobody: no node had the tag '" + visible(tag)

@@ -15,10 +15,10 @@ namespace atomix::sim {
 /// Directed pairs of hosts: sender, receiver.
 using host_pairs = std::vector<std::pair<host_id, host_id>>;
 
-/// Returns the pairs that the partition `f` blocks, ignoring its tags. `leader` is the current
-/// leader, if known. The result is empty if `f` is not a partition, or cuts no host off.
+/// Returns the pairs that the partition `planned` blocks, ignoring its tags. `leader` is the
+/// current leader, if known. The result is empty if it is not a partition, or cuts no host off.
 [[nodiscard]] host_pairs blocked_by(
-    const fault& f, const host_counts& hosts, std::optional<host_id> leader);
+    const fault& planned, const host_counts& hosts, std::optional<host_id> leader);
 /// Returns all pairs with `one` as sender or receiver.
 [[nodiscard]] host_pairs pairs_around(host_id one, const host_counts& hosts);
 /// Returns all pairs with a host of `group` as sender or receiver.

@@ -346,11 +346,12 @@ scenario draw_scenario(scenario_limits limits) {
   if (limits.plan || limits.steps || limits.embeds_replicas) drawn.core = ~std::uint64_t{0};
   draw_beginning(w, limits, !quiet && !own_programs && !limits.plan, drawn);
   if (!own_programs && !limits.plan) draw_access_rules(w.chance_for("access rules"), drawn);
-  if (!own_programs && !limits.plan && !limits.steps && !quiet)
+  if (!own_programs && !limits.plan && !limits.steps && !quiet) {
     draw_combinations(
         w.chance_for("combinations"),
         {limits.time, limits.nodes, limits.clients, limits.kinds},
         drawn);
+  }
   drawn.cluster.untold = draw_untold(w.chance_for("untold"), drawn);
   if (limits.has_calls) drawn.calls = draw_calls(w, limits, !own_programs);
   if (drawn.cluster.format_1 != 0 && !own_programs && !leave_first_types(drawn.calls))

@@ -5,6 +5,8 @@
 
 #include "net/wire.pb.h"
 
+#include "raft/core/configuration.hpp"
+
 #include <absl/strings/str_format.h>
 
 #include <algorithm>
@@ -71,20 +73,22 @@ std::vector<std::optional<actors::balance_goal>> goal_commands::goals_since(
 }
 
 void goal_commands::on_answer(const actors::balance_goal& goal, std::size_t entries_before) {
-  if (std::ranges::count(goals_since(entries_before), std::optional{goal}) == 0)
+  if (std::ranges::count(goals_since(entries_before), std::optional{goal}) == 0) {
     report(
         "a command that sets " + text_of_goal(goal)
         + " succeeds, but no committed configuration has that goal");
+  }
 }
 
 void goal_commands::check_at_rest() {
   if (asked_.empty()) return;
   std::optional<actors::balance_goal> last;
   for (const auto& goal : goals_since(0)) {
-    if (goal ? std::ranges::count(asked_, *goal) == 0 : last.has_value())
+    if (goal ? std::ranges::count(asked_, *goal) == 0 : last.has_value()) {
       report(
           "the goal changes from " + text_of_goal(last) + " to " + text_of_goal(goal)
           + " without a command");
+    }
     last = goal;
   }
   const auto leader = context_.cluster.leader();
@@ -92,10 +96,11 @@ void goal_commands::check_at_rest() {
   if (!status) return;
   const actors::balance_goal followed{status->balance.quorum_hint, status->balance.backup_count};
   // A command that is still on its way may change the goal.
-  if (!status->balance.is_set || std::ranges::count(asked_, followed) == 0)
+  if (!status->balance.is_set || std::ranges::count(asked_, followed) == 0) {
     report(
         "the leader follows " + text_of_goal(followed) + ", but a command has set "
         + text_of_goal(last));
+  }
 }
 
 }  // namespace atomix::sim

@@ -78,9 +78,10 @@ void on_hooked_signal(int number, siginfo_t* info, void* context) {
   const void* const source =
       info != nullptr && info->si_code == SI_TIMER ? info->si_value.sival_ptr : nullptr;
   const bool is_our_tick = source == &cpu_tick || source == &real_tick;
-  if (number != tick_signal || is_our_tick)
+  if (number != tick_signal || is_our_tick) {
     tell_listener(
         source == &real_tick ? real_tick : hooked.event, hooked.what, __builtin_return_address(0));
+  }
   if (!is_our_tick) pass_on(hooked, info, context);
   errno = error;
 }

@@ -102,10 +102,12 @@ void campaign::play_seeds(const options& how, const shard& part, bool compares_f
   const auto play = [&](std::uint64_t i) {
     return play_seed(seed_of(i), compares_first && i == 0);
   };
+  const auto answer = [&](std::uint64_t i) {
+    return answer_of(std::bind_front(play, i));
+  };
   all.start = [&](std::uint64_t i) {
     if (where_.jobs == 0) return absl::OkStatus();
-    return children.start(
-        i, {[&] { return answer_of([&] { return play(i); }); }, where_.hang_limit});
+    return children.start(i, {std::bind_front(answer, i), where_.hang_limit});
   };
   all.wait = [&](std::uint64_t first) -> std::pair<std::uint64_t, run_outcome> {
     watch_seed("played", seed_of(first));

@@ -72,13 +72,14 @@ constexpr disk_model both_models[] = {disk_model::posix, disk_model::ext4};
 
 std::string draw_path(prng& chance) {
   std::string path;
-  for (std::uint64_t depth = chance.between(1, 3); depth > 0; --depth)
+  for (std::uint64_t depth = chance.between(1, 3); depth > 0; --depth) {
     absl::StrAppend(
         &path,
         chance.chance(1, 8)    ? "//"
         : chance.chance(1, 16) ? "/./"
                                : "/",
         std::string(1, "abc"[chance.below(3)]));
+  }
   if (chance.chance(1, 10)) path += chance.chance(1, 2) ? "/.." : "/.";
   if (chance.chance(1, 20)) path += chance.chance(1, 4) ? "/" + std::string(256, 'x') : "/a";
   return chance.chance(1, 10) ? path + "/" : path;

@@ -18,7 +18,7 @@ using std::chrono::seconds;
 
 class timetable_drill : public drill {
  protected:
-  [[nodiscard]] time_point now() const {
+  [[nodiscard]] time_point time_of_day() const {
     return time_point{std::chrono::milliseconds{time_of_day_ms_at(context().world.now())}};
   }
   [[nodiscard]] task_worker work(const tasks<>& list) {
@@ -40,8 +40,9 @@ class timetable_drill : public drill {
 TEST_P(timetable_drill, an_outage_postpones_no_task_and_its_missed_runs_become_one) {
   ASSERT_TRUE(found(3));
   const tasks<> before{connect(), "jobs"};
-  ASSERT_TRUE(succeeds(before.submit("once", {.at = now() + seconds{30}})));
-  ASSERT_TRUE(succeeds(before.submit("often", {.at = now() + seconds{5}, .every = seconds{20}})));
+  ASSERT_TRUE(succeeds(before.submit("once", {.at = time_of_day() + seconds{30}})));
+  ASSERT_TRUE(
+      succeeds(before.submit("often", {.at = time_of_day() + seconds{5}, .every = seconds{20}})));
   for (std::size_t i = 0; i < 3; ++i)
     member(i).end(ending::killed);
   context().wait(50 * second);
@@ -59,7 +60,7 @@ TEST_P(timetable_drill, an_idle_leader_writes_only_when_a_task_is_due) {
   const auto session = connect();
   const tasks<> list{session, "jobs"};
   constexpr auto ever = std::chrono::milliseconds::max();
-  ASSERT_TRUE(succeeds(list.submit("soon", {.at = now() + seconds{10}})));
+  ASSERT_TRUE(succeeds(list.submit("soon", {.at = time_of_day() + seconds{10}})));
   ASSERT_TRUE(succeeds(list.submit("never", {.at = time_point::max()})));
   ASSERT_TRUE(succeeds(list.submit("never", {.delay = ever, .every = ever})));
   session->close({});

@@ -80,9 +80,10 @@ main_task create_two_files(context& c) {
   if (c.files().open(first, open_mode::existing).ok()) {
     c.require(c.files().open(second, open_mode::existing).ok(), "both files exist");
   } else {
-    for (const std::string& path : {first, second})
+    for (const std::string& path : {first, second}) {
       if (put(c.files(), path, "", true).ok())
         c.files().sync_directory(c.directory()).IgnoreError();
+    }
   }
   co_return co_await c.stop_requested();
 }
