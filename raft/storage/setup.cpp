@@ -15,9 +15,12 @@
 #include "raft/storage/segmented_log.hpp"
 #include "raft/storage/snapshot_file.hpp"
 
+#include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
+#include <cerrno>
+#include <system_error>
 #include <utility>
 
 namespace atomix::raft {
@@ -184,7 +187,9 @@ absl::StatusOr<identity> set_up_directory(
   const bool durable = o.level == durability::disk;
   // The directory's own name may be new. A parent that does not allow a sync was not changed by us.
   absl::Status named = durable ? files.sync_directory(o.directory + "/..") : absl::OkStatus();
-  if (!named.ok() && !absl::IsPermissionDenied(named) && !absl::IsUnavailable(named)) return named;
+  const bool is_unsupported =
+      absl::StrContains(named.message(), std::generic_category().message(EINVAL));
+  if (!named.ok() && !absl::IsPermissionDenied(named) && !is_unsupported) return named;
   for (std::uint64_t sequence = last_file; sequence >= 1; --sequence) {
     if (auto s = files.remove(absl::StrCat(o.directory, "/", segment_name(sequence))); !s.ok())
       return s;
