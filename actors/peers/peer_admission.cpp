@@ -112,6 +112,9 @@ void accept_caller(
   const node_id to{raw.to()};
   const bool knows_us = to.is_none() || to == s.roster.mine.id;
   const bool is_member = counts_as_member(s, connection, hello);
+  // A founder that goes on waiting may have missed the hello that tells it of the new cluster.
+  const bool still_waits = hello.is_new && s.callers.find(connection) != nullptr;
+  if (still_waits && !s.roster.mine.is_new) s.links.send_hellos();
   s.callers.accept(connection, {hello, knows_us, is_member, raw.confirms_hellos()});
   if (raw.confirms_hellos()) confirm_hello(s, connection);
   if (!knows_us) answer_caller(s, connection, {});
