@@ -104,6 +104,8 @@ void adopt(
     plan_next(self);
   } else if (last.index == s.parts.newest.index) {
     s.parts.newest_bytes = bytes;
+  } else if (state != nullptr && last.index > s.parts.older.index) {
+    s.parts.older = last;  // the log restarts there, so an earlier one is no fallback
   }
   s.unfit_bytes = 0;
   const bool is_wanted = s.trim_wanted && *s.trim_wanted <= last.index;
