@@ -4,6 +4,7 @@
 #include "sim/disk/whole_files.hpp"
 #include "sim/faults/fault_details.hpp"
 
+#include "raft/storage/identity.hpp"
 #include "raft/storage/snapshot_file.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -94,6 +95,12 @@ void disk_mistakes::put_back(const fault& f) {
   const auto held = recover_copy(c.disk_of(replica), nullptr);
   if (!held.ok() || c.is_put_back(replica) || last_index_in(held->recovered).is_none()) return;
   const auto image = std::shared_ptr<disk>{c.disk_of(replica).copy_of_media()};
+  // A member that is being mended has its new number before its disk has.
+  const auto owner = raft::read_identity(*image, data_directory).value_or(std::nullopt);
+  if (!owner
+      || (actors::id_of(owner->uuid) != c.number_of(replica)
+          && actors::id_of(owner->node) != c.number_of(replica)))
+    return;
   const auto can_act =
       [this, &c, replica, number = c.number_of(replica), last = last_index_in(held->recovered)] {
         return context_.is_settled() && c.number_of(replica) == number
