@@ -132,6 +132,7 @@ TEST_F(users_process, gets_a_signal_that_it_blocks_after_connecting) {
   sigemptyset(&wanted);
   sigaddset(&wanted, SIGTERM);
   pthread_sigmask(SIG_BLOCK, &wanted, nullptr);
+  on_thread_of(*mine, [] {});  // the first callback has the earlier mask until it has ended
   kill(getpid(), SIGTERM);
   EXPECT_TRUE(await(mine->get<counter>("count").increment_and_get()).ok());
   int got = 0;
