@@ -35,7 +35,11 @@ add_test(NAME tools.etcd_seed_1875 COMMAND atomix-sim sim --replay "${CMAKE_CURR
 add_test(NAME tools.a_leader_finishes_a_snapshot_transfer COMMAND atomix-sim sim --replay "${CMAKE_CURRENT_SOURCE_DIR}/etcd/scenarios/seed_1002267.json")
 # A member was a reserve when balancing was turned off, so it had no log to apply.
 add_test(NAME tools.a_reserve_is_promoted_before_logs_are_compared COMMAND atomix-sim sim --replay "${CMAKE_CURRENT_SOURCE_DIR}/etcd/scenarios/seed_1007207.json")
-set_tests_properties(tools.etcd_seed_2883 tools.a_reserve_is_promoted_before_logs_are_compared tools.etcd_seed_1875 tools.etcd_seed_568 tools.etcd_seed_1271 tools.a_leader_finishes_a_snapshot_transfer PROPERTIES LABELS sim TIMEOUT 60)
+# A deposed leader installed a snapshot right after it had fetched a newer one.
+add_test(NAME tools.an_installed_snapshot_stays_as_fallback COMMAND atomix-sim sim --replay "${CMAKE_CURRENT_SOURCE_DIR}/etcd/scenarios/seed_1010690.json")
+# The state had grown to a megabyte, and the leader fetched its snapshot in parts of 256 bytes.
+add_test(NAME tools.a_leader_may_fetch_a_large_snapshot_slowly COMMAND atomix-sim sim --seed 6 --faults twin --time 20s)
+set_tests_properties(tools.etcd_seed_2883 tools.an_installed_snapshot_stays_as_fallback tools.a_leader_may_fetch_a_large_snapshot_slowly tools.a_reserve_is_promoted_before_logs_are_compared tools.etcd_seed_1875 tools.etcd_seed_568 tools.etcd_seed_1271 tools.a_leader_finishes_a_snapshot_transfer PROPERTIES LABELS sim TIMEOUT 60)
 
 # Real servers under faults, about a minute. A pause of the machine would spoil the verdict.
 add_test(NAME tools.torture COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/torture_test.py")

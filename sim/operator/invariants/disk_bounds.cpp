@@ -139,10 +139,14 @@ std::string disk_bounds::excess_segments(std::size_t replica) {
 std::string disk_bounds::excess_entries(std::size_t replica, const file_names& names) {
   cluster& c = context_.cluster;
   const index_t newest = newest_snapshot_among(names);
-  const auto file =
-      c.disk_of(replica).open(data_path(raft::snapshot_name(newest)), raft::open_mode::existing);
-  const std::uint64_t state_bytes = file.ok() ? (*file)->size().value_or(0) : 0;
-  const std::uint64_t growth = std::max(state_bytes, c.options().snapshot_bytes);
+  // A leader may still be fetching a snapshot that is much larger than its last one.
+  std::uint64_t growth = c.options().snapshot_bytes;
+  for (std::size_t i = 0; i < c.replicas(); ++i) {
+    if (i != replica && c.leader() != replica) continue;
+    const std::string name = raft::snapshot_name(newest_snapshot_among(data_files(c.disk_of(i))));
+    const auto file = c.disk_of(i).open(data_path(name), raft::open_mode::existing);
+    growth = std::max(growth, file.ok() ? (*file)->size().value_or(0) : 0);
+  }
   const index_t applied = c.properties().applied_by(c.number_of(replica));
   const std::uint64_t uncovered = context_.log_bytes(newest, applied);
   // An entry causes at most one attempt to get a snapshot, however large it is.

@@ -275,5 +275,15 @@ TEST(regression, a_query_that_is_sent_again_may_wait_anew) {
   clean_run_of_seed(1008230);
 }
 
+// A partition swallowed the hello that told the second of two founders of their cluster.
+TEST(regression, a_founder_that_goes_on_waiting_gets_another_hello) {
+  clean_run_of_seed(1010441);
+}
+
+// The image was taken while the member was being mended, so it had the member's former number.
+TEST(regression, a_disk_with_a_former_number_is_not_put_back) {
+  clean_run_of_seed(1011538);
+}
+
 }  // namespace
 }  // namespace atomix::sim::operator_test
