@@ -46,7 +46,7 @@ TEST(cluster_age, a_run_goes_on_from_there) {
     scenario s = draw_scenario({seed, 12 * second, 3, 2, {all.begin(), all.end()}, false});
     s.cluster.before = {1ULL << 47U, 1ULL << 41U};
     const run_report report = clean_run(s);
-    EXPECT_GT(report.clients.acknowledged, 10U) << "seed " << seed;
+    EXPECT_GT(report.clients.acknowledged, 20U) << "seed " << seed;
   }
 }
 
