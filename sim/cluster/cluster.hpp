@@ -45,12 +45,12 @@ class cluster {
   [[nodiscard]] std::size_t replicas() const { return replicas_.size(); }
   [[nodiscard]] std::size_t clients() const { return clients_.clients(); }
   [[nodiscard]] client_pool& all_clients() { return clients_; }
-  [[nodiscard]] host_id host_of_replica(std::size_t i) const { return replicas_[i]->box.host(); }
-  [[nodiscard]] host_id host_of_client(std::size_t i) const {
-    return clients_.computer_of(i).host();
+  [[nodiscard]] host_id host_of_replica(std::size_t i) const { return i; }
+  [[nodiscard]] host_id host_of_client(std::size_t i) const { return replicas() + i; }
+  /// Of a replica or a client, for pauses and clocks. Only the cluster starts and ends processes.
+  [[nodiscard]] computer& computer_of(host_id host) {
+    return host < replicas() ? replicas_[host]->box : clients_.computer_of(host - replicas());
   }
-  /// For pauses and clocks. Only the cluster starts and ends its processes.
-  [[nodiscard]] computer& computer_of(std::size_t replica) { return replicas_[replica]->box; }
 
   // Processes.
   /// Starts the replica from its disk. Requires: not running, not lost.

@@ -31,10 +31,8 @@ void run_side_clusters(operator_context& context) {
   const world& w = context.world;
   const std::uint64_t drill = c.options().scripted_drill;
   if (w.halted() || (drill < drill_of_kinds && c.options().audit_rounds == 0)) return;
-  for (std::size_t i = 0; i < c.replicas(); ++i)
-    c.computer_of(i).pause();
-  for (std::size_t i = 0; i < c.clients(); ++i)
-    c.all_clients().computer_of(i).pause();
+  for (host_id host = 0; host < c.replicas() + c.clients(); ++host)
+    c.computer_of(host).pause();
   const uncounted apart;  // probes measure what faults reach
   if (drill == drill_of_kinds) run_kinds_drill(context, w.chance_for("scripted drill"));
   if (drill == drill_of_reads) run_reads_drill(context, w.chance_for("scripted drill"));

@@ -192,7 +192,7 @@ void fault_actions::suspend(const fault& f, fault_target& one, bool has_clock_st
 
 void fault_actions::pause_client(const fault& f) {
   if (f.kind != fault_kind::hunted_newcomer) client_pauses_.emplace_back(f).start = world_.now();
-  suspend(f, cluster_.all_clients().computer_of(f.target % cluster_.clients()), false);
+  suspend(f, cluster_.computer_of(host_of_client(f)), false);
 }
 
 bool fault_actions::was_client_paused(std::size_t client, sim_time at) const {

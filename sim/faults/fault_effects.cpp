@@ -17,12 +17,8 @@ std::size_t fault_effects::open(fault_kind kind, condition mattered) {
 }
 
 void fault_effects::poll() {
-  for (auto& [kind, mattered] : effects_) {
-    if (!mattered || !mattered()) continue;
-    count_mattered(kind);
-    ++effective_[kind];
-    mattered = nullptr;
-  }
+  for (std::size_t i = 0; i < effects_.size(); ++i)
+    if (effects_[i].second && effects_[i].second()) close(i);
 }
 
 void fault_effects::close(std::size_t effect) {

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/faults/fault_injector.hpp"
 
-#include "instrumentation/probe.hpp"
-
-#include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
 
 #include <algorithm>
 
@@ -23,23 +21,50 @@ fault_injector::fault_injector(
 fault_injector::~fault_injector() {
   cluster_.properties().watch_by(nullptr);
   listen_to_fault_points(listener_before_);
+  listen_to_probes(probe_listener_before_);
 }
 
 void fault_injector::start_now(const fault& f) {
-  f.trigger ? triggers_.wait_for(f) : start(f, std::nullopt);
+  if (!f.trigger) return start(f, std::nullopt);
+  std::erase_if(
+      waiting_, [this](const auto& w) { return w.first.start + w.first.duration <= world_.now(); });
+  waiting_.emplace_back(f, *f.trigger);
+}
+
+std::optional<host_id> fault_injector::running_host() const {
+  for (host_id host = 0; host < cluster_.replicas() + cluster_.clients(); ++host)
+    if (cluster_.computer_of(host).runs(world_.running())) return host;
+  return std::nullopt;
+}
+
+void fault_injector::reached(probe what) {
+  for (auto each = waiting_.begin(); each != waiting_.end();) {
+    const auto source = each->second.at == what ? running_host() : std::nullopt;
+    const bool is_due = source && each->second.skip-- == 0;
+    if (is_due) fire(each->first, each->second, *source);
+    each = is_due ? waiting_.erase(each) : each + 1;
+  }
+}
+
+/// Without a delay the fault begins right after the present step, before its messages have left.
+void fault_injector::fire(const fault& planned, const fault_trigger& trigger, host_id source) {
+  const auto begin = [this, planned, length = trigger.length, source] {
+    const sim_time end = planned.start + planned.duration;
+    if (end <= world_.now()) return;
+    fault due = planned.with_duration(std::min(length, end - world_.now()));
+    due.start = world_.now();
+    start(due, source);
+  };
+  if (trigger.delay == 0) return world_.after_actor_steps(1, begin);
+  world_.after(trigger.delay, process_id{}, begin);
 }
 
 void fault_injector::start(const fault& planned, std::optional<host_id> source) {
   if (actions_.is_healed()) return;
   const fault f = aimed(planned, source);
   world_.note(trace_kind::fault, process_id{}, static_cast<std::uint64_t>(f.kind), [&] {
-    return absl::StrCat(
-        std::string{to_string(f.kind)},
-        " target=",
-        f.target,
-        " group=",
-        f.group,
-        f.trigger ? " at " + probe_name(static_cast<std::size_t>(f.trigger->at)) : "");
+    const auto at = f.trigger ? " at " + probe_name(static_cast<std::size_t>(f.trigger->at)) : "";
+    return absl::StrFormat("%s target=%d group=%d%s", facts_of(f.kind).name, f.target, f.group, at);
   });
   if (share_) share_(f);
   if (has_trait<kind_facts::partitions>(f.kind))

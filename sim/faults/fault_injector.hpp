@@ -3,11 +3,11 @@
 #pragma once
 
 #include "sim/faults/exchange_hunt.hpp"
-#include "sim/faults/fault_triggers.hpp"
 #include "sim/faults/leader_hunt.hpp"
 #include "sim/faults/member_faults.hpp"
 
 #include "instrumentation/fault_point.hpp"
+#include "instrumentation/probe.hpp"
 
 #include <cstdint>
 #include <list>
@@ -25,7 +25,9 @@ class fault_operator : public step_watcher {
   virtual void begin(const fault& f) = 0;
 };
 
-class fault_injector final : public fault_point_listener, public step_watcher {
+class fault_injector final : public fault_point_listener,
+                             public probe_listener,
+                             public step_watcher {
  public:
   fault_injector(world& w, network& n, cluster& c, fault_actions& actions, fault_operator& o);
   ~fault_injector() override;
@@ -37,6 +39,7 @@ class fault_injector final : public fault_point_listener, public step_watcher {
   /// `listener` is offered every fault that begins, for the workload and users' processes.
   void share_with(std::function<void(const fault&)> listener) { share_ = std::move(listener); }
 
+  void reached(probe what) override;
   void reached(std::string_view point) override;
   void stepped(const raft::status& now, const raft::effects& out) override;
   /// Returns how often each fault point was reached, and each exchange between members was
@@ -58,6 +61,9 @@ class fault_injector final : public fault_point_listener, public step_watcher {
   [[nodiscard]] std::optional<std::size_t> replica_for(
       fault_aim aim, std::optional<host_id> source) const;
   [[nodiscard]] fault aimed(fault f, std::optional<host_id> source) const;
+  /// Returns nothing unless the running process is a replica or a client.
+  [[nodiscard]] std::optional<host_id> running_host() const;
+  void fire(const fault& planned, const fault_trigger& trigger, host_id source);
   void begin(const fault& f);
   void crash_group(const fault& f, std::uint64_t group, ending how);
   void hunt(const fault& f) { hunts_.emplace_back(world_, cluster_, actions_, f); }
@@ -70,12 +76,12 @@ class fault_injector final : public fault_point_listener, public step_watcher {
   member_faults members_{world_, cluster_, actions_};
   std::list<leader_hunt> hunts_;
   exchange_hunt exchanges_;
-  fault_triggers triggers_{
-      world_, cluster_, [this](const fault& f, host_id source) { start(f, source); }};
-  node_id successor_;  // see `fault_aim`
+  std::vector<std::pair<fault, fault_trigger>> waiting_;  // for a probe; `skip` counts down
+  node_id successor_;                                     // see `fault_aim`
   node_id learner_;
   std::function<void(const fault&)> share_;
   fault_point_listener* listener_before_;
+  probe_listener* probe_listener_before_ = listen_to_probes(this);
   std::vector<passed_point> points_;    // about a dozen, each reached a thousand times a second
   std::map<std::size_t, armed> armed_;  // replicas that will crash at a fault point
 };

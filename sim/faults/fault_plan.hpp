@@ -4,6 +4,7 @@
 #pragma once
 
 #include "sim/engine/time.hpp"
+#include "sim/report/fault_kinds.hpp"
 
 #include "instrumentation/probe.hpp"
 #include "raft/base/prng.hpp"
@@ -19,93 +20,15 @@
 
 namespace atomix::sim {
 
-enum class fault_kind : std::uint8_t {
-  halves,            ///< partition into two groups, clients on either side
-  isolated,          ///< one replica is cut off from all other hosts
-  isolated_leader,   ///< the current leader is cut off from all other hosts
-  one_way,           ///< one replica can send but not receive, or the other way round
-  bridge,            ///< two groups that only one replica joins
-  ring,              ///< each replica reaches its two neighbours only
-  chain,             ///< like `ring`, but the ends do not meet
-  star,              ///< replicas reach only one central replica
-  leader_sees_few,   ///< the leader at that moment reaches some of the replicas only
-  partial,           ///< some links between replicas are cut, each direction separately
-  client_cut,        ///< one client reaches no replica
-  clients_cut,       ///< no client reaches any replica
-  half_open,         ///< one replica's connections are gone at one end, and the other does not know
-  clogged,           ///< all traffic of one replica is held back until the fault ends
-  killed,            ///< processes of some replicas are killed and started again
-  power_loss,        ///< computers of some replicas lose power and come back
-  blackout,          ///< all replicas lose power at once
-  struck,            ///< a replica ends at the next fault point that it reaches
-  stopped,           ///< one replica is shut down normally and started again
-  paused,            ///< one replica's process is suspended
-  clock_jump,        ///< one replica's clock leaps ahead, as after a sleep of its computer
-  clock_rate,        ///< one replica's clock runs at half to twice the speed
-  lossy,             ///< frames are lost, repeated, reordered everywhere
-  corrupting,        ///< bits flip on the way
-  slow_link,         ///< all traffic of one replica is slow
-  slow_disk,         ///< one replica's disk takes long
-  failed_sync,       ///< one replica's next sync fails, if it comes during the fault
-  failed_write,      ///< one replica's next write partly fails, if it comes during the fault
-  full_disk,         ///< one replica's disk has no more room
-  hunted_leader,     ///< each new leader is struck, one after the other, for a while
-  hunted_candidate,  ///< each candidate is struck, one after the other, for a while
-  bit_rot,           ///< a bit flips in the middle of one replica's log
-  stray_write,       ///< a misdirected write hits a sector in the middle of one replica's log
-  bad_sector,        ///< a sector in the middle of one replica's log cannot be read
-  lost_disk,         ///< one replica's computer is lost, with its disk
-  client_paused,     ///< one client's process is suspended
-  client_fading,     ///< answers to one client are late, and then its requests are lost
-  client_reset,      ///< as `half_open`, for the connections of one client
-  hunted_newcomer,   ///< clients hear late that their session is open, and are cut off then
-  emptied_disk,      ///< one replica comes back with an empty disk, and takes its old place
-  removed_member,   ///< one replica is removed from the cluster, and joins again with an empty disk
-  moved_member,     ///< one replica comes back at another address
-  client_stalled,   ///< one client's event loop handles nothing, while its program goes on
-  thin_link,        ///< the links of one client carry few bytes a second
-  slow_handshakes,  ///< all clients connect again, and each connection costs its replica much time
-  stale_dns,        ///< each replica's name leads to another replica, and all connect again
-  dns_outage,       ///< no name server answers for the replicas, and one of them is dialled again
-  interrupted_exchange,  ///< members restart between a request and its answer
-  // Faults that the operator carries out.
-  slow_disks,          ///< all disks take about an election timeout for each sync
-  damaged_snapshot,    ///< the leader's snapshot is damaged, and a follower needs it
-  disk_put_back,       ///< a follower's disk is put back to an earlier image
-  emptied_founder,     ///< a replica comes back with an empty disk and a list of itself alone
-  twin,                ///< another server joins with the name of a member
-  wrong_address,       ///< another server joins with an address that does not lead to it
-  cloned_disks,        ///< copies of all disks are started at other addresses
-  older_snapshot,      ///< a replica restarts with its newest snapshot damaged
-  second_cluster,      ///< another cluster and its client dial a replica
-  older_program,       ///< a server that lacks a feature joins, or starts from a copied disk
-  inspection,          ///< after the faults: as many members fail as `status` says may
-  restored_backup,     ///< a backup is saved; in the end the cluster is lost, and it is restored
-  recovered_disk,      ///< like `restored_backup`, with one member's disk and a recovery
-  transferred_leader,  ///< the leader is asked to hand over, again and again while the fault lasts
-  replaced_member,     ///< a server with another name takes the place of a replica
-  maintenance,         ///< after the faults: transfers, removals and replacements must succeed
-  late_keep_alive,     ///< keep-alives arrive when their sessions are just overdue
-  greedy_client,       ///< after the faults: one client sends many slow commands and queries
-  damaged_file,        ///< any byte of any file of a replica changes, and it must mend itself
-  // Faults of users' processes, on the computer of one client.
-  process_killed,
-  process_stopped,
-  process_power_loss,
-  process_failed_sync,
-  process_failed_write,
-  process_full_disk,
-  process_slow_disk,
-  // These kinds occur only in plan files.
-  cut,  ///< `group` does not reach `others`; nor the other way round, if `detail` is 0
-};
+#define ATOMIX_FAULT_KIND(kind, ...) kind,
+enum class fault_kind : std::uint8_t { ATOMIX_FAULT_KINDS(ATOMIX_FAULT_KIND) };
+#undef ATOMIX_FAULT_KIND
 /// The kinds that every run can draw.
 [[nodiscard]] const std::vector<fault_kind>& all_fault_kinds();
 /// All kinds, including those of processes and of plan files.
 [[nodiscard]] const std::vector<fault_kind>& known_fault_kinds();
 
-/// One row of the table of kinds, in fault_kinds.cpp.
-struct kind_facts {  // NOLINT(clang-analyzer-optin.performance.Padding): rows begin with the kind
+struct kind_facts {
   enum trait : std::uint16_t {
     partitions = 1,
     worsens_links = 2,
@@ -119,12 +42,11 @@ struct kind_facts {  // NOLINT(clang-analyzer-optin.performance.Padding): rows b
     hits_computers = 512,   ///< it is drawn for all computers of users, too
     hits_nodes = 1024,      ///< it is drawn for users' nodes, too
   };
-  fault_kind kind;
-  std::string_view name;
+  std::string name;
   std::uint64_t shortest;  ///< Units: milliseconds
   std::uint64_t longest;
-  int traits = 0;
-  fault_kind effect = kind;  ///< what it does to a process: `killed` for `process_killed`
+  int traits;
+  fault_kind effect = {};  ///< what it does to a process: `killed` for `process_killed`
 };
 [[nodiscard]] const kind_facts& facts_of(fault_kind kind);
 [[nodiscard]] inline std::string_view to_string(fault_kind kind) {
@@ -199,7 +121,7 @@ struct fault {
   fault_aim aim = fault_aim::target;
   /// With a trigger, `start` and `duration` are the window in which it waits, happens and ends.
   std::optional<fault_trigger> trigger = {};
-  std::uint64_t others = 0;  ///< bits: the other side of a `cut`
+  std::uint64_t others = 0;  ///< bits: the hosts that `group` does not reach in a `cut`
   fault_tags tags = {};
   /// Not 0: a crash of a user's program falls into the file call that completes this much work, as
   /// `file_call::weight` counts it.

@@ -63,7 +63,7 @@ void real_faults::after(sim_duration wait, std::function<void()> what) {
 }
 
 void real_faults::begin(const fault& f) {
-  switch (f.kind) {
+  switch (f.kind == fault_kind::client_paused ? fault_kind::paused : facts_of(f.kind).effect) {
     case fault_kind::half_open:
       return open_half(f);
     case fault_kind::hunted_leader:
@@ -72,13 +72,10 @@ void real_faults::begin(const fault& f) {
     case fault_kind::power_loss:  // only in a hunt for tags, where a kill replaces it
       return begin({fault_kind::killed, f.start, f.duration, 0, f.group, 0, false, f.aim});
     case fault_kind::killed:
-    case fault_kind::process_killed:
       return end_members(f, SIGKILL);
     case fault_kind::stopped:
-    case fault_kind::process_stopped:
       return end_members(f, SIGTERM);
     case fault_kind::paused:
-    case fault_kind::client_paused:
       for (const host_id one : hosts_in(group_of(f)))
         pause(f, one);
       return;

@@ -2,10 +2,16 @@
 #include "sim/report/timeline.hpp"
 
 #include "sim/report/escape.hpp"
+#include "sim/report/fault_kinds.hpp"
 #include "sim/report/page.hpp"
 
 namespace atomix::sim {
 namespace {
+
+#define ATOMIX_FAULT_KIND(kind, shortest, longest, traits, meaning) #kind ": '" meaning "',\n"
+constexpr const char* fault_words = "'use strict';\nconst FAULT_WORDS = {\n" ATOMIX_FAULT_KINDS(
+    ATOMIX_FAULT_KIND) "left_out: 'the others must do without it from now on'};\n";
+#undef ATOMIX_FAULT_KIND
 
 void write_lines(std::span<const std::string_view> lines, text_sink& out) {
   for (const std::string_view line : lines)
@@ -23,6 +29,7 @@ void write_timeline(const run_record& record, text_sink& out) {
     } else if (line == "@record@\n") {
       write_record_json(record, out);
     } else if (line == "@script@\n") {
+      out.write(fault_words);
       write_lines(page::js(), out);
     } else {
       out.write(line);

@@ -33,7 +33,7 @@ function wordsFor(thing) {
   }
   if (thing.fault) {
     const f = thing.fault;
-    return ['Fault ' + faultText(record, f), (FAULT_WORDS[f.kind] ? faultWords(record, f.kind) + '. ' : '') +
+    return ['Fault ' + faultText(record, f), faultWords(record, f.kind).replace(/.$/, '$&. ') +
       showTime(f.from) + ' to ' + showTime(f.to)];
   }
   const m = record.messages;

@@ -53,7 +53,7 @@ function checkWords(check) {
 
 // Without a cluster, faults aim at the user's nodes, and at their tags in place of leaders.
 function faultWords(record, kind) {
-  const words = FAULT_WORDS[kind] || '';
+  const words = FAULT_WORDS[kind.replaceAll('-', '_')] || '';
   return record.hasCluster ? words : words.replace(/\b(replica|member)/g, 'node').replace(/\b(leader|candidate)\b/g, 'tagged node')
     .replace('in the log', 'in a file').replace('of the log', 'of a file').replace('about an election timeout', 'long');
 }

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Whatever the simulator may write into a report has words there: each check, and each kind of fault."""
+"""Each check that the simulator may name in a report has words there."""
 
 import pathlib
 import re
@@ -28,11 +28,6 @@ def checks():
 class Words(unittest.TestCase):
     def test_each_check_has_words(self):
         self.assertEqual(known("CHECK_WORDS"), checks())
-
-    def test_each_kind_of_fault_has_words(self):
-        table = re.findall(r'^    \{\w+, "([a-z-]+)"', (SIM / "faults/fault_kinds.cpp").read_text(), re.M)
-        self.assertGreater(len(table), 30)
-        self.assertEqual(known("FAULT_WORDS"), {*table, "left-out"})
 
 
 if __name__ == "__main__":
