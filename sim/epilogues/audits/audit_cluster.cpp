@@ -2,7 +2,6 @@
 #include "sim/epilogues/audits/audit_cluster.hpp"
 
 #include "actors/base/status_reply.hpp"
-#include "sim/recording/recorder.hpp"
 
 #include "resources/access/machine.hpp"
 
@@ -71,9 +70,7 @@ void audit_cluster::set_sync_time(sim_duration time) {
 
 host_id audit_cluster::add_host(std::size_t number) const {
   links& paths = context().network.paths();
-  const std::string name = absl::StrCat("a", number);
-  const host_id added = paths.add_host(name);
-  if (recorder* const record = context().world.recording()) record->add_lane(name, false);
+  const host_id added = context().add_host(absl::StrCat("a", number));
   paths.set_quality(added, context().host(), link_);
   paths.set_quality(context().host(), added, link_);
   return added;
@@ -155,10 +152,6 @@ void audit_cluster::check_error(
 }
 
 // --- Waiting
-
-void audit_cluster::wait(sim_duration time) const {
-  context().wait_until([] { return false; }, time, time);
-}
 
 void audit_cluster::pause(prng& chance) const {
   if (chance.chance(2, 3)) wait(chance.between(1, (link_.base * 2) << chance.below(6)));

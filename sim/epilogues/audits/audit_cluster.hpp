@@ -64,7 +64,7 @@ class audit_cluster : private commit_record, public side_cluster {
   void check_error(const audit_client& client, const char* call, const absl::Status& error) const;
 
   // These let the world run.
-  void wait(sim_duration time) const;
+  void wait(sim_duration time) const { context().wait(time, time); }
   /// Waits for a random time: from one message to several commands, and often not at all.
   void pause(prng& chance) const;
   /// Sends `request` on a new connection of the client.

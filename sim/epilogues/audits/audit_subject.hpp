@@ -79,21 +79,16 @@ class notice_count {
 }
 
 using subject_pointer = std::unique_ptr<audit_subject>;
-// Each audit has these three subjects. They make their calls between the rounds.
-[[nodiscard]] subject_pointer audit_sessions(audit_cluster& cluster);
-[[nodiscard]] subject_pointer audit_calls(audit_cluster& cluster);
-[[nodiscard]] subject_pointer audit_mistakes(audit_cluster& cluster);
-// Each audit draws some of these subjects.
-[[nodiscard]] subject_pointer audit_lock(audit_cluster& cluster);
-[[nodiscard]] subject_pointer audit_semaphore(audit_cluster& cluster);
-[[nodiscard]] subject_pointer audit_shared_lock(audit_cluster& cluster);
-[[nodiscard]] subject_pointer audit_queue(audit_cluster& cluster);
-[[nodiscard]] subject_pointer audit_election(audit_cluster& cluster);
-[[nodiscard]] subject_pointer audit_group(audit_cluster& cluster);
-[[nodiscard]] subject_pointer audit_workers(audit_cluster& cluster);
-[[nodiscard]] subject_pointer audit_leases(audit_cluster& cluster);
-[[nodiscard]] subject_pointer audit_listeners(audit_cluster& cluster);
-[[nodiscard]] subject_pointer audit_watches(audit_cluster& cluster);
-[[nodiscard]] subject_pointer audit_bus(audit_cluster& cluster);
+using subject_maker = subject_pointer (*)(audit_cluster&);
+template <class Subject>
+subject_pointer make_subject(audit_cluster& cluster) {
+  return std::make_unique<Subject>(cluster);
+}
+/// Each audit has these subjects. They make their calls between the rounds.
+extern const subject_maker audit_sessions, audit_calls, audit_mistakes;
+/// Each audit draws some of these subjects.
+extern const subject_maker audit_lock, audit_semaphore, audit_shared_lock, audit_queue,
+    audit_election, audit_group, audit_workers, audit_leases, audit_listeners, audit_watches,
+    audit_bus;
 
 }  // namespace atomix::sim

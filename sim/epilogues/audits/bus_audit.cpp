@@ -103,8 +103,6 @@ class bus_audit final : public audit_subject {
 
 }  // namespace
 
-subject_pointer audit_bus(audit_cluster& cluster) {
-  return std::make_unique<bus_audit>(cluster);
-}
+const subject_maker audit_bus = make_subject<bus_audit>;
 
 }  // namespace atomix::sim

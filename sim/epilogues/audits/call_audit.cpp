@@ -215,8 +215,6 @@ class call_audit final : public audit_subject {
 
 }  // namespace
 
-subject_pointer audit_calls(audit_cluster& cluster) {
-  return std::make_unique<call_audit>(cluster);
-}
+const subject_maker audit_calls = make_subject<call_audit>;
 
 }  // namespace atomix::sim

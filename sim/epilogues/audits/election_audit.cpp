@@ -136,8 +136,6 @@ class election_audit final : public audit_subject {
 
 }  // namespace
 
-subject_pointer audit_election(audit_cluster& cluster) {
-  return std::make_unique<election_audit>(cluster);
-}
+const subject_maker audit_election = make_subject<election_audit>;
 
 }  // namespace atomix::sim

@@ -194,16 +194,8 @@ class grant_audit final : public audit_subject {
 
 }  // namespace
 
-subject_pointer audit_lock(audit_cluster& cluster) {
-  return std::make_unique<grant_audit<lock>>(cluster);
-}
-
-subject_pointer audit_semaphore(audit_cluster& cluster) {
-  return std::make_unique<grant_audit<semaphore>>(cluster);
-}
-
-subject_pointer audit_shared_lock(audit_cluster& cluster) {
-  return std::make_unique<grant_audit<shared_lock>>(cluster);
-}
+const subject_maker audit_lock = make_subject<grant_audit<lock>>;
+const subject_maker audit_semaphore = make_subject<grant_audit<semaphore>>;
+const subject_maker audit_shared_lock = make_subject<grant_audit<shared_lock>>;
 
 }  // namespace atomix::sim

@@ -150,8 +150,6 @@ class group_audit final : public audit_subject {
 
 }  // namespace
 
-subject_pointer audit_group(audit_cluster& cluster) {
-  return std::make_unique<group_audit>(cluster);
-}
+const subject_maker audit_group = make_subject<group_audit>;
 
 }  // namespace atomix::sim

@@ -126,8 +126,6 @@ class lease_audit final : public audit_subject {
 
 }  // namespace
 
-subject_pointer audit_leases(audit_cluster& cluster) {
-  return std::make_unique<lease_audit>(cluster);
-}
+const subject_maker audit_leases = make_subject<lease_audit>;
 
 }  // namespace atomix::sim

@@ -94,8 +94,6 @@ class listener_audit final : public audit_subject {
 
 }  // namespace
 
-subject_pointer audit_listeners(audit_cluster& cluster) {
-  return std::make_unique<listener_audit>(cluster);
-}
+const subject_maker audit_listeners = make_subject<listener_audit>;
 
 }  // namespace atomix::sim

@@ -110,8 +110,6 @@ class mistake_audit final : public audit_subject {
 
 }  // namespace
 
-subject_pointer audit_mistakes(audit_cluster& cluster) {
-  return std::make_unique<mistake_audit>(cluster);
-}
+const subject_maker audit_mistakes = make_subject<mistake_audit>;
 
 }  // namespace atomix::sim

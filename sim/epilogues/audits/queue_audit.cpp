@@ -148,8 +148,6 @@ class queue_audit final : public audit_subject {
 
 }  // namespace
 
-subject_pointer audit_queue(audit_cluster& cluster) {
-  return std::make_unique<queue_audit>(cluster);
-}
+const subject_maker audit_queue = make_subject<queue_audit>;
 
 }  // namespace atomix::sim

@@ -85,8 +85,6 @@ class session_audit final : public audit_subject {
 
 }  // namespace
 
-subject_pointer audit_sessions(audit_cluster& cluster) {
-  return std::make_unique<session_audit>(cluster);
-}
+const subject_maker audit_sessions = make_subject<session_audit>;
 
 }  // namespace atomix::sim

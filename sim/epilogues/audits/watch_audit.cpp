@@ -117,8 +117,6 @@ class watch_audit final : public audit_subject {
 
 }  // namespace
 
-subject_pointer audit_watches(audit_cluster& cluster) {
-  return std::make_unique<watch_audit>(cluster);
-}
+const subject_maker audit_watches = make_subject<watch_audit>;
 
 }  // namespace atomix::sim

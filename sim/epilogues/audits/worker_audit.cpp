@@ -176,8 +176,6 @@ class worker_audit final : public audit_subject {
 
 }  // namespace
 
-subject_pointer audit_workers(audit_cluster& cluster) {
-  return std::make_unique<worker_audit>(cluster);
-}
+const subject_maker audit_workers = make_subject<worker_audit>;
 
 }  // namespace atomix::sim

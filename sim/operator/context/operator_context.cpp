@@ -5,10 +5,9 @@
 #include "actors/base/status_reply.hpp"
 #include "actors/rules/features.hpp"
 #include "sim/disk/snapshot_damage.hpp"
-#include "sim/operator/context/session_requests.hpp"
 #include "sim/recording/recorder.hpp"
 
-#include "net/wire.pb.h"
+#include "resources/session.pb.h"
 
 #include "raft/core/configuration.hpp"
 #include "raft/core/log_view.hpp"
@@ -31,16 +30,38 @@ constexpr sim_duration steady_election_timeout = 200 * millisecond;
 
 }  // namespace
 
+wire::Request open_request(const std::string& token, std::uint64_t timeout_ms) {
+  log::Entry entry;
+  entry.mutable_open_session()->set_token(token);
+  entry.mutable_open_session()->set_timeout_ms(timeout_ms);
+  wire::Request request;
+  request.mutable_open_session()->set_token(token);
+  request.mutable_open_session()->set_entry(entry.SerializeAsString());
+  return request;
+}
+
+wire::Request attach_request(std::uint64_t session, std::uint64_t attempt) {
+  wire::Request request;
+  request.mutable_attach()->set_session(session);
+  request.mutable_attach()->set_next_sequence(1);
+  request.mutable_attach()->set_attempt(attempt);
+  return request;
+}
+
 operator_context::~operator_context() {
   if (process_ == nullptr) return;
   port_->detach_now(false);
   process_->kill();
 }
 
+host_id operator_context::add_host(const std::string& name) const {
+  if (recorder* const record = world.recording()) record->add_lane(name, false);
+  return network.paths().add_host(name);
+}
+
 void operator_context::create_host() {
   if (process_ != nullptr) return;
-  host_ = network.paths().add_host(operator_name);
-  if (recorder* const record = world.recording()) record->add_lane(operator_name, false);
+  host_ = add_host(operator_name);
   process_ = std::make_unique<process>(world, operator_name, local_clock{});
   port_ = network.attach(host_, process_->id());
   port_->use_for_operator();
@@ -153,8 +174,8 @@ bool operator_context::wait_until(const condition& holds, sim_duration limit, si
   return !world.halted() && holds();
 }
 
-void operator_context::wait(sim_duration time) {
-  wait_until([] { return false; }, time);
+void operator_context::wait(sim_duration time, sim_duration step) {
+  wait_until([] { return false; }, time, step);
 }
 
 bool operator_context::wait_until_steady(sim_duration limit) {

@@ -19,6 +19,11 @@ namespace atomix::sim {
 
 inline constexpr const char* operator_name = "operator";
 
+// Requests of a session that is run by hand, without the client library.
+[[nodiscard]] wire::Request open_request(const std::string& token, std::uint64_t timeout_ms);
+/// The session has no answer to any command yet.
+[[nodiscard]] wire::Request attach_request(std::uint64_t session, std::uint64_t attempt);
+
 struct operator_parts {
   sim::world& world;
   sim::network& network;
@@ -34,6 +39,7 @@ class operator_context : public operator_parts {
   operator_context& operator=(const operator_context&) = delete;
   ~operator_context();
 
+  [[nodiscard]] host_id add_host(const std::string& name) const;
   // Host and process are made at first use: runs without an operator have neither.
   [[nodiscard]] host_id host();
   [[nodiscard]] const actors::world& actor_world();
@@ -78,7 +84,7 @@ class operator_context : public operator_parts {
   // them.
   /// Waits until `holds` is true. Returns false if it is not after `limit`, or the run has ended.
   bool wait_until(const condition& holds, sim_duration limit, sim_duration step = poll_interval);
-  void wait(sim_duration time);
+  void wait(sim_duration time, sim_duration step = poll_interval);
   void note_end_of_faults() { faults_ended_ = world.now(); }
   /// Waits until no fault has an effect any more, and all members vote and are connected. Returns
   /// false if that is not so after `limit`, or elections are so short that they fail by chance.

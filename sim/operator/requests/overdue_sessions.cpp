@@ -2,7 +2,6 @@
 #include "sim/operator/requests/overdue_sessions.hpp"
 
 #include "actors/base/parse.hpp"
-#include "sim/operator/context/session_requests.hpp"
 
 #include "resources/session.pb.h"
 

@@ -2,7 +2,6 @@
 // Downloads of a snapshot that go wrong, and those of older clients. A session that ends while the
 // snapshot is taken.
 #include "sim/disk/whole_files.hpp"
-#include "sim/operator/context/session_requests.hpp"
 
 #include "net/wire.pb.h"
 #include "resources/session.pb.h"

@@ -6,7 +6,6 @@
 #include "actors/gateway/client_limits.hpp"
 #include "actors/rules/peer_hello.hpp"
 #include "actors/surviving_directory.hpp"
-#include "sim/operator/context/session_requests.hpp"
 
 #include "net/wire.pb.h"
 #include "resources/counter/counter.hpp"
