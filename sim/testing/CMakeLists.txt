@@ -1,6 +1,7 @@
 # atomix::testing, for users. Installed, with all that it needs.
 atomix_find_sources(sources *.cpp)
-atomix_simulation_library(atomix_testing SOURCES ${sources} DEPENDS atomix_real atomix_sim atomix_checker)
+atomix_simulation_library(atomix_testing SOURCES ${sources} DEPENDS atomix_real atomix_sim atomix_checker
+                          PRIVATE_DEPENDS $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 # For standard_library/. The wrap is a library, not an option, so that it reaches every program that links this one.
 target_link_libraries(atomix_testing PRIVATE absl::symbolize ${CMAKE_DL_LIBS} -Wl,--wrap=_ZNSt13random_device9_M_getvalEv)
 # A test may define `time` or another of these functions itself, and then its definition counts. Ours cannot be weak:

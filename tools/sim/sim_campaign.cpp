@@ -73,7 +73,7 @@ int campaign::carry_out() {
   show_progress(true);
   std::cout << sums_.text(watch_.seconds()) << sums_.failures_text();
   std::cout << sums_.inconclusive_text();
-  if (flags_.probes) std::cout << sums_.probes.table();
+  if (flags_.probes) std::cout << sums_.table_of_probes();
   if (is_interrupted_) {
     std::cout << "interrupted after " << sums_.runs << " of " << range_.size() << " seeds; "
               << (flags_.progress_file.empty()
@@ -112,7 +112,7 @@ bool campaign::wants_all_probes() const {
 }
 
 bool campaign::reached_all_probes() const {
-  const auto never = sums_.probes.missing();
+  const auto never = sums_.missing_probes();
   if (never.empty() || !wants_all_probes()) return true;
   std::cout << "PROBES NEVER REACHED: a campaign of this size should reach all of them.\n";
   for (const std::size_t i : never)

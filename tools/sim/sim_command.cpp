@@ -28,7 +28,6 @@
 #include "tools/os/stopwatch.hpp"
 #include "tools/sim/sim_campaign.hpp"
 #include "tools/sim/sim_failure.hpp"
-#include "tools/sim/sim_probes.hpp"
 #include "tools/sim/sim_report.hpp"
 #include "tools/sim/sim_text.hpp"
 
@@ -89,9 +88,9 @@ int play_one(const sim_flags& flags, const sim::scenario& what, sim::run_options
   const sim::run_report report = sim::run(what, options);
   std::cout << show_run(report, watch.seconds(), how_to_repeat(flags, what.seed));
   if (flags.probes) {
-    probe_tally reached;
-    reached.add(report.probed);
-    std::cout << reached.table();
+    campaign_totals one;
+    one.add(report, watch.seconds());
+    std::cout << one.table_of_probes();
   }
   options.trace = nullptr;
   if (flags.twice) {

@@ -8,6 +8,7 @@
 #include <sys/resource.h>
 
 #include <algorithm>
+#include <set>
 
 #include "tools/sim/sim_text.hpp"
 
@@ -25,8 +26,9 @@ long peak_megabytes() {
   return used.ru_maxrss / 1024;
 }
 
+/// The only list of the fields in a progress file. Earlier releases wrote none of `late_fields`.
 template <class Totals, class Visit>
-void each_number(Totals& t, Visit visit) {
+void each_field(Totals& t, Visit visit) {
   visit("runs", t.runs);
   visit("found", t.found);
   visit("simulated_ms", t.simulated_ms);
@@ -39,36 +41,28 @@ void each_number(Totals& t, Visit visit) {
   visit("done", t.clients.acknowledged);
   visit("refused", t.clients.failed);
   visit("unknown", t.clients.unknown);
+  visit("fired", t.fired);
+  visit("mattered", t.mattered);
+  visit("points", t.points);
+  visit("probed_runs", t.probed_runs);
+  visit("probed", t.probed);
+  visit("focus", t.runs_by_focus);
+  visit("failed_seeds", t.failed_seeds);
+  visit("inconclusive", t.inconclusive);
+  visit("inconclusive_seeds", t.inconclusive_seeds);
 }
+const std::set<std::string> late_fields{
+    "focus", "failed_seeds", "inconclusive", "inconclusive_seeds"};
 
-counts_by_name by_name(const std::map<sim::fault_kind, std::uint64_t>& kinds) {
-  counts_by_name named;
-  for (const auto& [kind, count] : kinds)
-    named.emplace(sim::to_string(kind), count);
-  return named;
+std::uint64_t count_of(const counts_by_name& counts, const std::string& name) {
+  return counts.contains(name) ? counts.at(name) : 0;
 }
 
 std::map<sim::fault_kind, std::uint64_t> by_kind(const counts_by_name& named) {
   std::map<sim::fault_kind, std::uint64_t> kinds;
-  for (const sim::fault_kind kind : sim::known_fault_kinds()) {
-    const auto found = named.find(std::string{sim::to_string(kind)});
-    if (found != named.end()) kinds.emplace(kind, found->second);
-  }
+  for (const sim::fault_kind kind : sim::known_fault_kinds())
+    if (const std::uint64_t count = count_of(named, sim::facts_of(kind).name)) kinds[kind] = count;
   return kinds;
-}
-
-campaign_totals read_totals(const json& j) {
-  campaign_totals t;
-  each_number(t, [&](const char* name, std::uint64_t& number) { j.at(name).get_to(number); });
-  t.inconclusive = j.value("inconclusive", std::uint64_t{0});
-  t.fired = by_kind(j.at("fired").get<counts_by_name>());
-  t.mattered = by_kind(j.at("mattered").get<counts_by_name>());
-  j.at("points").get_to(t.points);
-  t.runs_by_focus = j.value("focus", counts_by_name{});  // earlier releases wrote none
-  t.failed_seeds = j.value("failed_seeds", std::vector<std::uint64_t>{});  // nor this field
-  t.inconclusive_seeds = j.value("inconclusive_seeds", std::vector<std::uint64_t>{});
-  t.probes.restore(j.at("probed_runs").get<counts_by_name>(), j.at("probed").get<counts_by_name>());
-  return t;
 }
 
 }  // namespace
@@ -88,14 +82,34 @@ void campaign_totals::add(const sim::run_report& run, double seconds) {
   restarts += run.restarts;
   lost += run.lost;
   for (const auto& [kind, count] : run.fired) {
-    fired[kind] += count;
+    fired[sim::facts_of(kind).name] += count;
     faults += count;
   }
   for (const auto& [kind, count] : run.mattered)
-    mattered[kind] += count;
+    mattered[sim::facts_of(kind).name] += count;
   for (const auto& [point, count] : run.points)
     points[point] += count;
-  probes.add(run.probed);
+  for (std::size_t i = 0; i < probes; ++i) {
+    probed[probe_name(i)] += run.probed[i];
+    probed_runs[probe_name(i)] += run.probed[i] != 0 ? 1U : 0U;
+  }
+}
+
+std::vector<std::size_t> campaign_totals::missing_probes() const {
+  std::vector<std::size_t> never;
+  for (std::size_t i = 0; i < probes; ++i)
+    if (count_of(probed, probe_name(i)) == 0) never.push_back(i);
+  return never;
+}
+
+std::string campaign_totals::table_of_probes() const {
+  std::string text = absl::StrFormat("%8s %10s  %s\n", "RUNS", "TIMES", "WHAT");
+  for (std::size_t i = 0; i < probes; ++i) {
+    const std::string name = probe_name(i);
+    text += absl::StrFormat("%8d %10d  ", count_of(probed_runs, name), count_of(probed, name));
+    text += name + ": " + probe_description(i) + "\n";
+  }
+  return text;
 }
 
 void campaign_totals::add_failure(std::uint64_t seed) {
@@ -110,35 +124,25 @@ std::string campaign_totals::failures_text() const {
 
 std::string campaign_totals::inconclusive_text() const {
   if (inconclusive == 0) return {};
-  return absl::StrCat(
-      "  unknown      ",
-      inconclusive,
-      " of ",
-      runs,
-      " runs had too few successful calls, or a step that hit nobody\n",
-      "               seeds ",
-      absl::StrJoin(inconclusive_seeds, ", "),
-      inconclusive_seeds.size() < inconclusive ? " and more\n" : "\n");
+  const char* const more = inconclusive_seeds.size() < inconclusive ? " and more" : "";
+  return absl::StrCat("  unknown      ", inconclusive, " of ", runs)
+         + " runs had too few successful calls, or a step that hit nobody\n               seeds "
+         + absl::StrJoin(inconclusive_seeds, ", ") + more + "\n";
 }
 
 std::string campaign_totals::to_json() const {
   json j;
-  each_number(*this, [&](const char* name, std::uint64_t number) { j[name] = number; });
-  j["inconclusive"] = inconclusive;
-  j["fired"] = by_name(fired);
-  j["mattered"] = by_name(mattered);
-  j["points"] = points;
-  j["focus"] = runs_by_focus;
-  j["inconclusive_seeds"] = inconclusive_seeds;
-  j["failed_seeds"] = failed_seeds;
-  j["probed_runs"] = probes.runs_by_name();
-  j["probed"] = probes.times_by_name();
+  each_field(*this, [&j](const char* name, const auto& field) { j[name] = field; });
   return j.dump();
 }
 
 bool campaign_totals::read_json(std::string_view line) {
   try {
-    *this = read_totals(json::parse(line));
+    campaign_totals read;
+    each_field(read, [j = json::parse(line)](const char* name, auto& field) {
+      if (j.contains(name) || !late_fields.contains(name)) j.at(name).get_to(field);
+    });
+    *this = std::move(read);
     return true;
   } catch (const json::exception&) {
     return false;
@@ -152,6 +156,10 @@ std::string campaign_totals::text(double seconds) const {
     if (sorted.empty()) return 0.0;
     return sorted[static_cast<std::size_t>(share * static_cast<double>(sorted.size() - 1))];
   };
+  const auto never = missing_probes();
+  std::string reached = absl::StrCat(probes - never.size(), " of ", probes);
+  for (const std::size_t i : never)
+    absl::StrAppend(&reached, i == never.front() ? "; never: " : ", ", probe_name(i));
   const double simulated = static_cast<double>(simulated_ms) / 1e3;
   const double wall = seconds + static_cast<double>(wall_ms) / 1e3;
   return absl::StrFormat(
@@ -183,9 +191,9 @@ std::string campaign_totals::text(double seconds) const {
       restarts,
       lost,
       show_counts(runs_by_focus),
-      show_faults(fired, mattered),
+      show_faults(by_kind(fired), by_kind(mattered)),
       show_counts(points),
-      probes.summary());
+      reached);
 }
 
 }  // namespace atomix::tools

@@ -11,8 +11,6 @@
 #include <string_view>
 #include <vector>
 
-#include "tools/sim/sim_probes.hpp"
-
 namespace atomix::tools {
 
 struct campaign_totals {
@@ -28,10 +26,8 @@ struct campaign_totals {
   std::uint64_t lost = 0;  ///< number of lost replicas
   std::uint64_t faults = 0;
   sim::workload_counts clients;
-  std::map<sim::fault_kind, std::uint64_t> fired, mattered;
-  std::map<std::string, std::uint64_t> points;
-  std::map<std::string, std::uint64_t> runs_by_focus;
-  probe_tally probes;
+  std::map<std::string, std::uint64_t> fired, mattered, points, runs_by_focus;
+  std::map<std::string, std::uint64_t> probed_runs, probed;  ///< by probe: runs, and times
   std::vector<double> speeds;  ///< simulated seconds per real second; only runs of this process
 
   void add(const sim::run_report& run, double seconds);
@@ -45,6 +41,8 @@ struct campaign_totals {
   /// Whether so many runs are inconclusive that chance does not explain it. The default campaign
   /// has less than one in a hundred.
   [[nodiscard]] bool has_too_many_inconclusive() const { return inconclusive > 5 + runs * 3 / 100; }
+  [[nodiscard]] std::vector<std::size_t> missing_probes() const;
+  [[nodiscard]] std::string table_of_probes() const;
   /// Returns the totals as one line of JSON.
   [[nodiscard]] std::string to_json() const;
   /// Reads a line that `to_json` wrote. Returns false, and changes nothing, if it is malformed.

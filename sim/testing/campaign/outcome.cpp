@@ -7,6 +7,7 @@
 #include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_split.h>
+#include <nlohmann/json.hpp>
 #include <sys/wait.h>
 
 #include <algorithm>
@@ -24,70 +25,6 @@ namespace atomix::testing {
 namespace {
 
 using named_counts = std::map<std::string, std::uint64_t>;
-
-/// Parent and child are the same program, so plain values are sent as raw bytes.
-class answer_writer {
- public:
-  template <class Plain>
-  void field(const Plain& value) {
-    static_assert(std::is_trivially_copyable_v<Plain>);
-    bytes_.append(reinterpret_cast<const char*>(&value), sizeof value);
-  }
-  void field(const std::string& text) {
-    field(text.size());
-    bytes_ += text;
-  }
-  void field(const std::set<std::string>& texts) {
-    field(texts.size());
-    for (const std::string& text : texts)
-      field(text);
-  }
-  void field(const named_counts& counts) {
-    field(counts.size());
-    for (const auto& [name, count] : counts) {
-      field(name);
-      field(count);
-    }
-  }
-  [[nodiscard]] std::string take() { return std::move(bytes_); }
-
- private:
-  std::string bytes_;
-};
-
-class answer_reader {
- public:
-  explicit answer_reader(std::string_view bytes) : rest_(bytes) {}
-
-  template <class Plain>
-  void field(Plain& value) {
-    take(sizeof value).copy(reinterpret_cast<char*>(&value), sizeof value);
-  }
-  void field(std::string& text) { text = take(next<std::size_t>()); }
-  void field(std::set<std::string>& texts) {
-    for (auto left = next<std::size_t>(); left > 0 && !rest_.empty(); --left)
-      texts.insert(next<std::string>());
-  }
-  void field(named_counts& counts) {
-    for (auto left = next<std::size_t>(); left > 0 && !rest_.empty(); --left)
-      field(counts[next<std::string>()]);
-  }
-
- private:
-  template <class Value>
-  Value next() {
-    Value value{};
-    field(value);
-    return value;
-  }
-  std::string_view take(std::size_t size) {
-    const std::string_view taken = rest_.substr(0, size);
-    rest_.remove_prefix(taken.size());
-    return taken;
-  }
-
-  std::string_view rest_;
-};
 
 /// The only list of a tally's fields. `act` gets the same field of all tallies.
 template <class Act, class... Tally>
@@ -109,17 +46,35 @@ void for_each_sum(Act act, Tally&... sums) {
   act(sums.lossy_power_cuts...);
 }
 
-template <class Stream>
-void carry(Stream& stream, run_outcome& o) {
-  stream.field(o.found.property);
-  stream.field(o.found.sentence);
-  stream.field(o.found.at);
-  stream.field(o.found.where);
-  stream.field(o.found.happened);
-  stream.field(o.trace_hash);
-  stream.field(o.doubt);
-  stream.field(o.difference);
-  for_each_sum([&stream](auto& sum) { stream.field(sum); }, o.sums);
+/// Visits what a child tells its parent.
+template <class Visit>
+void for_each_field(run_outcome& o, Visit visit) {
+  for (std::string* text :
+       {&o.found.property, &o.found.sentence, &o.found.where, &o.doubt, &o.difference})
+    visit(*text);
+  visit(o.found.at);
+  visit(o.found.happened);
+  visit(o.trace_hash);
+  for_each_sum(visit, o.sums);
+}
+
+using nlohmann::json;
+template <class Field>
+void add_field(json& list, const Field& field) {
+  if constexpr (requires { field.has_value(); })
+    list.push_back(field ? json(*field) : json());
+  else if constexpr (requires { field.count(); })
+    list.push_back(field.count());
+  else
+    list.push_back(field);
+}
+template <class Field>
+void read_field(const json& sent, Field& field) {
+  if constexpr (std::is_class_v<Field> && std::is_trivially_copyable_v<Field>) {
+    if (!sent.is_null()) field = Field(sent.get<std::uint64_t>());
+  } else {
+    sent.get_to(field);
+  }
 }
 
 template <class Number>
@@ -198,16 +153,19 @@ std::string answer_of(const std::function<run_outcome()>& play) {
         static_cast<sim::sim_time>(played.sums.simulated.count()),
         "the experiment"};
   }
-  answer_writer out;
-  carry(out, played);
-  return out.take();
+  json fields;
+  for_each_field(played, [&fields](const auto& field) { add_field(fields, field); });
+  std::string answer;
+  json::to_cbor(fields, answer);  // unlike JSON, it takes texts that are not UTF-8
+  return answer;
 }
 
 run_outcome outcome_of(const child_end& end) {
   run_outcome played;
   if (end.answer) {
-    answer_reader in{*end.answer};
-    carry(in, played);
+    const json fields = json::from_cbor(*end.answer);
+    auto next = fields.begin();
+    for_each_field(played, [&next](auto& field) { read_field(*next++, field); });
     played.survived = end.seen.what;
   } else {
     played.found = violation_of_death(end);

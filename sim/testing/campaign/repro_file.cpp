@@ -63,22 +63,6 @@ absl::StatusOr<std::string> replace(const std::string& path, const std::string& 
   return path;
 }
 
-/// The files that all tests of this process have written.
-class written_files {
- public:
-  /// Whether the existing file may be overwritten with `text`, signed with `mine`. A test may fail
-  /// more than once, so it replaces files of an earlier process but not those of this one.
-  [[nodiscard]] bool may_take(
-      const std::string& path, const std::string& text, const std::string& mine) const {
-    const std::string there = read_whole_file(path);
-    return there == text || (!paths_.contains(path) && absl::StrContains(there, mine));
-  }
-  void add(const std::string& path) { paths_.insert(path); }
-
- private:
-  std::set<std::string> paths_;
-};
-
 }  // namespace
 
 bool is_of_this_test(const std::string& text) {
@@ -104,15 +88,17 @@ absl::StatusOr<std::string> write_repro_file(const repro_file& file) {
   const std::string text =
       absl::StrCat(file.text.substr(0, first_line), mine, file.text.substr(first_line));
   static std::mutex guard;
-  static written_files written;
+  static std::set<std::string> written;  // by all tests of this process
   const std::lock_guard lock{guard};
   for (std::size_t number = 1;; ++number) {
     const std::string path =
         absl::StrCat(stem, number == 1 ? "" : absl::StrCat("_", number), ".json");
     const auto is_new = create_if_absent(path);
     if (!is_new.ok()) return is_new.status();
-    if (!*is_new && !written.may_take(path, text, mine)) continue;
-    written.add(path);
+    // A test may fail more than once, so it replaces its files of an earlier process only.
+    const std::string there = *is_new ? text : read_whole_file(path);
+    if (there != text && (written.contains(path) || !absl::StrContains(there, mine))) continue;
+    written.insert(path);
     return replace(path, text);
   }
 }

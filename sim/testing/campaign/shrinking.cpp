@@ -15,37 +15,6 @@
 namespace atomix::testing {
 namespace {
 
-/// Prints the progress of shrinking, unless that finishes quickly.
-class shrink_progress {
- public:
-  shrink_progress(const sim::scenario& failing, std::size_t tries_max)
-      : seed_(failing.seed), tries_max_(tries_max), size_(failing.size_text()) {}
-
-  void on_smaller(const sim::scenario& failing) { size_ = failing.size_text(); }
-  void on_try() {
-    ++tries_;
-    const auto now = std::chrono::steady_clock::now();
-    if (now - told_ < period) return;
-    told_ = now;
-    print_at_once(
-        absl::StrFormat(
-            "atomix: shrinking seed %d: run %d of at most %d, %s\n",
-            seed_,
-            tries_,
-            tries_max_,
-            size_));
-  }
-
- private:
-  static constexpr std::chrono::seconds period{5};
-
-  std::uint64_t seed_;
-  std::size_t tries_max_;
-  std::size_t tries_ = 0;
-  std::string size_;
-  std::chrono::steady_clock::time_point told_ = std::chrono::steady_clock::now();
-};
-
 // Returns a shorter hang limit for shrinking. The full one, for each of a hundred endless loops,
 // would take too long.
 std::chrono::milliseconds limit_of_tries(const failure& failed, const isolation& where) {
@@ -97,14 +66,21 @@ std::optional<bool> happens_on_ext4(player& runs, const failure& failed, const i
 }
 
 failure shrink(player& runs, const failure& failed, std::size_t tries_max, const isolation& where) {
-  shrink_progress progress{failed.what, tries_max};
+  std::string size = failed.what.size_text();
+  std::size_t tries = 0;
+  auto told = std::chrono::steady_clock::now();
   sim::shrink_limits limits;
   limits.tries_max = tries_max;
-  limits.progress = [&](const sim::scenario& smaller, std::size_t) {
-    progress.on_smaller(smaller);
+  limits.progress = [&size](const sim::scenario& less, std::size_t) {
+    size = less.size_text();
   };
   limits.play = [&](const sim::scenario& what, const sim::run_options& how) {
-    progress.on_try();
+    ++tries;
+    if (const auto now = std::chrono::steady_clock::now(); now - told >= std::chrono::seconds{5}) {
+      told = now;
+      constexpr char line[] = "atomix: shrinking seed %d: run %d of at most %d, %s\n";
+      print_at_once(absl::StrFormat(line, failed.what.seed, tries, tries_max, size));
+    }
     if (where.jobs == 0) return sim::run(what, how).violations;
     const run_outcome tried =
         try_in_child([&] { return runs.play(what, how.calm_end); }, limit_of_tries(failed, where));
