@@ -75,7 +75,8 @@ SUBFOLDERS: dict[str, dict[str, tuple[str, ...]]] = {
     },
     "sim/checker/": {
         "history": (), "formats": ("history",), "models": ("history",), "search": ("history", "models"),
-        "": ("history", "formats", "models", "search"),
+        "transactions": ("history",), "workloads": ("history", "models"),
+        "": ("history", "formats", "models", "search", "transactions", "workloads"),
     },
     "tools/": {
         "os": (), "http": (), "etcd": ("http",), "admin": ("os", "cli", "http"), "cli": ("os",), "competitors": ("bench",),

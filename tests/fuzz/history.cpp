@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// A file for `atomix check`, read as what it looks like and as everything that it might be.
+// A file for `atomix check`, read as what it looks like and as everything that it might be, and
+// checked for anomalies.
 #include "sim/checker/formats/read_history.hpp"
+#include "sim/checker/workload.hpp"
 
 #include "tests/fuzz/target.hpp"
 
@@ -21,6 +23,13 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
         (void)describe(each);
       }
     }
+  }
+  for (const std::string& model : workload::names()) {
+    text_stream stream{text};
+    const auto report = workload::make(model)->check(stream, "history", {});
+    ATOMIX_CHECK(
+        !report.ok() || report->anomalies.empty() == (report->answer != verdict::invalid),
+        "an invalid history has an anomaly");
   }
   return 0;
 }

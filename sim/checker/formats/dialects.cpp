@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/checker/formats/dialects.hpp"
 
+#include "sim/checker/history/elements.hpp"
+
 #include <algorithm>
 #include <cstddef>
 #include <map>
@@ -39,9 +41,9 @@ bool is_from_our_programs(const operation& op) {
 }
 
 // Whether `op` is a transaction in Elle's format, `[[:r x nil]]`, in which nil is an observed
-// value.
+// value. Jepsen's test for long forks writes them too, with the functions `read` and `write`.
 bool is_from_elle(const operation& op) {
-  const auto* txn = op.f == "txn" ? op.argument.items() : nullptr;
+  const auto* txn = op.argument.items();
   if (txn == nullptr || txn->empty()) return false;
   const auto* micro = txn->front().items();
   if (micro == nullptr || micro->empty()) return false;
@@ -77,21 +79,29 @@ class drain_expander {
         const std::size_t taken = std::exchange(left[op.key], 0);
         for (std::size_t i = 0; i < taken; ++i)
           add(dequeue(op, {}), i, 0);
-      } else if (
-          const auto* items = op.result.items(); items != nullptr && op.known == certainty::ok) {
-        add_drained(op, *items);
+      } else if (op.known == certainty::ok) {
+        add_drained(op);
       }
     }
     return renumbered();
   }
 
  private:
-  void add_drained(const operation& op, const std::vector<value>& items) {
+  // A result that is no collection stays a drain, which the models refuse.
+  void add_drained(const operation& op) {
+    const auto items = elements_of(op.result);
+    if (!items) return add(op, 0, 0);
+    const std::size_t count = items->size();
     const bool alone = op.ret == op.call + 1;
-    for (std::size_t i = 0; i <= items.size(); ++i) {
+    const bool has_order = op.result.items() != nullptr;
+    for (std::size_t i = 0; i <= count; ++i) {
       // The last dequeue found the queue empty.
-      const value result = i < items.size() ? items[i] : value{};
-      add(dequeue(op, result), alone ? 2 * i : i, alone ? 2 * i + 1 : i);
+      const operation one = dequeue(op, i < count ? (*items)[i] : value{});
+      if (alone && (has_order || i == count)) {
+        add(one, 2 * i, 2 * i + 1);
+      } else {
+        add(one, i, alone ? count + i : i);
+      }
     }
   }
   static operation dequeue(const operation& drain, value result) {

@@ -53,121 +53,121 @@ class one_deeper {
 }  // namespace
 
 edn_reader::edn_reader(std::string_view text, notation n)
-    : text_(text), json_(n == notation::json) {
+    : in_(text, n == notation::json), json_(n == notation::json) {
   constexpr std::size_t worth_it = 4096;
   if (text.size() > worth_it) recent_.resize(1024);
+  keywords_.resize(text.size() > worth_it ? 1024 : 1);
 }
 
-absl::Status edn_reader::error(std::string_view cause, std::string_view remedy) const {
-  const std::string_view before = text_.substr(0, at_);
-  const std::size_t line_begin = before.rfind('\n') + 1;  // 0 if there is none
-  const std::size_t column = count_characters(before.substr(line_begin)) + 1;
-  return absl::InvalidArgumentError(
-      cat("line ", present_line_, ", column ", column, ": ", cause, " ", remedy));
-}
-
-bool edn_reader::is_space(char c) const {
-  return c == ' ' || c == '\t' || c == '\n' || c == '\r' || c == ',' || c == '\f' || c == '\v'
-         || (json_ && c == ':');
-}
-
-bool edn_reader::ends_word(char c) const {
-  return is_space(c) || at_end() || std::string_view{"()[]{}\";"}.find(c) != std::string_view::npos;
-}
-
-char edn_reader::take() {
-  const char c = text_[at_++];
-  if (c == '\n') ++present_line_;
-  return c;
-}
-
-void edn_reader::skip_space() {
-  while (!at_end()) {
-    if (is_space(peek())) {
-      take();
-    } else if (peek() == ';') {
-      while (!at_end() && peek() != '\n')
-        take();
-    } else {
-      return;
-    }
-  }
+edn_reader::edn_reader(text_stream& source, notation n) : edn_reader(source.window(), n) {
+  source_ = &source;
 }
 
 absl::Status edn_reader::discard() {
-  skip_space();
-  while (text_.substr(at_, 2) == "#_") {
-    at_ += 2;
+  in_.skip_space();
+  while (in_.peek() == '#' && in_.rest().starts_with("#_")) {
+    in_.take(2);
     const result hidden = read();
     if (!hidden.ok()) return hidden.status();
-    skip_space();
+    in_.skip_space();
   }
   return absl::OkStatus();
 }
 
 absl::StatusOr<std::optional<value>> edn_reader::next() {
-  while (failed_.ok()) {
-    failed_ = discard();
-    if (inside_ == '\0' || peek() != inside_) break;
-    take();  // what follows is read as well: several vectors are one history
+  return next(false);
+}
+
+absl::StatusOr<std::optional<value>> edn_reader::next_record() {
+  return next(true);
+}
+
+// A value that comes near the end of the window may be cut off. It is read again in a longer one.
+absl::StatusOr<std::optional<value>> edn_reader::next(bool is_record) {
+  constexpr std::size_t look_ahead_max = 16;  // bytes, for an escape
+  if (!failed_.ok()) return failed_;
+  while (true) {
+    const edn_scanner start = in_;
+    const char was_inside = inside_;
+    is_record_ = is_record;
+    auto found = next_in_window();
+    if (source_ == nullptr || source_->has_ended() || in_.rest().size() > look_ahead_max) {
+      failed_ = found.status();
+      return found;
+    }
+    in_ = start;
+    inside_ = was_inside;
+    in_.extend(*source_);
+  }
+}
+
+absl::StatusOr<std::optional<value>> edn_reader::next_in_window() {
+  while (true) {
+    if (absl::Status s = discard(); !s.ok()) return s;
+    if (inside_ == '\0' || in_.peek() != inside_) break;
+    in_.take();  // what follows is read as well: several vectors are one history
     inside_ = '\0';
   }
-  if (!failed_.ok()) return failed_;
-  line_ = present_line_;
-  if (at_end() && inside_ != '\0') {
-    return error(
+  line_ = in_.line();
+  if (in_.at_end() && inside_ != '\0') {
+    return in_.error(
         cat("the text ends inside a sequence, ", closing_text(inside_), " is missing."),
         "Was the file cut off while it was written?");
   }
-  if (at_end()) return std::optional<value>{};
+  if (in_.at_end()) return std::optional<value>{};
   result v = read();
-  failed_ = v.status();
-  if (!v.ok()) return failed_;
+  if (!v.ok()) return v.status();
   return std::optional<value>{*std::move(v)};
 }
 
 bool edn_reader::enter() {
   if (inside_ != '\0' || !failed_.ok()) return false;
-  failed_ = discard();
-  if (!failed_.ok() || (peek() != '[' && peek() != '(')) return false;
-  inside_ = take() == '[' ? ']' : ')';
+  const edn_scanner start = in_;
+  if (!discard().ok() || (in_.peek() != '[' && in_.peek() != '(')) {
+    in_ = start;
+    return false;
+  }
+  inside_ = in_.take() == '[' ? ']' : ')';
   return true;
 }
 
 edn_reader::result edn_reader::read() {
   const one_deeper here{depth_};
   if (depth_ > nesting_max) {
-    return error(
+    return in_.error(
         cat("values are nested more than ", nesting_max, " deep, which is the limit."),
         "Flatten them.");
   }
   if (absl::Status s = discard(); !s.ok()) return s;
-  if (at_end()) return error("a value is missing at the end of the text.", "Was the file cut off?");
+  if (in_.at_end())
+    return in_.error("a value is missing at the end of the text.", "Was the file cut off?");
   return read_value();
 }
 
 edn_reader::result edn_reader::read_value() {
-  switch (peek()) {
+  const bool is_record = std::exchange(is_record_, false);
+  switch (in_.peek()) {
     case '[':
-      take();
+      in_.take();
       return read_sequence(']');
     case '(':
-      take();
+      in_.take();
       return read_sequence(')');
     case '{':
-      take();
-      return read_map();
+      in_.take();
+      return read_map(!is_record);
     case '"':
-      take();
+      in_.take();
       return read_text();
     case '#':
-      take();
+      in_.take();
+      is_record_ = is_record && in_.peek() != '{';
       return read_after_hash();
     case '\\':
-      take();
+      in_.take();
       return read_character();
     case '^': {  // metadata says something about the value that follows
-      take();
+      in_.take();
       const result metadata = read();
       return metadata.ok() ? read() : metadata;
     }
@@ -178,29 +178,44 @@ edn_reader::result edn_reader::read_value() {
 
 absl::StatusOr<bool> edn_reader::closes(char end) {
   if (absl::Status s = discard(); !s.ok()) return s;
-  if (at_end()) {
-    return error(
+  if (in_.at_end()) {
+    return in_.error(
         cat(closing_text(end), " is missing at the end of the text."),
         "Was the file cut off while it was written?");
   }
-  if (peek() != end) return false;
-  take();
+  if (in_.peek() != end) return false;
+  in_.take();
+  return true;
+}
+
+// Most values are integers and keywords, and `read` would move each of them five times.
+template <class Receiver>
+bool edn_reader::read_plain(const Receiver& receive) {
+  if (depth_ >= nesting_max) return false;
+  if (const std::optional<std::int64_t> number = in_.take_digits()) {
+    receive(*number);
+    return true;
+  }
+  if (in_.peek() != ':' || json_) return false;
+  receive(keyword_of(in_.take_word().substr(1)));
   return true;
 }
 
 absl::StatusOr<std::vector<value>> edn_reader::read_until(char end) {
-  const std::size_t start = at_;
+  const std::size_t whole = in_.rest().size();
   std::vector<value> items;
+  if (!shares_) items.reserve(in_.peek() == ':' || in_.peek() == '[' ? 4 : 32);
   while (true) {
+    reserve_ahead(items, whole - in_.rest().size(), whole);
+    if (read_plain([&items](const auto& item) { items.emplace_back(item); })) continue;
     const auto closed = closes(end);
     if (!closed.ok()) return closed.status();
     if (*closed) break;
     result item = read();
     if (!item.ok()) return item.status();
-    reserve_ahead(items, at_ - start, text_.size() - start);
     items.push_back(*std::move(item));
   }
-  release_unused(items);
+  if (shares_) release_unused(items);
   return items;
 }
 
@@ -210,37 +225,41 @@ edn_reader::result edn_reader::read_sequence(char end) {
   return once(value::of(*std::move(items)));
 }
 
-edn_reader::result edn_reader::read_map() {
-  const std::size_t start = at_;
+edn_reader::result edn_reader::read_map(bool is_sorted) {
+  const std::size_t whole = in_.rest().size();
   std::vector<std::pair<value, value>> entries;
+  if (!is_sorted) entries.reserve(8);
   while (true) {
-    auto closed = closes('}');
-    if (!closed.ok()) return closed.status();
-    if (*closed) break;
-    result key = read();
-    if (!key.ok()) return key;
-    closed = closes('}');
+    reserve_ahead(entries, whole - in_.rest().size(), whole);
+    in_.skip_space();
+    if (!read_plain([&entries](const auto& key) { entries.emplace_back(key, value{}); })) {
+      const auto closed = closes('}');
+      if (!closed.ok()) return closed.status();
+      if (*closed) break;
+      result key = read();
+      if (!key.ok()) return key;
+      const auto* const name = json_ ? std::as_const(*key).as<std::string>() : nullptr;
+      entries.emplace_back(name == nullptr ? *std::move(key) : value{keyword_of(*name)}, value{});
+    }
+    if (read_plain([&entries](const auto& content) { entries.back().second = content; })) continue;
+    const auto closed = closes('}');
     if (!closed.ok()) return closed.status();
     if (*closed)
-      return error("a map has a key without a value.", "Write one value after each key.");
+      return in_.error("a map has a key without a value.", "Write one value after each key.");
     result content = read();
     if (!content.ok()) return content;
-    if (const auto* name = std::as_const(*key).as<std::string>(); json_ && name != nullptr)
-      key = once(value::word(*name));
-    reserve_ahead(entries, at_ - start, text_.size() - start);
-    entries.emplace_back(*std::move(key), *std::move(content));
+    entries.back().second = *std::move(content);
   }
+  if (!is_sorted) return value{value::data{dictionary{std::move(entries)}}};
   return once(value::map_of(std::move(entries)));
 }
 
 edn_reader::result edn_reader::read_text() {
   std::string text;
-  while (!at_end()) {
-    const std::size_t plain = std::min(text_.find_first_of("\"\\\n", at_), text_.size());
-    text += text_.substr(at_, plain - at_);
-    at_ = plain;
-    if (at_end()) break;
-    const char c = take();
+  while (!in_.at_end()) {
+    text += in_.take(std::min(in_.rest().find_first_of("\"\\\n"), in_.rest().size()));
+    if (in_.at_end()) break;
+    const char c = in_.take();
     if (c == '"') return once(std::move(text));
     if (c == '\n') {
       text += c;
@@ -248,22 +267,22 @@ edn_reader::result edn_reader::read_text() {
       return s;
     }
   }
-  return error("a text has no end.", "Write \" at its end.");
+  return in_.error("a text has no end.", "Write \" at its end.");
 }
 
 // Reads what follows a backslash.
 absl::Status edn_reader::read_escape(std::string& text) {
-  if (at_end()) return absl::OkStatus();  // the string is unterminated; the caller reports that
+  if (in_.at_end()) return absl::OkStatus();  // the string is unterminated; the caller reports that
   constexpr std::array<std::pair<char, char>, 5> known{
       {{'n', '\n'}, {'t', '\t'}, {'r', '\r'}, {'b', '\b'}, {'f', '\f'}}};
-  const std::string_view octal = text_.substr(at_, 3);
+  const std::string_view octal = in_.rest().substr(0, 3);
   const std::size_t digits = std::min(octal.find_first_not_of("01234567"), octal.size());
   if (digits > 0) {
-    at_ += digits;
+    in_.take(digits);
     append_utf8(text, code_of(octal.substr(0, digits), 8).value_or(0));
     return absl::OkStatus();
   }
-  const char name = take();
+  const char name = in_.take();
   if (name != 'u') {
     const auto found = std::find_if(
         known.begin(), known.end(), [name](const auto& escape) { return escape.first == name; });
@@ -273,11 +292,11 @@ absl::Status edn_reader::read_escape(std::string& text) {
   const auto code = read_code();
   if (!code.ok()) return code.status();
   // A 16-bit character, or a surrogate pair.
-  const std::string_view rest = text_.substr(at_);
+  const std::string_view rest = in_.rest();
   const auto low =
       rest.starts_with("\\u") && rest.size() >= 6 ? code_of(rest.substr(2, 4), 16) : std::nullopt;
   const auto both = low ? joined(*code, *low) : std::nullopt;
-  if (both) at_ += 6;
+  if (both) in_.take(6);
   if (*code >= 0xdc80U && *code <= 0xdcffU) {
     text += static_cast<char>(*code & 0xffU);  // a byte that is not UTF-8
   } else {
@@ -287,71 +306,71 @@ absl::Status edn_reader::read_escape(std::string& text) {
 }
 
 absl::StatusOr<std::uint32_t> edn_reader::read_code() {
-  const std::string_view digits = text_.substr(at_, 4);
+  const std::string_view digits = in_.rest().substr(0, 4);
   const auto code = digits.size() == 4 ? code_of(digits, 16) : std::nullopt;
   if (!code) {
-    return error(
+    return in_.error(
         cat("'\\u", brief_text(digits), "' is no character."),
         "Write four hexadecimal digits: \\u00e9.");
   }
-  at_ += 4;
+  in_.take(4);
   return *code;
 }
 
 edn_reader::result edn_reader::read_after_hash() {
-  if (peek() == '#') {  // ##Inf, ##NaN
-    take();
-    const std::string_view word = take_word();
+  if (in_.peek() == '#') {  // ##Inf, ##NaN
+    in_.take();
+    const std::string_view word = in_.take_word();
     if (word != "Inf" && word != "-Inf" && word != "NaN")
-      return error("'##' stands before something else.", "Write ##Inf, ##-Inf or ##NaN.");
+      return in_.error("'##' stands before something else.", "Write ##Inf, ##-Inf or ##NaN.");
     return once(value_of_word(word));
   }
-  if (peek() == '{') {
-    take();
+  if (in_.peek() == '{') {
+    in_.take();
     auto items = read_until('}');
     if (!items.ok()) return items.status();
     return once(value::set_of(*std::move(items)));
   }
-  if (peek() == '"') {  // a regular expression
-    take();
+  if (in_.peek() == '"') {  // a regular expression
+    in_.take();
     return read_text();
   }
-  std::string tag{take_word()};
-  if (tag.empty()) return error("'#' stands alone.", "Write a tag, #{...} or #_ before a value.");
+  std::string tag{in_.take_word()};
+  if (tag.empty())
+    return in_.error("'#' stands alone.", "Write a tag, #{...} or #_ before a value.");
   result item = read();
   if (!item.ok()) return item;
   return once(value::data{tagged{std::move(tag), {*std::move(item)}}});
 }
 
 edn_reader::result edn_reader::read_character() {
-  if (at_end()) return error("'\\' stands alone.", "Write a character behind it.");
-  const std::size_t start = at_;
-  take();
-  static_cast<void>(take_word());
-  return once(value_of_character(text_.substr(start, at_ - start)));
-}
-
-std::string_view edn_reader::take_word() {
-  const std::size_t start = at_;
-  while (!ends_word(peek()))
-    take();
-  return text_.substr(start, at_ - start);
+  if (in_.at_end()) return in_.error("'\\' stands alone.", "Write a character behind it.");
+  const std::string_view name = in_.rest();
+  in_.take();
+  return once(value_of_character(name.substr(0, 1 + in_.take_word().size())));
 }
 
 edn_reader::result edn_reader::read_word() {
-  const std::string_view word = take_word();
-  if (word.empty() && at_end())
-    return error("a value is missing at the end of the text.", "Was the file cut off?");
+  const std::string_view word = in_.take_word();
+  if (word.empty() && in_.at_end())
+    return in_.error("a value is missing at the end of the text.", "Was the file cut off?");
   if (word.empty())
-    return error(cat(closing_text(peek()), " closes nothing."), "Remove it, or open it.");
+    return in_.error(cat(closing_text(in_.peek()), " closes nothing."), "Remove it, or open it.");
   if (json_ && word == "null") return value{};
-  return once(value_of_word(word));
+  return word.front() == ':' ? value{keyword_of(word.substr(1))} : once(value_of_word(word));
+}
+
+const value& edn_reader::keyword_of(std::string_view name) {
+  value& known = keywords_[std::hash<std::string_view>{}(name) % keywords_.size()];
+  if (!known.is_word(name)) known = value::word(std::string{name});
+  return known;
 }
 
 // Interns `v`: equal values that occur close together share their memory.
 value edn_reader::once(value v) {
   int parts = 8;
-  if (recent_.empty() || v.is_nil() || v.as<std::int64_t>() != nullptr || !is_short(v, parts))
+  if (recent_.empty() || !shares_ || v.is_nil() || v.as<std::int64_t>() != nullptr
+      || !is_short(v, parts))
     return v;
   value& known = recent_[hash_of(v) % recent_.size()];
   if (known != v) known = std::move(v);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/history/value.hpp"
+#include "sim/checker/formats/edn_scanner.hpp"
 
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
@@ -32,54 +33,62 @@ class edn_reader {
   enum class notation : std::uint8_t { edn, json };
 
   explicit edn_reader(std::string_view text, notation n = notation::edn);
+  /// Holds only one value of `source` in memory at a time. `source` must outlive the reader.
+  edn_reader(text_stream& source, notation n);
+
+  /// From now on, equal lists and maps no longer share their memory. That saves time if the caller
+  /// keeps none of them.
+  void stop_sharing() { shares_ = false; }
 
   /// The next value; nothing at the end of the text.
   /// Errors: invalid_argument with line, column, cause and remedy. Nothing can be read after an
   ///         error.
   [[nodiscard]] absl::StatusOr<std::optional<value>> next();
+  /// Like `next`. If the value is a map, with or without a tag, its entries keep the order of the
+  /// text. That is faster, but the map can only be iterated.
+  [[nodiscard]] absl::StatusOr<std::optional<value>> next_record();
   /// Steps into a vector or list that begins here, so that its items come one by one. Returns false
   /// if something else comes next.
   [[nodiscard]] bool enter();
   /// The line where the last value began; counts from 1.
   [[nodiscard]] std::size_t line() const { return line_; }
   /// How much of the text has been read.
-  [[nodiscard]] std::size_t position() const { return at_; }
+  [[nodiscard]] std::size_t position() const { return in_.position(); }
 
  private:
   using result = absl::StatusOr<value>;
 
-  [[nodiscard]] bool is_space(char c) const;
-  [[nodiscard]] bool ends_word(char c) const;
-  void skip_space();
-  [[nodiscard]] bool at_end() const { return at_ >= text_.size(); }
-  [[nodiscard]] char peek() const { return at_end() ? '\0' : text_[at_]; }
-  char take();
+  absl::StatusOr<std::optional<value>> next(bool is_record);
+  absl::StatusOr<std::optional<value>> next_in_window();
   absl::Status discard();  // skips spaces, comments and `#_` values
   result read();
   result read_value();
+  template <class Receiver>
+  bool read_plain(const Receiver& receive);
   absl::StatusOr<bool> closes(char end);  // consumes `end` if it comes next
   absl::StatusOr<std::vector<value>> read_until(char end);
   result read_sequence(char end);
-  result read_map();
+  result read_map(bool is_sorted);
   result read_text();
   absl::Status read_escape(std::string& text);
   absl::StatusOr<std::uint32_t> read_code();  // after a `\u`
   result read_after_hash();
   result read_character();
-  std::string_view take_word();
   result read_word();
   value once(value v);
-  [[nodiscard]] absl::Status error(std::string_view cause, std::string_view remedy) const;
+  const value& keyword_of(std::string_view name);  // valid until the next call
 
-  std::string_view text_;
+  edn_scanner in_;
+  text_stream* source_ = nullptr;
   bool json_;
-  std::size_t at_ = 0;
-  std::size_t present_line_ = 1;
+  bool shares_ = true;
+  bool is_record_ = false;  // the value that comes next
   std::size_t line_ = 1;
   unsigned depth_ = 0;
   char inside_ = '\0';  // the character that ends the entered sequence
   absl::Status failed_;
-  std::vector<value> recent_;  // a cache of short values, by hash, because histories repeat them
+  std::vector<value> recent_;    // a cache of short values, by hash, because histories repeat them
+  std::vector<value> keywords_;  // likewise
 };
 
 /// Parses a text that holds exactly one value, such as a command-line option.

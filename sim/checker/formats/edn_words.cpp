@@ -39,6 +39,7 @@ value real_of(double d) {
 
 // Requires: `word` begins with a digit, or a sign and a digit.
 value number_of_word(std::string_view word) {
+  if (const auto n = parse_number<std::int64_t>(word)) return *n;
   std::string_view digits = word;
   if (digits.starts_with('+')) digits.remove_prefix(1);
   if (digits.ends_with('N')) digits.remove_suffix(1);
@@ -58,6 +59,7 @@ value number_of_word(std::string_view word) {
 }  // namespace
 
 value value_of_word(std::string_view word) {
+  if (is_digit(word.front())) return number_of_word(word);
   if (word == "nil") return {};
   if (word == "true") return true;
   if (word == "false") return false;

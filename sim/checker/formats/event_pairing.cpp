@@ -2,37 +2,28 @@
 #include "sim/checker/formats/event_pairing.hpp"
 
 #include "sim/checker/formats/dialects.hpp"
-#include "sim/checker/formats/reserve.hpp"
 #include "sim/checker/history/brief.hpp"
 #include "sim/checker/history/cat.hpp"
 
-#include <algorithm>
-#include <limits>
+#include <array>
 #include <utility>
 #include <vector>
 
 namespace atomix::checker {
 
-namespace {
-
-// Whether the times are worth printing. If they only count events, or use another unit, they would
-// all show as 0.000 s.
-bool times_tell(const std::vector<operation>& operations) {
-  constexpr std::int64_t printed_ns = 1'000'000;
-  std::int64_t first = std::numeric_limits<std::int64_t>::max();
-  std::int64_t last = std::numeric_limits<std::int64_t>::min();
-  for (const operation& op : operations) {
-    if (op.call_time_ns == operation::no_time) continue;
-    first = std::min(first, op.call_time_ns);
-    last = std::max(last, std::max(op.call_time_ns, op.return_time_ns));
-  }
-  return last >= first && last / printed_ns != first / printed_ns;
+std::optional<event_kind> kind_of(std::string_view word) {
+  constexpr std::array<std::pair<std::string_view, event_kind>, 4> kinds{
+      {{"invoke", event_kind::invoke},
+       {"ok", event_kind::ok},
+       {"fail", event_kind::fail},
+       {"info", event_kind::info}}};
+  for (const auto& [name, kind] : kinds)
+    if (name == word) return kind;
+  return std::nullopt;
 }
 
-}  // namespace
-
 absl::Status event_pairing::add(event e) {
-  lines_tell_ = lines_tell_ && e.line > line_;
+  notes_.has_line_for_each_event = notes_.has_line_for_each_event && e.line > line_;
   line_ = e.line;
   const auto found = open_.find(e.process);
   if (e.kind == event_kind::invoke) {
@@ -43,22 +34,14 @@ absl::Status event_pairing::add(event e) {
               " calls although its last call has not returned. Give each thread its own process, "
               "and a new one after a crash."));
     }
-    if (e.key && e.initial) recorder_.present().initial_values[*e.key] = *std::move(e.initial);
-    operation op;
-    op.process = e.process;
-    op.f = std::move(e.f);
-    op.key = std::move(e.key);
-    op.argument = std::move(e.content);
-    op.call_time_ns = e.time_ns;
-    op.call_line = e.line;
-    op.model = std::move(e.model);
-    open_.emplace(std::move(e.process), recorder_.begin(std::move(op)));
+    open_.emplace(e.process, begin(e));
     return absl::OkStatus();
   }
-  if (found != open_.end()) {
-    const std::size_t number = found->second;
-    open_.erase(found);
-    return finish(std::move(e), number);
+  if (found != open_.end()) return end(e, std::move(open_.extract(found).mapped()));
+  if (takes_lone_returns_ && (e.kind != event_kind::info || e.content.items() != nullptr)) {
+    open_call lone = begin(e);
+    lone.op.has_call = false;
+    return end(e, std::move(lone));
   }
   if (e.kind == event_kind::info) return absl::OkStatus();  // a remark, not a return
   return absl::InvalidArgumentError(
@@ -69,48 +52,64 @@ absl::Status event_pairing::add(event e) {
           " that it did not call. Is the beginning of the history missing?"));
 }
 
-absl::Status event_pairing::finish(event e, std::size_t number) {
-  operation& op = recorder_.present().operations[number];
-  if (op.f != e.f) {
+void event_pairing::add_fault(event e) {
+  notes_.faults.push_back({std::move(e.f), std::move(e.content), position_, e.time_ns});
+}
+
+event_pairing::open_call event_pairing::begin(event& e) {
+  if (e.key && e.initial) notes_.initial_values[*e.key] = *std::move(e.initial);
+  open_call call{calls_++, {}};
+  operation& op = call.op;
+  op.process = e.process;
+  op.f = e.f;
+  op.key = e.key;
+  op.argument = e.content;
+  op.call = position_++;
+  op.call_time_ns = e.time_ns;
+  op.call_line = e.line;
+  op.model = std::move(e.model);
+  return call;
+}
+
+absl::Status event_pairing::end(event& e, open_call call) {
+  operation& op = call.op;
+  const auto differs = [&e](const char* what, const std::string& called, const std::string& ended) {
     return absl::InvalidArgumentError(
         cat("process ",
             brief(e.process),
             " called ",
-            brief_text(op.f),
+            called,
             " and returns from ",
-            brief_text(e.f),
-            ". Write the same :f at the call and at the return."));
-  }
+            ended,
+            ". Write the same ",
+            what,
+            " at the call and at the return."));
+  };
+  if (op.f != e.f) return differs(":f", brief_text(op.f), brief_text(e.f));
+  if (e.kind == event_kind::ok && op.key && e.key && op.key != e.key)
+    return differs("key", "the key " + brief(*op.key), "the key " + brief(*e.key));
   op.index = e.index;
   op.return_time_ns = e.time_ns;
   op.return_line = e.line;
-  if (e.kind == event_kind::info) return absl::OkStatus();  // the call stays open for ever
+  if (e.kind == event_kind::info) return sink_(call.number, std::move(op), read_);  // it stays open
   if (!op.key) op.key = std::move(e.key);
   // A client that chooses its value during the call reports it only in the completion.
-  const bool chosen_late = op.f == "write" || op.f == "cas" || op.f == "enqueue";
-  if (chosen_late && op.argument.is_nil() && e.kind == event_kind::ok) op.argument = e.content;
-  if (e.kind == event_kind::ok) {
-    recorder_.end(number, certainty::ok, std::move(e.content));
-  } else {
-    recorder_.end(number, certainty::failed, told_by_failure(std::move(e.content), e.with_reason));
-  }
-  return absl::OkStatus();
+  const bool is_ok = e.kind == event_kind::ok;
+  if (is_ok && op.argument.is_nil() && (op.f == "write" || op.f == "cas" || op.f == "enqueue"))
+    op.argument = e.content;
+  op.known = is_ok ? certainty::ok : certainty::failed;
+  op.result = is_ok ? std::move(e.content) : told_by_failure(std::move(e.content), e.with_reason);
+  op.ret = position_++;
+  return sink_(call.number, std::move(op), read_);
 }
 
-void event_pairing::note_progress(std::size_t read, std::size_t whole) {
-  reserve_ahead(recorder_.present().operations, read, whole);
-}
-
-history event_pairing::take() {
-  history h = recorder_.take();
-  if (!times_tell(h.operations)) {
-    for (operation& op : h.operations)
-      op.call_time_ns = op.return_time_ns = operation::no_time;
+absl::StatusOr<history_notes> event_pairing::finish() {
+  for (auto& [process, call] : open_) {
+    const std::size_t line = call.op.call_line;
+    if (const absl::Status s = sink_(call.number, std::move(call.op), read_); !s.ok())
+      return absl::InvalidArgumentError(cat("line ", line, ": ", std::string{s.message()}));
   }
-  if (lines_tell_) return h;
-  for (operation& op : h.operations)
-    op.call_line = op.return_line = 0;
-  return h;
+  return std::move(notes_);
 }
 
 void take_key(event& e, bool forced) {

@@ -2,7 +2,7 @@
 /// \file Turns a sequence of calls and returns by processes into operations. For the readers.
 #pragma once
 
-#include "sim/checker/history/history.hpp"
+#include "sim/checker/formats/read_history.hpp"
 
 #include <absl/status/status.h>
 
@@ -10,10 +10,14 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <utility>
 
 namespace atomix::checker {
 
 enum class event_kind : std::uint8_t { invoke, ok, fail, info };
+
+/// Returns the kind that has this name, such as "invoke".
+[[nodiscard]] std::optional<event_kind> kind_of(std::string_view word);
 
 struct event {
   event_kind kind = event_kind::invoke;
@@ -29,25 +33,39 @@ struct event {
   bool with_reason = false;  ///< the call failed, and the event says why
 };
 
+/// Keeps only the open calls. Each operation goes to the sink when it ends.
 class event_pairing {
  public:
-  /// Errors: a return without a call, a call by a process that is still busy, or a return for
-  ///         another operation.
+  /// With `takes_lone_returns`, a return needs no call.
+  event_pairing(operation_sink sink, bool takes_lone_returns)
+      : sink_(std::move(sink)), takes_lone_returns_(takes_lone_returns) {}
+
+  /// Errors: a return without a call, a call by a process that is still busy, a return for another
+  ///         operation; those of the sink.
   [[nodiscard]] absl::Status add(event e);
-  /// Reports that `read` of the text's `whole` bytes have been parsed, so that memory can be
-  /// reserved.
-  void note_progress(std::size_t read, std::size_t whole);
-  /// Returns the history. Line numbers are dropped if several events share a line, because they
-  /// would be ambiguous.
-  [[nodiscard]] history take();
+  void add_fault(event e);
+  /// Reports how many bytes of the text have been parsed.
+  void note_progress(std::size_t read) { read_ = read; }
+  /// Passes on the calls that never returned. Errors: those of the sink.
+  [[nodiscard]] absl::StatusOr<history_notes> finish();
 
  private:
-  [[nodiscard]] absl::Status finish(event e, std::size_t number);
+  struct open_call {
+    std::size_t number;
+    operation op;
+  };
 
-  recorder recorder_;
-  std::size_t line_ = 0;  // of the last event
-  bool lines_tell_ = true;
-  std::map<value, std::size_t> open_;  // the open operation of each process
+  [[nodiscard]] open_call begin(event& e);
+  [[nodiscard]] absl::Status end(event& e, open_call call);
+
+  operation_sink sink_;
+  bool takes_lone_returns_;
+  history_notes notes_;
+  std::size_t read_ = 0;
+  std::size_t calls_ = 0;
+  std::size_t position_ = 0;         // counts calls and returns together
+  std::size_t line_ = 0;             // of the last event
+  std::map<value, open_call> open_;  // by process
 };
 
 /// Moves the key out of the event's value, if that is tagged as a tuple, or is any pair and

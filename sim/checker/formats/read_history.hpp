@@ -2,11 +2,13 @@
 /// \file Reads histories from text, in the formats that Jepsen's tools write.
 #pragma once
 
+#include "sim/checker/formats/text_stream.hpp"
 #include "sim/checker/history/history.hpp"
 
 #include <absl/status/statusor.h>
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -29,6 +31,21 @@ struct read_options {
   std::optional<nil_result> nil;
   /// A compare-and-set that failed without a reason saw another value than the one it expected.
   std::optional<bool> failed_cas_observes = std::nullopt;
+  /// Takes what Elle takes: events need no `:f` and no `:process`, and a return needs no call.
+  bool has_transactions = false;
+};
+
+/// Gets an operation with its number in the order of the calls, and how many bytes of the text have
+/// been read. An error ends the reading.
+using operation_sink = std::function<absl::Status(std::size_t, operation, std::size_t)>;
+
+/// What a text says beside its operations.
+struct history_notes {
+  history_format format = history_format::edn;
+  bool is_strict = false;               ///< an event has `:strict true`
+  bool has_line_for_each_event = true;  ///< otherwise the numbers of lines are ambiguous
+  std::map<value, value> initial_values = {};
+  std::vector<fault_event> faults = {};
 };
 
 /// `source` names the text in messages. See `dialects.hpp` for how events are interpreted. UTF-16
@@ -36,5 +53,15 @@ struct read_options {
 /// Errors: invalid_argument with source, line, cause and remedy.
 [[nodiscard]] absl::StatusOr<history> read_history(
     std::string_view text, const std::string& source, const read_options& options = {});
+[[nodiscard]] absl::StatusOr<history> read_history(
+    text_stream& text, const std::string& source, const read_options& options);
+
+/// Passes each operation to `sink` when it ends, as it is written. Unless the format is `flat`,
+/// only the open calls stay in memory. Errors: as `read_history`.
+[[nodiscard]] absl::StatusOr<history_notes> read_operations(
+    text_stream& text,
+    const std::string& source,
+    const read_options& options,
+    const operation_sink& sink);
 
 }  // namespace atomix::checker

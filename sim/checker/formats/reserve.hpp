@@ -18,7 +18,8 @@ void reserve_ahead(std::vector<T>& items, std::size_t read, std::size_t whole) {
   const double rate = static_cast<double>(items.size() + 1) / static_cast<double>(read + 1);
   const auto expected = static_cast<std::size_t>(rate * static_cast<double>(whole));
   const std::size_t least = std::max(expected, items.size());
-  items.reserve(least + least / 8);
+  // Without the size of the whole text, the estimate is too low.
+  items.reserve(least + least / (whole - std::min(whole, read) > read / 8 ? 8 : 2));
 }
 
 /// Frees the unused capacity. Call it once no more items are added.

@@ -42,6 +42,7 @@ struct operation {
   std::size_t return_line = 0;  ///< the line of the return in the file; see `call_line`
   std::uint64_t index = 0;      ///< place in the replicated log, if the client was told; else 0
   std::string model;            ///< the model that should check this operation; empty: not stated
+  bool has_call = true;         ///< false: only the return of this transaction was recorded
 
   /// Compares all fields, also times and lines.
   bool operator==(const operation&) const = default;
@@ -51,6 +52,14 @@ struct operation {
 enum class nil_result : std::uint8_t {
   observed,    ///< the object held nil, or nothing
   unobserved,  ///< the client did not record what it saw; the read matches any state
+};
+
+/// An event of Jepsen's nemesis, which injects faults. Only pictures use it.
+struct fault_event {
+  std::string f;                              ///< such as "start-partition"
+  value content;                              ///< often the hosts that it hits
+  std::size_t position = 0;                   ///< of the next call or return
+  std::int64_t time_ns = operation::no_time;  ///< when it happened
 };
 
 /// The calls of all clients in one run, and how to read their results.
@@ -63,6 +72,7 @@ struct history {
   bool failed_cas_observes = false;
   /// What objects hold at first, by key, where a file says so with `:init`.
   std::map<value, value> initial_values = {};
+  std::vector<fault_event> faults = {};  ///< in the order of the text
 
   /// Requires: `op` is one of `operations`.
   [[nodiscard]] std::size_t number_of(const operation& op) const {

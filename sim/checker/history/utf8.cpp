@@ -85,6 +85,30 @@ std::size_t count_characters(std::string_view text) {
   return text.size() - static_cast<std::size_t>(std::count_if(text.begin(), text.end(), continues));
 }
 
+std::size_t first_space(std::string_view text) {
+  const std::size_t size = first_character(text);
+  if (size == 0 || size == 4) return 0;
+  std::uint32_t code = byte_at(text, 0) & (size == 1 ? 0x7fU : 0x7fU >> size);
+  for (std::size_t i = 1; i < size; ++i)
+    code = (code << 6U) | (byte_at(text, i) & 0x3fU);
+  constexpr std::uint32_t ranges[][2] = {
+      {0x09, 0x0d},
+      {0x1c, 0x20},
+      {0x85, 0x85},
+      {0xa0, 0xa0},
+      {0x1680, 0x1680},
+      {0x2000, 0x200b},
+      {0x2028, 0x2029},
+      {0x202f, 0x202f},
+      {0x205f, 0x205f},
+      {0x3000, 0x3000},
+      {0xfeff, 0xfeff}};
+  const auto has_it = [code](const auto& range) {
+    return range[0] <= code && code <= range[1];
+  };
+  return std::ranges::any_of(ranges, has_it) ? size : 0;
+}
+
 std::optional<std::uint32_t> joined(std::uint32_t high, std::uint32_t low) {
   if (!is_high(high) || low < 0xdc00U || low > 0xdfffU) return std::nullopt;
   return 0x10000U + ((high - 0xd800U) << 10U) + (low - 0xdc00U);

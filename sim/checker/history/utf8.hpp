@@ -20,6 +20,10 @@ void append_utf8(std::string& text, std::uint32_t code);
 /// Counts the characters in `text`. Invalid bytes count too.
 [[nodiscard]] std::size_t count_characters(std::string_view text);
 
+/// Returns the length in bytes of the first character if that is white space, or a byte order mark;
+/// otherwise 0.
+[[nodiscard]] std::size_t first_space(std::string_view text);
+
 /// Joins a high and a low UTF-16 surrogate into one code point; nothing if they are not such a
 /// pair.
 [[nodiscard]] std::optional<std::uint32_t> joined(std::uint32_t high, std::uint32_t low);

@@ -36,12 +36,19 @@ class counter_model final : public model {
 
   [[nodiscard]] std::string_view name() const override { return "counter"; }
   [[nodiscard]] absl::Status accepts(const operation& op) const override {
-    if (op.f == "read" || op.f == "inc" || op.f == "increment" || op.f == "dec"
-        || op.f == "decrement")
-      return absl::OkStatus();
-    if (op.f != "add" && op.f != "add-and-get")
+    if (op.f == "read")
+      return check_result(op, as_number(op.result) != nullptr || unobserved(op.result), "a number");
+    const bool counts =
+        op.f == "inc" || op.f == "increment" || op.f == "dec" || op.f == "decrement";
+    if (!counts && op.f != "add" && op.f != "add-and-get")
       return unknown_operation(op, name(), "add, add-and-get, inc, dec and read");
-    return as_number(op.argument) == nullptr ? wrong_argument(op, "a number") : absl::OkStatus();
+    if (as_number(op.argument) == nullptr && !(counts && op.argument.is_nil()))
+      return wrong_argument(op, "a number");
+    const bool fits = op.f != "add-and-get" || sum_of(op) != nullptr || op.result.is_nil();
+    return check_result(op, fits, "a number");
+  }
+  [[nodiscard]] bool ignores_result(const operation& op) const override {
+    return op.f != "read" && op.f != "add-and-get";
   }
   [[nodiscard]] value initial() const override { return value{initial_}; }
   [[nodiscard]] bool observes(const operation& op) const override { return op.f == "read"; }

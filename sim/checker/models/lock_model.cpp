@@ -27,10 +27,16 @@ class lock_model final : public model {
 
   [[nodiscard]] std::string_view name() const override { return words_.name; }
   [[nodiscard]] absl::Status accepts(const operation& op) const override {
-    if (op.f == words_.acquire) return absl::OkStatus();
+    if (op.f == words_.acquire) {
+      const bool fits = token_of(op) != nullptr || only_confirms(op) || op.result == value{true};
+      return check_result(op, fits, "a token, which is a number,");
+    }
     if (op.f != words_.release) return unknown_operation(op, name(), words_.both);
     const bool fits = op.argument.is_nil() || op.argument.as<std::int64_t>() != nullptr;
     return fits ? absl::OkStatus() : wrong_argument(op, "a token, or nothing");
+  }
+  [[nodiscard]] bool ignores_result(const operation& op) const override {
+    return op.f == words_.release;
   }
   [[nodiscard]] value initial() const override {
     return value::of({value{}, false, value{}, value{}});

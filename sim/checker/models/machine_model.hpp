@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file A replicated machine as the sequential specification of a history. Its operations are
 /// written as `machine_words.hpp` describes. A process is a session; `end-session` ends it, with
-/// all that it held.
+/// all that it held. A failed operation with the result `:refused` is one that the machine refused.
 ///
 /// It supports only behaviour that does not depend on time, because histories have no log time. Log
 /// indices ("places") need not be recorded: the first result that shows one defines it, see
@@ -41,6 +41,7 @@ struct model_answer {
   bool failed = false;
   bool wants_time = false;
   bool has_reply = false;
+  const google::protobuf::Descriptor* reply_type = nullptr;
 
   void take(const google::protobuf::MessageLite& reply) {
     // All operations here are full messages: `machine_model` asks for their names.
@@ -48,6 +49,7 @@ struct model_answer {
     result = value_of(full);
     first = first_of(full);
     has_reply = true;
+    reply_type = full.GetDescriptor();
   }
   /// Records the status that the machine returned.
   void end_with(const absl::Status& status) { failed = failed || (!status.ok() && !has_reply); }
@@ -123,6 +125,10 @@ class machine_model final : public model {
   }
   [[nodiscard]] value initial() const override { return value{0}; }
   [[nodiscard]] bool knows_callers() const override { return true; }
+  [[nodiscard]] bool has_sessions() const override { return true; }
+  [[nodiscard]] bool failed_tells(const operation& op) const override {
+    return op.result.is_word("refused");
+  }
   [[nodiscard]] bool observes(const operation& op) const override {
     return with(resources::queries_of<M>{}, op, [](auto&) {});
   }
@@ -250,7 +256,7 @@ class machine_model final : public model {
   // Whether the recorded result matches the machine's answer. A result that is not a map is
   // compared with the first field.
   [[nodiscard]] bool fits(const operation& op, const model_answer& answer, stand_ins& known) const {
-    if (op.known != certainty::ok) return true;
+    if (op.known != certainty::ok) return op.known == certainty::unknown || answer.failed;
     if (answer.failed) return false;
     if (is_silent(op)) return true;
     const bool whole = op.result.as<dictionary>() != nullptr || op.result == answer.result;

@@ -28,6 +28,7 @@ class map_model final : public model {
       return wrong_argument(op, "a text");
     return absl::OkStatus();
   }
+  [[nodiscard]] bool ignores_result(const operation& op) const override { return op.f != "get"; }
   [[nodiscard]] value initial() const override { return initial_; }
   [[nodiscard]] bool observes(const operation& op) const override { return op.f == "get"; }
   [[nodiscard]] bool overwrites(const operation& op) const override { return replaces_key(op); }

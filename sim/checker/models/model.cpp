@@ -3,6 +3,7 @@
 
 #include "sim/checker/history/brief.hpp"
 #include "sim/checker/history/cat.hpp"
+#include "sim/checker/history/elements.hpp"
 #include "sim/checker/models/models.hpp"
 
 #include <utility>
@@ -76,7 +77,12 @@ absl::StatusOr<model_ptr> make_model(std::string_view name, const std::optional<
     return made;
   }
   return absl::InvalidArgumentError(
-      cat("there is no model '", brief_text(name), "', use one of ", names_text()));
+      cat("there is no model '",
+          brief_text(name),
+          "', use one of ",
+          names_text(),
+          ", ",
+          other_model_names));
 }
 
 absl::Status unknown_operation(
@@ -93,8 +99,42 @@ absl::Status unknown_operation(
 
 absl::Status accepts_queued(const operation& op, std::string_view name) {
   if (op.f == "dequeue") return absl::OkStatus();
+  if (op.f == "drain" && op.known == certainty::ok && !elements_of(op.result))
+    return check_result(op, false, "a list or a set");
   if (op.f != "enqueue") return unknown_operation(op, name, "enqueue, dequeue and drain");
   return op.argument.is_nil() ? wrong_argument(op, "something to put in") : absl::OkStatus();
+}
+
+bool only_confirms(const operation& op) {
+  const value& told = op.result;
+  return told.is_nil() || told == op.argument || told.is_word("ok") || told == value{"ok"}
+         || told == value{"OK"};
+}
+
+absl::Status check_result(const operation& op, bool fits, std::string_view what) {
+  if (fits || op.known != certainty::ok) return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      cat("'", brief_text(op.f), "' needs ", what, " as its result, not ", brief(op.result), "."));
+}
+
+absl::Status check_results_of_writes(const history& h, const model& m) {
+  for (const operation& op : h.operations) {
+    const bool is_quiet = only_confirms(op) || op.result == value{true};
+    if (op.known != certainty::ok || is_quiet || !op.model.empty() || !m.ignores_result(op))
+      continue;
+    return absl::InvalidArgumentError(
+        cat(h.source,
+            ": ",
+            called_at(op),
+            ": a ",
+            m.name(),
+            " cannot judge the result ",
+            brief(op.result),
+            " of '",
+            brief_text(op.f),
+            "'. Repeat the argument or write nil. If the call had no effect, write :fail."));
+  }
+  return absl::OkStatus();
 }
 
 absl::Status wrong_argument(const operation& op, std::string_view what) {

@@ -88,6 +88,11 @@ class model {
   /// Whether the model's behaviour depends on which process calls.
   [[nodiscard]] virtual bool knows_callers() const { return false; }
 
+  /// Whether the model takes a process for a session. Then `end-session` ends one.
+  [[nodiscard]] virtual bool has_sessions() const { return false; }
+  /// Whether `step` does not look at the result of `op`.
+  [[nodiscard]] virtual bool ignores_result(const operation&) const { return false; }
+
   /// Whether the object consists of independent inner objects, which are checked separately.
   /// `touches` is called only if this is true.
   [[nodiscard]] virtual bool divides() const { return false; }
@@ -133,6 +138,10 @@ class model {
   nil_result nil_ = nil_result::observed;
   bool failed_cas_observes_ = false;
 };
+
+/// Errors: invalid_argument if an operation has a result that the model ignores, and that does more
+///         than confirm the call. Operations that name their model are exempt.
+[[nodiscard]] absl::Status check_results_of_writes(const history& h, const model& m);
 
 /// Names of the models that `make_model` knows.
 [[nodiscard]] const std::vector<std::string>& model_names();

@@ -9,6 +9,10 @@
 
 namespace atomix::checker {
 
+/// The models of workload.hpp, which have no sequential specification.
+inline constexpr const char* other_model_names =
+    "list-append, rw-register, sequential, set-full, bank, bank:overdraft, unique-ids";
+
 using model_ptr = std::unique_ptr<model>;
 
 /// Has read and write; with `cas` also cas [from to].
@@ -43,6 +47,11 @@ struct machine_model_entry {
     const operation& op, std::string_view name, std::string_view operations);
 /// Checks an operation of a queue. Nil cannot be enqueued, because an empty queue returns it.
 [[nodiscard]] absl::Status accepts_queued(const operation& op, std::string_view name);
+/// Whether a result only confirms the call: it is nil, repeats the argument, or says "ok".
+[[nodiscard]] bool only_confirms(const operation& op);
+/// Returns ok if `fits`, or if the call did not succeed. Otherwise it returns the error "`f` needs
+/// WHAT as its result, not RESULT."
+[[nodiscard]] absl::Status check_result(const operation& op, bool fits, std::string_view what);
 /// Returns the error "`f` needs WHAT, not ARGUMENT."
 [[nodiscard]] absl::Status wrong_argument(const operation& op, std::string_view what);
 

@@ -24,6 +24,15 @@ bool is_read(const std::vector<value>& micro) {
   return is_one_of(micro[0], "read", "r");
 }
 
+// Whether `told` is the step `asked` with its result.
+bool completes(const value& asked, const value& told) {
+  if (!is_micro(told)) return false;
+  const std::vector<value>& before = *asked.items();
+  const std::vector<value>& after = *told.items();
+  if (after.size() != 3 || is_read(before) != is_read(after) || before[1] != after[1]) return false;
+  return is_read(before) || before[2].is_nil() || before[2] == after[2];
+}
+
 // Several registers, read and written together. The state is a map of those that were written.
 class multi_register_model final : public model {
  public:
@@ -40,8 +49,7 @@ class multi_register_model final : public model {
       return wrong_argument(op, "a list such as [[:read :x nil] [:write :y 1]]");
     const auto* results = op.result.items();
     if (op.known == certainty::ok
-        && (results == nullptr || results->size() != items->size()
-            || !std::all_of(results->begin(), results->end(), is_micro))) {
+        && (results == nullptr || !std::ranges::equal(*items, *results, completes))) {
       return absl::InvalidArgumentError(
           "'" + op.f + "' needs a result of the same shape as its argument, not " + brief(op.result)
           + ".");

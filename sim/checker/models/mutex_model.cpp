@@ -16,6 +16,7 @@ class mutex_model final : public model {
     if (op.f == "acquire" || op.f == "release") return absl::OkStatus();
     return unknown_operation(op, name(), "acquire and release");
   }
+  [[nodiscard]] bool ignores_result(const operation&) const override { return true; }
   [[nodiscard]] value initial() const override { return value{false}; }
   [[nodiscard]] bool observes(const operation&) const override { return false; }
   [[nodiscard]] std::optional<value> step(const value& state, const operation& op) override {

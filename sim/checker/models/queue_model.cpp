@@ -16,6 +16,9 @@ class queue_model final : public model {
   [[nodiscard]] absl::Status accepts(const operation& op) const override {
     return accepts_queued(op, name());
   }
+  [[nodiscard]] bool ignores_result(const operation& op) const override {
+    return op.f == "enqueue";
+  }
   [[nodiscard]] value initial() const override { return initial_; }
   [[nodiscard]] bool observes(const operation& op) const override {
     return op.f == "dequeue" && op.known == certainty::ok && op.result.is_nil();

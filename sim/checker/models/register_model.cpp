@@ -25,8 +25,9 @@ class register_model final : public model {
       return unknown_operation(op, name(), cas_ ? "read, write and cas" : "read and write");
     const auto* pair = op.argument.items();
     if (pair == nullptr || pair->size() != 2) return wrong_argument(op, "[from to]");
-    return absl::OkStatus();
+    return check_result(op, op.result.as<bool>() != nullptr || only_confirms(op), "true or false");
   }
+  [[nodiscard]] bool ignores_result(const operation& op) const override { return op.f == "write"; }
   [[nodiscard]] value initial() const override { return initial_; }
   [[nodiscard]] bool observes(const operation& op) const override {
     return op.f == "read" || mismatched(op);

@@ -41,11 +41,15 @@ class set_model final : public model {
 
   [[nodiscard]] std::string_view name() const override { return "set"; }
   [[nodiscard]] absl::Status accepts(const operation& op) const override {
-    if (op.f == "add" || op.f == "remove" || op.f == "contains") return absl::OkStatus();
+    const bool is_bool = op.result.as<bool>() != nullptr;
+    if (op.f == "add" || op.f == "remove") return absl::OkStatus();
+    if (op.f == "contains")
+      return check_result(op, is_bool || unobserved(op.result), "true or false");
     if (op.f != "read") return unknown_operation(op, name(), "add, remove, contains and read");
-    if (op.known != certainty::ok || as_set(op.result)) return absl::OkStatus();
-    return absl::InvalidArgumentError(
-        cat("'read' needs a set as its result, not ", brief(op.result), "."));
+    return check_result(op, op.known != certainty::ok || as_set(op.result), "a set");
+  }
+  [[nodiscard]] bool ignores_result(const operation& op) const override {
+    return !observes(op) && op.result.as<bool>() == nullptr;
   }
   [[nodiscard]] value initial() const override { return initial_; }
   [[nodiscard]] bool observes(const operation& op) const override {

@@ -22,6 +22,9 @@ class unordered_queue_model final : public model {
   [[nodiscard]] absl::Status accepts(const operation& op) const override {
     return accepts_queued(op, name());
   }
+  [[nodiscard]] bool ignores_result(const operation& op) const override {
+    return op.f == "enqueue";
+  }
   [[nodiscard]] value initial() const override { return state_of(*initial_.items(), 0); }
   [[nodiscard]] bool observes(const operation&) const override { return false; }
   [[nodiscard]] std::optional<value> step(const value& state, const operation& op) override {

@@ -3,6 +3,7 @@
 /// Internal: installed only because other headers need it.
 #pragma once
 
+#include "sim/checker/history/verdict.hpp"
 #include "sim/checker/models/model.hpp"
 
 #include <cstddef>
@@ -11,12 +12,6 @@
 #include <vector>
 
 namespace atomix::checker {
-
-enum class verdict : std::uint8_t {
-  valid,    ///< there is an order, and it was found
-  invalid,  ///< there is none
-  unknown,  ///< a limit was reached
-};
 
 struct search_limits {
   /// The most configurations to visit, in all parts together. Each takes about 50 bytes.

@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/checker/workload.hpp"
+
+#include "sim/checker/history/brief.hpp"
+#include "sim/checker/history/cat.hpp"
+#include "sim/checker/models/models.hpp"
+#include "sim/checker/transactions/isolation_check.hpp"
+#include "sim/checker/workloads/workloads.hpp"
+
+#include <absl/strings/str_split.h>
+
+#include <algorithm>
+#include <map>
+
+namespace atomix::checker {
+namespace {
+
+// Splits "list-append:serializable" into its model and its level.
+std::pair<std::string_view, std::string_view> model_and_level(std::string_view name) {
+  const std::size_t colon = name.find(':');
+  const std::string_view model = name.substr(0, colon);
+  const bool has_level = model == "list-append" || model == "rw-register";
+  if (!has_level || colon == std::string_view::npos) return {name, {}};
+  return {model, name.substr(colon + 1)};
+}
+
+// Returns a call of a register as a transaction.
+absl::StatusOr<operation> as_transaction(operation op) {
+  const value key = std::exchange(op.key, std::nullopt).value_or(value{});
+  const auto step = [&key](const char* f, const value& v) {
+    return value::of({value::word(f), key, v});
+  };
+  const auto* const pair = op.argument.items();
+  if (op.f == "read" || op.f == "write") {
+    op.result = value::of({op.f == "read" ? step("r", op.result) : step("w", op.argument)});
+  } else if (op.f != "cas") {
+    return unknown_operation(op, "sequential register", "read, write and cas");
+  } else if (pair == nullptr || pair->size() != 2) {
+    return wrong_argument(op, "[from to]");
+  } else {
+    const bool fits = op.result.as<bool>() != nullptr || only_confirms(op);
+    if (absl::Status s = check_result(op, fits, "true or false"); !s.ok()) return s;
+    if (op.result == value{false}) op.known = certainty::failed;
+    op.result = value::of({step("r", pair->front()), step("w", pair->back())});
+  }
+  // A call that failed may be repeated with the same value.
+  op.argument = op.known == certainty::failed ? value{} : op.result;
+  return op;
+}
+
+absl::StatusOr<anomaly_report> from_source(
+    const std::string& source, absl::StatusOr<anomaly_report> found) {
+  if (found.ok() || source.empty()) return found;
+  return absl::InvalidArgumentError(cat(source, ": ", std::string{found.status().message()}));
+}
+
+}  // namespace
+
+const std::vector<std::string>& workload::names() {
+  static const std::vector<std::string> all = absl::StrSplit(other_model_names, ", ");
+  return all;
+}
+
+bool workload::knows(std::string_view model) {
+  return std::ranges::count(names(), model_and_level(model).first) != 0;
+}
+
+absl::StatusOr<workload> workload::make(
+    std::string_view model, std::string_view level, std::optional<value> initial) {
+  if (!knows(model))
+    return make_model(model).ok() ? absl::InvalidArgumentError(
+                                        cat("a ", model, " is checked only for linearizability"))
+                                  : make_model(model).status();
+  workload made;
+  made.model_ = model_and_level(model).first;
+  if (level.empty()) level = model_and_level(model).second;
+  if (!level.empty() && !made.has_transactions())
+    return absl::InvalidArgumentError("only list-append and rw-register have an isolation level");
+  const auto parsed = parse_isolation(made.joins_keys() ? "strong-session-serializable" : level);
+  if (!parsed.ok()) return parsed.status();
+  made.level_ = *parsed;
+  made.is_repeatable_read_ = is_repeatable_read(level);
+  const bool has_registers = made.model_ == "rw-register" || made.joins_keys();
+  if (initial && !has_registers && !(model.starts_with("bank") && is_start_of_bank(*initial)))
+    return absl::InvalidArgumentError(cat(made.model_, " cannot start with ", brief(*initial)));
+  made.initial_ = std::move(initial);
+  return made;
+}
+
+bool workload::has_transactions() const {
+  return model_ == "list-append" || model_ == "rw-register";
+}
+
+std::string workload::name() const {
+  return has_transactions() ? model_ + ":" + level_.name() : model_;
+}
+
+std::string workload::property() const {
+  return has_transactions() ? level_.name() : model_;
+}
+
+transaction_history workload::empty_history() const {
+  return transaction_history{
+      model_ == "list-append" ? data_kind::lists : data_kind::registers,
+      initial_.value_or(value{})};
+}
+
+absl::StatusOr<anomaly_report> workload::judge(const transaction_history& h) const {
+  auto report = check_isolation(h, level_);
+  if (!report.ok()) return report;
+  if (joins_keys()) report->strongest.reset();
+  if (is_repeatable_read_) {
+    report->notes.emplace_back(
+        "repeatable-read means serializable here. PostgreSQL's level of that name is "
+        "snapshot-isolation.");
+  }
+  const bool has_garbage =
+      std::ranges::count(report->anomalies, "garbage-read", &anomaly::name) != 0;
+  if (has_garbage && h.kind() == data_kind::registers && !initial_)
+    report->notes.emplace_back(
+        "Each key holds nil at first, unless another initial value is given.");
+  return report;
+}
+
+absl::StatusOr<anomaly_report> workload::check_transactions(const history& h) const {
+  transaction_history all = empty_history();
+  for (const operation& op : h.operations) {
+    const auto one = joins_keys() ? as_transaction(op) : op;
+    const absl::Status added = one.ok() ? all.add(h.number_of(op), *one) : one.status();
+    if (!added.ok()) return at_operation(op, added);
+  }
+  all.finish(true);
+  return judge(all);
+}
+
+absl::StatusOr<anomaly_report> workload::check_objects(const history& h) const {
+  std::map<std::optional<value>, part> objects;
+  for (const operation& op : h.operations)
+    objects.try_emplace(op.key, part{&h, op.key, {}})
+        .first->second.numbers.push_back(h.number_of(op));
+  anomaly_report report{.operations = h.operations.size(), .may_miss = model_.starts_with("bank")};
+  for (const auto& [key, object] : objects) {
+    const absl::Status fits = model_ == "set-full" ? check_full_set(object, report)
+                              : model_ == "unique-ids"
+                                  ? check_unique_ids(object, report)
+                                  : check_bank(object, {initial_, model_ != "bank"}, report);
+    if (!fits.ok()) return fits;
+  }
+  constexpr std::size_t notes_max = 5;  // each object may add some
+  report.notes.resize(std::min(report.notes.size(), notes_max));
+  if (std::ranges::count(h.operations, certainty::ok, &operation::known) == 0)
+    report.doubt("No operation succeeded, so there is nothing to judge.");
+  return report;
+}
+
+absl::StatusOr<anomaly_report> workload::check(const history& h) const {
+  return from_source(
+      h.source, has_transactions() || joins_keys() ? check_transactions(h) : check_objects(h));
+}
+
+absl::StatusOr<anomaly_report> workload::check(
+    text_stream& text, const std::string& source, read_options options) const {
+  options.has_transactions = has_transactions();
+  if (!has_transactions()) {
+    const auto whole = read_history(text, source, options);
+    return whole.ok() ? check(*whole) : whole.status();
+  }
+  transaction_history all = empty_history();
+  const auto add = [&all](std::size_t number, const operation& op, std::size_t) {
+    return all.add(number, op);
+  };
+  const auto notes = read_operations(text, source, options, add);
+  if (!notes.ok()) return notes.status();
+  all.finish(notes->has_line_for_each_event);
+  return from_source(source, judge(all));
+}
+
+}  // namespace atomix::checker

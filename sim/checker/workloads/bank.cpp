@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/checker/history/brief.hpp"
+#include "sim/checker/history/cat.hpp"
+#include "sim/checker/models/models.hpp"
+#include "sim/checker/workloads/workloads.hpp"
+
+#include <absl/numeric/int128.h>
+
+#include <algorithm>
+#include <map>
+#include <sstream>
+
+namespace atomix::checker {
+namespace {
+
+/// What a read shows.
+struct bank_state {
+  std::vector<value> accounts;
+  absl::int128 total = 0;
+  std::optional<value> overdrawn;  // an account with a negative balance
+  std::optional<value> absent;     // an account whose balance is nil
+};
+
+// Takes a map from accounts to balances, or a list of balances.
+std::optional<bank_state> bank_in(const value& v) {
+  bank_state state;
+  bool has_numbers = true;
+  const auto add = [&](const value& account, const value& balance) {
+    state.accounts.push_back(account);
+    const auto* const amount = balance.as<std::int64_t>();
+    if (amount != nullptr) state.total += *amount;
+    if (amount != nullptr && *amount < 0) state.overdrawn = account;
+    if (balance.is_nil()) state.absent = account;
+    has_numbers = has_numbers && (amount != nullptr || balance.is_nil());
+  };
+  if (const auto* map = v.as<dictionary>(); map != nullptr && !map->is_set) {
+    for (const auto& [account, balance] : map->entries)
+      add(account, balance);
+  } else if (const auto* balances = v.items()) {
+    for (const value& balance : *balances)
+      add(state.accounts.size(), balance);
+  } else {
+    return std::nullopt;
+  }
+  return has_numbers ? std::optional{std::move(state)} : std::nullopt;
+}
+
+template <class T>
+T most_common(const std::map<T, std::size_t>& counts) {
+  return std::ranges::max_element(counts, {}, &std::map<T, std::size_t>::value_type::second)->first;
+}
+
+std::string text_of_total(absl::int128 total) {
+  std::ostringstream text;
+  text << total;
+  return text.str();
+}
+
+bool is_read_of_bank(const operation& op) {
+  return op.f == "read" && op.known == certainty::ok;
+}
+
+void judge_read(
+    const part& p,
+    std::size_t i,
+    const bank_state& due,
+    const bank_rules& rules,
+    anomaly_report& report) {
+  const bank_state seen = bank_in(p.at(i).result).value_or(due);
+  const auto add = [&](const char* name, const auto& what) {
+    report.add(name, [&] {
+      return anomaly{{}, {cat("The ", describe(p.at(i)), " ", what(), ".")}, {{p.numbers[i]}}};
+    });
+  };
+  if (seen.accounts != due.accounts) {
+    add("wrong-accounts",
+        [&] { return "does not show the accounts " + brief(value::of(due.accounts)); });
+  } else if (const auto& absent = seen.absent) {
+    add("nil-balance", [account = *absent] { return "has no balance for " + brief(account); });
+  } else if (seen.total != due.total) {
+    add("wrong-total", [&] {
+      return cat(
+          "shows a total of ", text_of_total(seen.total), ", not ", text_of_total(due.total));
+    });
+  } else if (const auto& overdrawn = seen.overdrawn; overdrawn && !rules.allows_overdraft) {
+    add("negative-balance", [account = *overdrawn] {
+      return "has a negative balance for " + brief(account)
+             + "; the model bank:overdraft allows that";
+    });
+  }
+}
+
+}  // namespace
+
+bool is_start_of_bank(const value& initial) {
+  return initial.as<std::int64_t>() != nullptr || bank_in(initial);
+}
+
+absl::Status check_bank(const part& p, const bank_rules& rules, anomaly_report& report) {
+  std::map<std::vector<value>, std::size_t> accounts;
+  std::map<absl::int128, std::size_t> totals;
+  for (std::size_t i = 0; i < p.size(); ++i) {
+    const operation& op = p.at(i);
+    if (op.f != "read" && op.f != "transfer")
+      return at_operation(op, unknown_operation(op, "bank", "transfer and read"));
+    if (!is_read_of_bank(op)) continue;
+    std::optional<bank_state> seen = bank_in(op.result);
+    if (!seen)
+      return at_operation(op, check_result(op, false, "a map from accounts to whole numbers"));
+    ++totals[seen->total];
+    ++accounts[std::move(seen->accounts)];
+  }
+  if (totals.empty()) {
+    report.doubt("No read succeeded, so there is nothing to judge.");
+    return absl::OkStatus();
+  }
+  const value initial = rules.initial.value_or(value{});
+  bank_state due =
+      bank_in(initial).value_or(bank_state{most_common(accounts), most_common(totals), {}, {}});
+  if (const auto* total = initial.as<std::int64_t>()) due.total = *total;
+  if (!rules.initial)
+    report.notes.push_back(
+        cat("No initial total was given. Most reads show ", text_of_total(due.total), "."));
+  for (std::size_t i = 0; i < p.size(); ++i)
+    if (is_read_of_bank(p.at(i))) judge_read(p, i, due, rules, report);
+  return absl::OkStatus();
+}
+
+}  // namespace atomix::checker

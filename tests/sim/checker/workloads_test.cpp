@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+// The models sequential, set-full, bank and unique-ids.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tests/sim/checker/report_of.hpp"
+
+namespace atomix::checker::workloads_test {
+namespace {
+
+using testing::Contains;
+using testing::HasSubstr;
+
+std::string read(int process, const std::string& result) {
+  return call_lines(process, "read", "nil", result);
+}
+
+std::string change(
+    int process, const char* f, const std::string& argument, const char* type = "ok") {
+  return call_lines(process, f, argument, argument, type);
+}
+
+TEST(sequential, others_may_lag_but_nobody_goes_back) {
+  const std::string writes = change(0, "write", "1") + change(0, "cas", "[1 2]");
+  EXPECT_EQ(
+      finding_of("sequential", writes + read(1, "nil") + read(1, "1") + read(1, "2")), "valid");
+  EXPECT_EQ(finding_of("sequential", writes + read(1, "2") + read(1, "1")), "G-single-process");
+  EXPECT_EQ(finding_of("sequential", writes + read(0, "nil")), "G-single-process");
+  EXPECT_THAT(
+      finding_of("sequential", writes + change(1, "write", "1")), HasSubstr("a second time"));
+}
+
+TEST(sequential, keys_are_judged_together) {
+  const auto of_key = [](int process, const char* f, const char* key, const char* content) {
+    std::string text;
+    for (const char* type : {"invoke", "ok"})
+      text += event_line(process, type, f, absl::StrCat(content, " :key ", key));
+    return text;
+  };
+  const std::string text = of_key(0, "write", ":x", "1") + of_key(0, "read", ":y", "nil")
+                           + of_key(1, "write", ":y", "1");
+  EXPECT_EQ(finding_of("sequential", text + of_key(1, "read", ":x", "1")), "valid");
+  EXPECT_EQ(
+      report_of("sequential", text + of_key(1, "read", ":x", "nil"))->answer, verdict::invalid);
+}
+
+TEST(set_full, lost_stale_and_unread_elements_differ) {
+  const std::string adds =
+      change(0, "add", "1") + change(1, "add", "2", "info") + change(2, "add", "3", "fail");
+  EXPECT_EQ(finding_of("set-full", adds + read(0, "#{1}")), "valid");
+  EXPECT_EQ(finding_of("set-full", adds + read(0, "[2 1]")), "valid");
+  EXPECT_EQ(finding_of("set-full", adds + read(0, "[2]")), "lost-element");
+  EXPECT_EQ(finding_of("set-full", adds + read(0, "[1 2]") + read(0, "[1]")), "lost-element");
+  EXPECT_EQ(finding_of("set-full", adds + read(0, "[1 3]")), "unexpected-element");
+  EXPECT_EQ(finding_of("set-full", adds + read(0, "[1 1]")), "duplicate-elements");
+  EXPECT_EQ(finding_of("set-full", adds), "unknown");
+  EXPECT_EQ(finding_of("set-full", read(0, "[]") + adds), "unknown");
+  EXPECT_THAT(finding_of("set-full", adds + read(0, "1")), HasSubstr("a list or a set"));
+  const auto stale = report_of("set-full", adds + read(0, "[]") + read(0, "[1]"));
+  EXPECT_EQ(stale->answer, verdict::valid);
+  EXPECT_THAT(stale->notes, Contains(HasSubstr("1 of 2 elements were stale")));
+}
+
+TEST(bank, each_read_shows_all_accounts_and_the_total) {
+  const std::string start = read(0, "{0 5, 1 5}")
+                            + change(0, "transfer", "{:from 0 :to 1 :amount 2}")
+                            + read(0, "{0 3, 1 7}");
+  EXPECT_EQ(finding_of("bank", start), "valid");
+  EXPECT_EQ(finding_of("bank", start, "10"), "valid");
+  EXPECT_EQ(finding_of("bank", start, "11"), "wrong-total");
+  EXPECT_EQ(finding_of("bank", start + read(1, "{0 3, 1 5}")), "wrong-total");
+  EXPECT_EQ(finding_of("bank", start + read(1, "{0 10}")), "wrong-accounts");
+  EXPECT_EQ(finding_of("bank", start + read(1, "{0 10, 1 nil}")), "nil-balance");
+  EXPECT_EQ(finding_of("bank", start + read(1, "{0 -1, 1 11}")), "negative-balance");
+  EXPECT_EQ(finding_of("bank:overdraft", start + read(1, "{0 -1, 1 11}")), "valid");
+  EXPECT_THAT(finding_of("bank", start + read(1, R"({0 "3", 1 "7"})")), HasSubstr("whole numbers"));
+  EXPECT_EQ(finding_of("bank", change(0, "transfer", "{:from 0 :to 1 :amount 2}")), "unknown");
+}
+
+TEST(unique_ids, an_id_is_given_once) {
+  const auto generate = [](const char* id, const char* type = "ok") {
+    return call_lines(0, "generate", "nil", id, type);
+  };
+  EXPECT_EQ(
+      finding_of("unique-ids", generate("1") + generate("2") + generate("1", "fail")), "valid");
+  EXPECT_EQ(finding_of("unique-ids", generate("[1 :a]") + generate("[1 :a]")), "duplicate-id");
+  EXPECT_THAT(finding_of("unique-ids", generate("nil")), HasSubstr("an id"));
+  EXPECT_EQ(finding_of("unique-ids", generate("1", "fail")), "unknown");
+}
+
+}  // namespace
+}  // namespace atomix::checker::workloads_test
