@@ -97,12 +97,14 @@ set(ATOMIX_PUBLIC_HEADERS
     sim/checker/check.hpp
     sim/checker/history/cat.hpp
     sim/checker/history/history.hpp
+    sim/checker/history/verdict.hpp
     sim/checker/models/machine_model.hpp
     sim/checker/models/machine_walks.hpp
     sim/checker/models/machine_words.hpp
     sim/checker/models/model.hpp
     sim/checker/models/stand_ins.hpp
     sim/checker/search/search.hpp
+    sim/resources/user_type.hpp
     sim/testing/checked_machine.hpp
     sim/testing/client.hpp
     sim/testing/experiment.hpp

@@ -83,10 +83,11 @@ absl::StatusOr<std::unique_ptr<local_cluster>> local_cluster::start(
     cluster->options_.directory = *made;
     cluster->directory_is_ours_ = true;
   }
-  const absl::StatusOr<std::vector<std::string>> addresses = free_addresses(options.members);
+  const absl::StatusOr<std::vector<std::string>> addresses = free_addresses(2 * options.members);
   if (!addresses.ok()) return addresses.status();
   for (std::size_t i = 0; i < options.members; ++i)
-    cluster->members_.push_back({absl::StrCat("n", i + 1), (*addresses)[i], 0, {}});
+    cluster->members_.push_back(
+        {absl::StrCat("n", i + 1), (*addresses)[i], 0, {}, (*addresses)[options.members + i]});
   std::error_code ignored;
   std::filesystem::create_directories(cluster->options_.directory, ignored);
   for (member& m : cluster->members_) {
@@ -121,7 +122,7 @@ absl::Status local_cluster::launch(member& m) {
     members.push_back(absl::StrCat(members_[i].name, "=", at));
   }
   const absl::StatusOr<pid_t> started = options_.launcher->start(
-      {m.name, absl::StrJoin(members, ","), m.address, options_.directory, options_.door});
+      {m.name, absl::StrJoin(members, ","), m.address, options_.directory, options_.door, m.spare});
   if (!started.ok()) return started.status();
   m.pid = *started;
   m.exit_code.reset();

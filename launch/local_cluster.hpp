@@ -88,6 +88,7 @@ class local_cluster {
     std::string address;
     pid_t pid = 0;
     std::optional<int> exit_code;  // set once the process has ended and was reaped
+    std::string spare = {};
   };
   [[nodiscard]] absl::Status launch(member& m);
   [[nodiscard]] absl::StatusOr<std::size_t> leader_in_sync(member_status& goal) const;

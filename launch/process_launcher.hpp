@@ -17,6 +17,7 @@ struct local_process {
   std::string listen;      ///< empty: the process is not a server
   std::string directory;   ///< of the whole cluster
   std::uint16_t door = 0;  ///< in a user's run: see `run_addresses`
+  std::string spare = {};  ///< of a server: a second free address
 
   [[nodiscard]] std::string data() const { return directory + "/" + name; }
   [[nodiscard]] std::string output() const { return data() + ".log"; }

@@ -4,6 +4,7 @@ add_library(
   cli/arguments.cpp
   os/child_process.cpp
   os/inherited_signals.cpp
+  os/memory_guard.cpp
   os/open_files.cpp
   cli/output.cpp
   server/server_config.cpp
@@ -98,11 +99,11 @@ target_link_libraries(
 # It runs real servers too, of either kind.
 file(GLOB simulator_commands CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" sim/*.cpp)
 set(of_simulated_port ${simulator_commands})
-list(FILTER of_simulated_port INCLUDE REGEX "^sim/(port_|simulated_port)")
+list(FILTER of_simulated_port INCLUDE REGEX "^sim/(list_|port_|simulated_port)")
 list(REMOVE_ITEM simulator_commands ${of_simulated_port})
 # The clients of etcd's port in campaigns, which a test runs too.
 add_library(atomix_simulated_port STATIC ${of_simulated_port})
-target_link_libraries(atomix_simulated_port PUBLIC atomix_etcd atomix_sim PRIVATE atomix_options nlohmann_json::nlohmann_json)
+target_link_libraries(atomix_simulated_port PUBLIC atomix_etcd atomix_sim PRIVATE atomix_options nlohmann_json::nlohmann_json ${ATOMIX_HTTP_CLIENT})
 atomix_compile_as(atomix_simulated_port program)
 add_executable(atomix-sim simulator_main.cpp ${simulator_commands})
 target_link_libraries(atomix-sim PRIVATE atomix_serving atomix_simulated_port atomix_etcd atomix_command_line atomix_checker atomix_real atomix_options atomix::asio

@@ -38,6 +38,7 @@ int run_simulator(int argc, char** argv) {
   app.get_formatter()->column_width(36);
   int exit_code = atomix::tools::exit_internal_error;
   atomix::tools::add_port_program();
+  atomix::tools::add_list_program();
   atomix::tools::add_sim_command(app, exit_code);
   atomix::tools::add_check_command(app, exit_code);
   atomix::tools::add_torture_command(app, exit_code);

@@ -27,9 +27,14 @@ class observed {
   void failed() { end(false, {}); }
   /// Records the outcome that `certainty_of(status)` gives. That is right for the errors of
   /// resources. An error of a channel says nothing about the call: do not pass it here.
+  /// `linearizable_as` also checks that its machine would refuse the call.
   void ended(const absl::Status& status, checker::value result = {}) {
     if (status.ok()) return returned(std::move(result));
-    if (certainty_of(status) == certainty::not_done) failed();
+    if (certainty_of(status) != certainty::not_done) return;
+    // The library itself refuses calls with other codes, and must not be mistaken for a machine.
+    const bool may_be_of_machine = absl::IsFailedPrecondition(status) || absl::IsNotFound(status)
+                                   || absl::IsAlreadyExists(status) || absl::IsOutOfRange(status);
+    end(false, may_be_of_machine ? checker::value::word("refused") : checker::value{});
   }
 
  private:

@@ -61,6 +61,11 @@ void fault_actions::describe(std::string_view kind, sim_duration lasts, told_fau
     record->fault({name, world_.now(), world_.now() + lasts, what.who, std::move(what.words)});
 }
 
+void fault_actions::skip(const fault& f, host_id host, const char* why) {
+  if (idle_.add(f, hosts().name_of(host), why))
+    describe(f.with_duration(0), host, absl::StrCat(why, ", so the step does nothing"));
+}
+
 void fault_actions::partition(const fault& f, const host_pairs& pairs) {
   if (pairs.empty()) return;
   describe(to_string(f.kind), f.duration, words_of_cut(f, pairs, hosts()));
@@ -136,13 +141,13 @@ void fault_actions::change_links(
 
 void fault_actions::open_half(const fault& f, host_id host) {
   const std::size_t broken = network_.open_half(host, f.detail);
-  if (broken == 0) return;
+  if (broken == 0) return skip(f, host, "had no connection");
   effects_.open(f.kind, has_changed(network_.counts().half_open_met));
   describe(to_string(f.kind), 0, {{host}, absl::StrCat("has ", broken, " half-open connections")});
 }
 
 void fault_actions::crash(const fault& f, std::size_t replica, ending how) {
-  if (!cluster_.is_running(replica)) return;
+  if (!cluster_.is_running(replica)) return skip(f, replica, "was down already");
   effects_.count_fired(f.kind);
   describe(f, replica, ending_words(how));
   world_.after_actor_steps(
@@ -179,8 +184,9 @@ void fault_actions::restart(std::size_t replica, sim_duration after) {
 }
 
 void fault_actions::suspend(const fault& f, fault_target& one, bool has_clock_stood) {
-  if (!one.is_running()) return;
+  if (!one.is_running()) return skip(f, one.host());
   const bool stalls = f.kind == fault_kind::client_stalled;
+  if (!stalls && one.is_paused()) skip(f, one.host(), "was paused already");
   const char* const pause = has_clock_stood ? "paused, with its clock stopped" : "paused";
   describe(f, one.host(), stalls ? "has a stalled event loop" : pause);
   stalls ? one.stall() : one.pause();
@@ -207,7 +213,7 @@ void fault_actions::harm_replica(const fault& f, fault_kind effect) {
   if (effect == fault_kind::paused) return suspend(f, box, stops_clock(f));
   if (has_trait<kind_facts::of_disk>(effect)) {
     const bool is_error = effect == fault_kind::failed_sync || effect == fault_kind::failed_write;
-    if (is_error && !box.is_running()) return;
+    if (is_error && !box.is_running()) return skip(f, replica);
     return harm_disk(f, effect, replica, cluster_.disk_of(replica), cluster_.manner_of(replica));
   }
   // The clock of a leader drives the log time, and that of a candidate its elections.
@@ -217,7 +223,7 @@ void fault_actions::harm_replica(const fault& f, fault_kind effect) {
 }
 
 void fault_actions::change_clock(const fault& f, fault_target& one, condition mattered) {
-  if (!one.is_running()) return;
+  if (!one.is_running()) return skip(f, one.host());
   if (f.kind == fault_kind::clock_rate) {
     const std::uint64_t rate = clock_rate_of(f);
     describe(f, one.host(), absl::StrCat("has a clock at ", rate / 10'000, " % of normal speed"));

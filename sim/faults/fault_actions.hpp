@@ -7,6 +7,7 @@
 #include "sim/faults/fault_details.hpp"
 #include "sim/faults/fault_effects.hpp"
 #include "sim/faults/fault_words.hpp"
+#include "sim/faults/idle_steps.hpp"
 
 #include <map>
 #include <string>
@@ -73,6 +74,9 @@ class fault_actions {
   void describe(const fault& f, host_id host, std::string words) const {
     describe(to_string(f.kind), f.duration, {{host}, std::move(words)});
   }
+  /// Records that the fault does nothing to this host. `why` follows its name.
+  void skip(const fault& f, host_id host, const char* why = "was down");
+  [[nodiscard]] const idle_steps& idle() const { return idle_; }
   /// Records that the replica leads or asks for votes, so that the rate of its clock matters now.
   void note_active(std::size_t replica) { active_[replica] = world_.now(); }
 
@@ -102,6 +106,7 @@ class fault_actions {
   cluster& cluster_;
   std::span<const user_node> nodes_;
   fault_effects effects_;
+  idle_steps idle_;
   std::map<std::size_t, sim_time> active_;  // when each replica last led or asked for votes
   host_pairs blocked_;                      // once for each partition that blocks a pair
   std::vector<fault> client_pauses_;        // as they were carried out

@@ -131,6 +131,7 @@ struct fault {
   std::uint64_t stall = 0;
   /// Not 0: a `late_keep_alive` has this many sessions, and happens among the other faults.
   std::uint64_t sessions = 0;
+  bool is_step = false;  ///< a person has planned it, and is told if it does nothing
   [[nodiscard]] fault with_duration(sim_duration other) const {
     fault changed = *this;
     changed.duration = other;

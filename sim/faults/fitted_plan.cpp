@@ -195,7 +195,7 @@ fault_plan fitted_plan::faults(prng chance) const {
     for (std::size_t round = 0; round < rounds && start < world_.time; ++round) {
       const sim_duration length = std::min(draw(step.length), world_.time - start);
       for (const fault& f : faults_of_round(step, world_, own, {round, start, length}))
-        plan.faults.push_back(f);
+        plan.faults.emplace_back(f).is_step = true;
       start += draw(period_of(step));
     }
   }

@@ -3,6 +3,8 @@
 
 #include <absl/strings/str_cat.h>
 
+#include <algorithm>
+
 namespace atomix::sim {
 
 void checked_calls::add(const checked_calls& other) {
@@ -12,9 +14,19 @@ void checked_calls::add(const checked_calls& other) {
   calls += other.calls;
   without_model += other.without_model;
   has_misfit = has_misfit || other.has_misfit;
+  others.insert(others.end(), other.others.begin(), other.others.end());
 }
 
 std::string checked_calls::to_string() const {
+  constexpr std::size_t others_max = 3;
+  std::string text =
+      calls == 0 && without_model == 0 && !others.empty() ? "" : of_linearizability();
+  for (std::size_t i = 0; i < std::min(others.size(), others_max); ++i)
+    absl::StrAppend(&text, text.empty() ? "" : "; ", others[i]);
+  return others.size() > others_max ? text + "; and more" : text;
+}
+
+std::string checked_calls::of_linearizability() const {
   const std::string rest =
       absl::StrCat(without_model, without_model == 1 ? " call has" : " calls have", " no model");
   if (calls == 0 && without_model != 0) return "not checked: " + rest;

@@ -90,6 +90,9 @@ class log_order_check {
     for (std::size_t i = 0; i < book_.calls().size(); ++i) {
       const recorded_call& call = book_.calls()[i];
       if (call.is_query && call.ok()) asked.emplace(call.index, i);
+      if (call.is_query && call.returned && !call.ok())
+        replayed_.compare_always(
+            call.resource.name, book_.sessions()[call.session].id, call.operation);
     }
     auto next = asked.begin();
     const auto answer = [&] {
@@ -149,7 +152,8 @@ class log_order_check {
       object(
           atomic ? "linearizability" : "session",
           position,
-          "got another answer than the state at its index gives");
+          "got another answer than the state at its index gives"
+              + contrast(call, {expected.code, expected.result}));
     }
     if (atomic && call.index < call.floor) {
       const recorded_call& other = book_.calls()[call.floor_from];
@@ -233,8 +237,17 @@ class log_order_check {
           absl::StrCat(
               "took effect at index ", c->index.value(), ", not at the index in its reply"));
     } else if (c->code != absl::StatusCode::kOk || c->result != call.result) {
-      object("linearizability", position, "got another answer than a replay of the log gives");
+      object(
+          "linearizability",
+          position,
+          "got another answer than a replay of the log gives"
+              + contrast(call, {c->code, c->result}));
     }
+  }
+
+  [[nodiscard]] std::string contrast(const recorded_call& call, const specified_answer& due) const {
+    const specified_answer told{call.code, call.result};
+    return replayed_.contrast(call.resource, call.is_query, call.operation, told, due);
   }
 
   void check_real_time(std::size_t position, const reference_command* c) {

@@ -281,8 +281,7 @@ const specified_keys& reference_replay::keys_of(const std::string& store) {
 
 void reference_replay::run_machines() {
   for (const auto& r : resources_) {
-    const auto deadline = r->machine.next_deadline();
-    if (!r->tasks.empty() || (deadline && *deadline <= now_)) run(*r);
+    if (!r->tasks.empty() || r->machine.is_due(now_)) run(*r);
   }
   std::erase_if(resources_, [this](const auto& r) {
     if (r->deleted) hash_of_resources_ -= r->hash_share;
@@ -292,6 +291,10 @@ void reference_replay::run_machines() {
 
 void reference_replay::run(resource& r) {
   auto results = r.machine.run({applied_, now_}, std::exchange(r.tasks, {}));
+  if (r.machine.has_users_specification() && !r.deleted) {
+    for (const auto& [operation, session] : refused_queries_[r.name])
+      static_cast<void>(r.machine.query(session, now_, operation));
+  }
   note(r.name, r.machine);
   used_revision_ = std::max(used_revision_, results.retired_revision);
   const auto share = resources::share_of_hash(r.number, r.machine.state_hash());
@@ -351,6 +354,28 @@ resources::query_result reference_replay::query(
   if (made == nullptr) return {absl::StatusCode::kInvalidArgument, {}, {}};
   specified_machine fresh{name, std::move(made), version_of(type)};
   return ask(fresh);
+}
+
+void reference_replay::compare_always(
+    const std::string& name, session_id session, const std::string& operation) {
+  constexpr std::size_t queries_max = 32;
+  if (refused_queries_[name].size() < queries_max)
+    refused_queries_[name].emplace(operation, session);
+}
+
+std::string reference_replay::contrast(
+    const resource_name& of,
+    bool is_query,
+    std::string_view operation,
+    const specified_answer& told,
+    const specified_answer& due) const {
+  for (const auto& r : resources_)
+    if (r->name == of.name && r->type == of.type)
+      return ": " + r->machine.contrast(is_query, operation, told, due);
+  auto fresh = registry_.make(of.type);
+  if (fresh == nullptr) return {};
+  return ": "
+         + specified_machine{of.name, std::move(fresh)}.contrast(is_query, operation, told, due);
 }
 
 void reference_replay::note(const std::string& name, const specified_machine& machine) {

@@ -72,6 +72,16 @@ class reference_replay {
       const std::string& name,
       const std::string& type,
       std::string_view operation);
+  /// Has a query compared with a user's specification after each change of its resource. This is
+  /// for queries that were refused: their place in the log is unknown.
+  void compare_always(const std::string& name, session_id session, const std::string& operation);
+  /// Returns a colon and `specified_machine::contrast`; nothing if the type is unknown.
+  [[nodiscard]] std::string contrast(
+      const resource_name& of,
+      bool is_query,
+      std::string_view operation,
+      const specified_answer& told,
+      const specified_answer& due) const;
   /// Whether `result` is right too, although `query` gives another one.
   [[nodiscard]] bool also_allows(
       const std::string& name, std::string_view operation, const std::string& result) {
@@ -161,6 +171,7 @@ class reference_replay {
   std::map<session_id, live_session> alive_;
   std::map<session_id, reference_session> sessions_;
   std::vector<std::unique_ptr<resource>> resources_;  // in the order in which they were made
+  std::map<std::string, std::map<std::string, session_id>> refused_queries_;  // by resource
   reference_rules rules_;
   std::uint64_t resources_made_ = 0;
   std::uint64_t used_revision_ = 0;  // the highest revision of any deleted store

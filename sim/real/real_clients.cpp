@@ -157,6 +157,12 @@ void real_clients::end() {
   runtime_.reset();
 }
 
+void real_clients::judge() {
+  const auto before = std::ssize(findings_.all());
+  system_->judge(book_);
+  found_.insert(found_.end(), findings_.all().begin() + before, findings_.all().end());
+}
+
 void real_clients::write_down(sim::run_record& into) {
   world_.end_recording();
   recorder_.fill(into);

@@ -63,6 +63,9 @@ class real_clients final : public sim::client_computers {
   /// read.
   void end();
 
+  /// Lets the system under test judge its calls. Requires: after `end`.
+  void judge();
+
   [[nodiscard]] const sim::client_history& book() const { return book_; }
   [[nodiscard]] system_under_test& system() { return *system_; }
   /// The violations found until `end`, and by the checks since.

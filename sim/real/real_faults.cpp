@@ -101,8 +101,11 @@ std::uint64_t real_faults::group_of(const fault& f) const {
 void real_faults::open_half(const fault& f) {
   const lost_end which = cuts_incoming(f) ? lost_end::near_member : lost_end::far_from_member;
   for (const host_id one : hosts_in(group_of(f))) {
-    if (network_.lose_end(one, which, std::chrono::milliseconds{f.detail * 50}) || !is_users())
+    if (network_.lose_end(one, which, std::chrono::milliseconds{f.detail * 50}) || !is_users()) {
       took_effect(f, {{one}, {}});
+    } else {
+      skip(f, one, "had no connection");
+    }
   }
 }
 
@@ -171,6 +174,8 @@ void real_faults::end_members(const fault& f, int signal) {
   std::vector<host_id> ended;
   for (const host_id i : hosts_in(group_of(f))) {
     member& m = members_[i];
+    if (m.down || !m.exists) skip(f, i, "was down already");
+    if (m.paused && !m.down && signal != SIGKILL) skip(f, i, "was paused");
     // A paused process reacts to no signal but SIGKILL.
     if (!m.exists || (m.paused && signal != SIGKILL)) continue;
     if (m.down && f.aim != fault_aim::hosts) continue;
@@ -186,8 +191,9 @@ void real_faults::end_members(const fault& f, int signal) {
 }
 
 void real_faults::pause(const fault& f, host_id one) {
-  if (!members_[one].exists || members_[one].down || members_[one].paused) return;
-  if (one >= hosts_.replicas && !hooks_.runs_program(one)) return;
+  if (!members_[one].exists || members_[one].down) return skip(f, one, "was down");
+  if (members_[one].paused) return skip(f, one, "was paused already");
+  if (one >= hosts_.replicas && !hooks_.runs_program(one)) return skip(f, one, "ran no program");
   members_[one].paused = true;
   cluster_.signal(one, SIGSTOP);
   took_effect(f, {{one}, {}});
@@ -270,6 +276,12 @@ std::optional<host_id> real_faults::leader() const {
     term = answer->term;
   }
   return found;
+}
+
+void real_faults::skip(const fault& f, host_id host, const char* why) {
+  if (idle_.add(f, hosts_.name_of(host), why))
+    hooks_.on_fault(
+        now_, f.with_duration(0), {{host}, absl::StrCat(why, ", so the step does nothing")});
 }
 
 void real_faults::took_effect(const fault& f, const told_fault& told) {

@@ -7,6 +7,7 @@
 #include "sim/faults/fault_plan.hpp"
 #include "sim/faults/fault_schedule.hpp"
 #include "sim/faults/fault_words.hpp"
+#include "sim/faults/idle_steps.hpp"
 #include "sim/real/fault_network.hpp"
 #include "sim/real/tag_changes.hpp"
 
@@ -54,6 +55,7 @@ class real_faults {
   [[nodiscard]] const std::map<fault_kind, std::uint64_t>& fired() const { return fired_; }
   /// Explains that the run is inconclusive because a step had no target. Empty if all had one.
   [[nodiscard]] std::string missed_step() const { return schedule_.missed_step(); }
+  [[nodiscard]] const idle_steps& idle() const { return idle_; }
 
  private:
   struct member {
@@ -80,6 +82,7 @@ class real_faults {
   void pause(const fault& f, host_id one);
   void start(host_id place);
   void on_crash(host_id place, int code);
+  void skip(const fault& f, host_id host, const char* why);
   void took_effect(const fault& f, const told_fault& told);
   void after(sim_duration wait, std::function<void()> what);
   [[nodiscard]] std::optional<host_id> leader() const;
@@ -99,6 +102,7 @@ class real_faults {
   std::uint64_t link_fault_count_ = 0;
   std::map<fault_kind, std::uint64_t> fired_;
   std::vector<trouble> troubles_;
+  idle_steps idle_;
 };
 
 }  // namespace atomix::sim::real

@@ -101,6 +101,7 @@ class one_run {
     limits.nodes = options_.members;
     limits.clients = options_.clients;
     limits.plan = options_.plan;
+    limits.sure_program = options_.sure_program;
     if (options_.about != nullptr) limits.programs = options_.about->programs.size();
     return sim::draw_scenario(limits).calls;
   }
@@ -212,6 +213,7 @@ class one_run {
     report_.duration = now();
     report_.network = network_->counts();
     report_.fired = faults_->fired();
+    report_.idle_steps = faults_->idle().sentences();
     report_.counts = clients_->counts();
     report_.longest_stall = clients_->longest_stall();
     cluster_->stop();
@@ -222,7 +224,7 @@ class one_run {
     if (!system.processes().empty()) judge.expect_other_callers();
     judge.measure_silence(calm_from_);
     if (committed) judge.check_log(read_logs(), *committed, now(), {system.machines()});
-    system.judge(clients_->book());
+    clients_->judge();
     const auto seen = clients_->found();
     report_.violations.insert(report_.violations.begin(), seen.begin(), seen.end());
     sim::run_record record;

@@ -44,6 +44,7 @@ struct torture_options {
   std::function<bool()> interrupted;
   /// For the clients, with its files loaded. The `launcher` must give the servers theirs.
   tls_options tls = {};
+  std::string sure_program = {};  ///< see `scenario_limits`
 
   /// In a user's run each client is a host. Otherwise all clients together are one.
   [[nodiscard]] host_counts hosts() const;
@@ -62,7 +63,8 @@ struct torture_options {
 
 struct torture_report {
   std::vector<sim::violation> violations;
-  std::vector<std::string> doubts;  ///< why the answer is unknown, if there is no violation
+  std::vector<std::string> doubts;      ///< why the answer is unknown, if there is no violation
+  std::vector<std::string> idle_steps;  ///< see idle_steps.hpp
   sim_duration duration = 0;
   sim::workload_counts counts;
   std::map<sim::fault_kind, std::uint64_t> fired;

@@ -91,6 +91,8 @@ struct call_bar {
   std::optional<std::size_t> proof = {};    ///< if impossible: the call that it contradicts
   /// Not a real call, but the effect of a session's end; only in the history.
   bool implied = false;
+  std::string label = {};  ///< what the sentences of an anomaly call it, such as "T1"
+  std::string edge = {};   ///< in a cycle: its dependency on `proof`, such as "rw"
 
   [[nodiscard]] const std::string& object() const { return *op.key->as<std::string>(); }
   [[nodiscard]] bool is_ok() const { return op.known == checker::certainty::ok; }
@@ -163,6 +165,8 @@ struct run_record {
   /// history.
   sim_time calls_shown_from = 0;
   sim_time calls_shown_until = ~sim_time{0};
+  bool is_of_history =
+      false;  ///< it shows a file: there is no seed, and nothing but calls and faults
 };
 
 }  // namespace atomix::sim

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // page/record.js reads these rows, so change both files together.
 #include "sim/report/escape.hpp"
+#include "sim/report/load.hpp"
 #include "sim/report/timeline.hpp"
 
 #include <algorithm>
@@ -67,6 +68,7 @@ void write_head(const run_record& r, text_sink& out) {
   out.write(",\n\"reproSize\":" + json_string(r.repro_size));
   out.write(",\n\"reproReport\":" + json_string(r.repro_report) + ",\n\"valid\":");
   out.write(r.valid ? "true" : "false");
+  out.write(r.is_of_history ? ",\"isOfHistory\":true" : "");
   out.write(",\"duration\":" + show(r.duration));
   out.write(",\"calm\":" + (r.calm_from ? show(*r.calm_from) : "null") + ",\n");
   write_rows(out, "findings", r.findings, [](const reported_violation& f) {
@@ -129,7 +131,8 @@ std::uint64_t outcome_number(const call_bar& c) {
 std::string call_row(const call_bar& c, std::size_t lane, text_table& texts) {
   return row_of(
       show(lane),
-      checker::to_text(c.op.process),
+      c.op.process.as<std::int64_t>() == nullptr ? json_string(shown_value(c.op.process))
+                                                 : checker::to_text(c.op.process),
       texts.number(c.object()),
       texts.number(c.op.f),
       texts.number(c.op.argument.is_nil() ? "" : shown_value(c.op.argument)),
@@ -150,7 +153,7 @@ std::vector<std::size_t> shown_calls(const run_record& record) {
     const call_bar& c = record.calls[i];
     const bool is_inside =
         c.began() >= record.calls_shown_from && c.began() <= record.calls_shown_until;
-    if (!c.implied && (is_inside || c.impossible)) shown.push_back(i);
+    if (!c.implied && (is_inside || c.impossible || !c.label.empty())) shown.push_back(i);
   }
   return shown;
 }
@@ -165,7 +168,15 @@ void write_calls(const run_record& record, text_table& texts, text_sink& out) {
     const auto proof = std::lower_bound(shown.begin(), shown.end(), c.proof.value_or(~0ULL));
     const bool is_shown = proof != shown.end() && *proof == c.proof;
     const auto row = static_cast<std::uint64_t>(proof - shown.begin());
-    return row_of(call_row(c, lanes.at(c.caller), texts), is_shown ? show(row) : "null");
+    std::string text =
+        row_of(call_row(c, lanes.at(c.caller), texts), is_shown ? show(row) : "null");
+    return c.label.empty() ? text : row_of(text, json_string(c.label), json_string(c.edge));
+  });
+  write_rows(out, "load", load_of(record), [](const load_slice& slice) {
+    std::string text = row_of(show(slice.ended[0]), show(slice.ended[1]), show(slice.ended[2]));
+    for (const sim_duration latency : slice.latencies)
+      text = row_of(text, show(latency));
+    return text;
   });
 }
 

@@ -49,21 +49,6 @@ std::string show_bytes(const std::string& bytes) {
   return absl::StrCat("\"", absl::CHexEscape(bytes), "\"");
 }
 
-std::string show_events(const resource_name& of, const std::vector<specified_event>& events) {
-  if (events.empty()) return "nobody";
-  std::string text;
-  for (const specified_event& e : events) {
-    const std::string words = event_words(of.type, e.event);
-    absl::StrAppend(
-        &text,
-        text.empty() ? "session " : ", session ",
-        e.to.value(),
-        ": ",
-        words.empty() ? show_bytes(e.event) : words);
-  }
-  return text;
-}
-
 }  // namespace
 
 specified_machine::specified_machine(
@@ -72,18 +57,26 @@ specified_machine::specified_machine(
     resources::type_version version)
     : resource_{std::move(name), std::string(machine->type_name())},
       machine_(std::move(machine)),
-      specification_(specify(resource_.type)),
+      of_user_(dynamic_cast<const user_type*>(machine_.get())),
+      plain_(of_user_ == nullptr ? nullptr : of_user_->specification()),
+      specification_(plain_ == nullptr ? specify(resource_.type) : nullptr),
       version_(version) {
+  if (plain_ != nullptr) plain_->begin_at(version);
   if (specification_ != nullptr) specification_->begin_at(version);
 }
 
 resources::batch_results specified_machine::run(
     resources::clock_mark mark, std::vector<task> tasks) {
   if (!tasks.empty() && tasks.back().kind == task_kind::upgraded) version_ = tasks.back().version;
-  const std::vector<task> asked = specification_ == nullptr ? std::vector<task>{} : tasks;
-  auto clock = std::make_shared<const std::vector<resources::clock_mark>>(1, mark);
-  auto results = machine_->run({std::move(clock), std::move(tasks)});
+  const auto clock = std::make_shared<const std::vector<resources::clock_mark>>(1, mark);
+  const resources::batch work{clock, std::move(tasks)};
+  const std::vector<task>& asked = work.tasks;
+  auto results = machine_->run(work);
   deadline_ = results.next_deadline;
+  if (plain_ != nullptr) {
+    compare(mark, command_of(asked), results, run_plain(work));
+    if (!removes(asked)) compare_state(mark);
+  }
   if (specification_ == nullptr) return results;
   compare(mark, command_of(asked), results, specified(mark, asked));
   if (removes(asked) && results.retired_revision != specification_->retired_revision())
@@ -93,6 +86,18 @@ resources::batch_results specified_machine::run(
   const auto other = specification_->next_deadline();
   if (other && (!deadline_ || *other < *deadline_)) deadline_ = other;
   return results;
+}
+
+specified_machine::done specified_machine::run_plain(const resources::batch& work) {
+  resources::batch_results results = plain_->run(work);
+  plain_deadline_ = results.next_deadline;
+  done all;
+  for (resources::task_reply& reply : results.replies)
+    all.answer = specified_answer{reply.code, std::move(reply.result)};
+  for (resources::task_event& e : results.events)
+    all.events.push_back({e.to, std::move(e.event)});
+  sort_by_session(all.events);
+  return all;
 }
 
 specified_machine::done specified_machine::specified(
@@ -144,23 +149,37 @@ void specified_machine::compare(
     object(
         absl::StrCat(
             "publishes to ",
-            show_events(resource_, events),
+            events_text(events),
             when,
             "; its specification: ",
-            show_events(resource_, wanted.events)));
+            events_text(wanted.events)));
   }
 }
 
 void specified_machine::compare_state(resources::clock_mark mark) {
   const std::string when = absl::StrCat(" after index ", mark.index.value());
-  if (is_obsolete() != specification_->is_obsolete())
+  const bool is_plain = plain_ != nullptr;
+  if (is_obsolete() != (is_plain ? plain_->is_obsolete() : specification_->is_obsolete()))
     object(absl::StrCat(is_obsolete() ? "is" : "is not", " removed", when));
-  if (awaited_time_of_day() != specification_->awaited_time_of_day())
+  if (!is_plain && awaited_time_of_day() != specification_->awaited_time_of_day())
     object(absl::StrCat("awaits another time of day than its specification", when));
-  for (const std::string& question : specification_->state_queries()) {
-    const auto seen = machine_->query({}, mark.time, question);
-    compare_answer(true, question, when, {seen.code, seen.result}, specification_->query(question));
-  }
+  for (const std::string& question :
+       is_plain ? of_user_->empty_queries() : specification_->state_queries())
+    compare_query({}, mark.time, question, when, machine_->query({}, mark.time, question));
+}
+
+void specified_machine::compare_query(
+    session_id session,
+    log_time now,
+    std::string_view operation,
+    const std::string& when,
+    const resources::query_result& seen) {
+  const specified_answer told{seen.code, seen.result};
+  if (specification_ != nullptr)
+    compare_answer(true, operation, when, told, specification_->query(operation));
+  if (plain_ == nullptr) return;
+  const resources::query_result wanted = plain_->query(session, now, operation);
+  compare_answer(true, operation, when, told, {wanted.code, wanted.result});
 }
 
 bool specified_machine::is_undo(std::string_view operation) {
@@ -176,9 +195,7 @@ bool specified_machine::is_undo(std::string_view operation) {
 resources::query_result specified_machine::query(
     session_id session, log_time now, std::string_view operation) {
   auto seen = machine_->query(session, now, operation);
-  if (specification_ != nullptr) {
-    compare_answer(true, operation, "", {seen.code, seen.result}, specification_->query(operation));
-  }
+  compare_query(session, now, operation, "", seen);
   return seen;
 }
 
@@ -190,21 +207,60 @@ void specified_machine::compare_answer(
     const specified_answer& wanted) {
   if (seen == wanted) return;
   if (is_query && seen.code == absl::StatusCode::kOk && also_allows(operation, seen.result)) return;
-  const std::string said = describe_call(resource_, is_query, operation).text();
-  const auto in_words = [&](const specified_answer& a) -> std::string {
-    if (a.code != absl::StatusCode::kOk) return absl::StatusCodeToString(a.code);
-    const described_answer described = describe_answer(resource_, is_query, operation, a.result);
-    if (described.outcome == checker::certainty::failed) return "no";
-    return described.result ? checker::to_text(*described.result) : "";
-  };
-  const bool tells_apart = in_words(seen) != in_words(wanted);
-  const auto show = [&](const specified_answer& a) {
-    const std::string words = tells_apart ? in_words(a) : show_bytes(a.result);
-    return words.empty() ? "yes" : words;
-  };
+  const auto [told, due] = answer_texts(is_query, operation, seen, wanted);
   object(
       absl::StrCat(
-          "answers ", said, when, " with ", show(seen), "; its specification: ", show(wanted)));
+          "answers ",
+          call_text(is_query, operation),
+          when,
+          " with ",
+          told,
+          "; its specification: ",
+          due));
+}
+
+std::string specified_machine::contrast(
+    bool is_query,
+    std::string_view operation,
+    const specified_answer& told,
+    const specified_answer& due) const {
+  const auto [one, other] = answer_texts(is_query, operation, told, due);
+  return absl::StrCat(call_text(is_query, operation), " got ", one, ", and should get ", other);
+}
+
+std::string specified_machine::call_text(bool is_query, std::string_view operation) const {
+  if (of_user_ != nullptr && !operation.empty()) return of_user_->call_text(is_query, operation);
+  return describe_call(resource_, is_query, operation).text();
+}
+
+std::string specified_machine::events_text(const std::vector<specified_event>& events) const {
+  if (events.empty()) return "nobody";
+  std::string text;
+  for (const specified_event& e : events) {
+    const std::string words =
+        of_user_ == nullptr ? event_words(resource_.type, e.event) : of_user_->event_text(e.event);
+    absl::StrAppend(&text, text.empty() ? "session " : ", session ", e.to.value(), ": ");
+    text += words.empty() ? show_bytes(e.event) : words;
+  }
+  return text;
+}
+
+std::pair<std::string, std::string> specified_machine::answer_texts(
+    bool is_query,
+    std::string_view operation,
+    const specified_answer& one,
+    const specified_answer& other) const {
+  const auto* const type =
+      of_user_ == nullptr ? nullptr : of_user_->reply_type(is_query, operation);
+  const auto in_words = [&](const specified_answer& a) -> std::string {
+    if (a.code != absl::StatusCode::kOk) return absl::StatusCodeToString(a.code);
+    if (of_user_ != nullptr) return text_of_reply(type, a.result);
+    const described_answer described = describe_answer(resource_, is_query, operation, a.result);
+    if (described.outcome == checker::certainty::failed) return "no";
+    return described.result ? checker::to_text(*described.result) : "yes";
+  };
+  if (in_words(one) != in_words(other)) return {in_words(one), in_words(other)};
+  return {show_bytes(one.result), show_bytes(other.result)};
 }
 
 // Keeps only the first disagreement, because later ones follow from it.

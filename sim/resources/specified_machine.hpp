@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file A machine of the catalog and its specification, run side by side.
+/// \file A machine and its specification, run side by side.
 #pragma once
 
 #include "sim/resources/specification.hpp"
+#include "sim/resources/user_type.hpp"
 
 #include "resources/handle/invoker.hpp"
 #include "resources/host/machine_host.hpp"
@@ -17,8 +18,8 @@
 namespace atomix::sim {
 
 /// Runs a state machine, and records where its specification differs: in answers, events, expiries,
-/// or the state that queries show. A machine that is not in the catalog has no specification and is
-/// only run, unless it uses the name of a type of the catalog.
+/// or the state that queries show. A user's machine has the specification that its test gives it,
+/// or that of the catalog's type of its name. Otherwise it is only run.
 class specified_machine {
  public:
   /// Requires: `machine` is not null, and begins at `version`.
@@ -39,12 +40,27 @@ class specified_machine {
     return specification_ != nullptr && specification_->also_allows(query, result);
   }
 
-  /// Returns the next time at which the machine or its specification has something to expire.
+  /// Returns a text such as `read got 1, and should get 2`.
+  [[nodiscard]] std::string contrast(
+      bool is_query,
+      std::string_view operation,
+      const specified_answer& told,
+      const specified_answer& due) const;
+  [[nodiscard]] bool has_users_specification() const { return plain_ != nullptr; }
+
+  /// Whether the machine or its specification has something to expire at `now`.
+  [[nodiscard]] bool is_due(log_time now) const {
+    return (deadline_ && *deadline_ <= now) || (plain_deadline_ && *plain_deadline_ <= now);
+  }
+  /// Returns the next time at which the machine or a built-in specification has something to
+  /// expire.
   [[nodiscard]] std::optional<log_time> next_deadline() const { return deadline_; }
   [[nodiscard]] std::optional<std::uint64_t> awaited_time_of_day() const {
     return machine_->awaited_time_of_day();
   }
-  [[nodiscard]] bool hears_time_of_day() const { return machine_->hears_time_of_day(); }
+  [[nodiscard]] bool hears_time_of_day() const {
+    return machine_->hears_time_of_day() || (plain_ != nullptr && plain_->hears_time_of_day());
+  }
   /// Returns the active version of the type.
   [[nodiscard]] resources::type_version version() const { return version_; }
   [[nodiscard]] bool is_obsolete() const { return machine_->is_obsolete(); }
@@ -68,6 +84,20 @@ class specified_machine {
       const resources::task* asked,
       const resources::batch_results& seen,
       const done& wanted);
+  [[nodiscard]] done run_plain(const resources::batch& work);
+  [[nodiscard]] std::string call_text(bool is_query, std::string_view operation) const;
+  [[nodiscard]] std::string events_text(const std::vector<specified_event>& events) const;
+  [[nodiscard]] std::pair<std::string, std::string> answer_texts(
+      bool is_query,
+      std::string_view operation,
+      const specified_answer& one,
+      const specified_answer& other) const;
+  void compare_query(
+      session_id session,
+      log_time now,
+      std::string_view operation,
+      const std::string& when,
+      const resources::query_result& seen);
   void compare_state(resources::clock_mark mark);
   void compare_answer(
       bool is_query,
@@ -79,9 +109,13 @@ class specified_machine {
 
   resource_name resource_;
   std::unique_ptr<resources::machine_host> machine_;
-  std::unique_ptr<specification> specification_;  // null: the type has no specification
+  const user_type* of_user_;  // `machine_`, if it is a user's
+  // At most one of these two is set.
+  std::unique_ptr<resources::machine_host> plain_;
+  std::unique_ptr<specification> specification_;
   resources::type_version version_;
   std::optional<log_time> deadline_;
+  std::optional<log_time> plain_deadline_;
   std::string disagreement_;
 };
 

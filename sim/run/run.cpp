@@ -321,6 +321,7 @@ class simulation {
     report.doubt = schedule_.missed_step();
     if (report.doubt.empty()) report.doubt = system_->doubt();
     if (report.doubt.empty()) report.doubt = book_.lack_of_successes(scenario_.time);
+    report.idle_steps = faults_.idle().sentences();
     faults_.effects().close_all();
     report.fired = faults_.effects().fired();
     report.mattered = faults_.effects().mattered();

@@ -83,9 +83,10 @@ struct run_report {
   std::uint64_t lost = 0;  ///< replicas without a disk, or that refuse to start from a damaged log
   std::uint64_t committed = 0;
   sim_duration simulated = 0;
-  std::shared_ptr<run_record> record;  ///< null unless `run_options::record` is set
-  bool judged = true;                  ///< false: `until_event` ended the run before it was judged
-  std::string doubt;                   ///< why the run is inconclusive; empty if it is not
+  std::shared_ptr<run_record> record;   ///< null unless `run_options::record` is set
+  bool judged = true;                   ///< false: `until_event` ended the run before it was judged
+  std::string doubt;                    ///< why the run is inconclusive; empty if it is not
+  std::vector<std::string> idle_steps;  ///< see idle_steps.hpp
   [[nodiscard]] bool ok() const { return violations.empty(); }
 };
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/run/run_record.hpp"
 
+#include "sim/report/marks.hpp"
 #include "sim/run/check_calls.hpp"
 #include "sim/run/record_calls.hpp"
 
@@ -13,8 +14,6 @@
 namespace atomix::sim {
 namespace {
 
-/// The page shows this many calls; further ones are only in the history file.
-constexpr std::size_t calls_shown = 30'000;
 /// The search budget for all objects; seconds at worst. It is a count, so that no clock decides.
 constexpr std::size_t report_configurations_max = 200'000;
 
@@ -38,24 +37,6 @@ void tell_figures(const run_report& report, run_record& record) {
   put("entries committed", report.committed);
   put("steps of actors", report.actor_steps);
   put("sessions", report.clients.sessions);
-}
-
-// The page shows the newest calls up to `until`.
-void leave_out_calls(run_record& record, sim_time until) {
-  if (record.calls.size() <= calls_shown) return;
-  std::vector<sim_time> starts;
-  for (const call_bar& c : record.calls)
-    if (c.began() <= until) starts.push_back(c.began());
-  std::ranges::sort(starts);
-  const auto leave_out = [&record](const char* which, std::size_t count) {
-    if (count == 0) return;
-    record.left_out.push_back(absl::StrCat(which, count, " calls (they are in history.edn)"));
-  };
-  if (starts.size() > calls_shown) record.calls_shown_from = starts[starts.size() - calls_shown];
-  record.calls_shown_until = until;
-  const auto first = std::ranges::lower_bound(starts, record.calls_shown_from);
-  leave_out("the first ", static_cast<std::size_t>(first - starts.begin()));
-  leave_out("the last ", record.calls.size() - starts.size());
 }
 
 checked_calls write_resource_calls(const run_traces& traces, run_record& record) {
@@ -94,7 +75,7 @@ run_record write_down(const run_traces& traces, const run_report& report) {
   if (has_cluster) checked.add(write_resource_calls(traces, record));
   add_own_calls(traces.own.calls, record);
   if (has_cluster || !record.calls.empty()) record.statistics["history"] = checked.to_string();
-  leave_out_calls(record, traces.until);
+  leave_out_calls(record, traces.until, "history.edn");
   return record;
 }
 

@@ -113,8 +113,10 @@ std::vector<planned_call> draw_calls(
     pause /= 5;  // as many calls as five programs make
   }
   prng adds = w.chance_for("added programs");
-  for (std::size_t i = 0; i < added_programs; ++i)
-    if (adds.chance(1, 3)) programs.push_back(limits.programs + i);
+  for (std::size_t i = limits.programs; i < limits.programs + added_programs; ++i) {
+    if (adds.chance(1, 3) || catalog_description().programs[i] == limits.sure_program)
+      programs.push_back(i);
+  }
   for (std::size_t client = 0; client < limits.clients; ++client) {
     for (const std::size_t program : programs) {
       const prng chance = w.chance_for(absl::StrCat("calls ", client, " ", program));

@@ -78,6 +78,7 @@ struct scenario_limits {
   /// A plan whose faults are added to the others. It also fixes the sizes.
   std::shared_ptr<const fitted_plan> steps = nullptr;
   disk_model disks = disk_model::posix;
+  std::string sure_program = {};  ///< an added program of the catalog that is not left to chance
 };
 
 [[nodiscard]] scenario draw_scenario(scenario_limits limits);

@@ -78,6 +78,7 @@ ordered_json json_of(const fault& f) {
   if (f.stall != 0) j["stall"] = f.stall;
   if (f.sessions != 0) j["sessions"] = f.sessions;
   if (f.lasting) j["lasting"] = true;
+  if (f.is_step) j["step"] = true;
   if (f.aim != fault_aim::target) j["aim"] = fault_aim_names()[static_cast<std::size_t>(f.aim)];
   if (!f.tags.of_group.empty()) j["group_tag"] = f.tags.of_group;
   if (!f.tags.of_others.empty()) j["others_tag"] = f.tags.of_others;
@@ -157,6 +158,7 @@ fault read_fault(const json& j, std::string place, const host_counts& hosts) {
   fields.read("group", f.group);
   fields.read("detail", f.detail);
   fields.read("lasting", f.lasting, presence::optional);
+  fields.read("step", f.is_step, presence::optional);
   if (fields.has("others")) fields.read("others", f.others);
   fields.read("file_work", f.file_work);
   fields.read("stall", f.stall);

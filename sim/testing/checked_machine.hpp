@@ -4,7 +4,9 @@
 #pragma once
 
 #include "actors/history/value.hpp"
+#include "sim/checker/models/machine_model.hpp"
 #include "sim/checker/models/machine_words.hpp"
+#include "sim/resources/user_type.hpp"
 
 #include "resources/host/machine_registry.hpp"
 #include "resources/host/typed_machine_host.hpp"
@@ -16,6 +18,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <typeindex>
 #include <utility>
 #include <vector>
 
@@ -31,6 +34,9 @@ struct told_operation {
   checker::value value = {};  ///< `argument` as a value
 };
 
+/// Creates the host of a specification. Null: there is none.
+using specification_maker = resources::machine_registry::factory;
+
 /// One type of resource of an experiment.
 class machine_type {
  public:
@@ -39,12 +45,21 @@ class machine_type {
   machine_type& operator=(const machine_type&) = delete;
   virtual ~machine_type() = default;
   virtual void add_to(
-      resources::machine_registry& machines, const claim_listener& broken) const = 0;
+      resources::machine_registry& machines,
+      const claim_listener& broken,
+      const specification_maker& plain) const = 0;
+  /// Stands for the lists of its commands and queries.
+  [[nodiscard]] virtual std::type_index operations() const = 0;
   [[nodiscard]] virtual told_operation tell(bool is_query, std::string_view operation) const = 0;
   [[nodiscard]] virtual std::string_view name() const = 0;
   [[nodiscard]] virtual resources::type_version version() const = 0;
   [[nodiscard]] virtual bool has_claims() const = 0;
 };
+
+template <class M>
+[[nodiscard]] std::type_index operations_of() {
+  return typeid(std::pair<typename M::commands, resources::queries_of<M>>);
+}
 
 /// An invariant of a machine.
 template <class M>
@@ -55,12 +70,13 @@ struct claim_on {
 
 /// A server's machine host that also checks the invariants after each batch.
 template <class M>
-class checked_machine_host final : public resources::typed_machine_host<M> {
+class checked_machine_host final : public resources::typed_machine_host<M>, public sim::user_type {
   using plain_host = resources::typed_machine_host<M>;
 
  public:
-  checked_machine_host(std::vector<claim_on<M>> claims, claim_listener broken)
-      : claims_(std::move(claims)), broken_(std::move(broken)) {}
+  checked_machine_host(
+      std::vector<claim_on<M>> claims, claim_listener broken, specification_maker plain = nullptr)
+      : claims_(std::move(claims)), broken_(std::move(broken)), plain_(std::move(plain)) {}
 
   [[nodiscard]] resources::batch_results run(const resources::batch& work) override {
     resources::batch_results results = plain_host::run(work);
@@ -83,9 +99,73 @@ class checked_machine_host final : public resources::typed_machine_host<M> {
     return claims_.empty() ? plain_host::dormant() : nullptr;
   }
 
+  [[nodiscard]] std::unique_ptr<resources::machine_host> specification() const override {
+    return plain_ ? plain_() : nullptr;
+  }
+  [[nodiscard]] std::vector<std::string> empty_queries() const override {
+    std::vector<std::string> all;
+    for (std::size_t position = 0; position < queries::size; ++position)
+      all.emplace_back(1, static_cast<char>(position));
+    return all;
+  }
+  [[nodiscard]] std::string call_text(bool is_query, std::string_view operation) const override {
+    return is_query ? text_of(queries{}, operation) : text_of(typename M::commands{}, operation);
+  }
+  [[nodiscard]] std::string event_text([[maybe_unused]] std::string_view event) const override {
+    if constexpr (requires { typename M::events; }) return text_of(typename M::events{}, event);
+    return {};
+  }
+  // Only the machine knows the type, so the operation is tried on its present and its first state.
+  [[nodiscard]] const google::protobuf::Descriptor* reply_type(
+      bool is_query, std::string_view operation) const override {
+    plain_host copy;
+    const bool is_copied = copy.load(this->save().value_or(""));
+    const auto* const found = is_copied ? type_of_reply(copy, is_query, operation) : nullptr;
+    plain_host fresh;
+    return found != nullptr ? found : type_of_reply(fresh, is_query, operation);
+  }
+
  private:
+  using queries = resources::queries_of<M>;
+
+  template <class List>
+  static std::string text_of(List messages, std::string_view bytes) {
+    std::string text;
+    static_cast<void>(
+        resources::decode_op(messages, bytes, [&text]<class Message>(const Message& message) {
+          if constexpr (std::is_base_of_v<google::protobuf::Message, Message>)
+            text = sim::text_with_type(message);
+        }));
+    return text;
+  }
+
+  static const google::protobuf::Descriptor* type_of_reply(
+      plain_host& scratch, bool is_query, std::string_view operation) {
+    checker::model_answer answer;
+    checker::model_query asking{answer, session_id{1}};
+    checker::model_commit applying{answer, index_t{1}, session_id{1}};
+    M& machine = const_cast<M&>(
+        scratch
+            .machine());  // NOLINT(cppcoreguidelines-pro-type-const-cast): a host lends only a view
+    const auto ask = [&](const auto& op) {
+      resources::query_machine(machine, asking, op).IgnoreError();
+    };
+    const auto apply = [&](const auto& op) {
+      resources::apply_to_machine(machine, applying, op).IgnoreError();
+    };
+    try {
+      static_cast<void>(
+          is_query ? resources::decode_op(queries{}, operation, ask)
+                   : resources::decode_op(typename M::commands{}, operation, apply));
+    } catch (...) {
+      return nullptr;
+    }
+    return answer.reply_type;
+  }
+
   std::vector<claim_on<M>> claims_;
   claim_listener broken_;
+  specification_maker plain_;
   resources::type_version in_force_ = resources::newest_version;
 };
 
@@ -94,11 +174,15 @@ class machine_type_of final : public machine_type {
  public:
   std::vector<claim_on<M>> claims;
 
-  void add_to(resources::machine_registry& machines, const claim_listener& broken) const override {
-    machines.add(std::string(M::type_name), [checks = claims, broken] {
-      return std::make_unique<checked_machine_host<M>>(checks, broken);
+  void add_to(
+      resources::machine_registry& machines,
+      const claim_listener& broken,
+      const specification_maker& plain) const override {
+    machines.add(std::string(M::type_name), [checks = claims, broken, plain] {
+      return std::make_unique<checked_machine_host<M>>(checks, broken, plain);
     });
   }
+  [[nodiscard]] std::type_index operations() const override { return operations_of<M>(); }
 
   [[nodiscard]] told_operation tell(bool is_query, std::string_view operation) const override {
     told_operation told;

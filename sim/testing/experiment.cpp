@@ -116,17 +116,29 @@ experiment& experiment::linearizable(std::string object, model_maker make) {
   return *this;
 }
 
+experiment& experiment::consistent(
+    std::string object,
+    std::string_view model,
+    std::string_view isolation,
+    const std::optional<checker::value>& initial) {
+  return linearizable(
+      std::move(object),
+      built_in_workload{checker::workload::make(model, isolation, initial), initial});
+}
+
 resources::machine_registry experiment::machines(const claim_listener& broken) const {
   resources::machine_registry all = resources::builtin_machines();
-  for (const auto& [name, type] : types_)
-    type->add_to(all, broken);
+  for (const auto& [name, type] : types_) {
+    const auto plain = specifications_.find(name);
+    type->add_to(all, broken, plain == specifications_.end() ? nullptr : plain->second.make);
+  }
   return all;
 }
 
 resources::machine_registry experiment::older_machines(const claim_listener& broken) const {
   resources::machine_registry all = machines(broken);
   for (const auto& [name, type] : older_types_)
-    type->add_to(all, broken);
+    type->add_to(all, broken, nullptr);
   return all;
 }
 
@@ -145,12 +157,14 @@ std::string experiment::mistake() const {
     return "an experiment needs a program that makes calls, or nodes";
   if (std::string wrong = mistake_in_roles(roles_); !wrong.empty()) return wrong;
   for (const auto& [object, make] : models_) {
-    const auto* const ours = make.target<built_in_model>();
-    const absl::Status known = ours == nullptr
-                                   ? absl::OkStatus()
-                                   : checker::make_model(ours->name, ours->initial).status();
-    if (!known.ok())
+    if (const absl::Status known = check_declaration(make); !known.ok())
       return "the model of '" + visible(object) + "': " + std::string{known.message()};
+  }
+  for (const auto& [name, plain] : specifications_) {
+    const std::string subject = "the specification of '" + name + "' ";
+    if (!types_.contains(name)) return subject + "has no machine: add one with that type_name";
+    if (types_.at(name)->operations() != plain.operations)
+      return subject + "must list the same commands and queries as its machine, in the same order";
   }
   for (const auto& [id, type] : classes_) {
     const std::string name{type->name()};

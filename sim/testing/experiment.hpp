@@ -85,6 +85,22 @@ class experiment {
     type_of<M>().claims.push_back({std::move(claim), std::move(holds)});
     return *this;
   }
+  /// Gives the type of the same `type_name` a specification: a second machine that is as plain as
+  /// possible. The log is replayed on both, with its time and the ends of sessions. All replies,
+  /// codes of refusals and events must be equal. Without a specification, a machine that is wrong
+  /// on all replicas passes. Requires: the type is added too, and has the same lists of commands
+  /// and queries.
+  template <class Plain>
+  experiment& specified_by() {
+    if constexpr (resources::check_machine<Plain>()) {
+      const auto make = [] {
+        return std::make_unique<resources::typed_machine_host<Plain>>();
+      };
+      specifications_.insert_or_assign(
+          std::string(Plain::type_name), specification{make, operations_of<Plain>()});
+    }
+    return *this;
+  }
 
   /// Adds a client program. Every client runs all programs, but if there are several, each run
   /// leaves out some of them.
@@ -136,6 +152,15 @@ class experiment {
   }
   /// `linearizable` with a user's own model.
   experiment& linearizable(std::string object, model_maker make);
+  /// Checks the calls recorded for `object` for anomalies, with one of the models "list-append",
+  /// "rw-register", "sequential", "set-full", "bank" and "unique-ids". The first two take an
+  /// `isolation` level; the default is "strict-serializable". "sequential" judges all objects that
+  /// match the pattern together.
+  experiment& consistent(
+      std::string object,
+      std::string_view model,
+      std::string_view isolation = {},
+      const std::optional<checker::value>& initial = std::nullopt);
 
   // The rest is for the simulator.
   /// What `program` or `callbacks` has added. Exactly one of its two functions is set.
@@ -195,6 +220,11 @@ class experiment {
       const std::string& type, bool is_query, std::string_view operation) const;
 
  private:
+  struct specification {
+    specification_maker make;
+    std::type_index operations;
+  };
+
   template <class M>
   std::shared_ptr<machine_type> class_of() {
     auto& known = classes_[typeid(M)];
@@ -212,6 +242,7 @@ class experiment {
   std::map<std::string, std::shared_ptr<machine_type>> types_;  // the types that replicas run
   // The types before the upgrade.
   std::map<std::string, std::shared_ptr<machine_type>> older_types_;
+  std::map<std::string, specification> specifications_;  // by type
   std::vector<named_program> programs_;
   std::vector<named_process> processes_;
   std::vector<named_role> roles_;

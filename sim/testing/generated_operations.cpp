@@ -107,18 +107,26 @@ class watched_session final : public resources::forwarding_invoker {
   sent_operations sent_;
 };
 
-// A call need not take every field, and a handle may add some of its own.
+// A handle may add fields of its own, but must pass on all that it was given.
 std::string other_fields_in(const sent_operation& sent, const Message& wanted) {
   const std::unique_ptr<Message> got{wanted.New()};
   if (!got->ParseFromString(sent.bytes.substr(1))) return "sends a malformed operation";
-  std::vector<const FieldDescriptor*> both;
+  std::vector<const FieldDescriptor*> present;
   std::vector<const FieldDescriptor*> given;
-  got->GetReflection()->ListFields(*got, &both);
+  got->GetReflection()->ListFields(*got, &present);
   wanted.GetReflection()->ListFields(wanted, &given);
-  std::erase_if(both, [&](const auto* field) { return std::ranges::count(given, field) == 0; });
-  const bool agree =
-      google::protobuf::util::MessageDifferencer{}.CompareWithFields(*got, wanted, both, both);
-  return agree ? "" : "sends {" + got->ShortDebugString() + "}";
+  if (google::protobuf::util::MessageDifferencer{}.CompareWithFields(*got, wanted, given, given))
+    return {};
+  std::string sentence = "sends {" + got->ShortDebugString() + "}";
+  for (const FieldDescriptor* const field : given) {
+    if (std::ranges::count(present, field) != 0) continue;
+    return absl::StrCat(
+        sentence,
+        ", without the field '",
+        field->name(),
+        "'. If this call does not take that field, pass a generator that leaves it unset");
+  }
+  return sentence;
 }
 
 // Each operation is checked against the log. So a call is linearizable if it sends exactly one

@@ -25,6 +25,10 @@ template <class Operation>
   });
 }
 
+/// An argument of `linearizability_of` that calls `experiment::specified_by<Plain>`.
+template <class Plain>
+struct specified_by {};
+
 namespace recipes {
 
 struct no_handle {};
@@ -38,6 +42,17 @@ template <class Part, class Handle, class... Operations>
 constexpr int uses(resources::op_list<Operations...> /*all*/) {
   return (0 + ... + (generates<Part, Operations> || calls<Part, Handle, Operations>));
 }
+
+template <class Part>
+inline constexpr bool is_specification = false;
+template <class Plain>
+inline constexpr bool is_specification<specified_by<Plain>> = true;
+
+template <class Plain>
+void add_specification(experiment& to, const specified_by<Plain>* /*part*/) {
+  to.specified_by<Plain>();
+}
+inline void add_specification(experiment& /*to*/, const void* /*part*/) {}
 
 template <class Answer>
 future<void> without_result(const Answer& answer) {
@@ -92,15 +107,18 @@ void add_operations(
 /// - `[](Handle& h, const Operation& op) { return h.call(op.field()); }`: the operation goes
 ///   through this call, which must send it once, and tell the truth about its outcome.
 /// - `rc::Gen<Operation>`: takes the place of the derived generator.
+/// - `specified_by<Plain>{}`: the machine must agree with this specification. Without one, the
+///   machine is its own model, and no bug of its logic can be found.
 template <class Machine, class Handle = recipes::no_handle, class... Parts>
 [[nodiscard]] experiment_maker linearizability_of(const Parts&... parts) {
   using commands = typename Machine::commands;
   using queries = resources::queries_of<Machine>;
   static_assert(
-      ((recipes::uses<Parts, Handle>(commands{}) + recipes::uses<Parts, Handle>(queries{}) > 0)
+      ((recipes::uses<Parts, Handle>(commands{}) + recipes::uses<Parts, Handle>(queries{}) > 0
+        || recipes::is_specification<Parts>)
        && ...),
       "Each argument is an rc::Gen<Operation>, or a function of (Handle&, const Operation&), for a "
-      "command or query of the machine.");
+      "command or query of the machine; or specified_by<Plain>{}.");
   resource_recipe recipe;
   recipe.type = Machine::type_name;
   recipes::add_operations<Handle>(recipe, false, commands{}, parts...);
@@ -111,7 +129,9 @@ template <class Machine, class Handle = recipes::no_handle, class... Parts>
     };
   }
   return [recipe] {
-    return experiment{}.machine<Machine>().program(recipe.type, random_operations(recipe));
+    experiment made;
+    (recipes::add_specification(made, static_cast<const std::decay_t<Parts>*>(nullptr)), ...);
+    return made.machine<Machine>().program(recipe.type, random_operations(recipe));
   };
 }
 

@@ -93,6 +93,7 @@ result run_for_real(const experiment_maker& what, const options& how, const envi
   const sim::real::torture_report report = sim::real::torture(real);
   r.runs = 1;
   r.sums = *sums;
+  r.sums.warnings.insert(report.idle_steps.begin(), report.idle_steps.end());
   r.sums.simulated = std::chrono::nanoseconds{report.duration};
   for (const auto& [kind, count] : report.fired)
     r.sums.faults[std::string{sim::to_string(kind)}] = count;

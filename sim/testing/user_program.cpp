@@ -13,7 +13,7 @@ user_program::user_program(
     sim::program_parts given,
     const experiment::named_program& what,
     const experiment::last_look& look,
-    call_book& book)
+    sim::call_book& book)
     : program(std::move(given)),
       what_(what),
       look_(look),

@@ -2,7 +2,7 @@
 /// \file A client program of the user's as a program of the workload.
 #pragma once
 
-#include "sim/testing/calls/call_book.hpp"
+#include "sim/history/call_book.hpp"
 #include "sim/testing/client.hpp"
 #include "sim/testing/experiment.hpp"
 #include "sim/workload/workload.hpp"
@@ -21,7 +21,7 @@ class user_program final : public sim::program, public client {
       sim::program_parts given,
       const experiment::named_program& what,
       const experiment::last_look& look,
-      call_book& book);
+      sim::call_book& book);
 
   // The interface for the workload.
   void bind(const std::shared_ptr<invoker>& session) override { session_ = session; }
@@ -54,7 +54,7 @@ class user_program final : public sim::program, public client {
 
   const experiment::named_program& what_;
   const experiment::last_look& look_;
-  call_book& book_;
+  sim::call_book& book_;
   std::string who_;
   std::size_t number_;
   std::size_t of_clients_;

@@ -3,7 +3,7 @@
 
 #include "sim/checker/history/brief.hpp"
 #include "sim/engine/numbered_names.hpp"
-#include "sim/testing/calls/call_book.hpp"
+#include "sim/history/call_book.hpp"
 #include "sim/testing/calls/call_verdict.hpp"
 #include "sim/testing/campaign/chosen_faults.hpp"
 #include "sim/testing/user_program.hpp"
@@ -64,7 +64,12 @@ void warn_of_no_model(const std::string& object, const declared_models& models, 
 class user_subject final : public sim::system_under_test {
  public:
   user_subject(experiment what, sim::findings& f, std::shared_ptr<tally> sums)
-      : experiment_(std::move(what)), found_(f), calls_(f.where()), sums_(std::move(sums)) {
+      : experiment_(std::move(what)),
+        found_(f),
+        calls_(
+            f.where(),
+            [this](const std::string& object) { return scope_of(experiment_.models(), object); }),
+        sums_(std::move(sums)) {
     for (const std::string& claim : experiment_.sometimes_claims())
       sums_->sometimes.try_emplace(claim, 0);
     for (const auto& [object, make] : experiment_.models())
@@ -133,6 +138,7 @@ class user_subject final : public sim::system_under_test {
       if (call.returned && call.outcome == certainty::not_done) ++sums_->failed;
       if (!call.returned || call.outcome == certainty::unknown) ++sums_->unknown;
     }
+    book_ = &book;
     ended_ = calls_.close();
     count_calls_of_nodes();
     count_checked_calls();
@@ -152,7 +158,7 @@ class user_subject final : public sim::system_under_test {
  private:
   const call_verdict& verdict() {
     if (!ended_) ended_ = calls_.close();
-    if (!verdict_) verdict_ = verdict_on(std::exchange(*ended_, {}), experiment_.models());
+    if (!verdict_) verdict_ = verdict_on(std::exchange(*ended_, {}), experiment_.models(), book_);
     return *verdict_;
   }
 
@@ -222,7 +228,8 @@ class user_subject final : public sim::system_under_test {
 
   experiment experiment_;
   sim::findings& found_;
-  call_book calls_;
+  sim::call_book calls_;
+  const sim::client_history* book_ = nullptr;  // null until the run is judged
   std::shared_ptr<tally> sums_;
   std::vector<std::size_t> of_nodes_;  // positions of the calls of nodes and processes
   // The calls, from the end of the run until its verdict.

@@ -184,8 +184,11 @@ void workload::start(system_under_test& about, std::size_t programs) {
   for (const planned_call& each : calls_)
     programs = std::max(programs, each.program + 1);
   for (auto& c : clients_) {
-    for (std::size_t i = 0; i < programs; ++i)
-      c->programs.push_back(about.make_program(i, parts_of(*c, i), holdings_));
+    for (std::size_t i = 0; i < programs; ++i) {
+      program_parts parts = parts_of(*c, i);
+      parts.record = std::bind_front(&system_under_test::begin_call, &about, parts.client);
+      c->programs.push_back(about.make_program(i, std::move(parts), holdings_));
+    }
   }
   for (auto& c : clients_) {
     open_session(*c);

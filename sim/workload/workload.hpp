@@ -3,6 +3,7 @@
 /// public handles, in virtual time, checking what they see as they go.
 #pragma once
 
+#include "actors/history/observed.hpp"
 #include "sim/cluster/client_computers.hpp"
 #include "sim/engine/violations.hpp"
 #include "sim/engine/world.hpp"
@@ -34,6 +35,8 @@ struct workload_counts {
   std::uint64_t failed = 0;
   std::uint64_t unknown = 0;
   std::uint64_t sessions = 0;
+  std::uint64_t transactions = 0;       ///< of list-append that have committed
+  std::uint64_t port_transactions = 0;  ///< those of them that went through etcd's port
 };
 
 /// What a program is given. The referenced objects outlive the program.
@@ -51,6 +54,9 @@ struct program_parts {
   std::function<void()> leave = {};   ///< closes the client's session; it gets another one
   std::function<void()> expire = {};  ///< abandons the session without closing it
   claim_sink claim = {};
+  /// Records the start of a call for a model: see `system_under_test::begin_call`.
+  std::function<observed(std::string_view object, const std::string& f, const checker::value&)>
+      record = {};
 };
 
 /// One client's use of one kind of resource. It makes the planned calls one at a time until it is

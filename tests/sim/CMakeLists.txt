@@ -1,8 +1,9 @@
 # Tests of sim/.
 atomix_find_sources(sources *_test.cpp)
-list(FILTER sources EXCLUDE REGEX "^(checker/|drills/|report/|run/run_test|workload/coverage_test|testing/)")
+list(FILTER sources EXCLUDE REGEX "^(checker/|drills/|report/|run/run_test|workload/(coverage|lists)_test|testing/)")
 atomix_test(sim_test SOURCES ${sources} DEPENDS atomix_real nlohmann_json::nlohmann_json LABELS sim)
 atomix_test(sim_coverage_test SOURCES workload/coverage_test.cpp DEPENDS atomix_simulated_port LABELS sim)
+atomix_test(sim_lists_test SOURCES workload/lists_test.cpp DEPENDS atomix_simulated_port LABELS sim)
 add_executable(sim_one_seed run/one_seed.cpp)
 target_link_libraries(sim_one_seed PRIVATE atomix_sim atomix_options)
 atomix_compile_as(sim_one_seed library)

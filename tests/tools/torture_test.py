@@ -41,6 +41,7 @@ class Torture(unittest.TestCase):
     def test_members_that_are_killed(self):
         said = self.check_valid("--seed", 1, "--time", "10s", "--faults", "killed")
         self.assertRegex(said, r"\d killed")
+        self.assertRegex(said, r"list-append +\d+ transactions committed, [1-9]\d* of them through etcd's port")
 
     def test_all_kinds_of_faults(self):
         self.check_valid("--seed", 5, "--time", "12s")
@@ -119,6 +120,14 @@ class Torture(unittest.TestCase):
             done = subprocess.run([PROGRAM, world, "--plan", plan], capture_output=True, text=True, check=False, cwd=self.place)
             self.assertEqual(done.returncode, 2, done.stdout + done.stderr)
             self.assertIn("no call succeeded", done.stdout)
+
+    def test_a_step_that_does_nothing_says_so_in_both_worlds(self):
+        plan = f"{self.place}/plan.toml"
+        with open(plan, "w", encoding="utf-8") as file:
+            file.write('time = "3s"\n[[step]]\nat = "1s"\nkill = "n1"\n[[step]]\nat = "2s"\npause = "n1"\nfor = "500ms"\n')
+        for command in (["sim"], ["sim", "--seeds", "1..2"], ["torture"]):
+            said = subprocess.check_output([PROGRAM, *command, "--plan", plan], text=True, cwd=self.place)
+            self.assertRegex(said, r"a step did nothing: paused at 2\.\d+s: n1 was down")
 
     def test_bad_arguments(self):
         for flags in (["--time", "soon"], ["--faults", "clock-jump"], ["--bug", "nonsense"]):

@@ -4,6 +4,8 @@
 
 #include "launch/process_launcher.hpp"
 
+#include <algorithm>
+#include <functional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -14,9 +16,13 @@ namespace atomix::tools {
 
 class server_launcher final : public launch::process_launcher {
  public:
+  /// Returns the last flags of one server.
+  using flag_source = std::function<std::vector<std::string>(const launch::local_process&)>;
+
   /// `command` runs a server; `flags` follow the arguments that make it a member.
-  server_launcher(std::vector<std::string> command, std::vector<std::string> flags)
-      : command_(std::move(command)), flags_(std::move(flags)) {}
+  server_launcher(
+      std::vector<std::string> command, std::vector<std::string> flags, flag_source more = nullptr)
+      : command_(std::move(command)), flags_(std::move(flags)), more_(std::move(more)) {}
 
   [[nodiscard]] absl::StatusOr<pid_t> start(const launch::local_process& p) override {
     child_setup setup;
@@ -25,6 +31,7 @@ class server_launcher final : public launch::process_launcher {
         setup.command.end(),
         {"--id", p.name, "--cluster", p.members, "--listen", p.listen, "--data", p.data()});
     setup.command.insert(setup.command.end(), flags_.begin(), flags_.end());
+    if (more_) std::ranges::copy(more_(p), std::back_inserter(setup.command));
     setup.output = p.output();
     // Ctrl-C must reach only this process, which then stops the servers.
     setup.own_group = true;
@@ -36,6 +43,7 @@ class server_launcher final : public launch::process_launcher {
  private:
   std::vector<std::string> command_;
   std::vector<std::string> flags_;
+  flag_source more_;
 };
 
 }  // namespace atomix::tools

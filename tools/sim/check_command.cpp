@@ -1,280 +1,239 @@
 // SPDX-License-Identifier: Apache-2.0
-// `atomix check`: is this history linearizable?
+// `atomix check`: does this history fit its model?
 #include "actors/config/quantities.hpp"
-#include "sim/checker/check.hpp"
-#include "sim/checker/drawing.hpp"
 #include "sim/checker/formats/edn.hpp"
-#include "sim/checker/formats/read_history.hpp"
-#include "sim/checker/history/brief.hpp"
-#include "sim/checker/self_described.hpp"
-#include "sim/checker/suggestions.hpp"
+#include "sim/checker/history/cat.hpp"
+#include "sim/report/escape.hpp"
 
 #include <CLI/CLI.hpp>
-#include <absl/status/status.h>
-#include <absl/status/statusor.h>
 #include <absl/strings/str_cat.h>
-#include <absl/strings/str_format.h>
 #include <absl/strings/str_join.h>
-#include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <filesystem>
-#include <fstream>
-#include <iostream>
 #include <memory>
-#include <optional>
-#include <string>
-#include <system_error>
-#include <utility>
-#include <vector>
+#include <numeric>
+#include <set>
 
+#include "tools/cli/output.hpp"
 #include "tools/cli/simulator_commands.hpp"
 #include "tools/cli/strict_arguments.hpp"
-#include "tools/cli/verdict_codes.hpp"
+#include "tools/os/memory_guard.hpp"
 #include "tools/os/stopwatch.hpp"
-#include "tools/sim/sim_text.hpp"
+#include "tools/sim/check_input.hpp"
+#include "tools/sim/check_verdicts.hpp"
 
 namespace atomix::tools {
 namespace {
 
-using checker::verdict;
+using checker::workload;
 
-struct check_flags {
-  std::vector<std::string> files;
-  std::string model;
-  std::string init;
-  std::string nil;  // empty: decided by the origin of the file
-  std::string failed_cas;
-  bool independent = false;
-  std::string time_limit = "60s";
-  double seconds = 60;  // `time_limit` in seconds
-  std::string output = "text";
-  bool order = false;
+int worse(int one, int other) {
+  constexpr std::array order{
+      exit_valid, exit_unknown, exit_violation, exit_bad_arguments, exit_internal_error};
+  return std::ranges::find(order, one) >= std::ranges::find(order, other) ? one : other;
+}
+
+/// The check of one file.
+class file_check {
+ public:
+  file_check(const check_flags& flags, std::optional<checker::value> initial, std::string path)
+      : flags_(flags), initial_(std::move(initial)), path_(std::move(path)), input_(path_) {}
+
+  /// `page_path` is empty without --report.
+  int run(const std::string& page_path) {
+    const auto named = workload::make(flags_.model, flags_.isolation, initial_);
+    checker::read_options reading = reading_options();
+    reading.has_transactions = named.ok() && named->has_transactions();
+    if (named.ok() && page_path.empty()) {
+      const auto report = named->check(input_.text(), input_.name(), reading);
+      if (const absl::Status read = input_.finish(); !read.ok()) return refuse_check(read);
+      if (!report.ok()) return refuse_check(report.status());
+      return tell_of_anomalies(flags_, input_.name(), *named, *report, watch_.seconds());
+    }
+    auto h = checker::read_history(input_.text(), input_.name(), reading);
+    if (const absl::Status read = input_.finish(); !read.ok()) return refuse_check(read);
+    if (!h.ok()) return refuse_check(h.status());
+    // An empty history may have been lost, so it must not be reported as valid.
+    if (h->operations.empty()) {
+      return tell_of_doubt(
+          flags_,
+          h->source,
+          0,
+          "No operation was called, so there is nothing to judge. Is it the right file?");
+    }
+    has_success_ =
+        std::ranges::count(h->operations, checker::certainty::ok, &checker::operation::known) != 0;
+    if (!page_path.empty()) page_ = std::make_unique<check_page>(*h, command_again());
+    const int code = flags_.model.empty() ? check_self_described(*h) : check_whole(*std::move(h));
+    return page_ == nullptr || code == exit_bad_arguments ? code
+                                                          : worse(code, write_page(page_path));
+  }
+
+ private:
+  [[nodiscard]] checker::read_options reading_options() const {
+    checker::read_options reading;
+    reading.independent = flags_.independent;
+    if (flags_.nil == "observed") reading.nil = checker::nil_result::observed;
+    if (flags_.nil == "unobserved") reading.nil = checker::nil_result::unobserved;
+    if (!flags_.failed_cas.empty()) reading.failed_cas_observes = flags_.failed_cas == "observed";
+    return reading;
+  }
+
+  [[nodiscard]] std::string command_again() const {
+    std::string text =
+        "atomix check " + sim::shell_word(path_) + (flags_.independent ? " --independent" : "");
+    const std::pair<const char*, const std::string&> given[] = {
+        {"--model", flags_.model},
+        {"--isolation", flags_.isolation},
+        {"--init", flags_.init},
+        {"--nil", flags_.nil},
+        {"--failed-cas", flags_.failed_cas}};
+    for (const auto& [flag, value] : given)
+      if (!value.empty()) absl::StrAppend(&text, " ", flag, " ", sim::shell_word(value));
+    return text;
+  }
+
+  int check_whole(checker::history h) {
+    std::vector<std::size_t> numbers(page_ == nullptr ? 0 : h.operations.size());
+    std::iota(numbers.begin(), numbers.end(), 0);
+    return check_part({flags_.model, std::move(h), std::move(numbers)});
+  }
+
+  int check_part(checker::modelled_part part) {
+    if (initial_) part.initial = initial_;
+    if (!workload::knows(part.model))
+      return check_for_linearizability(flags_, std::move(part), has_success_, page_.get());
+    const bool has_level = checker::contains(part.model, "list-append")
+                           || checker::contains(part.model, "rw-register");
+    const auto model = workload::make(part.model, has_level ? flags_.isolation : "", part.initial);
+    if (!model.ok()) return refuse_check(model.status());
+    const stopwatch watch;
+    const auto report = model->check(part.operations);
+    if (!report.ok()) return refuse_check(report.status());
+    if (page_ != nullptr) page_->add(*report, part.numbers, model->property());
+    return tell_of_anomalies(flags_, part.operations.source, *model, *report, watch.seconds());
+  }
+
+  // Checks each operation by the model that it names. Operations that name none are ignored.
+  int check_self_described(const checker::history& h) {
+    auto parts = checker::split_by_model(h);
+    if (parts.empty()) {
+      return refuse_check(
+          h.source + ": --model is needed: no operation says by which model it is to be checked, as in :model :map");
+    }
+    int code = exit_valid;
+    std::size_t left_out = h.operations.size();
+    for (checker::modelled_part& part : parts) {
+      left_out -= part.numbers.size();
+      code = worse(code, check_part(std::move(part)));
+    }
+    if (left_out != 0) {
+      std::cerr << h.source << ": " << left_out << " of " << h.operations.size()
+                << " operations name no model, and were not checked\n";
+    }
+    return code;
+  }
+
+  int write_page(const std::string& page_path) {
+    std::error_code ignored;
+    if (std::filesystem::equivalent(page_path, path_, ignored))
+      return refuse_check("--report would overwrite " + path_ + ": name another place");
+    if (const absl::Status written = std::move(*page_).write(page_path); !written.ok()) {
+      std::cerr << "atomix check: no report: " << std::string{written.message()} << "\n";
+      return exit_internal_error;
+    }
+    (flags_.wants_json() ? std::cerr : std::cout) << "  report: " << page_path << "\n";
+    return exit_valid;
+  }
+
+  const check_flags& flags_;
+  const std::optional<checker::value> initial_;
+  const std::string path_;
+  const stopwatch watch_;
+  check_input input_;
+  std::unique_ptr<check_page> page_;
+  bool has_success_ = false;
 };
 
-int refuse_check(const std::string& sentence) {
-  std::cerr << "atomix check: " << sentence << "\n";
-  return exit_bad_arguments;
+absl::Status check_model_flags(
+    const check_flags& flags, const std::optional<checker::value>& initial) {
+  if (flags.model.empty()) return checker::parse_isolation(flags.isolation).status();
+  if (!workload::knows(flags.model) && flags.isolation.empty()) return absl::OkStatus();
+  if (absl::Status made = workload::make(flags.model, flags.isolation, initial).status();
+      !made.ok())
+    return made;
+  if (!flags.order && flags.nil != "unobserved" && flags.failed_cas != "observed")
+    return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      "--order, --nil unobserved and --failed-cas observed are only for linearizability, not for "
+      + flags.model);
 }
 
-// Returns the worse of two exit codes: bad arguments, then invalid, then unknown, then valid.
-int worse(int one, int other) {
-  const auto rank = [](int code) {
-    return code == exit_bad_arguments ? 3
-           : code == exit_violation   ? 2
-           : code == exit_unknown     ? 1
-                                      : 0;
-  };
-  return rank(one) >= rank(other) ? one : other;
+// Returns where the page of a history goes. Histories of one name get numbers.
+std::string page_of(
+    const check_flags& flags, const std::string& file, std::set<std::string>& taken) {
+  if (flags.report.empty() || (flags.report.ends_with(".html") && flags.files.size() == 1))
+    return flags.report;
+  const std::string stem = file == "-" ? "history" : std::filesystem::path{file}.stem().string();
+  std::string name = stem;
+  for (int number = 2; !taken.insert(name).second; ++number)
+    name = absl::StrCat(stem, "-", number);
+  return std::filesystem::path{flags.report} / (name + ".html");
 }
 
-bool read_text(const std::string& path, std::string& text) {
-  std::ifstream file;
-  std::error_code ignored;
-  if (path != "-") {
-    file.open(path, std::ios::binary);
-    if (!file) return false;
-    // Reserve the size first, so that long files are read without copies. Pipes have no size.
-    const auto size = std::filesystem::file_size(path, ignored);
-    if (!ignored) text.reserve(size + 1);
-  }
-  std::istream& from = path == "-" ? std::cin : file;
-  std::array<char, 64U << 10U> piece{};
-  while (from.read(piece.data(), piece.size()) || from.gcount() > 0)
-    text.append(piece.data(), static_cast<std::size_t>(from.gcount()));
-  return !from.bad();
-}
-
-std::string show_text(
-    const checker::history& h, const checker::check_report& report, double seconds, bool order) {
-  const auto count = [](std::size_t n, const char* noun) {
-    return absl::StrCat(n, " ", noun, n == 1 ? "" : "s");
-  };
-  std::string text = absl::StrFormat(
-      "%s: %s (%s, %s, %s, %.2f ms)\n",
-      h.source,
-      verdict_name(report.answer),
-      count(h.operations.size(), "operation"),
-      count(report.parts.size(), "object"),
-      report.configurations == 0 ? "decided without a search"
-                                 : count(report.configurations, "configuration"),
-      seconds * 1000);
-  const checker::part_report* const bad = report.first(verdict::invalid);
-  if (bad != nullptr) {
-    if (bad->key) absl::StrAppend(&text, "  object ", checker::brief(*bad->key), "\n");
-    absl::StrAppend(&text, "  ", bad->explanation, "\n");
-    if (bad->failing) absl::StrAppend(&text, checker::draw(h, *bad));
-  } else if (report.answer == verdict::unknown) {
-    absl::StrAppend(
-        &text, "  A limit was reached before the search ended: raise it with --time-limit.\n");
-  }
-  if (!order || report.answer != verdict::valid) return text;
-  for (const checker::part_report& part : report.parts) {
-    if (part.key) absl::StrAppend(&text, "  object ", checker::brief(*part.key), ":\n");
-    for (const std::size_t i : part.order)
-      absl::StrAppend(&text, "    ", checker::describe(h.operations[i]), "\n");
-  }
-  return text;
-}
-
-nlohmann::ordered_json show_json(
-    const checker::history& h, const checker::check_report& report, double seconds) {
-  nlohmann::ordered_json j;
-  j["file"] = h.source;
-  j["verdict"] = verdict_name(report.answer);
-  j["operations"] = h.operations.size();
-  j["objects"] = report.parts.size();
-  j["configurations"] = report.configurations;
-  j["seconds"] = seconds;
-  const checker::part_report* const bad = report.first(verdict::invalid);
-  if (bad == nullptr) return j;
-  if (bad->key) j["object"] = checker::to_text(*bad->key);
-  j["explanation"] = bad->explanation;
-  if (bad->failing) j["operation"] = checker::describe(h.operations[*bad->failing]);
-  return j;
-}
-
-// Prints one object per line. Names in histories need not be UTF-8, but JSON must be.
-void print_json(const nlohmann::ordered_json& j) {
-  std::cout << j.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) << "\n";
-}
-
-// An empty history may have been lost, so it must not be reported as valid.
-int tell_of_nothing(const check_flags& flags, const checker::history& h) {
-  const std::string why =
-      "No operation was called, so there is nothing to judge. Is it the right file?";
-  if (flags.output == "json") {
-    nlohmann::ordered_json j;
-    j["file"] = h.source;
-    j["verdict"] = verdict_name(verdict::unknown);
-    j["operations"] = 0;
-    j["explanation"] = why;
-    print_json(j);
-  } else {
-    std::cout << h.source << ": unknown (0 operations)\n  " << why << "\n";
-  }
-  return exit_unknown;
-}
-
-std::string sentence_about(const checker::other_reading& other) {
-  if (other.answer == verdict::valid)
-    return absl::StrCat("  It is valid with ", other.options, ", as Knossos judges.\n");
-  return absl::StrCat(
-      "  It is invalid with ",
-      other.options,
-      ", which are stricter than Knossos:\n    ",
-      other.explanation,
-      "\n");
-}
-
-// Takes the history by value, because a copy for the other reading would double the memory.
-int check_by(
-    const check_flags& flags,
-    checker::history h,
-    const std::string& name,
-    std::optional<checker::value> initial = {}) {
+int check_files(check_flags& flags) {
+  const auto limit = parse_seconds(flags.time_limit);
+  if (!limit.ok()) return refuse_check(absl::StrCat("--time-limit: ", limit.status().message()));
+  flags.seconds = std::chrono::duration<double>(*limit).count();
+  const auto bytes =
+      flags.memory_limit.empty() ? available_memory() / 4 * 3 : parse_size(flags.memory_limit);
+  if (!bytes.ok()) return refuse_check(absl::StrCat("--memory-limit: ", bytes.status().message()));
+  std::optional<checker::value> initial;
   if (!flags.init.empty()) {
     auto parsed = checker::parse_value(flags.init);
-    if (!parsed.ok())
-      return refuse_check(absl::StrCat("--init: ", std::string{parsed.status().message()}));
+    if (!parsed.ok()) return refuse_check(absl::StrCat("--init: ", parsed.status().message()));
     initial = *std::move(parsed);
   }
-  const auto model = checker::make_model(name, initial);
-  if (!model.ok()) return refuse_check(std::string{model.status().message()});
-  const stopwatch watch;
-  checker::search_limits limits;
-  limits.configurations = ~std::size_t{0};
-  limits.stop = [&] {
-    return watch.seconds() > flags.seconds;
-  };
-  const auto report = checker::check(h, **model, limits);
-  if (!report.ok()) return refuse_check(std::string{report.status().message()});
-  const double seconds = watch.seconds();
-  // A remark may cost a little more than the verdict did, but not a long search.
-  limits.configurations = 100'000 + 4 * (report->configurations + h.operations.size());
-  if (flags.output == "json") {
-    auto j = show_json(h, *report, seconds);
-    const auto other =
-        checker::verdict_of_other_reading(std::move(h), report->answer, **model, limits);
-    if (other) j[absl::StrCat(verdict_name(other->answer), "_with")] = other->options;
-    print_json(j);
-    return verdict_code(report->answer);
-  }
-  std::cout << show_text(h, *report, seconds, flags.order);
-  const std::string value =
-      initial ? std::string{} : checker::suggest_initial_value(h, *report, name, limits);
-  if (!value.empty()) std::cout << "  " << value << "\n";
-  const auto other =
-      checker::verdict_of_other_reading(std::move(h), report->answer, **model, limits);
-  if (other) std::cout << sentence_about(*other);
-  return verdict_code(report->answer);
-}
-
-// Checks each operation by the model that it names. Operations that name none are ignored.
-int check_self_described(const check_flags& flags, const checker::history& h) {
-  auto parts = checker::split_by_model(h);
-  if (parts.empty()) {
-    return refuse_check(
-        absl::StrCat(
-            h.source,
-            ": --model is needed: no operation says by which model it is to be checked, as in "
-            ":model :map"));
-  }
+  if (const absl::Status fit = check_model_flags(flags, initial); !fit.ok())
+    return refuse_check(fit);
+  const std::string no_memory = absl::StrCat(
+      "The check needs more memory than it can get; the limit is ",
+      *bytes >> 20U,
+      " MiB. Raise --memory-limit, or check a shorter history with fewer calls that overlap.");
   int code = exit_valid;
-  std::size_t left_out = h.operations.size();
-  for (checker::modelled_part& part : parts) {
-    left_out -= part.numbers.size();
-    code = worse(code, check_by(flags, std::move(part.operations), part.model, part.initial));
-  }
-  if (left_out != 0) {
-    std::cerr << h.source << ": " << left_out << " of " << h.operations.size()
-              << " operations name no model, and were not checked\n";
+  std::set<std::string> pages;
+  for (const std::string& file : flags.files) {
+    const std::optional<int> ended =
+        run_within_memory(*bytes, [&, page = page_of(flags, file, pages)] {
+          return check_output(file_check{flags, initial, file}.run(page), exit_internal_error);
+        });
+    code = worse(
+        code, ended ? *ended : tell_of_doubt(flags, check_input::name_of(file), {}, no_memory));
   }
   return code;
 }
 
-// The file's text is freed when this returns; the history does not refer to it.
-absl::StatusOr<checker::history> read_file(const check_flags& flags, const std::string& path) {
-  std::string text;
-  std::error_code ignored;
-  if (std::filesystem::is_directory(path, ignored))
-    return absl::InvalidArgumentError(absl::StrCat(path, " is a folder: name the files in it"));
-  if (!read_text(path, text)) return absl::NotFoundError(absl::StrCat("cannot read ", path));
-  checker::read_options reading;
-  reading.independent = flags.independent;
-  if (flags.nil == "observed") reading.nil = checker::nil_result::observed;
-  if (flags.nil == "unobserved") reading.nil = checker::nil_result::unobserved;
-  if (!flags.failed_cas.empty()) reading.failed_cas_observes = flags.failed_cas == "observed";
-  return checker::read_history(text, path == "-" ? "standard input" : path, reading);
-}
-
-int check_one(const check_flags& flags, const std::string& path) {
-  auto h = read_file(flags, path);
-  if (!h.ok()) return refuse_check(std::string{h.status().message()});
-  if (h->operations.empty()) return tell_of_nothing(flags, *h);
-  if (flags.model.empty()) return check_self_described(flags, *h);
-  return check_by(flags, *std::move(h), flags.model);
-}
-
-}  // namespace
-
-void add_check_command(CLI::App& app, int& exit_code) {
-  auto flags = std::make_shared<check_flags>();
-  CLI::App* const command = app.add_subcommand(
-      "check",
-      "Check histories for linearizability: Jepsen's EDN (vectors, or a map a line), the same as "
-      "JSON, JSON with a line for each operation, and the text of Jepsen's console log.\n"
-      "Exit codes: 0 valid, 1 invalid, 2 unknown (a limit was reached, or nothing was called), "
-      "254 wrong arguments or a file that cannot be read; of several files the worst.");
-  command->add_option("FILE", flags->files, "Histories; - is standard input")->required();
+void add_options_of_models(CLI::App* command, check_flags* flags) {
   command->add_option(
       "--model",
       flags->model,
       absl::StrCat(
-          "What the object does, one at a time; "
-          "not needed for the history of a report of atomix sim. One of ",
+          "What the object does; not needed for the history of a report of atomix sim. For "
+          "anomalies: ",
+          absl::StrJoin(workload::names(), ", "),
+          ". For linearizability: ",
           absl::StrJoin(checker::model_names(), ", ")));
+  command
+      ->add_option(
+          "--isolation",
+          flags->isolation,
+          "For transactions: read-uncommitted, read-committed, snapshot-isolation, serializable, "
+          "or one "
+          "of the last two after strong-session- or strong-. Default: strict-serializable")
+      ->type_name("LEVEL");
   command->add_option("--init", flags->init, "What it holds at first, as EDN: 0, \"x\", [1 2]");
   command
       ->add_option(
@@ -296,6 +255,22 @@ void add_check_command(CLI::App& app, int& exit_code) {
       ->type_name("MEANING")
       ->check(one_of({"observed", "unobserved"}));
   command->add_flag("--independent", flags->independent, "Values are pairs [key value]");
+}
+
+}  // namespace
+
+void add_check_command(CLI::App& app, int& exit_code) {
+  auto flags = std::make_shared<check_flags>();
+  CLI::App* const command = app.add_subcommand(
+      "check",
+      "Check histories for linearizability, or for anomalies of transactions: Jepsen's EDN "
+      "(vectors, or a map a "
+      "line), the same as JSON, JSON with a line for each operation, and the text of Jepsen's "
+      "console log.\n"
+      "Exit codes: 0 valid, 1 invalid, 2 unknown (a limit was reached, or nothing succeeded), "
+      "254 wrong arguments or a file that cannot be read; of several files the worst.");
+  command->add_option("FILE", flags->files, "Histories; - is standard input")->required();
+  add_options_of_models(command, flags.get());
   command
       ->add_option(
           "--time-limit",
@@ -308,18 +283,20 @@ void add_check_command(CLI::App& app, int& exit_code) {
       ->check(one_of({"text", "json"}))
       ->capture_default_str();
   command->add_flag("--order", flags->order, "Print the order found");
-  command->callback([flags, &exit_code] {
-    const auto limit = parse_seconds(flags->time_limit);
-    if (!limit.ok()) {
-      exit_code =
-          refuse_check(absl::StrCat("--time-limit: ", std::string{limit.status().message()}));
-      return;
-    }
-    flags->seconds = std::chrono::duration<double>(*limit).count();
-    exit_code = exit_valid;
-    for (const std::string& file : flags->files)
-      exit_code = worse(exit_code, check_one(*flags, file));
-  });
+  command
+      ->add_option(
+          "--memory-limit",
+          flags->memory_limit,
+          "Limit for each file; beyond it the verdict is unknown. Default: three quarters of the "
+          "free memory")
+      ->type_name("SIZE");
+  command
+      ->add_option(
+          "--report",
+          flags->report,
+          "Draw each history into a page in this directory, or one into FILE.html")
+      ->type_name("PATH");
+  command->callback([flags, &exit_code] { exit_code = check_files(*flags); });
 }
 
 }  // namespace atomix::tools

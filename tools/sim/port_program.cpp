@@ -4,6 +4,7 @@
 #include "sim/workload/system_under_test.hpp"
 
 #include "tools/cli/simulator_commands.hpp"
+#include "tools/sim/list_store.hpp"
 #include "tools/sim/port_client.hpp"
 
 namespace atomix::tools {
@@ -13,12 +14,17 @@ namespace {
 class port_program final : public sim::program {
  public:
   port_program(sim::program_parts p, sim::client_holdings& holdings, request_observer observer)
-      : program(std::move(p)), holdings_(holdings), observer_(std::move(observer)) {}
+      : program(std::move(p)), holdings_(holdings), observer_(std::move(observer)) {
+    parts().claim = [this, claim = parts().claim](sim::store_claim made) {
+      made.store = store_;
+      claim(std::move(made));
+    };
+  }
 
   [[nodiscard]] std::string_view name() const override { return "etcd"; }
   void bind(const std::shared_ptr<invoker>& session) override {
     end_client();
-    session_ = session;
+    session_ = store_ == etcd::store_name ? session : with_other_store(session, store_);
   }
   void unbind() override {
     client_.reset();
@@ -53,6 +59,8 @@ class port_program final : public sim::program {
 
   sim::client_holdings& holdings_;
   const request_observer observer_;
+  // The store of real ports has lists, which these random calls would delete.
+  const std::string store_ = ports_of_servers().addresses.empty() ? etcd::store_name : "other etcd";
   std::shared_ptr<invoker> session_;
   std::optional<port_client> client_;
 };

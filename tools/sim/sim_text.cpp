@@ -99,6 +99,21 @@ std::string show_counts(const std::map<std::string, std::uint64_t>& counts) {
   return text.empty() ? "none" : text;
 }
 
+std::string show_transactions(const sim::workload_counts& counts) {
+  if (counts.transactions == 0) return {};
+  return absl::StrFormat(
+      "  list-append  %d transactions committed, %d of them through etcd's port\n",
+      counts.transactions,
+      counts.port_transactions);
+}
+
+std::string show_warnings(const std::vector<std::string>& sentences) {
+  std::string text;
+  for (const std::string& sentence : sentences)
+    text += "  warning      " + sentence + "\n";
+  return text;
+}
+
 std::string show_size(const sim::scenario& s) {
   return absl::StrFormat("%s, %.1f s", s.size_text(), static_cast<double>(s.time) / 1e9);
 }
@@ -132,7 +147,7 @@ std::string show_run(
       "  network      %d deliveries, %d writes dropped; "
       "frames: %d lost, %d repeated, %d reordered, %d corrupted\n"
       "%s"
-      "  faults       %s\n"
+      "  faults       %s\n%s"
       "  repeat with  %s\n",
       report.played.seed,
       verdict_word(report),
@@ -160,8 +175,9 @@ std::string show_run(
       report.network.frames_repeated,
       report.network.frames_reordered,
       report.network.frames_corrupted,
-      focus_line(report.played.focus),
+      focus_line(report.played.focus) + show_transactions(report.clients),
       show_faults(report.fired, report.mattered),
+      show_warnings(report.idle_steps),
       repeat);
 }
 

@@ -62,5 +62,8 @@ struct sim_flags {
 [[nodiscard]] std::string show_bugs();
 /// Returns a text such as "3 replicas, 1 client, 2 faults, 4 calls, 1.2 s".
 [[nodiscard]] std::string show_size(const sim::scenario& s);
+/// These two return whole lines, and none if there is nothing to say.
+[[nodiscard]] std::string show_transactions(const sim::workload_counts& counts);
+[[nodiscard]] std::string show_warnings(const std::vector<std::string>& sentences);
 
 }  // namespace atomix::tools

@@ -50,9 +50,18 @@ void each_field(Totals& t, Visit visit) {
   visit("failed_seeds", t.failed_seeds);
   visit("inconclusive", t.inconclusive);
   visit("inconclusive_seeds", t.inconclusive_seeds);
+  visit("transactions", t.clients.transactions);
+  visit("port_transactions", t.clients.port_transactions);
+  visit("warnings", t.warnings);
 }
 const std::set<std::string> late_fields{
-    "focus", "failed_seeds", "inconclusive", "inconclusive_seeds"};
+    "focus",
+    "failed_seeds",
+    "inconclusive",
+    "inconclusive_seeds",
+    "transactions",
+    "port_transactions",
+    "warnings"};
 
 std::uint64_t count_of(const counts_by_name& counts, const std::string& name) {
   return counts.contains(name) ? counts.at(name) : 0;
@@ -78,6 +87,10 @@ void campaign_totals::add(const sim::run_report& run, double seconds) {
   clients.acknowledged += run.clients.acknowledged;
   clients.failed += run.clients.failed;
   clients.unknown += run.clients.unknown;
+  clients.transactions += run.clients.transactions;
+  clients.port_transactions += run.clients.port_transactions;
+  if (!run.idle_steps.empty() && warnings.size() < 3)
+    warnings.push_back(absl::StrCat("seed ", run.played.seed, ": ", run.idle_steps.front()));
   elections += run.elections;
   restarts += run.restarts;
   lost += run.lost;
@@ -163,37 +176,38 @@ std::string campaign_totals::text(double seconds) const {
   const double simulated = static_cast<double>(simulated_ms) / 1e3;
   const double wall = seconds + static_cast<double>(wall_ms) / 1e3;
   return absl::StrFormat(
-      "%d seeds, %d with violations; %.0f simulated seconds in %.1f s "
-      "(%.0f times as fast, %.1f runs a second)\n"
-      "  one run      %.0f times as fast in the median, %.0f in the slowest tenth; "
-      "%.0f calls a simulated second; peak memory %d MB\n"
-      "  clients      %d calls: %d done, %d refused, %d unknown\n"
-      "  cluster      %d elections, %d crashes and stops, %d replicas lost\n"
-      "  focus        %s\n"
-      "  faults       %s\n"
-      "  fault points %s\n"
-      "  probes       %s\n",
-      runs,
-      found,
-      simulated,
-      wall,
-      simulated / wall,
-      static_cast<double>(runs) / wall,
-      speed_at(0.5),
-      speed_at(0.1),
-      simulated > 0 ? static_cast<double>(clients.calls) / simulated : 0.0,
-      peak_megabytes(),
-      clients.calls,
-      clients.acknowledged,
-      clients.failed,
-      clients.unknown,
-      elections,
-      restarts,
-      lost,
-      show_counts(runs_by_focus),
-      show_faults(by_kind(fired), by_kind(mattered)),
-      show_counts(points),
-      reached);
+             "%d seeds, %d with violations; %.0f simulated seconds in %.1f s "
+             "(%.0f times as fast, %.1f runs a second)\n"
+             "  one run      %.0f times as fast in the median, %.0f in the slowest tenth; "
+             "%.0f calls a simulated second; peak memory %d MB\n"
+             "  clients      %d calls: %d done, %d refused, %d unknown\n"
+             "  cluster      %d elections, %d crashes and stops, %d replicas lost\n"
+             "  focus        %s\n"
+             "  faults       %s\n"
+             "  fault points %s\n"
+             "  probes       %s\n",
+             runs,
+             found,
+             simulated,
+             wall,
+             simulated / wall,
+             static_cast<double>(runs) / wall,
+             speed_at(0.5),
+             speed_at(0.1),
+             simulated > 0 ? static_cast<double>(clients.calls) / simulated : 0.0,
+             peak_megabytes(),
+             clients.calls,
+             clients.acknowledged,
+             clients.failed,
+             clients.unknown,
+             elections,
+             restarts,
+             lost,
+             show_counts(runs_by_focus),
+             show_faults(by_kind(fired), by_kind(mattered)),
+             show_counts(points),
+             reached)
+         + show_transactions(clients) + show_warnings(warnings);
 }
 
 }  // namespace atomix::tools

@@ -28,6 +28,7 @@ struct campaign_totals {
   sim::workload_counts clients;
   std::map<std::string, std::uint64_t> fired, mattered, points, runs_by_focus;
   std::map<std::string, std::uint64_t> probed_runs, probed;  ///< by probe: runs, and times
+  std::vector<std::string> warnings;                         ///< the first few
   std::vector<double> speeds;  ///< simulated seconds per real second; only runs of this process
 
   void add(const sim::run_report& run, double seconds);

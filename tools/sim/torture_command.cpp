@@ -26,6 +26,8 @@
 #include "tools/cli/strict_arguments.hpp"
 #include "tools/cli/verdict_codes.hpp"
 #include "tools/os/stop_signals.hpp"
+#include "tools/sim/list_program.hpp"
+#include "tools/sim/list_store.hpp"
 #include "tools/sim/sim_text.hpp"
 
 namespace atomix::tools {
@@ -91,6 +93,7 @@ std::string show(const torture_flags& flags, const torture_report& report) {
       seconds(report.silent_from),
       report.longest_stall.count());
   absl::StrAppend(&text, "  checked      ", show_checks(report), "\n");
+  text += show_transactions(report.counts) + show_warnings(report.idle_steps);
   text += show_violations(report.violations);
   for (const std::string& doubt : report.doubts)
     absl::StrAppend(&text, "  doubt        ", doubt, "\n");
@@ -105,9 +108,17 @@ std::string beside_this(const char* program) {
   return (self.parent_path() / program).string();
 }
 
-// Servers and clients share one certificate.
+// Opens the server's port for etcd's clients, and tells the clients of it.
+std::vector<std::string> flags_of_port(const launch::local_process& server) {
+  auto& known = ports_of_servers().addresses;
+  if (!known.contains(server.name)) known.emplace(server.name, server.spare);
+  return {"--etcd-listen", server.spare};
+}
+
+// Servers and clients share one certificate. Another program may have no port for etcd's clients.
 std::shared_ptr<server_launcher> launcher_of(
-    const std::vector<std::string>& command, const tls_options& tls) {
+    const std::vector<std::string>& command, const tls_options& tls, bool is_ours) {
+  ports_of_servers().tls = tls;
   std::vector<std::string> flags{"--segment-size", "1MiB"};
   if (tls.loaded != nullptr) {
     flags.insert(flags.end(), {"--tls-cert", tls.certificate, "--tls-key", tls.key});
@@ -115,7 +126,8 @@ std::shared_ptr<server_launcher> launcher_of(
         flags.end(), {"--tls-ca", tls.ca, "--tls-shared-name", tls.loaded->identity()->name});
     if (!tls.crl.empty()) flags.insert(flags.end(), {"--tls-crl", tls.crl});
   }
-  return std::make_shared<server_launcher>(command, std::move(flags));
+  return std::make_shared<server_launcher>(
+      command, std::move(flags), is_ours ? flags_of_port : nullptr);
 }
 
 absl::Status load_tls(tls_options& tls) {
@@ -171,7 +183,9 @@ std::string command_to_repeat(const torture_flags& flags) {
 absl::Status choose_server(torture_flags& flags) {
   if (flags.bug.empty()) {
     flags.options.launcher = launcher_of(
-        {flags.server.empty() ? beside_this("atomix") : flags.server, "server"}, flags.options.tls);
+        {flags.server.empty() ? beside_this("atomix") : flags.server, "server"},
+        flags.options.tls,
+        flags.server.empty());
     return absl::OkStatus();
   }
   const sim::zoo_entry* const found = sim::find_bug(flags.bug);
@@ -182,8 +196,8 @@ absl::Status choose_server(torture_flags& flags) {
             flags.bug,
             "' cannot be planted; atomix sim --list-bugs lists those that can"));
   }
-  flags.options.launcher =
-      launcher_of({beside_this("atomix-sim"), "server", "--bug", flags.bug}, flags.options.tls);
+  flags.options.launcher = launcher_of(
+      {beside_this("atomix-sim"), "server", "--bug", flags.bug}, flags.options.tls, true);
   return absl::OkStatus();
 }
 
@@ -198,6 +212,7 @@ int torture_command(torture_flags& flags, const CLI::App& given) {
     return refuse_torture(std::string{chosen.message()});
   if (absl::Status loaded = load_tls(flags.options.tls); !loaded.ok())
     return refuse_torture(std::string{loaded.message()});
+  flags.options.sure_program = list_program_name;
   flags.options.command = command_to_repeat(flags);
   if (absl::Status chosen = choose_server(flags); !chosen.ok())
     return refuse_torture(std::string{chosen.message()});

@@ -246,7 +246,7 @@ function drawNames() {
     put(l.name, y + REPLICA.bar + REPLICA.barHeight / 2, '600 13' + UI.slice(2), ink.ink);
     if (hasBar(l) && view.show.disk) put('disk', y + REPLICA.disk + REPLICA.diskHeight / 2 + 1, '10' + UI.slice(2), ink.soft);
     if (hasBar(l) && l.hasCalls) put('calls', place.lanes[i].calls + CALL.height / 2, '10' + UI.slice(2), ink.soft);
-    if (!hasBar(l)) put('calls', y + REPLICA.bar + REPLICA.barHeight / 2 + 16, '10' + UI.slice(2), ink.soft);
+    if (!hasBar(l) && !record.isOfHistory) put('calls', y + REPLICA.bar + REPLICA.barHeight / 2 + 16, '10' + UI.slice(2), ink.soft);
   });
   line(0, place.bottom - 0.5, view.width, place.bottom - 0.5, ink.line);
   if (place.clocks) {

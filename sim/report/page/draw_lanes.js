@@ -137,7 +137,7 @@ function drawCalls() {
   record.callsIndex.each(view.from, view.to, (i) => {
     const c = record.calls[i];
     if (c.ret === Infinity && c.next < view.from) return;
-    if (c.impossible || c === view.selected) late.push(c);
+    if (c.impossible || c.label !== '' || c === view.selected) late.push(c);
     else drawCall(c);
   });
   late.forEach(drawCall);
@@ -145,6 +145,7 @@ function drawCalls() {
 
 // From what was complete to what contradicts it.
 function drawContradiction(c) {
+  if (c.edge !== '' && c.proof) return drawDependency(c);
   if (!c.after || c.after.ret < view.from || c.after.call > view.to) return;
   const [a, b] = [callBox(c.after), callBox(c)];
   const [x0, y0, x1, y1] = [a.x + a.width, a.y + CALL.height, b.x, b.y + CALL.height / 2];
@@ -167,6 +168,33 @@ function drawContradiction(c) {
   pen.fillRect(left, a.y, width, CALL.height);
   pen.fillStyle = ink.bad;
   putText(text, left + 4, a.y + CALL.height / 2 + 0.5);
+}
+
+// An arrow of a cycle. It bends to its left, so that the arrow back keeps clear of it.
+function drawDependency(c) {
+  if (Math.max(c.call, c.proof.call) > view.to + (view.to - view.from) * 9) return;
+  const [a, b] = [callBox(c.proof), callBox(c)].map((box) => ({x: box.x + box.width / 2, y: box.y + CALL.height / 2}));
+  if (Math.max(a.x, b.x) < GUTTER || Math.min(a.x, b.x) > view.width) return;
+  const length = Math.max(1, Math.hypot(b.x - a.x, b.y - a.y));
+  const bend = {x: (a.x + b.x) / 2 + (b.y - a.y) / length * 44, y: (a.y + b.y) / 2 - (b.x - a.x) / length * 44};
+  for (const end of [a, b]) end.y += Math.sign(bend.y - end.y) * (CALL.height / 2 + 2);
+  pen.strokeStyle = pen.fillStyle = ink.bad;
+  pen.lineWidth = 1.8;
+  pen.beginPath();
+  pen.moveTo(a.x, a.y);
+  pen.quadraticCurveTo(bend.x, bend.y, b.x, b.y);
+  pen.stroke();
+  arrowHead(b.x, b.y, Math.atan2(b.y - bend.y, b.x - bend.x));
+  drawTag(c.edge, (a.x + b.x + 2 * bend.x) / 4, (a.y + b.y + 2 * bend.y) / 4, ink['bad-soft'], ink.bad);
+}
+
+function drawTag(text, x, y, ground, colour) {
+  pen.font = '600 10' + UI.slice(2);
+  const width = pen.measureText(text).width + 6;
+  pen.fillStyle = ground;
+  pen.fillRect(x - width / 2, y - 7, width, 14);
+  pen.fillStyle = colour;
+  putText(text, x - width / 2 + 3, y + 0.5);
 }
 
 // A red line through everything at the moment of a finding, and a frame around whom it is about.
@@ -206,6 +234,7 @@ function drawCall(c) {
     pen.strokeRect(x - 2, y - 2, width + 4, CALL.height + 4);
   }
   drawCallText(c, x, y, width);
+  if (c.label !== '') drawTag(c.label, x > GUTTER + 26 ? x - 13 : x + width + 28, y + CALL.height / 2, ink.bad, ink.card);
   if (c.impossible) cross(x + width + 8, y + CALL.height / 2, 4.5, ink.bad);
   pen.globalAlpha = 1;
   targets.push({x0: x, x1: x + Math.max(4, width), y0: y, y1: y + CALL.height, thing: {call: c}});
@@ -273,7 +302,7 @@ function notesOf() {
     title: 'Impossible: ' + laneName(record, c.lane) + ' ' + c.resource + ' ' + callText(c),
     text: c.why + (others.length > 0 ? '. Likewise: ' + others.map((o) => o.resource + ' ' + callText(o)).join(', ') : ''),
   }));
-  const told = (f) => record.impossible.some((c) => (c.lane === f.lane || f.lane < 0) && f.at >= c.call && f.at <= c.ret);
+  const told = (f) => f.check.startsWith('consistency') || record.isOfHistory || record.impossible.some((c) => (c.lane === f.lane || f.lane < 0) && f.at >= c.call && f.at <= c.ret);
   const findings = record.findings.filter((f, i) => !told(f) && (i === 0 || f.lane !== record.findings[i - 1].lane));
   return calls.concat(findings.map((f) => ({
     id: 'finding ' + f.at + f.where, from: f.at, to: f.at, box: () => findingBox(f), height: REPLICA.barHeight,

@@ -15,7 +15,7 @@ function drawPanel() {
   if (record.lanesNode.length > 0) drawNodes();
   markStory();
   if (!$('order').hidden) drawOrder();
-  drawTrace();
+  if (!record.isOfHistory) drawTrace();
 }
 
 function drawState() {
@@ -132,7 +132,7 @@ function drawOrder() {
 function orderRow(c, reached) {
   const when = showTime(c.call, 3) + ' – ' + (c.ret < Infinity ? showTime(c.ret, 3) : 'never');
   return element('tr', {class: c.impossible ? 'impossible' : reached ? '' : 'ahead', 'data-call': c.i, title: when},
-    element('th', {scope: 'row'}, c.impossible ? 'fits nowhere' : '#' + c.order),
+    element('th', {scope: 'row'}, c.label !== '' ? c.label : c.impossible ? 'fits nowhere' : '#' + c.order),
     element('td', {}, laneName(record, c.lane)),
     element('td', {}, callText(c), c.impossible ? element('em', {}, c.why) : null));
 }

@@ -8,7 +8,8 @@ function readRecord(text) {
     seed: raw.seed, hash: raw.hash, title: raw.title, command: raw.command, build: raw.build,
     plan: raw.plan, repro: raw.repro, valid: raw.valid, statistics: raw.statistics, texts: t,
     planted: raw.planted, reproSize: raw.reproSize, reproReport: raw.reproReport, leftOut: raw.leftOut.map(([what]) => what),
-    duration: Math.max(raw.duration, 1), calm: raw.calm,
+    duration: Math.max(raw.duration, 1), calm: raw.calm, isOfHistory: raw.isOfHistory === true,
+    load: raw.load.map((row) => ({ended: row.slice(0, 3), latencies: row.slice(3)})),
     // The picture takes the place of the checker's drawing in text.
     findings: raw.findings.map(([check, sentence, where, at]) =>
       ({check, sentence: check.startsWith('linearizability of ') ? sentence.split('\n')[0] : sentence, where, at})),
@@ -21,16 +22,16 @@ function readRecord(text) {
     log: raw.log.map(([lane, at, kind, words]) => ({lane, at, kind, words})),
     entries: raw.entries.map(([index, term, words, saved, replaced, committed]) =>
       ({index, term, text: t[words], saved, replaced, committed, rivals: []})),
-    calls: raw.calls.map(([lane, process, resource, f, args, result, call, ret, outcome, order, impossible, why, error, proof]) => ({
+    calls: raw.calls.map(([lane, process, resource, f, args, result, call, ret, outcome, order, impossible, why, error, proof, label = '', edge = '']) => ({
       lane, process, resource: t[resource], f: t[f], args: t[args], result: t[result], call,
       ret: outcome === 3 ? Infinity : Math.max(call, ret), outcome: OUTCOMES[outcome], order,
-      impossible: impossible === 1, why: t[why], error: t[error], proof, row: 0, next: Infinity,
+      impossible: impossible === 1, why: t[why], error: t[error], proof, label, edge, row: 0, next: Infinity,
     })),
   };
   for (const c of record.calls) c.proof = c.proof === null ? null : record.calls[c.proof];
   record.ended = record.duration;
   // A run ends at what was found: some room behind it, so that it is in sight.
-  const room = clamp(record.duration / 40, 0.02 * SECOND, 0.4 * SECOND);
+  const room = clamp(record.duration / 40, Math.min(record.duration / 5, 0.02 * SECOND), 0.4 * SECOND);
   if (record.findings.some((f) => f.at > record.duration - room)) record.duration += room;
   record.lanesReplica = record.lanes.filter((l) => l.replica);
   record.lanesNode = record.lanes.filter((l) => l.node);
@@ -47,13 +48,14 @@ const hasBar = (lane) => lane.replica || lane.node;
 
 // The entry of CHECK_WORDS; none for a claim of the user's.
 function checkWords(check) {
-  const name = check.startsWith('linearizability of ') ? 'linearizability' : check;
+  const name = /^(linearizability|consistency) of /.exec(check)?.[1] ?? check;
   return Object.hasOwn(CHECK_WORDS, name) ? CHECK_WORDS[name] : [];
 }
 
 // Without a cluster, faults aim at the user's nodes, and at their tags in place of leaders.
 function faultWords(record, kind) {
-  const words = FAULT_WORDS[kind.replaceAll('-', '_')] || '';
+  const name = kind.replaceAll('-', '_');
+  const words = Object.hasOwn(FAULT_WORDS, name) && !record.isOfHistory ? FAULT_WORDS[name] : '';
   return record.hasCluster ? words : words.replace(/\b(replica|member)/g, 'node').replace(/\b(leader|candidate)\b/g, 'tagged node')
     .replace('in the log', 'in a file').replace('of the log', 'of a file').replace('about an election timeout', 'long');
 }
@@ -150,14 +152,17 @@ function sortRecord(record) {
   // The page opens at this call. A claim of the user's that has ended the run comes before it.
   const isClaim = record.findings.length > 0 && checkWords(record.findings[0].check).length === 0;
   record.blamed = isClaim ? [] : record.impossible;
-  for (const c of record.impossible) c.after = c.proof || lastBefore(record, c);
+  for (const c of record.impossible) c.after = c.proof || (c.label === '' ? lastBefore(record, c) : null);
   record.commits = record.lanes.map((l) => commitsOf(record, l.i));
   for (const f of record.findings) f.lane = record.lanes.findIndex((l) => l.name === f.where);
   record.causes = alike(record.findings, (f) => f.check + '|' + f.where + '|' + f.sentence.replace(OF_CALL, ''));
-  record.impossibleKinds = alike(record.impossible, (c) => c.lane + '|' + c.why.replace(OF_CALL, ''));
+  record.impossibleKinds = alike(record.impossible.filter((c) => !isInCycle(c)), (c) => c.lane + '|' + c.why.replace(OF_CALL, ''));
   record.losses = clientLosses(record);
   record.moments = momentsOf(record);
 }
+
+// The first call of a cycle that is too long to show has no edge, and no sentence.
+const isInCycle = (c) => c.edge !== '' || c.impossible && c.label !== '' && c.why === '';
 
 // The last call in the order found that was complete before `c` was called: `c` must come after it.
 function lastBefore(record, c) {
@@ -222,6 +227,8 @@ function callText(c) {
   const result = c.outcome === 'ok' ? (c.result === '' ? '' : ' → ' + c.result)
     : c.outcome === 'fail' ? ' → failed' + more
       : c.outcome === 'info' ? ' → no answer' + more : ' → still open';
+  // The result of a transaction repeats its steps.
+  if (c.f === 'txn' && c.outcome === 'ok' && c.result.startsWith('[[')) return c.f + ' ' + c.result;
   return c.f + '(' + c.args + ')' + result;
 }
 

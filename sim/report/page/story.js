@@ -16,6 +16,7 @@ function storyOf(record) {
   }
   for (const l of record.losses.slice(-LOSSES_TOLD)) tell(l.at, 'lost', 'A message does not arrive (' + l.fate + '), ' + l.text + '.');
   for (const e of record.entries) tellConflict(record, e, tell);
+  for (const c of record.impossible.filter((o) => o.edge !== '')) tell(c.call, 'impossible', c.why);
   for (const kind of record.impossibleKinds) tellImpossible(record, kind, tell);
   for (const [f, ...others] of record.causes)
     tell(f.at, 'finding', 'The check “' + f.check + '” fails' + (f.where ? ' at ' + f.where : '') + ': ' + f.sentence +

@@ -7,7 +7,7 @@ function fillSummary() {
   $('verdict').textContent = record.valid ? '✓ Valid' : isUnknown ? '? Unknown' : '× Violation';
   $('verdict').className = record.valid ? 'valid' : 'invalid';
   $('title').textContent = record.title || 'Simulated run';
-  $('title').append(element('small', {}, ' seed ' + record.seed));
+  if (!record.isOfHistory) $('title').append(element('small', {}, ' seed ' + record.seed));
   const lines = [element('p', {class: 'sentence'}, headline())];
   if (!record.valid) lines.push(...clues(), ...record.causes.slice(0, 2).map(findingLine));
   if (record.causes.length > 2) {
@@ -25,6 +25,7 @@ function fillSummary() {
 // What the run is about, for somebody who reads nothing else.
 function headline() {
   const f = record.findings[0];
+  if (record.valid && record.isOfHistory) return 'The checker found nothing wrong.';
   if (record.valid && !record.hasCluster) return 'Every check passed.';
   if (record.valid) return 'Every check passed: what clients saw can be explained, and no property of Raft was broken.';
   if (!f) return 'Something is wrong.';
@@ -64,14 +65,14 @@ function clues() {
   if (cause) row('likely-cause', 'Likely cause', jump(cause.at, cause.words));
   const c = record.blamed[0];
   const jumpToCall = (o) => jump(o.ret < Infinity ? o.ret : o.call, laneName(record, o.lane) + ' ' + o.resource + ' ' + callText(o));
-  if (c) row('what-client-saw', 'What a client saw', jumpToCall(c), c.why);
+  if (c && !isInCycle(c)) row('what-client-saw', 'What a client saw', jumpToCall(c), c.why);
   // Who waits for a lock or an office knows its place in the order long before it has it.
-  if (c && c.proof) row('seen-before', 'What came before it', jumpToCall(c.proof), c.proof.ret <= c.call
+  if (c && c.proof && !isInCycle(c)) row('seen-before', 'What came before it', jumpToCall(c.proof), c.proof.ret <= c.call
     ? 'answered ' + showDuration(c.call - c.proof.ret) + ' before that call began'
     : 'its client knew that it had taken effect, and was still waiting');
   const at = c && c.ret < Infinity ? c.ret : violationTime();
   const before = faultsBefore(at);
-  row('faults-before', before.length === 0 ? 'No fault came before it' : 'Last faults before it',
+  if (!record.isOfHistory || before.length > 0) row('faults-before', before.length === 0 ? 'No fault came before it' : 'Last faults before it',
     ...before.map((f) => jump(f.from, faultText(record, f) + ', ' + showDuration(at - f.from) + ' before' +
       (f.to < at ? '' : ', still active'))));
   const losses = record.losses.filter((l) => l.at <= at && l.at > at - LOSSES_MATTER).slice(-2);
@@ -104,13 +105,14 @@ const statistics = () => record.statistics.map(([key, value]) =>
   [key === 'history' && !record.hasCluster ? 'each object by itself' : STATISTIC_WORDS[key] || key, value]);
 
 function figures() {
+  if (record.isOfHistory) return [...statistics(), ['faults', showCount(record.faults.length)]];
   return [['virtual time', showDuration(record.duration)], ['messages', showCount(record.messages.length)],
     ['calls', showCount(record.calls.length)], ['faults', showCount(record.faults.length)],
     ...statistics().filter(([name]) => record.hasCluster || name !== 'events')].slice(0, 9);
 }
 
 function fillAbout() {
-  const rows = [['build', record.build], ['trace hash', record.hash], ['seed', record.seed], ['messages', showCount(record.messages.length)],
+  const rows = record.isOfHistory ? figures() : [['build', record.build], ['trace hash', record.hash], ['seed', record.seed], ['messages', showCount(record.messages.length)],
     ['calls', showCount(record.calls.length)], ['trace lines', showCount(record.log.length)],
     ...(record.hasCluster ? [['log entries', showCount(record.entries.length)]] : []), ...statistics()];
   $('statistics').replaceChildren(element('tbody', {}, ...rows.map(([name, value]) =>
@@ -248,10 +250,10 @@ function bindKeys() {
 
 // Only now, as the other parts of the start fill these elements too.
 function removeAbsentParts() {
-  const absent = [record.hasCluster ? null : '.of-cluster', record.lanesNode.length > 0 ? null : '.of-nodes'];
-  for (const kind of absent.filter((k) => k !== null)) document.querySelectorAll(kind).forEach((part) => part.remove());
+  const absent = [record.hasCluster ? null : '.of-cluster', record.lanesNode.length > 0 ? null : '.of-nodes', record.isOfHistory ? '.of-run' : null];
   const longest = Math.max(0, ...record.lanesNode.map((l) => l.name.length));
   $('trace').style.setProperty('--name', clamp(7 * longest, 34, 110) + 'px');
+  for (const kind of absent.filter((k) => k !== null)) document.querySelectorAll(kind).forEach((part) => part.remove());
 }
 
 function start() {
@@ -265,6 +267,7 @@ function start() {
   bindPointer();
   removeAbsentParts();
   search('');
+  startLoad();
   watchers.push(drawPicture, drawOverview, drawPanel, () => { document.body.dataset.ready = '1'; });
   setTheme(window.matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light');
   new ResizeObserver(changed).observe($('stage'));

@@ -10,7 +10,7 @@ const FAULT_ROW = 17;
 
 const record = readRecord($('record').textContent);
 // Names of lanes, in pixels.
-const GUTTER = clamp(Math.max(0, ...record.lanesNode.map((l) => 18 + 8.5 * l.name.length)) | 0, 64, 180);
+const GUTTER = clamp(Math.max(0, ...(record.isOfHistory ? record.lanes : record.lanesNode).map((l) => 18 + 8.5 * l.name.length)) | 0, 64, 180);
 const view = {
   from: 0, to: record.duration, cursor: 0, width: 800, height: 400,
   show: Object.fromEntries([...FATES, 'disk', 'faults', 'clocks'].map((name) => [name, true])),
@@ -90,9 +90,19 @@ function showViolation() {
   const at = likelyCause()?.at ?? violationTime();
   const span = Math.min(record.duration, clamp(record.duration / 20, 0.2 * SECOND, 2 * SECOND));
   const end = c && c.ret < Infinity ? Math.max(at, c.ret) : at;
-  showWindow(end - span * 0.72, end + span * 0.28);
+  if (c && (record.isOfHistory || c.label !== '')) showCallsAround(c);
+  else showWindow(end - span * 0.72, end + span * 0.28);
   moveCursor(c && c.ret < Infinity ? c.ret : at);
   view.bringNote = true;
+}
+
+// Shows a call with those that its anomaly names.
+function showCallsAround(c) {
+  const named = new Set([c, c.after || c]);
+  for (const one of named) if (one.proof) named.add(one.proof);
+  const from = Math.min(...[...named].map((o) => o.call));
+  const to = Math.max(...[...named].map((o) => (o.ret < Infinity ? o.ret : o.call)));
+  showWindow(from - (to - from) * 0.4 - 1000, to + (to - from) * 0.6 + 1000);
 }
 
 // Calls of one client that overlap get rows of their own. One that never returns gives up its row
@@ -114,7 +124,7 @@ function packCalls() {
 // As many rows as the calls in sight need, with a margin so that they do not come and go all the time.
 function countRows() {
   const span = view.to - view.from;
-  view.rows = record.lanes.map((l) => (!hasBar(l) ? 2 : l.hasCalls ? 1 : 0));
+  view.rows = record.lanes.map((l) => (!hasBar(l) ? (record.isOfHistory ? 1 : 2) : l.hasCalls ? 1 : 0));
   record.callsIndex.each(view.from - span / 2, view.to + span / 2, (i) => {
     const c = record.calls[i];
     const over = c.ret === Infinity && c.next < view.from;

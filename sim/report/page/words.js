@@ -33,6 +33,7 @@ const CHECK_WORDS = {
     'A client must wait for its handshake, or a crowd never gets in.'],
   'linearizability': ['A client got an answer that no order of the calls explains.',
     'Every call must look as if it had happened at one moment between its call and its return.'],
+  'consistency': ['The calls show an anomaly that their model forbids.', 'Transactions keep their level of isolation, and other calls the rules of their model.'],
   'calls fit their model': ['A recorded call has an operation, an argument or a result that its model does not take.',
     'Calls use the operations of their model, with values of the shape that it expects.'],
   'session': ['A session ended too early, or did not see its own calls.',

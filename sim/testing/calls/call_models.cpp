@@ -1,13 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/calls/call_models.hpp"
 
-#include "sim/checker/history/brief.hpp"
-
+#include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/strip.h>
-
-#include <cstdint>
-#include <vector>
 
 namespace atomix::testing {
 namespace {
@@ -27,24 +23,6 @@ bool matches_pattern(std::string_view pattern, std::string_view name) {
   return name.ends_with(pattern);
 }
 
-// Our models read the files of other tools too, and so ignore most results that they cannot use.
-// In a test, such a result is a mistake. Returns what it should be, or null if it fits.
-const char* expected_result(std::string_view model, const checker::operation& op) {
-  const checker::value& result = op.result;
-  const bool is_number = result.as<std::int64_t>() != nullptr;
-  const bool is_bool = result.as<bool>() != nullptr;
-  const bool says_nothing = result.is_nil() || result == op.argument;
-  if (model == "counter" && op.f == "read") return is_number ? nullptr : "a number";
-  if (model == "counter" && op.f == "add-and-get")
-    return is_number || says_nothing || result.items() != nullptr ? nullptr : "a number";
-  if (model == "set" && op.f == "contains") return is_bool ? nullptr : "true or false";
-  if (model == "cas-register" && op.f == "cas")
-    return is_bool || says_nothing ? nullptr : "true or false";
-  const bool is_grant =
-      (model == "lock" && op.f == "acquire") || (model == "election" && op.f == "run");
-  return !is_grant || is_number || result.is_nil() ? nullptr : "a token, which is a number,";
-}
-
 }  // namespace
 
 const declared_model* model_for(const declared_models& models, const std::string& object) {
@@ -57,21 +35,32 @@ const declared_model* model_for(const declared_models& models, const std::string
   return best;
 }
 
-absl::Status check_shape(
-    const experiment::model_maker& maker,
-    const checker::model& model,
-    const checker::operation& op) {
-  if (const absl::Status accepted = model.accepts(op); !accepted.ok()) {
-    return absl::InvalidArgumentError(
-        absl::StripSuffix(accepted.message(), " Is another --model meant?"));
-  }
+std::string scope_of(const declared_models& models, const std::string& object) {
+  const declared_model* const declared = model_for(models, object);
+  const auto* const ours =
+      declared == nullptr ? nullptr : declared->second.target<built_in_workload>();
+  return ours != nullptr && ours->model.ok() && ours->model->joins_keys() ? declared->first
+                                                                          : object;
+}
+
+absl::Status check_declaration(const experiment::model_maker& maker) {
+  if (const auto* const ours = maker.target<built_in_workload>()) return ours->model.status();
   const auto* const ours = maker.target<built_in_model>();
-  if (ours == nullptr || op.known != checker::certainty::ok) return absl::OkStatus();
-  const char* const expected = expected_result(ours->name, op);
-  if (expected == nullptr) return absl::OkStatus();
+  if (ours == nullptr) return absl::OkStatus();
+  if (checker::workload::knows(ours->name))
+    return absl::InvalidArgumentError(
+        "declare " + ours->name + " with consistent(), not with linearizable()");
+  return checker::make_model(ours->name, ours->initial).status();
+}
+
+absl::Status check_shape(const checker::model& model, const checker::operation& op) {
+  const absl::Status accepted = model.accepts(op);
+  if (accepted.ok()) return accepted;
+  const bool needs_time = absl::StrContains(accepted.message(), "depends on time");
   return absl::InvalidArgumentError(
       absl::StrCat(
-          "'", op.f, "' needs ", expected, " as its result, not ", checker::brief(op.result), "."));
+          absl::StripSuffix(accepted.message(), " Is another --model meant?"),
+          needs_time ? " Use specified_by, which knows the time." : ""));
 }
 
 }  // namespace atomix::testing

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "sim/checker/models/model.hpp"
+#include "sim/checker/workload.hpp"
 #include "sim/testing/experiment.hpp"
 
 #include <absl/status/status.h>
@@ -25,6 +26,17 @@ struct built_in_model {
   }
 };
 
+/// What `experiment::consistent` declares. It has no sequential specification to make.
+struct built_in_workload {
+  absl::StatusOr<checker::workload> model;
+  std::optional<checker::value> initial;
+
+  [[nodiscard]] std::unique_ptr<checker::model> operator()() const { return nullptr; }
+};
+
+/// Errors: invalid_argument – a built-in model does not exist, or cannot have its options.
+[[nodiscard]] absl::Status check_declaration(const experiment::model_maker& maker);
+
 /// The models of an experiment, by object or pattern.
 using declared_models = std::map<std::string, experiment::model_maker>;
 using declared_model = declared_models::value_type;
@@ -34,11 +46,11 @@ using declared_model = declared_models::value_type;
 [[nodiscard]] const declared_model* model_for(
     const declared_models& models, const std::string& object);
 
+/// Returns the pattern of `object` if its model judges all that match it together; else `object`.
+[[nodiscard]] std::string scope_of(const declared_models& models, const std::string& object);
+
 /// Errors: invalid_argument, with what the model expects, if `op` is none of its operations or has
-/// an argument or a result of the wrong shape. `maker` has made `model`.
-[[nodiscard]] absl::Status check_shape(
-    const experiment::model_maker& maker,
-    const checker::model& model,
-    const checker::operation& op);
+/// an argument or a result of the wrong shape.
+[[nodiscard]] absl::Status check_shape(const checker::model& model, const checker::operation& op);
 
 }  // namespace atomix::testing

@@ -4,9 +4,10 @@
 #include "sim/checker/check.hpp"
 #include "sim/checker/drawing.hpp"
 #include "sim/checker/history/brief.hpp"
+#include "sim/history/workload_verdict.hpp"
+#include "sim/testing/calls/call_sessions.hpp"
 
 #include <absl/strings/str_cat.h>
-#include <absl/strings/str_replace.h>
 
 #include <algorithm>
 #include <exception>
@@ -49,16 +50,29 @@ class object_judge {
       const std::vector<std::size_t>& numbers,
       const declared_model& declared,
       call_verdict& into)
-      : object_(checker::brief_text(object)), numbers_(numbers), declared_(declared), into_(into) {
+      : object_(checker::brief_text(object)),
+        count_(numbers.size()),
+        declared_(declared),
+        into_(into),
+        checked_{{}, numbers} {
     for (const std::size_t number : numbers)
       history_.operations.emplace_back(into.history.calls[number].op).key.reset();
   }
 
-  void judge() {
+  void judge(const sim::client_history* book) {
+    if (const auto* const ours = declared_.second.target<built_in_workload>())
+      return look_for_anomalies(*ours);
     try {
       const std::unique_ptr<checker::model> model = declared_.second();
       if (model == nullptr) throw std::invalid_argument("its maker has returned null");
-      if (all_fit(*model)) search(*model);
+      if (!all_fit(*model)) return;
+      if (model->has_sessions() && book != nullptr) {
+        add_sessions(checked_, into_.history.calls, *book, type_of(*model));
+      } else {
+        for (checker::operation& op : history_.operations)
+          if (op.known == checker::certainty::failed) op.result = {};
+      }
+      search(*model);
     } catch (const std::exception& thrown) {
       refuse("exception", absl::StrCat("The model of ", object_, " failed: ", thrown.what()), 0);
     } catch (...) {
@@ -71,9 +85,24 @@ class object_judge {
     return into_.history.calls[numbers_[i]];
   }
 
+  static std::string_view type_of(const checker::model& machine) {
+    const std::string_view name = machine.name();
+    return name.starts_with("machine:") ? name.substr(name.find(':') + 1) : name;
+  }
+
+  void look_for_anomalies(const built_in_workload& ours) {
+    const auto judged = sim::judge_workload(*ours.model, declared_.first, numbers_, into_.history);
+    if (!judged.ok())
+      return refuse(shape_check, absl::StrCat(object_, ": ", judged.status().message()), 0);
+    if (const auto& found = judged->found) into_.violations.push_back(*found);
+    if (into_.doubt.empty()) into_.doubt = judged->doubt;
+    for (std::size_t i = 0; i < numbers_.size(); ++i)
+      call(i).initial = ours.initial;
+  }
+
   bool all_fit(const checker::model& model) {
     for (std::size_t i = 0; i < numbers_.size(); ++i) {
-      const absl::Status fits = check_shape(declared_.second, model, history_.operations[i]);
+      const absl::Status fits = check_shape(model, history_.operations[i]);
       if (fits.ok()) continue;
       const std::string sentence = absl::StrCat(
           object_,
@@ -90,7 +119,7 @@ class object_judge {
   }
 
   void refuse(const char* claim, const std::string& sentence, std::size_t i) {
-    into_.history.checked.add({checker::verdict::unknown, 1, numbers_.size(), 0, true});
+    into_.history.checked.add({checker::verdict::unknown, 1, count_, 0, true});
     call(i).why = sentence;
     blame(claim, sentence, i);
   }
@@ -103,7 +132,7 @@ class object_judge {
   void search(checker::model& model) {
     const auto report = checker::check(history_, model, limits_for(history_));
     if (!report.ok()) return refuse(shape_check, std::string(report.status().message()), 0);
-    into_.history.checked.add({report->answer, 1, numbers_.size()});
+    into_.history.checked.add({report->answer, 1, count_});
     if (report->answer == checker::verdict::unknown) note_doubt();
     if (const auto* const bad = report->first(checker::verdict::invalid)) note_violation(*bad);
     const auto* const ours = declared_.second.target<built_in_model>();
@@ -112,8 +141,11 @@ class object_judge {
     // key.
     if (report->parts.size() > 1 && (ours == nullptr || ours->name != "map")) return;
     for (const checker::part_report& part : report->parts) {
-      for (std::size_t k = 0; k < part.order.size(); ++k)
-        if (!call(part.order[k]).impossible) call(part.order[k]).order = k + 1;
+      std::uint64_t place = 0;
+      for (const std::size_t i : part.order) {
+        const bool is_implied = history_.operations[i].f != call(i).op.f;
+        if (!is_implied && !call(i).impossible) call(i).order = ++place;
+      }
     }
   }
 
@@ -123,7 +155,7 @@ class object_judge {
         "the linearizability of ",
         object_,
         " was not decided: too many of its ",
-        numbers_.size(),
+        count_,
         " calls overlap or have unknown outcomes. Spread the calls over more objects, write each "
         "value only once, call failed() where a call certainly had no effect, or shorten the runs. "
         "A model of your own should say which operations `overwrites`");
@@ -155,19 +187,17 @@ class object_judge {
     }
   }
 
-  // Replaces the checker's process numbers in `text` with the names of the users' nodes.
   [[nodiscard]] std::string with_callers(const std::string& text) const {
-    std::map<std::string, std::string> names;
-    for (std::size_t i = 0; i < numbers_.size(); ++i)
-      names["by process " + checker::to_text(call(i).op.process)] = "by " + call(i).caller;
-    return absl::StrReplaceAll(text, names);
+    return sim::with_callers(text, history_, numbers_, into_.history.calls);
   }
 
   std::string object_;  // the object's name as messages show it
-  const std::vector<std::size_t>& numbers_;
+  std::size_t count_;   // of its calls
   const declared_model& declared_;
   call_verdict& into_;
-  checker::history history_;
+  object_history checked_;
+  checker::history& history_ = checked_.history;
+  const std::vector<std::size_t>& numbers_ = checked_.numbers;
 };
 
 // In Jepsen's histories a write completes with its value, and a failure without an error counts as
@@ -183,15 +213,18 @@ void prepare_for_report(sim::call_bar& call) {
 
 }  // namespace
 
-call_verdict verdict_on(std::vector<sim::call_bar> calls, const declared_models& models) {
+call_verdict verdict_on(
+    std::vector<sim::call_bar> calls,
+    const declared_models& models,
+    const sim::client_history* book) {
   std::map<std::string, std::vector<std::size_t>> objects;
   for (std::size_t i = 0; i < calls.size(); ++i)
-    objects[calls[i].object()].push_back(i);
+    objects[scope_of(models, calls[i].object())].push_back(i);
   call_verdict verdict;
   verdict.history.calls = std::move(calls);
   for (const auto& [object, numbers] : objects) {
     if (const declared_model* const declared = model_for(models, object)) {
-      object_judge{object, numbers, *declared, verdict}.judge();
+      object_judge{object, numbers, *declared, verdict}.judge(book);
     } else {
       verdict.history.checked.without_model += numbers.size();
     }

@@ -4,6 +4,7 @@
 
 #include "sim/engine/violations.hpp"
 #include "sim/history/checked_calls.hpp"
+#include "sim/history/client_history.hpp"
 #include "sim/testing/calls/call_models.hpp"
 
 #include <string>
@@ -18,8 +19,11 @@ struct call_verdict {
   std::string doubt;                       ///< why an object was not decided; empty if all were
 };
 
-/// `calls` are those of `call_book::close`. The search is bounded, and reads no clock.
+/// `calls` are those of `call_book::close`. The search is bounded, and reads no clock. `book`
+/// has the sessions of the callers, and may be null.
 [[nodiscard]] call_verdict verdict_on(
-    std::vector<sim::call_bar> calls, const declared_models& models);
+    std::vector<sim::call_bar> calls,
+    const declared_models& models,
+    const sim::client_history* book);
 
 }  // namespace atomix::testing

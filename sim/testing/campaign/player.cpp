@@ -13,6 +13,7 @@ namespace atomix::testing {
 namespace {
 
 void add_report_to(tally& sums, const sim::run_report& report) {
+  sums.warnings.insert(report.idle_steps.begin(), report.idle_steps.end());
   sums.elections += report.elections;
   sums.restarts += report.restarts;
   sums.crashes += report.crashes.all;

@@ -12,10 +12,16 @@ atomix_test(
           properties_test.cpp
           random_history.cpp
           formats/read_history_test.cpp
+          formats/streaming_test.cpp
+          transactions/all_orders_test.cpp
+          transactions/anomalies_test.cpp
+          workloads_test.cpp
   DEPENDS atomix_checker rapidcheck_gtest
   LABELS sim)
 
 add_test(NAME checker.command COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/check_command_test.py")
-set_tests_properties(checker.command PROPERTIES LABELS e2e TIMEOUT 120
-                                                ENVIRONMENT
-                                                "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>;ATOMIX_SANITIZER=${ATOMIX_SANITIZER}")
+# Debian's Python has the client library.
+add_test(NAME checker.postgres COMMAND /usr/bin/python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/postgres_test.py")
+set_tests_properties(
+  checker.command checker.postgres
+  PROPERTIES LABELS e2e TIMEOUT 120 ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>;ATOMIX_SANITIZER=${ATOMIX_SANITIZER}")

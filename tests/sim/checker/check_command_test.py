@@ -24,6 +24,10 @@ STRICT = ("--nil", "observed", "--failed-cas", "observed")
 KNOSSOS = ("--nil", "unobserved", "--failed-cas", "unobserved")
 
 
+def call(process, f, argument, result):
+    return op(process, "invoke", f, argument) + op(process, "ok", f, result)
+
+
 def check(history, model, *flags):
     done = subprocess.run(
         [PROGRAM, "check", "-", *(("--model", model) if model else ()), *flags],
@@ -125,7 +129,7 @@ class Check(unittest.TestCase):
     def test_a_long_list_takes_a_small_multiple_of_its_memory(self):
         size = 10_000_000
         with tempfile.NamedTemporaryFile("w", suffix=".edn") as file:
-            file.write("{:process 0, :type :invoke, :f :write, :value [" + "1 " * (size // 2) + "]}")
+            file.write(WRITE + "{:process 0, :type :invoke, :f :write, :value [" + "1 " * (size // 2) + "]}")
             file.flush()
             child = subprocess.Popen([PROGRAM, "check", file.name, "--model", "register"], stdout=subprocess.DEVNULL)
             _, status, used = os.wait4(child.pid, 0)
@@ -137,6 +141,49 @@ class Check(unittest.TestCase):
         code, said = check("", "register")
         self.assertEqual(code, UNKNOWN, said)
         self.assertIn("nothing to judge", said)
+        for ending in ("info", "fail"):
+            code, said = check(op(0, "invoke", "write", 1) + op(0, ending, "write", 1), "register")
+            self.assertEqual((code, "No operation succeeded" in said), (UNKNOWN, True), said)
+
+    def test_no_result_is_ignored(self):
+        # Before each call, these calls have succeeded. No result that follows can be right.
+        cases = [("set", call(0, "add", 1, 1), "contains", 1, [0, '"false"', "[]", "false"]),
+                 ("set", call(0, "add", 1, 1), "read", "nil", [1, '"[1]"', "{1 2}", "#{}"]),
+                 ("counter", call(0, "add", 1, 1), "add-and-get", 1, ['"99"', "[99]", 99.5, 99]),
+                 ("counter", call(0, "add", 1, 1), "read", "nil", ['"99"', "[99]", "true"]),
+                 ("queue", call(0, "enqueue", 1, 1), "drain", "nil", ["#{7}", 7, '"7"', "nil"]),
+                 ("unordered-queue", call(0, "enqueue", 1, 1), "drain", "nil", ["#{1 7}", 7, "{7 7}"]),
+                 ("cas-register", WRITE, "cas", "[1 2]", ['"false"', 0, "[7 8]", "false"]),
+                 ("register", "", "write", 1, [7, "false"]),
+                 ("map", "", "put", '"a" :key 1', ['"b" :key 1']),
+                 ("multi-register", "", "txn", "[[:read :x nil]]", ["7", "[[:read :y 7]]", "{:x 7}"])]
+        for model, before, f, argument, results in cases:
+            for result in results:
+                with self.subTest(model=model, f=f, result=result):
+                    code, said = check(before + call(1, f, argument, result), model)
+                    self.assertIn(code, (INVALID, BAD_ARGUMENTS), said)
+
+    def test_a_long_fork_in_the_format_of_jepsen(self):
+        writes = op(0, "invoke", "write", "[[:w 0 1]]") + op(1, "invoke", "write", "[[:w 1 1]]")
+        reads = "".join(call(2, "read", "[[:r 0 nil] [:r 1 nil]]", seen) for seen in ("[[:r 0 1] [:r 1 nil]]", "[[:r 0 nil] [:r 1 1]]"))
+        history = writes + reads + op(0, "ok", "write", "[[:w 0 1]]") + op(1, "ok", "write", "[[:w 1 1]]")
+        self.assertEqual(check(history, "multi-register")[0], INVALID)
+        code, said = check(history, "rw-register", "--isolation", "snapshot-isolation", "-o", "json")
+        self.assertEqual((code, json.loads(said)["anomalies"][0]["name"]), (INVALID, "G-nonadjacent"))
+        code, said = check(history, "rw-register", "--isolation", "READ COMMITTED")
+        self.assertEqual((code, "no anomaly found" in said), (VALID, True), said)
+
+    def test_a_level_is_only_for_transactions(self):
+        self.assertEqual(check(WRITE, "register", "--isolation", "serializable")[0], BAD_ARGUMENTS)
+        code, said = check(WRITE, "list-append", "--isolation", "cursor-stability")
+        self.assertEqual((code, "read-committed, snapshot-isolation" in said), (BAD_ARGUMENTS, True), said)
+
+    @unittest.skipIf(os.environ.get("ATOMIX_SANITIZER"), "sanitizers need memory of their own")
+    def test_a_check_that_exceeds_the_memory_is_unknown(self):
+        history = WRITE * 200_000
+        code, said = check(history, "register", "--memory-limit", "20MiB")
+        self.assertEqual((code, "--memory-limit" in said), (UNKNOWN, True), said)
+        self.assertEqual(check(history, "register", "--memory-limit", "500MiB")[0], VALID)
 
     def test_bad_input_is_told_with_its_place(self):
         for history, model in (("{:process", "register"), (WRITE, "queue")):

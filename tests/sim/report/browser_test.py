@@ -481,5 +481,54 @@ class OwnNodes(unittest.TestCase):
             self.assertIn("was acknowledged before it began", checked.stdout)
 
 
+class AnyHistory(unittest.TestCase):
+    """Pages of `atomix check --report`."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="atomix-report-")))
+        cls.browser = Browser()
+        cls.addClassCleanup(cls.browser.close)
+
+    def show(self, model, events, code):
+        history = "".join(f"{{:process {process} :type :{kind} :f :{f} :value {value} :time {i * 10**8}}}\n"
+                          for i, (process, kind, f, value) in enumerate(events))
+        page = self.folder / f"{model}-{code}.html"
+        done = subprocess.run([SIM, "check", "-", "--model", model, "--report", page], input=history, capture_output=True, text=True, timeout=100)
+        self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+        b = self.browser
+        b.open(page.as_uri())
+        b.frame()
+        self.addCleanup(lambda: self.assertEqual(b.complaints(), []))
+        if os.environ.get("ATOMIX_SCREENSHOTS"):
+            b.screenshot(os.path.join(os.environ["ATOMIX_SCREENSHOTS"], f"{page.stem}.png"))
+        return b
+
+    def test_a_cycle_is_marked(self):
+        first, second = "[[:r :x []] [:append :y 1]]", "[[:r :y []] [:append :x 2]]"
+        b = self.show("list-append", [(0, "invoke", "txn", first), (1, "invoke", "txn", second), (0, "ok", "txn", first), (1, "ok", "txn", second)], 1)
+        self.assertIn("G2-item", b.text("#findings"))
+        self.assertEqual(b.script("return record.calls.map((c) => c.proof.label + c.edge + c.label).sort()"), ["T1rwT2", "T2rwT1"])
+
+    def test_a_failing_call_is_marked_and_text_stays_text(self):
+        markup = '"</script><img src=x>"'
+        b = self.show("register", [(0, "invoke", "write", 1), (0, "ok", "write", 1), (1, "invoke", "read", "nil"), (1, "ok", "read", markup)], 1)
+        self.assertIn(markup, b.text(".explanation"))
+        self.assertEqual(b.script("return [record.impossible.length, document.images.length]"), [1, 0])
+
+    def test_latency_and_rate_are_plotted_with_the_faults(self):
+        write = [(0, "invoke", "write", 1), (0, "ok", "write", 1)]
+        b = self.show("register", write * 5 + [(":nemesis", "info", "start-partition", "nil")] + write * 5
+                      + [(":nemesis", "info", "stop-partition", "nil")] + write * 5, 0)
+        self.assertEqual(b.script("return record.faults.map((f) => [f.kind, f.from / 1e8, f.to / 1e8])"), [["partition", 10, 21]])
+        self.assertEqual(b.script("return record.load.reduce((sum, slice) => sum + slice.ended[0], 0)"), 15)
+        pictures = "return [$('latency').toDataURL(), $('rate').toDataURL()]"
+        drawn = b.script(pictures)
+        for part in ("faults", "load"):
+            b.script(f"record.{part}.length = 0; drawLatency(); drawRate()")
+            before, drawn = drawn, b.script(pictures)
+            self.assertTrue(all(one != other for one, other in zip(before, drawn)), part)
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -27,6 +27,7 @@ atomix_test(
           own_calls_test.cpp
           process_test.cpp
           property_test.cpp
+          specified_by_test.cpp
           standard_library_test.cpp
           real_nodes_test.cpp
           task_test.cpp

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The code of docs/use/campaigns.md and docs/use/checker.md, which tests/docs looks for here.
+// The code of docs/use/campaigns.md, checker.md and transactions.md, which tests/docs looks for
+// here.
 #include "sim/testing/testing.hpp"
 
 #include <gtest/gtest.h>
@@ -54,6 +55,26 @@ TEST(documented, model_accepts_the_maximum_in_a_campaign_with_jobs) {
   const testing::result r =
       testing::check(my_experiment, {.runs = 200, .faults = "all,-clock-jump", .jobs = 4});
   ASSERT_TRUE(r.ok()) << r;
+}
+
+TEST(documented, a_list_that_nobody_wrote_is_found) {
+  const auto main = [](atomix::context& c) -> atomix::task<absl::Status> {
+    using atomix::checker::value;
+    const auto read_of_x = [](const value& list) {
+      return value::of({value::of({value::word("r"), "x", list})});
+    };
+    atomix::observed call = c.call("db", "txn", read_of_x({}));
+    call.returned(read_of_x(value::of({1, 2})));
+    co_return absl::OkStatus();
+  };
+  const auto make = [main] {
+    testing::experiment e;
+    e.without_cluster().nodes("user", 1, main, {.faults = false});
+    e.consistent("db", "list-append", "snapshot-isolation");
+    return e;
+  };
+  const testing::result r = testing::check(make, {.shrink_runs = 0, .directory = ""});
+  EXPECT_NE(r.text().find("garbage-read"), std::string::npos) << r;
 }
 
 TEST(documented, model_refuses_another_number) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The calls that users' programs record: their models, their verdicts, and their reports.
 #include "sim/checker/check.hpp"
+#include "sim/checker/formats/edn.hpp"
 #include "sim/checker/formats/read_history.hpp"
 #include "sim/checker/self_described.hpp"
 #include "sim/report/history.hpp"
@@ -274,6 +275,44 @@ TEST(own_calls, are_checked_for_the_report_after_another_claim_has_failed) {
   ASSERT_EQ(report.violations.size(), 1U);
   EXPECT_EQ(report.violations.front().property, "all is well");
   EXPECT_HAS(report.record->statistics.at("history"), "not linearizable");
+}
+
+void skew_writes(context& c) {
+  const auto steps = [](const char* text) {
+    return checker::parse_value(text).value();
+  };
+  observed first = c.call("db", "txn", steps("[[:r :x nil] [:append :y 1]]"));
+  c.call("db", "txn", steps("[[:r :y nil] [:append :x 2]]"))
+      .returned(steps("[[:r :y []] [:append :x 2]]"));
+  first.returned(steps("[[:r :x []] [:append :y 1]]"));
+}
+
+TEST(own_calls, transactions_are_checked_at_their_level) {
+  const result allowed =
+      run_once(scripted(skew_writes).consistent("db", "list-append", "snapshot-isolation"));
+  EXPECT_TRUE(allowed.ok()) << allowed;
+  const sim::run_report report = recorded(scripted(skew_writes).consistent("db", "list-append"));
+  ASSERT_EQ(report.violations.size(), 1U);
+  EXPECT_EQ(report.violations.front().property, "consistency of db");
+  EXPECT_HAS(report.violations.front().sentence, "G2-item");
+  EXPECT_HAS(report.violations.front().sentence, "T1 by user1");
+  EXPECT_HAS(
+      run_once(scripted(skew_writes).consistent("db", "list-append", "eventual")).text(),
+      "no isolation level");
+  EXPECT_HAS(
+      run_once(scripted(skew_writes).consistent("db", "rw-register")).text(),
+      "calls fit their model");
+}
+
+TEST(own_calls, sequential_consistency_joins_the_objects_of_a_pattern) {
+  const auto script = [](context& c) {
+    c.call("key/a", "write", 1).returned();
+    c.call("key/b", "read").returned({});
+    c.call("key/a", "read").returned({});
+  };
+  EXPECT_HAS(
+      run_once(scripted(script).consistent("key/*", "sequential")).text(),
+      "key/* is not sequential");
 }
 
 template <class Caller>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/testing/calls/call_book.hpp"
+#include "sim/history/call_book.hpp"
 
 #include "sim/checker/history/brief.hpp"
 
@@ -7,11 +7,11 @@
 
 #include <absl/strings/str_cat.h>
 
-namespace atomix::testing {
+namespace atomix::sim {
 namespace {
 
 /// Returns a text such as "key/a write 7".
-std::string words_of_call(const sim::call_bar& call) {
+std::string words_of_call(const call_bar& call) {
   const checker::operation& op = call.op;
   const std::string more = op.argument.is_nil() ? "" : " " + checker::brief(op.argument);
   return absl::StrCat(checker::brief_text(call.object()), " ", checker::brief_text(op.f), more);
@@ -45,8 +45,8 @@ class call_book::pending_call {
 observed call_book::begin(
     const std::string& caller, std::string_view object, std::string f, checker::value argument) {
   if (while_open_ == nullptr) return observed{nullptr};
-  sim::call_bar& call = calls_.emplace_back();
-  std::set<std::int64_t>& idle = idle_[{caller, std::string(object)}];
+  call_bar& call = calls_.emplace_back();
+  std::set<std::int64_t>& idle = idle_[{caller, scope_(std::string(object))}];
   call.caller = caller;
   call.op.process = idle.empty() ? processes_++ : idle.extract(idle.begin()).value();
   call.op.key = std::string(object);
@@ -55,7 +55,7 @@ observed call_book::begin(
   call.op.call = position_++;
   call.op.call_time_ns = static_cast<std::int64_t>(now());
   const std::uint64_t names = (std::uint64_t{crc32c(object)} << 32U) | crc32c(call.op.f);
-  world_.note(sim::trace_kind::workload, world_.running(), names ^ hash_of(call.op.argument), [&] {
+  world_.note(trace_kind::workload, world_.running(), names ^ hash_of(call.op.argument), [&] {
     return "calls " + words_of_call(call);
   });
   const auto pending = std::make_shared<pending_call>(while_open_, calls_.size() - 1);
@@ -65,20 +65,20 @@ observed call_book::begin(
 }
 
 void call_book::end(std::size_t number, checker::certainty known, checker::value result) {
-  sim::call_bar& call = calls_[number];
+  call_bar& call = calls_[number];
   call.end(known, now(), position_++);
   call.op.result = std::move(result);
-  idle_[{call.caller, call.object()}].insert(*call.op.process.as<std::int64_t>());
+  idle_[{call.caller, scope_(call.object())}].insert(*call.op.process.as<std::int64_t>());
   const std::uint64_t fingerprint = hash_of(call.op.result) + 2 * number + (call.is_ok() ? 1U : 0U);
-  world_.note(sim::trace_kind::workload, world_.running(), fingerprint, [&] {
+  world_.note(trace_kind::workload, world_.running(), fingerprint, [&] {
     const std::string more = call.op.result.is_nil() ? "" : " -> " + checker::brief(call.op.result);
     return absl::StrCat(call.is_ok() ? "ends " : "fails ", words_of_call(call), more);
   });
 }
 
-std::vector<sim::call_bar> call_book::close() {
+std::vector<call_bar> call_book::close() {
   while_open_.reset();
   return std::exchange(calls_, {});
 }
 
-}  // namespace atomix::testing
+}  // namespace atomix::sim

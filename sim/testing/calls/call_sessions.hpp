@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Finds the sessions in which recorded calls were made, for a model that is a machine.
+#pragma once
+
+#include "sim/checker/history/history.hpp"
+#include "sim/history/client_history.hpp"
+#include "sim/report/record.hpp"
+
+#include <string_view>
+#include <vector>
+
+namespace atomix::testing {
+
+/// The calls of one object, as its model gets them.
+struct object_history {
+  checker::history history;
+  /// By operation: its call. An `end-session` has the last call of its session.
+  std::vector<std::size_t> numbers;
+};
+
+/// Makes each process of `of` a session, and adds an `end-session` that never returns for each
+/// session that may have ended. A refusal stays one only if its session was open.
+/// Calls to resources of `type` in `book` show the sessions. A caller that has made none, as in a
+/// process of a real run, keeps its processes.
+void add_sessions(
+    object_history& of,
+    const std::vector<sim::call_bar>& calls,
+    const sim::client_history& book,
+    std::string_view type);
+
+}  // namespace atomix::testing

@@ -1,0 +1,103 @@
+# SPDX-License-Identifier: Apache-2.0
+"""`atomix check` finds in PostgreSQL's transactions what each of its levels allows, and nothing else."""
+
+import glob
+import itertools
+import json
+import os
+import random
+import shutil
+import subprocess
+import tempfile
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+
+import psycopg2
+
+PROGRAM = os.environ["ATOMIX_PROGRAM"]
+POSTGRES = max(glob.glob("/usr/lib/postgresql/*/bin"))
+AS_USER = ["setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"] if os.getuid() == 0 else []
+CLIENTS, TRANSACTIONS = 8, 2000
+KEYS_IN_USE, TRANSACTIONS_PER_KEY = 8, 10
+APPEND = "INSERT INTO lists VALUES (%s, %s) ON CONFLICT (key) DO UPDATE SET elements = lists.elements || excluded.elements"
+
+
+class Postgres(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.folder = cls.enterClassContext(tempfile.TemporaryDirectory())
+        if AS_USER:
+            shutil.chown(cls.folder, "postgres")
+        cls.control("initdb", "-o", "--no-sync --auth=trust --username=postgres --no-locale")
+        cls.control("start", "-l", "log", "-o", f"-c listen_addresses= -k {cls.folder} -c fsync=off -c deadlock_timeout=10ms")
+        cls.addClassCleanup(cls.control, "stop", "-m", "immediate")
+
+    @classmethod
+    def control(cls, *arguments):
+        subprocess.run([*AS_USER, f"{POSTGRES}/pg_ctl", "-s", "-D", "data", *arguments], cwd=cls.folder, check=True, timeout=60)
+
+    def connect(self, level):
+        connection = psycopg2.connect(host=self.folder, user="postgres")
+        connection.set_session(isolation_level=level)
+        return closing(connection)
+
+    def transact(self, connection, process, steps):
+        self.events.append({"process": process, "type": "invoke", "value": steps})
+        results = []
+        try:
+            with connection, connection.cursor() as sql:
+                for f, key, element in steps:
+                    if f == "append":
+                        sql.execute(APPEND, (key, [element]))
+                    else:
+                        sql.execute("SELECT elements FROM lists WHERE key = %s", (key,))
+                    results.append([f, key, element if f == "append" else (sql.fetchone() or [[]])[0]])
+        except psycopg2.extensions.TransactionRollbackError:
+            self.events.append({"process": process, "type": "fail", "value": steps})
+        else:
+            self.events.append({"process": process, "type": "ok", "value": results})
+
+    def client(self, level, process, numbers):
+        chance = random.Random(process)
+        with self.connect(level) as connection:
+            while (number := next(numbers)) < TRANSACTIONS:
+                keys = chance.choices(range(KEYS_IN_USE), k=chance.randint(2, 4))
+                keys = [key + number // TRANSACTIONS_PER_KEY for key in keys]
+                self.transact(connection, process, [["append", key, 10 * number + i] if chance.random() < 0.5 else ["r", key, None]
+                                                    for i, key in enumerate(keys)])
+
+    def record(self, level):
+        self.events = []
+        with self.connect(level) as connection:
+            with connection, connection.cursor() as sql:
+                sql.execute("DROP TABLE IF EXISTS lists; CREATE TABLE lists (key int PRIMARY KEY, elements int[])")
+            numbers = itertools.count()
+            with ThreadPoolExecutor(CLIENTS) as pool:
+                list(pool.map(lambda process: self.client(level, process, numbers), range(CLIENTS)))
+            self.transact(connection, CLIENTS, [["r", key, None] for key in range(TRANSACTIONS // TRANSACTIONS_PER_KEY + KEYS_IN_USE)])
+        self.assertGreater(sum(event["type"] == "ok" for event in self.events), TRANSACTIONS // 10)
+
+    def anomalies(self, isolation):
+        done = subprocess.run([PROGRAM, "check", "-", "--model", "list-append", "--isolation", isolation, "-o", "json"],
+                              input=json.dumps(self.events), capture_output=True, text=True, check=False, timeout=60)
+        self.assertIn(done.returncode, (0, 1), done.stdout + done.stderr)
+        return {anomaly["name"] for anomaly in json.loads(done.stdout)["anomalies"]}
+
+    def test_read_committed(self):
+        self.record("READ COMMITTED")
+        self.assertEqual(self.anomalies("read-committed"), set())
+        self.assertLessEqual({"G-single", "lost-update"}, self.anomalies("serializable"))
+
+    def test_repeatable_read(self):
+        self.record("REPEATABLE READ")
+        self.assertEqual(self.anomalies("snapshot-isolation"), set())
+        self.assertEqual(self.anomalies("serializable"), {"G2-item"})
+
+    def test_serializable(self):
+        self.record("SERIALIZABLE")
+        self.assertEqual(self.anomalies("serializable"), set())
+
+
+if __name__ == "__main__":
+    unittest.main()

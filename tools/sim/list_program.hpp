@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The program "lists": Jepsen's list-append on a store, through our client and through
+/// etcd's port. The run checks that its transactions are strict-serializable.
+#pragma once
+
+#include "sim/workload/workload.hpp"
+
+#include <memory>
+
+namespace atomix::tools {
+
+inline constexpr const char* list_program_name = "lists";
+
+[[nodiscard]] std::unique_ptr<sim::program> make_list_program(sim::program_parts parts);
+
+}  // namespace atomix::tools
