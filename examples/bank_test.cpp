@@ -8,6 +8,7 @@
 
 #include <array>
 #include <memory>
+#include <vector>
 
 namespace {
 
@@ -72,6 +73,58 @@ TEST(bank, is_linearizable) {
             return h.deposit(op.account(), op.cents());
           },
           [](bank::handle& h, const bank::proto::Balance& op) { return h.balance(op.account()); }));
+  ASSERT_TRUE(r.ok()) << r;
+}
+
+// The specification keeps every booking, and adds them up when it is asked.
+struct ledger {
+  static constexpr std::string_view type_name = bank::machine::type_name;
+  using commands = bank::machine::commands;
+  using queries = bank::machine::queries;
+
+  void apply(bank::commit_context& c, const bank::proto::Deposit& op) {
+    bookings.emplace_back(op.account(), op.cents());
+    c.reply(sum(&op.account()));
+  }
+  void apply(bank::commit_context& c, const bank::proto::Transfer& op) {
+    if (op.cents() > sum(&op.from()).cents()) return c.fail(absl::FailedPreconditionError("no"));
+    bookings.emplace_back(op.from(), -op.cents());
+    bookings.emplace_back(op.to(), op.cents());
+    c.reply(sum(&op.to()));
+  }
+  void query(bank::query_context& c, const bank::proto::Balance& op) const {
+    c.reply(sum(&op.account()));
+  }
+  void query(bank::query_context& c, const bank::proto::Total&) const { c.reply(sum(nullptr)); }
+  auto state() { return std::tie(bookings); }
+
+  [[nodiscard]] bank::proto::Cents sum(const std::string* of) const {
+    bank::proto::Cents all;
+    for (const auto& [account, cents] : bookings)
+      if (of == nullptr || account == *of) all.set_cents(all.cents() + cents);
+    return all;
+  }
+  std::vector<std::pair<std::string, std::int64_t>> bookings;
+};
+
+TEST(bank, follows_its_specification) {
+  const testing::result r =
+      testing::check(testing::linearizability_of<bank::machine>(testing::specified_by<ledger>{}));
+  ASSERT_TRUE(r.ok()) << r;
+}
+
+// This bank has <= in place of <, so nobody can empty an account.
+struct stingy_bank : bank::machine {
+  using machine::apply;
+  void apply(bank::commit_context& c, const bank::proto::Transfer& op) {
+    if (balance(op.from()) <= op.cents()) return c.fail(absl::FailedPreconditionError("no"));
+    machine::apply(c, op);
+  }
+};
+
+TEST(bank, DISABLED_a_stingy_bank_follows_it_too) {
+  const testing::result r =
+      testing::check(testing::linearizability_of<stingy_bank>(testing::specified_by<ledger>{}));
   ASSERT_TRUE(r.ok()) << r;
 }
 

@@ -11,6 +11,7 @@ function(atomix_slow_smoke_test name file)
                                                       ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>")
 endfunction()
 
+atomix_smoke_test(bench_checker bench_checker)
 atomix_smoke_test(bench_tables bench_tables Rows)
 atomix_smoke_test(build_for_campaigns build_for_campaigns TinyProject)
 atomix_smoke_test(check_upgrade check_upgrade)
