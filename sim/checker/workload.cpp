@@ -130,7 +130,16 @@ absl::StatusOr<anomaly_report> workload::check_transactions(const history& h) co
     if (!added.ok()) return at_operation(op, added);
   }
   all.finish(true);
-  return judge(all);
+  auto report = judge(all);
+  const auto mismatches = std::ranges::count_if(h.operations, [](const operation& op) {
+    return op.f == "cas" && op.known == certainty::ok && op.result == value{false};
+  });
+  if (report.ok() && joins_keys() && mismatches != 0)
+    report->notes.push_back(
+        cat("Not judged: ",
+            mismatches,
+            " of the calls are a cas that returned false, and so show no value."));
+  return report;
 }
 
 absl::StatusOr<anomaly_report> workload::check_objects(const history& h) const {

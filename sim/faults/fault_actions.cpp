@@ -66,8 +66,23 @@ void fault_actions::skip(const fault& f, host_id host, const char* why) {
     describe(f.with_duration(0), host, absl::StrCat(why, ", so the step does nothing"));
 }
 
+// A fault of links or disks acts on a server that comes back in time, so only its end can tell.
+void fault_actions::skip_if_down_throughout(const fault& f, const host_pairs& pairs) {
+  for (host_id host = 0; f.is_step && host < cluster_.replicas(); ++host) {
+    const auto has_host = [host](const auto& pair) {
+      return pair.first == host || pair.second == host;
+    };
+    if (cluster_.is_running(host) || !std::ranges::all_of(pairs, has_host)) continue;
+    world_.after(f.duration, process_id{}, [this, f, host, restarts = cluster_.restarts()] {
+      if (!cluster_.is_running(host) && cluster_.restarts() == restarts)
+        idle_.add(f, hosts().name_of(host), "was down");
+    });
+  }
+}
+
 void fault_actions::partition(const fault& f, const host_pairs& pairs) {
   if (pairs.empty()) return;
+  skip_if_down_throughout(f, pairs);
   describe(to_string(f.kind), f.duration, words_of_cut(f, pairs, hosts()));
   for (const auto& [from, to] : pairs)
     network_.paths().block(from, to);
@@ -128,6 +143,7 @@ void fault_actions::fade_client(const fault& f) {
 
 void fault_actions::change_links(
     const fault& f, const host_pairs& pairs, const link_quality& quality) {
+  skip_if_down_throughout(f, pairs);
   describe(to_string(f.kind), f.duration, words_of_links(f, pairs, quality));
   for (const auto& [from, to] : pairs)
     network_.paths().set_quality(from, to, quality);
@@ -241,6 +257,7 @@ void fault_actions::change_clock(const fault& f, fault_target& one, condition ma
 void fault_actions::harm_disk(
     const fault& f, fault_kind effect, host_id host, disk& media, disk_manner& manner) {
   const disk_counts& counts = media.counts();
+  skip_if_down_throughout(f, {{host, host}});
   if (effect == fault_kind::slow_disk && f.stall != 0) {
     constexpr const char* kinds[actors::disk_lanes] = {
         "log writes", "short jobs", "snapshots", "calls of machines", "filling of segments"};

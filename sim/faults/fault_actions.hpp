@@ -93,6 +93,7 @@ class fault_actions {
   [[nodiscard]] bool is_healed() const { return is_healed_; }
 
  private:
+  void skip_if_down_throughout(const fault& f, const host_pairs& pairs);
   void thin_links(const fault& f);
   void slow_handshakes(const fault& f);
   void swap_addresses(const fault& f);

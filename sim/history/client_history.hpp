@@ -48,6 +48,7 @@ struct recorded_call {
   std::string result;
   absl::StatusCode code = absl::StatusCode::kOk;
   std::string error;
+  bool was_applied = false;  ///< its machine has got this command; known once the run is judged
   [[nodiscard]] bool ok() const { return returned && outcome == certainty::done; }
 };
 
@@ -93,6 +94,7 @@ struct recorded_session {
   std::vector<std::size_t>
       calls;  ///< positions in `client_history::calls`, in the order of the calls
   std::vector<recorded_event> events;
+  std::optional<sim_time> end_committed;  ///< known once the run is judged
 };
 
 /// Used by one thread. Outlives the sessions that are recorded.
@@ -114,6 +116,11 @@ class client_history {
   void session_changed(std::size_t session, session_id id, session_state state);
   void session_left(std::size_t session);
   void disturb(std::size_t session) { sessions_[session].is_disturbed = true; }
+  /// These two add what the committed log shows.
+  void note_applied(std::size_t call) { calls_[call].was_applied = true; }
+  void note_end(std::size_t session, sim_time committed) {
+    sessions_[session].end_committed = committed;
+  }
   /// Returns the position of the call.
   std::size_t add_call(recorded_call call);
   void add_return(std::size_t position, const absl::StatusOr<outcome>& answer);

@@ -90,4 +90,12 @@ struct judgement {
     const circumstances& around,
     const replicas_seen& replicas = {});
 
+/// Tells `book` when its sessions ended. With `with_commands`, also which commands were applied.
+/// That is wrong for types with versions, whose hosts refuse commands too.
+void note_places(
+    const call_places& places,
+    const std::vector<committed_entry>& log,
+    bool with_commands,
+    client_history& book);
+
 }  // namespace atomix::sim

@@ -49,9 +49,9 @@ absl::StatusOr<workload_verdict> judge_workload(
   for (checker::anomaly& found : report->anomalies) {
     for (std::string& each : found.sentences)
       each = with_callers(each, h, numbers, all.calls);
-    mark_anomaly(found, numbers, all.calls);
     sentence += "\n  " + text_of_anomaly(found, "    ");
   }
+  mark_anomalies(report->anomalies, numbers, all.calls);
   const auto ended = [&](const checker::named_call& c) {
     return all.calls[numbers[c.number]].ended();
   };

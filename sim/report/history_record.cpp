@@ -16,11 +16,6 @@ using checker::operation;
 constexpr std::size_t own_lanes_max = 24;
 constexpr std::size_t lanes_max = 200;
 
-std::string plain_text_of(const checker::value& v) {
-  const auto* const text = v.as<std::string>();
-  return text == nullptr ? checker::brief(v) : checker::brief_text(*text);
-}
-
 /// Gives the events of a history their moments, from 0 on.
 class history_clock {
  public:
@@ -55,7 +50,9 @@ std::map<checker::value, std::string> lanes_of(const checker::history& h, run_re
   std::map<checker::value, std::string> names;
   if (ends.size() <= own_lanes_max) {
     for (const auto& [process, end] : ends) {
-      names[process] = process.is_nil() ? "calls" : "process " + plain_text_of(process);
+      names[process] = process.is_nil()
+                           ? "calls"
+                           : "process " + checker::brief_text(checker::plain_text_of(process));
       record.lanes.push_back({names[process], false});
     }
     return names;
@@ -97,6 +94,11 @@ void add_faults(const checker::history& h, const history_clock& clock, run_recor
   for (const checker::fault_event& e : h.faults) {
     if (clock.has_times() && e.time_ns == operation::no_time) continue;
     const sim_time at = clock.at(e.time_ns, e.position);
+    const bool is_second_line =
+        !open.empty() && open.back().first == &e - 1 && open.back().first->f == e.f;
+    if (is_second_line && !e.content.is_nil())
+      record.faults[open.back().second].label = checker::brief(e.content);
+    if (is_second_line) continue;
     const auto is_its_end = [&e](const auto& one) {
       return ends_fault(e.f, one.first->f);
     };
@@ -137,7 +139,7 @@ run_record record_of_history(const checker::history& h) {
   record.calls.reserve(h.operations.size());
   for (const operation& op : h.operations) {
     call_bar& bar = record.calls.emplace_back(call_bar{op, lanes.at(op.process)});
-    bar.op.key = op.key ? plain_text_of(*op.key) : "";
+    bar.op.key = op.key ? checker::brief_text(checker::plain_text_of(*op.key)) : "";
     bar.has_result =
         bar.is_ok() && (op.result != op.argument || op.argument.is_nil() || op.f == "txn");
     bar.op.call_time_ns = static_cast<std::int64_t>(clock.at(op.call_time_ns, op.call));

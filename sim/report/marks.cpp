@@ -8,6 +8,8 @@
 
 namespace atomix::sim {
 
+namespace {
+
 void mark_anomaly(
     const checker::anomaly& found,
     std::span<const std::size_t> numbers,
@@ -35,6 +37,19 @@ void mark_anomaly(
   blamed.why = found.sentences.front();
   if (named.size() > 1 && bar_of(named[1]).op.ret < blamed.op.call)
     blamed.proof = numbers[named[1].number];
+}
+
+}  // namespace
+
+// A call has one mark, and a cycle shows the most.
+void mark_anomalies(
+    const std::vector<checker::anomaly>& all,
+    std::span<const std::size_t> numbers,
+    std::vector<call_bar>& calls) {
+  for (const bool cycles : {true, false}) {
+    for (const checker::anomaly& found : all)
+      if (found.calls.front().edge.empty() != cycles) mark_anomaly(found, numbers, calls);
+  }
 }
 
 std::string text_of_anomaly(const checker::anomaly& found, const char* indent) {

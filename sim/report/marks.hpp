@@ -13,8 +13,8 @@ namespace atomix::sim {
 
 /// Operation `i` of the history that was checked is `calls[numbers[i]]`. An anomaly that shares a
 /// call with an earlier one is not marked.
-void mark_anomaly(
-    const checker::anomaly& found,
+void mark_anomalies(
+    const std::vector<checker::anomaly>& all,
     std::span<const std::size_t> numbers,
     std::vector<call_bar>& calls);
 

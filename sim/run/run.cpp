@@ -202,6 +202,7 @@ class simulation {
     const replicas_seen replicas{cluster_.machines(), &seen.states()};
     const judgement all = judge_and_place(book_, seen.log(), around(), replicas);
     add_violations(book_, all, findings_);
+    note_places(all.places, seen.log(), !about_.has_versions, book_);
     if (options_.models && findings_.empty())
       ask_models(book_, all.places, system_->words(), findings_);
   }

@@ -128,6 +128,10 @@ class Torture(unittest.TestCase):
         for command in (["sim"], ["sim", "--seeds", "1..2"], ["torture"]):
             said = subprocess.check_output([PROGRAM, *command, "--plan", plan], text=True, cwd=self.place)
             self.assertRegex(said, r"a step did nothing: paused at 2\.\d+s: n1 was down")
+        for fault in ("isolate", "slow-link", "full-disk"):
+            with open(plan, "w", encoding="utf-8") as file:
+                file.write(f'[[step]]\nat = "1s"\nkill = "n1"\n[[step]]\nat = "2s"\n{fault} = "n1"\nfor = "500ms"\n')
+            self.assertIn("n1 was down", subprocess.check_output([PROGRAM, "sim", "--plan", plan], text=True))
 
     def test_bad_arguments(self):
         for flags in (["--time", "soon"], ["--faults", "clock-jump"], ["--bug", "nonsense"]):

@@ -39,8 +39,11 @@ int worse(int one, int other) {
 /// The check of one file.
 class file_check {
  public:
-  file_check(const check_flags& flags, std::optional<checker::value> initial, std::string path)
-      : flags_(flags), initial_(std::move(initial)), path_(std::move(path)), input_(path_) {}
+  file_check(check_flags flags, std::optional<checker::value> initial, std::string path)
+      : flags_(std::move(flags)),
+        initial_(std::move(initial)),
+        path_(std::move(path)),
+        input_(path_) {}
 
   /// `page_path` is empty without --report.
   int run(const std::string& page_path) {
@@ -64,8 +67,11 @@ class file_check {
           0,
           "No operation was called, so there is nothing to judge. Is it the right file?");
     }
-    has_success_ =
-        std::ranges::count(h->operations, checker::certainty::ok, &checker::operation::known) != 0;
+    has_success_ = std::ranges::any_of(h->operations, [&h](const checker::operation& op) {
+      const bool says_nothing =
+          op.f == "read" && op.result.is_nil() && h->nil == checker::nil_result::unobserved;
+      return op.known == checker::certainty::ok && !says_nothing;
+    });
     if (!page_path.empty()) page_ = std::make_unique<check_page>(*h, command_again());
     const int code = flags_.model.empty() ? check_self_described(*h) : check_whole(*std::move(h));
     return page_ == nullptr || code == exit_bad_arguments ? code
@@ -125,12 +131,13 @@ class file_check {
           h.source + ": --model is needed: no operation says by which model it is to be checked, as in :model :map");
     }
     int code = exit_valid;
-    std::size_t left_out = h.operations.size();
-    for (checker::modelled_part& part : parts) {
+    std::size_t& left_out = flags_.unchecked = h.operations.size();
+    for (const checker::modelled_part& part : parts)
       left_out -= part.numbers.size();
+    for (checker::modelled_part& part : parts)
       code = worse(code, check_part(std::move(part)));
-    }
     if (left_out != 0) {
+      if (page_ != nullptr) page_->add_unchecked(left_out);
       std::cerr << h.source << ": " << left_out << " of " << h.operations.size()
                 << " operations name no model, and were not checked\n";
     }
@@ -149,7 +156,7 @@ class file_check {
     return exit_valid;
   }
 
-  const check_flags& flags_;
+  check_flags flags_;
   const std::optional<checker::value> initial_;
   const std::string path_;
   const stopwatch watch_;
@@ -175,8 +182,7 @@ absl::Status check_model_flags(
 // Returns where the page of a history goes. Histories of one name get numbers.
 std::string page_of(
     const check_flags& flags, const std::string& file, std::set<std::string>& taken) {
-  if (flags.report.empty() || (flags.report.ends_with(".html") && flags.files.size() == 1))
-    return flags.report;
+  if (flags.report.empty() || flags.report.ends_with(".html")) return flags.report;
   const std::string stem = file == "-" ? "history" : std::filesystem::path{file}.stem().string();
   std::string name = stem;
   for (int number = 2; !taken.insert(name).second; ++number)
@@ -201,8 +207,10 @@ int check_files(check_flags& flags) {
     return refuse_check(fit);
   const std::string no_memory = absl::StrCat(
       "The check needs more memory than it can get; the limit is ",
-      *bytes >> 20U,
-      " MiB. Raise --memory-limit, or check a shorter history with fewer calls that overlap.");
+      *bytes,
+      " bytes. Raise --memory-limit, or check a shorter history.");
+  if (flags.report.ends_with(".html") && flags.files.size() > 1)
+    return refuse_check("--report: several histories need a directory, not one page");
   int code = exit_valid;
   std::set<std::string> pages;
   for (const std::string& file : flags.files) {

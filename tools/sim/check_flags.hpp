@@ -28,6 +28,7 @@ struct check_flags {
   std::string isolation;
   std::string memory_limit;  // empty: most of what is free
   std::string report;
+  std::size_t unchecked = 0;  // operations of the present file that name no model
 
   [[nodiscard]] bool wants_json() const { return output == "json"; }
 };
@@ -42,7 +43,8 @@ inline int refuse_check(const absl::Status& why) {
 }
 
 /// Prints one object per line. Names in histories need not be UTF-8, but JSON must be.
-inline void print_json(const nlohmann::ordered_json& j) {
+inline void print_json(const check_flags& flags, nlohmann::ordered_json j) {
+  if (flags.unchecked != 0) j["operations_without_model"] = flags.unchecked;
   std::cout << j.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) << "\n";
 }
 

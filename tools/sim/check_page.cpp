@@ -50,8 +50,8 @@ void check_page::add(
     const std::string& property) {
   if (report.answer == checker::verdict::unknown) add_doubt(report.notes.front());
   record_.statistics["checked"] = property;
+  sim::mark_anomalies(report.anomalies, numbers, record_.calls);
   for (const checker::anomaly& found : report.anomalies) {
-    sim::mark_anomaly(found, numbers, record_.calls);
     add_finding(
         "consistency", sim::text_of_anomaly(found, ""), numbers[found.calls.front().number]);
   }

@@ -24,6 +24,10 @@ class check_page {
       const checker::anomaly_report& report,
       std::span<const std::size_t> numbers,
       const std::string& property);
+  void add_unchecked(std::size_t calls) {
+    record_.title +=
+        " (" + std::to_string(calls) + " of the calls name no model, and were not checked)";
+  }
   void add_doubt(const std::string& why);
 
   /// Creates the folder of `path` too.

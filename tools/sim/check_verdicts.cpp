@@ -117,7 +117,7 @@ int check_for_linearizability(
     const auto other =
         checker::verdict_of_other_reading(std::move(h), report->answer, **model, limits);
     if (other) j[absl::StrCat(verdict_name(other->answer), "_with")] = other->options;
-    print_json(j);
+    print_json(flags, j);
     return verdict_code(report->answer);
   }
   std::cout << show_text(h, *report, seconds, flags.order);
@@ -147,7 +147,7 @@ int tell_of_anomalies(
     j["anomalies"] = json_of_anomalies(report);
     if (report.strongest) j["strongest_levels"] = *report.strongest;
     j["notes"] = report.notes;
-    print_json(j);
+    print_json(flags, j);
     return verdict_code(report.answer);
   }
   std::cout << absl::StrFormat(
@@ -180,7 +180,7 @@ int tell_of_doubt(
     j["verdict"] = verdict_name(verdict::unknown);
     if (operations) j["operations"] = *operations;
     j["explanation"] = why;
-    print_json(j);
+    print_json(flags, j);
   } else {
     const std::string size = operations ? " (" + with_noun(*operations, "operation") + ")" : "";
     std::cout << source << ": unknown" << size << "\n  " << why << "\n";

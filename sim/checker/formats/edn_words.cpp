@@ -42,12 +42,11 @@ value number_of_word(std::string_view word) {
   if (const auto n = parse_number<std::int64_t>(word)) return *n;
   std::string_view digits = word;
   if (digits.starts_with('+')) digits.remove_prefix(1);
-  if (digits.ends_with('N')) digits.remove_suffix(1);
+  if (digits.ends_with('N') || digits.ends_with('M')) digits.remove_suffix(1);
   if (const auto n = parse_number<std::int64_t>(digits)) return *n;
   const std::string_view without_sign = digits.substr(digits.starts_with('-') ? 1 : 0);
   // An integer that is too large becomes a symbol: as a double it would equal its neighbours.
   if (are_digits(without_sign)) return symbol_of(digits);
-  if (digits.ends_with('M')) digits.remove_suffix(1);
   const std::size_t slash = std::min(digits.find('/'), digits.size());
   const auto above = parse_number<double>(digits.substr(0, slash));
   if (slash == digits.size()) return above ? real_of(*above) : symbol_of(word);

@@ -36,7 +36,11 @@ value argument_of(const value& v) {
   value all = content_in(v, "a");
   const auto* items = all.items();
   if (items == nullptr || items->size() > 1) return all;
-  return items->empty() ? value{} : items->front();
+  if (items->empty()) return {};
+  const auto* const inner = items->front().items();
+  const bool is_one_step = content_in(v, "f") == value{"txn"} && inner != nullptr && !inner->empty()
+                           && inner->front().items() == nullptr;
+  return is_one_step ? all : items->front();
 }
 
 class flat_reader {

@@ -15,4 +15,11 @@ namespace atomix::checker {
 [[nodiscard]] std::string brief_text(std::string_view text);
 [[nodiscard]] std::string brief(const value& v);
 
+/// Returns a string without its quotes, a keyword without its colon, and else the text of `v`.
+[[nodiscard]] inline std::string plain_text_of(const value& v) {
+  if (const auto* text = v.as<std::string>()) return *text;
+  if (const auto* word = v.as<keyword>()) return word->name;
+  return to_text(v);
+}
+
 }  // namespace atomix::checker

@@ -40,7 +40,7 @@ class isolation_checker {
 
   [[nodiscard]] anomaly_report report_on(const isolation& wanted) const {
     anomaly_report report;
-    report.may_miss = history_.kind() == data_kind::registers;
+    report.may_miss = history_.kind() == data_kind::registers || has_unordered_appends();
     for (const isolation& level : isolation_levels)
       if (wanted.implies(level)) add_anomalies(level, report.anomalies);
     if (!report.anomalies.empty()) report.answer = verdict::invalid;
@@ -56,6 +56,18 @@ class isolation_checker {
   }
 
  private:
+  // Whether two transactions have appended to one key what nobody has read.
+  [[nodiscard]] bool has_unordered_appends() const {
+    std::vector<txn_number> writers(history_.keys().size(), no_number);
+    for (version_number v = 0; v < history_.versions().size(); ++v) {
+      if (found_.is_read[v] || !is_installed(history_, found_, v)) continue;
+      const key_version& unread = history_.versions()[v];
+      const txn_number other = std::exchange(writers[unread.key], unread.writer);
+      if (other != no_number && other != unread.writer) return true;
+    }
+    return false;
+  }
+
   [[nodiscard]] bool has_weaker_cycle(const isolation& level) const {
     return std::ranges::any_of(
         cyclic_, [&](const isolation& c) { return c != level && level.implies(c); });

@@ -5,17 +5,20 @@
 #include "sim/checker/workloads/workloads.hpp"
 
 #include <absl/numeric/int128.h>
+#include <absl/strings/str_join.h>
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <sstream>
+#include <tuple>
 
 namespace atomix::checker {
 namespace {
 
 /// What a read shows.
 struct bank_state {
-  std::vector<value> accounts;
+  std::set<std::string> accounts;  // as plain text, because JSON has only strings for keys
   absl::int128 total = 0;
   std::optional<value> overdrawn;  // an account with a negative balance
   std::optional<value> absent;     // an account whose balance is nil
@@ -26,7 +29,7 @@ std::optional<bank_state> bank_in(const value& v) {
   bank_state state;
   bool has_numbers = true;
   const auto add = [&](const value& account, const value& balance) {
-    state.accounts.push_back(account);
+    state.accounts.insert(plain_text_of(account));
     const auto* const amount = balance.as<std::int64_t>();
     if (amount != nullptr) state.total += *amount;
     if (amount != nullptr && *amount < 0) state.overdrawn = account;
@@ -45,10 +48,21 @@ std::optional<bank_state> bank_in(const value& v) {
   return has_numbers ? std::optional{std::move(state)} : std::nullopt;
 }
 
+/// Finds the most common item. Of several, the first one to reach that count wins.
 template <class T>
-T most_common(const std::map<T, std::size_t>& counts) {
-  return std::ranges::max_element(counts, {}, &std::map<T, std::size_t>::value_type::second)->first;
-}
+class tally {
+ public:
+  void add(const T& item) {
+    const std::size_t count = ++counts_[item];
+    if (count > most_) std::tie(most_, winner_) = std::tie(count, item);
+  }
+  [[nodiscard]] const T& most_common() const { return winner_; }
+
+ private:
+  std::map<T, std::size_t> counts_;
+  std::size_t most_ = 0;
+  T winner_{};
+};
 
 std::string text_of_total(absl::int128 total) {
   std::ostringstream text;
@@ -73,8 +87,9 @@ void judge_read(
     });
   };
   if (seen.accounts != due.accounts) {
-    add("wrong-accounts",
-        [&] { return "does not show the accounts " + brief(value::of(due.accounts)); });
+    add("wrong-accounts", [&] {
+      return "does not show the accounts " + brief_text(absl::StrJoin(due.accounts, ", "));
+    });
   } else if (const auto& absent = seen.absent) {
     add("nil-balance", [account = *absent] { return "has no balance for " + brief(account); });
   } else if (seen.total != due.total) {
@@ -97,26 +112,29 @@ bool is_start_of_bank(const value& initial) {
 }
 
 absl::Status check_bank(const part& p, const bank_rules& rules, anomaly_report& report) {
-  std::map<std::vector<value>, std::size_t> accounts;
-  std::map<absl::int128, std::size_t> totals;
+  tally<std::set<std::string>> accounts;
+  tally<absl::int128> totals;
   for (std::size_t i = 0; i < p.size(); ++i) {
     const operation& op = p.at(i);
     if (op.f != "read" && op.f != "transfer")
       return at_operation(op, unknown_operation(op, "bank", "transfer and read"));
+    const bool confirms = op.f == "read" || only_confirms(op) || op.result == value{true};
+    if (absl::Status s = check_result(op, confirms, "its argument, or nil"); !s.ok())
+      return at_operation(op, s);
     if (!is_read_of_bank(op)) continue;
     std::optional<bank_state> seen = bank_in(op.result);
     if (!seen)
       return at_operation(op, check_result(op, false, "a map from accounts to whole numbers"));
-    ++totals[seen->total];
-    ++accounts[std::move(seen->accounts)];
+    totals.add(seen->total);
+    accounts.add(seen->accounts);
   }
-  if (totals.empty()) {
-    report.doubt("No read succeeded, so there is nothing to judge.");
+  if (accounts.most_common().empty()) {
+    report.doubt("No read succeeded, or most show no account. So there is nothing to judge.");
     return absl::OkStatus();
   }
   const value initial = rules.initial.value_or(value{});
   bank_state due =
-      bank_in(initial).value_or(bank_state{most_common(accounts), most_common(totals), {}, {}});
+      bank_in(initial).value_or(bank_state{accounts.most_common(), totals.most_common(), {}, {}});
   if (const auto* total = initial.as<std::int64_t>()) due.total = *total;
   if (!rules.initial)
     report.notes.push_back(

@@ -60,6 +60,8 @@ class full_set_check {
     if (op.f != "add") return unknown_operation(op, "set-full", "add and read");
     const value& item = op.argument.is_nil() && op.known == certainty::ok ? op.result : op.argument;
     if (op.known == certainty::failed) return absl::OkStatus();
+    const bool confirms = only_confirms(op) || op.result == value{true} || op.argument.is_nil();
+    if (absl::Status s = check_result(op, confirms, "its element, or nil"); !s.ok()) return s;
     if (item.is_nil()) return wrong_argument(op, "an element");
     element& fate = elements_[item];
     fate.first_call = std::min(fate.first_call, op.call);

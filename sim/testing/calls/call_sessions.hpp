@@ -18,8 +18,8 @@ struct object_history {
   std::vector<std::size_t> numbers;
 };
 
-/// Makes each process of `of` a session, and adds an `end-session` that never returns for each
-/// session that may have ended. A refusal stays one only if its session was open.
+/// Makes each process of `of` a session, and adds an `end-session` for each session that may have
+/// ended. That returns when the log has the end. A refusal stays one only if its session was open.
 /// Calls to resources of `type` in `book` show the sessions. A caller that has made none, as in a
 /// process of a real run, keeps its processes.
 void add_sessions(

@@ -56,6 +56,8 @@ TEST(set_full, lost_stale_and_unread_elements_differ) {
   EXPECT_EQ(finding_of("set-full", adds), "unknown");
   EXPECT_EQ(finding_of("set-full", read(0, "[]") + adds), "unknown");
   EXPECT_THAT(finding_of("set-full", adds + read(0, "1")), HasSubstr("a list or a set"));
+  EXPECT_THAT(
+      finding_of("set-full", call_lines(0, "add", "1", ":timeout")), HasSubstr("not :timeout"));
   const auto stale = report_of("set-full", adds + read(0, "[]") + read(0, "[1]"));
   EXPECT_EQ(stale->answer, verdict::valid);
   EXPECT_THAT(stale->notes, Contains(HasSubstr("1 of 2 elements were stale")));
@@ -67,6 +69,11 @@ TEST(bank, each_read_shows_all_accounts_and_the_total) {
                             + read(0, "{0 3, 1 7}");
   EXPECT_EQ(finding_of("bank", start), "valid");
   EXPECT_EQ(finding_of("bank", start, "10"), "valid");
+  EXPECT_EQ(finding_of("bank", start, R"({"0" 5, "1" 5})"), "valid");
+  EXPECT_EQ(finding_of("bank", start, "10M"), "valid");
+  EXPECT_EQ(finding_of("bank", read(0, "{}")), "unknown");
+  EXPECT_THAT(
+      finding_of("bank", start + call_lines(0, "transfer", "{}", "false")), HasSubstr("not false"));
   EXPECT_EQ(finding_of("bank", start, "11"), "wrong-total");
   EXPECT_EQ(finding_of("bank", start + read(1, "{0 3, 1 5}")), "wrong-total");
   EXPECT_EQ(finding_of("bank", start + read(1, "{0 10}")), "wrong-accounts");

@@ -18,6 +18,7 @@ enum class mistake : std::uint8_t {
   none,
   sells_twice,
   refuses_at_times,
+  refuses_as_invalid,
   wrong_code,
   wrong_answer,
   ends_late,
@@ -41,6 +42,8 @@ class desk {
     if ((holder_ && Mistake != mistake::sells_twice)
         || (Mistake == mistake::refuses_at_times && c.index().value() % 4 == 0))
       return c.fail(absl::FailedPreconditionError("It is taken."));
+    if (Mistake == mistake::refuses_as_invalid && c.index().value() % 4 == 0)
+      return c.fail(absl::InvalidArgumentError("No."));
     holder_ = c.session();
     if (op.cents() % 2 == 0)
       c.schedule(0, atomix::later(c.now(), Mistake == mistake::ends_late ? 900 : 300));
@@ -152,6 +155,9 @@ TEST(linearizable_as, sees_the_ends_of_sessions_and_refusals) {
   const auto correct = with_model<mistake::none>();
   EXPECT_TRUE(correct.ok()) << correct;
   EXPECT_THAT(with_model<mistake::refuses_at_times>().text(), HasSubstr("linearizability of desk"));
+  EXPECT_THAT(
+      with_model<mistake::refuses_as_invalid>().text(), HasSubstr("linearizability of desk"));
+  EXPECT_THAT(with_model<mistake::outlives_session>().text(), HasSubstr("linearizability of desk"));
   EXPECT_THAT(with_model<mistake::sells_twice>().text(), HasSubstr("linearizability of desk"));
 }
 

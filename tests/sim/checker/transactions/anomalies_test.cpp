@@ -102,6 +102,12 @@ TEST(anomalies, several_levels_can_be_the_strongest) {
       ElementsAre("strong-session-serializable", "strong-snapshot-isolation"));
 }
 
+TEST(anomalies, appends_that_nobody_read_make_the_check_inexact) {
+  const std::string appends = txn(0, "[:r :y []] [:append :x 1]") + txn(1, "[:append :x 2]");
+  EXPECT_TRUE(report_of("list-append", appends)->may_miss);
+  EXPECT_FALSE(report_of("list-append", appends + txn(0, "[:r :x [1 2]]"))->may_miss);
+}
+
 TEST(anomalies, an_unknown_outcome_counts_only_if_it_was_read) {
   const std::string timed_out = lost(0, "[:r :x nil] [:append :x 1] [:append :y 1]", "info");
   EXPECT_EQ(finding_of("list-append", timed_out + txn(1, "[:r :x []]")), "valid");
