@@ -104,6 +104,8 @@ set(ATOMIX_PUBLIC_HEADERS
     sim/checker/models/model.hpp
     sim/checker/models/stand_ins.hpp
     sim/checker/search/search.hpp
+    sim/guest/command.hpp
+    sim/guest/settings/command_options.hpp
     sim/resources/user_type.hpp
     sim/testing/checked_machine.hpp
     sim/testing/client.hpp
@@ -192,7 +194,7 @@ foreach(header actors/client actors/recovery actors/replica actors/base/version 
                resources/handle/consistency resources/handle/future resources/handle/handle resources/handle/reply
                resources/host/machine_registry resources/machine/listeners
                resources/state/large_map sim/testing/testing actors/program/context actors/program/task actors/run
-               raft/base/signals)
+               raft/base/signals sim/guest/command)
   cmake_path(GET header FILENAME name)
   atomix_umbrella(${name} ${header}.hpp)
 endforeach()
@@ -225,7 +227,7 @@ endfunction()
 # NAME:LIBRARIES:WORLD. atomix::NAME only links the libraries. CMake refuses a program that links both worlds.
 set(ATOMIX_PUBLIC_TARGETS "")
 foreach(public client:atomix_client,atomix_context,atomix_embedding:real client_only:atomix_client,atomix_context:real
-               server:atomix_context,atomix_embedding:real testing:atomix_testing:simulated)
+               server:atomix_context,atomix_embedding:real testing:atomix_guest,atomix_testing:simulated)
   string(REPLACE ":" ";" public "${public}")
   list(GET public 0 name)
   list(GET public 1 library)

@@ -85,9 +85,10 @@ absl::StatusOr<std::unique_ptr<local_cluster>> local_cluster::start(
   }
   const absl::StatusOr<std::vector<std::string>> addresses = free_addresses(2 * options.members);
   if (!addresses.ok()) return addresses.status();
-  for (std::size_t i = 0; i < options.members; ++i)
+  for (std::size_t i = 0; i < options.members; ++i) {
     cluster->members_.push_back(
         {absl::StrCat("n", i + 1), (*addresses)[i], 0, {}, (*addresses)[options.members + i]});
+  }
   std::error_code ignored;
   std::filesystem::create_directories(cluster->options_.directory, ignored);
   for (member& m : cluster->members_) {

@@ -6,7 +6,7 @@ add_subdirectory(checker)
 add_subdirectory(report)
 
 atomix_find_sources(sources *.cpp)
-list(FILTER sources EXCLUDE REGEX "^(checker|real|report|testing)/")
+list(FILTER sources EXCLUDE REGEX "^(checker|guest|real|report|testing)/")
 list(REMOVE_ITEM sources ${of_disk})
 atomix_simulation_library(
   atomix_sim
@@ -20,3 +20,4 @@ atomix_find_sources(of_real real/*.cpp)
 atomix_simulation_library(atomix_real SOURCES ${of_real} DEPENDS atomix_sim atomix_local_cluster PRIVATE_DEPENDS atomix::asio)
 
 add_subdirectory(testing)
+add_subdirectory(guest)

@@ -30,7 +30,7 @@ ANY = ("",)
 SIMULATOR = ("engine/", "report/", "resources/", "recording/", "network/", "disk/", "history/", "invariants/",
              "cluster/", "faults/", "operator/context/", "operator/requests/", "operator/mistakes/", "operator/invariants/",
              "operator/disaster/", "operator/access/", "operator/", "epilogues/", "workload/", "nodes/",
-             "scenario/", "run/", "real/", "testing/")
+             "scenario/", "run/", "real/", "testing/", "guest/")
 LAYERS = {
     "instrumentation/": (("instrumentation/",), ("std", "absl/")),
     "raft/base/": (("raft/base/",), ("std", "absl/")),
@@ -72,6 +72,12 @@ SUBFOLDERS: dict[str, dict[str, tuple[str, ...]]] = {
         "access": ("state", "machine", "host", "handle"),
         "*": ("state", "machine", "handle"),
         "": ("state", "machine", "host", "*"),
+    },
+    "sim/guest/": {
+        "base": (), "tracing": ("base",), "files": ("base",), "kernel": ("base", "tracing", "files"),
+        "calls": ("base", "tracing", "files", "kernel"), "scheduler": ("base", "tracing", "files", "kernel", "calls"),
+        "workloads": (), "settings": ("workloads",), "roles": ("kernel", "scheduler", "workloads", "settings"),
+        "": ("workloads", "settings", "roles"),
     },
     "sim/checker/": {
         "history": (), "formats": ("history",), "models": ("history",), "search": ("history", "models"),
@@ -121,7 +127,7 @@ BANS = [
     Ban("poll", ("tests/",), (TEST_TIME,),
         r"this_thread::yield\b|\bsched_yield\b|\b(while|for) \(.*(\bstopwatch\b|\.elapsed\(\))",
         f"an event, or wait_until of {TEST_TIME}"),
-    Ban("clock", EVERYWHERE, (*REAL_WORLD, TEST_TIME, *STANDARD_LIBRARY, "sim/testing/campaign/shrinking.cpp"), r"_clock::now\b|clock_gettime|gettimeofday",
+    Ban("clock", EVERYWHERE, (*REAL_WORLD, TEST_TIME, *STANDARD_LIBRARY, "sim/testing/campaign/shrinking.cpp", "sim/guest/"), r"_clock::now\b|clock_gettime|gettimeofday",
         "the clock that the world hands in"),
     Ban("json-callback", EVERYWHERE, (), r"\bparse_event_t\b|\bparser_callback_t\b",
         "actors/config/json_shape.hpp: with a callback, the parser's cost is quadratic"),

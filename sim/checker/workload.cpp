@@ -67,10 +67,11 @@ bool workload::knows(std::string_view model) {
 
 absl::StatusOr<workload> workload::make(
     std::string_view model, std::string_view level, std::optional<value> initial) {
-  if (!knows(model))
+  if (!knows(model)) {
     return make_model(model).ok() ? absl::InvalidArgumentError(
                                         cat("a ", model, " is checked only for linearizability"))
                                   : make_model(model).status();
+  }
   workload made;
   made.model_ = model_and_level(model).first;
   if (level.empty()) level = model_and_level(model).second;
@@ -116,9 +117,10 @@ absl::StatusOr<anomaly_report> workload::judge(const transaction_history& h) con
   }
   const bool has_garbage =
       std::ranges::count(report->anomalies, "garbage-read", &anomaly::name) != 0;
-  if (has_garbage && h.kind() == data_kind::registers && !initial_)
+  if (has_garbage && h.kind() == data_kind::registers && !initial_) {
     report->notes.emplace_back(
         "Each key holds nil at first, unless another initial value is given.");
+  }
   return report;
 }
 
@@ -134,25 +136,27 @@ absl::StatusOr<anomaly_report> workload::check_transactions(const history& h) co
   const auto mismatches = std::ranges::count_if(h.operations, [](const operation& op) {
     return op.f == "cas" && op.known == certainty::ok && op.result == value{false};
   });
-  if (report.ok() && joins_keys() && mismatches != 0)
+  if (report.ok() && joins_keys() && mismatches != 0) {
     report->notes.push_back(
         cat("Not judged: ",
             mismatches,
             " of the calls are a cas that returned false, and so show no value."));
+  }
   return report;
 }
 
 absl::StatusOr<anomaly_report> workload::check_objects(const history& h) const {
   std::map<std::optional<value>, part> objects;
-  for (const operation& op : h.operations)
+  for (const operation& op : h.operations) {
     objects.try_emplace(op.key, part{&h, op.key, {}})
         .first->second.numbers.push_back(h.number_of(op));
+  }
   anomaly_report report{.operations = h.operations.size(), .may_miss = model_.starts_with("bank")};
   for (const auto& [key, object] : objects) {
-    const absl::Status fits = model_ == "set-full" ? check_full_set(object, report)
-                              : model_ == "unique-ids"
-                                  ? check_unique_ids(object, report)
-                                  : check_bank(object, {initial_, model_ != "bank"}, report);
+    absl::Status fits = model_ == "set-full" ? check_full_set(object, report)
+                        : model_ == "unique-ids"
+                            ? check_unique_ids(object, report)
+                            : check_bank(object, {initial_, model_ != "bank"}, report);
     if (!fits.ok()) return fits;
   }
   constexpr std::size_t notes_max = 5;  // each object may add some

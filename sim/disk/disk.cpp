@@ -126,7 +126,7 @@ void disk::count_growth(const inode& file, std::uint64_t size_before) {
 
 std::optional<raft::disk_space> disk::space(const std::string& /*directory*/) {
   if (size_ == 0) return std::nullopt;
-  return raft::disk_space{space_bytes_ - std::min(space_bytes_, used_bytes()), size_};
+  return raft::disk_space{free_bytes(), size_};
 }
 
 bool disk::has_durable(const std::string& path) const {

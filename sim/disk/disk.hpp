@@ -8,10 +8,12 @@
 
 #include <absl/status/status.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -47,6 +49,21 @@ enum class disk_model : std::uint8_t {
   /// also commits earlier ones. Appended bytes are never garbage. A file that replaces another by a
   /// rename keeps its data. Overwritten pages fare as with `posix`.
   ext4,
+};
+
+/// What guests keep beside the content of a file or folder. A power cut does not change it.
+struct file_attributes {
+  std::uint64_t number = 0;  ///< of the inode
+  std::optional<std::uint32_t> rights = {};
+  std::optional<std::int64_t> modified_ns = {};
+  std::string target = {};  ///< of a symbolic link
+};
+
+struct file_facts {
+  bool is_folder = false;
+  std::uint64_t size = 0;
+  std::uint64_t links = 0;
+  std::shared_ptr<file_attributes> attributes;
 };
 
 /// A file system in memory. Owned by the simulator's one thread. Relative paths begin at its root.
@@ -86,6 +103,9 @@ class disk final : public raft::file_system {
   /// Like `space_bytes`, but `space` also reports the size.
   void set_size(std::uint64_t bytes) { size_ = space_bytes_ = bytes; }
   [[nodiscard]] std::uint64_t used_bytes() const;
+  [[nodiscard]] std::uint64_t free_bytes() const {
+    return space_bytes_ - std::min(space_bytes_, used_bytes());
+  }
   /// Returns a disk that holds only what is certain to survive: all that was synced.
   [[nodiscard]] std::unique_ptr<disk> copy_of_media() const;
   /// A number that changes whenever the result of `copy_of_media` would.
@@ -135,6 +155,12 @@ class disk final : public raft::file_system {
   [[nodiscard]] const disk_counts& counts() const { return counts_; }
 
   // Names and folders are in disk_names.cpp.
+  /// Returns nothing if there is no such name. Requires: the path has no "." and no "..".
+  [[nodiscard]] std::optional<file_facts> facts_of(const std::string& path);
+  /// The next file or folder that is made gets these, in the same operation.
+  void set_next_attributes(file_attributes next) {
+    next_attributes_ = std::make_shared<file_attributes>(std::move(next));
+  }
   absl::StatusOr<std::unique_ptr<raft::file>> open(
       const std::string& path, raft::open_mode mode) override;
   absl::Status rename(const std::string& from, const std::string& to) override;
@@ -223,6 +249,8 @@ class disk final : public raft::file_system {
   // The directory locks of the current process.
   std::shared_ptr<std::set<std::string>> locks_ = std::make_shared<std::set<std::string>>();
   inode_ref root_;
+  std::shared_ptr<file_attributes> next_attributes_;
+  std::uint64_t last_inode_number_ = 0;
   std::uint64_t named_bytes_ = 0;          // the sizes of all files that have a name
   std::vector<inode_ref> removed_;         // files without a name that were open at their removal
   std::vector<operation> in_flight_;       // since `complete_syncs`

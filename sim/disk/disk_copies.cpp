@@ -25,6 +25,7 @@ std::unique_ptr<disk> disk::copy_of(view in, with_rot keeps) const {
     const auto [original, twin] = std::move(left.back());
     left.pop_back();
     twin->is_folder = original->is_folder;
+    twin->attributes = original->attributes;
     twin->cache = twin->media = in == &inode::entries ? original->cache : original->media;
     if (keeps == with_rot::yes) twin->rot = original->rot;
     for (const auto& [name, each] : (*original).*in) {

@@ -97,7 +97,16 @@ void disk::apply(const operation& change, view in) {
     ((*change.to.folder).*in)[std::string{change.to.name()}] = change.target;
 }
 
+std::optional<file_facts> disk::facts_of(const std::string& path) {
+  const inode_ref found = find(path, &inode::entries);
+  if (found == nullptr) return std::nullopt;
+  if (found->attributes == nullptr) found->attributes = std::make_shared<file_attributes>();
+  if (found->attributes->number == 0) found->attributes->number = ++last_inode_number_;
+  return file_facts{found->is_folder, found->cache.size(), found->links, found->attributes};
+}
+
 void disk::add_name(const place& at, const inode_ref& target) {
+  if (next_attributes_ != nullptr) target->attributes = std::exchange(next_attributes_, nullptr);
   if (target->links++ == 0) named_bytes_ += target->cache.size();
   target->path = at.path;
   note({.kind = operation_kind::create, .target = target, .to = at});

@@ -61,7 +61,8 @@ struct disk::inode {
   std::string path;       // its latest name, for reports
   std::size_t links = 0;  // of a file: its names in the cache
   std::size_t handles = 0;
-  std::uint64_t named_at = 0;  // the sequence of the last change of its names
+  std::shared_ptr<file_attributes> attributes;  // null until a guest needs them
+  std::uint64_t named_at = 0;                   // the sequence of the last change of its names
 
   pages cache;
   pages media;

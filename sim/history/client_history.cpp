@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/history/client_history.hpp"
 
+#include <absl/strings/str_cat.h>
+
 #include <algorithm>
 
 namespace atomix::sim {
@@ -27,6 +29,19 @@ void client_history::session_changed(std::size_t session, session_id id, session
   s.state_since = now_();
   s.state_since_ms = shown_to(s.client);
   s.states.emplace_back(s.state_since, state);
+}
+
+std::string client_history::oldest_pending_call() const {
+  const auto open = std::find_if(
+      calls_.begin(), calls_.end(), [](const recorded_call& c) { return !c.returned; });
+  if (open == calls_.end()) return {};
+  return absl::StrCat(
+      "; oldest call: ",
+      client_of(*open),
+      " for ",
+      open->resource.name.empty() ? "the list of resources" : open->resource.name,
+      ", since ",
+      show_time(open->called));
 }
 
 void client_history::session_left(std::size_t session) {

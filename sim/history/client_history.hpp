@@ -132,6 +132,8 @@ class client_history {
   /// Stops recording, so that calls that fail only because the run ends are left out.
   void close() { closed_ = true; }
 
+  /// Returns "; oldest call: ...", or an empty text if all calls have returned.
+  [[nodiscard]] std::string oldest_pending_call() const;
   [[nodiscard]] const std::vector<recorded_call>& calls() const { return calls_; }
   [[nodiscard]] const std::vector<recorded_session>& sessions() const { return sessions_; }
   [[nodiscard]] const std::vector<recorded_barrier>& barriers() const { return barriers_; }

@@ -90,9 +90,10 @@ class log_order_check {
     for (std::size_t i = 0; i < book_.calls().size(); ++i) {
       const recorded_call& call = book_.calls()[i];
       if (call.is_query && call.ok()) asked.emplace(call.index, i);
-      if (call.is_query && call.returned && !call.ok())
+      if (call.is_query && call.returned && !call.ok()) {
         replayed_.compare_always(
             call.resource.name, book_.sessions()[call.session].id, call.operation);
+      }
     }
     auto next = asked.begin();
     const auto answer = [&] {

@@ -369,9 +369,10 @@ std::string reference_replay::contrast(
     std::string_view operation,
     const specified_answer& told,
     const specified_answer& due) const {
-  for (const auto& r : resources_)
+  for (const auto& r : resources_) {
     if (r->name == of.name && r->type == of.type)
       return ": " + r->machine.contrast(is_query, operation, told, due);
+  }
   auto fresh = registry_.make(of.type);
   if (fresh == nullptr) return {};
   return ": "

@@ -18,9 +18,10 @@ std::string with_callers(
     std::span<const std::size_t> numbers,
     const std::vector<call_bar>& calls) {
   std::map<std::string, std::string> names;
-  for (std::size_t i = 0; i < numbers.size(); ++i)
+  for (std::size_t i = 0; i < numbers.size(); ++i) {
     names["by process " + checker::to_text(checked.operations[i].process)] =
         "by " + calls[numbers[i]].caller;
+  }
   return absl::StrReplaceAll(text, names);
 }
 

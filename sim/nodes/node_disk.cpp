@@ -39,6 +39,11 @@ std::unique_ptr<disk> node_disk::new_disk() {
   return made;
 }
 
+const std::shared_ptr<disk>& node_disk::scratch() {
+  if (scratch_ == nullptr) scratch_ = std::make_shared<disk>(prng{0});
+  return scratch_;
+}
+
 void node_disk::replace() {
   media().take_files_of(*new_disk());
   media().forget_faults();
@@ -118,11 +123,13 @@ void node_disk::on_call(
 void node_disk::crash_in_step(bool has_power) {
   if (at_crash_ != nullptr) return;
   ++crashes_.in_calls;
+  if (before_end_) std::exchange(before_end_, nullptr)();
   at_crash_ = media().clone(options_.disk_chance(chance_.fork()));
   had_power_at_crash_ = has_power;
 }
 
 void node_disk::end_life(bool has_power) {
+  if (before_end_) std::exchange(before_end_, nullptr)();
   ++life_;
   if (at_crash_ == nullptr) {
     commit_if_due();
@@ -131,6 +138,7 @@ void node_disk::end_life(bool has_power) {
     has_power = has_power && had_power_at_crash_;
   }
   if (has_power) return media().kill();
+  scratch_.reset();
   media().crash();
   if (!media().last_loss().empty()) ++crashes_.lossy;
   report_power_cut(world_, lane_, media());
@@ -138,7 +146,7 @@ void node_disk::end_life(bool has_power) {
 
 std::vector<std::pair<std::string, std::uint64_t>> node_disk::sizes_of_files() {
   std::vector<std::pair<std::string, std::uint64_t>> sizes;
-  std::vector<std::string> paths{node_directory};
+  std::vector<std::string> paths{"/data", node_directory};  // guests have the first
   while (!paths.empty()) {
     const std::string path = std::move(paths.back());
     paths.pop_back();

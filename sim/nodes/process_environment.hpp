@@ -5,6 +5,7 @@
 
 #include "actors/program/program_observer.hpp"
 #include "sim/engine/program_environment.hpp"
+#include "sim/nodes/guest_stage.hpp"
 #include "sim/nodes/process_parts.hpp"
 
 #include <deque>
@@ -26,6 +27,9 @@ class process_environment final : public actors::program_observer, public progra
 
   void step_time_of_day_back(sim_duration by) { day_ahead_ -= by; }
   /// Makes `rarely` return false from now on.
+  /// Absent unless the process is a node.
+  [[nodiscard]] const std::optional<guest_link>& link() const { return link_; }
+  void set_link(const guest_link& link) { link_.emplace(link); }
   void heal() { is_healed_ = true; }
   /// Calls `act` when the blocking calls that the program has made so far have taken their time.
   /// All of these keep their order.
@@ -78,6 +82,7 @@ class process_environment final : public actors::program_observer, public progra
   std::uint64_t reads_at_that_moment_ = 0;
   std::map<std::string, rare_path, std::less<>> rare_paths_;
   std::deque<std::pair<sim_time, std::function<void()>>> held_back_;
+  std::optional<guest_link> link_;
   bool is_healed_ = false;
   bool has_ended_ = false;
 };

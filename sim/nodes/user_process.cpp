@@ -94,6 +94,7 @@ void user_process::launch() {
       running(),
       clock_.local(w.now()) + day_ahead_,
       std::bind_front(&user_process::on_tag, this));
+  if (place_.node) life_->environment->set_link({parts_, shared_.guests, disk_, id, *place_.node});
   if (is_healed_) life_->environment->heal();
   w.set_environment(id, *life_->environment);
   actors::world outside{
@@ -182,6 +183,7 @@ void user_process::on_tag(const std::string& tag, bool is_set) {
 bool user_process::is_settled() const {
   if (!is_wanted_) return true;
   if (program_.after_faults) return has_succeeded_;
+  if (place_.node && shared_.guests.phase_of(*place_.node) != guest_phase::settled) return false;
   return !(is_running() && life_->is_stopping) && health_.is_settled();
 }
 

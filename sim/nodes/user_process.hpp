@@ -6,6 +6,7 @@
 #include "sim/faults/node_fault_plan.hpp"
 #include "sim/faults/node_tags.hpp"
 #include "sim/network/datagrams.hpp"
+#include "sim/nodes/guest_stage.hpp"
 #include "sim/nodes/node_disk.hpp"
 #include "sim/nodes/process_parts.hpp"
 #include "sim/workload/process_health.hpp"
@@ -17,6 +18,7 @@ namespace atomix::sim {
 /// What all users' processes of a run share.
 struct process_network {
   datagram_network datagrams;
+  guest_stage guests;
   node_tags tags = {};
   std::shared_ptr<std::vector<node_address>> hosts = std::make_shared<std::vector<node_address>>();
 };
@@ -25,6 +27,7 @@ struct process_place {
   sim::computer& computer;
   std::size_t caller = 0;  ///< its position among the clients of the history
   node_address self;
+  std::optional<std::size_t> node = {};  ///< its position among the nodes, if it is one
 };
 
 /// A user's process. It runs while the run wants it to, and no fault holds it down.

@@ -8,7 +8,9 @@
 namespace atomix::sim {
 
 user_processes::user_processes(const process_parts& parts, std::span<const user_node> nodes)
-    : parts_(parts), scope_(parts.world), shared_{{parts.world, parts.network.paths()}} {
+    : parts_(parts),
+      scope_(parts.world),
+      shared_{{parts.world, parts.network.paths()}, guest_stage{nodes}} {
   cluster& c = parts.cluster;
   const std::vector<process_program> programs = parts.system.processes();
   for (const process_program& program : programs) {
@@ -40,7 +42,15 @@ void user_processes::add(const process_program& program, computer& box, std::siz
   const net::address address{parts_.network.paths().name_of(box.host()), port};
   const node_address self{box.name(), program.name, address.to_string()};
   shared_.hosts->push_back(self);
-  all_.emplace_back(parts_, shared_, program, process_place{box, caller, self});
+  all_.emplace_back(
+      parts_,
+      shared_,
+      program,
+      process_place{
+          box,
+          caller,
+          self,
+          program.is_role ? std::optional{own_computers_.size() - 1} : std::nullopt});
   watched_.push_back(&box);
   box.watch([this, &box](computer_event what) {
     if (is_stopped_ && what == computer_event::started) return;
@@ -80,6 +90,7 @@ void user_processes::start() {
 }
 
 void user_processes::heal() {
+  shared_.guests.end_faults(parts_.world.now());
   for (user_process& one : all_) {
     one.heal();
     if (one.program().after_faults) one.start();

@@ -36,6 +36,7 @@ class user_processes {
   [[nodiscard]] std::vector<user_process*> on(std::uint64_t hosts);
   [[nodiscard]] crash_counts crashes();
   [[nodiscard]] node_tags& tags() { return shared_.tags; }
+  [[nodiscard]] guest_stage& guests() { return shared_.guests; }
 
  private:
   void add(const process_program& program, computer& box, std::size_t caller);

@@ -279,9 +279,10 @@ std::optional<host_id> real_faults::leader() const {
 }
 
 void real_faults::skip(const fault& f, host_id host, const char* why) {
-  if (idle_.add(f, hosts_.name_of(host), why))
+  if (idle_.add(f, hosts_.name_of(host), why)) {
     hooks_.on_fault(
         now_, f.with_duration(0), {{host}, absl::StrCat(why, ", so the step does nothing")});
+  }
 }
 
 void real_faults::took_effect(const fault& f, const told_fault& told) {

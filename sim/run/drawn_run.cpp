@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs whose scenario is drawn from their options.
 #include "sim/run/run.hpp"
+#include "sim/scenario/guest_scenario.hpp"
 
 namespace atomix::sim {
 
@@ -26,7 +27,7 @@ scenario scenario_of(const run_options& options) {
     limits.has_calls = about->has_calls;
     limits.user_nodes = about->nodes;
   }
-  return draw_scenario(limits);
+  return with_calls_of_guests(draw_scenario(limits));
 }
 
 run_report run(const run_options& options) {

@@ -15,6 +15,7 @@
 #include "sim/run/invariant_check.hpp"
 #include "sim/run/judge_calls.hpp"
 #include "sim/run/run_record.hpp"
+#include "sim/scenario/guest_scenario.hpp"
 
 #include <absl/strings/str_cat.h>
 
@@ -58,7 +59,7 @@ class simulation {
             findings_,
             cluster_for(what, options),
             {system_->machines(), system_->older_machines()}),
-        workload_(world_, cluster_.all_clients(), findings_, book_, what.calls),
+        workload_(world_, cluster_.all_clients(), findings_, book_, scenario_.calls),
         faults_(world_, network_, cluster_, what.nodes),
         operator_({world_, network_, cluster_, faults_, findings_}, book_),
         injector_(world_, network_, cluster_, faults_, operator_),
@@ -91,10 +92,12 @@ class simulation {
     run_report report;
     report.played = scenario_;
     faults_.set_core(scenario_.core);
+    const bool has_guests = !processes_.guests().have_all_reached(guest_phase::ready);
+    if (has_guests) until_broken([this] { start_guests(); });
     schedule_.play(scenario_.faults);
     if (options_.about == nullptr) operator_.monitor(quiet_);
     workload_.trust_clocks(!scenario_.faults.bends_clocks());
-    until_broken([this] { go_through(); });
+    until_broken([this, has_guests] { go_through(has_guests); });
     if (options_.calm_end) {
       judge_histories();
       system_->judge(book_);
@@ -144,7 +147,8 @@ class simulation {
     return made;
   }
 
-  std::shared_ptr<run_record> record_of(const run_report& report) {
+  std::shared_ptr<run_record> record_of(run_report report) {
+    report.played = scenario_;
     const run_traces traces{
         *recorder_,
         book_,
@@ -177,11 +181,28 @@ class simulation {
         .drift_ppm = std::max<std::uint64_t>(10'000, scenario_.cluster.drift_ppm)};
   }
 
-  void go_through() {
+  void start_replicas() {
     for (std::size_t i = 0; i < cluster_.replicas(); ++i)
       cluster_.start(i);
-    workload_.start(*system_, about_.programs.size() - about_.added);
+  }
+
+  // A guest that is not ready in time ends the run.
+  void start_guests() {
+    start_replicas();
     processes_.start();
+    while (!world_.halted() && !processes_.guests().have_all_reached(guest_phase::ready))
+      run_checked(world_.now() + second);
+    world_.remark(
+        trace_kind::fault, "the guests are ready: the times of faults and calls count from here");
+    scenario_ = delayed(std::move(scenario_), world_.now());
+    quiet_ = scenario_.fault_free_window_until(scenario_.time);
+    processes_.guests().begin(scenario_.calls);
+  }
+
+  void go_through(bool has_started) {
+    if (!has_started) start_replicas();
+    workload_.start(*system_, about_.programs.size() - about_.added);
+    if (!has_started) processes_.start();
     run_checked(scenario_.time);
     if (options_.calm_end) calm();
   }
@@ -252,24 +273,10 @@ class simulation {
             options_.calm_limit / second,
             " s after the last fault; waiting: ",
             workload_.at_rest() ? processes_.unsettled() : workload_.not_at_rest(),
-            oldest_pending_call(),
+            book_.oldest_pending_call(),
             cluster_.leader() || !scenario_.has_cluster() ? "" : "; there is no leader"),
         "clients");
   }
-  [[nodiscard]] std::string oldest_pending_call() const {
-    const auto& calls = book_.calls();
-    const auto open = std::find_if(
-        calls.begin(), calls.end(), [](const recorded_call& c) { return !c.returned; });
-    if (open == calls.end()) return {};
-    return absl::StrCat(
-        "; oldest call: ",
-        book_.client_of(*open),
-        " for ",
-        open->resource.name.empty() ? "the list of resources" : open->resource.name,
-        ", since ",
-        show_time(open->called));
-  }
-
   void calm() {
     if (world_.halted()) return;
     faults_.heal();
@@ -347,8 +354,8 @@ class simulation {
   }
 
   const run_options& options_;
-  const scenario& scenario_;
-  const fault_free_window quiet_ = scenario_.fault_free_window_until(scenario_.time);
+  scenario scenario_;  // its times move when the guests are ready
+  fault_free_window quiet_ = scenario_.fault_free_window_until(scenario_.time);
   const system_description& about_;
   const bool could_block_ = allow_blocking(options_.about == nullptr);
   std::optional<muted_callbacks> muted_;  // no code of a user runs while the rest is destroyed

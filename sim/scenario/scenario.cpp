@@ -16,7 +16,10 @@ std::string counted_noun(std::size_t n, std::string_view one) {
 
 std::string scenario::size_text() const {
   const std::string own = nodes.empty() ? "" : counted_noun(nodes.size(), "node") + ", ";
-  if (!has_cluster()) return own + counted_noun(faults.faults.size(), "fault");
+  if (!has_cluster()) {
+    return own + counted_noun(faults.faults.size(), "fault")
+           + (calls.empty() ? "" : ", " + counted_noun(calls.size(), "call"));
+  }
   return absl::StrCat(
       own,
       counted_noun(cluster.replicas, "replica"),

@@ -109,6 +109,7 @@ constexpr number_field number_fields[] = {
     // The fields of a call.
     {"at_ns", 0, duration_max, needed},
     {"client", 0, computers_max - 1, needed},
+    {"node", 0, user_nodes_max - 1, needed},
     {"word", 0, no_limit, needed},
 };
 

@@ -94,8 +94,12 @@ ordered_json json_of(const fault& f) {
 ordered_json json_of(const planned_call& c, const system_description& about) {
   ordered_json j;
   j["at_ns"] = c.at;
-  j["client"] = c.client;
-  j["program"] = about.programs[c.program];
+  if (c.program == planned_call::of_node) {
+    j["node"] = c.client;
+  } else {
+    j["client"] = c.client;
+    j["program"] = about.programs[c.program];
+  }
   j["word"] = c.word;
   return j;
 }
@@ -220,6 +224,22 @@ json names_of_nodes(const std::vector<user_node>& nodes) {
   return names;
 }
 
+void read_fields_of_guests(scenario_fields& fields, repro& r) {
+  if (fields.has("host_files")) fields.list("host_files").get_to(r.host_files);
+  if (!fields.has("node_calls")) return;
+  for (const json& each : fields.list("node_calls")) {
+    scenario_fields of_call{each, "node_calls[]."};
+    planned_call& call = r.what.calls.emplace_back(planned_call{.program = planned_call::of_node});
+    of_call.read("at_ns", call.at);
+    of_call.read("node", call.client);
+    of_call.read("word", call.word);
+    if (call.client >= r.what.nodes.size() || r.what.nodes[call.client].calls_a_second == 0)
+      of_call.refuse("node", call.client, "the position of a node that takes calls");
+    of_call.expect_no_others();
+  }
+  std::ranges::stable_sort(r.what.calls, {}, &planned_call::at);
+}
+
 repro read_repro(const json& j, const system_description& about) {
   scenario_fields fields{j, ""};
   int written = 0;
@@ -246,6 +266,7 @@ repro read_repro(const json& j, const system_description& about) {
     r.what.calls.push_back(
         read_call(calls[i], place_in("calls", i), r.what.cluster.clients, about));
   }
+  read_fields_of_guests(fields, r);
   r.bug = fields.text("bug");
   r.check = fields.text("check");
   r.sentence = fields.text("sentence");
@@ -273,8 +294,19 @@ std::string to_json(const repro& r, const system_description& about) {
     return json_of(c, about);
   };
   absl::StrAppend(&text, ",\n", json_list("faults", r.what.faults.faults, fault_line));
-  absl::StrAppend(&text, ",\n", json_list("calls", r.what.calls, call_line), "\n}\n");
-  return text;
+  std::array<std::vector<planned_call>, 2> calls;
+  for (const planned_call& c : r.what.calls)
+    calls.at(c.program == planned_call::of_node ? 1 : 0).push_back(c);
+  absl::StrAppend(&text, ",\n", json_list("calls", calls[0], call_line));
+  if (!calls[1].empty())
+    absl::StrAppend(&text, ",\n", json_list("node_calls", calls[1], call_line));
+  if (!r.host_files.empty()) {
+    absl::StrAppend(
+        &text, ",\n", json_list("host_files", r.host_files, [](const std::string& line) {
+          return json(line);
+        }));
+  }
+  return text + "\n}\n";
 }
 
 absl::StatusOr<repro> parse_repro(std::string_view text, const system_description& about) {

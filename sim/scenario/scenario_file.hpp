@@ -19,6 +19,8 @@ struct repro {
   std::string bug;       ///< the planted bug, if any: a name in `bug_zoo`
   std::string check;     ///< the property that is violated; empty: none
   std::string sentence;  ///< how it was violated
+  /// "CHECKSUM PATH" for each file of the host that guests have read.
+  std::vector<std::string> host_files = {};
 };
 
 /// Returns `r` as JSON, with one line for each fault and each call.

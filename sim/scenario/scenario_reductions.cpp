@@ -148,9 +148,11 @@ scenario without_client(scenario s, std::size_t client) {
     return f.aim == fault_aim::hosts && (f.kind == fault_kind::bridge ? f.others : f.group) == 0;
   });
   --s.cluster.clients;
-  std::erase_if(s.calls, [&](const planned_call& c) { return c.client == client; });
+  std::erase_if(s.calls, [&](const planned_call& c) {
+    return c.program != planned_call::of_node && c.client == client;
+  });
   for (planned_call& c : s.calls)
-    c.client -= c.client > client ? 1 : 0;
+    c.client -= c.program != planned_call::of_node && c.client > client ? 1 : 0;
   return s;
 }
 

@@ -4,6 +4,7 @@
 #include "sim/faults/plan_file.hpp"
 #include "sim/faults/run_hosts.hpp"
 #include "sim/testing/calls/call_models.hpp"
+#include "sim/testing/guest_role.hpp"
 #include "sim/testing/standard_library/standard_library.hpp"
 
 #include "raft/base/visible_text.hpp"
@@ -32,6 +33,10 @@ std::string mistake_in_role(const experiment::named_role& role) {
     return subject + "must begin with a letter, have only letters, digits, '-' and '_', and not end with a digit";
   if (name == "n" || name == "c") return subject + "gives names that replicas and clients have";
   if (role.count == 0) return subject + "has no nodes";
+  if (const guest_role* const guest = guest_in(role.main)) {
+    const std::string wrong = guest->mistake(role.how);
+    return wrong.empty() ? "" : subject + "cannot run: " + wrong;
+  }
   return role.main ? "" : subject + "has no program";
 }
 
@@ -71,6 +76,10 @@ experiment& experiment::process_with_replica(std::string name, program_function 
 
 experiment& experiment::nodes(
     std::string role, std::size_t count, program_function main, const node_options& how) {
+  if (auto* const guest = main.target<guest_program>()) {
+    guest->how = how;
+    guest->role->declare(*this);
+  }
   roles_.push_back({std::move(role), count, std::move(main), how});
   return *this;
 }
@@ -155,6 +164,8 @@ std::string experiment::mistake() const {
   }
   if (programs_.empty() && processes_.empty() && roles_.empty())
     return "an experiment needs a program that makes calls, or nodes";
+  if (std::ranges::any_of(processes_, guest_in, &named_process::main))
+    return "a command is for nodes, not for a process";
   if (std::string wrong = mistake_in_roles(roles_); !wrong.empty()) return wrong;
   for (const auto& [object, make] : models_) {
     if (const absl::Status known = check_declaration(make); !known.ok())

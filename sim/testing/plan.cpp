@@ -7,6 +7,7 @@
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
 
+#include <algorithm>
 #include <ostream>
 #include <utility>
 
@@ -45,8 +46,20 @@ std::string plan::to_string() const {
       size_of(s),
       s.calm_noise ? ", calm network\n" : "\n");
   if (!s.faults.faults.empty()) absl::StrAppend(&text, s.faults_text());
-  for (const sim::planned_call& c : s.calls)
-    absl::StrAppend(&text, sim::show_time(c.at), " c", c.client + 1, " program ", c.program, "\n");
+  constexpr std::size_t calls_of_nodes_max = 20;
+  if (std::ranges::any_of(s.nodes, &sim::user_node::is_guest)
+      && s.calls.size() > calls_of_nodes_max)
+    return text;
+  for (const sim::planned_call& c : s.calls) {
+    absl::StrAppend(
+        &text,
+        sim::show_time(c.at),
+        " ",
+        c.program == sim::planned_call::of_node
+            ? s.nodes[c.client].name + " gets a call"
+            : absl::StrCat("c", c.client + 1, " program ", c.program),
+        "\n");
+  }
   return text;
 }
 

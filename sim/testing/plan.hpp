@@ -44,6 +44,8 @@ struct options {
   /// POSIX allows, and "ext4" is like that file system with its default options. See
   /// docs/use/files.md.
   std::string disk = "posix";
+  /// The most real time spent on shrinking. 0: no limit, or a minute if nodes have a `command`.
+  std::chrono::milliseconds shrink_time{0};
 };
 
 /// The cluster, the faults and the calls of one run. Immutable, and cheap to copy.

@@ -7,6 +7,7 @@
 #include "sim/testing/campaign/chosen_faults.hpp"
 #include "sim/testing/campaign/repro_file.hpp"
 #include "sim/testing/campaign/running_test.hpp"
+#include "sim/testing/guest_role.hpp"
 #include "sim/testing/user_subject.hpp"
 
 #include <absl/strings/ascii.h>
@@ -45,6 +46,8 @@ absl::Status set_kinds(
 
 absl::Status prepare(sim::real::torture_options& real, const experiment& what, const options& how) {
   if (!what.mistake().empty()) return absl::InvalidArgumentError(what.mistake());
+  if (std::ranges::any_of(what.roles(), guest_in, &experiment::named_role::main))
+    return absl::InvalidArgumentError("nodes with a command run only in the simulator");
   if (what.has_upgrade())
     return absl::InvalidArgumentError("only the simulator can play an upgrade");
   if (absl::Status valid = check_options(how); !valid.ok()) return valid;

@@ -5,6 +5,7 @@
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
+#include <absl/strings/str_join.h>
 
 #include <ostream>
 
@@ -35,6 +36,12 @@ std::string show_crashes(const tally& sums) {
       sums.crashes,
       sums.crashes_in_file_calls,
       sums.lossy_power_cuts);
+}
+
+std::string show_counts(const char* caption, const std::map<std::string, std::uint64_t>& counts) {
+  if (counts.empty()) return {};
+  return absl::StrCat(
+      "  ", caption, ": ", absl::StrJoin(counts, ", ", absl::PairFormatter(" ")), "\n");
 }
 
 std::string show_other_disk(bool happens_there) {
@@ -84,7 +91,10 @@ std::string show_sums(const result& r) {
         r.inconclusive,
         " runs had too few successful calls, or a step that hit nobody\n");
   }
-  return text + show_faults(sums) + show_crashes(sums) + show_sometimes(sums) + show_warnings(sums);
+  return text + show_faults(sums) + show_crashes(sums) + show_counts("guests", sums.guests)
+         + show_counts(
+             "system calls that are not modelled, and have failed", sums.missing_system_calls)
+         + show_sometimes(sums) + show_warnings(sums);
 }
 
 }  // namespace

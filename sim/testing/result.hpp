@@ -54,6 +54,12 @@ struct tally {
   std::uint64_t crashes = 0;                ///< kills and power cuts of programs that use files
   std::uint64_t crashes_in_file_calls = 0;  ///< those that interrupted a file call
   std::uint64_t lossy_power_cuts = 0;       ///< power cuts that changed a file or a name
+  /// For nodes with a `command`: their "starts", "stops", "clock reads" and "stops for the clock".
+  std::map<std::string, std::uint64_t> guests = {};
+  /// The system calls that guests have made, and that are not modelled.
+  std::map<std::string, std::uint64_t> missing_system_calls = {};
+  /// The files of the host that guests have read, as "CHECKSUM PATH", and in how many lives.
+  std::map<std::string, std::uint64_t> host_files = {};
 };
 
 /// The outcome of a test. Use it as `ASSERT_TRUE(result.ok()) << result;`

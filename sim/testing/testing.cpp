@@ -29,7 +29,7 @@ options adapted_to(const environment& chosen, options how) {
 }
 
 void play_file(campaign& one, const environment& chosen) {
-  one.write_trace(chosen.trace);
+  one.write_trace(chosen);
   const auto what = one.read(*chosen.repro);
   if (!what) return;
   const std::string disk = what->cluster.disks == sim::disk_model::ext4 ? "ext4" : "posix";
@@ -45,32 +45,10 @@ void play_file(campaign& one, const environment& chosen) {
 }
 
 void play_chosen_seed(campaign& one, options how, const environment& chosen) {
-  one.write_trace(chosen.trace);
+  one.write_trace(chosen);
   how.runs = 1;
-  one.play_seeds(how, {}, false);
+  one.play_seeds(how, chosen, false);
   one.judge_seeds(how, extent::part);
-}
-
-result simulate(const experiment_maker& what, const options& how, environment chosen) {
-  isolation where{how.jobs};
-  if (chosen.hang_ms) where.hang_limit = std::chrono::milliseconds{*chosen.hang_ms};
-  campaign all{what, where};
-  const bool ignores_file = chosen.repro && all.is_for_another(*chosen.repro);
-  if (ignores_file) chosen.repro.reset();
-  if (chosen.repro) {
-    play_file(all, chosen);
-  } else if (chosen.seed) {
-    play_chosen_seed(all, how, chosen);
-  } else {
-    all.play_seeds(how, chosen.part, true);
-    all.judge_seeds(how, chosen.part.count == 1 ? extent::campaign : extent::part);
-  }
-  all.tell_again(chosen);
-  if (chosen.repro || chosen.seed || all.is_over()) all.write_report(chosen.report, !chosen.seed);
-  result all_runs = all.take();
-  if (ignores_file)
-    all_runs.sums.warnings.insert("ATOMIX_REPLAY is for another experiment, so seeds were played");
-  return all_runs;
 }
 
 result carry_out(
@@ -103,6 +81,28 @@ std::string command_of_plan(const plan& how) {
 }
 
 }  // namespace
+
+result simulate(const experiment_maker& what, const options& how, environment chosen) {
+  isolation where{how.jobs};
+  if (chosen.hang_ms) where.hang_limit = std::chrono::milliseconds{*chosen.hang_ms};
+  campaign all{what, where};
+  const bool ignores_file = chosen.repro && all.is_for_another(*chosen.repro);
+  if (ignores_file) chosen.repro.reset();
+  if (chosen.repro) {
+    play_file(all, chosen);
+  } else if (chosen.seed) {
+    play_chosen_seed(all, how, chosen);
+  } else {
+    all.play_seeds(how, chosen, true);
+    all.judge_seeds(how, chosen.part.count == 1 ? extent::campaign : extent::part);
+  }
+  all.tell_again(chosen);
+  if (chosen.repro || chosen.seed || all.is_over()) all.write_report(chosen.report, !chosen.seed);
+  result all_runs = all.take();
+  if (ignores_file)
+    all_runs.sums.warnings.insert("ATOMIX_REPLAY is for another experiment, so seeds were played");
+  return all_runs;
+}
 
 result check(const experiment_maker& what, const options& how) {
   return carry_out(what, how, read_environment());

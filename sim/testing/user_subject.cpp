@@ -6,6 +6,7 @@
 #include "sim/history/call_book.hpp"
 #include "sim/testing/calls/call_verdict.hpp"
 #include "sim/testing/campaign/chosen_faults.hpp"
+#include "sim/testing/guest_role.hpp"
 #include "sim/testing/user_program.hpp"
 
 #include "raft/base/visible_text.hpp"
@@ -34,8 +35,16 @@ experiment with_a_program(experiment what) {
 std::vector<sim::user_node> nodes_of(const experiment& what) {
   std::vector<sim::user_node> all;
   for (const auto& [role, count, main, how] : what.roles()) {
-    for (std::string& name : sim::numbered_names(role.c_str(), count))
-      all.push_back({std::move(name), role, how.faults && !how.after_faults, how.disk_damage});
+    const guest_role* const guest = how.after_faults ? nullptr : guest_in(main);
+    for (std::string& name : sim::numbered_names(role.c_str(), count)) {
+      all.push_back(
+          {std::move(name),
+           role,
+           how.faults && !how.after_faults,
+           how.disk_damage,
+           guest != nullptr,
+           guest == nullptr ? 0 : guest->calls_a_second()});
+    }
   }
   return all;
 }
@@ -131,6 +140,20 @@ class user_subject final : public sim::system_under_test {
     if (sums_->warnings.size() < warnings_max) sums_->warnings.insert(sentence);
   }
 
+  void on_doubt(const std::string& sentence) override {
+    early_doubt_ = sentence;
+    on_warning(sentence);
+  }
+
+  void on_end_of_guest(const sim::guest_totals& more) override {
+    for (const auto& [name, count] : more.counts)
+      sums_->guests[name] += count;
+    for (const auto& [name, count] : more.missing_calls)
+      sums_->missing_system_calls[name] += count;
+    for (const std::string& file : more.host_files)
+      ++sums_->host_files[file];
+  }
+
   void judge(const sim::client_history& book) override {
     for (const sim::recorded_call& call : book.calls()) {
       ++sums_->calls;
@@ -149,7 +172,9 @@ class user_subject final : public sim::system_under_test {
     if (doubt_.empty()) doubt_ = verdict().doubt;
   }
 
-  [[nodiscard]] std::string doubt() const override { return doubt_; }
+  [[nodiscard]] std::string doubt() const override {
+    return early_doubt_.empty() ? doubt_ : early_doubt_;
+  }
   [[nodiscard]] sim::own_calls own_history() override { return verdict().history; }
   [[nodiscard]] sim::message_describer message_words() const override {
     return experiment_.message_words();
@@ -236,9 +261,21 @@ class user_subject final : public sim::system_under_test {
   std::optional<std::vector<sim::call_bar>> ended_;
   std::optional<call_verdict> verdict_;
   std::string doubt_;
+  std::string early_doubt_;  // it has ended the run, and so is the cause of any other
 };
 
 }  // namespace
+
+absl::Status prepare_guests(const experiment& what) {
+  const std::vector<sim::user_node> nodes = nodes_of(what);
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    const guest_role* const guest = guest_in(
+        std::ranges::find(what.roles(), nodes[i].role, &experiment::named_role::name)->main);
+    if (absl::Status s = guest == nullptr ? absl::OkStatus() : guest->prepare(nodes, i); !s.ok())
+      return s;
+  }
+  return absl::OkStatus();
+}
 
 std::shared_ptr<const sim::system_description> describe_system(
     const experiment_maker& make, const std::shared_ptr<tally>& sums) {
@@ -248,6 +285,7 @@ std::shared_ptr<const sim::system_description> describe_system(
   if (given.mistake().empty()) made->nodes = nodes_of(given);
   const experiment once = with_a_program(std::move(given));
   made->has_cluster = once.has_cluster();
+  made->has_guests = std::ranges::any_of(once.roles(), guest_in, &experiment::named_role::main);
   made->steps = steps_as_toml(once.steps());
   for (const experiment::named_program& each : once.programs())
     made->programs.push_back(each.name);

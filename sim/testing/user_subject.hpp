@@ -18,4 +18,7 @@ inline constexpr const char* no_model_warning = "No model checks the calls on ";
 [[nodiscard]] std::shared_ptr<const sim::system_description> describe_system(
     const experiment_maker& make, const std::shared_ptr<tally>& sums);
 
+/// See `guest_role::prepare`. Requires: the experiment has no mistake.
+[[nodiscard]] absl::Status prepare_guests(const experiment& what);
+
 }  // namespace atomix::testing

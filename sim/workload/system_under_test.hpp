@@ -18,6 +18,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -31,6 +32,13 @@ struct process_program {
   bool embeds_replica = false;
   bool is_role = false;
   bool after_faults = false;  ///< see `testing::node_options`
+};
+
+/// What one life of a guest adds to the sums of its test.
+struct guest_totals {
+  std::map<std::string, std::uint64_t> counts;
+  std::map<std::string, std::uint64_t> missing_calls;
+  std::set<std::string> host_files;
 };
 
 /// The system of one run. It outlives its programs and state machines.
@@ -62,6 +70,9 @@ class system_under_test {
   virtual void on_sometimes(std::string_view /*claim*/, bool /*holds*/) {}
   /// Reports a warning. It does not fail the test, and the summary shows it once.
   virtual void on_warning(const std::string& /*sentence*/) {}
+  /// Makes the run inconclusive.
+  virtual void on_doubt(const std::string& /*sentence*/) {}
+  virtual void on_end_of_guest(const guest_totals& /*more*/) {}
   /// Returns how reports describe the operations of types that are not in the catalog.
   [[nodiscard]] virtual more_words words() const { return {}; }
   /// Called when the run is over. Violations that it adds count only if there were none before.
@@ -87,8 +98,9 @@ struct system_description {
   bool has_cluster = true;
   bool has_calls = true;  ///< false: `programs` only holds a name, and nothing needs to call it
   std::vector<user_node> nodes = {};
-  std::string steps = {};  ///< TOML: the steps of a plan that the test's code adds to every run
-  std::size_t added = 0;   ///< number of trailing `programs` that `add_to_catalog` added
+  std::string steps = {};   ///< TOML: the steps of a plan that the test's code adds to every run
+  bool has_guests = false;  ///< some nodes run unmodified programs
+  std::size_t added = 0;    ///< number of trailing `programs` that `add_to_catalog` added
 };
 
 /// Returns the description of the catalog. It has a program for each type, and one for all of them.

@@ -182,7 +182,7 @@ program_parts workload::parts_of(client& c, std::size_t position) {
 
 void workload::start(system_under_test& about, std::size_t programs) {
   for (const planned_call& each : calls_)
-    programs = std::max(programs, each.program + 1);
+    if (each.program != planned_call::of_node) programs = std::max(programs, each.program + 1);
   for (auto& c : clients_) {
     for (std::size_t i = 0; i < programs; ++i) {
       program_parts parts = parts_of(*c, i);

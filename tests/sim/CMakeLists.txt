@@ -1,6 +1,6 @@
 # Tests of sim/.
 atomix_find_sources(sources *_test.cpp)
-list(FILTER sources EXCLUDE REGEX "^(checker/|drills/|report/|run/run_test|workload/(coverage|lists)_test|testing/)")
+list(FILTER sources EXCLUDE REGEX "^(checker/|drills/|guest/|report/|run/run_test|workload/(coverage|lists)_test|testing/)")
 atomix_test(sim_test SOURCES ${sources} DEPENDS atomix_real nlohmann_json::nlohmann_json LABELS sim)
 atomix_test(sim_coverage_test SOURCES workload/coverage_test.cpp DEPENDS atomix_simulated_port LABELS sim)
 atomix_test(sim_lists_test SOURCES workload/lists_test.cpp DEPENDS atomix_simulated_port LABELS sim)
@@ -47,3 +47,6 @@ add_test(NAME sim.other_build CONFIGURATIONS Full
                  "${PROJECT_BINARY_DIR}/other_build" "$<TARGET_FILE:sim_one_seed>")
 set_tests_properties(sim.other_build PROPERTIES LABELS "compiler;sim;slow" TIMEOUT 3600 PROCESSORS 2)
 add_subdirectory(testing)
+if(ATOMIX_HAS_GUESTS)
+  add_subdirectory(guest)
+endif()

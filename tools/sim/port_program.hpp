@@ -6,7 +6,7 @@
 #include <string>
 
 namespace google::protobuf {
-class Message;
+class Message;  // NOLINT(readability-identifier-naming)
 }  // namespace google::protobuf
 
 namespace atomix::tools {

@@ -30,6 +30,7 @@
 #include "tools/sim/sim_failure.hpp"
 #include "tools/sim/sim_report.hpp"
 #include "tools/sim/sim_text.hpp"
+#include "tools/sim/system_command.hpp"
 
 namespace atomix::tools {
 namespace {
@@ -169,6 +170,14 @@ int run_many(const sim_flags& flags, const sim::run_options& options) {
   return write_reports(*all.failure(), small, options, flags) ? code : exit_internal_error;
 }
 
+int system_command(const sim_flags& flags, const CLI::App& command) {
+  seed_range range;
+  if (flags.seeds.empty() || !flags.replay.empty()) return run_system(flags, command, std::nullopt);
+  if (!parse_range(flags.seeds, range) || range.size() == 0)
+    return refuse_sim("--seeds wants a range such as 1..200");
+  return run_system(flags, command, range);
+}
+
 int sim_command(const sim_flags& flags) {
   if (flags.list_bugs) {
     std::cout << show_bugs();
@@ -278,10 +287,12 @@ void add_sim_command(CLI::App& app, int& exit_code) {
   command->add_flag("--probes", flags->probes, "Print how often each rare situation was reached");
   command->add_flag("--list-bugs", flags->list_bugs, "List the catalogue of bugs");
   command->add_flag("--lying-disks", flags->disks_lie, "Run with disks that lose synced data");
+  add_system_options(*command, *flags);
   command->callback([flags, command, &exit_code] {
     warn_of_unused_flags(*command);
     if (!flags->plan.empty() && command->count("--time") == 0) flags->time.clear();
-    exit_code = sim_command(*flags);
+    exit_code =
+        command->count("--system") == 0 ? sim_command(*flags) : system_command(*flags, *command);
   });
 }
 

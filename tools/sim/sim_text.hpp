@@ -37,6 +37,10 @@ struct sim_flags {
   bool disks_lie = false;
   bool shrink = false;
   bool stop_at_first = false;
+  std::string system;
+  std::string shrink_time = "60s";
+  std::string cores_at;
+  bool trace_calls = false;
 };
 
 /// These return "valid", "invalid" or "unknown", and the corresponding exit code.

@@ -28,7 +28,7 @@ long peak_megabytes() {
 
 /// The only list of the fields in a progress file. Earlier releases wrote none of `late_fields`.
 template <class Totals, class Visit>
-void each_field(Totals& t, Visit visit) {
+void each_field(Totals& t, const Visit& visit) {
   visit("runs", t.runs);
   visit("found", t.found);
   visit("simulated_ms", t.simulated_ms);

@@ -83,7 +83,8 @@ absl::StatusOr<history_notes> read_operations(
   if (!whole.ok()) return whole.status();
   for (operation& op : whole->operations) {
     const std::size_t line = op.call_line;
-    if (const absl::Status s = sink(whole->number_of(op), std::move(op), text.size()); !s.ok())
+    const std::size_t number = whole->number_of(op);
+    if (const absl::Status s = sink(number, std::move(op), text.size()); !s.ok())
       return at(cat("line ", line, ": "), s);
   }
   return history_notes{format};

@@ -31,9 +31,10 @@ class level_graph {
     if (edge.basis > level_.order || (edge.rests_on_read && !uses_reads_)) return no_number;
     const graph_state target = edge.to << shift_;
     if (edge.kind == dependency_kind::onward) return target + copy_of(s);
-    if (edge.kind == dependency_kind::rw)
+    if (edge.kind == dependency_kind::rw) {
       return level_.family < isolation_family::snapshot || copy_of(s) != 0 ? no_number
                                                                            : target + shift_;
+    }
     const bool counts =
         edge.kind != dependency_kind::wr || level_.family > isolation_family::read_uncommitted;
     return counts ? target : no_number;

@@ -78,9 +78,10 @@ class edge_explainer {
     if (edge.kind == dependency_kind::wr)
       return cat(to, " read ", in_key, ", which ", from, has_lists ? " appended." : " wrote.");
     const std::string later = text_.content(edge.later);
-    if (has_lists && is_rw(edge))
+    if (has_lists && is_rw(edge)) {
       return cat(
           from, " read ", text_.key(edge.later), " without ", later, ", which ", to, " appended.");
+    }
     const std::string first =
         cat(from, " ", is_rw(edge) ? "read " + in_key : text_.write(edge.earlier));
     const std::string second =

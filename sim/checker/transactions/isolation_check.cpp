@@ -74,9 +74,10 @@ class isolation_checker {
   }
 
   [[nodiscard]] bool holds(const isolation& level) const {
-    for (std::size_t i = 0; i < found_.by_family.size(); ++i)
+    for (std::size_t i = 0; i < found_.by_family.size(); ++i) {
       if (i <= static_cast<std::size_t>(level.family) && !found_.by_family.at(i).anomalies.empty())
         return false;
+    }
     return has_order(history_, level.order) && std::ranges::count(cyclic_, level) == 0;
   }
 

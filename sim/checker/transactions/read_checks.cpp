@@ -84,6 +84,12 @@ class read_checker {
     }
   }
 
+  void add_duplicate(txn_number reader, version_number v) {
+    add(read_uncommitted, "duplicate-elements", reader, [v](anomaly_text& text) {
+      return read_of(text, v) + " twice";
+    });
+  }
+
   void check_list(list_number number) {
     const observed_list& list = history_.lists()[number];
     std::size_t distinct = list.elements.size();
@@ -91,9 +97,7 @@ class read_checker {
       check_origin(list.reader, v);
       if (std::exchange(seen_in_[v], number) == number) {
         distinct = std::min(distinct, static_cast<std::size_t>(&v - list.elements.data()));
-        add(read_uncommitted, "duplicate-elements", list.reader, [v](anomaly_text& text) {
-          return read_of(text, v) + " twice";
-        });
+        add_duplicate(list.reader, v);
       }
       const version_number before = versions_[v].before;
       if (before == no_number || seen_in_[before] == number) continue;

@@ -136,9 +136,10 @@ absl::Status check_bank(const part& p, const bank_rules& rules, anomaly_report& 
   bank_state due =
       bank_in(initial).value_or(bank_state{accounts.most_common(), totals.most_common(), {}, {}});
   if (const auto* total = initial.as<std::int64_t>()) due.total = *total;
-  if (!rules.initial)
+  if (!rules.initial) {
     report.notes.push_back(
         cat("No initial total was given. Most reads show ", text_of_total(due.total), "."));
+  }
   for (std::size_t i = 0; i < p.size(); ++i)
     if (is_read_of_bank(p.at(i))) judge_read(p, i, due, rules, report);
   return absl::OkStatus();

@@ -84,9 +84,10 @@ class full_set_check {
       });
     };
     const auto found = elements_.find(item);
-    if (found == elements_.end() || found->second.first_call > part_.at(i).ret)
+    if (found == elements_.end() || found->second.first_call > part_.at(i).ret) {
       return blame(
           "unexpected-element", ", although nobody had begun to add it, or the add failed.");
+    }
     element& fate = found->second;
     if (fate.present_until > read) return blame("duplicate-elements", " more than once.");
     if (fate.present_until < read) fate.absent_in = reads_[read - 1];

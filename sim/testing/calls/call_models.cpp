@@ -47,9 +47,10 @@ absl::Status check_declaration(const experiment::model_maker& maker) {
   if (const auto* const ours = maker.target<built_in_workload>()) return ours->model.status();
   const auto* const ours = maker.target<built_in_model>();
   if (ours == nullptr) return absl::OkStatus();
-  if (checker::workload::knows(ours->name))
+  if (checker::workload::knows(ours->name)) {
     return absl::InvalidArgumentError(
         "declare " + ours->name + " with consistent(), not with linearizable()");
+  }
   return checker::make_model(ours->name, ours->initial).status();
 }
 

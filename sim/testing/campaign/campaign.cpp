@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/campaign/campaign.hpp"
 
+#include "sim/nodes/guest_stage.hpp"
 #include "sim/report/store.hpp"
 #include "sim/run/campaign_loop.hpp"
 #include "sim/scenario/scenario_file.hpp"
 #include "sim/testing/campaign/repro_file.hpp"
 #include "sim/testing/campaign/running_test.hpp"
 #include "sim/testing/real_run.hpp"
+#include "sim/testing/user_subject.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
@@ -47,13 +49,25 @@ bool is_found_by_parent(const sim::violation& v) {
   return v.property == crash_check || v.property == hang_check || v.property == expectation_check;
 }
 
+// One step of a guest may take its whole `cpu_limit`, and has a check of its own.
+std::chrono::milliseconds hang_limit_of(
+    const isolation& where, const sim::system_description& about) {
+  return std::max<std::chrono::milliseconds>(
+      where.hang_limit, std::chrono::minutes{about.has_guests ? 5 : 0});
+}
+
 }  // namespace
 
 campaign::campaign(const experiment_maker& what, const isolation& where)
-    : where_(where), turn_(where.jobs != 0), runs_(what), watch_(where.hang_limit) {
+    : where_(where),
+      turn_(where.jobs != 0),
+      runs_(what),
+      watch_(hang_limit_of(where, runs_.about())) {
+  where_.hang_limit = hang_limit_of(where, runs_.about());
   result_.has_cluster = runs_.about().has_cluster;
-  if (const std::string mistake = what().mistake(); !mistake.empty())
-    require(absl::InvalidArgumentError(mistake));
+  const experiment made = what();
+  const std::string mistake = made.mistake();
+  require(mistake.empty() ? prepare_guests(made) : absl::InvalidArgumentError(mistake));
 }
 
 void campaign::require(const absl::Status& valid) {
@@ -61,8 +75,9 @@ void campaign::require(const absl::Status& valid) {
     result_.found = finding{"options", std::string(valid.message()), "the experiment", {}};
 }
 
-void campaign::write_trace(const std::string& path) {
-  if (!path.empty()) require(runs_.write_trace(path));
+void campaign::write_trace(const environment& chosen) {
+  if (chosen.on_trace) runs_.send_trace(chosen.on_trace);
+  if (!chosen.trace.empty()) require(runs_.write_trace(chosen.trace));
 }
 
 std::optional<sim::scenario> campaign::draw(const options& how) {
@@ -75,6 +90,7 @@ std::optional<sim::scenario> campaign::read(std::string_view repro) {
   auto parsed = sim::parse_repro(repro, runs_.about());
   require(parsed.status());
   if (is_over()) return std::nullopt;
+  host_files_ = std::move(parsed->host_files);
   return std::move(parsed->what);
 }
 
@@ -88,9 +104,25 @@ void campaign::play(
   watch_.begin("played " + name, command);
   last_.what = what;
   add(what.seed, runs_.play(what));
+  compare_host_files();
 }
 
-void campaign::play_seeds(const options& how, const shard& part, bool compares_first) {
+void campaign::compare_host_files() {
+  const auto path_in = [](const std::string& line) {
+    return line.substr(line.find(' ') + 1);
+  };
+  for (const auto& [present, lives] : result_.sums.host_files) {
+    const auto recorded = std::ranges::find(host_files_, path_in(present), path_in);
+    if (recorded != host_files_.end() && *recorded != present) {
+      result_.sums.warnings.insert(
+          "the run may differ from the recorded one, because this file has changed: "
+          + path_in(present));
+    }
+  }
+}
+
+void campaign::play_seeds(const options& how, const environment& chosen, bool compares_first) {
+  const shard part = chosen.seed ? shard{} : chosen.part;
   if (!is_over()) require(runs_.prepare(how));
   if (is_over()) return;
   const auto seed_of = [&](std::size_t i) {
@@ -100,7 +132,7 @@ void campaign::play_seeds(const options& how, const shard& part, bool compares_f
   sim::campaign_loop<run_outcome> all{
       part.share_of(how.runs), std::max<std::size_t>(where_.jobs, 1), {}, {}, {}};
   const auto play = [&](std::uint64_t i) {
-    return play_seed(seed_of(i), compares_first && i == 0);
+    return play_seed(seed_of(i), chosen.plays_twice || (compares_first && i == 0));
   };
   const auto answer = [&](std::uint64_t i) {
     return answer_of(std::bind_front(play, i));
@@ -117,6 +149,7 @@ void campaign::play_seeds(const options& how, const shard& part, bool compares_f
   };
   all.take = [&](std::uint64_t i, run_outcome played) {
     add(seed_of(i), std::move(played));
+    if (chosen.on_progress) chosen.on_progress(result_.runs);
     return !is_over();
   };
   require(all.play());
@@ -126,6 +159,8 @@ void campaign::play_seeds(const options& how, const shard& part, bool compares_f
   if (result_.runs == 0) return;
   last_.what = runs_.draw(result_.seed);
   if (last_.played.ok()) return;
+  const std::string& check = last_.played.found.property;
+  if (check == sim::guest_start_check || check == sim::guest_tracing_check) return;
   on_failure(how);
   // Further plays would add to the trace.
   if (!last_.played.difference.empty() || runs_.is_traced()) return;
@@ -176,12 +211,14 @@ void campaign::on_failure(const options& how) {
           how.shrink_runs,
           lines_to_play_again(command_of_seed(seed))));
   watch_seed("shrank the failure of", seed);
-  smallest_ = shrink(runs_, last_, how.shrink_runs, where_);
+  smallest_ = shrink(runs_, last_, how, where_);
   const sim::violation& shown = smallest_->played.found;
   result_.smallest.emplace(std::make_shared<const sim::scenario>(smallest_->what));
   result_.shown = finding_of(shown);
-  result_.repro =
-      sim::to_json({smallest_->what, "", shown.property, shown.sentence}, runs_.about());
+  sim::repro file{smallest_->what, "", shown.property, shown.sentence};
+  for (const auto& [line, lives] : played.sums.host_files)
+    file.host_files.push_back(line);
+  result_.repro = sim::to_json(file, runs_.about());
   write_repro(how.directory);
 }
 

@@ -29,7 +29,7 @@ class campaign {
   [[nodiscard]] bool is_over() const { return result_.found.has_value(); }
   /// Ends the campaign with the finding "options", unless `valid` is ok.
   void require(const absl::Status& valid);
-  void write_trace(const std::string& path);
+  void write_trace(const environment& chosen);
 
   /// These return a scenario, or nothing after a usage error.
   [[nodiscard]] std::optional<sim::scenario> draw(const options& how);
@@ -39,9 +39,9 @@ class campaign {
 
   /// Plays `what` once, in this process. `name` and `command` are printed if the test dies.
   void play(const sim::scenario& what, const std::string& name, const std::string& command);
-  /// Plays the shard's seeds until one fails. That one is played again, and shrunk. With
-  /// `compares_first`, the first seed is played twice in any case.
-  void play_seeds(const options& how, const shard& part, bool compares_first);
+  /// Plays the seeds of the chosen shard until one fails. That one is played again, and shrunk.
+  /// With `compares_first`, the first seed is played twice in any case.
+  void play_seeds(const options& how, const environment& chosen, bool compares_first);
 
   /// Fails or warns if the runs covered too little.
   void judge(extent played) { judge_coverage(result_, played); }
@@ -63,6 +63,7 @@ class campaign {
   void watch_seed(const char* verb, std::uint64_t seed, const std::string& more = {});
   [[nodiscard]] run_outcome play_seed(std::uint64_t seed, bool compares);
   void add(std::uint64_t seed, run_outcome played);
+  void compare_host_files();
   void on_failure(const options& how);
   void write_repro(const std::string& directory);
   [[nodiscard]] std::string report_of(const failure& shown, const std::string& directory) const;
@@ -73,10 +74,14 @@ class campaign {
   fork_turn turn_;
   player runs_;
   run_watch watch_;
-  failure last_;  // the last run that was played; it may have passed
+  std::vector<std::string> host_files_;  // of the scenario file that was read
+  failure last_;                         // the last run that was played; it may have passed
   std::optional<failure> smallest_;
   result result_;
   std::string command_;  // the command that replays the run
 };
+
+/// What `check` does in the simulated world, with the choices of its variables.
+[[nodiscard]] result simulate(const experiment_maker& what, const options& how, environment chosen);
 
 }  // namespace atomix::testing

@@ -5,6 +5,7 @@
 #include <absl/status/statusor.h>
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -37,6 +38,11 @@ struct environment {
   std::optional<std::uint64_t> jobs;     ///< ATOMIX_JOBS
   std::optional<std::uint64_t> hang_ms;  ///< ATOMIX_HANG_MS
   shard part;                            ///< ATOMIX_SHARD
+
+  // Only `atomix sim --system` sets the rest.
+  std::function<void(const std::string& line)> on_trace;  ///< takes the place of `trace`
+  std::function<void(std::uint64_t runs)> on_progress;
+  bool plays_twice = false;  ///< each seed, and not only the first one
 };
 
 /// Errors: invalid_argument, with the variable and what it should be.

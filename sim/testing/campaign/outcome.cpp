@@ -44,6 +44,9 @@ void for_each_sum(Act act, Tally&... sums) {
   act(sums.crashes...);
   act(sums.crashes_in_file_calls...);
   act(sums.lossy_power_cuts...);
+  act(sums.guests...);
+  act(sums.missing_system_calls...);
+  act(sums.host_files...);
 }
 
 /// Visits what a child tells its parent.

@@ -32,6 +32,7 @@ class player {
   [[nodiscard]] bool has_plan() const { return options_.plan || options_.steps; }
   /// Makes `play` write its trace to `path`. Errors: invalid_argument – the file cannot be written.
   [[nodiscard]] absl::Status write_trace(const std::string& path);
+  void send_trace(std::function<void(const std::string&)> to) { options_.trace = std::move(to); }
 
   [[nodiscard]] bool is_traced() const { return options_.trace != nullptr; }
 

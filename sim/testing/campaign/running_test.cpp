@@ -61,6 +61,8 @@ std::vector<std::string> command_line() {
   return words;
 }
 
+std::function<std::string(const std::string&, const std::string&)> other_spelling;
+
 }  // namespace
 
 std::string running_test() {
@@ -82,7 +84,12 @@ std::string running_program() {
   return std::string(absl::StripSuffix(path, " (deleted)"));
 }
 
+void spell_commands_with(std::function<std::string(const std::string&, const std::string&)> spell) {
+  other_spelling = std::move(spell);
+}
+
 std::string command_again(const std::string& variable, const std::string& value) {
+  if (other_spelling) return other_spelling(variable, value);
   std::string command = absl::StrCat("env -C ", shell_word(started_in));
   // GoogleTest's sharding might skip this test.
   if (std::getenv("GTEST_TOTAL_SHARDS") != nullptr)

@@ -2,6 +2,7 @@
 /// \file Identifies the running test, and builds the command that reruns only this test.
 #pragma once
 
+#include <functional>
 #include <string>
 
 namespace atomix::testing {
@@ -24,5 +25,10 @@ namespace atomix::testing {
 /// Returns `path` such that it is valid in the program's starting directory: absolute if the
 /// program has changed its directory since.
 [[nodiscard]] std::string path_from_start(const std::string& path);
+
+/// From now on `command_again` returns what `spell` does. This is for programs that are no tests.
+/// Requires: no campaign has begun.
+void spell_commands_with(
+    std::function<std::string(const std::string& variable, const std::string& value)> spell);
 
 }  // namespace atomix::testing

@@ -65,25 +65,34 @@ std::optional<bool> happens_on_ext4(player& runs, const failure& failed, const i
   return false;
 }
 
-failure shrink(player& runs, const failure& failed, std::size_t tries_max, const isolation& where) {
+failure shrink(player& runs, const failure& failed, const options& how, const isolation& where) {
+  const std::size_t tries_max = how.shrink_runs;
   std::string size = failed.what.size_text();
   std::size_t tries = 0;
   auto told = std::chrono::steady_clock::now();
   sim::shrink_limits limits;
   limits.tries_max = tries_max;
+  const auto time = how.shrink_time.count() == 0 && runs.about().has_guests
+                        ? std::chrono::minutes{1}
+                        : how.shrink_time;
+  if (time.count() != 0) {
+    limits.out_of_time = [end = told + time] {
+      return std::chrono::steady_clock::now() > end;
+    };
+  }
   limits.progress = [&size](const sim::scenario& less, std::size_t) {
     size = less.size_text();
   };
-  limits.play = [&](const sim::scenario& what, const sim::run_options& how) {
+  limits.play = [&](const sim::scenario& what, const sim::run_options& played) {
     ++tries;
     if (const auto now = std::chrono::steady_clock::now(); now - told >= std::chrono::seconds{5}) {
       told = now;
       constexpr char line[] = "atomix: shrinking seed %d: run %d of at most %d, %s\n";
       print_at_once(absl::StrFormat(line, failed.what.seed, tries, tries_max, size));
     }
-    if (where.jobs == 0) return sim::run(what, how).violations;
-    const run_outcome tried =
-        try_in_child([&] { return runs.play(what, how.calm_end); }, limit_of_tries(failed, where));
+    if (where.jobs == 0) return sim::run(what, played).violations;
+    const run_outcome tried = try_in_child(
+        [&] { return runs.play(what, played.calm_end); }, limit_of_tries(failed, where));
     return tried.ok() ? std::vector<sim::violation>{} : std::vector{tried.found};
   };
   sim::shrunk small = sim::shrink(failed.what, failed.played.found, runs.plain_options(), limits);

@@ -4,6 +4,7 @@
 
 #include "sim/testing/campaign/outcome.hpp"
 #include "sim/testing/campaign/player.hpp"
+#include "sim/testing/plan.hpp"
 
 #include <chrono>
 #include <cstddef>
@@ -26,7 +27,7 @@ struct isolation {
 
 /// Returns the shrunk failure. Only the violation and `died_in_step` of its outcome are valid.
 [[nodiscard]] failure shrink(
-    player& runs, const failure& failed, std::size_t tries_max, const isolation& where);
+    player& runs, const failure& failed, const options& how, const isolation& where);
 
 /// Plays the failure on a disk like ext4, with several outcomes of its power cuts. Returns whether
 /// one of them violates the same claim; nothing if the failure has no power cut, or is on that

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The code of docs/use/campaigns.md, checker.md and transactions.md, which tests/docs looks for
-// here.
+// The code of docs/use/campaigns.md, checker.md, transactions.md and guests.md, which tests/docs
+// looks for here.
+#include "sim/guest/command.hpp"
 #include "sim/testing/testing.hpp"
 
 #include <gtest/gtest.h>
@@ -75,6 +76,12 @@ TEST(documented, a_list_that_nobody_wrote_is_found) {
   };
   const testing::result r = testing::check(make, {.shrink_runs = 0, .directory = ""});
   EXPECT_NE(r.text().find("garbage-read"), std::string::npos) << r;
+}
+
+TEST(documented, a_command_is_a_node) {
+  testing::experiment e;
+  e.nodes("db", 1, testing::command("python3 store.py", {.ready = "^ready", .calls = "register"}));
+  EXPECT_TRUE(e.models().contains("register/*"));
 }
 
 TEST(documented, model_refuses_another_number) {

@@ -161,9 +161,10 @@ TEST(anomalies, what_cannot_be_judged_is_not_valid) {
 TEST(anomalies, a_cycle_of_many_transactions_needs_no_deep_stack_and_few_sentences) {
   constexpr int length = 100'000;
   std::string text;
-  for (int i = 0; i < length; ++i)
+  for (int i = 0; i < length; ++i) {
     absl::StrAppend(
         &text, "{:type :ok :value [[:append ", i, " 1] [:r ", (i + 1) % length, " [1]]]}\n");
+  }
   const anomaly cycle = report_of("list-append:serializable", text)->anomalies.at(0);
   EXPECT_EQ(cycle.name, "G1c");
   EXPECT_LT(cycle.sentences.size(), 100U);

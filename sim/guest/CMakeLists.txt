@@ -1,0 +1,41 @@
+# Unmodified programs as nodes. Other builds than those for x86-64 get a library that says so.
+find_path(ATOMIX_ZYDIS_HEADERS Zydis/Zydis.h)
+find_path(ATOMIX_DW_HEADERS elfutils/libdwfl.h)
+find_library(ATOMIX_ZYDIS Zydis)
+mark_as_advanced(ATOMIX_ZYDIS_HEADERS ATOMIX_DW_HEADERS ATOMIX_ZYDIS)
+set(has_guests OFF)
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64" AND ATOMIX_ZYDIS_HEADERS AND ATOMIX_DW_HEADERS AND ATOMIX_ZYDIS)
+  # Both libraries are loaded when a guest needs them, so programs do not depend on them.
+  file(REAL_PATH "${ATOMIX_ZYDIS}" zydis)
+  string(REGEX MATCH "libZydis\\.so\\.4\\.[0-9]+" zydis "${zydis}")
+  if(zydis)
+    set(has_guests ON)
+  endif()
+endif()
+set(ATOMIX_HAS_GUESTS ${has_guests} CACHE INTERNAL "")
+
+atomix_find_sources(sources *.cpp)
+if(has_guests)
+  list(FILTER sources EXCLUDE REGEX "^(tracing/vdso/|roles/unsupported)")
+else()
+  message(STATUS "The simulator gets no guests: they need x86-64, Zydis 4 and libdw")
+  list(FILTER sources INCLUDE REGEX "^(settings/|workloads/|roles/unsupported|[^/]*$)")
+endif()
+set_source_files_properties(system_file.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+atomix_simulation_library(atomix_guest SOURCES ${sources} DEPENDS atomix_testing PRIVATE_DEPENDS ${CMAKE_DL_LIBS})
+if(NOT has_guests)
+  return()
+endif()
+
+# Two generated lists: the bytes of the vDSO, and the names of all system calls.
+set(generated "${CMAKE_CURRENT_BINARY_DIR}/guest_vdso.inc" "${CMAKE_CURRENT_BINARY_DIR}/guest_call_names.inc")
+add_custom_command(
+  OUTPUT ${generated}
+  COMMAND "${CMAKE_COMMAND}" "-DCOMPILER=${CMAKE_CXX_COMPILER}" "-DROOT=${PROJECT_SOURCE_DIR}" -P "${CMAKE_CURRENT_SOURCE_DIR}/generate.cmake"
+  DEPENDS generate.cmake tracing/vdso/vdso.cpp tracing/vdso/vdso.ld tracing/clock_page.hpp
+  VERBATIM)
+add_custom_target(atomix_guest_lists DEPENDS ${generated})
+add_dependencies(atomix_guest atomix_guest_lists)
+add_dependencies(atomix_generated_code atomix_guest_lists)
+target_include_directories(atomix_guest SYSTEM PRIVATE "${CMAKE_CURRENT_BINARY_DIR}" "${ATOMIX_ZYDIS_HEADERS}" "${ATOMIX_DW_HEADERS}")
+file(CONFIGURE OUTPUT guest_libraries.inc CONTENT "constexpr const char* zydis_library = \"@zydis@\";\n" @ONLY)

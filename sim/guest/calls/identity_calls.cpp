@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+// The system calls that describe the user, the computer, and the limits of a process.
+#include "sim/guest/calls/call_table.hpp"
+#include "sim/guest/kernel/invented_volume.hpp"
+#include "sim/guest/tracing/processor.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <sys/prctl.h>
+#include <sys/sysinfo.h>
+#include <sys/utsname.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <utility>
+
+namespace atomix::guest {
+
+namespace {
+
+word tell_ids(thread& t, address real, address effective, address saved) {
+  for (const address to : {real, effective, saved})
+    t.real->put(to, guest_user);
+  return 0;
+}
+
+template <std::size_t count>
+word keep_ids(thread& t) {
+  for (std::size_t i = 0; i < count; ++i) {
+    require(
+        static_cast<uid_t>(t.argument(i)) == guest_user || static_cast<int>(t.argument(i)) == -1,
+        EPERM);
+  }
+  return 0;
+}
+
+word tell_system(thread& t, address to) {
+  utsname told{"Linux", "", "6.1.0", "#1 simulated", "x86_64", "(none)"};
+  t.node.setup.host_name.copy(told.nodename, sizeof told.nodename - 1);
+  t.real->write(to, bytes_of(told));
+  return 0;
+}
+
+word tell_memory(thread& t, address to) {
+  struct sysinfo told{};
+  told.uptime = t.node.clock.now() / second;
+  told.totalram = told.freeram = memory_of_node;
+  told.procs = static_cast<unsigned short>(t.node.threads.size());
+  told.mem_unit = 1;
+  t.real->write(to, bytes_of(told));
+  return 0;
+}
+
+// Only the limit of descriptors has an effect.
+word swap_limit(thread& t, pid_t id, unsigned resource, address wanted, address old) {
+  require(id == 0 || t.node.processes.contains(id), ESRCH);
+  require(resource < RLIM_NLIMITS, EINVAL);
+  rlimit& limit = (id == 0 ? t.owner : t.node.processes.at(id))->limits.at(resource);
+  const rlimit next = wanted == 0 ? limit : t.real->get<rlimit>(wanted);
+  require(next.rlim_cur <= next.rlim_max, EINVAL);
+  require(next.rlim_max <= limit.rlim_max, EPERM);
+  t.real->put(old, std::exchange(limit, next));
+  return 0;
+}
+
+word control_process(thread& t, int option, word argument) {
+  constexpr std::size_t name_bytes = 16;
+  switch (option) {
+    case PR_SET_NAME:
+      t.name = t.real->read_text(argument).substr(0, name_bytes - 1);
+      return 0;
+    case PR_GET_NAME:
+      t.real->write(argument, t.name + std::string(name_bytes - t.name.size(), '\0'));
+      return 0;
+    case PR_SET_PDEATHSIG:
+      require(argument >= 0 && argument <= last_signal, EINVAL);
+      t.owner->own.signal_at_parents_end = static_cast<int>(argument);
+      return 0;
+    case PR_SET_VMA:
+    case PR_SET_DUMPABLE:
+    case PR_SET_NO_NEW_PRIVS:
+    case PR_SET_THP_DISABLE:
+    case PR_SET_TIMERSLACK:
+    case PR_CAPBSET_READ:
+      return 0;
+    default:
+      refuse_variant(t, absl::StrCat("prctl with option ", option), EINVAL);
+  }
+}
+
+word tell_processors(thread& t, pid_t /*id*/, unsigned size, address to) {
+  constexpr std::uint64_t all = (1U << unsigned{processor_count}) - 1;
+  require(size >= sizeof all, EINVAL);
+  t.real->put(to, all);
+  return sizeof all;
+}
+
+word tell_zeros(thread& t, address first, address other) {
+  t.real->put(first, 0);
+  t.real->put(other, 0);
+  return 0;
+}
+
+word draw_bytes(thread& t, address to, word size) {
+  const std::string bytes = t.node.random_bytes(std::min(size, word{32} << 20U));
+  t.real->write(to, bytes);
+  return std::ssize(bytes);
+}
+
+}  // namespace
+
+void add_identity_calls(call_table& table) {
+  table.add_constant({SYS_getuid, SYS_geteuid, SYS_getgid, SYS_getegid}, guest_user);
+  table.add(SYS_getresuid, tell_ids);
+  table.add(SYS_getresgid, tell_ids);
+  table.add(SYS_setuid, keep_ids<1>);
+  table.add(SYS_setgid, keep_ids<1>);
+  table.add(SYS_setreuid, keep_ids<2>);
+  table.add(SYS_setregid, keep_ids<2>);
+  table.add(SYS_setresuid, keep_ids<3>);
+  table.add(SYS_setresgid, keep_ids<3>);
+  table.add_constant(
+      {SYS_setgroups, SYS_chroot, SYS_mount, SYS_sethostname, SYS_settimeofday, SYS_clock_settime},
+      -EPERM);
+  table.add(SYS_uname, tell_system);
+  table.add(SYS_sysinfo, tell_memory);
+  table.add(SYS_prlimit64, swap_limit);
+  table.add(
+      SYS_getrlimit, +[](thread& t, unsigned resource, address old) {
+        return swap_limit(t, 0, resource, 0, old);
+      });
+  table.add(
+      SYS_setrlimit, +[](thread& t, unsigned resource, address wanted) {
+        return swap_limit(t, 0, resource, wanted, 0);
+      });
+  table.add(SYS_prctl, control_process);
+  table.add(SYS_getrandom, draw_bytes);
+  table.add(SYS_sched_getaffinity, tell_processors);
+  table.add(SYS_getcpu, tell_zeros);
+  table.add(
+      SYS_sched_getparam,
+      +[](thread& t, pid_t /*id*/, address to) { return tell_zeros(t, to, 0); });
+  // The seed picks the next thread, whatever its priority.
+  table.add_constant({SYS_getpriority}, 20);
+  table.add_constant(
+      {SYS_getgroups,
+       SYS_setpriority,
+       SYS_sched_setaffinity,
+       SYS_sched_getscheduler,
+       SYS_sched_setscheduler,
+       SYS_sched_setparam,
+       SYS_sched_get_priority_min,
+       SYS_sched_get_priority_max,
+       SYS_ioprio_set,
+       SYS_ioprio_get},
+      0);
+  // The C library asks at each start, and needs no restartable sequences.
+  table.add_constant({SYS_rseq}, -ENOSYS);
+}
+
+}  // namespace atomix::guest

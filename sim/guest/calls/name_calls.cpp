@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+// The system calls that open, make, rename, list and remove files by their names.
+#include "sim/guest/calls/call_table.hpp"
+#include "sim/guest/kernel/lifecycle.hpp"
+
+#include <cstdio>
+#include <string>
+#include <utility>
+
+namespace atomix::guest {
+
+namespace {
+
+mode_t after_umask(const thread& t, mode_t mode) {
+  return mode & ALLPERMS & ~t.owner->umask;
+}
+
+word open_at(thread& t, int folder, path_argument name, int flags, mode_t mode) {
+  if ((flags & O_TMPFILE) == O_TMPFILE) refuse_variant(t, "open with O_TMPFILE", EOPNOTSUPP);
+  const bool is_exclusive = (flags & (O_CREAT | O_EXCL)) == (O_CREAT | O_EXCL);
+  const std::string resolved =
+      resolve_at(t, folder, name, (flags & O_NOFOLLOW) == 0 && !is_exclusive);
+  require((flags & O_CREAT) == 0 || !name.ends_with('/'), EISDIR);
+  return add_descriptor(*t.owner, t.node.tree.open(resolved, flags, after_umask(t, mode)), flags);
+}
+
+word make_folder_at(thread& t, int folder, path_argument name, mode_t mode) {
+  t.node.tree.create(resolve_at(t, folder, name, false), S_IFDIR | after_umask(t, mode));
+  return 0;
+}
+
+word make_symlink_at(thread& t, path_argument target, int folder, path_argument name) {
+  require(!target.empty(), ENOENT);
+  t.node.tree.create(resolve_at(t, folder, name, false), S_IFLNK | ACCESSPERMS, target);
+  return 0;
+}
+
+word read_link_at(thread& t, int folder, path_argument name, address to, word size) {
+  require(size > 0, EINVAL);
+  const std::string resolved = resolve_at(t, folder, name, false);
+  require(!S_ISDIR(t.node.tree.existing(resolved).mode), EINVAL);
+  const std::string target =
+      t.node.tree.volume_of(resolved).link_target(resolved).substr(0, to_size(size));
+  t.real->write(to, target);
+  return std::ssize(target);
+}
+
+word remove_at(thread& t, int folder, path_argument name, int flags) {
+  require((flags & AT_REMOVEDIR) == 0 || (name != "." && !name.ends_with("/.")), EINVAL);
+  t.node.tree.remove(resolve_at(t, folder, name, false), (flags & AT_REMOVEDIR) != 0);
+  return 0;
+}
+
+word rename_at(thread& t, int from_folder, path_argument from, int to_folder, path_argument to) {
+  const int flags =
+      t.real->registers().orig_rax == SYS_renameat2 ? static_cast<int>(t.argument(4)) : 0;
+  if ((flags & ~RENAME_NOREPLACE) != 0) refuse_variant(t, "renameat2 with RENAME_EXCHANGE", EINVAL);
+  const std::string source = resolve_at(t, from_folder, from, false);
+  const std::string target = resolve_at(t, to_folder, to, false);
+  require(flags == 0 || !t.node.tree.status(target), EEXIST);
+  t.node.tree.rename(source, target);
+  return 0;
+}
+
+word link_at(thread& t, int from_folder, path_argument from, int to_folder, path_argument to) {
+  const bool follows =
+      t.real->registers().orig_rax == SYS_linkat && (t.argument(4) & AT_SYMLINK_FOLLOW) != 0;
+  const std::string source = resolve_at(t, from_folder, from, follows);
+  t.node.tree.link(source, resolve_at(t, to_folder, to, false));
+  return 0;
+}
+
+word list_folder(thread& t, int descriptor, address to, unsigned size) {
+  const auto folder = std::dynamic_pointer_cast<open_folder>(t.file(descriptor));
+  require(folder != nullptr, ENOTDIR);
+  const std::string records = folder->read_entries(size);
+  t.real->write(to, records);
+  return std::ssize(records);
+}
+
+word change_folder(thread& t, int folder, path_argument name) {
+  const std::string resolved = resolve_at(t, folder, name, true);
+  require(S_ISDIR(t.node.tree.existing(resolved).mode), ENOTDIR);
+  t.owner->folder = t.node.tree.hold_folder(resolved);
+  return 0;
+}
+
+word tell_folder(thread& t, address to, word size) {
+  const std::string text = *t.owner->folder + '\0';
+  require(t.node.tree.status(*t.owner->folder).has_value(), ENOENT);
+  require(std::ssize(text) <= size, ERANGE);
+  t.real->write(to, text);
+  return std::ssize(text);
+}
+
+}  // namespace
+
+void add_name_calls(call_table& table) {
+  table.add(SYS_openat, open_at);
+  table.add(
+      SYS_open, +[](thread& t, path_argument name, int flags, mode_t mode) {
+        return open_at(t, AT_FDCWD, name, flags, mode);
+      });
+  table.add(
+      SYS_creat, +[](thread& t, path_argument name, mode_t mode) {
+        return open_at(t, AT_FDCWD, name, O_CREAT | O_WRONLY | O_TRUNC, mode);
+      });
+  table.add(SYS_mkdirat, make_folder_at);
+  table.add(
+      SYS_mkdir, +[](thread& t, path_argument name, mode_t mode) {
+        return make_folder_at(t, AT_FDCWD, name, mode);
+      });
+  table.add(SYS_symlinkat, make_symlink_at);
+  table.add(
+      SYS_symlink, +[](thread& t, path_argument target, path_argument name) {
+        return make_symlink_at(t, target, AT_FDCWD, name);
+      });
+  table.add(SYS_readlinkat, read_link_at);
+  table.add(
+      SYS_readlink, +[](thread& t, path_argument name, address to, word size) {
+        return read_link_at(t, AT_FDCWD, name, to, size);
+      });
+  table.add(SYS_unlinkat, remove_at);
+  table.add(
+      SYS_unlink, +[](thread& t, path_argument name) { return remove_at(t, AT_FDCWD, name, 0); });
+  table.add(
+      SYS_rmdir,
+      +[](thread& t, path_argument name) { return remove_at(t, AT_FDCWD, name, AT_REMOVEDIR); });
+  table.add(SYS_renameat, rename_at);
+  table.add(SYS_renameat2, rename_at);
+  table.add(
+      SYS_rename, +[](thread& t, path_argument from, path_argument to) {
+        return rename_at(t, AT_FDCWD, from, AT_FDCWD, to);
+      });
+  table.add(SYS_linkat, link_at);
+  table.add(
+      SYS_link, +[](thread& t, path_argument from, path_argument to) {
+        return link_at(t, AT_FDCWD, from, AT_FDCWD, to);
+      });
+  table.add(SYS_getdents64, list_folder);
+  table.add(
+      SYS_chdir, +[](thread& t, path_argument name) { return change_folder(t, AT_FDCWD, name); });
+  table.add(SYS_fchdir, +[](thread& t, int folder) { return change_folder(t, folder, "."); });
+  table.add(SYS_getcwd, tell_folder);
+  table.add(
+      SYS_umask, +[](thread& t, mode_t mask) -> word {
+        return std::exchange(t.owner->umask, mask & ACCESSPERMS);
+      });
+}
+
+}  // namespace atomix::guest

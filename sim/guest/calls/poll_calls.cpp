@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+// The system calls that wait for several descriptors.
+#include "sim/guest/calls/call_table.hpp"
+#include "sim/guest/files/epoll_file.hpp"
+#include "sim/guest/kernel/lifecycle.hpp"
+
+#include <sys/time.h>
+
+#include <algorithm>
+#include <array>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace atomix::guest {
+
+namespace {
+
+moment deadline_in_milliseconds(const thread& t, int limit) {
+  return limit < 0 ? never : t.node.clock.after(limit * millisecond);
+}
+
+short events_of(const thread& t, const pollfd& wanted) {
+  if (wanted.fd < 0) return 0;
+  if (!t.owner->files.all().contains(wanted.fd)) return POLLNVAL;
+  const int events = t.file(wanted.fd)->events();
+  const int aliases =
+      ((events & POLLIN) != 0 ? POLLRDNORM : 0) | ((events & POLLOUT) != 0 ? POLLWRNORM : 0);
+  return static_cast<short>((events | aliases) & (wanted.events | POLLERR | POLLHUP));
+}
+
+// `tell` gets the events when some are there, and at the deadline.
+word poll_until(
+    thread& t,
+    std::vector<pollfd> all,
+    moment deadline,
+    std::function<word(const std::vector<pollfd>&)> tell) {
+  auto attempt = [&t,
+                  all = std::move(all),
+                  deadline,
+                  tell = std::move(tell)]() mutable -> std::optional<word> {
+    for (pollfd& each : all)
+      each.revents = events_of(t, each);
+    if (t.node.clock.now() < deadline && std::ranges::none_of(all, &pollfd::revents))
+      return std::nullopt;
+    return tell(all);
+  };
+  return wait_for(t, {std::move(attempt), deadline});
+}
+
+word poll_list(thread& t, address list, word count, moment deadline) {
+  require(to_size(count) <= t.owner->limits[RLIMIT_NOFILE].rlim_cur, EINVAL);
+  std::vector<pollfd> all(to_size(count));
+  std::ranges::copy(
+      t.real->read(list, count * word{sizeof(pollfd)}), reinterpret_cast<char*>(all.data()));
+  return poll_until(t, std::move(all), deadline, [&t, list](const std::vector<pollfd>& found) {
+    t.real->write(
+        list, {reinterpret_cast<const char*>(found.data()), found.size() * sizeof(pollfd)});
+    return std::ranges::count_if(found, &pollfd::revents);
+  });
+}
+
+word poll_with_mask(thread& t, address list, word count, address limit, address mask) {
+  mask_during_call(t, mask);
+  return poll_list(t, list, count, deadline_after(t, limit));
+}
+
+// The arguments 1 to 3 are the sets for reading, for writing, and for urgent data.
+word select_until(
+    thread& t, int count, moment deadline, const std::function<void(moment)>& tell_rest) {
+  constexpr std::array<short, 3> kinds{POLLIN, POLLOUT, POLLPRI};
+  const std::size_t bytes = (to_size(count) + 63) / 64 * 8;
+  std::vector<pollfd> all;
+  for (std::size_t set = 0; set < kinds.size(); ++set) {
+    const std::string bits =
+        t.argument(set + 1) == 0 ? "" : t.real->read(t.argument(set + 1), static_cast<word>(bytes));
+    for (int number = 0; !bits.empty() && number < count; ++number) {
+      if ((bits[to_size(number / 8)] >> number % 8 & 1) != 0 && t.file(number))
+        all.push_back({number, kinds.at(set), 0});
+    }
+  }
+  return poll_until(t, std::move(all), deadline, [=, &t](const std::vector<pollfd>& found) {
+    for (std::size_t set = 0; set < kinds.size(); ++set) {
+      std::string bits(bytes, '\0');
+      for (const pollfd& each : found) {
+        if (each.events == kinds.at(set) && each.revents != 0)
+          bits[to_size(each.fd / 8)] |= static_cast<char>(1 << each.fd % 8);
+      }
+      if (t.argument(set + 1) != 0) t.real->write(t.argument(set + 1), bits);
+    }
+    if (deadline != never) tell_rest(std::max<moment>(0, deadline - t.node.clock.now()));
+    return std::ranges::count_if(found, &pollfd::revents);
+  });
+}
+
+word select_sets(thread& t, int count) {
+  const address limit = t.argument(4);
+  const timeval given = limit == 0 ? timeval{} : t.real->get<timeval>(limit);
+  const moment wait = limit == 0 ? never
+                                 : moment_of(
+                                       {given.tv_sec + given.tv_usec / 1'000'000,
+                                        given.tv_usec % 1'000'000 * microsecond});
+  return select_until(t, count, t.node.clock.after(wait), [&t, limit](moment rest) {
+    t.real->put(limit, timeval{rest / second, rest % second / microsecond});
+  });
+}
+
+word select_with_mask(thread& t, int count) {
+  if (t.argument(5) != 0) mask_during_call(t, t.real->get<address>(t.argument(5)));
+  return select_until(t, count, deadline_after(t, t.argument(4)), [&t](moment rest) {
+    t.real->put(t.argument(4), timespec_of(rest));
+  });
+}
+
+std::shared_ptr<epoll_file> epoll_at(const thread& t, int descriptor) {
+  auto found = std::dynamic_pointer_cast<epoll_file>(t.file(descriptor));
+  require(found != nullptr, EINVAL);
+  return found;
+}
+
+word control_epoll(thread& t, int epoll, int operation, int descriptor, address event) {
+  const epoll_event wanted =
+      operation == EPOLL_CTL_DEL ? epoll_event{} : t.real->get<epoll_event>(event);
+  epoll_at(t, epoll)->control(operation, descriptor, t.file(descriptor), wanted);
+  return 0;
+}
+
+word wait_for_epoll(thread& t, int descriptor, address to, int most, word limit) {
+  const auto number = t.real->registers().orig_rax;
+  require(most > 0, EINVAL);
+  if (number != SYS_epoll_wait) mask_during_call(t, t.argument(4));
+  const auto attempt = [&t, epoll = epoll_at(t, descriptor), to, most]() -> std::optional<word> {
+    const std::vector<epoll_event> events = epoll->take_events(to_size(most));
+    t.real->write(
+        to, {reinterpret_cast<const char*>(events.data()), events.size() * sizeof(epoll_event)});
+    return events.empty() ? std::nullopt : std::optional{std::ssize(events)};
+  };
+  return wait_for(
+      t,
+      {attempt,
+       number == SYS_epoll_pwait2 ? deadline_after(t, limit)
+                                  : deadline_in_milliseconds(t, static_cast<int>(limit))});
+}
+
+word open_epoll(thread& t, int flags) {
+  return add_descriptor(*t.owner, std::make_shared<epoll_file>(), flags);
+}
+
+}  // namespace
+
+void add_poll_calls(call_table& table) {
+  table.add(
+      SYS_poll, +[](thread& t, address list, word count, int limit) {
+        return poll_list(t, list, count, deadline_in_milliseconds(t, limit));
+      });
+  table.add(SYS_ppoll, poll_with_mask);
+  table.add(SYS_select, select_sets);
+  table.add(SYS_pselect6, select_with_mask);
+  table.add(SYS_epoll_create, +[](thread& t) { return open_epoll(t, 0); });
+  table.add(SYS_epoll_create1, open_epoll);
+  table.add(SYS_epoll_ctl, control_epoll);
+  table.add(SYS_epoll_wait, wait_for_epoll);
+  table.add(SYS_epoll_pwait, wait_for_epoll);
+  table.add(SYS_epoll_pwait2, wait_for_epoll);
+}
+
+}  // namespace atomix::guest

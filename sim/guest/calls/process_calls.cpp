@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: Apache-2.0
+// The system calls that start and end threads and processes, and wait for them.
+#include "sim/guest/calls/call_table.hpp"
+#include "sim/guest/kernel/lifecycle.hpp"
+#include "sim/guest/kernel/program_start.hpp"
+
+#include <absl/strings/str_format.h>
+#include <sched.h>
+#include <sys/wait.h>
+
+#include <algorithm>
+#include <array>
+#include <functional>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace atomix::guest {
+
+namespace {
+
+struct clone_order {
+  word flags = 0;
+  address stack = 0;
+  address id_for_parent = 0;
+  address id_for_child = 0;
+  address thread_storage = 0;
+};
+
+word clone_as_ordered(thread& t, const clone_order& order) {
+  constexpr word of_threads = CLONE_THREAD | CLONE_SIGHAND | CLONE_FILES | CLONE_FS;
+  constexpr word modelled = of_threads | CSIGNAL | CLONE_VM | CLONE_VFORK | CLONE_SYSVSEM
+                            | CLONE_SETTLS | CLONE_PARENT_SETTID | CLONE_CHILD_SETTID
+                            | CLONE_CHILD_CLEARTID | CLONE_DETACHED | CLONE_UNTRACED;
+  const auto has = [&order](word flags) {
+    return (order.flags & flags) != 0;
+  };
+  if (has(~modelled) || (has(of_threads) && (order.flags & of_threads) != of_threads))
+    refuse_variant(t, absl::StrFormat("clone with flags %#x", order.flags), EINVAL);
+  thread& child = clone_thread(t, has(CLONE_THREAD), has(CLONE_VM));
+  user_regs_struct& registers = child.real->registers();
+  registers.rax = 0;
+  if (order.stack != 0) registers.rsp = to_size(order.stack);
+  if (has(CLONE_SETTLS)) registers.fs_base = to_size(order.thread_storage);
+  if (has(CLONE_PARENT_SETTID)) t.real->put(order.id_for_parent, child.id);
+  if (has(CLONE_CHILD_SETTID)) child.real->put(order.id_for_child, child.id);
+  if (has(CLONE_CHILD_CLEARTID)) child.id_to_clear = order.id_for_child;
+  if (!has(CLONE_VFORK)) return child.id;
+  child.owner->own.holds_parent = true;
+  t.mask_after_call = std::exchange(t.mask, blockable);
+  const auto attempt = [made = child.owner] {
+    return made->own.holds_parent ? std::nullopt : std::optional<word>{made->id};
+  };
+  return wait_for(t, {.attempt = attempt, .awaits = waiting_call::cause::other_thread});
+}
+
+word clone_with_struct(thread& t, address arguments) {
+  const auto [flags, descriptor, for_child, for_parent, signal, stack, stack_size, storage] =
+      t.real->get<std::array<word, 8>>(arguments);
+  return clone_as_ordered(t, {flags, stack + stack_size, for_parent, for_child, storage});
+}
+
+std::vector<std::string> texts_at(const thread& t, address list) {
+  std::vector<std::string> all;
+  for (address text = 0; list != 0 && (text = t.real->get<address>(list)) != 0;
+       list += word{sizeof text})
+    all.push_back(t.real->read_text(text));
+  return all;
+}
+
+word execute(thread& t, path_argument name, address arguments, address environment) {
+  start_program(t, name, texts_at(t, arguments), texts_at(t, environment));
+  return call_does_not_return;
+}
+
+word execute_at(thread& t, int folder, path_argument name, address arguments, address environment) {
+  return execute(
+      t,
+      name.empty() ? t.file(folder)->path() : resolve_at(t, folder, name, true),
+      arguments,
+      environment);
+}
+
+word exit_thread(thread& t, int code) {
+  end_thread(t, W_EXITCODE(code & 0xff, 0));
+  return call_does_not_return;
+}
+
+word exit_process(thread& t, int code) {
+  end_process(t.node, *t.owner, W_EXITCODE(code & 0xff, 0));
+  return call_does_not_return;
+}
+
+// `which` and `options` are those of `wait4`, with WEXITED. `tell` gets the child and its status.
+word wait_for_child(
+    thread& t, pid_t which, int options, const std::function<word(pid_t, int)>& tell) {
+  const auto attempt =
+      [&t, which = which == 0 ? -t.owner->group : which, options, tell]() -> std::optional<word> {
+    bool has_child = false;
+    for (const auto& [id, child] : t.node.processes) {
+      if (child->parent != t.owner->id || (which != -1 && which != id && which != -child->group))
+        continue;
+      has_child = true;
+      const std::optional<int> status = child->own.status;
+      if (!status
+          || (options
+              & (child->own.has_ended  ? WEXITED
+                 : WIFSTOPPED(*status) ? WSTOPPED
+                                       : WCONTINUED))
+                 == 0)
+        continue;
+      const word result = tell(id, *status);
+      if ((options & WNOWAIT) == 0)
+        child->own.has_ended ? void(t.node.processes.erase(pid_t{id})) : child->own.status.reset();
+      return result;
+    }
+    if (!has_child) return -ECHILD;
+    return (options & WNOHANG) != 0 ? std::optional{tell(0, 0)} : std::nullopt;
+  };
+  return wait_for(
+      t, {.attempt = attempt, .restarts = true, .awaits = waiting_call::cause::other_thread});
+}
+
+word wait_with_status(thread& t, pid_t which, address to, int options, address usage) {
+  return wait_for_child(t, which, options | WEXITED, [&t, to, usage](pid_t child, int status) {
+    if (child != 0) t.real->put(to, status);
+    t.real->put(usage, rusage{});
+    return child;
+  });
+}
+
+word wait_with_info(thread& t, int kind, pid_t id, address to, int options) {
+  require(kind == P_ALL || kind == P_PID || kind == P_PGID, EINVAL);
+  return wait_for_child(
+      t,
+      kind == P_ALL   ? -1
+      : kind == P_PID ? id
+                      : -id,
+      options,
+      [&t, to](pid_t child, int status) {
+        t.real->put(to, child == 0 ? siginfo_t{} : child_info(child, status));
+        t.real->put(t.argument(4), rusage{});
+        return 0;
+      });
+}
+
+process& process_with(thread& t, pid_t id) {
+  require(id == 0 || t.node.processes.contains(id), ESRCH);
+  return id == 0 ? *t.owner : *t.node.processes.at(id);
+}
+
+word join_group(thread& t, pid_t id, pid_t group) {
+  process& target = process_with(t, id);
+  require(group >= 0, EINVAL);
+  require(&target == t.owner.get() || target.parent == t.owner->id, ESRCH);
+  const auto is_in_group = [&](const auto& each) {
+    return each.second->group == group && each.second->session == target.session;
+  };
+  require(
+      target.session != target.id
+          && (group == 0 || group == target.id
+              || std::ranges::any_of(t.node.processes, is_in_group)),
+      EPERM);
+  target.group = group == 0 ? target.id : group;
+  return 0;
+}
+
+word begin_session(thread& t) {
+  require(t.owner->group != t.owner->id, EPERM);
+  return t.owner->session = t.owner->group = t.owner->id;
+}
+
+}  // namespace
+
+void add_process_calls(call_table& table) {
+  table.add(
+      SYS_clone, +[](thread& t, word flags, address stack, address for_parent, address for_child) {
+        return clone_as_ordered(t, {flags, stack, for_parent, for_child, t.argument(4)});
+      });
+  table.add(SYS_clone3, clone_with_struct);
+  table.add(SYS_fork, +[](thread& t) { return clone_as_ordered(t, {}); });
+  table.add(SYS_vfork, +[](thread& t) { return clone_as_ordered(t, {CLONE_VM | CLONE_VFORK}); });
+  table.add(SYS_execve, execute);
+  table.add(SYS_execveat, execute_at);
+  table.add(SYS_exit, exit_thread);
+  table.add(SYS_exit_group, exit_process);
+  table.add(SYS_wait4, wait_with_status);
+  table.add(SYS_waitid, wait_with_info);
+  table.add(SYS_getpid, +[](thread& t) -> word { return t.owner->id; });
+  table.add(SYS_gettid, +[](thread& t) -> word { return t.id; });
+  table.add(SYS_getppid, +[](thread& t) -> word { return t.owner->parent; });
+  table.add(SYS_getpgrp, +[](thread& t) -> word { return t.owner->group; });
+  table.add(SYS_getpgid, +[](thread& t, pid_t id) -> word { return process_with(t, id).group; });
+  table.add(SYS_getsid, +[](thread& t, pid_t id) -> word { return process_with(t, id).session; });
+  table.add(SYS_setpgid, join_group);
+  table.add(SYS_setsid, begin_session);
+}
+
+}  // namespace atomix::guest

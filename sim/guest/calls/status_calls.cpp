@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: Apache-2.0
+// The system calls that show and change the rights, times and sizes of files.
+#include "sim/guest/calls/call_table.hpp"
+
+#include <linux/magic.h>
+#include <sys/vfs.h>
+
+#include <algorithm>
+#include <array>
+#include <climits>
+#include <cstdint>
+#include <string>
+
+namespace atomix::guest {
+
+namespace {
+
+bool means_descriptor(int folder, path_argument name, int flags) {
+  return name.empty() && (flags & AT_EMPTY_PATH) != 0 && folder != AT_FDCWD;
+}
+
+std::string resolve_with(thread& t, int folder, path_argument name, int flags) {
+  const bool is_itself = name.empty() && (flags & AT_EMPTY_PATH) != 0;
+  return resolve_at(t, folder, is_itself ? "." : name, (flags & AT_SYMLINK_NOFOLLOW) == 0);
+}
+
+file_status status_at(thread& t, int folder, path_argument name, int flags) {
+  if (means_descriptor(folder, name, flags)) return t.file(folder)->status();
+  return t.node.tree.existing(resolve_with(t, folder, name, flags));
+}
+
+word blocks_of(const file_status& file) {
+  return whole_pages(file.size) / S_BLKSIZE;
+}
+
+word tell_status(thread& t, int folder, path_argument name, address to, int flags) {
+  const file_status file = status_at(t, folder, name, flags);
+  struct stat told{};
+  told.st_dev = file.device;
+  told.st_ino = file.number;
+  told.st_nlink = file.links;
+  told.st_mode = file.mode;
+  told.st_uid = told.st_gid = file.owner;
+  told.st_size = file.size;
+  told.st_blksize = page_bytes;
+  told.st_blocks = blocks_of(file);
+  told.st_atim = told.st_mtim = told.st_ctim = timespec_of(file.modified);
+  t.real->write(to, bytes_of(told));
+  return 0;
+}
+
+word tell_extended_status(thread& t, int folder, path_argument name, int flags) {
+  const file_status file = status_at(t, folder, name, flags);
+  struct statx told{};
+  told.stx_mask = STATX_BASIC_STATS;
+  told.stx_dev_minor = static_cast<std::uint32_t>(file.device);
+  told.stx_ino = file.number;
+  told.stx_nlink = static_cast<std::uint32_t>(file.links);
+  told.stx_mode = static_cast<std::uint16_t>(file.mode);
+  told.stx_uid = told.stx_gid = file.owner;
+  told.stx_size = to_size(file.size);
+  told.stx_blksize = page_bytes;
+  told.stx_blocks = to_size(blocks_of(file));
+  told.stx_mtime.tv_sec = file.modified / second;
+  told.stx_mtime.tv_nsec = static_cast<std::uint32_t>(file.modified % second);
+  told.stx_atime = told.stx_ctime = told.stx_mtime;
+  t.real->write(t.argument(4), bytes_of(told));
+  return 0;
+}
+
+word tell_space(thread& t, address to) {
+  constexpr std::uint64_t size = std::uint64_t{64} << 30U;
+  struct statfs told{};
+  told.f_type = EXT4_SUPER_MAGIC;
+  told.f_bsize = told.f_frsize = page_bytes;
+  told.f_blocks = told.f_files = told.f_ffree = size / page_bytes;
+  told.f_bfree = told.f_bavail =
+      std::min(
+          t.node.setup.disk->free_bytes(), size - std::min(size, t.node.setup.disk->used_bytes()))
+      / page_bytes;
+  told.f_namelen = NAME_MAX;
+  t.real->write(to, bytes_of(told));
+  return 0;
+}
+
+word check_access_at(thread& t, int folder, path_argument name, int rights, int flags) {
+  require((rights & ~(R_OK | W_OK | X_OK)) == 0, EINVAL);
+  t.node.tree.check_access(resolve_with(t, folder, name, flags), rights);
+  return 0;
+}
+
+word change_at(thread& t, int folder, path_argument name, int flags, const status_change& what) {
+  if (means_descriptor(folder, name, flags)) {
+    t.file(folder)->change(what);
+    return 0;
+  }
+  const std::string resolved = resolve_with(t, folder, name, flags);
+  require(t.node.tree.status(resolved).has_value(), ENOENT);
+  t.node.tree.volume_of(resolved).change(resolved, what);
+  return 0;
+}
+
+word change_rights_at(thread& t, int folder, path_argument name, mode_t mode) {
+  return change_at(t, folder, name, AT_EMPTY_PATH, {.rights = mode & ALLPERMS});
+}
+
+word change_owner_at(thread& t, int folder, path_argument name, uid_t user, gid_t group) {
+  require((user == guest_user || user == ~0U) && (group == guest_user || group == ~0U), EPERM);
+  return change_at(t, folder, name, AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW, {});
+}
+
+word change_times_at(thread& t, int folder, address name, address times, int flags) {
+  const timespec given =
+      times == 0 ? timespec{0, UTIME_NOW} : t.real->get<std::array<timespec, 2>>(times)[1];
+  status_change what;
+  if (given.tv_nsec != UTIME_OMIT)
+    what.modified = given.tv_nsec == UTIME_NOW ? t.node.clock.time_of_day() : moment_of(given);
+  return name == 0 ? change_at(t, folder, "", AT_EMPTY_PATH, what)
+                   : change_at(t, folder, t.real->read_text(name), flags, what);
+}
+
+}  // namespace
+
+void add_status_calls(call_table& table) {
+  table.add(SYS_newfstatat, tell_status);
+  table.add(
+      SYS_stat, +[](thread& t, path_argument name, address to) {
+        return tell_status(t, AT_FDCWD, name, to, 0);
+      });
+  table.add(
+      SYS_lstat, +[](thread& t, path_argument name, address to) {
+        return tell_status(t, AT_FDCWD, name, to, AT_SYMLINK_NOFOLLOW);
+      });
+  table.add(
+      SYS_fstat,
+      +[](thread& t, int file, address to) { return tell_status(t, file, "", to, AT_EMPTY_PATH); });
+  table.add(SYS_statx, tell_extended_status);
+  table.add(
+      SYS_statfs, +[](thread& t, path_argument name, address to) {
+        return check_access_at(t, AT_FDCWD, name, F_OK, 0) + tell_space(t, to);
+      });
+  table.add(
+      SYS_fstatfs,
+      +[](thread& t, int file, address to) { return t.file(file) ? tell_space(t, to) : 0; });
+  table.add(SYS_faccessat2, check_access_at);
+  table.add(
+      SYS_faccessat, +[](thread& t, int folder, path_argument name, int rights) {
+        return check_access_at(t, folder, name, rights, 0);
+      });
+  table.add(
+      SYS_access, +[](thread& t, path_argument name, int rights) {
+        return check_access_at(t, AT_FDCWD, name, rights, 0);
+      });
+  table.add(SYS_fchmodat, change_rights_at);
+  table.add(
+      SYS_chmod, +[](thread& t, path_argument name, mode_t mode) {
+        return change_rights_at(t, AT_FDCWD, name, mode);
+      });
+  table.add(
+      SYS_fchmod,
+      +[](thread& t, int file, mode_t mode) { return change_rights_at(t, file, "", mode); });
+  table.add(SYS_fchownat, change_owner_at);
+  table.add(
+      SYS_fchown, +[](thread& t, int file, uid_t user, gid_t group) {
+        return change_owner_at(t, file, "", user, group);
+      });
+  table.add(
+      SYS_chown, +[](thread& t, path_argument name, uid_t user, gid_t group) {
+        return change_owner_at(t, AT_FDCWD, name, user, group);
+      });
+  table.add(SYS_utimensat, change_times_at);
+  // The disks have no extended attributes.
+  table.add_constant(
+      {SYS_getxattr,
+       SYS_lgetxattr,
+       SYS_fgetxattr,
+       SYS_setxattr,
+       SYS_lsetxattr,
+       SYS_fsetxattr,
+       SYS_listxattr,
+       SYS_llistxattr,
+       SYS_flistxattr},
+      -EOPNOTSUPP);
+}
+
+}  // namespace atomix::guest

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+// The system calls that sync, resize and lock files.
+#include "sim/guest/calls/call_table.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <sys/file.h>
+
+#include <algorithm>
+#include <memory>
+#include <optional>
+#include <string>
+
+namespace atomix::guest {
+
+namespace {
+
+word sync_file(thread& t, int descriptor) {
+  t.file(descriptor)->sync();
+  return 0;
+}
+
+word sync_disk(thread& t) {
+  t.node.tree.sync_all(data_folder);
+  return 0;
+}
+
+word truncate_file(open_file& file, word size) {
+  require(file.may_write() && size >= 0, EINVAL);
+  file.truncate(size);
+  return 0;
+}
+
+// The disk reserves no space: a later write may still find it full.
+word allocate(thread& t, int descriptor, int mode, word offset, word size) {
+  constexpr word piece = 256 * page_bytes;
+  const std::shared_ptr<open_file> file = t.file(descriptor);
+  require(offset >= 0 && size > 0 && offset < never && size < never, EINVAL);
+  require(file->may_write(), EBADF);
+  require(S_ISREG(file->status().mode), ENODEV);
+  if ((mode & ~(FALLOC_FL_KEEP_SIZE | FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE)) != 0)
+    refuse_variant(t, absl::StrCat("fallocate with mode ", mode), EOPNOTSUPP);
+  const word end = std::min(offset + size, file->status().size);
+  const int flags = file->flags();
+  file->set_flags(flags & ~O_APPEND);
+  for (word at = offset; (mode & ~FALLOC_FL_KEEP_SIZE) != 0 && at < end; at += piece)
+    file->write_at(at, std::string(to_size(std::min(piece, end - at)), '\0'));
+  file->set_flags(flags);
+  if ((mode & FALLOC_FL_KEEP_SIZE) != 0 || end == offset + size) return 0;
+  require(
+      !is_within(file->path(), data_folder)
+          || to_size(offset + size - end) <= t.node.setup.disk->free_bytes(),
+      ENOSPC);
+  return truncate_file(*file, offset + size);
+}
+
+word take_lock(
+    thread& t, const std::shared_ptr<open_file>& file, const file_lock& wanted, bool waits) {
+  const auto attempt = [&locks = t.node.locks, file, wanted, waits]() -> std::optional<word> {
+    if (locks.conflict(*file, wanted)) return waits ? std::nullopt : std::optional<word>{-EAGAIN};
+    locks.set(*file, wanted);
+    return 0;
+  };
+  return wait_for(
+      t, {.attempt = attempt, .restarts = true, .awaits = waiting_call::cause::other_thread});
+}
+
+word lock_whole_file(thread& t, int descriptor, int operation) {
+  const std::shared_ptr<open_file> file = t.file(descriptor);
+  const int kind = operation & ~LOCK_NB;
+  require(kind == LOCK_SH || kind == LOCK_EX || kind == LOCK_UN, EINVAL);
+  file_lock wanted{0, file, true};
+  t.node.locks.set(*file, wanted);  // as on Linux, a change first gives the old lock up
+  wanted.type = kind == LOCK_SH ? F_RDLCK : kind == LOCK_EX ? F_WRLCK : F_UNLCK;
+  return take_lock(t, file, wanted, (operation & LOCK_NB) == 0);
+}
+
+file_lock lock_of_range(open_file& file, const struct flock& range) {
+  require(
+      range.l_type >= F_RDLCK && range.l_type <= F_UNLCK && range.l_whence >= SEEK_SET
+          && range.l_whence <= SEEK_END,
+      EINVAL);
+  const word origin = range.l_whence == SEEK_SET   ? 0
+                      : range.l_whence == SEEK_CUR ? file.seek(0, SEEK_CUR)
+                                                   : file.status().size;
+  file_lock lock{.type = range.l_type};
+  require(!__builtin_add_overflow(origin, range.l_start, &lock.begin), EOVERFLOW);
+  if (range.l_len != 0 && __builtin_add_overflow(lock.begin, range.l_len, &lock.end))
+    lock.end = file_lock::end_of_file;
+  if (range.l_len < 0) std::swap(lock.begin, lock.end);
+  require(lock.begin >= 0, EINVAL);
+  return lock;
+}
+
+}  // namespace
+
+word control_lock(thread& t, int descriptor, int command, address range) {
+  const bool is_of_file = command >= F_OFD_GETLK && command <= F_OFD_SETLKW;
+  const int action = is_of_file ? command - F_OFD_GETLK + F_GETLK : command;
+  if (action < F_GETLK || action > F_SETLKW)
+    refuse_variant(t, absl::StrCat("fcntl with command ", command), EINVAL);
+  const std::shared_ptr<open_file> file = t.file(descriptor);
+  auto told = t.real->get<struct flock>(range);
+  file_lock wanted = lock_of_range(*file, told);
+  is_of_file ? void(wanted.file = file) : void(wanted.process = t.owner->id);
+  if (action != F_GETLK) {
+    require(
+        wanted.type == F_UNLCK || (wanted.type == F_RDLCK ? file->may_read() : file->may_write()),
+        EBADF);
+    return take_lock(t, file, wanted, action == F_SETLKW);
+  }
+  told.l_type = F_UNLCK;
+  if (const std::optional<file_lock> held = t.node.locks.conflict(*file, wanted)) {
+    std::tie(told.l_type, told.l_whence, told.l_start) =
+        std::tuple{held->type, short{SEEK_SET}, held->begin};
+    told.l_len = held->end == file_lock::end_of_file ? 0 : held->end - held->begin;
+    told.l_pid = held->process == 0 ? -1 : held->process;
+  }
+  t.real->put(range, told);
+  return 0;
+}
+
+void add_storage_calls(call_table& table) {
+  table.add(SYS_fsync, sync_file);
+  table.add(SYS_fdatasync, sync_file);
+  table.add(SYS_sync, sync_disk);
+  table.add(SYS_syncfs, sync_disk);
+  table.add(
+      SYS_ftruncate,
+      +[](thread& t, int file, word size) { return truncate_file(*t.file(file), size); });
+  table.add(
+      SYS_truncate, +[](thread& t, path_argument name, word size) {
+        return truncate_file(
+            *t.node.tree.open(resolve_at(t, AT_FDCWD, name, true), O_WRONLY, 0), size);
+      });
+  table.add(SYS_fallocate, allocate);
+  table.add(SYS_flock, lock_whole_file);
+  // These are hints. In particular, sync_file_range makes nothing durable.
+  table.add_constant({SYS_fadvise64, SYS_readahead, SYS_sync_file_range}, 0);
+}
+
+}  // namespace atomix::guest

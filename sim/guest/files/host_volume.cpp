@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/guest/files/host_volume.hpp"
+
+#include "sim/guest/base/real_file.hpp"
+
+#include "raft/base/crc32c.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <filesystem>
+#include <mutex>
+#include <string_view>
+
+namespace atomix::guest {
+
+namespace {
+
+class host_file final : public regular_file,
+                        public memory_object,
+                        public std::enable_shared_from_this<host_file> {
+ public:
+  host_file(const std::string& path, int flags, const file_status& status)
+      : regular_file(flags, path), real_(real_file::for_reading(path)), status_(status) {}
+
+  [[nodiscard]] file_status status() const override { return status_; }
+  std::string read_at(word offset, word size) override {
+    return real_.read(offset, std::clamp<word>(status_.size - offset, 0, size));
+  }
+  std::shared_ptr<memory_object> memory() override { return shared_from_this(); }
+  int descriptor() override { return real_.descriptor(); }
+
+ private:
+  real_file real_;
+  file_status status_;
+};
+
+// Each process of the simulator reads a file once.
+std::uint32_t checksum_of(host_file& file) {
+  constexpr word piece = 16 * page_bytes;
+  static std::mutex guard;
+  static std::map<std::string, std::uint32_t> known;
+  struct stat real{};
+  ::fstat(file.descriptor(), &real);
+  const std::string key =
+      absl::StrCat(file.path(), " ", real.st_ctim.tv_sec, " ", real.st_ctim.tv_nsec);
+  const std::lock_guard lock{guard};
+  const auto [found, is_new] = known.try_emplace(key, 0);
+  for (word offset = 0; is_new && offset < real.st_size; offset += piece)
+    found->second = crc32c(file.read_at(offset, piece), found->second);
+  return found->second;
+}
+
+bool is_output_stream(const struct stat& file) {
+  return std::ranges::any_of(std::array{STDOUT_FILENO, STDERR_FILENO}, [&file](int stream) {
+    struct stat ours{};
+    return ::fstat(stream, &ours) == 0 && ours.st_dev == file.st_dev && ours.st_ino == file.st_ino;
+  });
+}
+
+bool is_scenario_or_core(std::string_view path) {
+  const std::string_view name = path.substr(path.rfind('/') + 1);
+  return name.ends_with(".core")
+         || (name.find("_seed_") != name.npos && name.find(".json") != name.npos);
+}
+
+}  // namespace
+
+std::optional<file_status> host_volume::status(const std::string& path) {
+  const auto [found, is_new] = known_.try_emplace(path);
+  if (is_new) found->second = look_up(path);
+  return found->second;
+}
+
+// A file of a package has the same time everywhere, and Python's compiled files depend on it.
+std::optional<file_status> host_volume::look_up(const std::string& path) const {
+  struct stat real{};
+  const bool is_own = is_within(path, view_.folder);
+  if (std::ranges::count(view_.hidden, path) != 0 || ::lstat(path.c_str(), &real) != 0)
+    return std::nullopt;
+  if (!S_ISREG(real.st_mode) && !S_ISDIR(real.st_mode) && !S_ISLNK(real.st_mode))
+    return std::nullopt;
+  if (is_own && (is_scenario_or_core(path) || is_output_stream(real))) return std::nullopt;
+  file_status found{
+      real.st_mode, 1, number_of_path(path), S_ISDIR(real.st_mode) ? page_bytes : real.st_size};
+  found.owner = 0;
+  if (S_ISREG(real.st_mode) && !is_own) found.modified = real.st_mtim.tv_sec * second;
+  return found;
+}
+
+std::string host_volume::link_target(const std::string& path) {
+  std::error_code error;
+  std::string target = std::filesystem::read_symlink(path, error);
+  require(!error, error.value());
+  return target;
+}
+
+std::vector<std::string> host_volume::list(const std::string& folder) {
+  std::error_code error;
+  std::vector<std::string> names;
+  for (std::filesystem::directory_iterator each{folder, error}, end; each != end;
+       each.increment(error))
+    names.push_back(each->path().filename());
+  require(!error, error.value());
+  return names;
+}
+
+std::shared_ptr<open_file> host_volume::open(const std::string& path, int flags) {
+  auto file = std::make_shared<host_file>(path, flags, status(path).value_or(file_status{}));
+  const bool is_own = is_within(path, view_.folder) && view_.folder != "/";
+  opened_.insert(
+      absl::StrFormat(
+          "%08x %s", checksum_of(*file), is_own ? path.substr(view_.folder.size() + 1) : path));
+  return file;
+}
+
+}  // namespace atomix::guest

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The files of the real computer, read-only, and without what differs from one computer to
+/// the next.
+#pragma once
+
+#include "sim/guest/files/volume.hpp"
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace atomix::guest {
+
+struct host_view {
+  std::string folder;               ///< the user's own files, whose times are fixed
+  std::vector<std::string> hidden;  ///< the output of the simulator
+};
+
+class host_volume final : public volume {
+ public:
+  explicit host_volume(host_view view) : view_(std::move(view)) {}
+
+  std::optional<file_status> status(const std::string& path) override;
+  std::string link_target(const std::string& path) override;
+  std::vector<std::string> list(const std::string& folder) override;
+  std::shared_ptr<open_file> open(const std::string& path, int flags) override;
+
+  /// Returns "CHECKSUM PATH" for each file that was opened. Paths in the user's folder are
+  /// relative.
+  [[nodiscard]] const std::set<std::string>& opened() const { return opened_; }
+
+ private:
+  [[nodiscard]] std::optional<file_status> look_up(const std::string& path) const;
+
+  host_view view_;
+  std::map<std::string, std::optional<file_status>> known_;
+  std::set<std::string> opened_;
+};
+
+}  // namespace atomix::guest

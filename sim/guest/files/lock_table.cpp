@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/guest/files/lock_table.hpp"
+
+#include <algorithm>
+
+namespace atomix::guest {
+
+namespace {
+
+bool is_dropped(const file_lock& held) {
+  return held.process == 0 && held.file.expired();
+}
+
+}  // namespace
+
+lock_table::file_id lock_table::id_of(const open_file& file) {
+  const file_status status = file.status();
+  return {status.device, status.number};
+}
+
+std::optional<file_lock> lock_table::conflict(
+    const open_file& file, const file_lock& wanted) const {
+  const auto found = locks_.find(id_of(file));
+  if (found == locks_.end() || wanted.type == F_UNLCK) return std::nullopt;
+  for (const file_lock& held : found->second) {
+    if (is_dropped(held) || held.is_flock != wanted.is_flock || held.has_owner_of(wanted)) continue;
+    const bool overlaps = held.begin < wanted.end && wanted.begin < held.end;
+    if (overlaps && (held.type == F_WRLCK || wanted.type == F_WRLCK)) return held;
+  }
+  return std::nullopt;
+}
+
+void lock_table::set(const open_file& file, const file_lock& wanted) {
+  const file_id id = id_of(file);
+  std::vector<file_lock> kept;
+  file_lock added = wanted;
+  for (const file_lock& held : locks_[id]) {
+    if (is_dropped(held)) continue;
+    if (!held.has_owner_of(wanted) || held.end < wanted.begin || wanted.end < held.begin) {
+      kept.push_back(held);
+    } else if (held.type == wanted.type) {
+      added.begin = std::min(added.begin, held.begin);
+      added.end = std::max(added.end, held.end);
+    } else {
+      if (held.begin < wanted.begin) kept.emplace_back(held).end = wanted.begin;
+      if (held.end > wanted.end) kept.emplace_back(held).begin = wanted.end;
+    }
+  }
+  if (wanted.type != F_UNLCK) kept.push_back(added);
+  locks_[id] = std::move(kept);
+  if (locks_[id].empty()) locks_.erase(id);
+}
+
+}  // namespace atomix::guest

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/guest/files/stored_volume.hpp"
+
+#include <string_view>
+
+namespace atomix::guest {
+
+namespace {
+
+class open_stored_file final : public regular_file {
+ public:
+  open_stored_file(std::shared_ptr<stored_file> file, const std::string& path, int flags)
+      : regular_file(flags, path), file_(std::move(file)) {}
+
+  [[nodiscard]] file_status status() const override { return file_->status(); }
+  std::string read_at(word offset, word size) override { return file_->read(offset, size); }
+  void write_at(word offset, std::string_view bytes) override {
+    file_->write((flags() & O_APPEND) != 0 ? status().size : offset, bytes);
+    if ((flags() & O_DSYNC) != 0) file_->sync_range(0, 0);
+  }
+  void truncate(word size) override { file_->truncate(size); }
+  void sync() override { file_->sync_range(0, never); }
+  void change(const status_change& what) override { file_->change(what); }
+  std::shared_ptr<memory_object> memory() override { return file_; }
+
+ private:
+  std::shared_ptr<stored_file> file_;
+};
+
+}  // namespace
+
+sim::file_facts stored_volume::facts_of(const std::string& path) {
+  std::optional<sim::file_facts> found = disk_.direct.facts_of(path);
+  require(found.has_value(), ENOENT);
+  return *std::move(found);
+}
+
+std::optional<file_status> stored_volume::status(const std::string& path) {
+  const std::optional<sim::file_facts> found = disk_.direct.facts_of(path);
+  return found ? std::optional{status_of(*found, disk_.device)} : std::nullopt;
+}
+
+std::string stored_volume::link_target(const std::string& path) {
+  std::string target = facts_of(path).attributes->target;
+  require(!target.empty(), EINVAL);
+  return target;
+}
+
+std::vector<std::string> stored_volume::list(const std::string& folder) {
+  auto names = disk_.calls.list(folder);
+  disk_.check(names.status());
+  return *std::move(names);
+}
+
+std::shared_ptr<open_file> stored_volume::open(const std::string& path, int flags) {
+  const sim::file_facts facts = facts_of(path);
+  std::shared_ptr<stored_file> file = in_use_[facts.attributes->number].lock();
+  if (file == nullptr) {
+    file = std::make_shared<stored_file>(disk_, path, facts);
+    std::erase_if(in_use_, [](const auto& each) { return each.second.expired(); });
+    in_use_[facts.attributes->number] = file;
+  }
+  return std::make_shared<open_stored_file>(std::move(file), path, flags);
+}
+
+void stored_volume::before_change(const std::string& path, int more_links) {
+  change(parent_of(path), {.modified = disk_.clock.time_of_day()});
+  const std::optional<sim::file_facts> facts = disk_.direct.facts_of(path);
+  const auto used = facts ? in_use_.find(facts->attributes->number) : in_use_.end();
+  if (const auto file = used == in_use_.end() ? nullptr : used->second.lock())
+    file->set_links(to_size(static_cast<word>(facts->links) + more_links));
+}
+
+void stored_volume::create(const std::string& path, mode_t mode, const std::string& target) {
+  before_change(path, 0);
+  disk_.direct.set_next_attributes({0, mode & ALLPERMS, disk_.clock.time_of_day(), target});
+  disk_.check(
+      S_ISDIR(mode) ? disk_.calls.make_directory(path)
+                    : disk_.calls.open(path, raft::open_mode::create).status());
+}
+
+void stored_volume::remove(const std::string& path) {
+  before_change(path, -1);
+  disk_.check(
+      facts_of(path).is_folder ? disk_.calls.remove_directory(path) : disk_.calls.remove(path));
+}
+
+void stored_volume::rename(const std::string& from, const std::string& to) {
+  before_change(from, 0);
+  before_change(to, -1);
+  disk_.check(disk_.calls.rename(from, to));
+}
+
+void stored_volume::link(const std::string& existing, const std::string& added) {
+  before_change(existing, 1);
+  before_change(added, 0);
+  disk_.check(disk_.calls.link(existing, added));
+}
+
+void stored_volume::change(const std::string& path, const status_change& what) {
+  change_attributes(*facts_of(path).attributes, what);
+}
+
+void stored_volume::save_dirty_pages() {
+  for (const auto& [number, used] : in_use_)
+    if (const auto file = used.lock()) file->save_dirty_pages();
+}
+
+}  // namespace atomix::guest

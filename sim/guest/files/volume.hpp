@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file A part of the tree of files. Paths are absolute, and have no links and no dots.
+#pragma once
+
+#include "sim/guest/files/open_file.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace atomix::guest {
+
+/// `file_tree` has checked that each call makes sense. Volumes are read-only unless they override
+/// the changes.
+class volume {
+ public:
+  volume() = default;
+  volume(const volume&) = delete;
+  volume& operator=(const volume&) = delete;
+  virtual ~volume() = default;
+
+  [[nodiscard]] virtual std::optional<file_status> status(const std::string& path) = 0;
+  /// Throws EINVAL if it is no link.
+  [[nodiscard]] virtual std::string link_target(const std::string& path) = 0;
+  [[nodiscard]] virtual std::vector<std::string> list(const std::string& folder) = 0;
+  /// Requires: it is neither a folder nor a link.
+  [[nodiscard]] virtual std::shared_ptr<open_file> open(const std::string& path, int flags) = 0;
+
+  [[nodiscard]] virtual bool is_writable() const { return false; }
+  /// Makes a file, a folder, or a symbolic link to `target`.
+  virtual void create(const std::string& /*path*/, mode_t /*mode*/, const std::string& /*target*/) {
+  }
+  virtual void remove(const std::string& /*path*/) {}
+  virtual void rename(const std::string& /*from*/, const std::string& /*to*/) {}
+  virtual void link(const std::string& /*existing*/, const std::string& /*added*/) {}
+  virtual void change(const std::string& /*path*/, const status_change& /*what*/) {
+    throw call_error{EROFS};
+  }
+  virtual void sync_folder(const std::string& /*folder*/) {}
+};
+
+[[nodiscard]] inline std::string parent_of(const std::string& path) {
+  return path.substr(0, std::max<std::size_t>(1, path.rfind('/')));
+}
+
+[[nodiscard]] inline std::string child_of(const std::string& folder, std::string_view name) {
+  return (folder == "/" ? folder : folder + "/") + std::string{name};
+}
+
+/// Whether `path` is `folder`, or inside it.
+[[nodiscard]] inline bool is_within(std::string_view path, std::string_view folder) {
+  return path.starts_with(folder)
+         && (folder == "/" || path.size() == folder.size() || path[folder.size()] == '/');
+}
+
+/// Returns the inode number of a file that has no other.
+[[nodiscard]] inline std::uint64_t number_of_path(std::string_view path) {
+  std::uint64_t hash = 0xcbf2'9ce4'8422'2325;
+  for (const char c : path)
+    hash = (hash ^ static_cast<unsigned char>(c)) * 0x100'0000'01b3;
+  return hash >> 16U;
+}
+
+}  // namespace atomix::guest

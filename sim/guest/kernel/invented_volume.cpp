@@ -1,0 +1,207 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/guest/kernel/invented_volume.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
+#include <absl/strings/str_join.h>
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace atomix::guest {
+
+namespace {
+
+struct invented_file {
+  mode_t mode = S_IFREG | 0444;
+  std::string text = {};  // or the target of a link
+  std::function<std::shared_ptr<open_file>(int flags)> open = {};
+};
+using invented_files = std::map<std::string, invented_file>;
+
+invented_file text(std::string content) {
+  return {S_IFREG | 0444, std::move(content)};
+}
+
+invented_file link_to(std::string target) {
+  return {S_IFLNK | 0777, std::move(target)};
+}
+
+invented_files files_of_system(const kernel_setup& setup) {
+  constexpr word kilobytes = memory_of_node / 1024;
+  const std::string processor =
+      "vendor_id\t: AuthenticAMD\nmodel name\t: Simulated\ncpu MHz\t\t: 1000.000\nflags\t\t: fpu "
+      "tsc sse sse2 sse4_2 aes\n\n";
+  return {
+      {"/etc/passwd", text("root:x:0:0::/root:/bin/sh\nguest:x:1000:1000::/tmp:/bin/sh\n")},
+      {"/etc/group", text("root:x:0:\nguest:x:1000:\n")},
+      {"/etc/hosts", text("127.0.0.1 localhost\n" + setup.hosts_file)},
+      {"/etc/hostname", text(setup.host_name + "\n")},
+      {"/etc/machine-id", text(absl::StrFormat("%032x\n", number_of_path(setup.host_name)))},
+      {"/etc/nsswitch.conf", text("passwd: files\ngroup: files\nhosts: files\n")},
+      {"/etc/resolv.conf", text("")},
+      {"/etc/localtime", link_to("/usr/share/zoneinfo/UTC")},
+      {"/dev/fd", link_to("/proc/self/fd")},
+      {"/dev/stdin", link_to("/proc/self/fd/0")},
+      {"/dev/stdout", link_to("/proc/self/fd/1")},
+      {"/dev/stderr", link_to("/proc/self/fd/2")},
+      {"/proc/cpuinfo",
+       text(absl::StrCat("processor\t: 0\n", processor, "processor\t: 1\n", processor))},
+      {"/proc/meminfo",
+       text(
+           absl::StrFormat(
+               "MemTotal: %1$d kB\nMemFree: %1$d kB\nMemAvailable: %1$d kB\n", kilobytes))},
+      {"/proc/mounts",
+       text("host / ext4 ro 0 0\ndisk /data ext4 rw 0 0\ntmpfs /tmp tmpfs rw 0 0\n")},
+      {"/proc/sys/vm/overcommit_memory", text("1\n")},
+      {"/sys/devices/system/cpu/online", text("0-1\n")},
+      {"/sys/devices/system/cpu/possible", text("0-1\n")}};
+}
+
+std::string text_of_mappings(const thread& of) {
+  std::string lines;
+  for (const region& each : of.real->regions()) {
+    const bool is_shown = each.path == "[stack]" || each.path == "[heap]"
+                          || (each.path.starts_with('/') && !each.path.starts_with("/memfd:"));
+    absl::StrAppendFormat(
+        &lines,
+        "%x-%x %s %08x 00:00 0 %s\n",
+        each.begin,
+        each.end,
+        each.rights,
+        each.offset,
+        is_shown ? each.path : "");
+  }
+  return lines;
+}
+
+class invented_volume final : public volume {
+ public:
+  explicit invented_volume(node_state& node) : node_(node), fixed_(files_of_system(node.setup)) {
+    const auto random = [&node](word size) {
+      return node.random_bytes(size);
+    };
+    add_device("/dev/null", [](word) { return std::string{}; });
+    add_device("/dev/zero", [](word size) { return std::string(to_size(size), '\0'); });
+    add_device("/dev/random", random);
+    add_device("/dev/urandom", random);
+    fixed_[path_of_assertions] = {S_IFCHR | 0666, {}, [&node](int) { return node.assertions; }};
+    fixed_["/proc/sys/kernel/random/uuid"].open = [&node](int) {
+      prng& chance = node.setup.chance;
+      std::string id;
+      for (const char c : std::string_view{"xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx\n"})
+        id += c == 'x' ? "0123456789abcdef"[chance.below(16)] : c;
+      return make_text_file("/proc/sys/kernel/random/uuid", id);
+    };
+  }
+
+  [[nodiscard]] const invented_files& fixed_files() const { return fixed_; }
+
+  std::optional<file_status> status(const std::string& path) override {
+    const invented_files all = files_near(path);
+    const auto found = all.find(path);
+    if (found != all.end()) {
+      return file_status{
+          found->second.mode, 5, number_of_path(path), std::ssize(found->second.text)};
+    }
+    const auto next = all.lower_bound(path + "/");
+    if (next == all.end() || !is_within(next->first, path)) return std::nullopt;
+    return file_status{S_IFDIR | 0555, 5, number_of_path(path)};
+  }
+  std::string link_target(const std::string& path) override {
+    const invented_file file = files_near(path)[path];
+    require(S_ISLNK(file.mode) || (file.open && !file.text.empty()), EINVAL);
+    return file.text;
+  }
+  std::vector<std::string> list(const std::string& folder) override {
+    std::vector<std::string> names;
+    for (const auto& [path, file] : files_near(folder)) {
+      const std::size_t begin = folder.size() + 1;
+      if (is_within(path, folder))
+        names.push_back(path.substr(begin, path.find('/', begin) - begin));
+    }
+    return names;
+  }
+  std::shared_ptr<open_file> open(const std::string& path, int flags) override {
+    const invented_file file = files_near(path)[path];
+    return file.open ? file.open(flags) : make_text_file(path, file.text);
+  }
+
+ private:
+  void add_device(const std::string& path, const std::function<std::string(word)>& content) {
+    fixed_[path] = {S_IFCHR | 0666, {}, [path, content](int flags) {
+                      return make_device(path, flags, content);
+                    }};
+  }
+
+  // Returns at least the file at `path`, or all that is inside it.
+  [[nodiscard]] invented_files files_near(const std::string& path) const {
+    invented_files all = fixed_;
+    if (!is_within(path, "/proc")) return all;
+    if (node_.serving != nullptr)
+      all["/proc/self"] = link_to(std::to_string(node_.serving->owner->id));
+    for (const std::shared_ptr<thread>& each : node_.threads) {
+      const std::string folder = absl::StrCat("/proc/", each->owner->id);
+      if (path == "/proc" || is_within(path, folder)) add_process(*each, folder, all);
+    }
+    return all;
+  }
+
+  static void add_process(const thread& one, const std::string& folder, invented_files& all) {
+    const process& p = *one.owner;
+    all[absl::StrCat(folder, "/task/", one.id, "/comm")] = text(one.name + "\n");
+    if (!all.try_emplace(folder + "/comm", text(one.name + "\n")).second) return;
+    all[folder + "/exe"] = link_to(p.program);
+    all[folder + "/cwd"] = link_to(*p.folder);
+    all[folder + "/cmdline"] = text(absl::StrJoin(p.arguments, std::string(1, '\0')) + '\0');
+    all[folder + "/stat"] = text(
+        absl::StrCat(
+            p.id,
+            " (",
+            one.name,
+            ") S ",
+            p.parent,
+            " ",
+            p.group,
+            " ",
+            p.session,
+            " ",
+            absl::StrJoin(std::vector<int>(46), " "),
+            "\n"));
+    all[folder + "/statm"] = text("1024 1024 0 0 0 0 0\n");
+    all[folder + "/status"] = text(
+        absl::StrCat(
+            "Name:\t", one.name, "\nPid:\t", p.id, "\nPPid:\t", p.parent, "\nTracerPid:\t0\n"));
+    all[folder + "/maps"].open = [&one, folder](int) {
+      return make_text_file(folder + "/maps", text_of_mappings(one));
+    };
+    for (const auto& [number, entry] : p.files.all()) {
+      const std::shared_ptr<open_file>& file = entry.file;
+      const mode_t mode = file->status().mode;
+      const bool has_name = (S_ISREG(mode) || S_ISDIR(mode)) && file->status().links != 0;
+      all[absl::StrCat(folder, "/fd/", number)] =
+          has_name ? link_to(file->path())
+                   : invented_file{mode, file->path(), [file](int) { return file; }};
+    }
+  }
+
+  node_state& node_;
+  invented_files fixed_;
+};
+
+}  // namespace
+
+void mount_invented_files(node_state& node) {
+  const auto all = std::make_shared<invented_volume>(node);
+  for (const char* folder : {"/proc", "/sys", "/dev"})
+    node.tree.mount(folder, all);
+  for (const auto& [path, file] : all->fixed_files())
+    if (is_within(path, "/etc")) node.tree.mount(path, all);
+}
+
+}  // namespace atomix::guest

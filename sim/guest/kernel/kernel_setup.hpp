@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file What the kernel of one life of a node gets from outside.
+#pragma once
+
+#include "sim/disk/disk.hpp"
+#include "sim/guest/files/host_volume.hpp"
+
+#include "raft/base/prng.hpp"
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace atomix::guest {
+
+enum class output : std::uint8_t { standard, errors, assertions };
+
+/// Where the SDKs of Antithesis write their assertions.
+inline constexpr const char* path_of_assertions = "/dev/assertions";
+inline constexpr const char* data_folder = "/data";
+
+struct kernel_setup {
+  std::string host_name;
+  std::string hosts_file;  ///< the lines of /etc/hosts
+  std::string command;     ///< for `sh`
+  std::vector<std::string> environment;
+  host_view view;                  ///< its folder is the working directory
+  std::vector<std::string> shown;  ///< further paths of the host that /tmp or /data would hide
+  bool has_input = false;          ///< otherwise the standard input is empty
+  std::chrono::milliseconds cpu_limit{10'000};  ///< from one system call to the next
+
+  sim::disk* disk = nullptr;                ///< has the folder /data
+  raft::file_system* disk_calls = nullptr;  ///< see `disk_access`
+  std::shared_ptr<sim::disk> scratch;       ///< for /tmp and /dev/shm
+  prng chance{0};
+  std::function<moment()> monotonic;
+  std::function<moment()> day_ahead;  ///< the time of day minus `monotonic`
+
+  std::function<void(output, const std::string& line)> on_line;
+  std::function<void(const std::string& call)> show_call;  ///< may be empty
+  /// A process has died of a signal that means a bug. The text has its stack.
+  std::function<void(const std::string& text)> on_crash;
+};
+
+}  // namespace atomix::guest

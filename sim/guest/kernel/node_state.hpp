@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file All that the kernel of a node knows.
+#pragma once
+
+#include "sim/guest/files/devices.hpp"
+#include "sim/guest/files/file_tree.hpp"
+#include "sim/guest/files/lock_table.hpp"
+#include "sim/guest/files/stored_volume.hpp"
+#include "sim/guest/kernel/kernel_setup.hpp"
+#include "sim/guest/kernel/process.hpp"
+
+#include <sys/shm.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace atomix::guest {
+
+struct shared_segment {
+  shmid_ds facts{};
+  std::shared_ptr<memory_object> memory;
+};
+
+struct node_state {
+  explicit node_state(kernel_setup given) : setup(std::move(given)) {}
+
+  /// Adds to the trace hash what a guest has produced.
+  void mix(std::uint64_t more) { fingerprint = prng{fingerprint ^ more}.next(); }
+  [[nodiscard]] std::string random_bytes(word count) {
+    std::string bytes;
+    while (std::ssize(bytes) < count)
+      bytes += bytes_of(setup.chance.next());
+    return bytes.substr(0, to_size(count));
+  }
+  /// Returns null if there is none, or it has ended.
+  [[nodiscard]] thread* thread_with(pid_t id) const {
+    const auto found = std::ranges::find(threads, id, &thread::id);
+    return found == threads.end() ? nullptr : found->get();
+  }
+
+  kernel_setup setup;
+  guest_clock clock;
+  shared_pages pages;
+  file_tree tree;
+  std::shared_ptr<line_output> assertions;
+  lock_table locks;
+  std::map<int, shared_segment> segments;               ///< of System V
+  std::map<pid_t, std::shared_ptr<process>> processes;  ///< also those that nobody has waited for
+  std::vector<std::shared_ptr<thread>> threads;
+  thread* serving = nullptr;  ///< the thread whose call is being tried
+  pid_t last_id = init_process;
+  std::uint64_t last_number = 0;  ///< of pipes, segments and tickets of futexes
+  std::optional<int> status_of_command;
+  std::uint64_t fingerprint = 0;
+  std::map<std::string, std::uint64_t> missing_calls;
+};
+
+}  // namespace atomix::guest

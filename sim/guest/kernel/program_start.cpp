@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/guest/kernel/program_start.hpp"
+
+#include "sim/guest/kernel/futexes.hpp"
+#include "sim/guest/kernel/lifecycle.hpp"
+#include "sim/guest/tracing/processor.hpp"
+
+#include <absl/strings/ascii.h>
+#include <elf.h>
+
+#include <algorithm>
+#include <array>
+#include <cstring>
+#include <map>
+#include <memory>
+#include <string_view>
+#include <utility>
+
+namespace atomix::guest {
+
+namespace {
+
+bool is_for_this_processor(std::string_view head) {
+  Elf64_Ehdr header{};
+  std::memcpy(&header, head.data(), std::min(head.size(), sizeof header));
+  return head.starts_with(ELFMAG) && header.e_ident[EI_CLASS] == ELFCLASS64
+         && header.e_machine == EM_X86_64;
+}
+
+// Returns the interpreter of "#!/bin/sh -e", and its one argument if there is one.
+std::vector<std::string> interpreter_in(const std::string& head) {
+  const std::string line{absl::StripAsciiWhitespace(head.substr(2, head.find('\n') - 2))};
+  require(!line.empty(), ENOEXEC);
+  const std::size_t blank = line.find_first_of(" \t");
+  if (blank == std::string::npos) return {line};
+  return {line.substr(0, blank), std::string{absl::StripAsciiWhitespace(line.substr(blank))}};
+}
+
+// The real kernel has told the program about the real computer.
+void rewrite_auxiliary_vector(node_state& node, tracee& fresh) {
+  constexpr word item = sizeof(word);
+  auto at = static_cast<address>(fresh.registers().rsp);
+  for (at += item * (fresh.get<word>(at) + 2); fresh.get<address>(at) != 0;)
+    at += item;
+  const std::map<word, word> fixed{
+      {AT_SYSINFO_EHDR, shared_pages::vdso},
+      {AT_UID, guest_user},
+      {AT_EUID, guest_user},
+      {AT_GID, guest_user},
+      {AT_EGID, guest_user},
+      {AT_HWCAP, basic_features},
+      {AT_HWCAP2, 0},
+      {AT_MINSIGSTKSZ, 2048}};
+  for (at += item;; at += 2 * item) {
+    const auto [type, content] = fresh.get<std::array<word, 2>>(at);
+    if (type == AT_NULL) return;
+    if (type == AT_RANDOM) fresh.write(content, node.random_bytes(16));
+    if (fixed.contains(type)) fresh.put(at + item, fixed.at(type));
+  }
+}
+
+void forget_old_program(thread& caller) {
+  process& owner = *caller.owner;
+  end_threads(caller.node, owner, &caller);
+  if (caller.real != nullptr) release_futexes(caller);
+  for (const auto& [number, entry] : std::map{owner.files.all()})
+    if (entry.closes_on_exec) close_descriptor(caller.node, owner, number);
+  for (signal_action& action : owner.actions) {
+    action = {
+        action.handler == signal_action::ignore ? signal_action::ignore
+                                                : signal_action::by_default};
+  }
+  owner.memory = std::make_shared<address_space>();
+  owner.own.timers.clear();
+  owner.own.holds_parent = false;
+  caller.id = owner.id;
+  caller.alternate_stack = {};
+}
+
+}  // namespace
+
+void start_program(
+    thread& caller,
+    std::string path,
+    std::vector<std::string> arguments,
+    const std::vector<std::string>& environment) {
+  constexpr std::size_t name_bytes = 15;
+  node_state& node = caller.node;
+  const std::string name = path.substr(path.rfind('/') + 1, name_bytes);
+  if (arguments.empty()) arguments.emplace_back();
+  std::shared_ptr<open_file> file;
+  for (int scripts_left = 4;; --scripts_left) {
+    const std::string resolved = node.tree.resolve(*caller.owner->folder, path, true);
+    require(S_ISREG(node.tree.existing(resolved).mode), EACCES);
+    node.tree.check_access(resolved, X_OK);
+    file = node.tree.open(resolved, O_RDONLY, 0);
+    const std::string head = file->read_at(0, 256);
+    if (is_for_this_processor(head)) break;
+    require(head.starts_with("#!"), ENOEXEC);
+    require(scripts_left > 0, ELOOP);
+    const std::vector<std::string> interpreter = interpreter_in(head);
+    arguments.front() = std::exchange(path, interpreter.front());
+    arguments.insert(arguments.begin(), interpreter.begin(), interpreter.end());
+  }
+  std::unique_ptr<tracee> fresh =
+      tracee::launch(file->memory()->descriptor(), arguments, environment, node.pages);
+  rewrite_auxiliary_vector(node, *fresh);
+  patch_code(*fresh);
+  forget_old_program(caller);
+  caller.real = std::move(fresh);
+  caller.name = name;
+  caller.owner->program = file->path();
+  caller.owner->arguments = std::move(arguments);
+}
+
+}  // namespace atomix::guest

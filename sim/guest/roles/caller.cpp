@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/guest/roles/caller.hpp"
+
+#include "sim/checker/history/brief.hpp"
+#include "sim/guest/roles/json_line.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
+
+#include <algorithm>
+#include <deque>
+#include <map>
+#include <memory>
+#include <utility>
+#include <vector>
+
+namespace atomix::guest {
+
+namespace {
+
+struct workloads_of_run {
+  std::map<std::string, std::unique_ptr<workload>> by_name;
+  std::uint64_t changes = 0;  // the calls that write
+  bool has_changed = false;   // one of them has succeeded
+};
+
+workload& workload_of(sim::guest_stage& stage, const testing::command_options& options) {
+  std::unique_ptr<workload>& shared = stage.shared<workloads_of_run>().by_name[options.calls];
+  if (shared == nullptr) shared = workload::make(options.calls, options.keys);
+  return *shared;
+}
+
+// Calls have only null, integers, plain words, lists and maps.
+// NOLINTNEXTLINE(misc-no-recursion)
+std::string json_of(const value& v) {
+  std::vector<std::string> parts;
+  if (const auto* items = v.items()) {
+    for (const value& item : *items)
+      parts.push_back(json_of(item));
+    return "[" + absl::StrJoin(parts, ", ") + "]";
+  }
+  const auto* const map = v.as<checker::dictionary>();
+  if (map == nullptr) return v.is_nil() ? "null" : checker::to_text(v);
+  for (const auto& [name, content] : map->entries)
+    parts.push_back(absl::StrCat("\"", checker::plain_text_of(name), "\": ", json_of(content)));
+  return "{" + absl::StrJoin(parts, ", ") + "}";
+}
+
+bool is_change(const guest_call& call) {
+  if (call.f != "txn") return call.f != "read" && call.f != "dequeue" && call.f != "release";
+  return std::ranges::any_of(*call.argument.items(), [](const value& step) {
+    return step.items()->front() != value{"r"};
+  });
+}
+
+constexpr std::chrono::milliseconds longest_wait{100};
+
+}  // namespace
+
+caller::caller(context& node, const role_settings& role, const sim::guest_link& link)
+    : node_(node), role_(role), link_(link), calls_(workload_of(link.stage, role.options)) {}
+
+std::string caller::object_of(const guest_call& call) const {
+  return call.key.empty() ? role_.options.calls : role_.options.calls + "/" + call.key;
+}
+
+// The last calls begin when all nodes have ended their others.
+std::optional<guest_call> caller::due_call() {
+  sim::guest_stage& stage = link_.stage;
+  const sim::sim_time now = link_.parts.world.now();
+  if (stage.calm_since()) {
+    stage.reach(link_.node, sim::guest_phase::has_called);
+    if (now < not_before_ || !stage.have_all_reached(sim::guest_phase::has_called))
+      return std::nullopt;
+    std::optional<guest_call> last = calls_.last_call(link_.node);
+    if (!last) settle();
+    return last;
+  }
+  std::deque<sim::planned_call>& planned = stage.calls_of(link_.node);
+  if (!ready_since_) ready_since_ = now;
+  while (!planned.empty() && planned.front().at < *ready_since_)
+    planned.pop_front();
+  if (planned.empty() || planned.front().at > now) return std::nullopt;
+  prng chance{planned.front().word};
+  planned.pop_front();
+  return calls_.draw(chance, link_.node);
+}
+
+void caller::settle() {
+  constexpr std::uint64_t enough_changes = 3;
+  link_.stage.reach(link_.node, sim::guest_phase::settled);
+  const workloads_of_run& all = link_.stage.shared<workloads_of_run>();
+  if (all.changes >= enough_changes && !all.has_changed) {
+    link_.parts.system.on_doubt(
+        "no call that writes has succeeded, so the reads prove nothing. The trace shows the output "
+        "of the guests");
+  }
+}
+
+std::optional<std::string> caller::next_line() {
+  const std::optional<guest_call> call = open_ ? std::nullopt : due_call();
+  if (!call) return std::nullopt;
+  const std::string key = call->key.empty() ? "" : absl::StrCat(R"("key": ")", call->key, "\", ");
+  std::string line =
+      absl::StrCat(R"({"f": ")", call->f, "\", ", key, "\"value\": ", json_of(call->argument), "}");
+  open_.emplace(
+      open_call{
+          *call,
+          line,
+          node_.call(object_of(*call), call->f, call->argument),
+          link_.stage.calm_since().has_value()});
+  link_.stage.shared<workloads_of_run>().changes += is_change(*call) ? 1U : 0U;
+  last_turn_ = node_.now();
+  return line + "\n";
+}
+
+std::chrono::nanoseconds caller::time_to_wait() const {
+  if (open_)
+    return std::min<std::chrono::nanoseconds>(longest_wait, role_.options.timeout - open_->waited);
+  const std::deque<sim::planned_call>& planned = link_.stage.calls_of(link_.node);
+  if (planned.empty() || link_.stage.calm_since()) return longest_wait;
+  return std::chrono::nanoseconds{
+      planned.front().at - std::min(planned.front().at, link_.parts.world.now())};
+}
+
+bool caller::has_timed_out() {
+  const std::chrono::nanoseconds passed = node_.now() - last_turn_;
+  last_turn_ += passed;
+  return open_
+         && (open_->waited += std::min<std::chrono::nanoseconds>(passed, longest_wait))
+                >= role_.options.timeout;
+}
+
+absl::Status caller::on_answer(const std::string& line) {
+  const std::string said = checker::brief_text(line);
+  if (!open_) {
+    return absl::InvalidArgumentError(
+        "answers although it has no call: " + said
+        + ". Only answers may begin with { on the standard output.");
+  }
+  open_call ended = *std::exchange(open_, std::nullopt);
+  const value whole = object_in(line);
+  const value type = field_of(whole, "type");
+  not_before_ = link_.parts.world.now() + std::chrono::nanoseconds{longest_wait}.count();
+  absl::Status fits = absl::OkStatus();
+  if (type == value{"ok"}) {
+    fits = on_ok(ended, field_of(whole, "value"));
+  } else if (type == value{"fail"}) {
+    ended.record.failed();
+    calls_.on_fail(link_.node, ended.call);
+  } else if (type != value{"info"}) {
+    fits = absl::InvalidArgumentError(
+        R"(An answer is one line of JSON, whose "type" is "ok", "fail" or "info".)");
+  }
+  if (!absl::IsInvalidArgument(fits)) return fits;
+  return absl::InvalidArgumentError(
+      absl::StrCat(
+          "answers ", said, " to ", checker::brief_text(ended.line), ". ", fits.message()));
+}
+
+absl::Status caller::on_ok(open_call& ended, const value& told) {
+  const answer result = calls_.on_ok(link_.node, ended.call, told);
+  if (!result.ok()) {
+    return absl::InvalidArgumentError(
+        absl::StrCat("Its \"value\" must be ", result.status().message(), "."));
+  }
+  *result ? ended.record.returned(**result) : ended.record.failed();
+  if (*result) not_before_ = 0;
+  if (*result && *result != value{false} && is_change(ended.call))
+    link_.stage.shared<workloads_of_run>().has_changed = true;
+  // A node that finds that it holds no lock has lost it, or never had it.
+  if (!*result && ended.call.f == "release") add_possible(ended.call);
+  return ended.is_last ? calls_.on_last_result(link_.node, *result) : absl::OkStatus();
+}
+
+void caller::on_end() {
+  open_.reset();
+  add_possible(calls_.on_end(link_.node));
+}
+
+void caller::add_possible(const std::optional<guest_call>& call) {
+  if (call) {
+    static_cast<void>(
+        link_.parts.system.begin_call(node_.name(), object_of(*call), call->f, call->argument));
+  }
+}
+
+}  // namespace atomix::guest

@@ -1,0 +1,356 @@
+// SPDX-License-Identifier: Apache-2.0
+// One life of a node that runs a guest: gives the kernel its turns, and judges what it does.
+#include "sim/guest/roles/assertions.hpp"
+#include "sim/guest/roles/caller.hpp"
+#include "sim/guest/roles/guests.hpp"
+#include "sim/guest/roles/node_setup.hpp"
+#include "sim/guest/roles/output_tail.hpp"
+#include "sim/guest/scheduler/kernel.hpp"
+#include "sim/nodes/process_environment.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_replace.h>
+#include <sys/wait.h>
+
+#include <algorithm>
+#include <chrono>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace atomix::guest {
+
+namespace {
+
+using sim::guest_phase;
+
+constexpr sim::sim_duration time_to_start = 60 * sim::second;
+constexpr sim::sim_duration time_to_recover = 25 * sim::second;
+constexpr moment time_to_stop = 9'900 * millisecond;  // a node has 10 s to return
+constexpr moment longest_sleep = 100 * millisecond;   // so soon it notices what other nodes do
+
+struct lives_of_nodes {
+  std::map<std::size_t, output_tail> tails;
+  std::map<std::size_t, int> failed_starts;  // after the faults
+  std::set<std::size_t> with_cores;
+};
+
+class guest_node {
+ public:
+  guest_node(
+      context& node,
+      const role_settings& role,
+      const testing::node_options& how,
+      promise<void> ended)
+      : node_(node), role_(role), how_(how), ended_(std::move(ended)) {
+    link_.disk.before_end([this] { before_end(); });
+    turn();
+  }
+  guest_node(const guest_node&) = delete;
+  guest_node& operator=(const guest_node&) = delete;
+  ~guest_node() {  // NOLINT(bugprone-exception-escape): only for lack of memory
+    link_.disk.before_end(nullptr);
+    drop_kernel();
+  }
+
+ private:
+  [[nodiscard]] moment now() const { return static_cast<moment>(clocks_.monotonic_ns()); }
+
+  void turn() {
+    moment next = never;
+    try {
+      if (kernel_ == nullptr && now() >= starts_at_ && !node_.stopping()) start();
+      if (kernel_ != nullptr) next = advance();
+    } catch (const spinning_guest& where) {
+      link_.parts.system.on_doubt(
+          absl::StrCat(
+              "a thread of ",
+              node_.name(),
+              " has computed for its cpu_limit without a system call: ",
+              where.what()));
+      link_.parts.world.halt();
+    } catch (const tracing_error& cause) {
+      link_.parts.findings.add(sim::guest_tracing_check, cause.what(), node_.name());
+    }
+    if (kernel_ == nullptr && node_.stopping()) return finish(absl::OkStatus());
+    if (has_ended_ || link_.parts.world.halted()) return;
+    check_progress();
+    next_turn_ = node_.call_after(
+        std::chrono::nanoseconds{
+            std::clamp(next - std::min(next, now()), microsecond, longest_sleep)},
+        [this] { turn(); });
+  }
+
+  void start() {
+    const std::vector<sim::user_node>& nodes = link_.stage.nodes();
+    sim::disk& disk = link_.disk.media();
+    if (!disk.facts_of(data_folder)) {
+      if (const absl::Status s = install_data(role_, nodes, link_.node, disk); !s.ok())
+        throw tracing_error{std::string{s.message()}};
+    }
+    kernel_setup setup = setup_of(role_, nodes, link_.node);
+    setup.disk = &disk;
+    setup.disk_calls = &node_.files();
+    setup.scratch = link_.disk.scratch();
+    setup.chance = node_.random().fork();
+    setup.monotonic = [this] {
+      return now();
+    };
+    setup.day_ahead = [this, shift = shift_of_date(role_)] {
+      return static_cast<moment>(clocks_.time_of_day_ns()) - now() + shift;
+    };
+    setup.on_line = std::bind_front(&guest_node::on_line, this);
+    setup.on_crash = std::bind_front(&guest_node::on_crash, this);
+    if (role_.debug.shows_calls && link_.parts.world.trace().is_read())
+      setup.show_call = std::bind_front(&guest_node::show, this);
+    is_ready_ = role_.options.ready.empty();
+    if (!role_.options.calls.empty()) caller_.emplace(node_, role_, link_);
+    kernel_ = std::make_unique<kernel>(std::move(setup));
+  }
+
+  // Returns the moment of the next turn.
+  moment advance() {
+    if (node_.stopping() && kill_at_ == never) {
+      kill_at_ = now() + time_to_stop;
+      kernel_->signal_all(SIGTERM);
+    }
+    if (now() >= kill_at_) kernel_->signal_all(SIGKILL);
+    const moment next = kernel_->run();
+    link_.parts.world.mix(sim::trace_kind::log, link_.process, kernel_->fingerprint());
+    if (const std::optional<int> status = kernel_->status()) return on_exit(*status);
+    write_cores_if_due();
+    if (next == never && kernel_->is_deadlocked()) on_deadlock();
+    if (!is_ready_ || !caller_ || node_.stopping()) return std::min(next, kill_at_);
+    if (caller_->has_timed_out()) return on_timeout();
+    const std::optional<std::string> line = caller_->next_line();
+    if (line) kernel_->send_input(*line);
+    return line ? now() : std::min(next, now() + caller_->time_to_wait().count());
+  }
+
+  void on_line(output stream, const std::string& line) {
+    if (stream == output::assertions) {
+      if (const auto failed = judge_assertion(line, node_)) fail(failed->first, failed->second);
+      return;
+    }
+    if (caller_ && stream == output::standard && line.starts_with('{')) {
+      const absl::Status fits = caller_->on_answer(line);
+      if (!fits.ok()) {
+        fail(
+            absl::IsDataLoss(fits) ? "acknowledged appends survive" : "guests answer their calls",
+            std::string{fits.message()});
+      }
+      return;
+    }
+    const std::string without_tabs = absl::StrReplaceAll(line, {{"\t", "  "}});
+    tail_.add(without_tabs);
+    node_.log(without_tabs);
+    is_ready_ = is_ready_ || role_.ready.is_in(line);
+    if (role_.never.is_in(line))
+      fail("output that must never come", "has printed a line that matches its pattern never");
+    for (const role_settings::tag& tag : role_.tags) {
+      const bool is_set = tag.on.is_in(line) || (tags_.contains(tag.name) && !tag.off.is_in(line));
+      if (is_set ? tags_.insert(tag.name).second : tags_.erase(tag.name) != 0)
+        node_.tag(tag.name, is_set);
+    }
+  }
+
+  void on_crash(const std::string& text) {
+    const bool is_excused = kernel_->has_disk_failed() || (caller_ && !how_.faults);
+    is_excused ? node_.log(text.substr(0, text.find('\n'))) : fail("guests do not crash", text);
+  }
+
+  // A server may well wait like this for a signal. Only one that owes something has failed.
+  void on_deadlock() {
+    if (!is_ready_ || (caller_ && !caller_->open_line().empty()))
+      return fail("guests do not deadlock", "all threads wait for each other:" + kernel_->stacks());
+    if (!std::exchange(has_told_deadlock_, true)) {
+      link_.parts.system.on_warning(
+          absl::StrCat(
+              "all threads of ", node_.name(), " wait for each other:", kernel_->stacks()));
+    }
+  }
+
+  moment on_timeout() {
+    if (link_.stage.calm_since()) {
+      link_.parts.system.on_warning(
+          absl::StrCat(
+              "after the faults, a call to ", node_.name(), " has timed out:", kernel_->stacks()));
+    }
+    tail_.add(
+        "(the simulator ends it, because it has not answered " + caller_->open_line()
+        + " in time)");
+    finish(absl::UnavailableError("has not answered a call in time"));
+    return never;
+  }
+
+  moment on_exit(int status) {
+    constexpr int cannot_execute = 126;
+    constexpr int not_found = 127;
+    const bool is_missing =
+        WIFEXITED(status)
+        && (WEXITSTATUS(status) == cannot_execute || WEXITSTATUS(status) == not_found);
+    if (is_missing && (link_.parts.world.now() < sim::second || how_.after_faults)) {
+      fail(sim::guest_start_check, words_of_status(status) + ": its command was not found, or is no program. Guests see no path of the host below /tmp or /data, unless the key show names it.");
+    }
+    node_.log(words_of_status(status));
+    if (!node_.stopping() && !how_.after_faults && !kernel_->has_disk_failed()) {
+      link_.parts.system.on_warning(
+          absl::StrCat(
+              node_.name(),
+              " ",
+              words_of_status(status),
+              " by itself. The trace shows its output"));
+    }
+    if (node_.stopping() || (status == 0 && how_.after_faults)) {
+      finish(absl::OkStatus());
+    } else if (status != 0) {
+      constexpr int starts_max = 10;
+      if (link_.stage.calm_since() && ++lives_.failed_starts[link_.node] == starts_max) {
+        fail(
+            "guests recover",
+            "after the faults, it " + words_of_status(status) + " at each start.");
+      }
+      finish(absl::UnavailableError(words_of_status(status)));
+    } else {
+      end_guest();
+      starts_at_ = now() + second;
+    }
+    return starts_at_;
+  }
+
+  void check_progress() {
+    sim::guest_stage& stage = link_.stage;
+    const sim::sim_time at = link_.parts.world.now();
+    const std::optional<sim::sim_time> calm = stage.calm_since();
+    if (is_ready_)
+      stage.reach(link_.node, calm && !caller_ ? guest_phase::settled : guest_phase::ready);
+    const guest_phase phase = stage.phase_of(link_.node);
+    const bool waits_for_others =
+        phase == guest_phase::has_called && !stage.have_all_reached(phase);
+    const auto stacks = [this] {
+      return kernel_ == nullptr ? "" : kernel_->stacks();
+    };
+    if (phase == guest_phase::starting && at > time_to_start) {
+      fail(
+          sim::guest_start_check,
+          absl::StrCat(
+              "has not printed '", visible(role_.options.ready), "' within 60 s.", stacks()));
+    } else if (
+        calm && at > *calm + time_to_recover && phase != guest_phase::settled
+        && !waits_for_others) {
+      fail(
+          "guests recover",
+          absl::StrCat(
+              "25 s after the faults, it ",
+              is_ready_ ? "has not answered its last calls with ok." : "is not ready.",
+              stacks()));
+    }
+  }
+
+  void write_cores_if_due() {
+    const std::optional<std::chrono::nanoseconds> at = role_.debug.cores_at;
+    if (!at || std::cmp_less(link_.parts.world.now(), at->count())
+        || !lives_.with_cores.insert(link_.node).second)
+      return;
+    for (const std::string& command : kernel_->write_cores(node_.name())) {
+      link_.parts.system.on_warning(
+          absl::StrCat(
+              command, " # shows ", node_.name(), " at ", sim::show_time(link_.parts.world.now())));
+    }
+  }
+
+  void show(const std::string& call) {
+    clocks_.in_order([&world = link_.parts.world, call, process = link_.process] {
+      world.remark(sim::trace_kind::log, call, process);
+    });
+  }
+
+  void fail(const std::string& claim, const std::string& sentence) {
+    if (is_over_ || !link_.parts.findings.empty()) return;
+    output_tail tail = tail_;
+    if (kernel_ != nullptr) tail.add(kernel_->unfinished_output());
+    link_.parts.findings.add(claim, sentence + tail.text(), node_.name());
+  }
+
+  // After a crash in a file call, the guest runs on until the end of its turn, without any effect.
+  void before_end() {
+    is_over_ = true;
+    if (kernel_ != nullptr) kernel_->save_dirty_pages();
+    if (caller_ && kernel_ != nullptr && !link_.stage.calm_since() && !link_.parts.world.halted())
+      caller_->on_end();
+  }
+
+  void end_guest() {
+    if (caller_ && kernel_ != nullptr) caller_->on_end();
+    for (const std::string& tag : std::exchange(tags_, {}))
+      node_.tag(tag, false);
+    drop_kernel();
+  }
+
+  void drop_kernel() {
+    if (kernel_ == nullptr) return;
+    const stop_counts& counts = kernel_->counts();
+    link_.parts.system.on_end_of_guest(
+        {{{"starts", 1},
+          {"stops", counts.stops},
+          {"clock reads", counts.clock_reads + counts.stops_for_clock},
+          {"stops for the clock", counts.stops_for_clock}},
+         kernel_->missing_calls(),
+         kernel_->host_files()});
+    kernel_.reset();
+  }
+
+  void finish(const absl::Status& how) {
+    check_progress();
+    end_guest();
+    if (!std::exchange(has_ended_, true)) ended_.set(how);
+  }
+
+  context& node_;
+  const role_settings& role_;
+  const testing::node_options how_;
+  sim::process_environment& clocks_ =
+      dynamic_cast<sim::process_environment&>(*sim::running_environment());
+  const sim::guest_link link_ = clocks_.link().value();
+  lives_of_nodes& lives_ = link_.stage.shared<lives_of_nodes>();
+  output_tail& tail_ = lives_.tails[link_.node];
+  promise<void> ended_;
+  std::optional<caller> caller_;
+  std::unique_ptr<kernel> kernel_;
+  callback_handle next_turn_;
+  std::set<std::string> tags_;
+  moment starts_at_ = 0;  // after the guest has ended without an error
+  moment kill_at_ = never;
+  bool is_ready_ = false;
+  bool has_told_deadlock_ = false;
+  bool is_over_ = false;    // a crash has come
+  bool has_ended_ = false;  // `ended_` is set
+};
+
+// The frame of a coroutine cannot hold a type of this file.
+std::shared_ptr<void> start_node(
+    context& node,
+    const role_settings& role,
+    const testing::node_options& how,
+    promise<void> ended) {
+  return std::make_shared<guest_node>(node, role, how, std::move(ended));
+}
+
+}  // namespace
+
+std::string why_guests_are_unsupported() {
+  return {};
+}
+
+task<absl::Status> run_guest(context& node, const role_settings& role, testing::node_options how) {
+  const promise<void> ended;
+  const std::shared_ptr<void> running = start_node(node, role, how, ended);
+  co_return co_await ended.get_future();
+}
+
+}  // namespace atomix::guest

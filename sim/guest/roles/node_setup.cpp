@@ -1,0 +1,230 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/guest/roles/node_setup.hpp"
+
+#include "sim/engine/time_of_day.hpp"
+#include "sim/guest/roles/guests.hpp"
+#include "sim/guest/roles/output_tail.hpp"
+#include "sim/guest/scheduler/kernel.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
+#include <absl/strings/str_replace.h>
+#include <sys/wait.h>
+
+#include <chrono>
+#include <cstdint>
+#include <cstring>
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <stdexcept>
+#include <system_error>
+
+namespace atomix::guest {
+
+namespace {
+
+constexpr moment first_day = moment{sim::first_time_of_day_ms} * millisecond;
+
+void store_file(
+    sim::disk& to,
+    const std::string& path,
+    sim::file_attributes attributes,
+    const std::optional<std::string>& content) {
+  attributes.number = 0;
+  to.set_next_attributes(std::move(attributes));
+  if (!content) return to.make_directory(path).IgnoreError();
+  const auto file = to.open(path, raft::open_mode::create);
+  if (file.ok() && (*file)->write(0, *content).ok()) (*file)->sync().IgnoreError();
+}
+
+// NOLINTNEXTLINE(misc-no-recursion): the length of a path bounds it
+void copy_tree(sim::disk& from, sim::disk& to, const std::string& path) {
+  const sim::file_facts facts = from.facts_of(path).value();
+  if (!facts.is_folder) {
+    return store_file(
+        to,
+        path,
+        *facts.attributes,
+        from.open(path, raft::open_mode::existing).value()->read(0, facts.size).value());
+  }
+  store_file(to, path, *facts.attributes, std::nullopt);
+  for (const std::string& name : from.list(path).value_or(std::vector<std::string>{}))
+    copy_tree(from, to, child_of(path, name));
+  to.sync_directory(path).IgnoreError();
+}
+
+// Throws `filesystem_error`.
+void load_tree(const std::filesystem::path& folder, sim::disk& to) {
+  for (const std::filesystem::directory_entry& each :
+       std::filesystem::recursive_directory_iterator{folder}) {
+    sim::file_attributes attributes{
+        0,
+        (static_cast<std::uint32_t>(each.symlink_status().permissions()) & ACCESSPERMS) | S_IRUSR
+            | S_IWUSR};
+    std::optional<std::string> content;
+    if (each.is_symlink()) {
+      attributes.target = std::filesystem::read_symlink(each);
+      content.emplace();
+    } else if (!each.is_directory()) {
+      std::ifstream file{each.path(), std::ios::binary};
+      if (!file.read(
+              content.emplace(each.file_size(), '\0').data(),
+              static_cast<word>(each.file_size()))) {
+        throw std::filesystem::filesystem_error{
+            "cannot read", each, {errno, std::generic_category()}};
+      }
+    }
+    store_file(
+        to,
+        child_of(data_folder, each.path().lexically_relative(folder).string()),
+        attributes,
+        content);
+  }
+}
+
+// Returns what has gone wrong. The command runs outside of any run, with a time of its own.
+std::string run_preparation(kernel_setup setup, sim::disk& disk, moment day_ahead) {
+  constexpr moment patience = 600 * second;
+  moment now = 0;
+  output_tail tail;
+  setup.disk_calls = setup.disk = &disk;
+  setup.scratch = std::make_shared<sim::disk>(prng{0});
+  setup.chance = prng{number_of_path(setup.host_name)};
+  setup.monotonic = [&now] {
+    return now;
+  };
+  setup.day_ahead = [day_ahead] {
+    return day_ahead;
+  };
+  setup.on_line = [&tail](output, const std::string& line) {
+    tail.add(line);
+  };
+  setup.on_crash = [&tail](const std::string& text) {
+    tail.add(text.substr(0, text.find('\n')));
+  };
+  setup.show_call = nullptr;
+  setup.has_input = false;
+  kernel alone{std::move(setup)};
+  for (moment next = 0; !alone.status() && next < patience; disk.complete_syncs()) {
+    now = next;
+    next = alone.run();
+  }
+  if (alone.status() == 0) return {};
+  return (alone.status() ? words_of_status(*alone.status())
+                         : "has not ended after 10 simulated minutes")
+         + tail.text();
+}
+
+absl::StatusOr<std::unique_ptr<sim::disk>> make_data(
+    const role_settings& role, kernel_setup setup) {
+  const std::string subject = "the data of " + setup.host_name + " cannot be prepared: ";
+  auto disk = std::make_unique<sim::disk>(prng{0});
+  disk->make_directory(data_folder).IgnoreError();
+  try {
+    if (!role.options.data.empty()) load_tree(role.options.data, *disk);
+    setup.command = role.options.prepare;
+    const std::string wrong =
+        setup.command.empty()
+            ? ""
+            : run_preparation(
+                  std::move(setup), *disk, first_day + shift_of_date(role) - 3600 * second);
+    if (!wrong.empty()) return absl::InvalidArgumentError(subject + "its command " + wrong);
+  } catch (const spinning_guest& where) {
+    return absl::InvalidArgumentError(
+        subject + "its command has exceeded the cpu_limit in " + where.what());
+  } catch (const std::runtime_error& wrong) {
+    return absl::InvalidArgumentError(subject + wrong.what());
+  }
+  return disk;
+}
+
+}  // namespace
+
+kernel_setup setup_of(
+    const role_settings& role, const std::vector<sim::user_node>& nodes, std::size_t node) {
+  const testing::command_options& options = role.options;
+  const auto address_of = [](std::size_t position) {
+    return absl::StrCat("10.0.0.", position + 1);
+  };
+  kernel_setup setup;
+  setup.host_name = nodes[node].name;
+  std::map<std::string, std::string> variables{
+      {"PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"},
+      {"HOME", "/tmp"},
+      {"USER", "guest"},
+      {"LANG", "C.UTF-8"},
+      {"TZ", "UTC"},
+      {"TERM", "dumb"},
+      {"ANTITHESIS_SDK_LOCAL_OUTPUT", path_of_assertions},
+      {"NODE", setup.host_name},
+      {"INDEX", setup.host_name.substr(nodes[node].role.size())},
+      {"ADDRESS", address_of(node)}};
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    std::string& hosts = variables["HOSTS_" + absl::StrReplaceAll(nodes[i].role, {{"-", "_"}})];
+    absl::StrAppend(&hosts, hosts.empty() ? "" : " ", nodes[i].name);
+    absl::StrAppend(&setup.hosts_file, address_of(i), " ", nodes[i].name, "\n");
+  }
+  for (const auto& [name, text] : options.environment)
+    variables[name] = text;
+  for (const auto& [name, text] : variables)
+    setup.environment.push_back(absl::StrCat(name, "=", text));
+  setup.command = role.command;
+  setup.view = {options.folder, role.debug.outputs};
+  setup.shown = options.show;
+  setup.has_input = !options.calls.empty();
+  setup.cpu_limit = options.cpu_limit;
+  return setup;
+}
+
+moment shift_of_date(const role_settings& role) {
+  return role.options.date
+             ? std::chrono::nanoseconds{role.options.date->time_since_epoch()}.count() - first_day
+             : 0;
+}
+
+absl::Status install_data(
+    const role_settings& role,
+    const std::vector<sim::user_node>& nodes,
+    std::size_t node,
+    sim::disk& disk) {
+  static std::mutex guard;
+  static std::map<std::string, std::unique_ptr<sim::disk>> prepared;
+  kernel_setup setup = setup_of(role, nodes, node);
+  const testing::command_options& options = role.options;
+  const std::string key = absl::StrJoin(
+      {options.prepare,
+       options.data,
+       options.folder,
+       absl::StrCat(shift_of_date(role)),
+       absl::StrJoin(setup.environment, "\n")},
+      "\n");
+  const std::lock_guard lock{guard};
+  if (!prepared.contains(key)) {
+    auto made = make_data(role, std::move(setup));
+    if (!made.ok()) return made.status();
+    prepared[key] = *std::move(made);
+  }
+  copy_tree(*prepared[key], disk, data_folder);
+  disk.sync_directory("/").IgnoreError();
+  disk.complete_syncs();
+  return absl::OkStatus();
+}
+
+absl::Status prepare_data(
+    const role_settings& role, const std::vector<sim::user_node>& nodes, std::size_t node) {
+  sim::disk unused{prng{0}};
+  return install_data(role, nodes, node, unused);
+}
+
+std::string words_of_status(int status) {
+  if (WIFEXITED(status)) return absl::StrCat("exits with code ", WEXITSTATUS(status));
+  const char* const name = ::sigabbrev_np(WTERMSIG(status));
+  return name == nullptr ? absl::StrCat("is ended by signal ", WTERMSIG(status))
+                         : absl::StrCat("is ended by SIG", name);
+}
+
+}  // namespace atomix::guest

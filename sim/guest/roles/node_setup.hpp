@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file What a node sees at its start: its variables, its hosts, and its first data.
+#pragma once
+
+#include "sim/faults/run_hosts.hpp"
+#include "sim/guest/kernel/kernel_setup.hpp"
+#include "sim/guest/settings/role_settings.hpp"
+
+#include <string>
+#include <vector>
+
+namespace atomix::guest {
+
+/// Returns the setup for the node's command, without its disks, clocks and callbacks.
+[[nodiscard]] kernel_setup setup_of(
+    const role_settings& role, const std::vector<sim::user_node>& nodes, std::size_t node);
+/// Returns what the role's `date` adds to the time of day.
+[[nodiscard]] moment shift_of_date(const role_settings& role);
+/// Gives `disk` the folder /data, with the prepared files. They are durable.
+/// Errors: invalid_argument, with the output of the command that has failed.
+[[nodiscard]] absl::Status install_data(
+    const role_settings& role,
+    const std::vector<sim::user_node>& nodes,
+    std::size_t node,
+    sim::disk& disk);
+/// Returns a text such as "exits with code 1", for a status of `wait`.
+[[nodiscard]] std::string words_of_status(int status);
+
+}  // namespace atomix::guest

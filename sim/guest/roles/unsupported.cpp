@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+// For other processors than x86-64, and builds without the headers that guests need.
+#include "sim/guest/roles/guests.hpp"
+
+#include <string>
+#include <vector>
+
+namespace atomix::guest {
+
+std::string why_guests_are_unsupported() {
+  return "this build has no guests. They need Linux on x86-64, and the packages libzydis-dev and "
+         "libdw-dev when Atomix is built";
+}
+
+absl::Status prepare_data(
+    const role_settings& /*role*/,
+    const std::vector<sim::user_node>& /*nodes*/,
+    std::size_t /*node*/) {
+  return absl::UnimplementedError(why_guests_are_unsupported());
+}
+
+task<absl::Status> run_guest(
+    context& /*node*/, const role_settings& /*role*/, testing::node_options /*how*/) {
+  co_return absl::UnimplementedError(why_guests_are_unsupported());
+}
+
+}  // namespace atomix::guest

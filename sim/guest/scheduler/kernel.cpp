@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/guest/scheduler/kernel.hpp"
+
+#include "sim/guest/files/pipe.hpp"
+#include "sim/guest/kernel/invented_volume.hpp"
+#include "sim/guest/kernel/lifecycle.hpp"
+#include "sim/guest/kernel/program_start.hpp"
+#include "sim/guest/kernel/signals.hpp"
+#include "sim/guest/tracing/core_file.hpp"
+#include "sim/report/escape.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+#include <functional>
+#include <span>
+
+namespace atomix::guest {
+
+kernel::kernel(kernel_setup setup) : node_(std::move(setup)) {
+  node_.assertions = output_for(output::assertions, path_of_assertions);
+  mount_volumes();
+  const pid_t id = ++node_.last_id;
+  const auto first = node_.processes[id] =
+      std::make_shared<process>(process{id, init_process, id, init_process});
+  first->folder = node_.tree.hold_folder(node_.setup.view.folder);
+  first->limits.fill({RLIM_INFINITY, RLIM_INFINITY});
+  first->limits[RLIMIT_NOFILE] = {1'024, 65'536};
+  first->limits[RLIMIT_STACK].rlim_cur = 8U << 20U;
+  const pipe_ends input = make_pipe(0, ++node_.last_number);
+  if (node_.setup.has_input) to_input_ = input.writer;
+  add_descriptor(
+      *first, node_.setup.has_input ? input.reader : node_.tree.open("/dev/null", O_RDONLY, 0), 0);
+  add_descriptor(*first, output_, 0);
+  add_descriptor(*first, errors_, 0);
+  thread& shell = *node_.threads.emplace_back(std::make_shared<thread>(thread{node_, first, id}));
+  try {
+    start_program(shell, "/bin/sh", {"sh", "-c", node_.setup.command}, node_.setup.environment);
+  } catch (const call_error& refused) {
+    errno = refused.number;
+    give_up("start /bin/sh");
+  }
+}
+
+std::shared_ptr<line_output> kernel::output_for(output stream, const char* path) {
+  return std::make_shared<line_output>(path, std::bind_front(node_.setup.on_line, stream));
+}
+
+void kernel::mount_volumes() {
+  const kernel_setup& setup = node_.setup;
+  host_ = std::make_shared<host_volume>(setup.view);
+  data_ =
+      std::make_shared<stored_volume>(disk_access{*setup.disk, *setup.disk_calls, node_.clock, 2});
+  const auto scratch =
+      std::make_shared<stored_volume>(disk_access{*setup.scratch, *setup.scratch, node_.clock, 3});
+  node_.tree.mount("/", host_);
+  node_.tree.mount(data_folder, data_);
+  for (const char* folder : {"/tmp", "/var/tmp", "/dev/shm"}) {
+    setup.scratch->make_directory(folder).IgnoreError();
+    node_.tree.mount(folder, scratch);
+  }
+  mount_invented_files(node_);
+  node_.tree.mount(setup.view.folder, host_);
+  for (const std::string& path : setup.shown)
+    node_.tree.mount(path, host_);
+}
+
+void kernel::pass_input() {
+  if (input_.empty()) return;
+  const bool has_reader = (to_input_->events() & POLLERR) == 0;
+  input_.erase(0, has_reader ? to_size(to_input_->write(input_).value_or(0)) : input_.size());
+}
+
+moment kernel::run() {
+  constexpr int steps_max = 100;
+  constexpr moment longest_turn = 50 * microsecond;  // a sync takes longer, and so ends the turn
+  const moment began = node_.setup.monotonic();
+  bool is_busy = true;
+  for (int steps = 0;
+       is_busy && steps < steps_max && node_.setup.monotonic() - began < longest_turn;
+       ++steps) {
+    pass_input();
+    is_busy = scheduler_.step();
+  }
+  node_.serving = nullptr;
+  node_.setup.scratch->complete_syncs();
+  if (node_.threads.empty()) {
+    output_->finish_line();
+    errors_->finish_line();
+  }
+  return is_busy ? node_.clock.now() : scheduler_.next_deadline();
+}
+
+void kernel::signal_all(int signal) {
+  for (const auto& [id, each] : std::map{node_.processes})
+    send_signal(node_, *each, signal_from(init_process, signal));
+}
+
+bool kernel::is_deadlocked() const {
+  const auto waits_for_other = [](const std::shared_ptr<thread>& each) {
+    return each->waiting && each->waiting->awaits == waiting_call::cause::other_thread;
+  };
+  return !node_.threads.empty() && scheduler_.next_deadline() == never
+         && std::ranges::all_of(node_.threads, waits_for_other);
+}
+
+std::string kernel::stacks() const {
+  constexpr std::size_t shown_max = 12;
+  std::string text;
+  for (const std::shared_ptr<thread>& each :
+       std::span{node_.threads}.first(std::min(shown_max, node_.threads.size())))
+    absl::StrAppend(&text, "\n    ", describe_with_stack(*each));
+  if (node_.threads.size() > shown_max)
+    absl::StrAppend(&text, "\n    and ", node_.threads.size() - shown_max, " more threads");
+  return text;
+}
+
+std::vector<std::string> kernel::write_cores(const std::string& prefix) const {
+  std::map<pid_t, std::vector<core_thread>> all;
+  for (const std::shared_ptr<thread>& each : node_.threads)
+    all[each->owner->id].push_back({each->id, each->real.get()});
+  std::vector<std::string> commands;
+  for (const auto& [id, threads] : all) {
+    const std::string path = absl::StrCat(prefix, "-", id, ".core");
+    write_core_file(path, threads);
+    commands.push_back(
+        absl::StrCat(
+            "gdb ", sim::shell_word(node_.processes.at(id)->program), " ", sim::shell_word(path)));
+  }
+  return commands;
+}
+
+}  // namespace atomix::guest

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file One life of a node that runs guests: from the start of its command until a crash, or until
+/// its last process ends. The destructor kills all processes.
+///
+/// It knows nothing of runs. Its user gives it time, and takes its output.
+#pragma once
+
+#include "sim/guest/scheduler/scheduler.hpp"
+#include "sim/guest/tracing/own_processor.hpp"
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace atomix::guest {
+
+/// The functions that run guests throw `tracing_error` and `spinning_guest`.
+class kernel {
+ public:
+  /// Starts the command, which first runs in `run`.
+  explicit kernel(kernel_setup setup);
+  kernel(const kernel&) = delete;
+  kernel& operator=(const kernel&) = delete;
+
+  /// Runs guests for a short virtual time. Returns the moment at which it has more to do.
+  [[nodiscard]] moment run();
+  /// Returns the status of the command, as `wait` gives it, once all processes have ended.
+  [[nodiscard]] std::optional<int> status() const {
+    return node_.threads.empty() ? node_.status_of_command : std::nullopt;
+  }
+  /// Requires: the setup has `has_input`.
+  void send_input(std::string_view bytes) { input_ += bytes; }
+  void signal_all(int signal);
+  /// Puts what guests have written into mapped files into the disk's cache.
+  void save_dirty_pages() { data_->save_dirty_pages(); }
+
+  /// Whether each thread waits for another one, without a time limit.
+  [[nodiscard]] bool is_deadlocked() const;
+  [[nodiscard]] bool has_disk_failed() const { return data_->has_failed(); }
+  [[nodiscard]] std::string stacks() const;
+  /// Returns what the guests have printed after their last line breaks.
+  [[nodiscard]] std::string unfinished_output() const {
+    return output_->unfinished_line() + errors_->unfinished_line();
+  }
+  /// Writes "PREFIX-ID.core" for each process. Returns the commands that open them in gdb.
+  [[nodiscard]] std::vector<std::string> write_cores(const std::string& prefix) const;
+
+  /// A hash of all calls, their results, and all that was written.
+  [[nodiscard]] std::uint64_t fingerprint() const { return node_.fingerprint; }
+  [[nodiscard]] const stop_counts& counts() const { return scheduler_.counts(); }
+  [[nodiscard]] const std::map<std::string, std::uint64_t>& missing_calls() const {
+    return node_.missing_calls;
+  }
+  [[nodiscard]] const std::set<std::string>& host_files() const { return host_->opened(); }
+
+ private:
+  void mount_volumes();
+  [[nodiscard]] std::shared_ptr<line_output> output_for(output stream, const char* path);
+  void pass_input();
+
+  std::shared_ptr<own_processor> processor_ = own_processor::of_this_thread();
+  node_state node_;
+  scheduler scheduler_{node_};
+  std::shared_ptr<host_volume> host_;
+  std::shared_ptr<stored_volume> data_;
+  std::shared_ptr<line_output> output_ = output_for(output::standard, "/dev/pts/0");
+  std::shared_ptr<line_output> errors_ = output_for(output::errors, "/dev/pts/1");
+  std::shared_ptr<open_file> to_input_;
+  std::string input_;  // not yet in the pipe
+};
+
+}  // namespace atomix::guest

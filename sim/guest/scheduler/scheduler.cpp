@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/guest/scheduler/scheduler.hpp"
+
+#include "sim/guest/kernel/lifecycle.hpp"
+#include "sim/guest/kernel/signals.hpp"
+#include "sim/guest/tracing/processor.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
+
+#include <algorithm>
+#include <cstring>
+#include <memory>
+#include <utility>
+#include <vector>
+
+namespace atomix::guest {
+
+namespace {
+
+constexpr std::int64_t free_clock_reads = 200;
+
+word number_of_call(thread& t) {
+  return static_cast<word>(t.real->registers().orig_rax);
+}
+
+template <class Act>
+word result_of(const Act& act) {
+  try {
+    return act();
+  } catch (const call_error& refused) {
+    return -refused.number;
+  }
+}
+
+// These results say where memory lies, or how many files the host has. Runs agree without that.
+bool is_hashed(word number) {
+  return number != SYS_mmap && number != SYS_mremap && number != SYS_shmat
+         && number != SYS_getdents64;
+}
+
+std::string text_of_result(word result) {
+  if (result <= call_waits) return "?";
+  if (result < 0) return absl::StrCat("-1 ", ::strerrorname_np(static_cast<int>(-result)));
+  return result < word{1} << 32U ? std::to_string(result) : absl::StrFormat("%#x", result);
+}
+
+}  // namespace
+
+scheduler::scheduler(node_state& node)
+    : node_(node), switches_one_in_(std::uint64_t{1} << node.setup.chance.below(6)) {}
+
+bool scheduler::step() {
+  node_.clock.set_day_ahead(node_.setup.day_ahead());
+  node_.clock.advance_to(node_.setup.monotonic());
+  const std::vector<std::shared_ptr<thread>> all = node_.threads;
+  if (all.empty()) return false;
+  const auto last = to_size(std::ranges::find(all, last_, &thread::id) - all.begin());
+  if (last < all.size() && !node_.setup.chance.chance(1, switches_one_in_) && try_step(*all[last]))
+    return true;
+  const std::size_t first = node_.setup.chance.below(all.size());
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    thread& next = *all[(first + i) % all.size()];
+    if (!try_step(next)) continue;
+    last_ = next.id;
+    return true;
+  }
+  // An attempt that failed may still have moved bytes through a pipe.
+  return std::ranges::any_of(all, [this](const auto& each) { return try_step(*each); });
+}
+
+bool scheduler::try_step(thread& t) {
+  if (t.has_ended || t.owner->own.is_stopped) return false;
+  node_.serving = &t;
+  std::optional<siginfo_t> signal;
+  if (t.is_at_call) {
+    const bool has_waited = t.waiting.has_value();
+    const word result = has_waited ? continue_call(t, signal) : begin_call(t);
+    if (result == call_waits) return !has_waited || t.has_ended || t.owner->own.is_stopped;
+    if (t.has_ended) return true;
+    if (result == call_passes) {
+      run(t, true);
+      return true;
+    }
+    if (!signal && t.mask_after_call) t.mask = *std::exchange(t.mask_after_call, std::nullopt);
+  }
+  if (!signal) signal = take_signal_to_handle(t);
+  if (signal) enter_handler(t, *signal);
+  if (!t.has_ended && !t.owner->own.is_stopped) run(t, false);
+  return true;
+}
+
+word scheduler::begin_call(thread& t) {
+  const word number = number_of_call(t);
+  const call_model* const model = call_table::of_linux().find(number);
+  const bool reads_clock =
+      number == SYS_clock_gettime || number == SYS_gettimeofday || number == SYS_time;
+  counts_.stops_for_clock += reads_clock ? 1 : 0;
+  charge(t, reads_clock || number == SYS_sched_yield);
+  node_.mix(to_size(t.id) << 32U ^ static_cast<std::uint64_t>(number));
+  const pid_t id = t.id;
+  if (node_.setup.show_call) {
+    const std::string arguments =
+        model == nullptr || model->show_arguments == nullptr ? "" : model->show_arguments(t);
+    shown_[id] = absl::StrCat("[", id, "] ", call_table::name_of(number), "(", arguments, ")");
+  }
+  if (model == nullptr) ++node_.missing_calls[call_table::name_of(number)];
+  const word result = model == nullptr ? -ENOSYS : result_of([&] { return model->handle(t); });
+  if (is_hashed(number)) node_.mix(static_cast<std::uint64_t>(result));
+  if (node_.setup.show_call) {
+    node_.setup.show_call(
+        shown_[id] + (result == call_waits ? " waits" : " = " + text_of_result(result)));
+  }
+  if (result != call_waits) finish_call(t, result);
+  return result;
+}
+
+word scheduler::continue_call(thread& t, std::optional<siginfo_t>& signal) {
+  const waiting_call& call = *t.waiting;
+  word result = result_of([&] {
+    if (const std::optional<word> ready = call.attempt()) return *ready;
+    if (deadline_of(call) <= node_.clock.now()) return call.at_deadline;
+    signal = take_signal_to_handle(t);
+    return !signal ? call_waits : call.interrupt ? call.interrupt() : -EINTR;
+  });
+  if (result == call_waits) return result;
+  node_.mix(static_cast<std::uint64_t>(result));
+  if (node_.setup.show_call) node_.setup.show_call(shown_[t.id] + " = " + text_of_result(result));
+  if (signal && result == -EINTR && call.restarts
+      && (t.owner->action(signal->si_signo).flags & SA_RESTART) != 0) {
+    t.real->registers().rip -= 2;  // the size of `syscall`
+    result = number_of_call(t);
+  }
+  finish_call(t, result);
+  return result;
+}
+
+void scheduler::finish_call(thread& t, word result) {
+  t.is_at_call = false;
+  t.waiting.reset();
+  t.futex.reset();
+  if (!t.has_ended && result > call_waits)
+    t.real->registers().rax = static_cast<std::uint64_t>(result);
+}
+
+// Calls cost virtual time, so that polling ends. A thread that only polls pays more and more.
+void scheduler::charge(thread& t, bool only_polls) {
+  constexpr int free_polls = 8;
+  constexpr int doublings_max = 10;
+  t.polls = only_polls ? std::min(t.polls + 1, free_polls + doublings_max) : 0;
+  const moment cost = microsecond << std::max(0, t.polls - free_polls);
+  t.cpu_time += cost;
+  t.owner->own.cpu_time += cost;
+  node_.clock.advance_to(node_.clock.now() + cost);
+}
+
+void scheduler::run(thread& t, bool passes_call) {
+  clock_page& page = node_.pages.clock();
+  page = {node_.clock.now(), node_.clock.time_of_day() - node_.clock.now(), free_clock_reads};
+  const stop_kind stop = t.real->resume(passes_call, node_.setup.cpu_limit);
+  const std::int64_t reads =
+      free_clock_reads - std::clamp<std::int64_t>(page.reads_left, 0, free_clock_reads);
+  ++counts_.stops;
+  counts_.clock_reads += to_size(reads);
+  node_.clock.advance_to(node_.clock.now() + reads * clock_page::cost_of_read_ns);
+  if (t.has_ended) return;
+  if (stop == stop_kind::spinning) throw spinning_guest{describe_with_stack(t)};
+  t.is_at_call = stop == stop_kind::call;
+  if (t.is_at_call) return;
+  const emulated instruction = emulate_instruction(*t.real, node_.clock.now(), node_.setup.chance);
+  counts_.stops_for_clock += instruction == emulated::clock ? 1 : 0;
+  charge(t, instruction == emulated::clock);
+  if (instruction == emulated::nothing && !t.has_ended)
+    deliver_fault(t, siginfo_t{t.real->fault()});
+}
+
+moment scheduler::deadline_of(const waiting_call& call) const {
+  return call.is_time_of_day ? node_.clock.monotonic_of(call.deadline) : call.deadline;
+}
+
+moment scheduler::next_deadline() const {
+  moment first = node_.clock.next_expiry();
+  for (const std::shared_ptr<thread>& each : node_.threads) {
+    if (each->waiting && !each->owner->own.is_stopped)
+      first = std::min(first, deadline_of(*each->waiting));
+  }
+  return first;
+}
+
+}  // namespace atomix::guest

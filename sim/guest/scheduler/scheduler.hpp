@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Runs one thread at a time, from one system call to its next. The seed picks the thread.
+#pragma once
+
+#include "sim/guest/calls/call_table.hpp"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <stdexcept>
+#include <string>
+
+namespace atomix::guest {
+
+/// A thread has used its processor time without a system call. The text has its stack.
+struct spinning_guest : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+
+struct stop_counts {
+  std::uint64_t stops = 0;
+  std::uint64_t clock_reads = 0;
+  std::uint64_t stops_for_clock = 0;
+};
+
+class scheduler {
+ public:
+  explicit scheduler(node_state& node);
+
+  /// Lets one thread make a step. Returns false if all wait.
+  /// Throws `tracing_error` and `spinning_guest`.
+  bool step();
+  /// Returns the first moment at which a wait ends by itself; `never` if there is none.
+  [[nodiscard]] moment next_deadline() const;
+  [[nodiscard]] const stop_counts& counts() const { return counts_; }
+
+ private:
+  bool try_step(thread& t);
+  [[nodiscard]] word begin_call(thread& t);
+  [[nodiscard]] word continue_call(thread& t, std::optional<siginfo_t>& signal);
+  void finish_call(thread& t, word result);
+  void run(thread& t, bool passes_call);
+  void charge(thread& t, bool only_polls);
+  [[nodiscard]] moment deadline_of(const waiting_call& call) const;
+
+  node_state& node_;
+  std::uint64_t switches_one_in_;
+  pid_t last_ = 0;
+  std::map<pid_t, std::string> shown_;  // the calls that are under way, if they are shown
+  stop_counts counts_;
+};
+
+}  // namespace atomix::guest

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The settings of nodes that run an unmodified program. docs/use/guests.md explains them.
+/// Internal: installed only because other headers need it.
+#pragma once
+
+#include <chrono>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace atomix::testing {
+
+/// Patterns are extended regular expressions, as for `grep -E`. Each line of output is searched.
+struct command_options {
+  /// The lines that give a node a tag, and that take it away.
+  struct tag_patterns {
+    std::string on;        ///< gives the tag
+    std::string off = {};  ///< takes it away; empty: only the node's end does
+  };
+
+  std::string ready = {};  ///< faults and calls begin when all nodes have printed this
+  std::string never = {};  ///< a line that fails the run
+  std::map<std::string, tag_patterns> tags = {};  ///< by the name of the tag
+
+  /// The workload whose calls the program gets on its standard input; empty: none.
+  std::string calls = {};
+  std::chrono::milliseconds timeout{3'000};  ///< for the answer to a call
+  std::size_t rate = 20;                     ///< calls a second, for each node
+  std::size_t keys = 3;                      ///< in use at a time
+  std::string isolation = {};                ///< of transactions; empty: strict-serializable
+
+  std::string folder = ".";            ///< the working directory, which guests can read
+  std::vector<std::string> show = {};  ///< further paths of the host below /tmp or /data
+  std::map<std::string, std::string> environment = {};  ///< further variables
+  std::string data = {};     ///< a folder of the host whose files /data begins with
+  std::string prepare = {};  ///< a command that fills /data, once for each node
+  /// The date at which each run begins. By default that is 2020-01-01.
+  std::optional<std::chrono::sys_days> date = {};
+  /// A thread that computes so long without a system call makes the run unknown. At most a minute.
+  std::chrono::milliseconds cpu_limit{10'000};
+};
+
+}  // namespace atomix::testing

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file A regular expression for lines of output.
+#pragma once
+
+#include <absl/status/statusor.h>
+#include <regex.h>
+
+#include <array>
+#include <memory>
+#include <string>
+
+namespace atomix::guest {
+
+class pattern {
+ public:
+  /// Matches nothing.
+  pattern() = default;
+  /// An empty text matches nothing. Errors: invalid_argument.
+  [[nodiscard]] static absl::StatusOr<pattern> of(const std::string& text) {
+    pattern made;
+    if (text.empty()) return made;
+    if (text.find("\\d") != std::string::npos)
+      return absl::InvalidArgumentError("write [0-9] for \\d");
+    auto compiled = std::make_unique<regex_t>();
+    if (const int error = ::regcomp(compiled.get(), text.c_str(), REG_EXTENDED | REG_NOSUB)) {
+      std::array<char, 100> cause{};
+      ::regerror(error, compiled.get(), cause.data(), cause.size());
+      return absl::InvalidArgumentError(std::string{"no regular expression: "} + cause.data());
+    }
+    made.compiled_.reset(
+        compiled.release(), [](regex_t* old) { ::regfree(std::unique_ptr<regex_t>{old}.get()); });
+    return made;
+  }
+
+  [[nodiscard]] bool is_in(const std::string& line) const {
+    regmatch_t whole{0, static_cast<regoff_t>(line.size())};
+    return compiled_ != nullptr
+           && ::regexec(compiled_.get(), line.c_str(), 1, &whole, REG_STARTEND) == 0;
+  }
+
+ private:
+  std::shared_ptr<regex_t> compiled_;
+};
+
+}  // namespace atomix::guest

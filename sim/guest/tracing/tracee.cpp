@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/guest/tracing/tracee.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <fcntl.h>
+#include <sched.h>
+#include <sys/ptrace.h>
+#include <sys/syscall.h>
+#include <sys/time.h>
+#include <sys/uio.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <bit>
+#include <fstream>
+#include <sstream>
+
+namespace atomix::guest {
+
+namespace {
+
+// The timer only counts. Its signal never reaches the guest, so it changes no run.
+constexpr std::chrono::milliseconds cpu_tick{250};
+constexpr auto no_call = ~0ULL;
+
+template <class Data>
+void trace(__ptrace_request request, pid_t id, address at, Data data) {
+  if (::ptrace(request, id, at, data) != 0) give_up("trace a guest");
+}
+
+void* pointer_to(address at) {
+  return std::bit_cast<void*>(at);
+}
+
+}  // namespace
+
+tracee::~tracee() {
+  if (id_ == 0) return;
+  ::kill(id_, SIGKILL);
+  int status = 0;
+  while (TEMP_FAILURE_RETRY(::waitpid(id_, &status, __WALL)) == id_ && WIFSTOPPED(status)) {
+  }
+}
+
+int tracee::wait() {
+  int status = 0;
+  if (TEMP_FAILURE_RETRY(::waitpid(id_, &status, __WALL)) != id_) give_up("wait for a guest");
+  if (WIFSTOPPED(status)) return status;
+  id_ = 0;
+  throw tracing_error{
+      WIFSIGNALED(status) && WTERMSIG(status) == SIGSYS
+          ? "a guest has made a 32-bit system call. Only programs for x86-64 are supported"
+          : "a guest was killed from outside the simulation. Has the computer run out of memory?"};
+}
+
+void tracee::load(const user_regs_struct& all) const {
+  trace(PTRACE_SETREGS, id_, 0, &all);
+}
+
+stop_kind tracee::resume(bool passes_call, std::chrono::milliseconds cpu_limit) {
+  if (!passes_call) {
+    registers_.orig_rax = no_call;
+    load(registers_);
+  }
+  for (std::chrono::milliseconds used{0};;) {
+    trace(PTRACE_CONT, id_, 0, 0L);
+    const int status = wait();
+    trace(PTRACE_GETREGS, id_, 0, &registers_);
+    if (status >> 16 == PTRACE_EVENT_SECCOMP) return stop_kind::call;
+    if (WSTOPSIG(status) == SIGPROF) {
+      if ((used += cpu_tick) > cpu_limit) return stop_kind::spinning;
+      continue;
+    }
+    trace(PTRACE_GETSIGINFO, id_, 0, &fault_);
+    if (fault_.si_code > 0) return stop_kind::fault;  // the others were sent from outside
+  }
+}
+
+word tracee::call(long number, const std::array<word, 6>& arguments) {
+  user_regs_struct set = registers_;
+  std::tie(set.rdi, set.rsi, set.rdx, set.r10, set.r8, set.r9) =
+      std::tuple_cat(std::bit_cast<std::array<unsigned long long, 6>>(arguments));
+  set.rax = static_cast<unsigned long long>(number);
+  set.orig_rax = no_call;
+  set.rip = static_cast<unsigned long long>(gate_);
+  load(set);
+  for (int status = 0; status >> 8 != SIGTRAP; status = wait()) {
+    if (WSTOPSIG(status) == SIGSEGV)
+      throw tracing_error{"a guest has unmapped the pages of the simulator"};
+    trace(PTRACE_CONT, id_, 0, 0L);
+  }
+  trace(PTRACE_GETREGS, id_, 0, &set);
+  const auto result = static_cast<word>(set.rax);
+  require(result >= 0, static_cast<int>(-result));
+  return result;
+}
+
+address tracee::map(int descriptor, bool may_write, std::array<word, 6> arguments) {
+  const address path = pages_.put(absl::StrCat("/proc/", ::getpid(), "/fd/", descriptor) + '\0');
+  const word opened = arguments[4] = call(SYS_open, {path, may_write ? O_RDWR : O_RDONLY});
+  try {
+    const address mapped = call(SYS_mmap, arguments);
+    call(SYS_close, {opened});
+    return mapped;
+  } catch (const call_error&) {
+    call(SYS_close, {opened});
+    throw;
+  }
+}
+
+void tracee::start_cpu_timer() {
+  constexpr timeval period{0, std::chrono::microseconds{cpu_tick}.count()};
+  call(SYS_setitimer, {ITIMER_PROF, pages_.put(bytes_of(itimerval{period, period}))});
+}
+
+std::unique_ptr<tracee> tracee::clone(bool shares_memory) {
+  word id = 0;
+  try {
+    id = call(SYS_clone, {CLONE_PARENT | SIGCHLD | (shares_memory ? CLONE_VM : 0)});
+  } catch (const call_error& refused) {
+    errno = refused.number;
+    give_up("start a thread or process of a guest", "See ulimit -u");
+  }
+  std::unique_ptr<tracee> twin{new tracee{static_cast<pid_t>(id), pages_}};
+  static_cast<void>(twin->wait());
+  twin->registers_ = registers_;
+  twin->start_cpu_timer();
+  return twin;
+}
+
+user_fpregs_struct tracee::vector_registers() const {
+  user_fpregs_struct all{};
+  trace(PTRACE_GETFPREGS, id_, 0, &all);
+  return all;
+}
+
+void tracee::set_vector_registers(const user_fpregs_struct& all) const {
+  require(::ptrace(PTRACE_SETFPREGS, id_, 0L, &all) == 0, EFAULT);
+}
+
+pid_t tracee::id_for_debugger() const {
+  load(registers_);
+  return id_;
+}
+
+std::string tracee::read_some(address from, word size) const {
+  std::string bytes(to_size(size), '\0');
+  const iovec ours{bytes.data(), bytes.size()};
+  const iovec theirs{pointer_to(from), bytes.size()};
+  const ssize_t count = ::process_vm_readv(id_, &ours, 1, &theirs, 1, 0);
+  if (count < 0 && errno != EFAULT) give_up("read the memory of a guest", "Allow process_vm_readv");
+  bytes.resize(to_size(std::max<word>(count, 0)));
+  return bytes;
+}
+
+std::string tracee::read(address from, word size) const {
+  std::string bytes = read_some(from, size);
+  require(std::ssize(bytes) == size, EFAULT);
+  return bytes;
+}
+
+std::string tracee::read_text(address from) const {
+  constexpr word longest = 32 * page_bytes;
+  std::string text;
+  for (word piece = 256; std::ssize(text) < longest; piece = page_bytes) {
+    const std::string more = read_some(from + std::ssize(text), piece);
+    require(!more.empty(), EFAULT);
+    const std::size_t end = more.find('\0');
+    text.append(more, 0, end);
+    if (end != std::string::npos) return text;
+  }
+  throw call_error{ENAMETOOLONG};
+}
+
+void tracee::write(address to, std::string_view bytes) const {
+  if (bytes.empty()) return;
+  const iovec ours{const_cast<char*>(bytes.data()), bytes.size()};
+  const iovec theirs{pointer_to(to), bytes.size()};
+  require(::process_vm_writev(id_, &ours, 1, &theirs, 1, 0) == std::ssize(bytes), EFAULT);
+}
+
+void tracee::overwrite_code(address at, std::string_view code) const {
+  auto whole = get<long>(at);
+  std::memcpy(&whole, code.data(), code.size());
+  trace(PTRACE_POKETEXT, id_, at, whole);
+}
+
+std::vector<region> tracee::regions() const {
+  std::ifstream maps{absl::StrCat("/proc/", id_, "/maps")};
+  if (!maps) give_up("read the mappings of a guest", "Mount /proc");
+  std::vector<region> all;
+  for (std::string line; std::getline(maps, line);) {
+    std::istringstream fields{line};
+    region one;
+    char dash = 0;
+    std::string device;
+    std::string inode;
+    fields >> std::hex >> one.begin >> dash >> one.end >> one.rights >> one.offset >> device
+        >> inode;
+    if (!fields) continue;  // the page of the kernel, whose address is negative
+    std::getline(fields >> std::ws, one.path);
+    if (inode != "0") one.file_id = absl::StrCat(device, " ", inode);
+    all.push_back(std::move(one));
+  }
+  return all;
+}
+
+}  // namespace atomix::guest

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+// Guests in an experiment, beside other nodes and a cluster, under all faults.
+#include "sim/guest/command.hpp"
+
+#include "resources/counter/counter.hpp"
+
+#include <gtest/gtest.h>
+
+namespace atomix::testing::command_test {
+namespace {
+
+task<> count_once(client& c) {
+  observed call = c.call("count", "add-and-get", 1);
+  const auto sum = co_await c.get<counter>("count").add_and_get(1);
+  call.ended(sum.status(), sum.value_or(0));
+}
+
+options few_runs(std::size_t runs) {
+  return {.runs = runs, .time = std::chrono::seconds{6}, .shrink_runs = 0, .directory = ""};
+}
+
+TEST(command, runs_beside_a_cluster_and_faults_wait_until_it_is_ready) {
+  std::size_t early_starts = 0;
+  const auto make = [&early_starts] {
+    return experiment{}
+        .program("count", count_once)
+        .linearizable("count", "counter")
+        .nodes(
+            "slow",
+            1,
+            command(
+                "echo begins; sleep 3; echo ready; sleep 1000", {.ready = "ready", .folder = "/"}))
+        .log_invariant(
+            "it is only counted",
+            [&early_starts, is_ready = false, starts = 0](const log_line& line) mutable {
+              is_ready = is_ready || line.text == "ready";
+              if (!is_ready && line.text == "begins" && ++starts > 1) ++early_starts;
+              return true;
+            });
+  };
+  const result r = check(make, few_runs(10));
+  ASSERT_TRUE(r.ok()) << r;
+  EXPECT_EQ(early_starts, 0U);
+  EXPECT_GT(r.sums.guests.at("starts"), r.runs);
+  EXPECT_GT(r.sums.checked_calls.at("count"), 100U);
+}
+
+TEST(command, faults_of_disks_and_clocks_reach_it) {
+  const auto make = [] {
+    const char* const script =
+        "while :; do a=$(date +%s); sleep 0.2; b=$(date +%s); [ $((b - a)) -gt 2 -o $b -lt $a ] && "
+        "echo Leap; "
+        "dd if=/dev/zero of=/data/f bs=64k count=1 oflag=append conv=notrunc,fsync status=none; "
+        "done";
+    return experiment{}.without_cluster().nodes("writer", 1, command(script, {.folder = "/"}));
+  };
+  for (const auto& [fault, sign] :
+       {std::pair{"failed-sync", "fsync failed"},
+        {"failed-write", "Input/output error"},
+        {"full-disk", "No space left"},
+        {"clock-jump", "Leap"}}) {
+    options how = few_runs(20);
+    how.faults = fault;
+    const auto is_quiet = [text = sign](const log_line& line) {
+      return line.text.find(text) == std::string::npos;
+    };
+    const result r =
+        check([&] { return make().log_invariant("nothing is noticed", is_quiet); }, how);
+    EXPECT_EQ(r.found.value_or(finding{}).claim, "nothing is noticed") << fault << "\n" << r;
+  }
+}
+
+TEST(command, a_mistake_is_reported) {
+  const result r = check([] {
+    return experiment{}.without_cluster().nodes("db", 1, command("true", {.calls = "map"}));
+  });
+  EXPECT_NE(
+      r.text().find("the role 'db' cannot run: calls: there is no workload 'map'"),
+      std::string::npos)
+      << r;
+}
+
+}  // namespace
+}  // namespace atomix::testing::command_test

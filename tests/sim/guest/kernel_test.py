@@ -1,0 +1,134 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Guests see the rules of Linux, and nothing of the real world."""
+
+import os
+import re
+import signal
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+
+from systems import CALM, HERE, PROGRAM, SIM, SystemTest
+
+sys.path.insert(0, str(HERE.parents[1] / "tools"))
+os.environ.setdefault("ATOMIX_PROGRAM", SIM)
+from cluster import wait_until  # noqa: E402
+
+GO = """package main
+import ("fmt"; "math/rand"; crypto "crypto/rand"; "os"; "os/exec"; "runtime"; "sync"; "time")
+func main() {
+	var all sync.WaitGroup
+	for i := range map[int]bool{1: true, 2: true, 3: true, 4: true} {
+		all.Add(1)
+		go func(i int) { time.Sleep(time.Duration(rand.Intn(5)) * time.Millisecond); runtime.GC(); fmt.Println("worker", i); all.Done() }(i)
+	}
+	all.Wait()
+	bytes := make([]byte, 8)
+	crypto.Read(bytes)
+	os.WriteFile("f", []byte("stored"), 0600)
+	text, _ := exec.Command("cat", "f").Output()
+	fmt.Println(string(text), time.Now().Year(), bytes)
+	defer func() { fmt.Println(recover()) }()
+	var nothing *int
+	fmt.Println(*nothing)
+}
+"""
+
+
+class Kernel(SystemTest):
+    maxDiff = None
+
+    def test_programs_print_the_same_as_on_linux(self):
+        for part in ("files", "names", "locks", "mappings", "processes", "signals", "threads", "pipes", "polls", "timers"):
+            with self.subTest(part):
+                (self.folder / part).mkdir()
+                real = subprocess.check_output([PROGRAM, part], cwd=self.folder / part, stdin=subprocess.DEVNULL, text=True, timeout=30).splitlines()
+                self.assertGreater(len(real), 5)
+                for seed in (1, 2, 3):
+                    self.assertEqual(self.output_of(f"{PROGRAM} {part}", "--seed", seed), real)
+
+    def test_the_seed_decides_all_chance_and_the_order_of_threads(self):
+        first, again, other = (self.output_of(f"{PROGRAM} chance", "--seed", seed) for seed in (1, 1, 2))
+        self.assertEqual(first, again)
+        self.assertTrue(first[1].startswith("avx 0,"), first)
+        self.assertTrue(all(one != two for one, two in zip(first[0].split()[1:], other[0].split()[1:])), (first, other))
+        self.assertGreater(len({self.output_of(f"{PROGRAM} chance", "--seed", seed)[2] for seed in range(1, 6)}), 2)
+
+    def test_a_program_in_go(self):
+        (self.folder / "main.go").write_text(GO)
+        subprocess.run(["go", "build", "-o", "go", "main.go"], cwd=self.folder, check=True, env={**os.environ, "GOCACHE": str(self.folder / "cache")})
+        lines = self.output_of(f"{self.folder}/go", "--twice")
+        self.assertEqual(sorted(lines[:4]), [f"worker {i}" for i in range(1, 5)])
+        self.assertRegex(lines[4] + lines[5], "^stored 2020 .*nil pointer")
+        self.assertEqual(lines, self.output_of(f"{self.folder}/go"))
+
+    def test_a_loop_of_clock_reads_ends_with_few_stops(self):
+        self.write(f"{PROGRAM} poll-clock; sleep 1000", 'ready = "have passed"')
+        said = self.play()
+        reads, stops = (int(re.search(name + r" (\d+)", said)[1]) for name in ("clock reads", "stops for the clock"))
+        self.assertGreater(reads, 100 * stops)
+
+    def test_a_kill_keeps_dirty_pages_and_a_power_cut_may_lose_them(self):
+        self.write(f"{PROGRAM} count-in-mapping", 'ready = "start"\nprepare = "printf 0 > /data/count"', 'time = "2s"\n')
+        seen = {}
+        for fault in ("kill", "power-cut"):
+            (self.folder / "plan.toml").write_text(f'[[step]]\nat = "1s"\n{fault} = "db1"\nfor = "100ms"\n')
+            seen[fault] = {re.findall(r"start (.)", self.play("--plan", "plan.toml", "--trace", "--seed", seed))[-1] for seed in range(1, 13)}
+        self.assertEqual(seen, {"kill": {"2"}, "power-cut": {"1", "2"}})
+
+    def test_only_a_power_cut_empties_tmp(self):
+        self.write("echo x >> /tmp/lives; echo lives $(cat /tmp/lives); sleep 1000", head='time = "3s"\n')
+        (self.folder / "plan.toml").write_text('[[step]]\nat = "1s"\nkill = "db1"\nfor = "100ms"\n[[step]]\nat = "2s"\npower-cut = "db1"\nfor = "100ms"\n')
+        self.assertEqual(re.findall(r"log +lives (.*)", self.play("--plan", "plan.toml", "--trace")), ["x", "x x", "x"])
+
+    def test_a_guest_reaches_nothing_outside_its_node(self):
+        bystander = self.enterContext(subprocess.Popen(["cat"], stdin=subprocess.PIPE))
+        (self.folder / "kept").write_text("kept")
+        (self.folder / "db_seed_1.json").write_text("{}")
+        attempts = [f"echo x > {self.folder}/kept", f"rm {self.folder}/kept", f"ln -s {self.folder}/kept soft; echo x > soft", f"chmod 0 {self.folder}/kept",
+                    f"mv {self.folder}/kept here", f"touch {self.folder}/new", f"kill {bystander.pid}", f"cat {self.folder}/db_seed_1.json"]
+        lines = self.output_of("; ".join(f"({each}) 2>/dev/null || echo refused" for each in attempts) + f"; echo x > /tmp/{self.folder.name}.leak")
+        self.assertEqual(lines, ["refused"] * len(attempts))
+        self.assertEqual((sorted(os.listdir(self.folder)), (self.folder / "kept").read_text()), (["db_seed_1.json", "kept", "system.toml"], "kept"))
+        self.assertEqual((bystander.poll(), os.path.exists(f"/tmp/{self.folder.name}.leak")), (None, False))
+
+    def test_no_guest_outlives_a_killed_simulator(self):
+        def descendants(parent):
+            children = Path(f"/proc/{parent}/task/{parent}/children").read_text().split()
+            return [each for child in children for each in (child, *descendants(child))]
+
+        def is_gone(process):
+            try:
+                return ") Z " in Path(f"/proc/{process}/stat").read_text()
+            except OSError:
+                return True
+
+        self.write(f"sleep 1000 & setsid sleep 1000 & sleep 1; exec {PROGRAM} spin")
+        for flags, least in (([], 3), (["--seeds", "1..2"], 4)):
+            with subprocess.Popen([SIM, "sim", "--system", "system.toml", *flags], cwd=self.folder, stdout=subprocess.DEVNULL) as simulator:
+                guests = []
+
+                def spins():
+                    try:
+                        guests[:] = descendants(simulator.pid)
+                        return any(Path(f"/proc/{each}/cmdline").read_text().endswith("\0spin\0") for each in guests)
+                    except OSError:
+                        return False
+
+                wait_until(spins, "the guest runs")
+                simulator.send_signal(signal.SIGKILL)
+            self.assertGreaterEqual(len(guests), least)
+            wait_until(lambda: all(map(is_gone, guests)), "all guests have ended")
+
+    def test_a_node_knows_its_name_its_date_and_its_first_data(self):
+        (self.folder / "first/inner").mkdir(parents=True)
+        (self.folder / "first/inner/file").write_text("given\n")
+        more = 'count = 2\ndata = "first"\nprepare = "echo $NODE prepared > /data/made"\nenvironment = {WORD = "é"}'
+        lines = self.output_of("echo $INDEX $HOSTS_db $WORD $(hostname) $(date +%F) $(nproc); cat inner/file made", more=more, head=CALM + "date = 2031-05-06\n")
+        self.assertRegex(lines[0], "1 db1 db2 é db1 2031-05-0[56] 2")
+        self.assertEqual(lines[1:], ["given", "db1 prepared"])
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runs the part that its argument names, in the working directory.
+#include <map>
+
+#include "tests/sim/guest/programs/show.hpp"
+
+int main(int argc, char** argv) {
+  using namespace guest_program;  // NOLINT(google-build-using-namespace)
+  const std::map<std::string, void (*)()> parts{
+      {"files", use_files},
+      {"names", use_names},
+      {"locks", use_locks},
+      {"mappings", use_mappings},
+      {"processes", use_processes},
+      {"signals", use_signals},
+      {"threads", use_threads},
+      {"pipes", use_pipes},
+      {"polls", use_polls},
+      {"timers", use_timers}};
+  std::setvbuf(stdout, nullptr, _IOLBF, 0);
+  if (argc != 2) return 2;
+  if (!parts.contains(argv[1])) return misbehave(argv[1]) ? 0 : 2;
+  parts.at(argv[1])();
+}

@@ -1,0 +1,108 @@
+# SPDX-License-Identifier: Apache-2.0
+"""`atomix sim --system` as a user meets it: workloads, verdicts, mistakes, and aids for debugging."""
+
+import json
+import re
+import shlex
+import subprocess
+import unittest
+
+from systems import BAD_ARGUMENTS, HERE, INVALID, PROGRAM, SIM, UNKNOWN, SystemTest
+
+STORE = f"/usr/bin/python3 -S {HERE}/file_store.py"
+CRASHES = 'time = "4s"\nfaults = "killed,power-loss,struck"\n'
+
+
+class System(SystemTest):
+    def test_each_workload_passes_a_correct_store_and_finds_a_wrong_one(self):
+        for workload in ("register", "set", "counter", "queue", "lock", "list-append", "rw-register", "bank"):
+            with self.subTest(workload):
+                self.write(f"{STORE} {workload}", f'calls = "{workload}"', CRASHES + 'disk = "posix"\n')
+                self.assertRegex(self.play("--seeds", "1..3"), r"\(\d\d+ acknowledged")
+                # Two nodes with a file each both grant the lock.
+                more = f'calls = "{workload}"\ncount = {2 if workload == "lock" else 1}'
+                self.write(f"{STORE} {workload} {'mints' if workload == 'bank' else 'forgets'}", more, CRASHES)
+                self.assertRegex(self.play("--seeds", "1..20", code=INVALID), "linearizability of|consistency of|appends survive")
+
+    def test_a_failure_is_shrunk_replayed_and_reported(self):
+        (self.folder / "run.sh").write_text(f"exec {STORE} register forgets\n")
+        self.write("sh run.sh", 'calls = "register"', CRASHES)
+        said = self.play("--seeds", "1..20", "--jobs", 2, "--shrink", "--shrink-tries", 60, "--report", "store", code=INVALID)
+        self.assertRegex(said, r"shrunk to:\nseed \d+, \S+, 1 node, 1 fault, \d+ calls?\n")
+        for command in re.findall(r"(?m)^  atomix (sim .*)", said):
+            self.assertEqual(subprocess.run([SIM, *shlex.split(command)], cwd=self.folder, capture_output=True).returncode, INVALID, command)
+        self.assertEqual(subprocess.run([SIM, "check", "store/latest/history.edn"], cwd=self.folder, capture_output=True).returncode, INVALID)
+        scenario = next(self.folder.glob("db_seed_*.json"))
+        self.assertNotIn("has changed", self.play("--replay", scenario, code=INVALID))
+        (self.folder / "run.sh").write_text(f"exec {STORE} register\n")
+        self.assertIn("this file has changed: run.sh", self.play("--replay", scenario))
+
+    def test_a_guest_that_fails_is_shown_with_its_output(self):
+        calls = 'calls = "register"'
+        for command, more, expected in (
+                ("no-such-program", "", r"guests start(.|\n)*no-such-program: not found"),
+                ("echo waiting; sleep 1000", 'ready = "^ready"', r"within 60 s(.|\n)*clock_nanosleep(.|\n)*waiting"),
+                ("echo broken; exit 3", "", r"recover(.|\n)*exits with code 3(.|\n)*broken"),
+                ("echo BUG 7; sleep 1000", 'never = "BUG [0-9]"', r"must never come(.|\n)*BUG 7"),
+                ("read call; echo {nonsense; sleep 1000", calls, r"answer their calls(.|\n)*{nonsense to {.f.: "),
+                ("""while read call; do echo '{"type": "ok", "value": "7"}'; done""", calls, r'"value" must be'),
+                ("""while read call; do echo '{"type": "fail"}'; done""", calls, "guests recover"),
+                ("sleep 1000", calls, r"guests recover(.|\n)*has not answered"),
+                (f"{PROGRAM} abort; sleep 1000", "", r"do not crash(.|\n)*SIGABRT(.|\n)*misbehave"),
+                (f"{PROGRAM} deadlock", calls, r"do not deadlock(.|\n)*lock_twice(.|\n)*thread 4")):
+            with self.subTest(command):
+                self.write(command, more)
+                self.assertRegex(self.play(code=INVALID), expected)
+
+    def test_a_thread_that_spins_makes_the_run_unknown(self):
+        self.write(f"{PROGRAM} spin", 'cpu_limit = "300ms"')
+        self.assertRegex(self.play(code=UNKNOWN), r"without a system call(.|\n)*spin_for_ever")
+
+    def test_a_run_in_which_no_write_succeeds_is_unknown(self):
+        self.write("""while read call; do case $call in *read*) echo '{"type": "ok"}';; *) exit 1;; esac; done""", 'calls = "register"', 'time = "5s"\nfaults = "none"\n')
+        self.assertRegex(self.play(code=UNKNOWN), r"exits with code 1 by itself(.|\n)*no call that writes has succeeded")
+
+    def test_calls_that_are_not_modelled_are_counted_and_traced(self):
+        self.write(f"{PROGRAM} io-uring; cat /absent; sleep 1000")
+        said = self.play("--trace-calls")
+        self.assertIn("not modelled, and have failed: io_uring_setup 1", said)
+        self.assertIn('openat(-100, "/absent", 0, 0) = -1 ENOENT', said)
+        self.assertIn(re.search("trace hash.*", said)[0], self.play())
+
+    def test_assertions_of_an_sdk_are_claims(self):
+        def assertion(kind, condition):
+            fields = {"hit": True, "must_hit": True, "assert_type": kind, "message": "it holds", "condition": condition}
+            self.write(f"echo '{json.dumps({'antithesis_assert': fields})}' > $ANTITHESIS_SDK_LOCAL_OUTPUT; sleep 1000")
+
+        assertion("always", True)
+        self.assertIn('"it holds" 2', self.play("--seeds", "1..2"))
+        assertion("always", False)
+        self.assertIn('"it holds" is violated', self.play(code=INVALID))
+        assertion("sometimes", False)
+        self.assertIn("it holds", self.play("--seeds", "1..2", code=UNKNOWN))
+
+    def test_a_plan_aims_at_a_tag_and_a_stop_ends_in_a_kill(self):
+        self.write("trap 'echo asked' TERM; [ $INDEX = 2 ] && echo leads; while :; do sleep 1; done", 'count = 3\ntags.primary = {on = "leads"}', 'time = "14s"\n')
+        (self.folder / "plan.toml").write_text('[[step]]\nat = "1s"\nstop = "primary"\nfor = "12s"\n')
+        events = re.findall(r"(?m)^(\d+)\S+ (db\d) +log +(asked|is ended by SIGKILL)", self.play("--plan", "plan.toml", "--trace"))
+        self.assertEqual(events[:2], [("2", "db2", "asked"), ("11", "db2", "is ended by SIGKILL")])
+
+    def test_gdb_opens_a_core_file(self):
+        self.write(f"exec {PROGRAM} count-in-mapping", 'prepare = "printf 0 > /data/count"')
+        command = shlex.split(re.search(r"warning: (gdb .*) #", self.play("--cores-at", "1s"))[1])
+        self.assertIn("misbehave", subprocess.check_output([*command, "-nx", "-batch", "-ex", "bt"], cwd=self.folder, text=True, stderr=subprocess.STDOUT))
+
+    def test_a_mistake_in_the_file_names_its_line(self):
+        for line, expected in (("redy = 'x'", "there is no key 'redy'"), ("ready = '('", "no regular expression"), ("count = '2'", "a whole number"),
+                               ("calls = 'map'", "no workload 'map'"), ("data = 'absent'", "cannot find 'absent'"), ("timeout = 3", "a duration"),
+                               ("isolation = 'serializable'", "has no calls"), ("ready = ", "")):
+            self.write("true", line)
+            self.assertRegex(self.play(code=BAD_ARGUMENTS), f"system.toml, line 6: .*{expected}")
+        self.write("true", head='faults = "meteor"\n')
+        self.assertRegex(self.play(code=BAD_ARGUMENTS), "line 1: .*meteor")
+        self.write("true", 'prepare = "echo no luck; false"')
+        self.assertRegex(self.play(code=BAD_ARGUMENTS), r"cannot be prepared(.|\n)*no luck")
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tools/sim/system_command.hpp"
+
+#include "actors/config/quantities.hpp"
+#include "sim/guest/system_file.hpp"
+#include "sim/nodes/guest_stage.hpp"
+#include "sim/report/escape.hpp"
+#include "sim/testing/campaign/campaign.hpp"
+#include "sim/testing/campaign/running_test.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
+#include <absl/strings/str_replace.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <fstream>
+#include <functional>
+#include <iostream>
+#include <sstream>
+#include <string>
+
+#include "tools/cli/verdict_codes.hpp"
+#include "tools/os/stopwatch.hpp"
+
+namespace atomix::tools {
+
+namespace {
+
+int refuse_system(const absl::Status& why, int code = exit_bad_arguments) {
+  std::cerr << "atomix sim: " << std::string{why.message()} << "\n";
+  return code;
+}
+
+absl::Status read_duration(
+    const char* flag, const std::string& text, std::chrono::milliseconds& into) {
+  const auto parsed = parse_seconds(text);
+  if (!parsed.ok() || parsed->count() == 0 || *parsed > std::chrono::hours{4}) {
+    return absl::InvalidArgumentError(
+        absl::StrCat(flag, " wants a duration from 1 ms to 4 hours, such as 60s or 1.5m"));
+  }
+  into = *parsed;
+  return absl::OkStatus();
+}
+
+// The library asks with the variable that a test would set.
+std::string command_of_system(
+    const sim_flags& flags,
+    const CLI::App& command,
+    const std::string& variable,
+    const std::string& value) {
+  std::string text = "atomix sim --system " + sim::shell_word(flags.system);
+  if (variable == "ATOMIX_REPLAY") return text + " --replay " + sim::shell_word(value);
+  for (const char* flag : {"--time", "--faults", "--plan"}) {
+    if (command.count(flag) != 0) {
+      absl::StrAppend(
+          &text, " ", flag, " ", sim::shell_word(command.get_option(flag)->as<std::string>()));
+    }
+  }
+  if (variable == "ATOMIX_RUNS") return absl::StrCat(text, " --seeds ", flags.seeds, " --twice");
+  return absl::StrCat(text, " --seed ", value);
+}
+
+absl::StatusOr<testing::environment> choices_of(
+    const sim_flags& flags, std::optional<seed_range> seeds) {
+  testing::environment chosen;
+  chosen.report = flags.report;
+  chosen.plays_twice = flags.twice;
+  if (!seeds) chosen.seed = flags.seed;
+  if (flags.trace || flags.trace_calls) {
+    chosen.on_trace = [](const std::string& line) {
+      std::cout << sim::escape_invalid_utf8(line, "\\x") << "\n";
+    };
+  }
+  chosen.on_progress = [seeds, watch = stopwatch{}, told = 0.0](std::uint64_t runs) mutable {
+    constexpr double period = 10;
+    if (!seeds || watch.seconds() < told + period) return;
+    told = watch.seconds();
+    std::cerr << runs << " of " << seeds->size() << " seeds\n";
+  };
+  if (flags.replay.empty()) return chosen;
+  std::ifstream file{flags.replay};
+  std::ostringstream text;
+  if (!file || !(text << file.rdbuf())) {
+    return absl::InvalidArgumentError(
+        "cannot read " + flags.replay + "; is it the file that --shrink wrote?");
+  }
+  chosen.repro = text.str();
+  chosen.replay = flags.replay;
+  chosen.seed.reset();
+  return chosen;
+}
+
+int tell_result(const testing::result& r, bool is_one_run, double seconds) {
+  const std::string claim = r.ok() ? "" : r.found->claim;
+  if (claim == "options") return refuse_system(absl::InvalidArgumentError(r.found->sentence));
+  if (claim == sim::guest_tracing_check)
+    return refuse_system(absl::InternalError(r.found->sentence), exit_internal_error);
+  const bool shows_too_little = claim == testing::inconclusive_claim
+                                || claim == testing::unused_model_claim
+                                || claim == testing::sometimes_claim;
+  const bool is_unknown = shows_too_little || (r.ok() && r.inconclusive * 2 > r.runs);
+  if (r.ok()) std::cout << (is_unknown ? "unknown\n" : "valid\n");
+  std::cout << absl::StrReplaceAll(
+      r.text(),
+      {{"with ATOMIX_TRACE=FILE before it: the trace; ATOMIX_REPORT=DIR: a page",
+        "with --trace: the trace; with --report DIR: a page; with --shrink: a smaller run"},
+       {"ATOMIX_DISK=ext4 plays", "disk = \"ext4\" plays"},
+       {" Do they call returned() when they get an answer?", " --trace shows their output."}});
+  if (is_one_run) std::cout << absl::StrFormat("  trace hash: %016x\n", r.trace_hash);
+  std::cout << absl::StrFormat("  real time: %.1f s\n", seconds);
+  return is_unknown ? exit_unknown : r.ok() ? exit_valid : exit_violation;
+}
+
+}  // namespace
+
+void add_system_options(CLI::App& command, sim_flags& flags) {
+  CLI::Option* const system = command
+                                  .add_option(
+                                      "--system",
+                                      flags.system,
+                                      "Test the unmodified programs of this TOML file, in place of "
+                                      "Atomix. A campaign ends at its first failure")
+                                  ->type_name("FILE")
+                                  ->excludes(
+                                      "--nodes",
+                                      "--clients",
+                                      "--focus",
+                                      "--progress",
+                                      "--reports-max",
+                                      "--until",
+                                      "--bug",
+                                      "--probes",
+                                      "--list-bugs",
+                                      "--lying-disks");
+  command
+      .add_option(
+          "--shrink-time", flags.shrink_time, "With --system: real time that --shrink may take")
+      ->needs(system)
+      ->capture_default_str();
+  command
+      .add_flag("--trace-calls", flags.trace_calls, "With --system: --trace, with each system call")
+      ->needs(system)
+      ->excludes("--seeds");
+  command
+      .add_option(
+          "--cores-at",
+          flags.cores_at,
+          "With --system: write a core file of each process at this moment of the trace")
+      ->type_name("TIME")
+      ->needs(system)
+      ->excludes("--seeds");
+}
+
+int run_system(const sim_flags& flags, const CLI::App& command, std::optional<seed_range> seeds) {
+  guest::debugging debug{flags.trace_calls};
+  for (const std::string& output : {flags.report, flags.out})
+    if (!output.empty()) debug.outputs.push_back(output);
+  absl::Status fits = flags.cores_at.empty()
+                          ? absl::OkStatus()
+                          : read_duration("--cores-at", flags.cores_at, debug.cores_at.emplace());
+  auto file = guest::read_system_file(flags.system, debug);
+  if (!file.ok()) return refuse_system(file.status());
+  testing::options& how = file->options;
+  if (command.count("--time") != 0) fits.Update(read_duration("--time", flags.time, how.time));
+  if (command.count("--faults") != 0) how.faults = flags.faults;
+  fits.Update(read_duration("--shrink-time", flags.shrink_time, how.shrink_time));
+  const auto chosen = choices_of(flags, seeds);
+  fits.Update(chosen.status());
+  if (!fits.ok()) return refuse_system(fits);
+  how.seed = seeds ? seeds->first : flags.seed;
+  how.runs = seeds ? seeds->size() : 1;
+  how.jobs = seeds ? std::max(1U, flags.jobs) : 0;
+  how.shrink_runs = flags.shrink ? flags.shrink_tries : 0;
+  how.directory = flags.out;
+  how.plan_file = flags.plan;
+  testing::spell_commands_with(
+      std::bind_front(command_of_system, std::cref(flags), std::cref(command)));
+  const stopwatch watch;
+  const testing::result r = testing::simulate(file->experiment, how, *chosen);
+  return tell_result(r, !seeds, watch.seconds());
+}
+
+}  // namespace atomix::tools
