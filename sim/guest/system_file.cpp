@@ -178,8 +178,7 @@ system_file read_system(const toml::table& table, role_settings common) {
     refuse_at(*table.get("date"), "date must be from 1971 to 2100");
   if (roles == nullptr) refuse_at(table, "the file has no role: write [role.NAME], and a command");
   common.options.date = std::chrono::year{date.year} / date.month / date.day;
-  const testing::experiment all = read_roles(*roles, common);
-  read.experiment = [all] {
+  read.experiment = [all = read_roles(*roles, common)] {
     return all;
   };
   const auto about = testing::describe_system(read.experiment, std::make_shared<testing::tally>());

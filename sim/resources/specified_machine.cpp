@@ -250,8 +250,13 @@ std::pair<std::string, std::string> specified_machine::answer_texts(
     std::string_view operation,
     const specified_answer& one,
     const specified_answer& other) const {
-  const auto* const type =
-      of_user_ == nullptr ? nullptr : of_user_->reply_type(is_query, operation);
+  // A refusal has no type. Then the other machine, or the operation without its fields, may show
+  // it.
+  const google::protobuf::Descriptor* type = nullptr;
+  for (const std::string_view tried : {operation, operation.substr(0, 1)}) {
+    for (const user_type* asked : {of_user_, dynamic_cast<const user_type*>(plain_.get())})
+      if (type == nullptr && asked != nullptr) type = asked->reply_type(is_query, tried);
+  }
   const auto in_words = [&](const specified_answer& a) -> std::string {
     if (a.code != absl::StatusCode::kOk) return absl::StatusCodeToString(a.code);
     if (of_user_ != nullptr) return text_of_reply(type, a.result);

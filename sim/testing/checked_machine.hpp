@@ -104,6 +104,7 @@ class checked_machine_host final : public resources::typed_machine_host<M>, publ
   }
   [[nodiscard]] std::vector<std::string> empty_queries() const override {
     std::vector<std::string> all;
+    all.reserve(queries::size);
     for (std::size_t position = 0; position < queries::size; ++position)
       all.emplace_back(1, static_cast<char>(position));
     return all;

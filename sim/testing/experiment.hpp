@@ -94,7 +94,8 @@ class experiment {
   experiment& specified_by() {
     if constexpr (resources::check_machine<Plain>()) {
       const auto make = [] {
-        return std::make_unique<resources::typed_machine_host<Plain>>();
+        return std::make_unique<checked_machine_host<Plain>>(
+            std::vector<claim_on<Plain>>{}, nullptr);
       };
       specifications_.insert_or_assign(
           std::string(Plain::type_name), specification{make, operations_of<Plain>()});

@@ -73,11 +73,11 @@ class Files(unittest.TestCase):
         write = "{:process 0 :type :invoke :f :write :value "
         self.check(["check", "--model=register"], MIB, [
             ("valid", "", write + "1} {:process 0 :type :ok :f :write :value 1}\n", ""),
-            ("valid", write + "#{", ":k%07d ", "}}"),
-            ("valid", write + "1 ", ":k%07d 1 ", "}"),
+            ("nothing to judge", write + "#{", ":k%07d ", "}}"),
+            ("nothing to judge", write + "1 ", ":k%07d 1 ", "}"),
             ("valid", '{"p": 0, "f": "write", "a": 1, "call": 1, "ret": 2, ', '"k%07d": {}, ', '"k": null}'),
-            ("valid", "", "[1%06d :invoke :read nil]\n", ""),
-            ("valid", "", "x [ {\n", "0 :invoke :read nil\n")])
+            ("nothing to judge", "", "[1%06d :invoke :read nil]\n", ""),
+            ("nothing to judge", "", "x [ {\n", "0 :invoke :read nil\n")])
 
     def test_a_plan(self):
         self.check(["sim", "--plan"], 64 * KIB, [

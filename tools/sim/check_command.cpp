@@ -67,11 +67,8 @@ class file_check {
           0,
           "No operation was called, so there is nothing to judge. Is it the right file?");
     }
-    has_success_ = std::ranges::any_of(h->operations, [&h](const checker::operation& op) {
-      const bool says_nothing =
-          op.f == "read" && op.result.is_nil() && h->nil == checker::nil_result::unobserved;
-      return op.known == checker::certainty::ok && !says_nothing;
-    });
+    has_success_ =
+        std::ranges::count(h->operations, checker::certainty::ok, &checker::operation::known) != 0;
     if (!page_path.empty()) page_ = std::make_unique<check_page>(*h, command_again());
     const int code = flags_.model.empty() ? check_self_described(*h) : check_whole(*std::move(h));
     return page_ == nullptr || code == exit_bad_arguments ? code

@@ -122,18 +122,7 @@ void add_system_options(CLI::App& command, sim_flags& flags) {
                                       flags.system,
                                       "Test the unmodified programs of this TOML file, in place of "
                                       "Atomix. A campaign ends at its first failure")
-                                  ->type_name("FILE")
-                                  ->excludes(
-                                      "--nodes",
-                                      "--clients",
-                                      "--focus",
-                                      "--progress",
-                                      "--reports-max",
-                                      "--until",
-                                      "--bug",
-                                      "--probes",
-                                      "--list-bugs",
-                                      "--lying-disks");
+                                  ->type_name("FILE");
   command
       .add_option(
           "--shrink-time", flags.shrink_time, "With --system: real time that --shrink may take")
@@ -154,6 +143,20 @@ void add_system_options(CLI::App& command, sim_flags& flags) {
 }
 
 int run_system(const sim_flags& flags, const CLI::App& command, std::optional<seed_range> seeds) {
+  for (const char* flag :
+       {"--nodes",
+        "--clients",
+        "--focus",
+        "--progress",
+        "--reports-max",
+        "--until",
+        "--bug",
+        "--probes",
+        "--list-bugs",
+        "--lying-disks"}) {
+    if (command.count(flag) != 0)
+      return refuse_system(absl::InvalidArgumentError(absl::StrCat(flag, " is not for --system")));
+  }
   guest::debugging debug{flags.trace_calls};
   for (const std::string& output : {flags.report, flags.out})
     if (!output.empty()) debug.outputs.push_back(output);

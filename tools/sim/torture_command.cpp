@@ -52,9 +52,10 @@ int refuse_torture(const std::string& sentence) {
 }
 
 std::string show_checks(const torture_report& report) {
-  if (report.log_entries == 0) return report.checked.to_string();
-  return absl::StrCat(
-      report.checked.to_string(), "; log of ", report.log_entries, " entries checked");
+  sim::checked_calls checked = report.checked;
+  checked.others.clear();
+  if (report.log_entries == 0) return checked.to_string();
+  return absl::StrCat(checked.to_string(), "; log of ", report.log_entries, " entries checked");
 }
 
 std::string show(const torture_flags& flags, const torture_report& report) {
@@ -93,7 +94,7 @@ std::string show(const torture_flags& flags, const torture_report& report) {
       seconds(report.silent_from),
       report.longest_stall.count());
   absl::StrAppend(&text, "  checked      ", show_checks(report), "\n");
-  text += show_transactions(report.counts) + show_warnings(report.idle_steps);
+  text += show_warnings(report.idle_steps);
   text += show_violations(report.violations);
   for (const std::string& doubt : report.doubts)
     absl::StrAppend(&text, "  doubt        ", doubt, "\n");
@@ -229,6 +230,8 @@ int torture_command(torture_flags& flags, const CLI::App& given) {
   }
   const torture_report report = torture(flags.options);
   std::cout << show(flags, report) << std::flush;
+  // Scripts rely on the lines of the standard output.
+  std::cerr << show_transactions(report.counts);
   return verdict_code(report.answer());
 }
 

@@ -67,32 +67,46 @@ word poll_with_mask(thread& t, address list, word count, address limit, address 
   return poll_list(t, list, count, deadline_after(t, limit));
 }
 
-// The arguments 1 to 3 are the sets for reading, for writing, and for urgent data.
-word select_until(
-    thread& t, int count, moment deadline, const std::function<void(moment)>& tell_rest) {
-  constexpr std::array<short, 3> kinds{POLLIN, POLLOUT, POLLPRI};
-  const std::size_t bytes = (to_size(count) + 63) / 64 * 8;
+// The arguments 1 to 3 of `select` are the sets for these events.
+constexpr std::array<short, 3> events_of_sets{POLLIN, POLLOUT, POLLPRI};
+
+word bytes_of_set(int count) {
+  return (static_cast<word>(to_size(count)) + 63) / 64 * 8;
+}
+
+std::vector<pollfd> read_sets(const thread& t, int count) {
   std::vector<pollfd> all;
-  for (std::size_t set = 0; set < kinds.size(); ++set) {
+  for (std::size_t set = 0; set < events_of_sets.size(); ++set) {
     const std::string bits =
-        t.argument(set + 1) == 0 ? "" : t.real->read(t.argument(set + 1), static_cast<word>(bytes));
+        t.argument(set + 1) == 0 ? "" : t.real->read(t.argument(set + 1), bytes_of_set(count));
     for (int number = 0; !bits.empty() && number < count; ++number) {
       if ((bits[to_size(number / 8)] >> number % 8 & 1) != 0 && t.file(number))
-        all.push_back({number, kinds.at(set), 0});
+        all.push_back({number, events_of_sets.at(set), 0});
     }
   }
-  return poll_until(t, std::move(all), deadline, [=, &t](const std::vector<pollfd>& found) {
-    for (std::size_t set = 0; set < kinds.size(); ++set) {
-      std::string bits(bytes, '\0');
-      for (const pollfd& each : found) {
-        if (each.events == kinds.at(set) && each.revents != 0)
-          bits[to_size(each.fd / 8)] |= static_cast<char>(1 << each.fd % 8);
-      }
-      if (t.argument(set + 1) != 0) t.real->write(t.argument(set + 1), bits);
+  return all;
+}
+
+void write_sets(const thread& t, int count, const std::vector<pollfd>& found) {
+  for (std::size_t set = 0; set < events_of_sets.size(); ++set) {
+    std::string bits(to_size(bytes_of_set(count)), '\0');
+    for (const pollfd& each : found) {
+      if (each.events == events_of_sets.at(set) && each.revents != 0)
+        bits[to_size(each.fd / 8)] |= static_cast<char>(1 << each.fd % 8);
     }
+    if (t.argument(set + 1) != 0) t.real->write(t.argument(set + 1), bits);
+  }
+}
+
+word select_until(
+    thread& t, int count, moment deadline, const std::function<void(moment)>& tell_rest) {
+  // NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its copy
+  return poll_until(t, read_sets(t, count), deadline, [=, &t](const std::vector<pollfd>& found) {
+    write_sets(t, count, found);
     if (deadline != never) tell_rest(std::max<moment>(0, deadline - t.node.clock.now()));
     return std::ranges::count_if(found, &pollfd::revents);
   });
+  // NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
 }
 
 word select_sets(thread& t, int count) {

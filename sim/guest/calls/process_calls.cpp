@@ -110,9 +110,10 @@ word wait_for_child(
                                        : WCONTINUED))
                  == 0)
         continue;
-      const word result = tell(id, *status);
+      const pid_t found = id;
+      const word result = tell(found, *status);
       if ((options & WNOWAIT) == 0)
-        child->own.has_ended ? void(t.node.processes.erase(pid_t{id})) : child->own.status.reset();
+        child->own.has_ended ? void(t.node.processes.erase(found)) : child->own.status.reset();
       return result;
     }
     if (!has_child) return -ECHILD;

@@ -120,7 +120,7 @@ word signal_processes(thread& t, pid_t which, const siginfo_t& info) {
 word signal_thread(thread& t, pid_t owner, pid_t id, int signal) {
   thread* const target = t.node.thread_with(id);
   require(signal >= 0 && signal <= last_signal, EINVAL);
-  require(target != nullptr && (owner == 0 || target->owner->id == owner), ESRCH);
+  if (target == nullptr || (owner != 0 && target->owner->id != owner)) return -ESRCH;
   if (signal != 0)
     send_signal(t.node, *target->owner, signal_from(t.owner->id, signal, SI_TKILL), target);
   return 0;

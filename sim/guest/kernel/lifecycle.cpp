@@ -103,6 +103,7 @@ siginfo_t child_info(pid_t child, int status) {
 }
 
 void tell_parent(node_state& node, process& child, int status) {
+  const pid_t id = child.id;
   child.own.status = status;
   const bool has_ended = child.own.has_ended;
   const auto found = node.processes.find(child.parent);
@@ -112,7 +113,7 @@ void tell_parent(node_state& node, process& child, int status) {
   if (wish.handler != signal_action::ignore && (has_ended || (wish.flags & SA_NOCLDSTOP) == 0))
     send_signal(node, *parent, child_info(child.id, status));
   if (has_ended && (wish.handler == signal_action::ignore || (wish.flags & SA_NOCLDWAIT) != 0))
-    node.processes.erase(pid_t{child.id});
+    node.processes.erase(id);
 }
 
 std::string describe_with_stack(const thread& which) {

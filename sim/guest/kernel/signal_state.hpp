@@ -18,7 +18,7 @@ using signal_set = std::uint64_t;
 inline constexpr int last_signal = 64;
 
 [[nodiscard]] constexpr signal_set only(int signal) {
-  return signal_set{1} << static_cast<unsigned>(signal - 1);
+  return signal_set{1} << static_cast<unsigned>(signal - 1) % unsigned{last_signal};
 }
 inline constexpr signal_set blockable = ~(only(SIGKILL) | only(SIGSTOP));
 

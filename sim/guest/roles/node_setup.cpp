@@ -57,7 +57,14 @@ void copy_tree(sim::disk& from, sim::disk& to, const std::string& path) {
   to.sync_directory(path).IgnoreError();
 }
 
-// Throws `filesystem_error`.
+// These two throw `filesystem_error`.
+std::string content_of(const std::filesystem::directory_entry& entry) {
+  std::string bytes(entry.file_size(), '\0');
+  std::ifstream file{entry.path(), std::ios::binary};
+  if (file.read(bytes.data(), std::ssize(bytes))) return bytes;
+  throw std::filesystem::filesystem_error{"cannot read", entry, {errno, std::generic_category()}};
+}
+
 void load_tree(const std::filesystem::path& folder, sim::disk& to) {
   for (const std::filesystem::directory_entry& each :
        std::filesystem::recursive_directory_iterator{folder}) {
@@ -70,13 +77,7 @@ void load_tree(const std::filesystem::path& folder, sim::disk& to) {
       attributes.target = std::filesystem::read_symlink(each);
       content.emplace();
     } else if (!each.is_directory()) {
-      std::ifstream file{each.path(), std::ios::binary};
-      if (!file.read(
-              content.emplace(each.file_size(), '\0').data(),
-              static_cast<word>(each.file_size()))) {
-        throw std::filesystem::filesystem_error{
-            "cannot read", each, {errno, std::generic_category()}};
-      }
+      content = content_of(each);
     }
     store_file(
         to,

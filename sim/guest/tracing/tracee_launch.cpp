@@ -74,7 +74,8 @@ const char* prepare_child(const launch_order& order) {
 
 // A child that shares the memory is not copied, however large the simulator is.
 pid_t spawn(launch_order& order) {
-  // NOLINTBEGIN(clang-analyzer-*.[Vv]fork): the child makes only system calls, with signals blocked
+  // The child makes only system calls, and its signals are blocked.
+  // NOLINTBEGIN(*vfork, *Vfork, bugprone-unsafe-functions)
   const pid_t child = ::vfork();
   if (child != 0) return child;
   order.failed_to = prepare_child(order);
@@ -89,7 +90,7 @@ pid_t spawn(launch_order& order) {
   }
   order.error = errno;
   ::_exit(1);
-  // NOLINTEND(clang-analyzer-*.[Vv]fork)
+  // NOLINTEND(*vfork, *Vfork, bugprone-unsafe-functions)
 }
 
 std::vector<sock_filter> filter_of_calls() {

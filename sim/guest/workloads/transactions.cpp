@@ -122,6 +122,7 @@ class bank_calls final : public workload {
  private:
   [[nodiscard]] guest_call read() const {
     std::vector<value> accounts;
+    accounts.reserve(keys());
     for (std::size_t key = 0; key < keys(); ++key)
       accounts.emplace_back(key_name(key));
     return {"read", {}, value::of(std::move(accounts))};

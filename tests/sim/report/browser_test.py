@@ -228,6 +228,8 @@ class Report(unittest.TestCase):
 
     def test_the_pointer_is_told_what_it_is_on(self):
         b = self.browser
+        b.size(1280, 1100)  # all lanes fit, so none is scrolled away
+        b.frame()
         y = b.script("const r = document.getElementById('canvas').getBoundingClientRect();"
                      "return place.lanes[0].y + 15 - r.height / 2")
         b.hover("#canvas", 40, round(y))

@@ -9,7 +9,7 @@ SIM = pathlib.Path(__file__).resolve().parents[3] / "sim"
 WORDS = (SIM / "report/page/words.js").read_text()
 # Checks are named where they object: the first text of a finding or a violation, or a constant `..._check`.
 NAMED = re.compile(
-    r'(?:\b(?:add|object|add_state|check|report)\(|\bviolation_by_call\(\s*book_,|\bhistory_violation(?: o)?|\bpush_back\(|_check =)'
+    r'(?:\b(?:add|object|add_state|check|report)\(|(?<![.>])\bfail\(|\bviolation_by_call\(\s*book_,|\bhistory_violation(?: o)?|\bpush_back\(|_check =)'
     r'\s*(?:atomic \? )?\{?\s*"([a-z][a-z ,-]*)"(?: : "([a-z]+)")?[,;]')
 
 
@@ -21,7 +21,9 @@ def known(table):
 
 def checks():
     sources = [p.read_text() for p in (*SIM.rglob("*.cpp"), *SIM.glob("run/*.hpp"), *SIM.glob("workload/*.hpp"),
-                                       *SIM.glob("operator/*/*.hpp"), SIM / "testing/campaign/outcome.hpp")]
+                                       *SIM.glob("operator/*/*.hpp"), SIM / "testing/campaign/outcome.hpp",
+                                       SIM / "history/workload_verdict.hpp", SIM / "nodes/guest_stage.hpp")
+               if not p.is_relative_to(SIM / "checker")]  # it names anomalies
     return {name for text in sources for names in NAMED.findall(text) for name in names if name}
 
 

@@ -97,7 +97,8 @@ TEST(specified_by, a_machine_that_is_its_own_model_passes_with_a_bug_of_logic) {
 
 TEST(specified_by, a_failure_shows_the_call_and_both_answers) {
   EXPECT_THAT(finding<mistake::wrong_answer>(), ContainsRegex("Total.*7000.*7001"));
-  EXPECT_THAT(finding<mistake::sells_twice>(), ContainsRegex("Deposit.*FAILED_PRECONDITION"));
+  EXPECT_THAT(
+      finding<mistake::sells_twice>(), ContainsRegex("Deposit.*Cents .*FAILED_PRECONDITION"));
 }
 
 TEST(specified_by, refusals_must_be_equal) {

@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <sys/uio.h>
 
+#include <cstdlib>
 #include <set>
 
 #include "tests/sim/guest/programs/show.hpp"
@@ -102,7 +103,9 @@ void use_names() {
   struct statx more{};
   SHOW(utimensat(AT_FDCWD, "hard", times, 0) + statx(AT_FDCWD, "soft", 0, STATX_MTIME, &more));
   SHOW(more.stx_mtime.tv_sec);
-  const int folder = open("d", O_DIRECTORY);
+  DIR* const listing = opendir("d");
+  const int folder = listing == nullptr ? -1 : dirfd(listing);
+  if (folder < 0) std::abort();
   SHOW(
       rename("d", "moved") + mkdirat(folder, "new", 0755) + fsync(folder)
       + unlinkat(folder, "e", AT_REMOVEDIR));
@@ -110,9 +113,8 @@ void use_names() {
     show_status(path);
   SHOW(fchdir(folder) + chdir("new/.."));
   char place[4096] = {};
-  std::puts(std::strrchr(getcwd(place, sizeof place), '/'));
+  if (getcwd(place, sizeof place) != nullptr) std::puts(std::strrchr(place, '/'));
   std::set<std::string> names;
-  DIR* const listing = fdopendir(folder);
   while (const dirent* const entry = readdir(listing))
     names.insert(entry->d_name + std::to_string(entry->d_type));
   closedir(listing);

@@ -61,7 +61,8 @@ void use_threads() {
   for (int i = 3; i >= 0; --i) {
     all.emplace_back([&, i] {
       std::unique_lock lock{guard};
-      changed.wait(lock, [&] { return turn == i; });
+      while (turn != i)
+        changed.wait(lock);
       SHOW(turn++ + (gettid() == getpid()));
       changed.notify_all();
     });
