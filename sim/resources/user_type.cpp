@@ -28,7 +28,9 @@ std::string text_with_type(const google::protobuf::Message& message) {
 }
 
 std::string text_of_reply(const google::protobuf::Descriptor* type, const std::string& bytes) {
-  using namespace google::protobuf;
+  using google::protobuf::Empty;
+  using google::protobuf::Message;
+  using google::protobuf::MessageFactory;
   const Message* const model =
       type == nullptr ? nullptr : MessageFactory::generated_factory()->GetPrototype(type);
   const std::unique_ptr<Message> reply{model == nullptr ? new Empty : model->New()};
