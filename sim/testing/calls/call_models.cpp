@@ -55,7 +55,7 @@ absl::Status check_declaration(const experiment::model_maker& maker) {
 }
 
 absl::Status check_shape(const checker::model& model, const checker::operation& op) {
-  const absl::Status accepted = model.accepts(op);
+  absl::Status accepted = model.accepts(op);
   if (accepted.ok()) return accepted;
   const bool needs_time = absl::StrContains(accepted.message(), "depends on time");
   return absl::InvalidArgumentError(

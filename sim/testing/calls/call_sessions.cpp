@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <span>
 
 namespace atomix::testing {
 namespace {
@@ -35,7 +36,7 @@ bool is_over(session_state state) {
 }
 
 bool was_open(const sim::recorded_session& s, sim::sim_time at) {
-  return !(is_over(s.state) && s.state_since <= at) && s.left.value_or(~sim::sim_time{0}) > at;
+  return (!is_over(s.state) || s.state_since > at) && s.left.value_or(~sim::sim_time{0}) > at;
 }
 
 // Whether the call was one command, which reached its machine and was refused there.

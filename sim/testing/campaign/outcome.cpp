@@ -64,12 +64,13 @@ void for_each_field(run_outcome& o, Visit visit) {
 using nlohmann::json;
 template <class Field>
 void add_field(json& list, const Field& field) {
-  if constexpr (requires { field.has_value(); })
+  if constexpr (requires { field.has_value(); }) {
     list.push_back(field ? json(*field) : json());
-  else if constexpr (requires { field.count(); })
+  } else if constexpr (requires { field.count(); }) {
     list.push_back(field.count());
-  else
+  } else {
     list.push_back(field);
+  }
 }
 template <class Field>
 void read_field(const json& sent, Field& field) {
