@@ -96,6 +96,16 @@ class careless_database {
     return calls_.begin(std::move(op));
   }
 
+  std::vector<value> draw_steps() {
+    std::vector<value> steps(1 + below(3));
+    for (value& each : steps) {
+      const std::size_t key = below(keys);
+      each =
+          below(2) == 0 ? step("r", key, {}) : step(has_lists_ ? "append" : "w", key, ++written_);
+    }
+    return steps;
+  }
+
   void draw_calls() {
     std::array<std::size_t, 3> processes{0, 1, 2};
     std::map<std::size_t, std::size_t> open;  // by client
@@ -106,13 +116,7 @@ class careless_database {
         if (fate == 0) processes.at(client) += processes.size();
         if (fate != 0) calls_.end(call.mapped(), fate == 1 ? certainty::failed : certainty::ok, {});
       } else if (left > 0) {
-        std::vector<value> steps(1 + below(3));
-        for (value& each : steps) {
-          const std::size_t key = below(keys);
-          each = below(2) == 0 ? step("r", key, {})
-                               : step(has_lists_ ? "append" : "w", key, ++written_);
-        }
-        open[client] = begin(processes.at(client), std::move(steps));
+        open[client] = begin(processes.at(client), draw_steps());
         --left;
       }
     }

@@ -65,19 +65,24 @@ std::vector<example> examples() {
   };
 }
 
+void expect_found_from(
+    const std::string& forbidden_by, const std::string& name, const std::string& text) {
+  const isolation weakest = parse_isolation(forbidden_by).value();
+  for (const isolation& level : isolation_levels) {
+    const std::string found = finding_of("list-append:" + level.name(), text);
+    if (level == weakest) {
+      EXPECT_THAT(found, HasSubstr(name)) << level.name();
+    } else if (!level.implies(weakest) && level.order == order_basis::values) {
+      EXPECT_EQ(found, "valid") << name << " at " << level.name();
+    } else if (level.implies(weakest)) {
+      EXPECT_EQ(report_of("list-append:" + level.name(), text)->answer, verdict::invalid) << name;
+    }
+  }
+}
+
 TEST(anomalies, each_is_found_at_the_levels_that_forbid_it) {
   for (const auto& [name, forbidden_by, text] : examples()) {
-    const isolation weakest = parse_isolation(forbidden_by).value();
-    for (const isolation& level : isolation_levels) {
-      const std::string found = finding_of("list-append:" + level.name(), text);
-      if (level == weakest) {
-        EXPECT_THAT(found, HasSubstr(name)) << level.name();
-      } else if (!level.implies(weakest) && level.order == order_basis::values) {
-        EXPECT_EQ(found, "valid") << name << " at " << level.name();
-      } else if (level.implies(weakest)) {
-        EXPECT_EQ(report_of("list-append:" + level.name(), text)->answer, verdict::invalid) << name;
-      }
-    }
+    expect_found_from(forbidden_by, name, text);
   }
 }
 
