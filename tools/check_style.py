@@ -74,9 +74,10 @@ SUBFOLDERS: dict[str, dict[str, tuple[str, ...]]] = {
         "": ("state", "machine", "host", "*"),
     },
     "sim/guest/": {
-        "base": (), "tracing": ("base",), "files": ("base",), "kernel": ("base", "tracing", "files"),
-        "calls": ("base", "tracing", "files", "kernel"), "scheduler": ("base", "tracing", "files", "kernel", "calls"),
-        "workloads": (), "settings": ("workloads",), "roles": ("kernel", "scheduler", "workloads", "settings"),
+        "base": (), "tracing": ("base",), "files": ("base",), "ip": ("base",), "sockets": ("base", "files", "ip"),
+        "kernel": ("base", "tracing", "files", "ip", "sockets"), "calls": ("base", "tracing", "files", "kernel", "sockets"),
+        "scheduler": ("base", "tracing", "files", "kernel", "calls"),
+        "workloads": (), "settings": ("workloads",), "roles": ("ip", "kernel", "scheduler", "workloads", "settings"),
         "": ("workloads", "settings", "roles"),
     },
     "sim/checker/": {

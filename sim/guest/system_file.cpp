@@ -32,6 +32,9 @@ namespace atomix::guest {
 namespace {
 
 constexpr const char* usual_faults = "killed,stopped,paused,power-loss,blackout,struck";
+constexpr const char* network_faults =
+    ",halves,isolated,isolated-leader,one-way,bridge,ring,chain,star,leader-sees-few,partial,"
+    "half-open,clogged,lossy,corrupting,slow-link,hunted-leader";
 
 [[noreturn]] void refuse_at(const toml::node& place, const std::string& what) {
   throw toml::parse_error{what.c_str(), place.source()};
@@ -182,6 +185,7 @@ system_file read_system(const toml::table& table, role_settings common) {
     return all;
   };
   const auto about = testing::describe_system(read.experiment, std::make_shared<testing::tally>());
+  if (!table.contains("faults") && about->nodes.size() > 1) read.options.faults += network_faults;
   if (!table.contains("faults") && std::ranges::none_of(about->nodes, &sim::user_node::has_faults))
     read.options.faults = "none";
   if (const auto faults = testing::choose_faults(*about, read.options, false); !faults.ok()) {

@@ -243,7 +243,7 @@ std::size_t network::open_half(host_id host, std::uint64_t which) {
     tell_closed({number, lost}, 0, absl::UnavailableError("The connection timed out."));
     ++broken;
   }
-  return broken;
+  return broken + (open_half_of_guests_ ? open_half_of_guests_(host, which) : 0);
 }
 
 void network::reset_connections(host_id host, host_id other) {

@@ -107,6 +107,12 @@ class network {
   /// Every connection of `host` is lost at one end (`which` picks, bit by bit), and the other end
   /// is not told. Returns how many there were.
   std::size_t open_half(host_id host, std::uint64_t which);
+  /// Guests have connections of their own. `act` does to them what `open_half` does, and their
+  /// network reports each packet that finds its end gone.
+  void open_half_also(std::function<std::size_t(host_id, std::uint64_t)> act) {
+    open_half_of_guests_ = std::move(act);
+  }
+  void count_half_open_met() { ++counts_.half_open_met; }
   /// Ends all connections that `host` has dialled to `other`. Both ends are told.
   void reset_connections(host_id host, host_id other);
 
@@ -232,6 +238,7 @@ class network {
   std::map<process_id, std::set<host_id>> kept_from_;
   certificate default_certificate_;
   std::function<void(host_id, const net::frame&)> on_server_hello_;
+  std::function<std::size_t(host_id, std::uint64_t)> open_half_of_guests_;
   std::vector<frame_watcher*> watchers_;
   std::map<std::string, listener> listeners_;
   std::uint16_t next_port_ = 40'000;

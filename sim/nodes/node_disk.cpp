@@ -123,13 +123,13 @@ void node_disk::on_call(
 void node_disk::crash_in_step(bool has_power) {
   if (at_crash_ != nullptr) return;
   ++crashes_.in_calls;
-  if (before_end_) std::exchange(before_end_, nullptr)();
+  if (before_end_) std::exchange(before_end_, nullptr)(has_power);
   at_crash_ = media().clone(options_.disk_chance(chance_.fork()));
   had_power_at_crash_ = has_power;
 }
 
 void node_disk::end_life(bool has_power) {
-  if (before_end_) std::exchange(before_end_, nullptr)();
+  if (before_end_) std::exchange(before_end_, nullptr)(has_power);
   ++life_;
   if (at_crash_ == nullptr) {
     commit_if_due();

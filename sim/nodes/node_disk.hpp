@@ -37,7 +37,7 @@ class node_disk {
   /// For the temporary files of guests. It has no faults, and is empty after a power cut.
   [[nodiscard]] const std::shared_ptr<disk>& scratch();
   /// Calls `act` right before the present life ends, while its files can still be written.
-  void before_end(std::function<void()> act) { before_end_ = std::move(act); }
+  void before_end(std::function<void(bool has_power)> act) { before_end_ = std::move(act); }
   [[nodiscard]] disk_manner& manner() { return manner_; }
   [[nodiscard]] const crash_counts& crashes() const { return crashes_; }
   /// The files of one life. They refuse all calls once that has ended. Calls of the program's own
@@ -83,7 +83,7 @@ class node_disk {
   std::unique_ptr<disk> media_ = new_disk();
   std::unique_ptr<disk> at_crash_;  // the files at `crash_in_step`
   std::shared_ptr<disk> scratch_;
-  std::function<void()> before_end_;
+  std::function<void(bool)> before_end_;
   bool had_power_at_crash_ = true;
   disk_manner manner_;
   crash_counts crashes_;

@@ -93,6 +93,13 @@ std::uint64_t recorder::sent_datagram(
   return messages_.add({from, to, world_.now(), arrives, message_fate::unread, std::move(words)});
 }
 
+std::uint64_t recorder::sent_packet(
+    std::size_t from, std::size_t to, sim_time arrives, std::string head, std::string_view bytes) {
+  if (is_over()) return unkept_message;
+  if (!bytes.empty()) head += ": " + user_message_words(bytes, user_words_);
+  return messages_.add({from, to, world_.now(), arrives, message_fate::unread, std::move(head)});
+}
+
 void recorder::met(std::uint64_t message, message_fate fate) {
   message_arrow* const m = messages_.find(message);
   if (m == nullptr) return;

@@ -57,6 +57,9 @@ class recorder {
   /// Records a datagram, as `sent` records frames.
   [[nodiscard]] std::uint64_t sent_datagram(
       std::size_t from, std::size_t to, sim_time arrives, std::string_view bytes);
+  /// Records a packet of a guest: `head` says what it is, and `bytes` may be empty.
+  [[nodiscard]] std::uint64_t sent_packet(
+      std::size_t from, std::size_t to, sim_time arrives, std::string head, std::string_view bytes);
   void met(std::uint64_t message, message_fate fate);
 
   /// Records disk work of the computer called `name`, and sets the mark's lane.

@@ -46,4 +46,12 @@ template <class Plain>
   return {reinterpret_cast<const char*>(&object), sizeof object};
 }
 
+/// Returns the beginning of `bytes` as that type. What is missing is zero.
+template <class Plain>
+[[nodiscard]] Plain plain_from(std::string_view bytes) {
+  Plain object{};
+  bytes.copy(reinterpret_cast<char*>(&object), sizeof object);
+  return object;
+}
+
 }  // namespace atomix::guest

@@ -24,6 +24,7 @@ const call_table& call_table::of_linux() {
           add_status_calls,
           add_storage_calls,
           add_socket_calls,
+          add_message_calls,
           add_poll_calls,
           add_memory_calls,
           add_segment_calls,

@@ -99,6 +99,7 @@ void add_name_calls(call_table& table);
 void add_status_calls(call_table& table);
 void add_storage_calls(call_table& table);
 void add_socket_calls(call_table& table);
+void add_message_calls(call_table& table);
 void add_poll_calls(call_table& table);
 void add_memory_calls(call_table& table);
 void add_segment_calls(call_table& table);
@@ -110,5 +111,7 @@ void add_time_calls(call_table& table);
 
 /// The part of `fcntl` that concerns locks.
 [[nodiscard]] word control_lock(thread& t, int descriptor, int command, address range);
+/// The part of `ioctl` that concerns sockets.
+[[nodiscard]] word control_socket(thread& t, int descriptor, unsigned request, address argument);
 
 }  // namespace atomix::guest

@@ -106,6 +106,8 @@ word control_device(thread& t, int descriptor, unsigned request, address argumen
         (file.flags() & ~O_NONBLOCK) | (t.real->get<int>(argument) != 0 ? O_NONBLOCK : 0));
   } else if (request == FIONREAD) {
     t.real->put(argument, static_cast<int>(file.bytes_to_read()));
+  } else if (S_ISSOCK(file.status().mode)) {
+    return control_socket(t, descriptor, request, argument);
   } else {
     require(file.is_terminal() && (request == TCGETS || request == TIOCGWINSZ), ENOTTY);
     t.real->write(

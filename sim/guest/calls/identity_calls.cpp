@@ -82,6 +82,9 @@ word control_process(thread& t, int option, word argument) {
     case PR_SET_THP_DISABLE:
     case PR_SET_TIMERSLACK:
     case PR_CAPBSET_READ:
+    case PR_CAP_AMBIENT:
+    case PR_GET_SECUREBITS:
+    case PR_GET_NO_NEW_PRIVS:
       return 0;
     default:
       refuse_variant(t, absl::StrCat("prctl with option ", option), EINVAL);

@@ -1,81 +1,224 @@
 // SPDX-License-Identifier: Apache-2.0
-// The system calls for pairs of sockets. No socket has an address.
-#include "sim/guest/calls/call_table.hpp"
-#include "sim/guest/files/socket_pair.hpp"
+// The system calls that open, connect, question and shut down sockets.
+#include "sim/guest/calls/socket_arguments.hpp"
+#include "sim/guest/calls/transfers.hpp"
 #include "sim/guest/kernel/lifecycle.hpp"
+#include "sim/guest/sockets/interfaces.hpp"
+#include "sim/guest/sockets/ip_socket.hpp"
 
 #include <absl/strings/str_cat.h>
-#include <sys/socket.h>
+#include <linux/netlink.h>
+#include <linux/sockios.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 
+#include <algorithm>
 #include <array>
+#include <map>
 #include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
 
 namespace atomix::guest {
 
 namespace {
 
+constexpr int flags_of_type = SOCK_NONBLOCK | SOCK_CLOEXEC;
+
+int add_socket(thread& t, std::shared_ptr<socket_file> socket, int flags) {
+  socket->set_flags(flags & SOCK_NONBLOCK);
+  return add_descriptor(*t.owner, std::move(socket), flags);
+}
+
+std::shared_ptr<unix_socket> make_unix_socket(thread& t, int type) {
+  require(type == SOCK_STREAM || type == SOCK_DGRAM || type == SOCK_SEQPACKET, ESOCKTNOSUPPORT);
+  return std::make_shared<unix_socket>(
+      socket_kind{AF_UNIX, type, 0, ++t.node.last_number}, t.node.socket_names, t.owner->id);
+}
+
+std::shared_ptr<socket_file> make_socket(thread& t, int family, int type, int protocol) {
+  if (family == AF_UNIX) return make_unix_socket(t, type);
+  ip_stack& stack = *t.node.setup.network;
+  socket_kind kind{family, type, protocol, ++t.node.last_number};
+  if (family == AF_NETLINK && protocol == NETLINK_ROUTE)
+    return make_route_socket(kind, stack.host());
+  if (family != AF_INET && family != AF_INET6)
+    refuse_variant(t, absl::StrCat("socket of family ", family), EAFNOSUPPORT);
+  kind.protocol = type == SOCK_STREAM ? IPPROTO_TCP : IPPROTO_UDP;
+  if ((type != SOCK_STREAM && type != SOCK_DGRAM) || (protocol != 0 && protocol != kind.protocol))
+    refuse_variant(t, absl::StrCat("socket of protocol ", protocol), EPROTONOSUPPORT);
+  return (type == SOCK_STREAM ? make_tcp_socket : make_udp_socket)(kind, stack);
+}
+
+word open_socket(thread& t, int family, int type, int protocol) {
+  return add_socket(t, make_socket(t, family, type & ~flags_of_type, protocol), type);
+}
+
 word open_socket_pair(thread& t, int family, int type, int /*protocol*/, address descriptors) {
-  if (family != AF_UNIX || (type & ~(SOCK_NONBLOCK | SOCK_CLOEXEC)) != SOCK_STREAM)
-    refuse_variant(t, "socketpair of other than streams");
-  const pipe_ends there = make_pipe(0, ++t.node.last_number);
-  const pipe_ends back = make_pipe(0, ++t.node.last_number);
-  const auto add = [&t, type](const pipe_ends& in, const pipe_ends& out) {
-    return add_descriptor(
-        *t.owner, std::make_shared<paired_socket>(type & O_NONBLOCK, in.reader, out.writer), type);
+  require(family == AF_UNIX, EOPNOTSUPP);
+  const auto one = make_unix_socket(t, type & ~flags_of_type);
+  const auto other = make_unix_socket(t, type & ~flags_of_type);
+  one->pair_with(*other);
+  t.real->put(descriptors, std::array{add_socket(t, one, type), add_socket(t, other, type)});
+  return 0;
+}
+
+word bind_socket(thread& t, int descriptor, address name, int size) {
+  const std::shared_ptr<socket_file> socket = socket_at(t, descriptor);
+  socket->bind(name_at(t, *socket, name, size, name_use::to_bind));
+  return 0;
+}
+
+word listen_at(thread& t, int descriptor, unsigned backlog) {
+  socket_at(t, descriptor)->listen(std::min(backlog, unsigned{SOMAXCONN}));
+  return 0;
+}
+
+word accept_with(thread& t, int descriptor, address name, address size, int flags) {
+  require((flags & ~flags_of_type) == 0, EINVAL);
+  const std::shared_ptr<socket_file> listener = socket_at(t, descriptor);
+  const auto attempt = [=, &t, number = ++t.node.last_number]() -> std::optional<word> {
+    require(
+        to_size(t.owner->files.lowest_free(0)) < t.owner->limits[RLIMIT_NOFILE].rlim_cur, EMFILE);
+    const std::shared_ptr<socket_file> accepted = listener->accept(number);
+    if (accepted == nullptr) return std::nullopt;
+    put_name(t, *accepted->peer_name(), name, size);
+    return add_socket(t, accepted, flags);
   };
-  t.real->put(descriptors, std::array{add(back, there), add(there, back)});
+  return wait_for(t, call_on(t, *listener, true, 0, attempt));
+}
+
+word connect_to(thread& t, int descriptor, address name, int size) {
+  const std::shared_ptr<socket_file> socket = socket_at(t, descriptor);
+  const socket_name to = name_at(t, *socket, name, size, name_use::to_reach);
+  const int first = socket->connect(to);
+  if (first == 0 || (socket->flags() & O_NONBLOCK) != 0) return -first;
+  waiting_call call = call_on(t, *socket, false, 0, [socket, to] {
+    return socket->connect(to) == 0 ? std::optional<word>{0} : std::nullopt;
+  });
+  call.at_deadline = -first;
+  return wait_for(t, std::move(call));
+}
+
+word shut_down(thread& t, int descriptor, unsigned how) {
+  const std::shared_ptr<socket_file> socket = socket_at(t, descriptor);
+  require(how <= SHUT_RDWR, EINVAL);
+  socket->shut_down(how != SHUT_WR, how != SHUT_RD);
   return 0;
 }
 
-paired_socket& socket_at(const thread& t, int descriptor) {
-  auto* const found = dynamic_cast<paired_socket*>(t.file(descriptor).get());
-  require(found != nullptr, ENOTSOCK);
-  return *found;
-}
-
-word shut_down(thread& t, int descriptor, int how) {
-  paired_socket& socket = socket_at(t, descriptor);
-  if (how != SHUT_WR) refuse_variant(t, "shutdown for reading");
-  socket.end_writing();
+word tell_own_name(thread& t, int descriptor, address to, address size) {
+  put_name(t, socket_at(t, descriptor)->own_name(), to, size);
   return 0;
 }
 
-word tell_address(thread& t, int descriptor, address to, address size) {
-  socket_at(t, descriptor);
-  t.real->put(to, sa_family_t{AF_UNIX});
-  t.real->put(size, socklen_t{sizeof(sa_family_t)});
+bool is_broken(const socket_file& socket) {
+  return (socket.events() & POLLHUP) != 0 && socket.kind().protocol == IPPROTO_TCP;
+}
+
+word tell_peer_name(thread& t, int descriptor, address to, address size) {
+  const std::shared_ptr<socket_file> socket = socket_at(t, descriptor);
+  require(socket->peer_name() && !is_broken(*socket), ENOTCONN);
+  put_name(t, *socket->peer_name(), to, size);
   return 0;
 }
 
-word tell_option(thread& t, int descriptor, int level, int option, address to) {
-  socket_at(t, descriptor);
-  if (level != SOL_SOCKET || (option != SO_TYPE && option != SO_ERROR))
-    refuse_variant(t, absl::StrCat("getsockopt with option ", option), ENOPROTOOPT);
-  t.real->put(to, option == SO_TYPE ? int{SOCK_STREAM} : 0);
-  t.real->put(t.argument(4), socklen_t{sizeof(int)});
+// --- Options
+
+void require_known(thread& t, int level, int name) {
+  if (!socket_options::is_known(level, name))
+    refuse_variant(t, absl::StrCat("socket option ", name, " of level ", level), ENOPROTOOPT);
+}
+
+word set_option(thread& t, int descriptor, int level, int name, address from) {
+  const std::shared_ptr<socket_file> socket = socket_at(t, descriptor);
+  require_known(t, level, name);
+  socket_options all = socket->options();
+  all.set(level, name, t.real->read(from, std::clamp(static_cast<int>(t.argument(4)), 0, 64)));
+  socket->set_options(all);
   return 0;
 }
 
-// The first arguments are those of `read` and `write`.
-template <long plain_call>
-word transfer_plainly(thread& t, int descriptor, address /*bytes*/, word /*size*/, int flags) {
-  const int harmless =
-      MSG_NOSIGNAL | ((socket_at(t, descriptor).flags() & O_NONBLOCK) != 0 ? MSG_DONTWAIT : 0);
-  if ((flags & ~harmless) != 0 || t.argument(4) != 0)
-    refuse_variant(t, "flags or addresses of sendto and recvfrom");
-  return call_table::of_linux().find(plain_call)->handle(t);
+std::string facts_of_tcp(const socket_file& socket) {
+  tcp_info facts{};
+  facts.tcpi_state = socket.is_listening()                ? TCP_LISTEN
+                     : is_broken(socket)                  ? TCP_CLOSE
+                     : !socket.peer_name()                ? TCP_SYN_SENT
+                     : (socket.events() & POLLRDHUP) != 0 ? TCP_CLOSE_WAIT
+                                                          : TCP_ESTABLISHED;
+  return std::string{bytes_of(facts)};
+}
+
+std::string value_of_option(thread& t, socket_file& socket, int level, int name) {
+  const socket_kind& kind = socket.kind();
+  const std::map<int, int> facts{
+      {SO_TYPE, kind.type},
+      {SO_DOMAIN, kind.family},
+      {SO_PROTOCOL, kind.protocol},
+      {SO_ACCEPTCONN, socket.is_listening() ? 1 : 0}};
+  if (level == SOL_SOCKET && facts.contains(name)) return std::string{bytes_of(facts.at(name))};
+  if (level == SOL_SOCKET && name == SO_ERROR) return std::string{bytes_of(socket.take_error())};
+  const auto* const local = dynamic_cast<const unix_socket*>(&socket);
+  if (level == SOL_SOCKET && name == SO_PEERCRED && local != nullptr)
+    return std::string{bytes_of(ucred{local->creator_of_peer(), guest_user, guest_user})};
+  if (level == IPPROTO_TCP && name == TCP_INFO && kind.protocol == IPPROTO_TCP)
+    return facts_of_tcp(socket);
+  require_known(t, level, name);
+  return socket.options().get(level, name);
+}
+
+word tell_option(thread& t, int descriptor, int level, int name, address to) {
+  const std::string value = value_of_option(t, *socket_at(t, descriptor), level, name);
+  const address size = t.argument(4);
+  put_name(t, value.substr(0, to_size(t.real->get<int>(size))), to, size);
+  return 0;
+}
+
+void tell_interfaces(const thread& t, address argument) {
+  const std::vector<ifreq> all = list_interfaces(t.node.setup.network->host());
+  auto list = t.real->get<ifconf>(argument);
+  const auto to = reinterpret_cast<address>(list.ifc_buf);
+  const std::size_t room = to == 0 ? all.size() : to_size(list.ifc_len) / sizeof(ifreq);
+  list.ifc_len = static_cast<int>(std::min(room, all.size()) * sizeof(ifreq));
+  if (to != 0)
+    t.real->write(to, {reinterpret_cast<const char*>(all.data()), to_size(list.ifc_len)});
+  t.real->put(argument, list);
 }
 
 }  // namespace
 
+word control_socket(thread& t, int descriptor, unsigned request, address argument) {
+  if (request == SIOCOUTQ) {
+    t.real->put(argument, static_cast<int>(socket_at(t, descriptor)->unsent_bytes()));
+  } else if (request == SIOCGIFCONF) {
+    tell_interfaces(t, argument);
+  } else {
+    require(request >= SIOCGIFNAME && request <= SIOCGIFINDEX, ENOTTY);
+    t.real->put(
+        argument,
+        ask_interface(t.node.setup.network->host(), request, t.real->get<ifreq>(argument)));
+  }
+  return 0;
+}
+
 void add_socket_calls(call_table& table) {
+  table.add(SYS_socket, open_socket);
   table.add(SYS_socketpair, open_socket_pair);
+  table.add(SYS_bind, bind_socket);
+  table.add(SYS_listen, listen_at);
+  table.add(SYS_accept4, accept_with);
+  table.add(
+      SYS_accept, +[](thread& t, int descriptor, address name, address size) {
+        return accept_with(t, descriptor, name, size, 0);
+      });
+  table.add(SYS_connect, connect_to);
   table.add(SYS_shutdown, shut_down);
-  table.add(SYS_getsockname, tell_address);
-  table.add(SYS_getpeername, tell_address);
+  table.add(SYS_getsockname, tell_own_name);
+  table.add(SYS_getpeername, tell_peer_name);
+  table.add(SYS_setsockopt, set_option);
   table.add(SYS_getsockopt, tell_option);
-  table.add(SYS_sendto, transfer_plainly<SYS_write>);
-  table.add(SYS_recvfrom, transfer_plainly<SYS_read>);
 }
 
 }  // namespace atomix::guest

@@ -83,9 +83,12 @@ word sleep_on(thread& t, clockid_t clock, int flags, address length, address res
     return wait_for(t, std::move(call));
   }
   require(length != 0, EFAULT);
-  call.deadline = deadline_after(t, length);
-  call.interrupt = [&t, rest, end = call.deadline] {
-    t.real->put(rest, timespec_of(end - t.node.clock.now()));
+  // Linux sleeps longer than it is asked to, too. Runtimes poll with sleeps of a few microseconds.
+  constexpr moment shortest_sleep = 500 * microsecond;
+  const moment end = deadline_after(t, length);
+  call.deadline = std::max(end, t.node.clock.after(shortest_sleep));
+  call.interrupt = [&t, rest, end] {
+    t.real->put(rest, timespec_of(std::max<moment>(0, end - t.node.clock.now())));
     return -EINTR;
   };
   return wait_for(t, std::move(call));

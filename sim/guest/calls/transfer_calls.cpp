@@ -1,128 +1,95 @@
 // SPDX-License-Identifier: Apache-2.0
 // The system calls that read and write.
-#include "sim/guest/calls/call_table.hpp"
-#include "sim/guest/kernel/signals.hpp"
+#include "sim/guest/calls/transfers.hpp"
 
 #include "raft/base/crc32c.hpp"
 
-#include <sys/socket.h>
 #include <sys/uio.h>
 
 #include <algorithm>
-#include <climits>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 namespace atomix::guest {
 
 namespace {
 
-constexpr word transfer_bytes_max = word{1} << 30U;
 /// In place of an offset: use the position of the file.
 constexpr word at_position = -1;
-
-struct buffer {
-  address begin;
-  word size;
-};
-using buffers = std::vector<buffer>;
-
-buffers buffers_at(const thread& t, address list, int count) {
-  require(count >= 0 && count <= IOV_MAX, EINVAL);
-  buffers all(to_size(count));
-  const std::string bytes = t.real->read(list, count * word{sizeof(buffer)});
-  std::ranges::copy(bytes, reinterpret_cast<char*>(all.data()));
-  return all;
-}
 
 word offset_of(word given) {
   require(given >= 0 && given < never, EINVAL);
   return given;
 }
 
-std::optional<word> unless_blocking(const open_file& file) {
-  return (file.flags() & O_NONBLOCK) != 0 ? std::optional<word>{-EAGAIN} : std::nullopt;
-}
-
 word read_into(thread& t, int descriptor, const buffers& all, word offset) {
   const std::shared_ptr<open_file> file = t.file(descriptor);
   require(file->may_read(), EBADF);
-  word size = 0;
-  for (const buffer& each : all)
-    size += static_cast<word>(std::min(to_size(each.size), to_size(transfer_bytes_max - size)));
-  const auto attempt = [&t, file, all, size, offset]() -> std::optional<word> {
+  const auto attempt = [&t, file, all, size = size_of(all), offset]() -> std::optional<word> {
     const std::optional<std::string> bytes =
         offset == at_position ? file->read(size) : file->read_at(offset, size);
-    if (!bytes) return unless_blocking(*file);
-    for (std::string_view rest = *bytes; const buffer& each : all) {
-      t.real->write(each.begin, rest.substr(0, to_size(each.size)));
-      rest.remove_prefix(std::min(rest.size(), to_size(each.size)));
-    }
+    if (!bytes) return std::nullopt;
+    scatter(t, all, *bytes);
     return std::ssize(*bytes);
   };
-  return wait_for(t, {.attempt = attempt, .restarts = true});
-}
-
-std::optional<word> write_some(thread& t, open_file& file, std::string_view bytes) {
-  try {
-    return file.write(bytes);
-  } catch (const call_error& refused) {
-    const bool is_quiet =
-        t.real->registers().orig_rax == SYS_sendto && (t.argument(3) & MSG_NOSIGNAL) != 0;
-    if (refused.number == EPIPE && !is_quiet)
-      send_signal(t.node, *t.owner, signal_from(t.owner->id, SIGPIPE), &t);
-    throw;
-  }
+  return wait_for(t, call_on(t, *file, true, 0, attempt));
 }
 
 word write_bytes(thread& t, int descriptor, std::string bytes, word offset) {
   const std::shared_ptr<open_file> file = t.file(descriptor);
   require(file->may_write(), EBADF);
+  if (offset == at_position)
+    return write_all(t, *file, std::move(bytes), 0, std::bind_front(&open_file::write, file));
   t.node.mix(crc32c(bytes));
-  if (offset != at_position) {
-    file->write_at(offset, bytes);
-    return std::ssize(bytes);
-  }
-  const auto done = std::make_shared<word>(0);
-  waiting_call call{.attempt = nullptr, .restarts = true};
-  call.attempt = [&t, file, done, bytes = std::move(bytes)]() -> std::optional<word> {
-    const std::optional<word> more =
-        write_some(t, *file, std::string_view{bytes}.substr(to_size(*done)));
-    *done += more.value_or(0);
-    return *done == std::ssize(bytes) || (more && unless_blocking(*file)) ? *done
-                                                                          : unless_blocking(*file);
-  };
-  call.interrupt = [done] {
-    return *done == 0 ? -EINTR : *done;
-  };
-  return wait_for(t, std::move(call));
+  file->write_at(offset, bytes);
+  return std::ssize(bytes);
 }
 
 word write_from(thread& t, int descriptor, const buffers& all, word offset) {
-  std::string bytes;
-  for (const buffer& each : all)
-    bytes += t.real->read(each.begin, std::min(each.size, transfer_bytes_max - std::ssize(bytes)));
-  return write_bytes(t, descriptor, std::move(bytes), offset);
+  return write_bytes(t, descriptor, gather(t, all), offset);
+}
+
+// Copies the next piece of a regular file, and moves on by what `sink` has taken.
+std::optional<word> copy_piece(
+    thread& t, open_file& source, address offset, word size, const byte_sink& sink) {
+  constexpr word piece = 64 * page_bytes;
+  const word begin = offset == 0 ? source.seek(0, SEEK_CUR) : offset_of(t.real->get<word>(offset));
+  const std::string bytes = source.read_at(begin, std::min(size, piece));
+  const std::optional<word> count = bytes.empty() ? 0 : sink(bytes);
+  if (!count) return std::nullopt;
+  t.node.mix(crc32c(bytes));
+  offset == 0 ? void(source.seek(*count, SEEK_CUR)) : t.real->put(offset, begin + *count);
+  return count;
 }
 
 // Programs copy by themselves if the kernel refuses, so this takes only regular files.
-word copy_between(thread& t, int from, address from_offset, int to, address to_offset) {
-  constexpr word piece = 256 * page_bytes;
-  const bool is_sendfile = t.real->registers().orig_rax == SYS_sendfile;
-  const std::shared_ptr<open_file> source = t.file(from);
-  require(source->may_read(), EBADF);
-  require(S_ISREG(source->status().mode) && S_ISREG(t.file(to)->status().mode), EINVAL);
-  const word begin =
-      from_offset == 0 ? source->seek(0, SEEK_CUR) : offset_of(t.real->get<word>(from_offset));
+std::shared_ptr<open_file> source_at(const thread& t, int from, int to) {
+  std::shared_ptr<open_file> source = t.file(from);
+  require(source->may_read() && t.file(to)->may_write(), EBADF);
+  require(S_ISREG(source->status().mode), EINVAL);
+  return source;
+}
+
+word copy_range(thread& t, int from, address from_offset, int to, address to_offset) {
+  require(S_ISREG(t.file(to)->status().mode), EINVAL);
   const word target = to_offset == 0 ? at_position : offset_of(t.real->get<word>(to_offset));
-  const word count = write_bytes(
-      t, to, source->read_at(begin, std::min(t.argument(is_sendfile ? 3 : 4), piece)), target);
-  from_offset == 0 ? void(source->seek(count, SEEK_CUR)) : t.real->put(from_offset, begin + count);
+  const word count = *copy_piece(
+      t, *source_at(t, from, to), from_offset, t.argument(4), [&](std::string_view bytes) {
+        return write_bytes(t, to, std::string{bytes}, target);
+      });
   t.real->put(to_offset, target + count);
   return count;
+}
+
+word send_file(thread& t, int to, int from, address offset, word size) {
+  const auto attempt = [=, &t, source = source_at(t, from, to), target = t.file(to)] {
+    if ((target->events() & (POLLOUT | POLLERR | POLLHUP)) == 0) return std::optional<word>{};
+    return copy_piece(t, *source, offset, size, std::bind_front(&open_file::write, target));
+  };
+  return wait_for(t, call_on(t, *t.file(to), false, 0, attempt));
 }
 
 // The offset -1 means the position.
@@ -178,11 +145,9 @@ void add_transfer_calls(call_table& table) {
       });
   table.add(SYS_preadv2, transfer_with_flags);
   table.add(SYS_pwritev2, transfer_with_flags);
-  table.add(SYS_copy_file_range, copy_between);
-  table.add(
-      SYS_sendfile, +[](thread& t, int to, int from, address offset) {
-        return copy_between(t, from, offset, to, 0);
-      });
+  table.add(SYS_copy_file_range, copy_range);
+  table.add(SYS_sendfile, send_file);
+  table.add_constant({SYS_splice}, -EINVAL);  // as for files that cannot do it
   table.add(
       SYS_lseek, +[](thread& t, int file, word offset, int whence) {
         return t.file(file)->seek(offset, whence);

@@ -98,6 +98,7 @@ std::shared_ptr<open_file> file_tree::open(const std::string& path, int flags, m
   require((flags & O_DIRECTORY) == 0 || S_ISDIR(found->mode), ENOTDIR);
   if ((flags & O_PATH) != 0) return std::make_shared<open_folder>(*this, path, O_PATH);
   require(!S_ISLNK(found->mode), ELOOP);
+  require(!S_ISSOCK(found->mode), ENXIO);
   require(!S_ISDIR(found->mode) || (access == O_RDONLY && (flags & O_CREAT) == 0), EISDIR);
   const bool truncates = (flags & O_TRUNC) != 0 && S_ISREG(found->mode);
   check_access(

@@ -81,6 +81,8 @@ class open_file {
   [[nodiscard]] virtual std::optional<word> write(std::string_view /*bytes*/) {
     throw call_error{EINVAL};
   }
+  /// How long a read or a write waits before it fails with EAGAIN.
+  [[nodiscard]] virtual moment time_limit(bool /*of_reads*/) const { return never; }
   /// What `poll` shows.
   [[nodiscard]] virtual int events() const { return POLLIN | POLLOUT; }
   /// A number that grows with each event. Absent if `epoll` refuses the file.

@@ -27,7 +27,8 @@ void disk_access::check(const absl::Status& result) {
 
 file_status status_of(const sim::file_facts& facts, std::uint64_t device) {
   const sim::file_attributes& more = *facts.attributes;
-  const mode_t kind = facts.is_folder ? S_IFDIR : more.target.empty() ? S_IFREG : S_IFLNK;
+  const mode_t usual = facts.is_folder ? S_IFDIR : more.target.empty() ? S_IFREG : S_IFLNK;
+  const mode_t kind = S_ISSOCK(more.rights.value_or(0)) ? S_IFSOCK : usual;
   const auto size =
       facts.is_folder ? page_bytes : static_cast<word>(facts.size + more.target.size());
   return {
@@ -40,7 +41,7 @@ file_status status_of(const sim::file_facts& facts, std::uint64_t device) {
 }
 
 void change_attributes(sim::file_attributes& attributes, const status_change& what) {
-  if (what.rights) attributes.rights = what.rights;
+  if (what.rights) attributes.rights = *what.rights | (attributes.rights.value_or(0) & S_IFMT);
   if (what.modified) attributes.modified_ns = what.modified;
 }
 

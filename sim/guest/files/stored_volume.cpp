@@ -73,7 +73,8 @@ void stored_volume::before_change(const std::string& path, int more_links) {
 
 void stored_volume::create(const std::string& path, mode_t mode, const std::string& target) {
   before_change(path, 0);
-  disk_.direct.set_next_attributes({0, mode & ALLPERMS, disk_.clock.time_of_day(), target});
+  disk_.direct.set_next_attributes(
+      {0, S_ISSOCK(mode) ? mode : mode & ALLPERMS, disk_.clock.time_of_day(), target});
   disk_.check(
       S_ISDIR(mode) ? disk_.calls.make_directory(path)
                     : disk_.calls.open(path, raft::open_mode::create).status());

@@ -31,7 +31,7 @@ class volume {
   [[nodiscard]] virtual std::shared_ptr<open_file> open(const std::string& path, int flags) = 0;
 
   [[nodiscard]] virtual bool is_writable() const { return false; }
-  /// Makes a file, a folder, or a symbolic link to `target`.
+  /// Makes a file, a folder, a socket, or a symbolic link to `target`.
   virtual void create(const std::string& /*path*/, mode_t /*mode*/, const std::string& /*target*/) {
   }
   virtual void remove(const std::string& /*path*/) {}

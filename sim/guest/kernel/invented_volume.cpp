@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/kernel/invented_volume.hpp"
 
+#include "sim/guest/sockets/interfaces.hpp"
+
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
 #include <absl/strings/str_join.h>
@@ -32,6 +34,16 @@ invented_file link_to(std::string target) {
   return {S_IFLNK | 0777, std::move(target)};
 }
 
+// A plain name has only IPv4, so that a server which listens at 0.0.0.0 gets all its clients.
+std::string text_of_hosts(const std::vector<std::string>& names) {
+  std::string lines = "127.0.0.1 localhost\n::1 ip6-localhost\n";
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    absl::StrAppend(&lines, ip_address::of_host(i, false).text(), " ", names[i], "\n");
+    absl::StrAppend(&lines, ip_address::of_host(i, true).text(), " ", names[i], ".ipv6\n");
+  }
+  return lines;
+}
+
 invented_files files_of_system(const kernel_setup& setup) {
   constexpr word kilobytes = memory_of_node / 1024;
   const std::string processor =
@@ -40,7 +52,7 @@ invented_files files_of_system(const kernel_setup& setup) {
   return {
       {"/etc/passwd", text("root:x:0:0::/root:/bin/sh\nguest:x:1000:1000::/tmp:/bin/sh\n")},
       {"/etc/group", text("root:x:0:\nguest:x:1000:\n")},
-      {"/etc/hosts", text("127.0.0.1 localhost\n" + setup.hosts_file)},
+      {"/etc/hosts", text(text_of_hosts(setup.hosts))},
       {"/etc/hostname", text(setup.host_name + "\n")},
       {"/etc/machine-id", text(absl::StrFormat("%032x\n", number_of_path(setup.host_name)))},
       {"/etc/nsswitch.conf", text("passwd: files\ngroup: files\nhosts: files\n")},
@@ -58,6 +70,8 @@ invented_files files_of_system(const kernel_setup& setup) {
                "MemTotal: %1$d kB\nMemFree: %1$d kB\nMemAvailable: %1$d kB\n", kilobytes))},
       {"/proc/mounts",
        text("host / ext4 ro 0 0\ndisk /data ext4 rw 0 0\ntmpfs /tmp tmpfs rw 0 0\n")},
+      {"/proc/net/if_inet6", text(text_of_v6_addresses(setup.network->host()))},
+      {"/proc/sys/net/core/somaxconn", text(absl::StrCat(SOMAXCONN, "\n"))},
       {"/proc/sys/vm/overcommit_memory", text("1\n")},
       {"/sys/devices/system/cpu/online", text("0-1\n")},
       {"/sys/devices/system/cpu/possible", text("0-1\n")}};
@@ -182,8 +196,10 @@ class invented_volume final : public volume {
     };
     for (const auto& [number, entry] : p.files.all()) {
       const std::shared_ptr<open_file>& file = entry.file;
-      const mode_t mode = file->status().mode;
-      const bool has_name = (S_ISREG(mode) || S_ISDIR(mode)) && file->status().links != 0;
+      // The status of an open folder would come from this volume, if the folder is in it.
+      const bool is_folder = dynamic_cast<const open_folder*>(file.get()) != nullptr;
+      const mode_t mode = is_folder ? S_IFDIR : file->status().mode;
+      const bool has_name = is_folder || (S_ISREG(mode) && file->status().links != 0);
       all[absl::StrCat(folder, "/fd/", number)] =
           has_name ? link_to(file->path())
                    : invented_file{mode, file->path(), [file](int) { return file; }};

@@ -4,6 +4,7 @@
 
 #include "sim/disk/disk.hpp"
 #include "sim/guest/files/host_volume.hpp"
+#include "sim/guest/ip/ip_stack.hpp"
 
 #include "raft/base/prng.hpp"
 
@@ -24,8 +25,8 @@ inline constexpr const char* data_folder = "/data";
 
 struct kernel_setup {
   std::string host_name;
-  std::string hosts_file;  ///< the lines of /etc/hosts
-  std::string command;     ///< for `sh`
+  std::vector<std::string> hosts;  ///< the names of all computers, in the order of their addresses
+  std::string command;             ///< for `sh`
   std::vector<std::string> environment;
   host_view view;                  ///< its folder is the working directory
   std::vector<std::string> shown;  ///< further paths of the host that /tmp or /data would hide
@@ -35,6 +36,7 @@ struct kernel_setup {
   sim::disk* disk = nullptr;                ///< has the folder /data
   raft::file_system* disk_calls = nullptr;  ///< see `disk_access`
   std::shared_ptr<sim::disk> scratch;       ///< for /tmp and /dev/shm
+  ip_stack* network = nullptr;
   prng chance{0};
   std::function<moment()> monotonic;
   std::function<moment()> day_ahead;  ///< the time of day minus `monotonic`

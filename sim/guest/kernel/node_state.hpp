@@ -8,6 +8,7 @@
 #include "sim/guest/files/stored_volume.hpp"
 #include "sim/guest/kernel/kernel_setup.hpp"
 #include "sim/guest/kernel/process.hpp"
+#include "sim/guest/sockets/unix_socket.hpp"
 
 #include <sys/shm.h>
 
@@ -49,12 +50,13 @@ struct node_state {
   file_tree tree;
   std::shared_ptr<line_output> assertions;
   lock_table locks;
+  unix_names socket_names;
   std::map<int, shared_segment> segments;               ///< of System V
   std::map<pid_t, std::shared_ptr<process>> processes;  ///< also those that nobody has waited for
   std::vector<std::shared_ptr<thread>> threads;
   thread* serving = nullptr;  ///< the thread whose call is being tried
   pid_t last_id = init_process;
-  std::uint64_t last_number = 0;  ///< of pipes, segments and tickets of futexes
+  std::uint64_t last_number = 0;  ///< of pipes, sockets, segments and tickets of futexes
   std::optional<int> status_of_command;
   std::uint64_t fingerprint = 0;
   std::map<std::string, std::uint64_t> missing_calls;

@@ -80,6 +80,13 @@ struct futex_wait {
   std::uint64_t ticket = 0;
 };
 
+/// A thread is in a loop that only another thread can end.
+struct busy_wait {
+  int rounds = 0;                 ///< how often it was found there since its last system call
+  std::uint64_t other_stops = 0;  ///< the stops of the node at that time
+  bool is_parked = false;
+};
+
 struct thread {
   node_state& node;
   std::shared_ptr<process> owner;
@@ -91,6 +98,7 @@ struct thread {
   bool has_ended = false;
   std::optional<waiting_call> waiting = {};
   std::optional<futex_wait> futex = {};  ///< a wake-up resets it
+  busy_wait spin = {};
   address id_to_clear = 0;
   address robust_list = 0;
   moment cpu_time = 0;

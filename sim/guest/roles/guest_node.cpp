@@ -2,14 +2,14 @@
 // One life of a node that runs a guest: gives the kernel its turns, and judges what it does.
 #include "sim/guest/roles/assertions.hpp"
 #include "sim/guest/roles/caller.hpp"
+#include "sim/guest/roles/guest_log.hpp"
 #include "sim/guest/roles/guests.hpp"
 #include "sim/guest/roles/node_setup.hpp"
-#include "sim/guest/roles/output_tail.hpp"
+#include "sim/guest/roles/program_gateway.hpp"
 #include "sim/guest/scheduler/kernel.hpp"
 #include "sim/nodes/process_environment.hpp"
 
 #include <absl/strings/str_cat.h>
-#include <absl/strings/str_replace.h>
 #include <sys/wait.h>
 
 #include <algorithm>
@@ -29,13 +29,13 @@ namespace {
 
 using sim::guest_phase;
 
+constexpr const char* recovery_check = "guests recover";
 constexpr sim::sim_duration time_to_start = 60 * sim::second;
 constexpr sim::sim_duration time_to_recover = 25 * sim::second;
 constexpr moment time_to_stop = 9'900 * millisecond;  // a node has 10 s to return
 constexpr moment longest_sleep = 100 * millisecond;   // so soon it notices what other nodes do
 
 struct lives_of_nodes {
-  std::map<std::size_t, output_tail> tails;
   std::map<std::size_t, int> failed_starts;  // after the faults
   std::set<std::size_t> with_cores;
 };
@@ -48,13 +48,16 @@ class guest_node {
       const testing::node_options& how,
       promise<void> ended)
       : node_(node), role_(role), how_(how), ended_(std::move(ended)) {
-    link_.disk.before_end([this] { before_end(); });
+    link_.disk.before_end(std::bind_front(&guest_node::before_end, this));
+    stack_.begin_life([this] { wake(); });
+    if (!network_.has_only_guests()) gateway_.emplace(node_, network_, link_.node);
     turn();
   }
   guest_node(const guest_node&) = delete;
   guest_node& operator=(const guest_node&) = delete;
   ~guest_node() {  // NOLINT(bugprone-exception-escape): only for lack of memory
     link_.disk.before_end(nullptr);
+    if (!is_over_) stack_.end_life(true);
     drop_kernel();
   }
 
@@ -63,6 +66,7 @@ class guest_node {
 
   void turn() {
     moment next = never;
+    next_turn_at_ = 0;
     try {
       if (kernel_ == nullptr && now() >= starts_at_ && !node_.stopping()) start();
       if (kernel_ != nullptr) next = advance();
@@ -71,7 +75,7 @@ class guest_node {
           absl::StrCat(
               "a thread of ",
               node_.name(),
-              " has computed for its cpu_limit without a system call: ",
+              " runs on and on without a system call: ",
               where.what()));
       link_.parts.world.halt();
     } catch (const tracing_error& cause) {
@@ -80,10 +84,19 @@ class guest_node {
     if (kernel_ == nullptr && node_.stopping()) return finish(absl::OkStatus());
     if (has_ended_ || link_.parts.world.halted()) return;
     check_progress();
-    next_turn_ = node_.call_after(
-        std::chrono::nanoseconds{
-            std::clamp(next - std::min(next, now()), microsecond, longest_sleep)},
-        [this] { turn(); });
+    if (gateway_) gateway_->follow_guest();
+    plan_turn(std::min(next, now() + longest_sleep));
+  }
+
+  void plan_turn(moment at) {
+    next_turn_at_ = at;
+    next_turn_ = node_.call_after(std::chrono::nanoseconds{at - now()}, [this] { turn(); });
+  }
+
+  void wake() {
+    if (kernel_ == nullptr) return;
+    const moment at = std::max(now(), kernel_->now());
+    if (at < next_turn_at_) plan_turn(at);
   }
 
   void start() {
@@ -94,6 +107,8 @@ class guest_node {
         throw tracing_error{std::string{s.message()}};
     }
     kernel_setup setup = setup_of(role_, nodes, link_.node);
+    setup.hosts = network_.names();
+    setup.network = &stack_;
     setup.disk = &disk;
     setup.disk_calls = &node_.files();
     setup.scratch = link_.disk.scratch();
@@ -108,7 +123,7 @@ class guest_node {
     setup.on_crash = std::bind_front(&guest_node::on_crash, this);
     if (role_.debug.shows_calls && link_.parts.world.trace().is_read())
       setup.show_call = std::bind_front(&guest_node::show, this);
-    is_ready_ = role_.options.ready.empty();
+    log_.on_start();
     if (!role_.options.calls.empty()) caller_.emplace(node_, role_, link_);
     kernel_ = std::make_unique<kernel>(std::move(setup));
   }
@@ -125,7 +140,7 @@ class guest_node {
     if (const std::optional<int> status = kernel_->status()) return on_exit(*status);
     write_cores_if_due();
     if (next == never && kernel_->is_deadlocked()) on_deadlock();
-    if (!is_ready_ || !caller_ || node_.stopping()) return std::min(next, kill_at_);
+    if (!log_.is_ready() || !caller_ || node_.stopping()) return std::min(next, kill_at_);
     if (caller_->has_timed_out()) return on_timeout();
     const std::optional<std::string> line = caller_->next_line();
     if (line) kernel_->send_input(*line);
@@ -146,17 +161,9 @@ class guest_node {
       }
       return;
     }
-    const std::string without_tabs = absl::StrReplaceAll(line, {{"\t", "  "}});
-    tail_.add(without_tabs);
-    node_.log(without_tabs);
-    is_ready_ = is_ready_ || role_.ready.is_in(line);
+    log_.on_line(line);
     if (role_.never.is_in(line))
       fail("output that must never come", "has printed a line that matches its pattern never");
-    for (const role_settings::tag& tag : role_.tags) {
-      const bool is_set = tag.on.is_in(line) || (tags_.contains(tag.name) && !tag.off.is_in(line));
-      if (is_set ? tags_.insert(tag.name).second : tags_.erase(tag.name) != 0)
-        node_.tag(tag.name, is_set);
-    }
   }
 
   void on_crash(const std::string& text) {
@@ -166,7 +173,7 @@ class guest_node {
 
   // A server may well wait like this for a signal. Only one that owes something has failed.
   void on_deadlock() {
-    if (!is_ready_ || (caller_ && !caller_->open_line().empty()))
+    if (!log_.is_ready() || (caller_ && !caller_->open_line().empty()))
       return fail("guests do not deadlock", "all threads wait for each other:" + kernel_->stacks());
     if (!std::exchange(has_told_deadlock_, true)) {
       link_.parts.system.on_warning(
@@ -181,7 +188,7 @@ class guest_node {
           absl::StrCat(
               "after the faults, a call to ", node_.name(), " has timed out:", kernel_->stacks()));
     }
-    tail_.add(
+    log_.tail().add(
         "(the simulator ends it, because it has not answered " + caller_->open_line()
         + " in time)");
     finish(absl::UnavailableError("has not answered a call in time"));
@@ -211,9 +218,7 @@ class guest_node {
     } else if (status != 0) {
       constexpr int starts_max = 10;
       if (link_.stage.calm_since() && ++lives_.failed_starts[link_.node] == starts_max) {
-        fail(
-            "guests recover",
-            "after the faults, it " + words_of_status(status) + " at each start.");
+        fail(recovery_check, "after the faults, it " + words_of_status(status) + " at each start.");
       }
       finish(absl::UnavailableError(words_of_status(status)));
     } else {
@@ -227,7 +232,7 @@ class guest_node {
     sim::guest_stage& stage = link_.stage;
     const sim::sim_time at = link_.parts.world.now();
     const std::optional<sim::sim_time> calm = stage.calm_since();
-    if (is_ready_)
+    if (log_.is_ready())
       stage.reach(link_.node, calm && !caller_ ? guest_phase::settled : guest_phase::ready);
     const guest_phase phase = stage.phase_of(link_.node);
     const bool waits_for_others =
@@ -244,10 +249,10 @@ class guest_node {
         calm && at > *calm + time_to_recover && phase != guest_phase::settled
         && !waits_for_others) {
       fail(
-          "guests recover",
+          recovery_check,
           absl::StrCat(
               "25 s after the faults, it ",
-              is_ready_ ? "has not answered its last calls with ok." : "is not ready.",
+              log_.is_ready() ? "has not answered its last calls with ok." : "is not ready.",
               stacks()));
     }
   }
@@ -272,14 +277,19 @@ class guest_node {
 
   void fail(const std::string& claim, const std::string& sentence) {
     if (is_over_ || !link_.parts.findings.empty()) return;
-    output_tail tail = tail_;
+    const bool may_blame_others = claim == recovery_check || claim == sim::guest_start_check;
+    output_tail tail = log_.tail();
     if (kernel_ != nullptr) tail.add(kernel_->unfinished_output());
-    link_.parts.findings.add(claim, sentence + tail.text(), node_.name());
+    link_.parts.findings.add(
+        claim,
+        sentence + tail.text() + (may_blame_others ? log_.text_of_servers() : ""),
+        node_.name());
   }
 
   // After a crash in a file call, the guest runs on until the end of its turn, without any effect.
-  void before_end() {
+  void before_end(bool has_power) {
     is_over_ = true;
+    stack_.end_life(has_power);
     if (kernel_ != nullptr) kernel_->save_dirty_pages();
     if (caller_ && kernel_ != nullptr && !link_.stage.calm_since() && !link_.parts.world.halted())
       caller_->on_end();
@@ -287,8 +297,7 @@ class guest_node {
 
   void end_guest() {
     if (caller_ && kernel_ != nullptr) caller_->on_end();
-    for (const std::string& tag : std::exchange(tags_, {}))
-      node_.tag(tag, false);
+    log_.on_end();
     drop_kernel();
   }
 
@@ -298,6 +307,7 @@ class guest_node {
     link_.parts.system.on_end_of_guest(
         {{{"starts", 1},
           {"stops", counts.stops},
+          {"busy waits", counts.busy_waits},
           {"clock reads", counts.clock_reads + counts.stops_for_clock},
           {"stops for the clock", counts.stops_for_clock}},
          kernel_->missing_calls(),
@@ -318,15 +328,17 @@ class guest_node {
       dynamic_cast<sim::process_environment&>(*sim::running_environment());
   const sim::guest_link link_ = clocks_.link().value();
   lives_of_nodes& lives_ = link_.stage.shared<lives_of_nodes>();
-  output_tail& tail_ = lives_.tails[link_.node];
+  guest_log log_{node_, role_, link_};
+  guest_network& network_ = guest_network::of(link_);
+  ip_stack& stack_ = network_.stack_of(link_.node);
+  std::optional<program_gateway> gateway_;
   promise<void> ended_;
   std::optional<caller> caller_;
   std::unique_ptr<kernel> kernel_;
   callback_handle next_turn_;
-  std::set<std::string> tags_;
-  moment starts_at_ = 0;  // after the guest has ended without an error
+  moment next_turn_at_ = 0;  // 0 during a turn
+  moment starts_at_ = 0;     // after the guest has ended without an error
   moment kill_at_ = never;
-  bool is_ready_ = false;
   bool has_told_deadlock_ = false;
   bool is_over_ = false;    // a crash has come
   bool has_ended_ = false;  // `ended_` is set

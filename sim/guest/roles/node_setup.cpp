@@ -11,6 +11,7 @@
 #include <absl/strings/str_replace.h>
 #include <sys/wait.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <cstring>
@@ -88,10 +89,14 @@ void load_tree(const std::filesystem::path& folder, sim::disk& to) {
 }
 
 // Returns what has gone wrong. The command runs outside of any run, with a time of its own.
+// No other computer answers it.
 std::string run_preparation(kernel_setup setup, sim::disk& disk, moment day_ahead) {
   constexpr moment patience = 600 * second;
   moment now = 0;
   output_tail tail;
+  const auto own = std::ranges::find(setup.hosts, setup.host_name) - setup.hosts.begin();
+  ip_stack network{to_size(own), setup.hosts.size(), [](const packet&) {}};
+  setup.network = &network;
   setup.disk_calls = setup.disk = &disk;
   setup.scratch = std::make_shared<sim::disk>(prng{0});
   setup.chance = prng{number_of_path(setup.host_name)};
@@ -148,9 +153,6 @@ absl::StatusOr<std::unique_ptr<sim::disk>> make_data(
 kernel_setup setup_of(
     const role_settings& role, const std::vector<sim::user_node>& nodes, std::size_t node) {
   const testing::command_options& options = role.options;
-  const auto address_of = [](std::size_t position) {
-    return absl::StrCat("10.0.0.", position + 1);
-  };
   kernel_setup setup;
   setup.host_name = nodes[node].name;
   std::map<std::string, std::string> variables{
@@ -163,11 +165,12 @@ kernel_setup setup_of(
       {"ANTITHESIS_SDK_LOCAL_OUTPUT", path_of_assertions},
       {"NODE", setup.host_name},
       {"INDEX", setup.host_name.substr(nodes[node].role.size())},
-      {"ADDRESS", address_of(node)}};
+      {"ADDRESS", ip_address::of_host(node, false).text()},
+      {"ADDRESS6", ip_address::of_host(node, true).text()}};
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     std::string& hosts = variables["HOSTS_" + absl::StrReplaceAll(nodes[i].role, {{"-", "_"}})];
     absl::StrAppend(&hosts, hosts.empty() ? "" : " ", nodes[i].name);
-    absl::StrAppend(&setup.hosts_file, address_of(i), " ", nodes[i].name, "\n");
+    setup.hosts.push_back(nodes[i].name);
   }
   for (const auto& [name, text] : options.environment)
     variables[name] = text;

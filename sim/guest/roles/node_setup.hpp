@@ -11,7 +11,7 @@
 
 namespace atomix::guest {
 
-/// Returns the setup for the node's command, without its disks, clocks and callbacks.
+/// Returns the setup for the node's command, without its disks, network, clocks and callbacks.
 [[nodiscard]] kernel_setup setup_of(
     const role_settings& role, const std::vector<sim::user_node>& nodes, std::size_t node);
 /// Returns what the role's `date` adds to the time of day.

@@ -6,6 +6,8 @@
 
 #include <absl/strings/str_join.h>
 
+#include <algorithm>
+#include <cstddef>
 #include <deque>
 #include <string>
 #include <string_view>
@@ -22,7 +24,12 @@ class output_tail {
     if (lines_.size() == lines_max) lines_.pop_front();
     lines_.push_back(std::move(shown));
   }
-  /// Begins with a line break.
+  /// These begin with a line break.
+  [[nodiscard]] std::string text_of(const std::string& node, std::size_t lines) const {
+    const auto first = lines_.end() - static_cast<std::ptrdiff_t>(std::min(lines, lines_.size()));
+    return "\n    The last output of " + node + ":\n      "
+           + absl::StrJoin(first, lines_.end(), "\n      ");
+  }
   [[nodiscard]] std::string text() const {
     return lines_.empty() ? "\n    It has printed nothing."
                           : "\n    Its last output:\n      " + absl::StrJoin(lines_, "\n      ");

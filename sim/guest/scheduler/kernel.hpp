@@ -29,6 +29,8 @@ class kernel {
 
   /// Runs guests for a short virtual time. Returns the moment at which it has more to do.
   [[nodiscard]] moment run();
+  /// The node's clock. It is ahead of the setup's while the last calls still take their time.
+  [[nodiscard]] moment now() const { return node_.clock.now(); }
   /// Returns the status of the command, as `wait` gives it, once all processes have ended.
   [[nodiscard]] std::optional<int> status() const {
     return node_.threads.empty() ? node_.status_of_command : std::nullopt;

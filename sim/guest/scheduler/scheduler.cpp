@@ -66,11 +66,35 @@ bool scheduler::step() {
     return true;
   }
   // An attempt that failed may still have moved bytes through a pipe.
-  return std::ranges::any_of(all, [this](const auto& each) { return try_step(*each); });
+  return std::ranges::any_of(all, [this](const auto& each) { return try_step(*each); })
+         || unpark_threads();
+}
+
+// All other threads wait. A busy wait may be over if one of them has run, or will soon.
+bool scheduler::unpark_threads() {
+  bool has_unparked = false;
+  for (const std::shared_ptr<thread>& each : node_.threads) {
+    if (!each->spin.is_parked) continue;
+    each->spin.is_parked = each->spin.other_stops == counts_.stops - counts_.busy_waits;
+    has_unparked = has_unparked || !each->spin.is_parked;
+    if (each->spin.is_parked && next_deadline() > node_.clock.after(second))
+      throw spinning_guest{describe_with_stack(*each)};
+  }
+  return has_unparked;
+}
+
+void scheduler::park(thread& t) {
+  constexpr int rounds_max = 100;
+  if (t.spin.rounds == rounds_max) throw spinning_guest{describe_with_stack(t)};
+  t.spin = {t.spin.rounds + 1, counts_.stops - ++counts_.busy_waits, true};
 }
 
 bool scheduler::try_step(thread& t) {
   if (t.has_ended || t.owner->own.is_stopped) return false;
+  constexpr std::uint64_t stops_while_parked = 1'000;
+  if (t.spin.is_parked
+      && counts_.stops - counts_.busy_waits < t.spin.other_stops + stops_while_parked)
+    return false;
   node_.serving = &t;
   std::optional<siginfo_t> signal;
   if (t.is_at_call) {
@@ -166,6 +190,8 @@ void scheduler::run(thread& t, bool passes_call) {
   if (t.has_ended) return;
   if (stop == stop_kind::spinning) throw spinning_guest{describe_with_stack(t)};
   t.is_at_call = stop == stop_kind::call;
+  if (stop == stop_kind::busy_wait) return park(t);
+  t.spin = {};
   if (t.is_at_call) return;
   const emulated instruction = emulate_instruction(*t.real, node_.clock.now(), node_.setup.chance);
   counts_.stops_for_clock += instruction == emulated::clock ? 1 : 0;

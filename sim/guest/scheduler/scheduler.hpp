@@ -12,7 +12,8 @@
 
 namespace atomix::guest {
 
-/// A thread has used its processor time without a system call. The text has its stack.
+/// A thread has used its processor time without a system call, or nothing ends its busy wait. The
+/// text has its stack.
 struct spinning_guest : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
@@ -21,6 +22,7 @@ struct stop_counts {
   std::uint64_t stops = 0;
   std::uint64_t clock_reads = 0;
   std::uint64_t stops_for_clock = 0;
+  std::uint64_t busy_waits = 0;  ///< the stops for them
 };
 
 class scheduler {
@@ -36,6 +38,8 @@ class scheduler {
 
  private:
   bool try_step(thread& t);
+  bool unpark_threads();
+  void park(thread& t);
   [[nodiscard]] word begin_call(thread& t);
   [[nodiscard]] word continue_call(thread& t, std::optional<siginfo_t>& signal);
   void finish_call(thread& t, word result);

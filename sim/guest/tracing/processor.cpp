@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/tracing/processor.hpp"
 
-#include "sim/guest/tracing/loaded_library.hpp"
+#include "sim/guest/tracing/decoder.hpp"
 
-#include <Zydis/Zydis.h>
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
@@ -19,53 +18,34 @@ namespace atomix::guest {
 
 namespace {
 
-#include <guest_libraries.inc>
-
 constexpr char escape = '\x0f';
 constexpr char interrupt = '\xcd';
 
-class instruction_decoder {
- public:
-  instruction_decoder() {
-    ATOMIX_LOADED(library_, ZydisDecoderInit)(
-        &decoder_, ZYDIS_MACHINE_MODE_LONG_64, ZYDIS_STACK_WIDTH_64);
+// Whether the bytes that end at `end` are one of the instructions, and no operand or table.
+// A decoder that starts anywhere finds the borders of instructions after a few of them.
+bool ends_in_trap(std::string_view code, std::size_t end) {
+  constexpr std::size_t run_up = 1024;
+  constexpr std::size_t clean_run = 128;
+  ZydisDecodedInstruction last{};
+  std::size_t at = end - std::min(end, run_up);
+  while (at < end) {
+    const bool is_valid = instruction_decoder::get().decode(code.substr(at), last);
+    if (!is_valid && end - at < clean_run) return false;
+    at += is_valid ? last.length : 1U;
   }
-
-  // Whether the bytes that end at `end` are one of the instructions, and no operand or table.
-  // A decoder that starts anywhere finds the borders of instructions after a few of them.
-  [[nodiscard]] bool ends_in_trap(std::string_view code, std::size_t end) const {
-    constexpr std::size_t run_up = 1024;
-    constexpr std::size_t clean_run = 128;
-    ZydisDecodedInstruction last{};
-    std::size_t at = end - std::min(end, run_up);
-    while (at < end) {
-      const bool is_valid =
-          ZYAN_SUCCESS(decode_(&decoder_, nullptr, &code[at], code.size() - at, &last));
-      if (!is_valid && end - at < clean_run) return false;
-      at += is_valid ? last.length : 1U;
-    }
-    return at == end
-           && (last.mnemonic == ZYDIS_MNEMONIC_CPUID || last.mnemonic == ZYDIS_MNEMONIC_RDRAND
-               || last.mnemonic == ZYDIS_MNEMONIC_RDSEED);
-  }
-
- private:
-  loaded_library library_{zydis_library};
-  decltype(&ZydisDecoderDecodeInstruction) decode_ =
-      ATOMIX_LOADED(library_, ZydisDecoderDecodeInstruction);
-  ZydisDecoder decoder_{};
-};
+  return at == end
+         && (last.mnemonic == ZYDIS_MNEMONIC_CPUID || last.mnemonic == ZYDIS_MNEMONIC_RDRAND
+             || last.mnemonic == ZYDIS_MNEMONIC_RDSEED);
+}
 
 std::vector<word> places_in(std::string_view code) {
-  static const instruction_decoder decoder;
   std::vector<word> places;
   for (std::size_t at = 0;
        (at = code.find(escape, at)) < code.size() && at + sizeof(long) <= code.size();
        ++at) {
     const bool is_random =
         code[at + 1] == '\xc7' && static_cast<unsigned char>(code[at + 2]) >= 0xf0;
-    if ((is_random || code[at + 1] == '\xa2')
-        && decoder.ends_in_trap(code, at + (is_random ? 3 : 2)))
+    if ((is_random || code[at + 1] == '\xa2') && ends_in_trap(code, at + (is_random ? 3 : 2)))
       places.push_back(static_cast<word>(at));
   }
   return places;
@@ -113,24 +93,7 @@ bool draw_random(user_regs_struct& r, std::string_view code, prng& chance) {
   const unsigned rex = !code.empty() && (code.front() & 0xf0) == 0x40 ? take() : 0;
   if (code.size() < 3 || !code.starts_with("\xcd\xc7")) return false;
   code.remove_prefix(2);
-  const std::array all{
-      &r.rax,
-      &r.rcx,
-      &r.rdx,
-      &r.rbx,
-      &r.rsp,
-      &r.rbp,
-      &r.rsi,
-      &r.rdi,
-      &r.r8,
-      &r.r9,
-      &r.r10,
-      &r.r11,
-      &r.r12,
-      &r.r13,
-      &r.r14,
-      &r.r15};
-  auto& target = *all.at((take() & 7U) | (rex & 1U) << 3U);
+  auto& target = general_register(r, (take() & 7U) | (rex & 1U) << 3U);
   const std::uint64_t drawn = chance.next();
   target = (rex & 8U) != 0 ? drawn
            : is_short      ? (target & ~0xffffULL) | (drawn & 0xffffU)

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/tracing/tracee.hpp"
 
+#include "sim/guest/tracing/busy_wait.hpp"
+
 #include <absl/strings/str_cat.h>
 #include <fcntl.h>
 #include <sched.h>
@@ -21,7 +23,7 @@ namespace atomix::guest {
 namespace {
 
 // The timer only counts. Its signal never reaches the guest, so it changes no run.
-constexpr std::chrono::milliseconds cpu_tick{250};
+constexpr std::chrono::milliseconds cpu_tick{20};
 constexpr auto no_call = ~0ULL;
 
 template <class Data>
@@ -63,18 +65,30 @@ stop_kind tracee::resume(bool passes_call, std::chrono::milliseconds cpu_limit) 
     registers_.orig_rax = no_call;
     load(registers_);
   }
-  for (std::chrono::milliseconds used{0};;) {
+  for (unsigned ticks = 0;;) {
     trace(PTRACE_CONT, id_, 0, 0L);
     const int status = wait();
     trace(PTRACE_GETREGS, id_, 0, &registers_);
     if (status >> 16 == PTRACE_EVENT_SECCOMP) return stop_kind::call;
     if (WSTOPSIG(status) == SIGPROF) {
-      if ((used += cpu_tick) > cpu_limit) return stop_kind::spinning;
+      if (++ticks * cpu_tick > cpu_limit) return stop_kind::spinning;
+      if (ticks > 1 && std::has_single_bit(ticks) && stop_in_busy_wait(*this))
+        return stop_kind::busy_wait;
       continue;
     }
     trace(PTRACE_GETSIGINFO, id_, 0, &fault_);
     if (fault_.si_code > 0) return stop_kind::fault;  // the others were sent from outside
   }
+}
+
+bool tracee::step() {
+  int signal = SIGPROF;
+  while (signal == SIGPROF) {
+    trace(PTRACE_SINGLESTEP, id_, 0, 0L);
+    signal = WSTOPSIG(wait());
+  }
+  trace(PTRACE_GETREGS, id_, 0, &registers_);
+  return signal == SIGTRAP;
 }
 
 word tracee::call(long number, const std::array<word, 6>& arguments) {

@@ -35,9 +35,10 @@ struct region {
 };
 
 enum class stop_kind : std::uint8_t {
-  call,      ///< it wants to make a system call
-  fault,     ///< an instruction has failed: see `tracee::fault`
-  spinning,  ///< it has used up its processor time
+  call,       ///< it wants to make a system call
+  fault,      ///< an instruction has failed: see `tracee::fault`
+  busy_wait,  ///< it loops until another thread changes its memory
+  spinning,   ///< it has used up its processor time
 };
 
 /// All functions may throw `tracing_error`. Use an object only on the thread that made it.
@@ -60,6 +61,8 @@ class tracee {
   /// Runs up to the next stop. The system call at which it stands reaches the real kernel only with
   /// `passes_call`, and then the registers must be unchanged.
   [[nodiscard]] stop_kind resume(bool passes_call, std::chrono::milliseconds cpu_limit);
+  /// Runs one instruction, which is no system call. Returns false if that faults.
+  [[nodiscard]] bool step();
   /// Makes a real system call in the guest, and returns its result or throws its error.
   word call(long number, const std::array<word, 6>& arguments);
   /// `mmap` of an open file of the simulator. `arguments` are those of `mmap`.

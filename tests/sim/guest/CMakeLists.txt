@@ -1,12 +1,12 @@
 # Tests of sim/guest. The programs are guests, so they get no sanitizer and none of our libraries.
 add_executable(guest_program programs/files.cpp programs/main.cpp programs/memory.cpp programs/misbehaviour.cpp programs/processes.cpp
-                             programs/waiting.cpp)
+                             programs/sockets.cpp programs/unix_sockets.cpp programs/waiting.cpp)
 target_include_directories(guest_program PRIVATE "${PROJECT_SOURCE_DIR}")
 target_compile_features(guest_program PRIVATE cxx_std_20)
 target_compile_options(guest_program PRIVATE -fno-sanitize=all -Wall -Wextra -Werror -Wno-unused-result)
 target_link_options(guest_program PRIVATE -fno-sanitize=all -static)
 
-foreach(theme kernel system examples)
+foreach(theme kernel system network examples)
   add_test(NAME guest.${theme} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${theme}_test.py")
   set_tests_properties(guest.${theme} PROPERTIES LABELS "e2e;sim" TIMEOUT 600
                                                  ENVIRONMENT "ATOMIX_SIM=$<TARGET_FILE:atomix-sim>;GUEST_PROGRAM=$<TARGET_FILE:guest_program>")
@@ -20,3 +20,5 @@ atomix_test(guest_test SOURCES command_test.cpp DEPENDS atomix_guest LABELS sim)
 add_executable(guest_stop_cost stop_cost.cpp)
 target_link_libraries(guest_stop_cost PRIVATE atomix_guest atomix_options)
 atomix_compile_as(guest_stop_cost test)
+
+add_subdirectory(own_server)

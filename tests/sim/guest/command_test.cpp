@@ -6,6 +6,10 @@
 
 #include <gtest/gtest.h>
 
+#include <memory>
+#include <set>
+#include <string>
+
 namespace atomix::testing::command_test {
 namespace {
 
@@ -68,6 +72,64 @@ TEST(command, faults_of_disks_and_clocks_reach_it) {
         check([&] { return make().log_invariant("nothing is noticed", is_quiet); }, how);
     EXPECT_EQ(r.found.value_or(finding{}).claim, "nothing is noticed") << fault << "\n" << r;
   }
+}
+
+constexpr const char* python_peer = R"sh(exec /usr/bin/python3 -c "
+import socket, time
+port = socket.socket(type=socket.SOCK_DGRAM)
+port.bind(('', 9))
+listener = socket.create_server(('', 7))
+time.sleep(1)
+with socket.create_connection(('program1', 7000)) as dialled:
+    dialled.sendall(b'from the guest')
+    print(dialled.makefile().read())
+with listener.accept()[0] as accepted:
+    accepted.sendall(accepted.makefile('rb').read(3000000).upper())
+data, sender = port.recvfrom(99)
+port.sendto(data.upper(), sender)
+print('connect:', socket.socket().connect_ex(('program1', 7001)))
+time.sleep(1000)")sh";
+
+task<absl::Status> talk_to_guest(context& c) {
+  const auto listener = c.listen(c.self().address).value();
+  std::shared_ptr<channel> guest = (co_await listener->accept()).value();
+  const std::string greeting = (co_await guest->receive()).value();
+  c.require(guest->send("got: " + greeting).ok(), "it sends");
+  guest.reset();
+  guest = (co_await c.connect("guest1:7")).value();
+  c.require(guest->send(std::string(3'000'000, 'x')).ok(), "it sends");
+  std::string all;
+  for (auto more = co_await guest->receive(); more.ok(); more = co_await guest->receive())
+    all += *more;
+  c.require(all == std::string(3'000'000, 'X'), "all bytes come back");
+  const auto refused = co_await c.connect("guest1:8");
+  c.require(!refused.ok(), "a closed port refuses");
+  const auto port = c.open_datagrams("0.0.0.0:0").value();
+  c.require(port->send("guest1:9", "datagram").ok(), "it sends");
+  const datagram answer = (co_await port->receive()).value();
+  c.log(answer.bytes + " from " + answer.from);
+  co_return co_await c.stop_requested();
+}
+
+TEST(command, talks_to_a_program_on_a_context) {
+  std::set<std::string> lines;
+  const auto make = [&lines] {
+    return experiment{}
+        .without_cluster()
+        .nodes("program", 1, talk_to_guest)
+        .nodes("guest", 1, command(python_peer, {.folder = "/"}))
+        .log_invariant("it is only read", [&lines](const log_line& line) {
+          lines.emplace(line.text);
+          return true;
+        });
+  };
+  options how = few_runs(3);
+  how.faults = "none";
+  const result r = check(make, how);
+  ASSERT_TRUE(r.ok()) << r;
+  EXPECT_EQ(
+      lines,
+      (std::set<std::string>{"got: from the guest", "DATAGRAM from guest1:9", "connect: 111", "is ended by SIGTERM"}));
 }
 
 TEST(command, a_mistake_is_reported) {

@@ -4,6 +4,7 @@
 import os
 import re
 import signal
+import socket
 import subprocess
 import sys
 import unittest
@@ -39,14 +40,24 @@ func main() {
 class Kernel(SystemTest):
     maxDiff = None
 
+    def compare_with_linux(self, part):
+        (self.folder / part).mkdir()
+        real = subprocess.check_output([PROGRAM, part], cwd=self.folder / part, stdin=subprocess.DEVNULL, text=True, timeout=30).splitlines()
+        self.assertGreater(len(real), 5)
+        for seed in (1, 2, 3):
+            self.assertEqual(self.output_of(f"{PROGRAM} {part}", "--seed", seed), real)
+
     def test_programs_print_the_same_as_on_linux(self):
-        for part in ("files", "names", "locks", "mappings", "processes", "signals", "threads", "pipes", "polls", "timers"):
+        for part in ("files", "names", "locks", "mappings", "processes", "signals", "threads", "pipes", "polls", "timers", "tcp", "udp", "unix"):
             with self.subTest(part):
-                (self.folder / part).mkdir()
-                real = subprocess.check_output([PROGRAM, part], cwd=self.folder / part, stdin=subprocess.DEVNULL, text=True, timeout=30).splitlines()
-                self.assertGreater(len(real), 5)
-                for seed in (1, 2, 3):
-                    self.assertEqual(self.output_of(f"{PROGRAM} {part}", "--seed", seed), real)
+                self.compare_with_linux(part)
+
+    def test_ipv6_is_as_on_linux(self):
+        try:
+            socket.create_server(("::1", 0), family=socket.AF_INET6).close()
+        except OSError:
+            self.skipTest("this computer has no IPv6 to compare with")
+        self.compare_with_linux("ipv6")
 
     def test_the_seed_decides_all_chance_and_the_order_of_threads(self):
         first, again, other = (self.output_of(f"{PROGRAM} chance", "--seed", seed) for seed in (1, 1, 2))
@@ -104,7 +115,7 @@ class Kernel(SystemTest):
             except OSError:
                 return True
 
-        self.write(f"sleep 1000 & setsid sleep 1000 & sleep 1; exec {PROGRAM} spin")
+        self.write(f"sleep 1000 & setsid sleep 1000 & sleep 1; exec {PROGRAM} count")
         for flags, least in (([], 3), (["--seeds", "1..2"], 4)):
             with subprocess.Popen([SIM, "sim", "--system", "system.toml", *flags], cwd=self.folder, stdout=subprocess.DEVNULL) as simulator:
                 guests = []
@@ -112,7 +123,7 @@ class Kernel(SystemTest):
                 def spins():
                     try:
                         guests[:] = descendants(simulator.pid)
-                        return any(Path(f"/proc/{each}/cmdline").read_text().endswith("\0spin\0") for each in guests)
+                        return any(Path(f"/proc/{each}/cmdline").read_text().endswith("\0count\0") for each in guests)
                     except OSError:
                         return False
 

@@ -55,8 +55,13 @@ class System(SystemTest):
                 self.assertRegex(self.play(code=INVALID), expected)
 
     def test_a_thread_that_spins_makes_the_run_unknown(self):
-        self.write(f"{PROGRAM} spin", 'cpu_limit = "300ms"')
-        self.assertRegex(self.play(code=UNKNOWN), r"without a system call(.|\n)*spin_for_ever")
+        for loop in ("spin", "count"):
+            self.write(f"{PROGRAM} {loop}", 'cpu_limit = "300ms"')
+            self.assertRegex(self.play(code=UNKNOWN), rf"without a system call(.|\n)*{loop}_for_ever")
+
+    def test_a_thread_that_spins_for_another_one_lets_it_run_and_the_run_repeats(self):
+        self.write(f"{PROGRAM} busy-wait; sleep 1000", 'ready = "has run"')
+        self.play("--seeds", "1..5", "--twice")
 
     def test_a_run_in_which_no_write_succeeds_is_unknown(self):
         self.write("""while read call; do case $call in *read*) echo '{"type": "ok"}';; *) exit 1;; esac; done""", 'calls = "register"', 'time = "5s"\nfaults = "none"\n')

@@ -16,7 +16,11 @@ int main(int argc, char** argv) {
       {"threads", use_threads},
       {"pipes", use_pipes},
       {"polls", use_polls},
-      {"timers", use_timers}};
+      {"timers", use_timers},
+      {"tcp", use_tcp},
+      {"udp", use_udp},
+      {"ipv6", use_ipv6},
+      {"unix", use_unix_sockets}};
   std::setvbuf(stdout, nullptr, _IOLBF, 0);
   if (argc != 2) return 2;
   if (!parts.contains(argv[1])) return misbehave(argv[1]) ? 0 : 2;

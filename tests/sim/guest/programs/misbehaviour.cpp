@@ -7,7 +7,9 @@
 #include <sys/syscall.h>
 #include <x86intrin.h>
 
+#include <atomic>
 #include <csignal>
+#include <cstdint>
 #include <cstdlib>
 #include <ctime>
 #include <map>
@@ -23,6 +25,27 @@ namespace {
   static volatile bool is_done = false;
   while (!is_done) {
   }
+}
+
+// The loop takes a lock and calls a function, as that of Go's sweeper does.
+void wait_busily() {
+  std::atomic<bool> is_done = false;
+  std::mutex guard;
+  std::thread other{[&] {
+    usleep(2'000);
+    const std::lock_guard lock{guard};
+    is_done = true;
+  }};
+  while (!is_done)
+    const std::lock_guard lock{guard};
+  other.join();
+  std::puts("the other thread has run");
+}
+
+[[gnu::noinline]] void count_for_ever() {
+  static std::atomic<std::uint64_t> count = 0;
+  while (true)
+    ++count;
 }
 
 [[gnu::noinline]] void lock_twice() {
@@ -76,6 +99,8 @@ void count_in_mapping() {
 bool misbehave(const std::string& name) {
   const std::map<std::string, void (*)()> all{
       {"spin", spin_for_ever},
+      {"busy-wait", wait_busily},
+      {"count", count_for_ever},
       {"deadlock", lock_twice},
       {"abort", std::abort},
       {"chance", print_all_chance},

@@ -52,6 +52,10 @@ void use_threads();
 void use_pipes();
 void use_polls();
 void use_timers();
+void use_tcp();
+void use_udp();
+void use_ipv6();
+void use_unix_sockets();
 /// What only a guest may do. Returns false for an unknown name.
 bool misbehave(const std::string& name);
 

@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: Apache-2.0
+// The system calls that send and receive.
+#include "sim/guest/calls/socket_arguments.hpp"
+#include "sim/guest/calls/transfers.hpp"
+#include "sim/guest/kernel/lifecycle.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace atomix::guest {
+
+namespace {
+
+/// A `msghdr`.
+struct message_header {
+  address name;
+  int name_size;
+  address parts;
+  word count_of_parts;
+  address control;
+  word control_size;
+  int flags;
+};
+static_assert(sizeof(message_header) == sizeof(msghdr));
+
+using open_files = std::vector<std::shared_ptr<open_file>>;
+
+void check_flags(thread& t, int flags) {
+  constexpr int known = MSG_DONTWAIT | MSG_NOSIGNAL | MSG_PEEK | MSG_WAITALL | MSG_TRUNC | MSG_MORE
+                        | MSG_EOR | MSG_CONFIRM | MSG_CMSG_CLOEXEC | MSG_WAITFORONE;
+  if ((flags & ~known) != 0)
+    refuse_variant(t, absl::StrCat("socket flags ", flags & ~known), EOPNOTSUPP);
+}
+
+// --- Sending
+
+open_files files_to_send(thread& t, const message_header& header) {
+  require(header.control_size >= 0 && header.control_size <= 4 * page_bytes, ENOBUFS);
+  const std::string control = t.real->read(header.control, header.control_size);
+  open_files files;
+  for (std::size_t at = 0; at + sizeof(cmsghdr) <= control.size();) {
+    const auto head = plain_from<cmsghdr>(std::string_view{control}.substr(at));
+    require(head.cmsg_len >= sizeof head && head.cmsg_len <= control.size() - at, EINVAL);
+    if (head.cmsg_level != SOL_SOCKET || head.cmsg_type != SCM_RIGHTS)
+      refuse_variant(t, "control messages other than SCM_RIGHTS", EINVAL);
+    for (std::size_t next = sizeof head; next + sizeof(int) <= head.cmsg_len; next += sizeof(int))
+      files.push_back(t.file(plain_from<int>(std::string_view{control}.substr(at + next))));
+    at += CMSG_ALIGN(head.cmsg_len);
+  }
+  return files;
+}
+
+word send_parts(
+    thread& t, int descriptor, const message_header& header, const buffers& parts, int flags) {
+  check_flags(t, flags);
+  const std::shared_ptr<socket_file> socket = socket_at(t, descriptor);
+  envelope with{{}, files_to_send(t, header)};
+  if (header.name != 0 && header.name_size != 0 && !socket->is_stream())
+    with.other = name_at(t, *socket, header.name, header.name_size, name_use::to_reach);
+  auto sink = [socket, with = std::move(with)](std::string_view bytes) mutable {
+    const std::optional<word> taken = socket->send(bytes, with);
+    if (taken) with.files.clear();
+    return taken;
+  };
+  return write_all(
+      t, *socket, gather(t, parts), flags | (socket->is_stream() ? 0 : MSG_NOSIGNAL), std::move(sink));
+}
+
+word send_to(thread& t, int descriptor, address from, word size, int flags) {
+  const message_header header{t.argument(4), static_cast<int>(t.argument(5)), 0, 0, 0, 0, 0};
+  return send_parts(t, descriptor, header, {{from, size}}, flags);
+}
+
+word send_message(thread& t, int descriptor, address at, int flags) {
+  const auto header = t.real->get<message_header>(at);
+  return send_parts(t, descriptor, header, buffers_at(t, header.parts, header.count_of_parts), flags);
+}
+
+// --- Receiving
+
+// MSG_WAITALL collects the bytes of a stream, until an error or a signal comes.
+word receive_parts(
+    thread& t,
+    int descriptor,
+    const buffers& parts,
+    int flags,
+    std::function<void(const socket_message&)> tell) {
+  check_flags(t, flags);
+  const std::shared_ptr<socket_file> socket = socket_at(t, descriptor);
+  const word size = size_of(parts);
+  const auto whole = std::make_shared<socket_message>();
+  const auto finish = [=, &t, tell = std::move(tell)] {
+    scatter(t, parts, whole->bytes);
+    tell(*whole);
+    return (flags & MSG_TRUNC) != 0 ? std::ssize(whole->bytes)
+                                    : std::min(size, std::ssize(whole->bytes));
+  };
+  const bool collects = socket->is_stream() && (flags & (MSG_WAITALL | MSG_PEEK)) == MSG_WAITALL;
+  waiting_call call = call_on(t, *socket, true, flags, nullptr);
+  call.attempt = [=, &t, deadline = call.deadline]() -> std::optional<word> {
+    const bool has_some = !whole->bytes.empty();
+    if (has_some && socket->bytes_to_read() == 0) {
+      const bool is_over = (socket->events() & POLLIN) != 0 || t.node.clock.now() >= deadline;
+      return is_over ? std::optional{finish()} : std::nullopt;
+    }
+    std::optional<socket_message> next =
+        socket->receive(size - std::ssize(whole->bytes), (flags & MSG_PEEK) != 0);
+    if (!next) return std::nullopt;
+    whole->bytes += next->bytes;
+    whole->with = std::move(next->with);
+    const bool wants_more = collects && !next->bytes.empty() && std::ssize(whole->bytes) < size
+                            && whole->with.files.empty() && t.node.clock.now() < deadline;
+    return wants_more ? std::nullopt : std::optional{finish()};
+  };
+  call.interrupt = [=] {
+    return whole->bytes.empty() ? -EINTR : finish();
+  };
+  return wait_for(t, std::move(call));
+}
+
+word receive_from(thread& t, int descriptor, address to, word size, int flags) {
+  return receive_parts(t, descriptor, {{to, size}}, flags, [&t](const socket_message& taken) {
+    put_name(t, taken.with.other.bytes, t.argument(4), t.argument(5));
+  });
+}
+
+// Returns the control message with as many of the files as it has room for.
+std::string install_files(thread& t, const open_files& files, word room, int flags) {
+  std::string descriptors;
+  for (const std::shared_ptr<open_file>& each : files) {
+    if (CMSG_LEN(descriptors.size() + sizeof(int)) > to_size(room)) break;
+    descriptors +=
+        bytes_of(add_descriptor(*t.owner, each, (flags & MSG_CMSG_CLOEXEC) != 0 ? O_CLOEXEC : 0));
+  }
+  if (descriptors.empty()) return {};
+  auto head = plain_from<cmsghdr>({});
+  head.cmsg_len = CMSG_LEN(descriptors.size());
+  head.cmsg_level = SOL_SOCKET;
+  head.cmsg_type = SCM_RIGHTS;
+  return std::string{bytes_of(head)} + descriptors;
+}
+
+word receive_message(thread& t, int descriptor, address at, int flags) {
+  const auto header = t.real->get<message_header>(at);
+  const buffers parts = buffers_at(t, header.parts, header.count_of_parts);
+  const auto tell = [=, &t, size = size_of(parts)](const socket_message& taken) {
+    const open_files& files = taken.with.files;
+    const std::string control = install_files(t, files, header.control_size, flags);
+    const bool has_all = files.empty() || control.size() == CMSG_LEN(files.size() * sizeof(int));
+    message_header told = header;
+    told.control_size = std::min(header.control_size, static_cast<word>(CMSG_ALIGN(control.size())));
+    told.flags = (std::ssize(taken.bytes) > size ? MSG_TRUNC : 0) | (has_all ? 0 : MSG_CTRUNC);
+    t.real->write(header.control, control);
+    t.real->put(at, told);
+    put_name(t, taken.with.other.bytes, header.name, at + word{offsetof(msghdr, msg_namelen)});
+  };
+  return receive_parts(t, descriptor, parts, flags, tell);
+}
+
+// `sendmmsg` and `recvmmsg` may transfer fewer messages than they get. These transfer one.
+template <word (*transfer)(thread&, int, address, int)>
+word transfer_first(thread& t, int descriptor, address list, unsigned count, int flags) {
+  if (count == 0) return 0;
+  const auto count_one = [&t, list](word result) -> word {
+    if (result < 0) return result;
+    t.real->put(list + word{offsetof(mmsghdr, msg_len)}, static_cast<unsigned>(result));
+    return 1;
+  };
+  const word result = transfer(t, descriptor, list, flags);
+  if (result != call_waits) return count_one(result);
+  t.waiting->attempt = [count_one, attempt = std::move(t.waiting->attempt)] {
+    const std::optional<word> done = attempt();
+    return done ? std::optional{count_one(*done)} : std::nullopt;
+  };
+  return result;
+}
+
+}  // namespace
+
+void add_message_calls(call_table& table) {
+  table.add(SYS_sendto, send_to);
+  table.add(SYS_sendmsg, send_message);
+  table.add(SYS_sendmmsg, transfer_first<send_message>);
+  table.add(SYS_recvfrom, receive_from);
+  table.add(SYS_recvmsg, receive_message);
+  table.add(SYS_recvmmsg, transfer_first<receive_message>);
+}
+
+}  // namespace atomix::guest

@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/guest/ip/ip_stack.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace atomix::guest {
+
+// --- Ports
+
+std::vector<std::shared_ptr<port_binding>> ip_stack::bindings_at(
+    bool is_tcp, std::uint16_t port) const {
+  std::vector<std::shared_ptr<port_binding>> found;
+  for (auto [each, end] = bindings_.equal_range(port); each != end; ++each) {
+    std::shared_ptr<port_binding> held = each->second.lock();
+    if (held != nullptr && held->is_tcp == is_tcp) found.push_back(std::move(held));
+  }
+  return found;
+}
+
+bool ip_stack::is_free(const port_binding& wanted, const port_binding* own) const {
+  return std::ranges::all_of(bindings_at(wanted.is_tcp, wanted.at.port), [&](const auto& other) {
+    const bool is_listening = other->is_tcp && other->receive;
+    return other.get() == own || !(other->covers(wanted.at.ip) || wanted.covers(other->at.ip))
+           || (other->reuses_port && wanted.reuses_port)
+           || (other->reuses_address && wanted.reuses_address && !is_listening);
+  });
+}
+
+std::shared_ptr<const port_binding> ip_stack::bind(port_binding wanted) {
+  constexpr std::uint64_t first_port = 32'768;
+  constexpr std::uint64_t ports = 28'232;
+  require(wanted.at.ip.is_any() || is_own(wanted.at.ip), EADDRNOTAVAIL);
+  for (std::uint64_t tries = 0; wanted.at.port == 0; ++tries) {
+    require(tries < ports, EADDRINUSE);
+    const auto port = static_cast<std::uint16_t>(first_port + ports_picked_++ % ports);
+    if (bindings_at(wanted.is_tcp, port).empty()) wanted.at.port = port;
+  }
+  require(is_free(wanted, nullptr), EADDRINUSE);
+  auto held = std::make_shared<port_binding>(std::move(wanted));
+  if (is_alive_) bindings_.emplace(held->at.port, held);
+  return held;
+}
+
+void ip_stack::rebind(const port_binding& held, port_binding wanted) {
+  require(is_free(wanted, &held), EADDRINUSE);
+  const auto all = bindings_at(held.is_tcp, held.at.port);
+  const auto own = std::ranges::find(all, &held, &std::shared_ptr<port_binding>::get);
+  if (own != all.end()) **own = std::move(wanted);
+}
+
+// The most specific sockets share the packets by the sender's port.
+std::shared_ptr<port_binding> ip_stack::receiver_of(const packet& arrived) const {
+  std::map<int, std::vector<std::shared_ptr<port_binding>>> by_rank;
+  for (const auto& each : bindings_at(arrived.kind == packet_kind::connect, arrived.to.port)) {
+    if (each->receive && each->covers(arrived.to.ip)
+        && each->only_from.value_or(arrived.from) == arrived.from)
+      by_rank[(each->only_from ? 0 : 2) + (each->at.ip.is_any() ? 1 : 0)].push_back(each);
+  }
+  if (by_rank.empty()) return nullptr;
+  const auto& best = by_rank.begin()->second;
+  return best[arrived.from.port % best.size()];
+}
+
+std::vector<std::uint16_t> ip_stack::open_ports(bool of_tcp) const {
+  std::vector<std::uint16_t> ports;
+  for (const auto& [port, each] : bindings_) {
+    const std::shared_ptr<port_binding> held = each.lock();
+    if (held != nullptr && held->is_tcp == of_tcp && held->receive
+        && held->covers(ip_address::of_host(host_, false)))
+      ports.push_back(port);
+  }
+  return ports;
+}
+
+// --- Packets
+
+ip_address ip_stack::source_for(const ip_address& to) const {
+  return to.is_loopback() ? ip_address::loopback(to.is_v6())
+                          : ip_address::of_host(host_, to.is_v6());
+}
+
+std::shared_ptr<tcp_stream> ip_stack::open(const packet& header, const tcp_options& options) {
+  auto made = std::make_shared<tcp_stream>(header, options, std::bind_front(&ip_stack::send, this));
+  streams_[{header.from, header.to, header.connection}] = made;
+  is_alive_ ? made->begin() : made->drop(ECONNABORTED);
+  return made;
+}
+
+std::shared_ptr<tcp_stream> ip_stack::connect(
+    const ip_port& from, const ip_port& to, const tcp_options& options) {
+  require(is_own(to.ip) || to.ip.host().value_or(hosts_) < hosts_, ENETUNREACH);
+  require(is_own(to.ip) || !from.ip.is_loopback(), EINVAL);
+  return open({packet_kind::connect, from, to, ++connections_ * hosts_ + host_}, options);
+}
+
+std::shared_ptr<tcp_stream> ip_stack::accept(const packet& request, const tcp_options& options) {
+  return open(request.answer(packet_kind::accept), options);
+}
+
+void ip_stack::send(const packet& leaving) {
+  if (!is_alive_ && leaving.kind == packet_kind::datagram) return;
+  is_own(leaving.to.ip) ? void(receive(leaving)) : to_others_(leaving);
+}
+
+bool ip_stack::receive(const packet& arrived) {
+  using enum packet_kind;
+  const auto found = streams_.find({arrived.to, arrived.from, arrived.connection});
+  if (found != streams_.end() && !found->second->is_over()) {
+    const std::shared_ptr<tcp_stream> stream = found->second;
+    const std::uint64_t edges = stream->edges();
+    stream->receive(arrived);
+    if (stream->edges() != edges) tell_change();
+    return true;
+  }
+  const bool is_for_port =
+      arrived.kind == connect || arrived.kind == datagram || arrived.kind == unreachable;
+  if (const auto receiver = is_for_port ? receiver_of(arrived) : nullptr) {
+    receiver->receive(arrived);
+    tell_change();
+  } else if (arrived.kind != reset && arrived.kind != unreachable) {
+    send(arrived.answer(arrived.kind == datagram ? unreachable : reset));
+  }
+  return is_for_port;
+}
+
+void ip_stack::pass_time(moment elapsed) {
+  std::erase_if(bindings_, [](const auto& each) { return each.second.expired(); });
+  std::erase_if(streams_, [](const auto& each) { return each.second->is_over(); });
+  for (const auto& [key, stream] : streams_) {
+    stream->pass_time(elapsed);
+    if (stream->is_over()) tell_change();
+  }
+}
+
+// --- Faults
+
+void ip_stack::tell_change() const {
+  if (on_change_) on_change_();
+}
+
+void ip_stack::begin_life(std::function<void()> on_change) {
+  on_change_ = std::move(on_change);
+  is_alive_ = true;
+}
+
+void ip_stack::end_life(bool has_power) {
+  on_change_ = nullptr;
+  is_alive_ = false;
+  bindings_.clear();
+  for (const auto& [key, stream] : streams_)
+    has_power ? stream->close() : stream->drop(ECONNABORTED);
+}
+
+void ip_stack::forget_connections(const std::function<bool(std::size_t, std::uint64_t)>& forgets) {
+  for (const auto& [key, stream] : streams_) {
+    const std::size_t other = stream->remote().ip.host().value_or(host_);
+    if (other != host_ && stream->has_opened() && !stream->is_over()
+        && forgets(other, std::get<2>(key)))
+      stream->drop(ETIMEDOUT);
+  }
+  tell_change();
+}
+
+}  // namespace atomix::guest

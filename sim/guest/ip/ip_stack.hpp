@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The ports and connections of one computer. It outlives the processes, as a kernel does: it
+/// answers while they are paused, and closes their connections when they are killed.
+#pragma once
+
+#include "sim/guest/ip/tcp_stream.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <tuple>
+#include <vector>
+
+namespace atomix::guest {
+
+/// A port that a socket holds.
+struct port_binding {
+  bool is_tcp = false;
+  ip_port at;
+  bool is_v6_only = false;
+  bool reuses_address = false;
+  bool reuses_port = false;
+  std::optional<ip_port> only_from = {};
+  /// Takes datagrams, or requests to connect. Empty unless the socket of TCP listens.
+  packet_sink receive = {};
+
+  [[nodiscard]] bool covers(const ip_address& ip) const {
+    return at.ip == ip || (at.ip.is_any() && (at.ip.is_v6() ? ip.is_v6() || !is_v6_only : !ip.is_v6()));
+  }
+};
+
+/// Packets to this computer arrive before the call that sends them returns.
+class ip_stack {
+ public:
+  /// `host` is the position of this computer among `hosts`.
+  ip_stack(std::size_t host, std::size_t hosts, packet_sink to_others)
+      : host_(host), hosts_(hosts), to_others_(std::move(to_others)) {}
+  ip_stack(const ip_stack&) = delete;
+  ip_stack& operator=(const ip_stack&) = delete;
+
+  // For sockets. These throw `call_error`.
+  /// Holds the port, until the last owner drops the result. Port 0 picks a free one.
+  [[nodiscard]] std::shared_ptr<const port_binding> bind(port_binding wanted);
+  /// Changes a binding.
+  void rebind(const port_binding& held, port_binding wanted);
+  /// Returns the own address that reaches `to`.
+  [[nodiscard]] ip_address source_for(const ip_address& to) const;
+  [[nodiscard]] std::shared_ptr<tcp_stream> connect(
+      const ip_port& from, const ip_port& to, const tcp_options& options);
+  [[nodiscard]] std::shared_ptr<tcp_stream> accept(
+      const packet& request, const tcp_options& options);
+  void send(const packet& leaving);
+  [[nodiscard]] std::size_t host() const { return host_; }
+
+  // For the network.
+  /// Returns false if the packet belongs to a connection that is gone.
+  bool receive(const packet& arrived);
+  void pass_time(moment elapsed);
+  /// `on_change` is called when a process may have something new to do.
+  void begin_life(std::function<void()> on_change);
+  /// All sockets are closed, and have no effect from now on. Without power, no packet tells that.
+  void end_life(bool has_power);
+  /// The ports at which other computers can reach a socket.
+  [[nodiscard]] std::vector<std::uint16_t> open_ports(bool of_tcp) const;
+  /// Calls `forgets` for each open connection to another computer, and drops it if that says so.
+  void forget_connections(const std::function<bool(std::size_t other, std::uint64_t id)>& forgets);
+
+ private:
+  using stream_key = std::tuple<ip_port, ip_port, std::uint64_t>;  // local, remote, connection
+
+  [[nodiscard]] bool is_own(const ip_address& ip) const {
+    return ip.is_loopback() || ip.host() == host_;
+  }
+  [[nodiscard]] std::vector<std::shared_ptr<port_binding>> bindings_at(
+      bool is_tcp, std::uint16_t port) const;
+  [[nodiscard]] bool is_free(const port_binding& wanted, const port_binding* own) const;
+  [[nodiscard]] std::shared_ptr<port_binding> receiver_of(const packet& arrived) const;
+  [[nodiscard]] std::shared_ptr<tcp_stream> open(const packet& header, const tcp_options& options);
+  void tell_change() const;
+
+  std::size_t host_;
+  std::size_t hosts_;
+  packet_sink to_others_;
+  std::function<void()> on_change_;
+  bool is_alive_ = true;
+  std::multimap<std::uint16_t, std::weak_ptr<port_binding>> bindings_;
+  std::map<stream_key, std::shared_ptr<tcp_stream>> streams_;
+  std::uint64_t ports_picked_ = 0;
+  std::uint64_t connections_ = 0;
+};
+
+}  // namespace atomix::guest

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Reads the log of one guest: whether it is ready, which tags it has, and its last lines.
+#pragma once
+
+#include "actors/program/context.hpp"
+#include "sim/guest/roles/output_tail.hpp"
+#include "sim/guest/settings/role_settings.hpp"
+#include "sim/nodes/guest_stage.hpp"
+
+#include <cstddef>
+#include <map>
+#include <set>
+#include <string>
+
+namespace atomix::guest {
+
+class guest_log {
+ public:
+  guest_log(context& node, const role_settings& role, const sim::guest_link& link)
+      : node_(node), role_(role), link_(link) {}
+
+  void on_start() { is_ready_ = role_.options.ready.empty(); }
+  void on_line(const std::string& line);
+  /// The guest has ended, and loses its tags.
+  void on_end();
+
+  [[nodiscard]] bool is_ready() const { return is_ready_; }
+  /// The lines of all lives of the node.
+  [[nodiscard]] output_tail& tail() { return tails_[link_.node]; }
+  /// Returns the last few lines of the other nodes that take no calls. It begins with a line break.
+  [[nodiscard]] std::string text_of_servers() const;
+
+ private:
+  using tails_of_nodes = std::map<std::size_t, output_tail>;
+
+  context& node_;
+  const role_settings& role_;
+  const sim::guest_link& link_;
+  tails_of_nodes& tails_ = link_.stage.shared<tails_of_nodes>();
+  std::set<std::string> tags_;
+  bool is_ready_ = false;
+};
+
+}  // namespace atomix::guest

@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/guest/roles/guest_network.hpp"
+
+#include "sim/recording/recorder.hpp"
+#include "sim/recording/user_messages.hpp"
+
+#include "raft/base/crc32c.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+#include <functional>
+#include <optional>
+#include <utility>
+
+namespace atomix::guest {
+
+namespace {
+
+using sim::message_fate;
+
+constexpr std::uint64_t no_arrow = ~std::uint64_t{0};
+
+// Returns nothing for a packet that only acknowledges.
+std::string words_of(const packet& p) {
+  const std::string ports = absl::StrCat(p.from.port, " to ", p.to.port);
+  switch (p.kind) {
+    case packet_kind::connect:
+      return "connect " + ports;
+    case packet_kind::accept:
+      return "accept " + ports;
+    case packet_kind::reset:
+      return "reset " + ports;
+    case packet_kind::datagram:
+      return "udp " + ports;
+    case packet_kind::unreachable:
+      return "unreachable " + ports;
+    case packet_kind::data:
+      break;
+  }
+  return p.is_last ? "close " + ports : p.bytes.empty() ? "" : ports;
+}
+
+}  // namespace
+
+guest_network& guest_network::of(const sim::guest_link& link) {
+  auto& shared = link.stage.shared<std::optional<guest_network>>();
+  return shared ? *shared : shared.emplace(link.parts, link.stage.nodes());
+}
+
+guest_network::guest_network(
+    const sim::process_parts& parts, const std::vector<sim::user_node>& nodes)
+    : world_(parts.world), network_(parts.network), links_(network_.paths()) {
+  for (const sim::user_node& each : nodes)
+    hosts_.push_back(links_.find(each.name));
+  for (sim::host_id other = 0; other < hosts_.front(); ++other)
+    hosts_.push_back(other);
+  for (const sim::host_id each : hosts_)
+    names_.push_back(links_.name_of(each));
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    if (nodes[i].is_guest)
+      guests_.try_emplace(i, i, names_.size(), std::bind_front(&guest_network::send, this, i));
+  }
+  network_.open_half_also(std::bind_front(&guest_network::open_half, this));
+  tick();
+}
+
+void guest_network::tick() {
+  constexpr moment period = 20 * millisecond;
+  for (auto& [node, each] : guests_)
+    each.stack.pass_time(period);
+  world_.after(period, sim::process_id{}, [this] { tick(); });
+}
+
+// One packet of eight is cut in two, so that readers get parts of writes.
+void guest_network::send(std::size_t node, const packet& leaving) {
+  const std::optional<std::size_t> to = leaving.to.ip.host();
+  if (!to || leaving.from.ip.host() != node) return;
+  if (!guests_.contains(*to)) {
+    if (const packet_sink& gateway = guests_.at(node).gateway) gateway(leaving);
+    return;
+  }
+  prng chance = links_.noise(hosts_[node], hosts_[*to]);
+  if (leaving.kind != packet_kind::data || leaving.bytes.size() < 2 || links_.calm()
+      || !chance.chance(1, 8))
+    return carry(leaving, chance);
+  packet first = leaving;
+  packet rest = leaving;
+  first.bytes.resize(chance.between(1, leaving.bytes.size() - 1));
+  first.is_last = false;
+  rest.bytes.erase(0, first.bytes.size());
+  rest.offset = first.end();
+  carry(first, chance);
+  carry(rest, chance);
+}
+
+// Guests never get altered bytes. A checksum drops a datagram, and a connection breaks.
+void guest_network::carry(const packet& leaving, prng& chance) {
+  constexpr std::uint64_t all_ppm = 1'000'000;
+  const sim::host_id from = host_of(leaving.from);
+  const sim::host_id to = host_of(leaving.to);
+  const sim::sim_time now = world_.now_for_actor();
+  sim::link_counts& counts = links_.counts(from, to);
+  if (!links_.passes(from, to)) {
+    ++counts.swallowed;
+    return draw_end(draw(leaving, now), message_fate::swallowed);
+  }
+  ++counts.carried;
+  const auto is_harmed = [&](std::uint32_t ppm) {
+    const bool is_hit = ppm != 0 && chance.chance(ppm, all_ppm);
+    counts.harmed += is_hit ? 1 : 0;
+    return is_hit;
+  };
+  const sim::link_quality& quality = links_.quality(from, to);
+  sim::sim_duration delay = links_.delay(from, to, chance);
+  if (is_harmed(quality.corrupt_ppm)) {
+    draw_end(draw(leaving, now), message_fate::corrupted);
+    const packet reset{packet_kind::reset, leaving.from, leaving.to, leaving.connection};
+    if (leaving.kind == packet_kind::data) post(reset, now + delay, message_fate::arrived);
+    return;
+  }
+  if (is_harmed(quality.lost_ppm)) return draw_end(draw(leaving, now), message_fate::lost);
+  if (is_harmed(quality.reordered_ppm)) delay <<= chance.between(1, 6);
+  sim::sim_time at = now + delay;
+  if (leaving.kind != packet_kind::datagram && !links_.is_worsened(from, to)) {
+    sim::sim_time& last = guests_.at(*leaving.from.ip.host()).last_arrival[*leaving.to.ip.host()];
+    at = last = std::max(last, at);
+  }
+  post(leaving, at, message_fate::arrived);
+  if (is_harmed(quality.repeated_ppm))
+    post(leaving, now + (delay << chance.between(1, 4)), message_fate::repeated);
+}
+
+// The event belongs to no process: the kernel of a paused node still answers.
+void guest_network::post(const packet& leaving, sim::sim_time at, message_fate fate) {
+  world_.at(at, sim::process_id{}, [this, leaving, arrow = draw(leaving, at), fate] {
+    arrive(leaving, arrow, fate);
+  });
+}
+
+void guest_network::arrive(const packet& arrived, std::uint64_t arrow, message_fate fate) {
+  const sim::host_id from = host_of(arrived.from);
+  const sim::host_id to = host_of(arrived.to);
+  if (!links_.passes(to, to)) return draw_end(arrow, message_fate::swallowed);  // it has no power
+  draw_end(arrow, fate);
+  if (arrived.kind != packet_kind::data || arrived.end() > arrived.offset) {
+    world_.note(sim::trace_kind::frames, {}, crc32c(arrived.bytes), [&] {
+      const std::string bytes =
+          arrived.bytes.empty() ? "" : ": " + sim::user_message_words(arrived.bytes, {});
+      return absl::StrCat(
+          links_.name_of(from), " -> ", links_.name_of(to), " ", words_of(arrived), bytes);
+    });
+  }
+  if (!stack_of(*arrived.to.ip.host()).receive(arrived) && half_open_.contains(arrived.connection))
+    network_.count_half_open_met();
+}
+
+// `which` picks the end that is lost, bit by bit.
+std::size_t guest_network::open_half(sim::host_id host, std::uint64_t which) {
+  std::size_t broken = 0;
+  for (auto& [node, each] : guests_) {
+    each.stack.forget_connections([&, own = node](std::size_t other, std::uint64_t id) {
+      if (!guests_.contains(other) || (hosts_[own] != host && hosts_[other] != host)) return false;
+      const bool is_lost = ((which >> (id % 6) & 1U) != 0) == (own < other);
+      broken += is_lost && half_open_.insert(id).second ? 1U : 0U;
+      return is_lost;
+    });
+  }
+  return broken;
+}
+
+std::uint64_t guest_network::draw(const packet& leaving, sim::sim_time at) {
+  sim::recorder* const record = world_.recording();
+  std::string words = record == nullptr ? "" : words_of(leaving);
+  if (words.empty()) return no_arrow;
+  return record->sent_packet(
+      host_of(leaving.from), host_of(leaving.to), at, std::move(words), leaving.bytes);
+}
+
+void guest_network::draw_end(std::uint64_t arrow, message_fate fate) {
+  if (sim::recorder* const record = world_.recording()) record->met(arrow, fate);
+}
+
+}  // namespace atomix::guest

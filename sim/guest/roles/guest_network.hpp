@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Carries the packets of guests over the links of a run, where its faults hit them.
+#pragma once
+
+#include "sim/guest/ip/ip_stack.hpp"
+#include "sim/nodes/guest_stage.hpp"
+#include "sim/report/record.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace atomix::guest {
+
+/// Computers are numbered as their addresses are: first the nodes, then all others of the run.
+class guest_network {
+ public:
+  /// Returns the one network of the run.
+  [[nodiscard]] static guest_network& of(const sim::guest_link& link);
+
+  guest_network(const sim::process_parts& parts, const std::vector<sim::user_node>& nodes);
+  guest_network(const guest_network&) = delete;
+  guest_network& operator=(const guest_network&) = delete;
+  ~guest_network() { network_.open_half_also(nullptr); }
+
+  [[nodiscard]] const std::vector<std::string>& names() const { return names_; }
+  [[nodiscard]] bool has_only_guests() const { return guests_.size() == names_.size(); }
+  /// Requires, for both: the node runs a guest.
+  [[nodiscard]] ip_stack& stack_of(std::size_t node) { return guests_.at(node).stack; }
+  /// `sink` gets the node's packets to computers without a guest. It may be empty.
+  void set_gateway(std::size_t node, packet_sink sink) { guests_.at(node).gateway = std::move(sink); }
+
+ private:
+  struct guest {
+    guest(std::size_t node, std::size_t hosts, packet_sink sink)
+        : stack(node, hosts, std::move(sink)) {}
+
+    ip_stack stack;
+    packet_sink gateway;
+    std::map<std::size_t, sim::sim_time> last_arrival;  // by receiver
+  };
+
+  [[nodiscard]] sim::host_id host_of(const ip_port& end) const { return hosts_[*end.ip.host()]; }
+  void send(std::size_t node, const packet& leaving);
+  void carry(const packet& leaving, prng& chance);
+  void post(const packet& leaving, sim::sim_time at, sim::message_fate fate);
+  void arrive(const packet& arrived, std::uint64_t arrow, sim::message_fate fate);
+  void tick();
+  [[nodiscard]] std::size_t open_half(sim::host_id host, std::uint64_t which);
+  /// These add to the record of the run, if there is one.
+  [[nodiscard]] std::uint64_t draw(const packet& leaving, sim::sim_time at);
+  void draw_end(std::uint64_t arrow, sim::message_fate fate);
+
+  sim::world& world_;
+  sim::network& network_;
+  sim::links& links_;
+  std::vector<std::string> names_;
+  std::vector<sim::host_id> hosts_;
+  std::map<std::size_t, guest> guests_;
+  std::set<std::uint64_t> half_open_;  // connections
+};
+
+}  // namespace atomix::guest

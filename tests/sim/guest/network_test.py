@@ -1,0 +1,77 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Guests talk to each other, and the faults of the network hit them."""
+
+import json
+import re
+import unittest
+
+from systems import HERE, SystemTest
+
+PEERS = f"exec /usr/bin/python3 {HERE}/peers.py"
+NETWORK_FAULTS = ("halves", "isolated", "isolated-leader", "one-way", "bridge", "ring", "chain", "star", "leader-sees-few", "partial",
+                  "half-open", "clogged", "lossy", "corrupting", "slow-link")
+
+
+class Network(SystemTest):
+    def write_pair(self, server, client, more="", head='time = "5s"\nfaults = "none"\n'):
+        other = f'[role.peer]\ncommand = {json.dumps(client)}\nshow = ["{HERE}"]\nnever = "DIFFERENT|Traceback"\n'
+        self.write(f"{PEERS} {server}", f'ready = "^ready"\n{other}{more}', head)
+
+    def play_plan(self, step, *flags):
+        (self.folder / "plan.toml").write_text(f'time = "7s"\n[[step]]\nat = "500ms"\n{step}\n')
+        return self.play("--plan", "plan.toml", "--trace", *flags)
+
+    def test_each_fault_has_an_effect_and_streams_keep_their_bytes(self):
+        tag = 'tags.leader = {on = "^ready"}\ncount = 4\nnever = "DIFFERENT|Traceback"\nready = "^ready"'
+        self.write(f"{PEERS} echo & {PEERS} compare $HOSTS_db db1.ipv6", tag, 'time = "4s"\n')
+        for kind in NETWORK_FAULTS:
+            with self.subTest(kind):
+                runs = (self.play("--faults", kind, "--seed", seed, "--trace") for seed in range(1, 9))
+                said = next((each for each in runs if re.search(rf"\n  faults: {kind} \d", each)), "no effect")
+                self.assertIn("log    same", said)
+
+
+    def test_what_the_other_end_sees_of_a_fault(self):
+        for step, options, outcome in (
+            ('kill = "db"\nfor = "3s"', "", "outcome: b''"),
+            ('kill = "db"\nfor = "3s"', "connect", "Connection refused"),
+            ('pause = "db1"\nfor = "2s"', "connect send", "connected(.|\n)*outcome: b'x'"),
+            ('power-cut = "db1"\nfor = "100ms"', "", "outcome: timed out"),
+            ('power-cut = "db1"\nfor = "100ms"', "send", "Connection reset"),
+            ('power-cut = "db1"\nfor = "6s"', "keep-alive", r"\[Errno 110\]"),
+            ('isolate = "db1"\nfor = "2s"', "connect", "outcome: timed out"),
+            ('isolate = "db1"\nfor = "2s"', "send", r"\n3\.\d+s peer1 +log +outcome: b'x'"),
+        ):
+            with self.subTest(step=step, options=options):
+                self.write_pair("echo", f"{PEERS} watch {options}", 'ready = "^ready"')
+                self.assertRegex(self.play_plan(step), outcome)
+
+    def test_a_plan_aims_at_a_tag(self):
+        self.write(f"{PEERS} echo & [ $INDEX = 2 ] && echo leads; {PEERS} compare $HOSTS_db", 'count = 3\ntags.primary.on = "leads"')
+        self.assertRegex(self.play_plan('isolate = "primary"\nfor = "2s"'), r"FAULT .*: db2 (.|\n)*\n  faults: ")
+
+    def test_datagrams_are_lost_repeated_and_reordered(self):
+        for host, sender in (("db1", "::ffff:10.0.0.2"), ("db1.ipv6", "fd00::2")):
+            self.write_pair("count_datagrams", f"{PEERS} send_datagrams {host}")
+            calm, lossy = ([int(number) for number in re.findall(rf"got (\d+) {sender}\n", self.play("--trace", "--faults", faults, "--seed", 3))]
+                           for faults in ("none", "lossy"))
+            self.assertEqual(calm[:800], list(range(800)))
+            self.assertLess(len(set(lossy)), min(max(lossy), len(lossy)))
+            self.assertNotEqual(list(dict.fromkeys(lossy)), sorted(set(lossy)))
+
+    def test_a_node_knows_its_addresses_and_reaches_no_other(self):
+        script = "import socket as s; print(s.if_nameindex(), s.gethostbyaddr('10.0.0.1')[0]); s.create_connection(('10.0.0.9', 7))"
+        lines = self.output_of(f'echo $ADDRESS $ADDRESS6; hostname -I; /usr/bin/python3 -c "{script}"')
+        self.assertEqual([line.strip() for line in lines[:3]], ["10.0.0.1 fd00::1", "10.0.0.1 fd00::1", "[(1, 'lo'), (2, 'eth0')] db1"])
+        self.assertIn("Network is unreachable", lines[-1])
+
+    def test_the_report_shows_connections_and_their_first_bytes(self):
+        self.write_pair("echo", f"{PEERS} compare db1", head='time = "1s"\nfaults = "none"\n')
+        self.play("--report", "report")
+        page = next((self.folder / "report").rglob("*.html")).read_text()
+        for words in (r"connect \d+ to 7", r"accept 7 to \d+", r"\d+ to 7: hello", r"close \d+ to 7"):
+            self.assertTrue(re.search(words, page), words)
+
+
+if __name__ == "__main__":
+    unittest.main()

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+// A client of a cluster of guests. It answers the calls of the workloads register, lock and queue.
+#include "actors/client.hpp"
+
+#include "resources/lock/lock.hpp"
+#include "resources/queue/queue.hpp"
+#include "resources/store/store.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <chrono>
+#include <cstdio>
+#include <cstdlib>
+#include <iostream>
+#include <optional>
+#include <string>
+
+namespace {
+
+using nlohmann::json;
+
+constexpr std::chrono::seconds patience{2};
+
+json answer_to(const absl::Status& result) {
+  if (result.ok()) return {{"type", "ok"}};
+  std::puts(result.ToString().c_str());
+  return {{"type", atomix::certainty_of(result) == atomix::certainty::not_done ? "fail" : "info"}};
+}
+
+template <class T, class Show>
+json answer_of(const atomix::future<T>& call, const Show& show) {
+  const auto result = call.get_for(patience);
+  if (!result) return {{"type", "info"}};
+  return result->ok() ? json{{"type", "ok"}, {"value", show(**result)}} : answer_to(result->status());
+}
+
+// The values are decimal texts in etcd's store, so that clients of etcd's port share the registers.
+json use_register(const atomix::store<std::string>& store, const json& call) {
+  const std::string key = call["key"];
+  const json& value = call["value"];
+  if (call["f"] == "read") {
+    return answer_of(
+        store.get(key), [](const auto& found) { return found ? json::parse(found->value) : json{}; });
+  }
+  if (call["f"] == "write") return answer_of(store.put(key, value.dump()), [](auto) { return json{}; });
+  return answer_of(
+      store.txn()
+          .when(atomix::stored_key(key).value() == value[0].dump())
+          .then()
+          .put(key, value[1].dump())
+          .commit(),
+      [](const auto& done) { return done.succeeded; });
+}
+
+json use_lock(const atomix::lock& lock, const json& call) {
+  if (call["f"] == "release") return answer_of(lock.release(), [](bool was_held) { return was_held; });
+  return answer_of(lock.try_acquire(), [](const auto& grant) { return grant.has_value(); });
+}
+
+json use_queue(const atomix::queue<int>& queue, const json& call) {
+  if (call["f"] == "enqueue") {
+    const std::optional<absl::Status> added = queue.offer(call["value"]).get_for(patience);
+    return added ? answer_to(*added) : json{{"type", "info"}};
+  }
+  return answer_of(queue.poll(), [](std::optional<int> first) { return first ? json(*first) : json{}; });
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  if (argc != 2) return 2;
+  const std::string workload = argv[1];
+  const atomix::client_options options{
+      .servers = {"db1:7001", "db2:7001", "db3:7001"},
+      .cluster = "",
+      .session_timeout = std::chrono::seconds{3},
+      .reopen_session = workload != "lock",
+      .tls = {"/data/own.pem", "/data/own.key", "/data/ca.pem"}};
+  absl::StatusOr<atomix::client> client = atomix::client::connect(options);
+  for (; !client.ok(); client = atomix::client::connect(options))
+    std::puts(client.status().ToString().c_str());
+  // The workload frees a lock only when its holder has ended.
+  client->on_state_change([&options](atomix::session_state state) {
+    if (state == atomix::session_state::expired && !options.reopen_session) std::_Exit(0);
+  });
+  std::puts("ready");
+  for (std::string line; std::getline(std::cin, line);) {
+    const json call = json::parse(line);
+    const std::string name = workload + "/" + call["key"].get<std::string>();
+    const json answer =
+        workload == "lock"    ? use_lock(client->get<atomix::lock>(name), call)
+        : workload == "queue" ? use_queue(client->get<atomix::queue<int>>(name), call)
+                              : use_register(client->get<atomix::store<std::string>>("etcd"), call);
+    std::puts(answer.dump().c_str());
+  }
+}

@@ -1,0 +1,88 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The guests of network_test.py. The first argument names the function."""
+
+import contextlib
+import itertools
+import random
+import socket
+import sys
+import threading
+import time
+
+
+def echo():
+    def serve(connection):
+        with connection, contextlib.suppress(OSError):
+            while data := connection.recv(1 << 16):
+                connection.sendall(data)
+
+    listener = socket.create_server(("::", 7), family=socket.AF_INET6, dualstack_ipv6=True)
+    print("ready")
+    while True:
+        connection, peer = listener.accept()
+        print("accepted", peer[0])
+        threading.Thread(target=serve, args=(connection,), daemon=True).start()
+
+
+def compare(*hosts):
+    """Sends more than the buffers hold, half-closes, and expects the same bytes back."""
+
+    def send(connection, data):
+        with contextlib.suppress(OSError):
+            connection.sendall(data)
+            connection.shutdown(socket.SHUT_WR)
+
+    print("ready")
+    for host in itertools.cycle(hosts):
+        data = random.randbytes(random.choice((1, 999, 70_000, 3_000_000)))
+        with contextlib.suppress(OSError), socket.create_connection((host, 7)) as connection:
+            connection.sendall(b"hello")
+            time.sleep(0.3)
+            threading.Thread(target=send, args=(connection, data), daemon=True).start()
+            time.sleep(0.05)
+            answer, expected = connection.makefile("rb").read(), b"hello" + data
+            print("same" if answer == expected else "cut short" if expected.startswith(answer) else "DIFFERENT")
+
+
+def watch(*options):
+    """Holds a connection, and says what it does from the second 2 on."""
+    time.sleep(0.1)
+    connection = socket.create_connection(("db1", 7))
+    if "keep-alive" in options:
+        connection.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
+        for option in (socket.TCP_KEEPIDLE, socket.TCP_KEEPINTVL, socket.TCP_KEEPCNT):
+            connection.setsockopt(socket.IPPROTO_TCP, option, 1)
+    print("ready")
+    time.sleep(2)
+    try:
+        if "connect" in options:
+            connection = socket.create_connection(("db1", 7), timeout=0.5)
+            print("connected")
+        if "send" in options:
+            connection.sendall(b"x")
+        connection.settimeout(3)
+        print("outcome:", connection.recv(1))
+    except OSError as error:
+        print("outcome:", error)
+    time.sleep(1000)
+
+
+def count_datagrams():
+    port = socket.socket(socket.AF_INET6, socket.SOCK_DGRAM)
+    port.bind(("::", 9))
+    print("ready")
+    while True:
+        data, sender = port.recvfrom(99)
+        print("got", data.decode(), sender[0])
+
+
+def send_datagrams(host):
+    family, kind, _, _, address = socket.getaddrinfo(host, 9, type=socket.SOCK_DGRAM)[0]
+    port = socket.socket(family, kind)
+    time.sleep(0.5)
+    for number in itertools.count():
+        port.sendto(str(number).encode(), address)
+        time.sleep(0.005)
+
+
+globals()[sys.argv[1]](*sys.argv[2:])
