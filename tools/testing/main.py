@@ -69,7 +69,7 @@ class Run:
         self._suite.test("Promise", lambda test: "promise" in test.labels, "Full")
 
     def scripts(self) -> None:
-        """the scripts of tools/ whose tests take minutes"""
+        """the scripts of tools/ whose tests take minutes, and campaigns of guests, our own server among them"""
         self._suite.build("all")
         self._suite.test("Scripts", lambda test: "scripts" in test.labels, "Full")
 
