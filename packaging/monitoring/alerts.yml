@@ -149,6 +149,26 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is running out of open files"
           description: Raise LimitNOFILE.
+      - alert: AtomixMemoryNearLimit
+        # Needs kube-state-metrics. Without a limit the request counts: a node that lacks memory evicts pods beyond it first.
+        expr: |
+          (max_over_time(process_resident_memory_bytes[15m]) and on (job, instance) atomix_info)
+            / on (namespace, pod) group_left () (
+              max by (namespace, pod) (kube_pod_container_resource_limits{container="atomix", resource="memory"} > 0)
+              or max by (namespace, pod) (kube_pod_container_resource_requests{container="atomix", resource="memory"} > 0))
+            > 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has used {{ $value | humanizePercentage }} of its memory"
+          description: Give the pods more memory, or delete data and lower the quota.
+      - alert: AtomixClockWrong
+        expr: abs(atomix_clock_offset_seconds) > 5
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from the majority's by {{ $value | humanizeDuration }}"
+          description: Check the time synchronization (NTP) of its machine.
       - alert: AtomixDiskFillsUp
         expr: atomix_disk_full_seconds < 3 * 86400
         for: 1h
@@ -200,3 +220,29 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot use its new TLS files"
           description: Its log says why. Correct them before the next restart.
+      # These two watch the Helm chart's CronJob through kube-state-metrics. The chart suspends it while the cluster is stopped.
+      - alert: AtomixBackupTooOld
+        # A schedule with longer pauses than a day is fine while its last run has succeeded and the next one is not due.
+        expr: |
+          time() - max by (namespace, cronjob) (kube_cronjob_status_last_successful_time{cronjob=~".*atomix.*-backup"}) > 86400
+            unless on (namespace, cronjob) (
+              kube_cronjob_status_last_successful_time >= kube_cronjob_status_last_schedule_time
+              and on (namespace, cronjob) kube_cronjob_next_schedule_time > time())
+            unless on (namespace, cronjob) (kube_cronjob_spec_suspend == 1 unless on (namespace) atomix_info)
+        for: 2h
+        labels: {severity: warning}
+        annotations:
+          summary: "The last backup of {{ $labels.namespace }}/{{ $labels.cronjob }} is {{ $value | humanizeDuration }} old"
+          description: Read the log of its last job, and check that the CronJob is not suspended.
+      - alert: AtomixBackupNeverSucceeded
+        expr: |
+          max by (namespace, cronjob) (kube_cronjob_created{cronjob=~".*atomix.*-backup"})
+            unless on (namespace, cronjob) kube_cronjob_status_last_successful_time
+            unless on (namespace, cronjob) (
+              kube_cronjob_next_schedule_time > time() unless on (namespace, cronjob) kube_cronjob_status_last_schedule_time)
+            unless on (namespace, cronjob) (kube_cronjob_spec_suspend == 1 unless on (namespace) atomix_info)
+        for: 2h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.namespace }}/{{ $labels.cronjob }} has never saved a backup"
+          description: Read the log of its last job, and check that the CronJob is not suspended.

@@ -463,3 +463,122 @@ tests:
             exp_annotations:
               summary: n1 cannot use its new TLS files
               description: Its log says why. Correct them before the next restart.
+  - name: AtomixMemoryNearLimit, by the limit or else the request, and only for members
+    interval: 1m
+    input_series:
+      - {series: 'atomix_info{job="a",instance="peak",namespace="x",pod="peak"}', values: 1x9}
+      - {series: 'process_resident_memory_bytes{job="a",instance="peak",namespace="x",pod="peak"}', values: 500 950 500x9}
+      - {series: 'kube_pod_container_resource_limits{namespace="x",pod="peak",container="atomix",resource="memory"}', values: 1000x9}
+      - {series: 'kube_pod_container_resource_requests{namespace="x",pod="peak",container="atomix",resource="memory"}', values: 100x9}
+      - {series: 'atomix_info{job="a",instance="no-limit",namespace="x",pod="no-limit"}', values: 1x9}
+      - {series: 'process_resident_memory_bytes{job="a",instance="no-limit",namespace="x",pod="no-limit"}', values: 950x9}
+      - {series: 'kube_pod_container_resource_requests{namespace="x",pod="no-limit",container="atomix",resource="memory"}', values: 1000x9}
+      - {series: 'atomix_info{job="a",instance="fine",namespace="x",pod="fine"}', values: 1x9}
+      - {series: 'process_resident_memory_bytes{job="a",instance="fine",namespace="x",pod="fine"}', values: 800x9}
+      - {series: 'kube_pod_container_resource_limits{namespace="x",pod="fine",container="atomix",resource="memory"}', values: 1000x9}
+      - {series: 'kube_pod_container_resource_requests{namespace="x",pod="fine",container="atomix",resource="memory"}', values: 100x9}
+      - {series: 'process_resident_memory_bytes{job="a",instance="other",namespace="x",pod="other"}', values: 950x9}
+      - {series: 'kube_pod_container_resource_limits{namespace="x",pod="other",container="atomix",resource="memory"}', values: 1000x9}
+    alert_rule_test:
+      - {alertname: AtomixMemoryNearLimit, eval_time: 4m, exp_alerts: []}
+      - alertname: AtomixMemoryNearLimit
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: a, instance: peak, namespace: x, pod: peak}
+            exp_annotations:
+              summary: peak has used 95% of its memory
+              description: Give the pods more memory, or delete data and lower the quota.
+          - exp_labels: {severity: warning, job: a, instance: no-limit, namespace: x, pod: no-limit}
+            exp_annotations:
+              summary: no-limit has used 95% of its memory
+              description: Give the pods more memory, or delete data and lower the quota.
+  - name: AtomixClockWrong, ahead or behind
+    interval: 1m
+    input_series:
+      - {series: 'atomix_clock_offset_seconds{job="a",instance="n1"}', values: 6x5}
+      - {series: 'atomix_clock_offset_seconds{job="a",instance="n2"}', values: -6x5}
+      - {series: 'atomix_clock_offset_seconds{job="a",instance="n3"}', values: 5x5}
+      - {series: 'atomix_clock_offset_seconds{job="a",instance="n4"}', values: -5x5}
+      - {series: 'atomix_clock_offset_seconds{job="a",instance="n5"}', values: 60 0x4}
+    alert_rule_test:
+      - {alertname: AtomixClockWrong, eval_time: 1m, exp_alerts: []}
+      - alertname: AtomixClockWrong
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: a, instance: n1}
+            exp_annotations:
+              summary: The clock of n1 differs from the majority's by 6s
+              description: Check the time synchronization (NTP) of its machine.
+          - exp_labels: {severity: warning, job: a, instance: n2}
+            exp_annotations:
+              summary: The clock of n2 differs from the majority's by 6s
+              description: Check the time synchronization (NTP) of its machine.
+  - name: AtomixBackupTooOld. The namespace names the case; the time is in seconds since the test began
+    interval: 5m
+    input_series:
+      - {series: 'kube_cronjob_status_last_successful_time{namespace="failing",cronjob="atomix-backup"}', values: -165600x30}
+      - {series: 'kube_cronjob_status_last_schedule_time{namespace="failing",cronjob="atomix-backup"}', values: -600x30}
+      - {series: 'kube_cronjob_next_schedule_time{namespace="failing",cronjob="atomix-backup"}', values: 85800x30}
+      - {series: 'kube_cronjob_status_last_successful_time{namespace="overdue",cronjob="atomix-backup"}', values: -165600x30}
+      - {series: 'kube_cronjob_status_last_schedule_time{namespace="overdue",cronjob="atomix-backup"}', values: -165700x30}
+      - {series: 'kube_cronjob_next_schedule_time{namespace="overdue",cronjob="atomix-backup"}', values: -79300x30}
+      - {series: 'kube_cronjob_status_last_successful_time{namespace="suspended",cronjob="atomix-backup"}', values: -165600x30}
+      - {series: 'kube_cronjob_status_last_schedule_time{namespace="suspended",cronjob="atomix-backup"}', values: -165700x30}
+      - {series: 'kube_cronjob_spec_suspend{namespace="suspended",cronjob="atomix-backup"}', values: 1x30}
+      - {series: 'atomix_info{namespace="suspended"}', values: 1x30}
+      - {series: 'kube_cronjob_status_last_successful_time{namespace="stopped",cronjob="atomix-backup"}', values: -165600x30}
+      - {series: 'kube_cronjob_status_last_schedule_time{namespace="stopped",cronjob="atomix-backup"}', values: -165700x30}
+      - {series: 'kube_cronjob_spec_suspend{namespace="stopped",cronjob="atomix-backup"}', values: 1x30}
+      - {series: 'kube_cronjob_status_last_successful_time{namespace="weekly",cronjob="atomix-backup"}', values: -165600x30}
+      - {series: 'kube_cronjob_status_last_schedule_time{namespace="weekly",cronjob="atomix-backup"}', values: -165700x30}
+      - {series: 'kube_cronjob_next_schedule_time{namespace="weekly",cronjob="atomix-backup"}', values: 439100x30}
+      - {series: 'kube_cronjob_status_last_successful_time{namespace="recent",cronjob="atomix-backup"}', values: -3600x30}
+      - {series: 'kube_cronjob_status_last_schedule_time{namespace="recent",cronjob="atomix-backup"}', values: -600x30}
+      - {series: 'kube_cronjob_next_schedule_time{namespace="recent",cronjob="atomix-backup"}', values: 85800x30}
+      - {series: 'kube_cronjob_status_last_successful_time{namespace="foreign",cronjob="mysql-backup"}', values: -165600x30}
+    alert_rule_test:
+      - {alertname: AtomixBackupTooOld, eval_time: 119m, exp_alerts: []}
+      - alertname: AtomixBackupTooOld
+        eval_time: 2h
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: failing, cronjob: atomix-backup}
+            exp_annotations:
+              summary: The last backup of failing/atomix-backup is 2d 0h 0m 0s old
+              description: Read the log of its last job, and check that the CronJob is not suspended.
+          - exp_labels: {severity: warning, namespace: overdue, cronjob: atomix-backup}
+            exp_annotations:
+              summary: The last backup of overdue/atomix-backup is 2d 0h 0m 0s old
+              description: Read the log of its last job, and check that the CronJob is not suspended.
+          - exp_labels: {severity: warning, namespace: suspended, cronjob: atomix-backup}
+            exp_annotations:
+              summary: The last backup of suspended/atomix-backup is 2d 0h 0m 0s old
+              description: Read the log of its last job, and check that the CronJob is not suspended.
+  - name: AtomixBackupNeverSucceeded. The namespace names the case
+    interval: 5m
+    input_series:
+      - {series: 'kube_cronjob_created{namespace="failing",cronjob="atomix-backup"}', values: -900x30}
+      - {series: 'kube_cronjob_status_last_schedule_time{namespace="failing",cronjob="atomix-backup"}', values: -600x30}
+      - {series: 'kube_cronjob_next_schedule_time{namespace="failing",cronjob="atomix-backup"}', values: 85800x30}
+      - {series: 'kube_cronjob_created{namespace="overdue",cronjob="atomix-backup"}', values: -900x30}
+      - {series: 'kube_cronjob_next_schedule_time{namespace="overdue",cronjob="atomix-backup"}', values: -600x30}
+      - {series: 'kube_cronjob_created{namespace="not-due",cronjob="atomix-backup"}', values: -900x30}
+      - {series: 'kube_cronjob_next_schedule_time{namespace="not-due",cronjob="atomix-backup"}', values: 85800x30}
+      - {series: 'kube_cronjob_created{namespace="stopped",cronjob="atomix-backup"}', values: -900x30}
+      - {series: 'kube_cronjob_spec_suspend{namespace="stopped",cronjob="atomix-backup"}', values: 1x30}
+      - {series: 'kube_cronjob_created{namespace="fine",cronjob="atomix-backup"}', values: -900x30}
+      - {series: 'kube_cronjob_status_last_schedule_time{namespace="fine",cronjob="atomix-backup"}', values: -600x30}
+      - {series: 'kube_cronjob_status_last_successful_time{namespace="fine",cronjob="atomix-backup"}', values: -500x30}
+      - {series: 'kube_cronjob_created{namespace="foreign",cronjob="mysql-backup"}', values: -900x30}
+    alert_rule_test:
+      - {alertname: AtomixBackupNeverSucceeded, eval_time: 119m, exp_alerts: []}
+      - alertname: AtomixBackupNeverSucceeded
+        eval_time: 2h
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: failing, cronjob: atomix-backup}
+            exp_annotations:
+              summary: failing/atomix-backup has never saved a backup
+              description: Read the log of its last job, and check that the CronJob is not suspended.
+          - exp_labels: {severity: warning, namespace: overdue, cronjob: atomix-backup}
+            exp_annotations:
+              summary: overdue/atomix-backup has never saved a backup
+              description: Read the log of its last job, and check that the CronJob is not suspended.
