@@ -6,6 +6,7 @@ metadata:
   name: atomix
 spec:
   clusterIP: None
+  ipFamilyPolicy: PreferDualStack
   # Members become ready only after they have found each other.
   publishNotReadyAddresses: true
   selector:
@@ -97,9 +98,9 @@ spec:
             - name: ATOMIX_ADDRESS
               value: $(ATOMIX_ID).$(DOMAIN):7001
             - name: ATOMIX_LISTEN
-              value: 0.0.0.0:7001
+              value: "[::]:7001"  # IPv6 and IPv4
             - name: ATOMIX_ADMIN
-              value: 0.0.0.0:7080
+              value: "[::]:7080"
             - name: ATOMIX_DATA  # not the root of the volume, which may hold lost+found
               value: /var/lib/atomix/data
           ports:
@@ -116,7 +117,7 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5  # a lagging member may take 4 s to answer
             failureThreshold: 2
-          # No CPU limit: throttling delays heartbeats.
+          # No CPU limit: throttling delays heartbeats. The memory is enough for `atomix quota set 256MiB`.
           resources:
             requests: {cpu: 500m, memory: 1Gi}
           securityContext:

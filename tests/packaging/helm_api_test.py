@@ -36,7 +36,9 @@ class Chart(ApiServer):
         return [self.field(f"pod/atomix-{number}", ".metadata.uid") for number in range(3)]
 
     def test_the_life_of_a_release(self):
-        self.assertIn("delete configmap atomix-bootstrap", self.upgrade())
+        notes = self.upgrade()
+        self.assertIn("delete configmap atomix-bootstrap", notes)
+        self.assertIn("port-forward pod/atomix-0 7080", notes)
         self.upgrade()
         self.assertTrue(self.may_found(), "no pod was ready yet")
         self.wait_until_ready()
@@ -45,6 +47,7 @@ class Chart(ApiServer):
         (newer / "Chart.yaml").write_text((CHART / "Chart.yaml").read_text().replace("version: 0.", "version: 9."))
         self.assertNotIn("configmap", self.upgrade({"replicas": 5}, chart=newer))
         self.assertFalse(self.may_found())
+        wait_until(lambda: not self.names("jobs"), "no job changes the quota of a running cluster")
         self.wait_for_pods(5)
         self.upgrade(refusal="Shrink by one pod at a time")
         for count in (4, 3):
@@ -70,7 +73,7 @@ class Chart(ApiServer):
     def test_all_options_and_a_restore(self):
         self.upgrade(ALL_OPTIONS)
         self.kubectl("create", "job", "now", "--from=cronjob/atomix-backup")
-        wait_until(lambda: len(self.names("pods", "--selector=app.kubernetes.io/component")) == 3, "the pods of three jobs")
+        wait_until(lambda: len(self.names("pods", "--selector=app.kubernetes.io/component")) == 4, "the pods of four jobs")
         self.wait_until_ready()
         wait_until(lambda: self.field("pdb/atomix", ".status.disruptionsAllowed") == "1", "the budget ignores the jobs")
         (job,) = (name for name in self.names("jobs") if "access" in name)

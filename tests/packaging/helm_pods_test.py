@@ -3,8 +3,10 @@
 
 import json
 import shutil
+import socket
 import subprocess
 import unittest
+import urllib.error
 import urllib.request
 
 import local_pods
@@ -25,7 +27,7 @@ class Pods(unittest.TestCase):
 
     def add_secret(self, pods):
         self.authority = Authority(self.addCleanup)
-        self.authority.issue("atomix-member", host=f"DNS:*.{pods.domain},DNS:{ETCD_SERVICE}")
+        self.authority.issue("atomix-member", host=f"DNS:*.{pods.domain},DNS:{ETCD_SERVICE},DNS:localhost")
         files = [*self.authority.files("atomix-member"), self.authority.folder / "ca.crl"]
         for file, key in zip(files, ("tls.crt", "tls.key", "ca.crt", "ca.crl")):
             shutil.copy(file, pods.volume("members") / key)
@@ -33,6 +35,79 @@ class Pods(unittest.TestCase):
     def etcdctl(self, *arguments):
         return subprocess.run(["etcdctl", "--dial-timeout=20s", "--command-timeout=20s", *arguments], env={"PATH": "/usr/bin"},
                               capture_output=True, text=True, timeout=PATIENCE, check=False).stdout
+
+    def start_alone(self, pods):
+        """One pod has the whole network, so it listens exactly as the chart says."""
+        pods.addresses[0] = "::"
+        self.dns.publish({pods.host(0): local_pods.new_address(), "localhost": "127.0.0.1"})
+        return pods.found()
+
+    def get(self, url, context=None):
+        browser = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=context))
+        try:
+            with browser.open(url, timeout=PATIENCE) as page:
+                return page.status
+        except urllib.error.HTTPError as refusal:
+            with refusal:
+                return refusal.code
+
+    def quota(self, pods):
+        return json.loads(pods.execute("quota", "show", "-o", "json").stdout)[0]["quota_bytes"]
+
+    def test_all_ports_take_both_families(self):
+        self.start_alone(self.release({"replicas": 1, "etcd": {"enabled": True}}))
+        for address in (local_pods.new_address(), local_pods.new_address(has_ipv6=True)):
+            for port in (7001, 7080, 2379):
+                socket.create_connection((address, port), PATIENCE).close()
+
+    def test_pods_with_ipv6_alone(self):
+        pods = self.release({"etcd": {"enabled": True}, "backup": {"enabled": True}})
+        pods.addresses = {number: local_pods.new_address(has_ipv6=True) for number in range(3)}
+        self.dns.publish({pods.host(number): address for number, address in pods.addresses.items()})
+        pods.found().run_job("backup")
+        self.assertEqual(self.etcdctl(f"--endpoints=http://{pods.host(1)}:2379", "put", "k", "v"), "OK\n")
+
+    def test_names_have_both_families_while_pods_listen_on_one(self):
+        """The Service changes before the pods do."""
+        pods = self.release()
+        pods.addresses = {number: local_pods.new_address() for number in range(3)}
+        self.dns.publish({pods.host(number): f"{local_pods.new_address(has_ipv6=True)} {address}" for number, address in pods.addresses.items()})
+        self.assertEqual(len(socket.getaddrinfo(pods.host(0), 7001, type=socket.SOCK_STREAM)), 2)
+        self.assertEqual(pods.found().who(), "test")
+
+    def test_the_page_opens_through_a_forwarded_port(self):
+        """kubectl port-forward connects to the pod's loopback address."""
+        pods = self.start_alone(self.release({"replicas": 1}))
+        for path in ("", "overview"):
+            self.assertEqual(self.get(f"http://{pods.host(0)}:7080/{path}"), 403)
+            for host in ("localhost", "127.0.0.1", "[::1]"):
+                self.assertEqual(self.get(f"http://{host}:7080/{path}"), 200, host)
+
+    def test_with_tls_the_page_opens_for_a_client_certificate(self):
+        pods = self.release({"replicas": 1, "tls": {"secret": "members"}})
+        self.add_secret(pods)
+        self.start_alone(pods)
+        for url in (f"https://{host}:7080/{path}" for host in ("localhost", pods.host(0)) for path in ("", "overview")):
+            self.assertEqual([self.get(url, self.authority.context(name)) for name in ("alice", None)], [200, 403], url)
+
+    def test_only_a_new_cluster_gets_the_automatic_quota(self):
+        pods = self.release({"replicas": 1}).found()
+        pods.run_job("quota")
+        self.assertEqual(self.quota(pods), 256 << 20)
+        for own, size in (("700MiB", 700 << 20), ("none", None)):
+            pods.execute("quota", "set", own)
+            pods.run_job("quota")
+            self.assertEqual(self.quota(pods), size)
+        pods.execute("quota", "set", "2GiB")
+        for number in range(12):
+            pods.execute("value", "set", f"data-{number}", "x" * 100_000)
+        pods.execute("snapshot", "take")
+        wait_until(lambda: json.loads(pods.execute("quota", "show", "-o", "json").stdout)[0]["snapshot_bytes"], "a snapshot")
+        pods.run_job("quota")
+        self.assertEqual(self.quota(pods), 2 << 30)
+        pods.objects = render(RUNNING | {"quota": "100MiB"})
+        pods.run_job("quota")
+        self.assertEqual(self.quota(pods), 100 << 20)
 
     def test_five_members_with_a_long_name_shrink_and_replace_a_volume(self):
         pods = self.release({"replicas": 5}, "a" * 53).found()
@@ -92,6 +167,8 @@ class Pods(unittest.TestCase):
                                   [{"name": "atomix-member", "level": "own", "prefix": ""}, *wanted])
 
         apply(rules)
+        pods.objects = render(ALL_OPTIONS | RUNNING | {"quota": "100MiB"})
+        pods.run_job("quota")
         billing = self.authority.env("billing")
         pods.execute("value", "set", "billing/total", "1", env=billing)
         self.assertNotEqual(pods.execute("value", "get", "who", env=billing, check=False).returncode, 0)

@@ -2,6 +2,7 @@
 """What the chart renders, and which values it refuses."""
 
 import re
+import shutil
 import tarfile
 import tempfile
 import unittest
@@ -12,6 +13,19 @@ import yaml
 from kubernetes_programs import ALL_OPTIONS, CHART, MANIFEST, ROOT, helm, objects_in, render, skip_without_helm
 
 RULES = ROOT / "packaging/monitoring/alerts.yml"
+
+NODES = {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [{"matchExpressions": [{"key": "fast", "operator": "Exists"}]}]}}
+
+
+def pods_in(objects):
+    """The templates of all pods; the members' is the first."""
+    specs = [each["spec"] for each in objects["StatefulSet"] + objects.get("Job", [])]
+    return [spec["template"] for spec in specs + [each["spec"]["jobTemplate"]["spec"] for each in objects.get("CronJob", [])]]
+
+
+def quota_of(values):
+    commands = [pod["spec"]["containers"][0]["command"] for pod in pods_in(render(values))]
+    return next((command[-2] for command in commands if "quota" in command), None)
 
 
 def member_pod(values):
@@ -26,14 +40,15 @@ class Values(unittest.TestCase):
 
     def test_the_manifest_is_the_chart_with_its_defaults(self):
         def specs(objects):
-            return {kind: (each["metadata"]["name"], each["spec"]) for kind, (each,) in objects.items() if kind != "ConfigMap"}
+            return {kind: (each["metadata"]["name"], each["spec"]) for kind, (each,) in objects.items() if kind not in ("ConfigMap", "Job")}
 
         self.maxDiff = None
         self.assertEqual(specs(render()), specs(objects_in(MANIFEST.read_text())))
 
     def test_scaling_rules_and_backups_restart_no_member(self):
         tls = {"tls": {"secret": "members"}}
-        for values in ({"replicas": 0}, {"replicas": 5}, {"newCluster": False}, {"backup": {"enabled": True}}, {"access": {"enabled": True}}):
+        for values in ({"replicas": 0}, {"replicas": 5}, {"newCluster": False}, {"backup": {"enabled": True}}, {"access": {"enabled": True}},
+                       {"quota": "100MiB"}, {"networkPolicy": {"enabled": True}}):
             self.assertEqual(member_pod(tls | values), member_pod(tls), values)
 
     def test_long_and_odd_names_stay_short_and_distinct(self):
@@ -54,6 +69,16 @@ class Values(unittest.TestCase):
                 ({"backup": {"keep": 0}}, "keep"), ({"restore": "latest"}, "needs replicas=0"), ({"options": {"cluster-name": "x"}}, "the chart decides"),
                 ({"access": {"enabled": True}}, "needs tls.secret"), ({"access": {"rules": [{"name": "a", "level": "read"}]}}, "prefix"),
                 ({"access": {"rules": [{"name": "a", "level": "read", "prefix": ""}]}}, "would be ignored"),
+                ({"quota": "257MiB"}, "at most 256MiB, or the memory in resources to at least 1028Mi"), ({"quota": "1GB"}, "quota"),
+                ({"quota": "1GiB", "resources": {"limits": {"memory": "2G"}}}, "does not fit into a member's memory of 2G"),
+                ({"extraEnv": [{"name": "ATOMIX_TLS_CA", "value": "x"}]}, "decides the variable"),
+                ({"extraEnv": [{"name": "DOMAIN"}]}, "decides the variable"),
+                ({"extraEnv": [{"name": "ATOMIX_LOG_FORMAT"}], "options": {"log-format": "json"}}, "Remove one of them"),
+                ({"commonLabels": {"app.kubernetes.io/name": "x"}}, "decides the label"),
+                ({"podLabels": {"app.kubernetes.io/name": "x"}}, "decides the label"),
+                ({"serviceAccount": {"annotations": {"a": "b"}}}, "serviceAccount.create=true"),
+                ({"service": {"ipFamilyPolicy": "Both"}}, "ipFamilyPolicy"),
+                ({"networkPolicy": {"enabled": True}, "monitoring": {"podMonitor": True}}, "would block Prometheus"),
                 ({"options": {"election-timout": "1s"}}, "no option of the server"),
                 ({"tls": {"secret": "s"}, "access": {"enabled": True, "rules": [{"name": "atomix-member", "level": "read", "prefix": ""}]}},
                  "must stay an administrator"),
@@ -65,9 +90,95 @@ class Values(unittest.TestCase):
     def test_each_option_of_the_manual_is_known(self):
         manual = (ROOT / "docs/operate/server_options.md").read_text(encoding="utf-8")
         checks = (CHART / "templates/checks.yaml").read_text(encoding="utf-8")
-        decided, known = re.search(r'regexMatch "(\^\(id.*?)"', checks)[1], re.search(r'\$known := "(.*?)"', checks)[1]
+        decided, known = re.search(r'\$decided := "(.*?)"', checks)[1], re.search(r'\$known := "(.*?)"', checks)[1]
         options = {name for name in re.findall(r"^\| `--([a-z-]+)", manual, re.MULTILINE) if not re.match(decided, name)}
         self.assertEqual(options - {"config", "print-config", "help"}, set(known.split()))
+
+    def test_services_have_both_families_unless_told_otherwise(self):
+        for service, wanted in (({}, ("PreferDualStack", None)),
+                                ({"ipFamilyPolicy": "SingleStack", "ipFamilies": ["IPv6"]}, ("SingleStack", ["IPv6"]))):
+            specs = [each["spec"] for each in render(ALL_OPTIONS | {"service": service})["Service"]]
+            self.assertEqual([(spec["ipFamilyPolicy"], spec.get("ipFamilies")) for spec in specs], [wanted] * 2)
+
+    def test_labels_reach_all_objects_but_no_field_that_cannot_change(self):
+        labels = {"commonLabels": {"team": "1", "tier": "all"}, "podLabels": {"tier": "member"}, "jobPodLabels": {"tier": "job"}}
+        monitoring = {"monitoring": {"rules": True, "labels": {"tier": "rules"}}}
+        for more in ({}, {"replicas": 0, "restore": "latest"}):
+            objects = render(ALL_OPTIONS | labels | monitoring | more)
+            for each in sum(objects.values(), []):
+                found = each["metadata"]["labels"]
+                self.assertEqual((found["team"], found["tier"]), ("1", "rules" if each["kind"] == "PrometheusRule" else "all"))
+            members, *jobs = ((pod["metadata"]["labels"]["team"], pod["metadata"]["labels"]["tier"]) for pod in pods_in(objects))
+            self.assertEqual((members, set(jobs)), (("1", "member"), {("1", "job")}))
+        spec = objects["StatefulSet"][0]["spec"]
+        self.assertEqual(spec["selector"], {"matchLabels": {"app.kubernetes.io/name": "atomix"}})
+        self.assertEqual(spec["volumeClaimTemplates"], [
+            {"metadata": {"name": "data"}, "spec": {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "10Gi"}}}}])
+
+    def test_further_variables_come_last(self):
+        variables, sources = [{"name": "ATOMIX_SLOW_REQUEST", "value": "1s"}, {"name": "WHERE", "value": "$(DOMAIN)"}], [{"secretRef": {"name": "s"}}]
+        (container,) = member_pod({"extraEnv": variables, "extraEnvFrom": sources})["spec"]["containers"]
+        self.assertEqual((container["env"][-2:], container["envFrom"]), (variables, sources))
+
+    def test_affinity_adds_to_one_pod_per_node(self):
+        required = "requiredDuringSchedulingIgnoredDuringExecution"
+        affinity = {"nodeAffinity": NODES, "podAntiAffinity": {required: [{"topologyKey": "zone"}]}}
+        members, job = (pod["spec"]["affinity"] for pod in pods_in(render({"affinity": affinity})))
+        self.assertEqual([rule["topologyKey"] for rule in members["podAntiAffinity"][required]], ["zone", "kubernetes.io/hostname"])
+        self.assertEqual((members["nodeAffinity"], job), (NODES, {"nodeAffinity": NODES}))
+        self.assertEqual(member_pod({"affinity": affinity, "onePodPerNode": False})["spec"]["affinity"], affinity)
+        self.assertNotIn("affinity", member_pod({"onePodPerNode": False})["spec"])
+
+    def test_all_pods_use_the_service_account_without_its_token(self):
+        for account, name in (({}, None), ({"name": "ours"}, "ours"), ({"create": True, "annotations": {"a": "b"}}, "atomix"),
+                              ({"create": True, "name": "ours"}, "ours")):
+            objects = render(ALL_OPTIONS | {"serviceAccount": account})
+            self.assertEqual({(pod["spec"].get("serviceAccountName"), pod["spec"]["automountServiceAccountToken"]) for pod in pods_in(objects)},
+                             {(name, False)})
+            self.assertEqual([(each["metadata"]["name"], each["metadata"].get("annotations")) for each in objects.get("ServiceAccount", [])],
+                             [(name, account.get("annotations"))] if account.get("create") else [])
+
+    def test_the_network_policy_admits_only_the_named_pods(self):
+        def selects(selector, labels):
+            return selector.get("matchLabels", {}).items() <= labels.items()
+
+        def open_ports(policy, labels):
+            rules = [rule for rule in policy["ingress"] if not rule["from"] or any(selects(each["podSelector"], labels) for each in rule["from"])]
+            return {each["port"] for rule in rules for each in rule["ports"]}
+
+        self.assertNotIn("NetworkPolicy", render())
+        client, scraper = {"app": "client"}, {"app": "prometheus"}
+        named = {"clients": [{"podSelector": {"matchLabels": client}}], "admin": [{"podSelector": {"matchLabels": scraper}}]}
+        for values, wanted in (({}, [{7001, 2379}] * 3), ({"clients": []}, [set()] * 3), (named, [{7001, 2379}, {7080}, set()])):
+            objects = render(ALL_OPTIONS | {"networkPolicy": {"enabled": True} | values})
+            of_members, of_jobs = (each["spec"] for each in objects["NetworkPolicy"])
+            self.assertEqual([open_ports(of_members, labels) for labels in (client, scraper, {})], wanted)
+            member, *jobs = (pod["metadata"]["labels"] for pod in pods_in(objects))
+            for labels in (member, *jobs):
+                (own,) = (policy for policy in (of_members, of_jobs) if selects(policy["podSelector"], labels))
+                self.assertIn(7001, open_ports(of_members, labels))
+                self.assertTrue(selects(own["egress"][0]["to"][0]["podSelector"], member))
+                self.assertEqual({each["port"] for rule in own["egress"] for each in rule["ports"]}, {7001, 53})
+
+    def test_the_quota_fits_the_memory(self):
+        self.assertEqual(quota_of({}), "256MiB")
+        for memory, quota in (("1.5Gi", "402MiB"), ("2G", "508MiB"), (1 << 30, "256MiB"), ("1e9", "235MiB"), ("128Mi", "8MiB"), ("8Gi", None)):
+            self.assertEqual(quota_of({"resources": {"limits": {"memory": memory}}}), quota, memory)
+        for values in ({"newCluster": False}, {"quota": ""}, {"replicas": 0}, {"resources": {"requests": None}}):
+            self.assertIsNone(quota_of(values), values)
+        self.assertEqual(quota_of({"quota": "4Gi", "newCluster": False, "resources": {"requests": {"memory": "16Gi"}}}), "4096MiB")
+
+    def test_an_upgrade_may_reuse_the_values_of_chart_0_1(self):
+        """With --reuse-values, Helm ignores the defaults of the new chart."""
+        with tempfile.TemporaryDirectory() as folder:
+            chart = shutil.copytree(CHART, Path(folder, "atomix"))
+            values = yaml.safe_load((chart / "values.yaml").read_text())
+            for key in "extraEnv extraEnvFrom quota affinity serviceAccount commonLabels podLabels jobPodLabels service networkPolicy".split():
+                del values[key]
+            (chart / "values.yaml").write_text(yaml.safe_dump(values))
+            for more in ({"newCluster": False}, ALL_OPTIONS | {"newCluster": False}):
+                done = helm("template", "atomix", chart, "--namespace=test", values=more)
+                self.assertEqual(objects_in(done.stdout), render(more), done.stderr)
 
     def test_a_large_number_stays_a_number(self):
         variables = member_pod({"options": {"segment-size": 4194304}})["spec"]["containers"][0]["env"]

@@ -41,8 +41,8 @@ class Pods(unittest.TestCase):
 
     def localized(self, pod, value):
         """Fails for an address that neither the service nor the pod has."""
-        hosts = {f"{each}.{DOMAIN}": each for each in PODS} | {"0.0.0.0": pod}
-        value = re.sub(r"([\w.-]+):(\d+)", lambda m: f"127.0.0.1:{self.ports[hosts[m[1]], int(m[2])]}", value)
+        hosts = {f"{each}.{DOMAIN}": each for each in PODS} | {"[::]": pod}
+        value = re.sub(r"([\w.-]+|\[::\]):(\d+)", lambda m: f"127.0.0.1:{self.ports[hosts[m[1]], int(m[2])]}", value)
         return value.replace(CONTAINER["volumeMounts"][0]["mountPath"], str(self.folder / pod))
 
     def variables(self, pod):

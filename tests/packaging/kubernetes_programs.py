@@ -17,7 +17,9 @@ CHART = ROOT / "packaging/helm/atomix"
 SEARCHED = f"{ROOT}/build/kubernetes/bin:{os.environ.get('PATH', '')}"
 SKIPPED = 77
 ALL_OPTIONS = {"tls": {"secret": "members", "crl": True}, "access": {"enabled": True}, "backup": {"enabled": True},
-               "etcd": {"enabled": True, "clientCerts": "optional"}, "options": {"log-format": "json"}}
+               "etcd": {"enabled": True, "clientCerts": "optional"}, "options": {"log-format": "json"},
+               "networkPolicy": {"enabled": True, "admin": [{"namespaceSelector": {}}]},
+               "serviceAccount": {"create": True}, "commonLabels": {"team": "a"}}
 
 
 def program(name):

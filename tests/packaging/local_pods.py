@@ -2,7 +2,7 @@
 """Runs the commands and probes of pods as local processes, with their real host names and ports.
 
 The test gets a network and a file of hosts of its own, in which each pod has an address on the loopback device.
-Only 0.0.0.0 and the paths of volumes are replaced. As in the image, there is no program but atomix and the shell.
+Only [::] and the paths of volumes are replaced. As in the image, there is no program but atomix and the shell.
 """
 
 import contextlib
@@ -26,6 +26,7 @@ from cluster import PATIENCE, PROGRAM, Process, environment, wait_until  # noqa:
 # Reserved for documentation. A server treats 127.0.0.0/8 differently: its admin port has no TLS there.
 NETWORK = "192.0.2"
 ADDRESSES = (f"{NETWORK}.{number}" for number in itertools.count(1))
+IPV6_ADDRESSES = (f"2001:db8::{number}" for number in itertools.count(1))
 HOSTS = Path("/etc/hosts")
 
 
@@ -41,7 +42,8 @@ def main():
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
     subprocess.run(["ip", "address", "add", f"{NETWORK}.254/24", "dev", "lo"], check=True)
     with tempfile.TemporaryDirectory(prefix="atomix-etc-") as folder:
-        for name, text in (("hosts", ""), ("nsswitch.conf", "hosts: files dns\n"), ("resolv.conf", "nameserver 127.0.0.1\n")):
+        for name, text in (("hosts", ""), ("host.conf", "multi on\n"), ("nsswitch.conf", "hosts: files dns\n"),
+                           ("resolv.conf", "nameserver 127.0.0.1\n")):
             Path(folder, name).write_text(text)
             subprocess.run(["mount", "--bind", Path(folder, name), Path("/etc", name)], check=True)
         os.environ["LOCAL_PODS_READY"] = "yes"
@@ -53,6 +55,14 @@ def expanded(text, variables):
     return re.sub(r"\$\$|\$\(([^)]*)\)", lambda m: "$" if m[0] == "$$" else variables.get(m[1], m[0]), text)
 
 
+def new_address(has_ipv6=False):
+    if not has_ipv6:
+        return next(ADDRESSES)
+    address = next(IPV6_ADDRESSES)
+    subprocess.run(["ip", "address", "add", f"{address}/128", "dev", "lo", "nodad"], check=True)
+    return address
+
+
 class Dns:
     def __init__(self):
         if "LOCAL_PODS_READY" not in os.environ:
@@ -61,10 +71,11 @@ class Dns:
         self.publish({})
 
     def publish(self, records):
-        """The file is mounted, so it cannot be replaced. One write of a fixed size shows no reader an empty file."""
+        """A record has addresses with spaces between. The file is mounted: one write of a fixed size shows no reader an empty file."""
         self.records = records
         with HOSTS.open("r+b", buffering=0) as file:
-            file.write("".join(f"{address} {name}\n" for name, address in records.items()).ljust(4000, "\n").encode())
+            lines = (f"{address} {name}\n" for name, addresses in records.items() for address in addresses.split())
+            file.write("".join(lines).ljust(4000, "\n").encode())
 
 
 class Installation:
@@ -87,14 +98,14 @@ class Installation:
         (self.folder / name).mkdir(exist_ok=True)
         return self.folder / name
 
-    def container(self, spec, pod, address="0.0.0.0"):
+    def container(self, spec, pod, address="::"):
         """The command, and the variables."""
         (container,) = spec["containers"]
         sources = {"data": f"data-{pod}"} | {
             each["name"]: each["secret"]["secretName"] if "secret" in each else each["persistentVolumeClaim"]["claimName"]
             for each in spec.get("volumes", [])}
         places = {each["mountPath"]: str(self.volume(sources[each["name"]])) for each in container.get("volumeMounts", [])}
-        places["0.0.0.0"] = address
+        places["[::]"] = f"[{address}]" if ":" in address else address
         variables = {}
         for each in container["env"]:
             match each:
@@ -116,7 +127,7 @@ class Installation:
     def start(self, *numbers):
         for number in numbers:
             if number not in self.addresses:
-                self.addresses[number] = next(ADDRESSES)
+                self.addresses[number] = new_address()
                 self.dns.publish(self.dns.records | {self.host(number): self.addresses[number]})
         for number in numbers:
             self.specs[number] = self.objects["StatefulSet"][0]["spec"]["template"]["spec"]

@@ -10,13 +10,20 @@ clusterDomain: cluster.local
 newCluster: auto
 # Further options of `atomix server`, such as {election-timeout: 1s, log-format: json}.
 options: {}
+# Further variables of the members, as in a container's `env` and `envFrom`.
+extraEnv: []
+extraEnvFrom: []  # such as [{configMapRef: {name: tuning}}]
 
 storage:  # Kubernetes does not let an upgrade change these two
   size: 10Gi
   className: ""  # empty: the default class
 resources:  # no CPU limit: throttling delays heartbeats
   requests: {cpu: 500m, memory: 1Gi}
+# The largest state, such as 500MiB. It needs 3.5 times as much memory, plus 128Mi: of the limit, or else of the request.
+# "auto" gives a new cluster the quota that fits, up to 2GiB, and changes no other cluster. "" leaves it to `atomix quota set`.
+quota: auto
 onePodPerNode: true  # false for a trial on a single node
+affinity: {}  # in addition to onePodPerNode. Its nodeAffinity applies to the pods of jobs too
 topologySpreadConstraints: []
 # These apply to the pods of jobs too.
 nodeSelector: {}
@@ -29,8 +36,27 @@ podSecurityContext:
   fsGroup: 10001
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: {type: RuntimeDefault}
+serviceAccount:  # no pod mounts its token
+  create: false
+  name: ""  # empty: the StatefulSet's name with `create`, else the namespace's default account
+  annotations: {}
+
+commonLabels: {}  # of all objects and pods, except the members' claims
+podLabels: {}  # of the members
 podAnnotations: {}
+jobPodLabels: {}
 jobPodAnnotations: {}  # for example, to keep out a sidecar that never ends
+
+service:
+  ipFamilyPolicy: PreferDualStack  # or SingleStack, RequireDualStack
+  ipFamilies: []  # such as [IPv6, IPv4]. Kubernetes does not let an upgrade change the first
+
+networkPolicy:
+  enabled: false  # members and jobs may then reach only the members and DNS
+  # Other pods that may connect, as in a NetworkPolicy's `from`. An empty list admits none.
+  clients: [{podSelector: {}}]  # ports 7001 and 2379. The default is every pod of this namespace
+  admin: []  # port 7080, for Prometheus. Probes and `kubectl port-forward` need no entry
+  extraEgress: []  # further rules, for example for a sidecar, or for DNS on another port than 53
 
 tls:
   secret: ""  # a Secret with tls.crt, tls.key and ca.crt; turns TLS on

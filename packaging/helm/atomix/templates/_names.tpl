@@ -32,19 +32,40 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 app.kubernetes.io/part-of: atomix
 {{- end }}
 
-{{/* Takes the root and the suffix of the name. */}}
+{{/* Takes the root and further labels, which win over commonLabels. */}}
+{{- define "atomix.allLabels" -}}
+{{- $root := first . -}}
+{{ merge (dict) (last . | default dict) ($root.Values.commonLabels | default dict) (include "atomix.labels" $root | fromYaml) | toYaml }}
+{{- end }}
+
+{{/* Takes the root, the suffix of the name, and optionally further labels. */}}
 {{- define "atomix.metadata" -}}
 {{- $root := first . -}}
-name: {{ include "atomix.name" $root }}{{ last . }}
+name: {{ include "atomix.name" $root }}{{ index . 1 }}
 namespace: {{ $root.Release.Namespace | quote }}
 labels:
-  {{- include "atomix.labels" $root | nindent 2 }}
+  {{- include "atomix.allLabels" (list $root (slice . 2 | first)) | nindent 2 }}
 {{- end }}
 
 {{/* The same for three or more members, so that scaling restarts no pod. */}}
 {{- define "atomix.founders" -}}
 {{- $name := include "atomix.name" . -}}
 {{ $name }}-0{{ if ne (int .Values.replicas) 1 }} {{ $name }}-1 {{ $name }}-2{{ end }}
+{{- end }}
+
+{{/* `helm upgrade --reuse-values` passes no defaults for values that the installed chart lacks. So templates must not rely on them. */}}
+{{- define "atomix.ipFamilies" -}}
+{{- $service := .Values.service | default dict -}}
+ipFamilyPolicy: {{ $service.ipFamilyPolicy | default "PreferDualStack" }}
+{{- with $service.ipFamilies }}
+ipFamilies: {{ toJson . }}
+{{- end }}
+{{- end }}
+
+{{/* Empty for the namespace's default account. */}}
+{{- define "atomix.serviceAccount" -}}
+{{- $account := .Values.serviceAccount | default dict -}}
+{{ $account.name | default (ternary (include "atomix.name" .) "" (not (empty $account.create))) }}
 {{- end }}
 
 {{- define "atomix.tlsMode" -}}

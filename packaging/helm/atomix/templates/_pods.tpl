@@ -3,6 +3,9 @@
 
 {{- define "atomix.pod" -}}
 automountServiceAccountToken: false
+{{- with include "atomix.serviceAccount" . }}
+serviceAccountName: {{ quote . }}
+{{- end }}
 {{- /* The program reads ATOMIX_* variables as options. Services must not add any. */}}
 enableServiceLinks: false
 securityContext:
@@ -12,6 +15,18 @@ securityContext:
 {{ toYaml (dict $key $value) }}
 {{- end }}
 {{- end }}
+{{- end }}
+
+{{/* The value `affinity`, and the rule of onePodPerNode. */}}
+{{- define "atomix.memberAffinity" -}}
+{{- $affinity := deepCopy (.Values.affinity | default dict) }}
+{{- if .Values.onePodPerNode }}
+{{- $key := "requiredDuringSchedulingIgnoredDuringExecution" }}
+{{- $rule := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (include "atomix.selector" . | fromYaml)) }}
+{{- $apart := $affinity.podAntiAffinity | default dict }}
+{{- $_ := set $affinity "podAntiAffinity" (set $apart $key (append (get $apart $key | default list) $rule)) }}
+{{- end }}
+{{- with $affinity }}{{ toYaml . }}{{ end }}
 {{- end }}
 
 {{- define "atomix.container" -}}
@@ -76,12 +91,20 @@ metadata:
   labels:
     {{- include "atomix.labels" $root | nindent 4 }}
     app.kubernetes.io/component: {{ .task }}
+    {{- with merge (dict) ($root.Values.jobPodLabels | default dict) ($root.Values.commonLabels | default dict) }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
   {{- with $root.Values.jobPodAnnotations }}
   annotations:
     {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
   {{- include "atomix.pod" $root | nindent 2 }}
+  {{- /* The job that restores decides where the first member's volume is. */}}
+  {{- with ($root.Values.affinity | default dict).nodeAffinity }}
+  affinity:
+    nodeAffinity: {{ toJson . }}
+  {{- end }}
   restartPolicy: {{ .restartPolicy | default "Never" }}
   containers:
     - {{- include "atomix.container" $root | nindent 6 }}

@@ -11,6 +11,11 @@ spec:
   concurrencyPolicy: Forbid
   suspend: {{ eq (int .Values.replicas) 0 }}
   jobTemplate:
+    {{- with .Values.commonLabels }}
+    metadata:
+      labels:
+        {{- toYaml . | nindent 8 }}
+    {{- end }}
     spec:
       backoffLimit: 3
       activeDeadlineSeconds: {{ int $backup.deadlineSeconds }}

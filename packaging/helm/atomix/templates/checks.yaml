@@ -19,14 +19,39 @@
 {{- if and .Values.monitoring.podMonitor (ne $mode "off") (not .Values.monitoring.clientSecret) }}
 {{- fail "With TLS, Prometheus needs a client certificate: set monitoring.clientSecret." }}
 {{- end }}
+{{- $policy := .Values.networkPolicy | default dict }}
+{{- if and .Values.monitoring.podMonitor $policy.enabled (not $policy.admin) }}
+{{- fail "The network policy would block Prometheus: name its pods in networkPolicy.admin." }}
+{{- end }}
+{{- $decided := "^(id|address|listen|admin|data|storage|cluster.*|join|replace|(no-)?new-cluster|tls.*|etcd-(listen|advertise|client-certs))$" }}
 {{- range keys .Values.options }}
-{{- if regexMatch "^(id|address|listen|admin|data|storage|cluster.*|join|replace|(no-)?new-cluster|tls.*|etcd-(listen|advertise|client-certs))$" . }}
+{{- if regexMatch $decided . }}
 {{- fail (printf "options.%s: the chart decides this option. Remove it." .) }}
 {{- end }}
 {{- $known := "segment-size no-sync election-timeout heartbeat machine-thread kind quorum-hint backup-count replace-after log-format slow-request scrub-interval etcd-max-request-bytes etcd-max-txn-ops etcd-progress-interval" }}
 {{- if not (has . (splitList " " $known)) }}
 {{- fail (printf "options.%s is no option of the server. These are: %s." . $known) }}
 {{- end }}
+{{- end }}
+{{- range .Values.extraEnv }}
+{{- $option := ternary (trimPrefix "ATOMIX_" .name | lower | replace "_" "-") "" (hasPrefix "ATOMIX_" .name) }}
+{{- if or (regexMatch $decided $option) (has .name (list "NEW_CLUSTER" "NAMESPACE" "DOMAIN" "FOUNDERS" "ATOMIX_CONNECT")) }}
+{{- fail (printf "extraEnv: the chart decides the variable %s. Remove it." .name) }}
+{{- end }}
+{{- if hasKey $.Values.options $option }}
+{{- fail (printf "extraEnv: options.%s also sets %s. Remove one of them." $option .name) }}
+{{- end }}
+{{- end }}
+{{- range $value, $labels := pick .Values "commonLabels" "podLabels" "jobPodLabels" }}
+{{- range keys $labels }}
+{{- if regexMatch "^app.kubernetes.io/(name|instance|component|managed-by|part-of)$" . }}
+{{- fail (printf "%s: the chart decides the label %s. Remove it." $value .) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- $account := .Values.serviceAccount | default dict }}
+{{- if and $account.annotations (not $account.create) }}
+{{- fail "serviceAccount.annotations would be ignored: set serviceAccount.create=true." }}
 {{- end }}
 {{- range .Values.access.rules }}
 {{- if and (eq .name $.Values.tls.name) (eq .prefix "") (ne .level "own") }}

@@ -4,10 +4,7 @@
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
-  {{- include "atomix.metadata" (list . "") | nindent 2 }}
-    {{- with $monitoring.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+  {{- include "atomix.metadata" (list . "" $monitoring.labels) | nindent 2 }}
 spec:
   selector:
     matchLabels:
@@ -33,10 +30,7 @@ spec:
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  {{- include "atomix.metadata" (list . "") | nindent 2 }}
-    {{- with $monitoring.labels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
+  {{- include "atomix.metadata" (list . "" $monitoring.labels) | nindent 2 }}
 spec:
   {{- .Files.Get "files/alerts.yml" | nindent 2 }}
 {{- end }}

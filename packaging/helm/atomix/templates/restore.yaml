@@ -10,6 +10,9 @@ metadata:
   namespace: {{ quote .Release.Namespace }}
   labels:
     {{- include "atomix.selector" . | nindent 4 }}
+    {{- with .Values.commonLabels }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
   annotations:
     helm.sh/resource-policy: keep
 spec:

@@ -5,6 +5,7 @@ metadata:
   {{- include "atomix.metadata" (list . "") | nindent 2 }}
 spec:
   clusterIP: None
+  {{- include "atomix.ipFamilies" . | nindent 2 }}
   # Members become ready only after they have found each other.
   publishNotReadyAddresses: true
   selector:
@@ -21,6 +22,7 @@ kind: Service
 metadata:
   {{- include "atomix.metadata" (list . "-etcd") | nindent 2 }}
 spec:
+  {{- include "atomix.ipFamilies" . | nindent 2 }}
   selector:
     {{- include "atomix.selector" . | nindent 4 }}
   ports:

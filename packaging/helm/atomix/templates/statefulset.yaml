@@ -17,6 +17,9 @@ spec:
     metadata:
       labels:
         {{- include "atomix.selector" . | nindent 8 }}
+        {{- with merge (dict) (.Values.podLabels | default dict) (.Values.commonLabels | default dict) }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
       {{- with .Values.podAnnotations }}
       annotations:
         {{- toYaml . | nindent 8 }}
@@ -24,14 +27,9 @@ spec:
     spec:
       {{- include "atomix.pod" . | nindent 6 }}
       terminationGracePeriodSeconds: 30
-      {{- if .Values.onePodPerNode }}
+      {{- with include "atomix.memberAffinity" . }}
       affinity:
-        podAntiAffinity:
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - topologyKey: kubernetes.io/hostname
-              labelSelector:
-                matchLabels:
-                  {{- include "atomix.selector" . | nindent 18 }}
+        {{- . | nindent 8 }}
       {{- end }}
       {{- with .Values.topologySpreadConstraints }}
       topologySpreadConstraints:
@@ -58,14 +56,14 @@ spec:
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
             - {name: ATOMIX_ADDRESS, value: "$(ATOMIX_ID).$(DOMAIN):7001"}
-            - {name: ATOMIX_LISTEN, value: "0.0.0.0:7001"}
-            - {name: ATOMIX_ADMIN, value: "0.0.0.0:7080"}
+            - {name: ATOMIX_LISTEN, value: "[::]:7001"}
+            - {name: ATOMIX_ADMIN, value: "[::]:7080"}
             - {name: ATOMIX_DATA, value: /var/lib/atomix/data}
             {{- if $tls }}
             - {name: ATOMIX_TLS_SHARED_NAME, value: {{ .Values.tls.name | replace "$" "$$" | quote }}}
             {{- end }}
             {{- if .Values.etcd.enabled }}
-            - {name: ATOMIX_ETCD_LISTEN, value: "0.0.0.0:2379"}
+            - {name: ATOMIX_ETCD_LISTEN, value: "[::]:2379"}
             - {name: ATOMIX_ETCD_ADVERTISE, value: "http{{ if $tls }}s{{ end }}://$(ATOMIX_ID).$(DOMAIN):2379"}
             {{- if $tls }}
             - {name: ATOMIX_ETCD_CLIENT_CERTS, value: {{ .Values.etcd.clientCerts }}}
@@ -75,6 +73,13 @@ spec:
             {{- /* As JSON, a large number is not written as 1e+06. */}}
             - {name: ATOMIX_{{ upper $option | replace "-" "_" }}, value: {{ ternary $value (toJson $value) (kindIs "string" $value) | quote }}}
             {{- end }}
+            {{- with .Values.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+          {{- with .Values.extraEnvFrom }}
+          envFrom:
+            {{- toYaml . | nindent 12 }}
+          {{- end }}
           ports:
             - {name: atomix, containerPort: 7001}
             - {name: admin, containerPort: 7080}
