@@ -19,6 +19,7 @@ bool has_pair(const host_pairs& pairs, host_id from, host_id to) {
 /// Describes that `one` and the `others` cannot reach each other in either direction.
 std::string words_of_both_ways(
     host_id one, const std::vector<host_id>& others, const host_counts& hosts) {
+  if (hosts.all() == 2) return "cut from " + names_of(others, hosts);
   if (others.size() + 1 == hosts.all()) return "is cut off from all hosts";
   std::vector<host_id> left;
   for (host_id replica = 0; replica < hosts.replicas; ++replica) {
@@ -115,7 +116,7 @@ told_fault words_of_links(const fault& f, const host_pairs& worse, const link_qu
     told.words = absl::StrCat("sends and receives ", quality.bytes_per_second, " bytes a second");
   } else if (quality.corrupt_ppm != 0) {
     told.words = share(quality.corrupt_ppm, "altered");
-  } else if (quality.lost_ppm != 0) {
+  } else if (quality.lost_ppm != 0 && f.kind != fault_kind::slow_link) {
     told.words = share(quality.lost_ppm, "lost");
   } else {
     told.words = absl::StrCat("sends and receives ", quality.base / millisecond, " ms late");

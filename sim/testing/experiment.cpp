@@ -31,7 +31,8 @@ std::string mistake_in_role(const experiment::named_role& role) {
   if (name.empty() || !std::ranges::all_of(name, is_allowed) || !is_letter(name.front())
       || absl::ascii_isdigit(static_cast<unsigned char>(name.back())))
     return subject + "must begin with a letter, have only letters, digits, '-' and '_', and not end with a digit";
-  if (name == "n" || name == "c") return subject + "gives names that replicas and clients have";
+  if (name == "n" || name == "c")
+    return subject + "gives names that replicas and clients have: choose another name";
   if (role.count == 0) return subject + "has no nodes";
   if (const guest_role* const guest = guest_in(role.main)) {
     const std::string wrong = guest->mistake(role.how);

@@ -65,6 +65,11 @@ word open_counter(thread& t, unsigned count, int flags) {
       flags);
 }
 
+// Servers such as nginx insist on this request, and work without the signal.
+void ask_for_sigio(thread& t) {
+  ++t.node.missing_calls["the sending of SIGIO"];
+}
+
 word control_descriptor(thread& t, int descriptor, int command, word argument) {
   constexpr int large_file = 0100000;  // the headers define it as 0
   descriptor_table::entry& entry = t.owner->files.at(descriptor);
@@ -82,12 +87,14 @@ word control_descriptor(thread& t, int descriptor, int command, word argument) {
     case F_GETFL:
       return entry.file->flags() | (S_ISREG(entry.file->status().mode) ? large_file : 0);
     case F_SETFL:
+      if ((number & O_ASYNC) != 0) ask_for_sigio(t);
       entry.file->set_flags(number);
       return 0;
     case F_GETPIPE_SZ:
       require(S_ISFIFO(entry.file->status().mode), EBADF);
       return pipe_capacity;
     case F_SET_RW_HINT:
+    case F_SETOWN:
       return 0;
     default:
       return control_lock(t, descriptor, command, argument);
@@ -106,8 +113,12 @@ word control_device(thread& t, int descriptor, unsigned request, address argumen
         (file.flags() & ~O_NONBLOCK) | (t.real->get<int>(argument) != 0 ? O_NONBLOCK : 0));
   } else if (request == FIONREAD) {
     t.real->put(argument, static_cast<int>(file.bytes_to_read()));
+  } else if (request == FIOASYNC) {
+    if (t.real->get<int>(argument) != 0) ask_for_sigio(t);
   } else if (S_ISSOCK(file.status().mode)) {
     return control_socket(t, descriptor, request, argument);
+  } else if (request == TCSETS || request == TCSETSW || request == TCSETSF) {
+    require(file.is_terminal(), ENOTTY);
   } else {
     require(file.is_terminal() && (request == TCGETS || request == TIOCGWINSZ), ENOTTY);
     t.real->write(

@@ -5,11 +5,13 @@
 #include "sim/guest/tracing/processor.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <linux/capability.h>
 #include <sys/prctl.h>
 #include <sys/sysinfo.h>
 #include <sys/utsname.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <string>
 #include <utility>
@@ -110,9 +112,20 @@ word draw_bytes(thread& t, address to, word size) {
   return std::ssize(bytes);
 }
 
+// A guest has no capabilities. Without `sets`, it only asks for the version of this call.
+word tell_capabilities(thread& t, address header, address sets) {
+  const bool is_known = t.real->get<std::uint32_t>(header) == _LINUX_CAPABILITY_VERSION_3;
+  t.real->put(header, std::uint32_t{_LINUX_CAPABILITY_VERSION_3});
+  require(is_known || sets == 0, EINVAL);
+  if (sets != 0) t.real->put(sets, std::array<__user_cap_data_struct, 2>{});
+  return 0;
+}
+
 }  // namespace
 
 void add_identity_calls(call_table& table) {
+  table.add(SYS_capget, tell_capabilities);
+  table.add_constant({SYS_capset}, 0);
   table.add_constant({SYS_getuid, SYS_geteuid, SYS_getgid, SYS_getegid}, guest_user);
   table.add(SYS_getresuid, tell_ids);
   table.add(SYS_getresgid, tell_ids);

@@ -4,7 +4,8 @@
 #include "sim/guest/calls/transfers.hpp"
 #include "sim/guest/kernel/lifecycle.hpp"
 
-#include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
+#include <netinet/in.h>
 
 #include <algorithm>
 #include <cstddef>
@@ -38,7 +39,7 @@ void check_flags(thread& t, int flags) {
   constexpr int known = MSG_DONTWAIT | MSG_NOSIGNAL | MSG_PEEK | MSG_WAITALL | MSG_TRUNC | MSG_MORE
                         | MSG_EOR | MSG_CONFIRM | MSG_CMSG_CLOEXEC | MSG_WAITFORONE;
   if ((flags & ~known) != 0)
-    refuse_variant(t, absl::StrCat("socket flags ", flags & ~known), EOPNOTSUPP);
+    refuse_variant(t, absl::StrFormat("socket flags (%#x)", flags & ~known), EOPNOTSUPP);
 }
 
 // --- Sending
@@ -59,6 +60,15 @@ open_files files_to_send(thread& t, const message_header& header) {
   return files;
 }
 
+bool is_multicast(const socket_name& name) {
+  const auto v4 = plain_from<sockaddr_in>(name.bytes);
+  const auto v6 = plain_from<sockaddr_in6>(name.bytes);
+  const std::uint32_t number = ntohl(v4.sin_addr.s_addr);
+  return v4.sin_family == AF_INET
+             ? IN_MULTICAST(number) || (number & 0xffU) == 0xff
+             : v6.sin6_family == AF_INET6 && IN6_IS_ADDR_MULTICAST(&v6.sin6_addr);
+}
+
 word send_parts(
     thread& t, int descriptor, const message_header& header, const buffers& parts, int flags) {
   check_flags(t, flags);
@@ -66,13 +76,18 @@ word send_parts(
   envelope with{{}, files_to_send(t, header)};
   if (header.name != 0 && header.name_size != 0 && !socket->is_stream())
     with.other = name_at(t, *socket, header.name, header.name_size, name_use::to_reach);
+  if (is_multicast(with.other)) refuse_variant(t, "multicast and broadcast", ENETUNREACH);
   auto sink = [socket, with = std::move(with)](std::string_view bytes) mutable {
     const std::optional<word> taken = socket->send(bytes, with);
     if (taken) with.files.clear();
     return taken;
   };
   return write_all(
-      t, *socket, gather(t, parts), flags | (socket->is_stream() ? 0 : MSG_NOSIGNAL), std::move(sink));
+      t,
+      *socket,
+      gather(t, parts),
+      flags | (socket->is_stream() ? 0 : MSG_NOSIGNAL),
+      std::move(sink));
 }
 
 word send_to(thread& t, int descriptor, address from, word size, int flags) {
@@ -82,7 +97,8 @@ word send_to(thread& t, int descriptor, address from, word size, int flags) {
 
 word send_message(thread& t, int descriptor, address at, int flags) {
   const auto header = t.real->get<message_header>(at);
-  return send_parts(t, descriptor, header, buffers_at(t, header.parts, header.count_of_parts), flags);
+  return send_parts(
+      t, descriptor, header, buffers_at(t, header.parts, header.count_of_parts), flags);
 }
 
 // --- Receiving
@@ -157,7 +173,8 @@ word receive_message(thread& t, int descriptor, address at, int flags) {
     const std::string control = install_files(t, files, header.control_size, flags);
     const bool has_all = files.empty() || control.size() == CMSG_LEN(files.size() * sizeof(int));
     message_header told = header;
-    told.control_size = std::min(header.control_size, static_cast<word>(CMSG_ALIGN(control.size())));
+    told.control_size =
+        std::min(header.control_size, static_cast<word>(CMSG_ALIGN(control.size())));
     told.flags = (std::ssize(taken.bytes) > size ? MSG_TRUNC : 0) | (has_all ? 0 : MSG_CTRUNC);
     t.real->write(header.control, control);
     t.real->put(at, told);

@@ -7,6 +7,7 @@
 #include "sim/guest/sockets/ip_socket.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
 #include <linux/netlink.h>
 #include <linux/sockios.h>
 #include <netinet/in.h>
@@ -129,7 +130,8 @@ word tell_peer_name(thread& t, int descriptor, address to, address size) {
 
 void require_known(thread& t, int level, int name) {
   if (!socket_options::is_known(level, name))
-    refuse_variant(t, absl::StrCat("socket option ", name, " of level ", level), ENOPROTOOPT);
+    refuse_variant(
+        t, absl::StrCat("socket option (level ", level, ", number ", name, ")"), ENOPROTOOPT);
 }
 
 word set_option(thread& t, int descriptor, int level, int name, address from) {
@@ -143,6 +145,8 @@ word set_option(thread& t, int descriptor, int level, int name, address from) {
 
 std::string facts_of_tcp(const socket_file& socket) {
   tcp_info facts{};
+  facts.tcpi_snd_mss = facts.tcpi_rcv_mss =
+      static_cast<std::uint32_t>(socket.options().number(IPPROTO_TCP, TCP_MAXSEG));
   facts.tcpi_state = socket.is_listening()                ? TCP_LISTEN
                      : is_broken(socket)                  ? TCP_CLOSE
                      : !socket.peer_name()                ? TCP_SYN_SENT
@@ -195,7 +199,10 @@ word control_socket(thread& t, int descriptor, unsigned request, address argumen
   } else if (request == SIOCGIFCONF) {
     tell_interfaces(t, argument);
   } else {
-    require(request >= SIOCGIFNAME && request <= SIOCGIFINDEX, ENOTTY);
+    constexpr unsigned group_of_sockets = SIOCGIFNAME >> 8U;
+    require(request >> 8U == group_of_sockets, ENOTTY);
+    if (request < SIOCGIFNAME || request > SIOCGIFINDEX)
+      refuse_variant(t, absl::StrFormat("ioctl(%#x)", request), ENOTTY);
     t.real->put(
         argument,
         ask_interface(t.node.setup.network->host(), request, t.real->get<ifreq>(argument)));

@@ -69,21 +69,25 @@ word write_all(thread& t, const open_file& file, std::string bytes, int flags, b
   t.node.mix(crc32c(bytes));
   const auto done = std::make_shared<word>(0);
   waiting_call call = call_on(t, file, false, flags, nullptr);
-  call.attempt = [=, &t, deadline = call.deadline, bytes = std::move(bytes), sink = std::move(sink)] {
-    std::optional<word> more;
-    try {
-      more = sink(std::string_view{bytes}.substr(to_size(*done)));
-    } catch (const call_error& refused) {
-      if (refused.number == EPIPE && (flags & MSG_NOSIGNAL) == 0)
-        send_signal(t.node, *t.owner, signal_from(t.owner->id, SIGPIPE), &t);
-      if (*done == 0) throw;
-      return std::optional{*done};
-    }
-    *done += more.value_or(0);
-    const bool is_whole = more && *done == std::ssize(bytes);
-    return is_whole || (*done != 0 && t.node.clock.now() >= deadline) ? std::optional{*done}
-                                                                      : std::nullopt;
-  };
+  call.attempt =
+      [=, &t, &file, deadline = call.deadline, bytes = std::move(bytes), sink = std::move(sink)] {
+        // The next call gets the error of a socket.
+        if (*done != 0 && S_ISSOCK(file.status().mode) && (file.events() & POLLHUP) != 0)
+          return std::optional{*done};
+        std::optional<word> more;
+        try {
+          more = sink(std::string_view{bytes}.substr(to_size(*done)));
+        } catch (const call_error& refused) {
+          if (refused.number == EPIPE && (flags & MSG_NOSIGNAL) == 0)
+            send_signal(t.node, *t.owner, signal_from(t.owner->id, SIGPIPE), &t);
+          if (*done == 0) throw;
+          return std::optional{*done};
+        }
+        *done += more.value_or(0);
+        const bool is_whole = more && *done == std::ssize(bytes);
+        return is_whole || (*done != 0 && t.node.clock.now() >= deadline) ? std::optional{*done}
+                                                                          : std::nullopt;
+      };
   call.interrupt = [done] {
     return *done == 0 ? -EINTR : *done;
   };

@@ -73,6 +73,19 @@ std::vector<std::uint16_t> ip_stack::open_ports(bool of_tcp) const {
   return ports;
 }
 
+std::vector<listed_socket> ip_stack::tcp_sockets() const {
+  std::vector<listed_socket> all;
+  for (const auto& [port, each] : bindings_) {
+    const std::shared_ptr<port_binding> held = each.lock();
+    if (held != nullptr && held->is_tcp && held->receive)
+      all.push_back({held->at, {}, held->inode});
+  }
+  for (const auto& [key, stream] : streams_)
+    if (stream->has_opened() && !stream->is_over())
+      all.push_back({stream->local(), stream->remote()});
+  return all;
+}
+
 // --- Packets
 
 ip_address ip_stack::source_for(const ip_address& to) const {

@@ -23,13 +23,21 @@ struct port_binding {
   bool is_v6_only = false;
   bool reuses_address = false;
   bool reuses_port = false;
+  std::uint64_t inode = 0;  ///< of its socket
   std::optional<ip_port> only_from = {};
   /// Takes datagrams, or requests to connect. Empty unless the socket of TCP listens.
   packet_sink receive = {};
 
   [[nodiscard]] bool covers(const ip_address& ip) const {
-    return at.ip == ip || (at.ip.is_any() && (at.ip.is_v6() ? ip.is_v6() || !is_v6_only : !ip.is_v6()));
+    return at.ip == ip
+           || (at.ip.is_any() && (at.ip.is_v6() ? ip.is_v6() || !is_v6_only : !ip.is_v6()));
   }
+};
+
+struct listed_socket {
+  ip_port local;
+  std::optional<ip_port> remote = {};  ///< absent if it listens
+  std::uint64_t inode = 0;             ///< known only if it listens
 };
 
 /// Packets to this computer arrive before the call that sends them returns.
@@ -54,6 +62,8 @@ class ip_stack {
       const packet& request, const tcp_options& options);
   void send(const packet& leaving);
   [[nodiscard]] std::size_t host() const { return host_; }
+  /// Returns the sockets that listen, and then the open connections.
+  [[nodiscard]] std::vector<listed_socket> tcp_sockets() const;
 
   // For the network.
   /// Returns false if the packet belongs to a connection that is gone.

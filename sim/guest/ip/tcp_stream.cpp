@@ -82,6 +82,7 @@ void tcp_stream::receive(const packet& arrived) {
   if (is_opening()) {
     phase_ = phase::open;
     has_opened_ = true;
+    unmoved_ = 0;
     ++edges_;
   }
   on_acknowledgement(arrived);
@@ -101,6 +102,7 @@ void tcp_stream::on_acknowledgement(const packet& arrived) {
     repeat_at_ = first_timeout;
   }
   if (!is_new) return;
+  unmoved_ = 0;
   const bool had_room = has_room();
   outgoing_.drop(std::min(arrived.acknowledged - acknowledged_, outgoing_.size()));
   acknowledged_ = arrived.acknowledged;
@@ -129,8 +131,9 @@ void tcp_stream::pass_time(moment elapsed) {
   silence_ += elapsed;
   if (!is_opening() && acknowledged_ == end_of_output()) return keep_alive();
   stalled_ += elapsed;
+  unmoved_ += elapsed;
   const moment usual = is_opening() ? patience_of_opening : patience_of_sending;
-  if (stalled_ > (options_.user_timeout == 0 ? usual : options_.user_timeout))
+  if (options_.user_timeout == 0 ? stalled_ > usual : unmoved_ > options_.user_timeout)
     return drop(ETIMEDOUT);
   if (stalled_ <= repeat_at_) return;
   repeat_at_ += std::min(repeat_at_ + first_timeout, longest_timeout);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file One end of a TCP connection: windows, retransmission, keep-alive, half-close and resets.
 ///
-/// It has no congestion control, no delayed acknowledgements and no TIME_WAIT. Errors and events are
-/// those of Linux.
+/// It has no congestion control, no delayed acknowledgements and no TIME_WAIT. Errors and events
+/// are those of Linux.
 #pragma once
 
 #include "sim/guest/base/byte_queue.hpp"
@@ -105,6 +105,7 @@ class tcp_stream {
 
   moment silence_ = 0;  // since the last packet of the other end
   moment stalled_ = 0;  // since the last progress of what was sent
+  moment unmoved_ = 0;  // as `stalled_`, but a closed window counts too
   moment repeat_at_;    // by `stalled_`
   int probes_ = 0;
 };

@@ -6,7 +6,9 @@
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
 #include <absl/strings/str_join.h>
+#include <netinet/tcp.h>
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -40,6 +42,33 @@ std::string text_of_hosts(const std::vector<std::string>& names) {
   for (std::size_t i = 0; i < names.size(); ++i) {
     absl::StrAppend(&lines, ip_address::of_host(i, false).text(), " ", names[i], "\n");
     absl::StrAppend(&lines, ip_address::of_host(i, true).text(), " ", names[i], ".ipv6\n");
+  }
+  return lines;
+}
+
+// Linux prints an address as words of 32 bits, in the byte order of the processor.
+std::string text_of_place(const ip_port& place) {
+  std::string digits;
+  for (std::string_view rest = place.ip.bytes(); !rest.empty(); rest.remove_prefix(4))
+    absl::StrAppendFormat(&digits, "%08X", plain_from<std::uint32_t>(rest));
+  return absl::StrFormat("%s:%04X", digits, place.port);
+}
+
+std::string text_of_sockets(const ip_stack& network, bool is_v6) {
+  std::string lines =
+      "sl local_address rem_address st tx_queue rx_queue tr tm->when retrnsmt uid timeout inode\n";
+  int position = 0;
+  for (const listed_socket& each : network.tcp_sockets()) {
+    if (each.local.ip.is_v6() != is_v6) continue;
+    absl::StrAppendFormat(
+        &lines,
+        "%4d: %s %s %02X 00000000:00000000 00:00000000 00000000 %5d 0 %d 1 0\n",
+        position++,
+        text_of_place(each.local),
+        text_of_place(each.remote.value_or(ip_port{ip_address::any(is_v6)})),
+        each.remote ? TCP_ESTABLISHED : TCP_LISTEN,
+        guest_user,
+        each.inode);
   }
   return lines;
 }
@@ -105,6 +134,11 @@ class invented_volume final : public volume {
     add_device("/dev/random", random);
     add_device("/dev/urandom", random);
     fixed_[path_of_assertions] = {S_IFCHR | 0666, {}, [&node](int) { return node.assertions; }};
+    for (const std::string path : {"/proc/net/tcp", "/proc/net/tcp6"}) {
+      fixed_[path].open = [&node, path](int) {
+        return make_text_file(path, text_of_sockets(*node.setup.network, path.ends_with('6')));
+      };
+    }
     fixed_["/proc/sys/kernel/random/uuid"].open = [&node](int) {
       prng& chance = node.setup.chance;
       std::string id;

@@ -102,7 +102,7 @@ struct thread {
   address id_to_clear = 0;
   address robust_list = 0;
   moment cpu_time = 0;
-  int polls = 0;  ///< its last calls that only read the clock or yielded
+  int yields = 0;  ///< since its last other call; a read of the clock counts as several
 
   signal_set mask = 0;
   std::optional<signal_set> mask_after_call = {};

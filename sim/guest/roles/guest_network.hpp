@@ -31,7 +31,9 @@ class guest_network {
   /// Requires, for both: the node runs a guest.
   [[nodiscard]] ip_stack& stack_of(std::size_t node) { return guests_.at(node).stack; }
   /// `sink` gets the node's packets to computers without a guest. It may be empty.
-  void set_gateway(std::size_t node, packet_sink sink) { guests_.at(node).gateway = std::move(sink); }
+  void set_gateway(std::size_t node, packet_sink sink) {
+    guests_.at(node).gateway = std::move(sink);
+  }
 
  private:
   struct guest {

@@ -4,13 +4,13 @@
 #include "net/address.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <poll.h>
 
 #include <algorithm>
 #include <functional>
 #include <optional>
 #include <utility>
 #include <vector>
-#include <poll.h>
 
 namespace atomix::guest {
 
@@ -34,7 +34,9 @@ program_gateway::program_gateway(context& node, guest_network& network, std::siz
 std::string program_gateway::name_of(const ip_port& program) const {
   const std::size_t host = *program.ip.host();
   return absl::StrCat(
-      host < network_.names().size() ? network_.names()[host] : program.ip.text(), ":", program.port);
+      host < network_.names().size() ? network_.names()[host] : program.ip.text(),
+      ":",
+      program.port);
 }
 
 // --- Ports

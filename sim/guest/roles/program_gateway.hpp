@@ -53,7 +53,7 @@ class program_gateway {
   ip_stack& stack_;
   std::map<std::uint16_t, callback_handle> listeners_;
   std::map<std::uint16_t, datagram_port> datagram_ports_;
-  std::map<std::uint64_t, bridge> bridges_;  // by connection
+  std::map<std::uint64_t, bridge> bridges_;            // by connection
   std::uint64_t last_connection_ = ~std::uint64_t{0};  // counts down, so the stack's own differ
   std::shared_ptr<bool> is_alive_ = std::make_shared<bool>(true);
 };

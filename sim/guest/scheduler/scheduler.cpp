@@ -18,6 +18,9 @@ namespace atomix::guest {
 
 namespace {
 
+// Runtimes such as Erlang's yield some hundred times before they sleep.
+constexpr int yields_per_poll = 128;
+
 constexpr std::int64_t free_clock_reads = 200;
 
 word number_of_call(thread& t) {
@@ -120,7 +123,7 @@ word scheduler::begin_call(thread& t) {
   const bool reads_clock =
       number == SYS_clock_gettime || number == SYS_gettimeofday || number == SYS_time;
   counts_.stops_for_clock += reads_clock ? 1 : 0;
-  charge(t, reads_clock || number == SYS_sched_yield);
+  charge(t, reads_clock ? yields_per_poll : number == SYS_sched_yield ? 1 : 0);
   node_.mix(to_size(t.id) << 32U ^ static_cast<std::uint64_t>(number));
   const pid_t id = t.id;
   if (node_.setup.show_call) {
@@ -168,11 +171,12 @@ void scheduler::finish_call(thread& t, word result) {
 }
 
 // Calls cost virtual time, so that polling ends. A thread that only polls pays more and more.
-void scheduler::charge(thread& t, bool only_polls) {
+void scheduler::charge(thread& t, int yields) {
   constexpr int free_polls = 8;
   constexpr int doublings_max = 10;
-  t.polls = only_polls ? std::min(t.polls + 1, free_polls + doublings_max) : 0;
-  const moment cost = microsecond << std::max(0, t.polls - free_polls);
+  t.yields =
+      yields == 0 ? 0 : std::min(t.yields + yields, (free_polls + doublings_max) * yields_per_poll);
+  const moment cost = microsecond << std::max(0, t.yields / yields_per_poll - free_polls);
   t.cpu_time += cost;
   t.owner->own.cpu_time += cost;
   node_.clock.advance_to(node_.clock.now() + cost);

@@ -44,7 +44,7 @@ class scheduler {
   [[nodiscard]] word continue_call(thread& t, std::optional<siginfo_t>& signal);
   void finish_call(thread& t, word result);
   void run(thread& t, bool passes_call);
-  void charge(thread& t, bool only_polls);
+  void charge(thread& t, int yields);
   [[nodiscard]] moment deadline_of(const waiting_call& call) const;
 
   node_state& node_;

@@ -4,10 +4,10 @@
 
 #include "sim/guest/sockets/socket_file.hpp"
 
+#include <algorithm>
 #include <deque>
 #include <string>
 #include <utility>
-#include <algorithm>
 
 namespace atomix::guest {
 

@@ -70,7 +70,8 @@ std::string address_of(const interface& one, std::uint8_t family) {
   const ifaddrmsg head{
       family, one.prefix(is_v6), IFA_F_PERMANENT, scope, static_cast<unsigned>(one.index())};
   return std::string{bytes_of(head)} + attribute(IFA_ADDRESS, ip.bytes())
-         + (is_v6 ? "" : attribute(IFA_LOCAL, ip.bytes()) + attribute(IFA_LABEL, one.name() + '\0'));
+         + (is_v6 ? ""
+                  : attribute(IFA_LOCAL, ip.bytes()) + attribute(IFA_LABEL, one.name() + '\0'));
 }
 
 std::string default_route_of(const interface& one, std::uint8_t family) {
@@ -114,7 +115,8 @@ class route_socket final : public socket_file {
   [[nodiscard]] static std::string name_with(std::uint32_t id) {
     return std::string{bytes_of(sockaddr_nl{AF_NETLINK, 0, id, 0})};
   }
-  [[nodiscard]] std::string message(const nlmsghdr& request, int type, std::string_view body) const {
+  [[nodiscard]] std::string message(
+      const nlmsghdr& request, int type, std::string_view body) const {
     const nlmsghdr head{
         static_cast<std::uint32_t>(NLMSG_LENGTH(body.size())),
         static_cast<std::uint16_t>(type),

@@ -28,7 +28,8 @@ std::string ip_socket::name_of(const ip_port& place) const {
         sockaddr_in{AF_INET, htons(place.port), plain_from<in_addr>(place.ip.bytes()), {}})};
   }
   return std::string{bytes_of(
-      sockaddr_in6{AF_INET6, htons(place.port), 0, plain_from<in6_addr>(place.ip.mapped_bytes()), 0})};
+      sockaddr_in6{
+          AF_INET6, htons(place.port), 0, plain_from<in6_addr>(place.ip.mapped_bytes()), 0})};
 }
 
 ip_port ip_socket::destination_in(const socket_name& name) const {
@@ -57,6 +58,7 @@ void ip_socket::hold(const ip_port& at) {
        .is_v6_only = options().number(IPPROTO_IPV6, IPV6_V6ONLY) != 0,
        .reuses_address = options().number(SOL_SOCKET, SO_REUSEADDR) != 0,
        .reuses_port = options().number(SOL_SOCKET, SO_REUSEPORT) != 0,
+       .inode = kind().number,
        .receive = receiver()});
 }
 

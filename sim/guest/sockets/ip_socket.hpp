@@ -11,8 +11,10 @@
 namespace atomix::guest {
 
 /// The stack outlives the socket.
-[[nodiscard]] std::shared_ptr<socket_file> make_tcp_socket(const socket_kind& kind, ip_stack& stack);
-[[nodiscard]] std::shared_ptr<socket_file> make_udp_socket(const socket_kind& kind, ip_stack& stack);
+[[nodiscard]] std::shared_ptr<socket_file> make_tcp_socket(
+    const socket_kind& kind, ip_stack& stack);
+[[nodiscard]] std::shared_ptr<socket_file> make_udp_socket(
+    const socket_kind& kind, ip_stack& stack);
 
 class ip_socket : public socket_file {
  public:

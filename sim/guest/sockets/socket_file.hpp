@@ -7,13 +7,13 @@
 
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
-#include <algorithm>
 
 namespace atomix::guest {
 
@@ -73,7 +73,9 @@ class socket_file : public open_file {
   [[nodiscard]] virtual bool is_listening() const { return false; }
   [[nodiscard]] virtual word unsent_bytes() const { return 0; }
 
-  [[nodiscard]] file_status status() const final { return {S_IFSOCK | ACCESSPERMS, 4, kind_.number}; }
+  [[nodiscard]] file_status status() const final {
+    return {S_IFSOCK | ACCESSPERMS, 4, kind_.number};
+  }
   [[nodiscard]] moment time_limit(bool of_reads) const final {
     return options_.time_limit(of_reads);
   }

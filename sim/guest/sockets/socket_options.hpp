@@ -22,7 +22,9 @@ class socket_options {
   void set(int level, int name, std::string_view bytes);
   [[nodiscard]] std::string get(int level, int name) const;
 
-  [[nodiscard]] int number(int level, int name) const { return plain_from<int>(value(level, name)); }
+  [[nodiscard]] int number(int level, int name) const {
+    return plain_from<int>(value(level, name));
+  }
   [[nodiscard]] moment time_limit(bool of_reads) const;
   [[nodiscard]] bool resets_at_close() const;
   [[nodiscard]] tcp_options of_tcp() const;

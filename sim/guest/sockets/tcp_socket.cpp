@@ -113,7 +113,8 @@ class tcp_socket final : public ip_socket {
   }
   // With a full queue the request gets no answer, and comes again.
   void on_request(const packet& request) {
-    std::erase_if(waiting_, [](const auto& each) { return each->is_over() && !each->has_opened(); });
+    std::erase_if(
+        waiting_, [](const auto& each) { return each->is_over() && !each->has_opened(); });
     if (count_ready() <= *backlog_) waiting_.push_back(stack().accept(request, options().of_tcp()));
   }
   void refuse_waiting() {

@@ -20,6 +20,8 @@ const std::string& key_of(const socket_name& name) {
 }  // namespace
 
 unix_socket::~unix_socket() {
+  for (const std::shared_ptr<unix_socket>& each : waiting_)
+    if (const auto caller = each->peer_.lock()) caller->error_ = ECONNRESET;
   const std::shared_ptr<unix_socket> peer = peer_.lock();
   if (peer == nullptr || !has_connections()) return;
   if (!inbox_.empty()) peer->error_ = ECONNRESET;
@@ -143,7 +145,8 @@ std::optional<socket_message> unix_socket::receive(word size, bool peeks) {
 int unix_socket::events() const {
   if (is_listening()) return waiting_.empty() && !is_reading_ended_ ? 0 : POLLIN;
   const std::shared_ptr<unix_socket> peer = peer_.lock();
-  const bool hangs_up = (is_reading_ended_ && is_writing_ended_) || (has_connections() && !peer_name_);
+  const bool hangs_up =
+      (is_reading_ended_ && is_writing_ended_) || (has_connections() && !peer_name_);
   return (inbox_.empty() ? 0 : POLLIN) | (is_reading_ended_ ? POLLIN | POLLRDHUP : 0)
          | (peer == nullptr || peer->room() > 0 ? POLLOUT : 0) | (hangs_up ? POLLHUP : 0)
          | (error_ == 0 ? 0 : POLLERR);

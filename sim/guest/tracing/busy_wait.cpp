@@ -36,7 +36,8 @@ bool note_writes(tracee& guest, old_bytes& before) {
     return name == ZYDIS_REGISTER_RIP ? r.rip + next.length : 0;
   };
   for (const ZydisDecodedOperand& each : std::span{operands}.first(next.operand_count)) {
-    if (each.type != ZYDIS_OPERAND_TYPE_MEMORY || (each.actions & ZYDIS_OPERAND_ACTION_MASK_WRITE) == 0)
+    if (each.type != ZYDIS_OPERAND_TYPE_MEMORY
+        || (each.actions & ZYDIS_OPERAND_ACTION_MASK_WRITE) == 0)
       continue;
     if (next.address_width != 64 || each.mem.segment == ZYDIS_REGISTER_GS) return false;
     const bool is_push =

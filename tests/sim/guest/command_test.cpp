@@ -129,7 +129,8 @@ TEST(command, talks_to_a_program_on_a_context) {
   ASSERT_TRUE(r.ok()) << r;
   EXPECT_EQ(
       lines,
-      (std::set<std::string>{"got: from the guest", "DATAGRAM from guest1:9", "connect: 111", "is ended by SIGTERM"}));
+      (std::set<std::string>{
+          "got: from the guest", "DATAGRAM from guest1:9", "connect: 111", "is ended by SIGTERM"}));
 }
 
 TEST(command, a_mistake_is_reported) {

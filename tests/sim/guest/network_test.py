@@ -65,6 +65,20 @@ class Network(SystemTest):
         self.assertEqual([line.strip() for line in lines[:3]], ["10.0.0.1 fd00::1", "10.0.0.1 fd00::1", "[(1, 'lo'), (2, 'eth0')] db1"])
         self.assertIn("Network is unreachable", lines[-1])
 
+    def test_a_blocked_write_gets_the_error_of_its_connection(self):
+        self.assertEqual(self.output_of(f"{PEERS[5:]} block reset; {PEERS[5:]} block timeout"),
+                         ["[Errno 104] Connection reset by peer", "[Errno 110] Connection timed out"])
+
+    def test_a_node_lists_its_sockets(self):
+        lines = self.output_of(f"{PEERS[5:]} echo >/dev/null & sleep 0.5; cat /proc/net/tcp6")
+        self.assertRegex(lines[1], r"0: 0{32}:0007 0{32}:0000 0A ")
+
+    def test_requests_that_runtimes_insist_on_succeed(self):
+        script = ("import fcntl, os, socket, termios, time; termios.tcsetattr(1, termios.TCSANOW, termios.tcgetattr(1)); s = socket.socket(); "
+                  "fcntl.ioctl(s, termios.FIOASYNC, b'1111'); fcntl.fcntl(s, fcntl.F_SETOWN, os.getpid()); "
+                  "t = time.time(); [os.sched_yield() for _ in range(1000)]; print(time.time() - t < 0.01)")
+        self.assertEqual(self.output_of(f'/usr/bin/python3 -c "{script}"'), ["True"])
+
     def test_the_report_shows_connections_and_their_first_bytes(self):
         self.write_pair("echo", f"{PEERS} compare db1", head='time = "1s"\nfaults = "none"\n')
         self.play("--report", "report")

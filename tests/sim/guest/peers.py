@@ -10,6 +10,11 @@ import threading
 import time
 
 
+def pass_time(seconds):
+    """The time of a guest is simulated, so this costs nothing, and no machine is too slow for it."""
+    time.sleep(seconds)
+
+
 def echo():
     def serve(connection):
         with connection, contextlib.suppress(OSError):
@@ -37,23 +42,23 @@ def compare(*hosts):
         data = random.randbytes(random.choice((1, 999, 70_000, 3_000_000)))
         with contextlib.suppress(OSError), socket.create_connection((host, 7)) as connection:
             connection.sendall(b"hello")
-            time.sleep(0.3)
+            pass_time(0.3)
             threading.Thread(target=send, args=(connection, data), daemon=True).start()
-            time.sleep(0.05)
+            pass_time(0.05)
             answer, expected = connection.makefile("rb").read(), b"hello" + data
             print("same" if answer == expected else "cut short" if expected.startswith(answer) else "DIFFERENT")
 
 
 def watch(*options):
     """Holds a connection, and says what it does from the second 2 on."""
-    time.sleep(0.1)
+    pass_time(0.1)
     connection = socket.create_connection(("db1", 7))
     if "keep-alive" in options:
         connection.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
         for option in (socket.TCP_KEEPIDLE, socket.TCP_KEEPINTVL, socket.TCP_KEEPCNT):
             connection.setsockopt(socket.IPPROTO_TCP, option, 1)
     print("ready")
-    time.sleep(2)
+    pass_time(2)
     try:
         if "connect" in options:
             connection = socket.create_connection(("db1", 7), timeout=0.5)
@@ -64,7 +69,21 @@ def watch(*options):
         print("outcome:", connection.recv(1))
     except OSError as error:
         print("outcome:", error)
-    time.sleep(1000)
+    pass_time(1000)
+
+
+def block(how):
+    """Writes to an own socket that nobody reads, until the connection ends."""
+    listener = socket.create_server(("127.0.0.1", 8))
+    writer = socket.create_connection(("127.0.0.1", 8))
+    if how == "reset":
+        threading.Timer(1, listener.close).start()
+    else:
+        writer.setsockopt(socket.IPPROTO_TCP, socket.TCP_USER_TIMEOUT, 300)
+    try:
+        writer.sendall(bytes(9_000_000))
+    except OSError as error:
+        print(error)
 
 
 def count_datagrams():
@@ -79,10 +98,10 @@ def count_datagrams():
 def send_datagrams(host):
     family, kind, _, _, address = socket.getaddrinfo(host, 9, type=socket.SOCK_DGRAM)[0]
     port = socket.socket(family, kind)
-    time.sleep(0.5)
+    pass_time(0.5)
     for number in itertools.count():
         port.sendto(str(number).encode(), address)
-        time.sleep(0.005)
+        pass_time(0.005)
 
 
 globals()[sys.argv[1]](*sys.argv[2:])

@@ -14,6 +14,7 @@
 #include <iostream>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace {
 
@@ -31,7 +32,8 @@ template <class T, class Show>
 json answer_of(const atomix::future<T>& call, const Show& show) {
   const auto result = call.get_for(patience);
   if (!result) return {{"type", "info"}};
-  return result->ok() ? json{{"type", "ok"}, {"value", show(**result)}} : answer_to(result->status());
+  return result->ok() ? json{{"type", "ok"}, {"value", show(**result)}}
+                      : answer_to(result->status());
 }
 
 // The values are decimal texts in etcd's store, so that clients of etcd's port share the registers.
@@ -39,10 +41,12 @@ json use_register(const atomix::store<std::string>& store, const json& call) {
   const std::string key = call["key"];
   const json& value = call["value"];
   if (call["f"] == "read") {
-    return answer_of(
-        store.get(key), [](const auto& found) { return found ? json::parse(found->value) : json{}; });
+    return answer_of(store.get(key), [](const auto& found) {
+      return found ? json::parse(found->value) : json{};
+    });
   }
-  if (call["f"] == "write") return answer_of(store.put(key, value.dump()), [](auto) { return json{}; });
+  if (call["f"] == "write")
+    return answer_of(store.put(key, value.dump()), [](auto) { return json{}; });
   return answer_of(
       store.txn()
           .when(atomix::stored_key(key).value() == value[0].dump())
@@ -53,7 +57,8 @@ json use_register(const atomix::store<std::string>& store, const json& call) {
 }
 
 json use_lock(const atomix::lock& lock, const json& call) {
-  if (call["f"] == "release") return answer_of(lock.release(), [](bool was_held) { return was_held; });
+  if (call["f"] == "release")
+    return answer_of(lock.release(), [](bool was_held) { return was_held; });
   return answer_of(lock.try_acquire(), [](const auto& grant) { return grant.has_value(); });
 }
 
@@ -62,7 +67,12 @@ json use_queue(const atomix::queue<int>& queue, const json& call) {
     const std::optional<absl::Status> added = queue.offer(call["value"]).get_for(patience);
     return added ? answer_to(*added) : json{{"type", "info"}};
   }
-  return answer_of(queue.poll(), [](std::optional<int> first) { return first ? json(*first) : json{}; });
+  // A poll that is dropped after a timeout puts its element back, which the workload's queue never
+  // does. So all are kept.
+  static std::vector<atomix::future<std::optional<int>>> polls;
+  return answer_of(polls.emplace_back(queue.poll()), [](std::optional<int> first) {
+    return first ? json(*first) : json{};
+  });
 }
 
 }  // namespace
@@ -87,10 +97,10 @@ int main(int argc, char** argv) {
   for (std::string line; std::getline(std::cin, line);) {
     const json call = json::parse(line);
     const std::string name = workload + "/" + call["key"].get<std::string>();
-    const json answer =
-        workload == "lock"    ? use_lock(client->get<atomix::lock>(name), call)
-        : workload == "queue" ? use_queue(client->get<atomix::queue<int>>(name), call)
-                              : use_register(client->get<atomix::store<std::string>>("etcd"), call);
+    const json answer = workload == "lock" ? use_lock(client->get<atomix::lock>(name), call)
+                        : workload == "queue"
+                            ? use_queue(client->get<atomix::queue<int>>(name), call)
+                            : use_register(client->get<atomix::store<std::string>>("etcd"), call);
     std::puts(answer.dump().c_str());
   }
 }

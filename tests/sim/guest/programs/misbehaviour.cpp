@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the simulator must notice, prevent, or make repeatable.
 #include <immintrin.h>
+#include <poll.h>
 #include <sys/auxv.h>
 #include <sys/mman.h>
 #include <sys/random.h>
@@ -32,7 +33,7 @@ void wait_busily() {
   std::atomic<bool> is_done = false;
   std::mutex guard;
   std::thread other{[&] {
-    usleep(2'000);
+    poll(nullptr, 0, 2);
     const std::lock_guard lock{guard};
     is_done = true;
   }};

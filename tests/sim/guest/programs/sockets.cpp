@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Sockets of TCP and UDP, on loopback.
+#include "tests/sim/guest/programs/sockets.hpp"
+
 #include <arpa/inet.h>
 #include <netinet/tcp.h>
 #include <sys/epoll.h>
@@ -8,11 +10,9 @@
 
 #include <array>
 #include <csignal>
-#include <utility>
-
-#include "tests/sim/guest/programs/sockets.hpp"
 #include <cstdint>
 #include <tuple>
+#include <utility>
 
 namespace guest_program {
 namespace {
@@ -26,7 +26,10 @@ struct ip_name {
     std::array<char, INET6_ADDRSTRLEN> text{};
     const void* const v4 = &bytes.sin6_flowinfo;
     return inet_ntop(
-        bytes.sin6_family, bytes.sin6_family == AF_INET ? v4 : &bytes.sin6_addr, text.data(), text.size());
+        bytes.sin6_family,
+        bytes.sin6_family == AF_INET ? v4 : &bytes.sin6_addr,
+        text.data(),
+        text.size());
   }
 };
 
@@ -166,7 +169,8 @@ void wait_for_streams() {
   off_t offset = 1;
   SHOW(write(file, "file", 4) + sendfile(one, file, &offset, 9));
   SHOW(offset * 10 + read(other, bytes.data(), 9));
-  const pid_t writer = start_child([&bytes, to = one] { SHOW(write(to, bytes.data(), bytes.size())); });
+  const pid_t writer =
+      start_child([&bytes, to = one] { SHOW(write(to, bytes.data(), bytes.size())); });
   const long count = recv(other, bytes.data(), bytes.size(), MSG_WAITALL);
   SHOW(status_of(writer) + count);
   long taken = 0;
@@ -224,7 +228,8 @@ void use_ipv6() {
   }
   const int only = socket(AF_INET6, SOCK_STREAM, 0);
   SHOW(set_option(only, IPPROTO_IPV6, IPV6_V6ONLY, 1));
-  SHOW(connect_to(only, name_with("::ffff:127.0.0.1", name_of(bound_socket(SOCK_STREAM)).bytes.sin6_port)));
+  SHOW(connect_to(
+      only, name_with("::ffff:127.0.0.1", name_of(bound_socket(SOCK_STREAM)).bytes.sin6_port)));
   SHOW(bind_to(socket(AF_INET, SOCK_STREAM, 0), name_with("::1")));
 }
 

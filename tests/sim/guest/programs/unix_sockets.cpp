@@ -45,7 +45,10 @@ void use_paths() {
   char byte = 0;
   SHOW(read(client, &byte, 1));
   SHOW(read(client, &byte, 1));
+  const int pending = socket(AF_UNIX, SOCK_STREAM, 0);
+  SHOW(with_path(connect, pending, "moved"));
   SHOW(close(listener) + with_path(connect, socket(AF_UNIX, SOCK_STREAM, 0), "moved"));
+  SHOW(read(pending, &byte, 1));
   const std::string abstract = std::string(1, '\0') + "guest_program" + std::to_string(getpid());
   const std::array ends{socket(AF_UNIX, SOCK_DGRAM, 0), socket(AF_UNIX, SOCK_DGRAM, 0)};
   SHOW(with_path(bind, ends[0], abstract));
