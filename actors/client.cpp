@@ -22,7 +22,7 @@ namespace {
 constexpr std::chrono::milliseconds close_timeout{1500};
 
 // Without a leader there is no session, but a member may still answer queries.
-bool wait_until_usable(invoker& session, const client_options& options) {
+bool wait_until_usable(actors::session& session, const client_options& options) {
   std::chrono::milliseconds left = options.connect_timeout;
   if (!options.read_from.empty()) {
     const auto first = std::min(left, std::chrono::milliseconds{actors::first_session_ms});
@@ -30,7 +30,13 @@ bool wait_until_usable(invoker& session, const client_options& options) {
     if (is_late && client::status_of(options.read_from, first, options.tls).ok()) return true;
     left -= first;
   }
-  return actors::wait_for_session(session, left) == session_state::connected;
+  const session_state reached = actors::wait_for_session(session, left);
+  // A session takes up to seven round trips: three to a follower, three to the leader, and its own.
+  const std::chrono::milliseconds patience = session.patience();
+  const bool is_distant =
+      reached == session_state::connecting && patience > std::chrono::seconds{1};
+  return (is_distant ? actors::wait_for_session(session, 3 * patience) : reached)
+         == session_state::connected;
 }
 
 }  // namespace
@@ -70,9 +76,10 @@ struct client::parts {
     const promise<void> answered;
     std::shared_ptr<void> question;
     runtime->call([&](caf::actor_system&, const actors::world& world) {
-      question = actors::ask_member(*world.network, last.leader, what, [answered](const auto&) {
-        answered.set(absl::OkStatus());
-      });
+      question = actors::ask_member(
+          *world.network, {last.leader, last.relayed_to}, what, [answered](const auto&) {
+            answered.set(absl::OkStatus());
+          });
     });
     (void)answered.get_future().get_for(std::chrono::seconds{1});
     runtime->call([&](caf::actor_system&, const actors::world&) { question.reset(); });

@@ -83,7 +83,8 @@ class client {
   /// threads, which is cheaper than `connect`.
   /// Errors: as `connect`.
   [[nodiscard]] absl::StatusOr<client> another() const;
-  /// Returns the status of one server. Works without a leader.
+  /// Returns the status of one server. Works without a leader. Here and below, the `server`
+  /// "host:port/NAME" asks the member at that address to relay to the member NAME.
   [[nodiscard]] static absl::StatusOr<member_status> status_of(
       const std::string& server, std::chrono::milliseconds timeout, const tls_options& tls = {});
   /// Like `status_of`, but also fills `holders` with the resources that this client may read.
@@ -94,7 +95,8 @@ class client {
   /// the most up-to-date member. Returns the name of the new leader.
   /// Errors: failed_precondition – it does not lead, or a member runs an older version; not_found –
   ///         no such member; unavailable – that member is not connected; deadline_exceeded – no
-  ///         member took over, and the server still leads. May be repeated.
+  ///         member took over, and the server still leads; aborted – another member than `to` has
+  ///         won. May be repeated.
   [[nodiscard]] static absl::StatusOr<std::string> transfer_leadership(
       const std::string& server,
       const std::string& to,

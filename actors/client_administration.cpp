@@ -7,7 +7,6 @@
 #include "actors/page_question.hpp"
 #include "actors/runtime/runtime.hpp"
 
-#include "net/address.hpp"
 #include "resources/handle/consistency.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -22,7 +21,7 @@ absl::StatusOr<wire::Response> ask_on_new_runtime(
     wire::Request what,
     std::chrono::milliseconds timeout,
     const tls_options& tls) {
-  const auto address = net::parse_address(server);
+  const auto address = actors::parse_route(server);
   if (!address.ok()) return address.status();
   const auto credentials = net::tls_credentials::open(tls);
   if (!credentials.ok()) return credentials.status();

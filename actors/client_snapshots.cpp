@@ -29,7 +29,7 @@ absl::Status pass_part(const part_consumer& take, std::string_view part, std::ui
 class snapshot_download {
  public:
   snapshot_download(
-      const net::address& server,
+      const actors::route& server,
       std::shared_ptr<net::tls_credentials> tls,
       std::chrono::milliseconds timeout)
       : server_(server.to_string()), timeout_(timeout), runtime_(std::move(tls)) {
@@ -140,7 +140,7 @@ absl::Status client::save_snapshot(
     std::chrono::milliseconds timeout,
     const part_consumer& take,
     const tls_options& tls) {
-  const auto address = net::parse_address(server);
+  const auto address = actors::parse_route(server);
   if (!address.ok()) return address.status();
   auto credentials = net::tls_credentials::open(tls);
   if (!credentials.ok()) return credentials.status();

@@ -107,7 +107,8 @@ bool is_ip_address(const std::string& host) {
 bool names_host(const certificate& holder, const std::string& host) {
   if (is_ip_address(host)) return X509_check_ip_asc(holder.get(), host.c_str(), 0) == 1;
   constexpr unsigned flags = X509_CHECK_FLAG_NEVER_CHECK_SUBJECT;
-  return X509_check_host(holder.get(), host.c_str(), host.size(), flags, nullptr) == 1;
+  const std::size_t size = host.size() - (host.ends_with('.') ? 1 : 0);
+  return X509_check_host(holder.get(), host.c_str(), size, flags, nullptr) == 1;
 }
 
 bool allows(const certificates& chain, certificate_purpose purpose) {

@@ -58,6 +58,9 @@ bool is_known(std::uint8_t type) {
     case frame_type::members:
     case frame_type::read_index:
     case frame_type::quiet_hashes:
+    case frame_type::clock:
+    case frame_type::relay_request:
+    case frame_type::relayed_client:
     case frame_type::client_hello:
     case frame_type::server_hello:
     case frame_type::requests:

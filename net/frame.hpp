@@ -34,6 +34,7 @@ enum class frame_type : std::uint8_t {
   members = 7,           ///< Members
   read_index = 8,        ///< ReadIndex
   quiet_hashes = 9,      ///< QuietHashes
+  clock = 10,            ///< Clock
   client_hello = 16,     ///< ClientHello: first frame of a client
   server_hello = 17,     ///< ServerHello: answer to a hello of either kind
   requests = 18,         ///< RequestBatch, client to server
@@ -41,6 +42,8 @@ enum class frame_type : std::uint8_t {
   refusal = 20,          ///< Refusal: why the sender closes the connection
   part = 21,             ///< Part, between a client and a server that both take parts
   receipt = 22,          ///< Receipt, for a part
+  relay_request = 23,    ///< RelayRequest: before the hello of a client
+  relayed_client = 24,   ///< RelayedClient: first frame of a member that relays, and its answer
   direct_request = 32,   ///< DirectRequest, from one client to another
   direct_reply = 33,     ///< DirectReply
   user_message = 34,     ///< any bytes, between users' programs

@@ -158,7 +158,9 @@ class tls_stream final : public byte_stream {
 }  // namespace
 
 std::unique_ptr<byte_stream> tls_to(const tls_credentials& own, const std::string& host) {
-  return std::make_unique<tls_stream>(own, &host);
+  // A final dot is for the resolver. Neither certificates nor SNI have it.
+  const std::string name = host.substr(0, host.size() - (host.ends_with('.') ? 1 : 0));
+  return std::make_unique<tls_stream>(own, &name);
 }
 
 std::unique_ptr<byte_stream> tls_from_client(const tls_credentials& own) {

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/assembly/acceptor.hpp"
 
+#include "actors/base/parse.hpp"
 #include "actors/base/refusal.hpp"
+
+#include "net/wire.pb.h"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/strip.h>
@@ -29,6 +32,7 @@ void acceptor::close(net::connection_id id) {
 
 void acceptor::shut() {
   shut_ = true;
+  if (relays_ != nullptr) relays_->close_all();
   for (const auto& [until, silent] : std::exchange(awaiting_hello_, {}))
     close(silent);
   if (std::exchange(paused_, false)) world_.network->resume_accepting();
@@ -100,11 +104,20 @@ void acceptor::refuse_silent() {
 
 void acceptor::introduce(net::connection_id id, connection& c, const net::frame& first) {
   stop_awaiting_hello(id, c);
-  if (first.type == net::frame_type::peer_hello) {
+  using enum net::frame_type;
+  const auto request = first.type == relay_request && relays_ != nullptr
+                           ? parse<wire::RelayRequest>(first)
+                           : std::nullopt;
+  if (first.type == peer_hello) {
     c.kind = side::peer;
-  } else if (first.type == net::frame_type::client_hello) {
+  } else if (request && request->member() != relays_->own_name()) {
+    c.kind = side::relay;
+    relays_->open(id, c.remote, request->member());
+  } else if (request || first.type == client_hello || first.type == relayed_client) {
     c.kind = side::client;
-    caf::anon_send(gateway_, connection_opened{id, c.remote, world_.network->principal(id)});
+    const auto relayed = first.type == relayed_client ? std::optional{first} : std::nullopt;
+    caf::anon_send(
+        gateway_, connection_opened{id, c.remote, world_.network->principal(id), relayed});
   } else {
     refuse(id, c, absl::InvalidArgumentError("a hello must come first"));
   }
@@ -113,12 +126,19 @@ void acceptor::introduce(net::connection_id id, connection& c, const net::frame&
 void acceptor::received(net::connection_id id, std::vector<net::frame> frames) {
   const auto i = connections_.find(id);
   if (i == connections_.end() || frames.empty()) return;
-  if (i->second.kind == side::unknown) introduce(id, i->second, frames.front());
+  if (i->second.kind == side::unknown) {
+    introduce(id, i->second, frames.front());
+    const net::frame_type first = frames.front().type;
+    if (first == net::frame_type::relay_request || first == net::frame_type::relayed_client)
+      frames.erase(frames.begin());
+  }
   // `introduce` may have closed the connection.
   const auto c = connections_.find(id);
-  if (c == connections_.end()) return;
+  if (c == connections_.end() || frames.empty()) return;
   if (c->second.kind == side::peer) {
     caf::anon_send(peers_, inbound{id, std::move(frames)});
+  } else if (c->second.kind == side::relay) {
+    relays_->on_frames(id, frames);
   } else {
     caf::anon_send(gateway_, inbound{id, std::move(frames)});
   }
@@ -132,6 +152,7 @@ void acceptor::closed(net::connection_id id, const absl::Status& why) {
   if (kind == side::unknown && !absl::IsUnavailable(why)) complain(i->second, why);
   if (kind == side::unknown) stop_awaiting_hello(id, i->second);
   connections_.erase(i);
+  if (kind == side::relay) relays_->on_closed(id);
   if (kind == side::peer) caf::anon_send(peers_, connection_closed{id, why});
   if (kind == side::client) caf::anon_send(gateway_, connection_closed{id, why});
 }

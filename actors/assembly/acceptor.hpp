@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Receives accepted connections. The first frame says whether the caller is a node or a
-/// client, and all later frames go to the actor in charge.
+/// \file Receives accepted connections. The first frame says whether the caller is a node, a
+/// client, or a client that wants a relay, and all later frames go to the actor in charge.
 ///
 /// Each connection has the same time to send its hello, however many there are: after a restart all
 /// clients come back at once. If too many have sent none yet, no more are accepted until one sends
 /// it or closes; the operating system keeps the others in its queue.
 #pragma once
 
+#include "actors/assembly/client_relays.hpp"
 #include "actors/base/timer.hpp"
 #include "actors/base/world.hpp"
 #include "actors/messages/interfaces.hpp"
@@ -40,6 +41,9 @@ class acceptor final : public net::connection_handler {
       const world& world,
       const acceptor_limits& limits = {});
 
+  /// Without this, requests for a relay are refused. `relays` must live as long as the acceptor is
+  /// used.
+  void use_relays(client_relays& relays) { relays_ = &relays; }
   /// Sends what is queued, closes, and tells no actor.
   void close(net::connection_id id);
   /// Closes connections that have not sent a hello, and refuses new ones.
@@ -56,7 +60,7 @@ class acceptor final : public net::connection_handler {
   void cannot_accept(const absl::Status& why) override;
 
  private:
-  enum class side { unknown, peer, client };
+  enum class side { unknown, peer, client, relay };
   struct connection {
     side kind = side::unknown;
     std::string remote;
@@ -76,6 +80,7 @@ class acceptor final : public net::connection_handler {
   gateway_actor gateway_;
   world world_;
   acceptor_limits limits_;
+  client_relays* relays_ = nullptr;
   bool shut_ = false;
   bool paused_ = false;  // no connections are accepted
   std::map<net::connection_id, connection> connections_;

@@ -22,6 +22,7 @@
 #include <absl/strings/strip.h>
 
 #include <algorithm>
+#include <array>
 #include <deque>
 #include <optional>
 #include <utility>
@@ -78,8 +79,9 @@ class running_replica final : public replica_actors {
     return std::bind_front(read_directly, all_.direct);
   }
   void report(const status_scope& scope, std::function<void(member_status)> done) override {
-    auto with_acceptor = [level = acceptor_->queue(), done = std::move(done)](member_status found) {
-      found.local.queues.push_back(level);
+    auto with_acceptor = [levels = std::array{acceptor_->queue(), relays_.queue()},
+                          done = std::move(done)](member_status found) {
+      found.local.queues.insert(found.local.queues.end(), levels.begin(), levels.end());
       done(std::move(found));
     };
     caf::anon_send(all_.gateway, status_wanted{scope, {}, std::move(with_acceptor)});
@@ -118,6 +120,8 @@ class running_replica final : public replica_actors {
   std::shared_ptr<replica_view> view_ = std::make_shared<replica_view>();
   replica_refs all_;
   std::unique_ptr<acceptor> acceptor_;
+  client_relays relays_{
+      world_, setup_, *view_, [this](net::connection_id c) { acceptor_->close(c); }};
   net::address listening_on_;
   bool has_given_up_ = false;
   bool is_stopped_ = false;
@@ -343,6 +347,7 @@ absl::Status running_replica::start() {
   if (auto ok = check_members(setup_); !ok.ok()) return ok;
   if (auto ok = launch(); !ok.ok()) return ok;
   acceptor_ = std::make_unique<acceptor>(system_, all_.peers, all_.gateway, world_);
+  acceptor_->use_relays(relays_);
   auto bound = world_.network->listen(setup_.listen, *acceptor_);
   if (!bound.ok()) {
     stop();

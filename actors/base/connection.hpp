@@ -12,6 +12,7 @@
 #include <absl/status/status.h>
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -22,6 +23,8 @@ struct connection_opened {
   net::connection_id connection;
   std::string remote;
   std::string principal = {};  ///< of an accepted connection with TLS
+  /// The `RelayedClient` with which an accepted connection has begun, if it has.
+  std::optional<net::frame> relayed = {};
 };
 struct inbound {
   net::connection_id connection;

@@ -8,9 +8,9 @@
 
 namespace atomix::actors {
 
-member_connection::member_connection(net::transport& network, const net::address& server)
-    : network_(network) {
-  connection_ = network_.dial(server, *this);
+member_connection::member_connection(net::transport& network, const route& server)
+    : network_(network), route_(server) {
+  connection_ = network_.dial(route_.server, *this);
 }
 
 member_connection::~member_connection() {
@@ -26,9 +26,7 @@ void member_connection::ask(wire::Request what, member_answer done) {
 
 void member_connection::opened(net::connection_id, const std::string&) {
   is_open_ = true;
-  std::string hello;
-  net::append_message_frame(hello, net::frame_type::client_hello, wire::ClientHello{});
-  send_questions(std::move(hello));
+  send_questions(greeting_on(route_, {}));
 }
 
 void member_connection::send_questions(std::string bytes) {
@@ -71,7 +69,7 @@ void member_connection::end(const absl::Status& why) {
 }
 
 std::shared_ptr<void> ask_member(
-    net::transport& network, const net::address& server, wire::Request what, member_answer done) {
+    net::transport& network, const route& server, wire::Request what, member_answer done) {
   auto connection = std::make_shared<member_connection>(network, server);
   connection->ask(std::move(what), std::move(done));
   return connection;

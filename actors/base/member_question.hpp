@@ -3,6 +3,8 @@
 /// leader.
 #pragma once
 
+#include "actors/base/route.hpp"
+
 #include "net/transport.hpp"
 #include "net/wire.pb.h"
 
@@ -20,7 +22,7 @@ using member_answer = std::function<void(const absl::StatusOr<wire::Response>&)>
 /// actors' thread; destroying it closes the connection.
 class member_connection final : private net::connection_handler {
  public:
-  member_connection(net::transport& network, const net::address& server);
+  member_connection(net::transport& network, const route& server);
   ~member_connection() override;
 
   /// Calls `done` once, with the answer or with why the connection ended.
@@ -35,6 +37,7 @@ class member_connection final : private net::connection_handler {
   void end(const absl::Status& why);
 
   net::transport& network_;
+  route route_;
   net::connection_id connection_;
   bool is_open_ = false;
   absl::Status ended_;
@@ -45,6 +48,6 @@ class member_connection final : private net::connection_handler {
 /// Dials, asks, and calls `done` once. Dropping the result cancels the question. All of it happens
 /// on the actors' thread.
 [[nodiscard]] std::shared_ptr<void> ask_member(
-    net::transport& network, const net::address& server, wire::Request what, member_answer done);
+    net::transport& network, const route& server, wire::Request what, member_answer done);
 
 }  // namespace atomix::actors

@@ -184,6 +184,18 @@ struct damage_status {
   std::optional<std::uint64_t> scrubbed_ms_ago = {};
 };
 
+/// How far a member is from the other voters, on the network and in its time of day.
+struct distance_status {
+  /// A time of day that differs by more is wrong.
+  static constexpr std::int64_t clock_error_ms_max = 5'000;
+
+  std::uint64_t majority_round_trip_ms = 0;  ///< to the nearest majority; 0 if it is not known
+  std::uint64_t election_timeout_ms = 0;     ///< its own setting; 0: an older version
+  /// How far its time of day is ahead of the majority's. Empty if no other voter has told its own.
+  std::optional<std::int64_t> clock_ahead_ms = {};
+  std::uint64_t leader_round_trip_ms = 0;  ///< 0 if it is not known
+};
+
 /// The status of a member and, if it is the leader, of the other members.
 struct member_status {
   /// One entry of the list of members.
@@ -245,8 +257,10 @@ struct member_status {
   std::vector<session_info> session_list = {};
   /// Filled with `holders`, for administrators: how many resources there are of each type.
   std::vector<resource_summary::figure> resource_counts = {};
-  balance_status balance = {};  ///< as this member sees it; ask the leader
-  damage_status damage = {};    ///< of its own files
+  balance_status balance = {};    ///< as this member sees it; ask the leader
+  damage_status damage = {};      ///< of its own files
+  distance_status distance = {};  ///< from the other voters
+  bool relays = false;            ///< it can relay clients to other members
 };
 
 }  // namespace atomix

@@ -8,6 +8,7 @@
 #include "actors/gateway/client_replies.hpp"
 #include "actors/gateway/client_requests.hpp"
 #include "actors/gateway/command_flow.hpp"
+#include "actors/gateway/relayed_clients.hpp"
 #include "actors/gateway/session_requests.hpp"
 #include "actors/gateway/status_requests.hpp"
 
@@ -19,10 +20,12 @@ namespace atomix::actors {
 namespace {
 
 void on_opened(gateway_self self, const connection_opened& c) {
-  self->state.clients.try_emplace(
-      c.connection, client_connection{c.connection, c.remote, c.principal});
-  self->state.responses.connect(
-      *self->state.world.network, c.connection, self->state.setup.frame_bytes_max);
+  auto& s = self->state;
+  client_connection& client = s.clients[c.connection] = {c.connection, c.remote, c.principal};
+  s.responses.connect(*s.world.network, c.connection, s.setup.frame_bytes_max);
+  if (!c.relayed) return;
+  if (const absl::Status why = accept_relayed(s, client, *c.relayed); !why.ok())
+    refuse_client(self, c.connection, why);
 }
 
 void on_inbound(gateway_self self, const inbound& in) {
@@ -116,11 +119,13 @@ void on_absent(gateway_self self, absent_members& now) {
   greet_all(self);
 }
 
-void refuse_clients_of_other_clusters(gateway_self self) {
+void refuse_strangers(gateway_self self) {
   std::vector<std::pair<net::connection_id, absl::Status>> strangers;
   for (const auto& [id, client] : self->state.clients) {
-    if (absl::Status ok = check_cluster_of(self->state, client); !ok.ok())
-      strangers.emplace_back(id, std::move(ok));
+    absl::Status ok = check_cluster_of(self->state, client);
+    if (!check_relay(self->state, client).ok())
+      ok.Update(absl::UnavailableError("its relay is no longer a member"));
+    if (!ok.ok()) strangers.emplace_back(id, std::move(ok));
   }
   for (const auto& [id, why] : strangers)
     refuse_client(self, id, why);
@@ -131,7 +136,7 @@ void on_roster(gateway_self self, roster& now) {
   auto& s = self->state;
   const bool has_changed = now.members != s.roster.members || now.cluster != s.roster.cluster;
   s.roster = std::move(now);
-  if (has_changed) refuse_clients_of_other_clusters(self);
+  if (has_changed) refuse_strangers(self);
   if (has_changed) greet_all(self);
   for (auto& [id, client] : s.clients)
     if (has_changed) client.is_member.reset();

@@ -64,18 +64,22 @@ void flush(gateway_self self) {
   s.world.traffic->to_clients += s.responses.send(s.now_ms);
 }
 
-// With rules or required TLS, the client needs a member's certificate, with which it could read all
-// data anyway.
-bool may_name_callers(const gateway_state& s, const client_connection& client) {
-  if (!s.access.guard().rules.are_on() && s.setup.tls != tls_mode::require) return true;
-  const auto is_its = [&](const known_member& m) {
-    if (client.principal.empty()
-        || (client.principal != m.name && client.principal != s.setup.shared_name))
+bool is_of_member(
+    const gateway_state& s, net::connection_id connection, const std::string& principal) {
+  return std::ranges::any_of(s.roster.members, [&](const known_member& m) {
+    if (principal.empty() || (principal != m.name && principal != s.setup.shared_name))
       return false;
     const auto address = net::parse_address(m.address);
-    return address.ok() && s.world.network->member_defects(client.id, address->host).empty();
-  };
-  if (!client.is_member) client.is_member = std::ranges::any_of(s.roster.members, is_its);
+    return address.ok() && s.world.network->member_defects(connection, address->host).empty();
+  });
+}
+
+// With rules or required TLS, the client needs a member's certificate, with which it could read all
+// data anyway. That of its relay does not count.
+bool may_name_callers(const gateway_state& s, const client_connection& client) {
+  if (!s.access.guard().rules.are_on() && s.setup.tls != tls_mode::require) return true;
+  if (!client.is_member)
+    client.is_member = !client.relay && is_of_member(s, client.id, client.principal);
   return *client.is_member;
 }
 

@@ -29,6 +29,8 @@ struct client_connection {
   unsigned status_requests = 0;                  ///< unanswered ones
   std::string cluster_uuid = {};                 ///< that its hello asks for; empty: any
   std::shared_ptr<const client_face> face = {};  ///< from the hello on
+  /// For a relayed client: the name in the certificate of the member that relays it.
+  std::optional<std::string> relay = {};
 };
 
 /// An administrator's request that waits until a session is closed.
@@ -98,6 +100,9 @@ void await_features(gateway_self self, std::set<std::string> wanted, feature_gat
 void end_message(gateway_self self);
 void flush(gateway_self self);
 
+/// Whether the connection's certificate, which has the name `principal`, is that of a member.
+[[nodiscard]] bool is_of_member(
+    const gateway_state& s, net::connection_id connection, const std::string& principal);
 /// Whether the client may make calls on behalf of other principals.
 [[nodiscard]] bool may_name_callers(const gateway_state& s, const client_connection& client);
 

@@ -211,6 +211,11 @@ wire::StatusReply status_of(
   // A log of format 1 has no UUID, and no entry that names its members.
   const bool changes = !s.roster.cluster.empty() && s.roster.settled.is_none();
   out.set_members_change(changes && raft.role == raft::role_name::leader);
+  out.set_relays(!s.setup.withheld.contains(feature_relays));
+  if (node.distance.clock_ahead_ms) out.set_clock_ahead_ms(*node.distance.clock_ahead_ms);
+  out.set_majority_round_trip_ms(node.distance.majority_round_trip_ms);
+  out.set_leader_round_trip_ms(node.distance.leader_round_trip_ms);
+  out.set_election_timeout_ms(node.distance.election_timeout_ms);
   out.set_trouble(s.roster.trouble);
   out.set_recent_sync_ms(node.activity.recent_sync_ms);
   out.set_directory_is_gone(node.directory_is_gone);

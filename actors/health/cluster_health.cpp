@@ -5,6 +5,7 @@
 #include "actors/health/balance_findings.hpp"
 #include "actors/health/cluster_health_text.hpp"
 #include "actors/health/damage_findings.hpp"
+#include "actors/health/distance_findings.hpp"
 #include "actors/health/machine_findings.hpp"
 
 #include "instrumentation/planted.hpp"
@@ -380,6 +381,7 @@ cluster_health judge_health(
   for (health_finding& f : health_rules::faults_of_machines(health_rules::servers_in(now)))
     found.problems.push_back(std::move(f));
   health_rules::add_damage_findings(now, found);
+  health_rules::add_distance_findings(now, found);
   for (const auto& [endpoint, answer] : now)
     if (several.empty() && answer.ok() && found.uuid.empty()) found.uuid = answer->cluster_uuid;
   return found;

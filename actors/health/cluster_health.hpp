@@ -43,7 +43,9 @@ enum class health_issue : std::uint8_t {
   voters_missing,
   options_unused,  ///< only in notes
   damaged,
-  mended,  ///< only in notes
+  mended,       ///< only in notes
+  wrong_clock,  ///< only in notes
+  far_apart,    ///< only in notes
 };
 /// The name of the enumerator: for columns and labels.
 [[nodiscard]] std::string_view name_of_issue(health_issue issue);

@@ -2,6 +2,7 @@
 #include "actors/health/cluster_health_text.hpp"
 
 #include "actors/base/escaped_text.hpp"
+#include "actors/health/distance_findings.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
@@ -56,8 +57,10 @@ health_finding silence_of(const member_status::peer& entry, const member_answers
 }
 
 health_finding lack_of_leader(const std::vector<server>& servers) {
-  std::string text =
-      "No member leads, as far as the members that answered know. A majority must be up.";
+  member_answers given;
+  for (const server& s : servers)
+    given.emplace(s.endpoint, *s.status);
+  std::string text = sentences_without_leader(given);
   std::set<std::string> said;
   for (const server& s : servers) {
     if (s.status->log_lacks_room) {
@@ -178,6 +181,10 @@ std::string_view name_of_issue(health_issue issue) {
       return "damaged";
     case health_issue::mended:
       return "mended";
+    case health_issue::wrong_clock:
+      return "wrong_clock";
+    case health_issue::far_apart:
+      return "far_apart";
   }
   return {};
 }

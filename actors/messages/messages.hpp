@@ -149,6 +149,7 @@ struct outbox {
 };
 struct redial_due {
   std::string link;
+  node_id silent = {};  ///< not none: the timer is that of `link_silence`
 };
 /// The members that this member knows, and its own hello. The node sends it to the peers actor and
 /// the gateway, first and after each change.

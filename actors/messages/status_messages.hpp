@@ -44,6 +44,7 @@ struct node_view {
   std::vector<queue_level> queues = {};
   bool directory_is_gone = false;
   std::vector<state_difference> differences = {};
+  distance_status distance = {};
 };
 struct applier_view {
   index_t applied;

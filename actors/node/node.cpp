@@ -220,6 +220,7 @@ void wake(node_self self, const tick_due& ring) {
   count_ticks(self, self->clock().now());
   leave_slow_disk(self);
   request_comparison(self);
+  tell_time_of_day(self);
   write_time_of_day(self);
   review_members(self);
   end_message(self);
@@ -233,15 +234,18 @@ void on_peer_down(node_self self, const peer_down& p) {
   auto& s = self->state;
   if (p.left) s.members->left(p.peer);
   if (p.left) s.standing.look_again();
+  if (p.left) s.clocks.forget(p.peer);
   step(self, raft::peer_lost{p.peer});
 }
 
-node_view view_of_node(const node_state& s) {
+node_view view_of_node(node_self self) {
+  const node_state& s = self->state;
   const auto* const unsaved = s.saves.oldest();
   const auto since = unsaved == nullptr ? std::nullopt : std::optional{unsaved->since};
   node_view view{s.core->view(), s.core->peers(), s.timing.activity(since)};
   view.directory_is_gone = s.parts.view->directory_is_gone;
   view.differences = differences_of(s);
+  view.distance = distance_of(self);
   view.queues.push_back({"follower_inflight_bytes", s.parts.options.inflight_bytes_max});
   for (const auto& [id, peer] : view.peers)
     view.queues.back().note(peer.inflight_bytes);
@@ -267,6 +271,7 @@ void share_room(node_self self, const member_room& own) {
 
 void on_peer_frame(node_self self, const peer_said& in) {
   if (in.frame.type == net::frame_type::members) return on_members_told(self, in);
+  if (in.frame.type == net::frame_type::clock) return on_clock(self, in);
   on_read_index(self, in);
 }
 
@@ -355,7 +360,7 @@ node_actor::behavior_type node(
       [=](const member_room& own) { share_room(self, own); },
       [=](const view_request&) {
         after_ticks(self, [] {});
-        return view_of_node(self->state);
+        return view_of_node(self);
       },
   };
 }

@@ -15,6 +15,7 @@
 #include "actors/node/request_timer.hpp"
 #include "actors/node/state/comparison_timer.hpp"
 #include "actors/node/state/feature_news.hpp"
+#include "actors/node/state/member_clocks.hpp"
 #include "actors/node/state/old_sessions.hpp"
 #include "actors/node/state/operator_requests.hpp"
 #include "actors/node/state/own_standing.hpp"
@@ -98,6 +99,7 @@ struct node_state {
   state_comparison comparison;
   comparison_timer comparing;
   time_of_day_pace time_of_day;
+  member_clocks clocks;
 };
 
 using node_self = node_actor::stateful_pointer<node_state>;

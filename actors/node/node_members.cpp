@@ -77,6 +77,13 @@ void announce_balance(node_self self, const balance_status& now) {
                                  " passive."));
 }
 
+std::set<std::string> takers_of_relays(const connected_members& peers) {
+  std::set<std::string> names;
+  for (const auto& [peer, hello] : peers.hellos())
+    if (hello.features.contains(feature_relays)) names.insert(hello.name);
+  return names;
+}
+
 void tell(node_self self) {
   auto& s = self->state;
   // A cluster that a power cut could undo must not be known to others: it would be formed twice.
@@ -93,6 +100,7 @@ void tell(node_self self) {
   now.quota_bytes = is_settled ? quota_of(s.core->members()) : s.told.last_roster().quota_bytes;
   s.parts.view->missing = now.trouble = what_is_missing(*s.members, *s.core);
   s.parts.view->heard = s.members->peers.names();
+  s.parts.view->take_relays = takers_of_relays(s.members->peers);
   now.kind = s.members->reserve.newest(*s.core).kind_of(s.parts.options.self);
   if (now.kind == member_kind::reserve) now.cluster = s.members->reserve.newest(*s.core).cluster;
   now.pending = find_pending_features(*s.members, *s.core);

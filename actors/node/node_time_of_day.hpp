@@ -6,9 +6,14 @@
 
 namespace atomix::actors {
 
-/// If this node leads, and its clock shows a time that a resource awaits, it proposes an entry with
-/// what the clock shows. The clock may be set at any moment, so no alarm is derived from it: a
-/// leader calls this at least once for each heartbeat.
+/// If this node leads, and the clocks of a majority have reached a time that a resource awaits, it
+/// proposes an entry with the time that they have reached. A clock may be set at any moment, so no
+/// alarm is derived from it: a leader calls this at least once for each heartbeat.
 void write_time_of_day(node_self self);
+
+/// Tells the other members this one's time of day, if that is due.
+void tell_time_of_day(node_self self);
+void on_clock(node_self self, const peer_said& in);
+[[nodiscard]] distance_status distance_of(node_self self);
 
 }  // namespace atomix::actors

@@ -58,6 +58,15 @@ void end_hand_over(node_self self) {
   const raft::status now = s.core->view();
   const bool leads = now.role == raft::role_name::leader;
   if (leads ? !now.successor.is_none() : now.leader.is_none()) return;
+  const node_id wanted = s.requests.wanted_leader();
+  if (!leads && !wanted.is_none() && wanted != now.leader) {
+    return s.requests.end_hand_over(
+        absl::AbortedError(
+            absl::StrCat(
+                s.parts.name_of(now.leader),
+                " has won the election, not ",
+                s.parts.name_of(wanted))));
+  }
   if (!leads) return s.requests.end_hand_over(absl::OkStatus());
   s.requests.end_hand_over(
       absl::DeadlineExceededError(

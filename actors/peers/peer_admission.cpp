@@ -121,6 +121,7 @@ void accept_caller(
   if (hello.is_new || hello.configured < s.roster.settled) report_members(s, connection);
   if (hello.is_new) probe_predecessors(s, hello);
   s.links.add_caller(hello, self->clock().now());
+  if (raw.hears_nothing()) s.links.dial_again(hello.id, redial_cause::request, self->clock().now());
   self->send(s.actors.node, peer_greeted{std::move(hello), knows_us});
 }
 

@@ -35,7 +35,9 @@ peer_links::link* peer_links::find_if(Predicate matches) {
 }
 
 peer_links::link* peer_links::find(net::connection_id connection) {
-  return find_if([&](const link& l) { return l.connection == connection; });
+  return find_if([&](const link& l) {
+    return l.connection == connection || l.next.id == connection || l.former.id == connection;
+  });
 }
 
 net::connection_id peer_links::connection_to(node_id peer) const {
@@ -47,7 +49,8 @@ net::connection_id peer_links::connection_to(node_id peer) const {
 std::set<net::connection_id> peer_links::connections() const {
   std::set<net::connection_id> all;
   for (const auto& [key, l] : links_)
-    if (!l.connection.is_none()) all.insert(l.connection);
+    all.insert({l.connection, l.next.id, l.former.id});
+  all.erase(net::connection_id{});
   return all;
 }
 
@@ -136,7 +139,8 @@ void peer_links::remove_unused() {
   std::erase_if(links_, [&](const auto& each) {
     const link& l = each.second;
     if (l.is_listed || callers_.is_connected(l.id)) return false;
-    if (!l.connection.is_none()) world_.network->close(l.connection);
+    for (const net::connection_id connection : {l.connection, l.next.id, l.former.id})
+      if (!connection.is_none()) world_.network->close(connection);
     return true;
   });
 }
@@ -148,7 +152,18 @@ void peer_links::dial(link& l) {
   l.connection = world_.network->dial(l.address(), *handler_);
 }
 
-void peer_links::send_hello(const link& l) const {
+void peer_links::dial_again(node_id peer, redial_cause cause, time_point now) {
+  link* const l = find_if([&](const link& each) { return each.id == peer && each.up_since; });
+  if (l == nullptr || !l->next.id.is_none() || callers_.has_older_program(peer)) return;
+  l->next = {world_.network->dial(l->address(), *handler_), now + 2 * answer_time};
+  l->cause_of_next = cause;
+}
+
+void peer_links::drop(side_connection& side) const {
+  if (!side.id.is_none()) world_.network->close(std::exchange(side, {}).id);
+}
+
+void peer_links::send_hello(const link& l, net::connection_id connection) const {
   ATOMIX_CHECK(l.up_since && !l.connection.is_none(), "a hello is sent on an open connection");
   wire::PeerHello hello;
   write(roster_.mine, hello);
@@ -157,9 +172,10 @@ void peer_links::send_hello(const link& l) const {
   hello.set_to(l.id.value());
   hello.set_to_name(l.name);
   hello.set_confirms_hellos(true);
+  hello.set_hears_nothing(connection == l.next.id && l.cause_of_next == redial_cause::silence);
   std::string bytes;
   net::append_message_frame(bytes, net::frame_type::peer_hello, hello);
-  world_.network->send(l.connection, std::move(bytes));
+  world_.network->send(connection, std::move(bytes));
 }
 
 void peer_links::send_hellos() const {
@@ -187,6 +203,10 @@ link_effects peer_links::on_opened(net::connection_id connection, time_point now
   const auto principal = certified_name(setup_, *world_.network, connection);
   if (auto ok = check_dialled(setup_, principal, l->name); !ok.ok())
     return close(connection, ok, now);
+  if (connection != l->connection) {
+    send_hello(*l, connection);
+    return {};
+  }
   l->up_since = now;
   send_hello(*l);
   l->due = now + answer_time;
@@ -197,6 +217,12 @@ link_effects peer_links::on_closed(
     net::connection_id connection, const absl::Status& why, time_point now) {
   link* const l = find(connection);
   if (l == nullptr) return {};
+  if (connection != l->connection) {
+    (connection == l->next.id ? l->next : l->former) = {};
+    return {};
+  }
+  drop(l->next);
+  drop(l->former);
   l->connection = {};
   const auto up_since = std::exchange(l->up_since, {});
   const auto refusal = std::exchange(l->refusal, {});
@@ -221,14 +247,21 @@ link_effects peer_links::close(
 void peer_links::on_refusal(
     net::connection_id connection, const std::string& why, bool is_temporary) {
   link* const l = find(connection);
-  if (l == nullptr) return;
+  if (l == nullptr || connection != l->connection) return;
   if (!is_temporary) l->backoff.lengthen();
   l->refusal = why;
 }
 
 link_effects peer_links::on_answer(net::connection_id connection, node_id id, time_point now) {
   link* const l = find(connection);
-  if (l == nullptr || std::exchange(l->answered_by, id) == id) return {};
+  if (l != nullptr && connection == l->next.id && id == l->id) {
+    constexpr std::chrono::seconds time_to_drain{30};
+    drop(l->former);
+    l->former = {std::exchange(l->connection, std::exchange(l->next, {}).id), now + time_to_drain};
+    send_hello(*l);  // it may have changed meanwhile
+  }
+  if (l == nullptr || connection != l->connection || std::exchange(l->answered_by, id) == id)
+    return {};
   if (id == roster_.mine.id) {
     // It is no error if the addresses to join include this member's own.
     if (l->name.empty()) l->backoff.lengthen();
@@ -259,7 +292,7 @@ absl::Status peer_links::check_other_end(const link& l) const {
 void peer_links::on_members(
     net::connection_id connection, node_id id, std::vector<known_member> members) {
   const link* const l = find(connection);
-  if (l == nullptr) return;
+  if (l == nullptr || connection != l->connection) return;
   if (!members.empty()) {
     reported_ = std::move(members);
     update();
@@ -275,6 +308,8 @@ link_effects peer_links::on_timer(const std::string& key, time_point now) {
   link& l = i->second;
   if (l.connection.is_none()) dial(l);
   if (!l.up_since) return {};
+  for (side_connection* const side : {&l.next, &l.former})
+    if (now >= side->until) drop(*side);
   if (const absl::Status why = check_other_end(l); !why.ok()) return close(l.connection, why, now);
   l.due = now + answer_time;
   return {{}, l.key, l.due};

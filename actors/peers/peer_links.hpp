@@ -14,6 +14,7 @@
 #include "net/backoff.hpp"
 
 #include <chrono>
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <optional>
@@ -31,6 +32,11 @@ struct link_effects {
   node_id lost;      ///< not none: tell the node that the link to this peer is down
   std::string link;  ///< not empty: call `on_timer` with it at `due`
   std::chrono::steady_clock::time_point due;
+};
+
+enum class redial_cause : std::uint8_t {
+  silence,  ///< the peer does not answer
+  request,  ///< the peer gets no answers, and has dialled again itself
 };
 
 /// One link for each other member and newcomer. A link belongs to a node id, not to a name: it
@@ -53,6 +59,9 @@ class peer_links {
   void update();
   /// Creates a link to a caller, and dials it without waiting for the backoff.
   void add_caller(const peer_hello& hello, time_point now);
+  /// Dials a second connection for a link that is up, and changes to it once the peer answers
+  /// there. The first stays open for a while, because it may only be slow.
+  void dial_again(node_id peer, redial_cause cause, time_point now);
   /// Removes the links to nodes that are neither listed nor callers.
   void remove_unused();
   /// Members that another node has named. They may be newer than the roster.
@@ -82,6 +91,11 @@ class peer_links {
   [[nodiscard]] std::set<net::connection_id> connections() const;
 
  private:
+  /// A connection of a link that carries no messages.
+  struct side_connection {
+    net::connection_id id = {};
+    time_point until = {};  // then it is closed
+  };
   struct link {
     std::string key;
     std::string name;                     // empty: any node at the address
@@ -97,6 +111,9 @@ class peer_links {
     std::optional<time_point> backoff_skipped = {};
     std::optional<std::string> refusal = {};
     std::string last_warning = {};
+    side_connection next = {};
+    redial_cause cause_of_next = {};
+    side_connection former = {};
 
     [[nodiscard]] const net::address& address() const {
       return addresses[attempt % addresses.size()];
@@ -117,7 +134,9 @@ class peer_links {
   [[nodiscard]] bool is_free(const link& l) const;
   [[nodiscard]] absl::Status check_other_end(const link& l) const;
   void dial(link& l);
-  void send_hello(const link& l) const;
+  void drop(side_connection& side) const;
+  void send_hello(const link& l) const { send_hello(l, l.connection); }
+  void send_hello(const link& l, net::connection_id connection) const;
   void warn(link& l, const std::string& why) const;
 
   const world& world_;

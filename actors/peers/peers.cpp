@@ -17,7 +17,10 @@
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
+#include <chrono>
+#include <optional>
 #include <utility>
+#include <variant>
 
 namespace atomix::actors {
 namespace {
@@ -77,6 +80,16 @@ void on_room(peers_self self, node_id from, const net::frame& f) {
   self->send(self->state.actors.gateway, member_room{from, room});
 }
 
+bool is_reply(const raft::message& m) {
+  return std::holds_alternative<raft::append_reply>(m)
+         || std::holds_alternative<raft::heartbeat_reply>(m)
+         || std::holds_alternative<raft::vote_reply>(m);
+}
+
+void await_answer(peers_self self, node_id peer, std::optional<link_silence::time_point> due) {
+  if (due) self->scheduled_send(peers_actor{self}, *due, redial_due{{}, peer});
+}
+
 void on_inbound(peers_self self, inbound& in) {
   using type = net::frame_type;
   auto& s = self->state;
@@ -96,7 +109,8 @@ void on_inbound(peers_self self, inbound& in) {
     if (f.type == type::state_hashes || f.type == type::quiet_hashes)
       on_hashes(self, caller->hello.id, f);
     if (f.type == type::room) on_room(self, caller->hello.id, f);
-    if (f.type == type::members || f.type == type::read_index) others.push_back(f);
+    if (f.type == type::members || f.type == type::read_index || f.type == type::clock)
+      others.push_back(f);
     if (f.type != type::raft_message) continue;
     auto message = net::decode_raft_message(f.payload);
     const absl::Status valid = message.ok() ? raft::check_message(*message) : message.status();
@@ -106,6 +120,7 @@ void on_inbound(peers_self self, inbound& in) {
   const peer_caller* const caller = s.callers.find(in.connection);
   if (caller == nullptr) return;
   const node_id from = caller->hello.id;
+  if (std::ranges::any_of(messages, is_reply)) s.silence.on_answer(from);
   if (!messages.empty())
     self->send(s.actors.node, peer_messages{from, std::move(messages), s.roster.mine.id});
   for (net::frame& f : others)
@@ -123,6 +138,11 @@ void send_hellos(peers_self self) {
 
 void on_timer(peers_self self, const redial_due& due) {
   auto& s = self->state;
+  if (!due.silent.is_none()) {
+    const link_silence::verdict found = s.silence.on_timer(due.silent, self->clock().now());
+    if (found.is_silent) s.links.dial_again(due.silent, redial_cause::silence, self->clock().now());
+    return await_answer(self, due.silent, found.due);
+  }
   if (!due.link.empty()) return perform(self, s.links.on_timer(due.link, self->clock().now()));
   if (std::exchange(s.is_hello_timer_set, false)) send_hellos(self);
 }
@@ -183,7 +203,7 @@ bool is_same_append(const raft::message& one, const raft::message& other) {
 }
 
 void on_outbox(peers_self self, const outbox& out) {
-  const auto& s = self->state;
+  auto& s = self->state;
   using pending_write = std::pair<net::connection_id, std::string>;
   absl::InlinedVector<pending_write, 8> writes;  // one for each connection
   // The message that `frame` holds; followers mostly get the same one.
@@ -195,6 +215,10 @@ void on_outbox(peers_self self, const outbox& out) {
       sometimes(probe::message_without_connection);
       continue;
     }
+    // A leader sends heartbeats beside its appends, so these need no look at the clock.
+    if (std::holds_alternative<raft::heartbeat>(m.body)
+        || std::holds_alternative<raft::vote_request>(m.body))
+      await_answer(self, m.to, s.silence.on_request(m.to, self->clock().now()));
     auto write = std::ranges::find(writes, to, &pending_write::first);
     if (write == writes.end()) write = writes.insert(write, {to, {}});
     if (encoded == nullptr || !is_same_append(*encoded, m.body)) {
@@ -227,6 +251,8 @@ peers_actor::behavior_type peers(
   s.close_caller = close;
   s.world = world;
   s.setup = setup;
+  s.silence.set_election_timeout(
+      std::chrono::milliseconds{setup.timing.election_ticks * setup.timing.tick_ms});
   s.links.start(std::make_unique<forwarding_handler<peers_actor>>(peers_actor{self}));
   return {
       [=](const outbox& out) { on_outbox(self, out); },

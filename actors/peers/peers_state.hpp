@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/messages/interfaces.hpp"
+#include "actors/peers/link_silence.hpp"
 #include "actors/peers/peer_callers.hpp"
 #include "actors/peers/peer_links.hpp"
 #include "actors/rules/member_notes.hpp"
@@ -21,6 +22,7 @@ struct peers_state {
   access_guard access;
   peer_callers callers;
   peer_links links{world, setup, roster, callers};
+  link_silence silence;
   std::vector<inbound> before_roster;
   std::optional<peer_links::time_point> last_blank;  ///< when the log was last seen empty
   bool is_hello_timer_set = false;

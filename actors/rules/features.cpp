@@ -36,6 +36,8 @@ std::set<std::string> features_of(const resources::machine_registry& machines) {
       feature_compares_quietly,
       feature_reports_room,
       feature_grants_reads,
+      feature_relays,
+      feature_tells_time,
       feature_kinds,
       feature_balance_goal,
       feature_deletion_notices,
@@ -57,6 +59,8 @@ std::set<std::string> logged_features(std::set<std::string> features) {
   features.erase(feature_compares_quietly);
   features.erase(feature_reports_room);
   features.erase(feature_grants_reads);
+  features.erase(feature_relays);
+  features.erase(feature_tells_time);
   return features;
 }
 

@@ -26,6 +26,8 @@ inline constexpr const char* feature_compares = "compares states";
 inline constexpr const char* feature_compares_quietly = "compares quiet states";
 inline constexpr const char* feature_reports_room = "reports room";
 inline constexpr const char* feature_grants_reads = "grants reads";
+inline constexpr const char* feature_relays = "relays clients";
+inline constexpr const char* feature_tells_time = "tells its time";
 
 inline constexpr const char* feature_format_2 = "format 2";
 inline constexpr const char* feature_keep_alives = "keep-alives of several sessions";

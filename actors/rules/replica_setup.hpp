@@ -110,6 +110,7 @@ struct replica_view {
   std::string missing;
   bool directory_is_gone = false;
   std::shared_ptr<damage_record> damage = std::make_shared<damage_record>();
+  std::set<std::string> take_relays = {};  ///< those of `heard` that take relayed clients
 };
 
 }  // namespace atomix::actors

@@ -2,8 +2,8 @@
 #include "actors/session/leader_link.hpp"
 
 #include "actors/base/escaped_text.hpp"
+#include "actors/base/parse.hpp"
 
-#include "instrumentation/probe.hpp"
 #include "raft/base/check.hpp"
 
 #include <absl/strings/match.h>
@@ -14,16 +14,6 @@
 
 namespace atomix::actors {
 namespace {
-
-// In the first round each server gets little time: one that is down or cut off says nothing.
-constexpr std::uint64_t first_round_ms_max = 300;
-constexpr std::uint64_t dial_ms_max = 1000;
-constexpr std::uint64_t server_hello_ms_max = 500;
-constexpr std::uint64_t leaderless_ms_max = 1000;
-// A link that needs this long for a message is congested, and loses packets. Leaving it during a
-// TCP retransmission would restart the message.
-constexpr std::uint64_t slow_transfer_ms = 200;
-constexpr std::uint64_t retransmission_ms = 1500;
 
 // A learner may have the name of the voter that it replaces: then the learner is shown.
 cluster_tracker::member_map members_in(const wire::ServerHello& hello) {
@@ -53,6 +43,7 @@ leader_link::leader_link(
       spares_(network, random) {}
 
 void leader_link::enter(link_phase next, std::uint64_t now) {
+  if (next != link_phase::attached) relay_.on_detached();
   at_.phase = next;
   at_.phase_since_ms = now;
 }
@@ -62,6 +53,10 @@ void leader_link::attach(std::uint64_t now) {
   enter(link_phase::attached, now);
   at_.is_spent = true;
   spares_.close_all();
+  const net::address* const direct = search_.address_of(at_.server_id);
+  const bool is_relayed = !at_.relayed_to.empty() && direct != nullptr;
+  relay_.on_attached(is_relayed ? std::optional{*direct} : std::nullopt, now);
+  patience_.on_attached(term_t{at_.as_leader.term}, now);
   if (line_ && at_.takes_parts) line_->begin_pacing();
   mailbox_.cluster()->update(at_.members, at_.as_leader);
 }
@@ -92,13 +87,15 @@ void leader_link::leave() {
   out_.clear();
   ahead_.clear();
   line_.reset();
+  relay_.on_detached();
   attempt left = std::exchange(at_, {});
   if (left.phase == link_phase::idle) return;
-  if (left.is_spent) return network_.close(left.connection);
+  if (left.is_spent || !left.relayed_to.empty()) return network_.close(left.connection);
   stage reached = stage::greeted;
   if (left.phase == link_phase::dialling) reached = stage::dialling;
   if (left.phase == link_phase::awaiting_hello) reached = stage::awaiting_hello;
-  spares_.keep({left.connection, std::move(left.server), reached, left.useless_ms});
+  spares_.keep(
+      {left.connection, std::move(left.server), reached, left.useless_ms, {}, left.greeted_ms});
 }
 
 void leader_link::suspend_session() {
@@ -106,15 +103,20 @@ void leader_link::suspend_session() {
   if (search_.has_session()) mailbox_.set_state(session_state::suspended, mailbox_.id());
 }
 
+// Returns the spare connection on that route, or else a new one.
+spare_connection leader_link::connection_on(const route& way, std::uint64_t now) {
+  constexpr auto reached = spare_connection::stage::dialling;
+  if (std::optional<spare_connection> spare = spares_.take(way, now)) return *std::move(spare);
+  const std::uint64_t useless_ms = spares_.deadline_ms(way, reached, now);
+  return {network_.dial(way.server, handler_), way.server, reached, useless_ms, way.member};
+}
+
 void leader_link::dial(net::address server, std::uint64_t now) {
   using stage = spare_connection::stage;
-  std::optional<spare_connection> spare = spares_.take(server, now);
-  if (!spare) {
-    const std::uint64_t useless_ms = spares_.deadline_ms(server, stage::dialling, now);
-    spare = {network_.dial(server, handler_), std::move(server), stage::dialling, useless_ms};
-  }
-  use(*spare, now);
-  if (spare->reached != stage::dialling) send_hello(spare->connection);
+  spare_connection spare = connection_on(std::move(server), now);
+  if (spare.reached == stage::greeted) spare.greeted_ms = now;
+  use(spare, now);
+  if (spare.reached != stage::dialling) send_hello(spare.connection, spare.way());
 }
 
 void leader_link::use(const spare_connection& spare, std::uint64_t now) {
@@ -124,6 +126,8 @@ void leader_link::use(const spare_connection& spare, std::uint64_t now) {
   dial_due_ms_ = no_deadline;
   at_.connection = spare.connection;
   at_.server = spare.server;
+  at_.relayed_to = spare.relayed_to;
+  at_.greeted_ms = spare.greeted_ms;
   at_.useless_ms = spare.useless_ms;
   at_.names_cluster = is_open && search_.has_session();
   at_.received_ms = now;
@@ -150,23 +154,40 @@ void leader_link::on_opened(net::connection_id connection, std::uint64_t now) {
     enter(link_phase::awaiting_hello, now);
     at_.useless_ms = spares_.deadline_ms(at_.server, reached, now);
     at_.names_cluster = search_.has_session();
-    send_hello(connection);
+    at_.greeted_ms = now;
+    send_hello(connection, at_.way());
   } else if (const auto spare = spares_.take(connection)) {
-    spares_.keep(
-        {connection, spare->server, reached, spares_.deadline_ms(spare->server, reached, now)});
-    send_hello(connection);
+    const std::uint64_t useless_ms = spares_.deadline_ms(spare->way(), reached, now);
+    spares_.keep({connection, spare->server, reached, useless_ms, spare->relayed_to, now});
+    send_hello(connection, spare->way());
   }
+}
+
+// An attached session moves only to its own leader. A relay that fails ends no other attempt.
+bool leader_link::is_worth_a_switch(const spare_connection& spare, const net::frame& answer) {
+  if (answer.type == net::frame_type::server_hello) {
+    const auto hello = parse<wire::ServerHello>(answer);
+    return !is_attached()
+           || (hello && node_id{hello->id()} == at_.server_id
+               && hello->leadership().term() == at_.as_leader.term);
+  }
+  const wire::Refusal refusal = parse<wire::Refusal>(answer).value_or(wire::Refusal{});
+  mailbox_.record_error(spare.server, escaped(refusal.message(), sentence_bytes_max));
+  const bool is_temporary = refusal.code() == static_cast<unsigned>(absl::StatusCode::kUnavailable);
+  return !is_attached() && !(is_temporary && spare.way().is_relayed());
 }
 
 void leader_link::on_spare_frames(
     net::connection_id connection, const std::vector<net::frame>& frames, std::uint64_t now) {
   const std::optional<spare_connection> spare = spares_.take(connection);
   if (!spare) return;
-  const bool has_answer = std::ranges::any_of(frames, [](const net::frame& f) {
+  note_time(now);
+  const auto answer = std::ranges::find_if(frames, [](const net::frame& f) {
     return f.type == net::frame_type::server_hello || f.type == net::frame_type::refusal;
   });
-  if (!has_answer || spare->reached != spare_connection::stage::awaiting_hello)
+  if (answer == frames.end() || spare->reached != spare_connection::stage::awaiting_hello)
     return spares_.keep(*spare);
+  if (!is_worth_a_switch(*spare, *answer)) return network_.close(connection);
   leave();
   use(*spare, now);
 }
@@ -176,7 +197,7 @@ void leader_link::on_spare_closed(
   const std::optional<spare_connection> spare = spares_.take(connection);
   if (!spare) return;
   mailbox_.record_error(spare->server, escaped(std::string(why.message()), sentence_bytes_max));
-  if (!absl::IsUnauthenticated(why)) return;
+  if (!absl::IsUnauthenticated(why) || is_attached()) return;
   leave();
   use(*spare, now);
 }
@@ -198,7 +219,7 @@ void leader_link::look_up_members() {
   }
 }
 
-void leader_link::send_hello(net::connection_id connection) {
+void leader_link::send_hello(net::connection_id connection, const route& way) {
   wire::ClientHello hello;
   hello.set_takes_parts(true);
   hello.set_cluster(options_.cluster);
@@ -206,27 +227,49 @@ void leader_link::send_hello(net::connection_id connection) {
   hello.set_label(options_.label);
   hello.set_calls_for_others(options_.calls_for_others);
   if (search_.has_session()) hello.set_cluster_uuid(search_.cluster());
-  std::string bytes;
-  net::append_message_frame(bytes, net::frame_type::client_hello, hello);
-  network_.send(connection, std::move(bytes));
+  network_.send(connection, greeting_on(way, hello));
 }
 
 // A server sends another hello when the members change.
 bool leader_link::on_hello(const wire::ServerHello& hello, std::uint64_t now) {
   const bool is_first = at_.phase == link_phase::awaiting_hello;
   if (is_first) at_.server_id = node_id{hello.id()};
-  search_.learn_members(hello, at_.server_id, at_.server);
+  search_.learn_members(hello, at_.relayed_to.empty() ? at_.server_id : node_id{}, at_.server);
   at_.members = members_in(hello);
   // A member may have moved. A first hello says nothing new, unless it is the client's first.
   if (!is_first || !search_.has_session()) look_up_members();
-  for (const wire::Member& m : hello.members())
+  for (const wire::Member& m : hello.members()) {
+    at_.names[node_id{m.id()}] = m.name();
     if (m.id() == hello.id()) at_.as_leader.name = m.name();
+  }
   if (is_attached()) mailbox_.cluster()->update(at_.members, at_.as_leader);
   if (!is_first) return false;
   enter(link_phase::awaiting_leader, now);
   at_.takes_parts = hello.takes_parts();
+  at_.relays = hello.relays();
   search_.on_answer(at_.server);
+  on_pong(at_.greeted_ms, now);
   return on_leadership(hello.leadership(), now);
+}
+
+void leader_link::on_pong(std::uint64_t sent_ms, std::uint64_t now) {
+  if (sent_ms < resumed_ms_) return;
+  patience_.on_round_trip(at_.way(), now - std::min(now, sent_ms));
+  mailbox_.record_patience(answer_timeout_ms());
+}
+
+void leader_link::on_renewal(std::uint64_t sent_ms, std::uint64_t expiry_ms, std::uint64_t now) {
+  patience_.on_round_trip_below(at_.way(), now - std::min(now, sent_ms));
+  session_expiry_ms_ = expiry_ms;
+}
+
+// A relayed connection has only a client's rights, so a member that calls for others needs its own.
+void leader_link::note_offer(node_id leader) {
+  const net::address* const direct = search_.address_of(leader);
+  const auto name = at_.names.find(leader);
+  if (direct == nullptr || name == at_.names.end() || !at_.relays || options_.calls_for_others)
+    return relay_.on_offer(std::nullopt);
+  relay_.on_offer(relay_choice::offer{*direct, {at_.server, name->second}});
 }
 
 bool leader_link::on_leadership(const wire::Leadership& reported, std::uint64_t now) {
@@ -234,9 +277,12 @@ bool leader_link::on_leadership(const wire::Leadership& reported, std::uint64_t 
   const auto news = search_.learn_leader(reported);
   if (news == outdated || (news == unchanged && is_attached())) return false;
   at_.as_leader.term = reported.term();
-  if (!at_.server_id.is_none() && at_.server_id == node_id{reported.leader()}) return true;
+  const bool leads = !at_.server_id.is_none() && at_.server_id == node_id{reported.leader()};
+  if (!leads || !at_.relayed_to.empty()) note_offer(node_id{reported.leader()});
+  if (leads) return true;
   const net::address* const leader = search_.leader_address(now);
-  if (leader != nullptr && *leader == at_.server && has_hello()) {
+  if (leader != nullptr && route{*leader} == at_.way() && has_hello()) {
+    relay_.on_unreachable(*leader, now);
     at_.is_spent = true;  // the next dial looks the name up again
     abandon("the leader's address " + leader->to_string() + " leads to another member", now);
   } else if (leader != nullptr) {
@@ -268,74 +314,19 @@ leader_link::outcome leader_link::on_closed(const absl::Status& why, std::uint64
     return outcome::ended;
   }
   at_.is_spent = true;
+  if (!is_rejected) relay_.on_unreachable(at_.server, now);
   abandon(std::string(why.message()), now);
   return is_refused ? outcome::refused : outcome::goes_on;
 }
 
 void leader_link::on_session_expired(std::uint64_t now) {
   search_.on_session_expired();
+  session_expiry_ms_ = 0;
   ends_if_rejected_ = false;
   // A hello that is still in flight names the cluster of the old session.
   spares_.close_open_ones();
   at_.is_spent = at_.phase >= link_phase::awaiting_hello;
   if (has_hello()) move_to(at_.server, now);
-}
-
-void leader_link::on_tick(std::uint64_t now, std::uint64_t calls_since_ms) {
-  if (now >= dial_due_ms_) {
-    dial(search_.next_server(now), now);
-  } else if (now >= silence_deadline_ms()) {
-    sometimes(probe::server_silent);
-    if (has_hello()) at_.is_spent = true;
-    // A server that had only the short timeout may just be far away.
-    if (at_.phase != link_phase::dialling || !search_.is_first_round())
-      search_.suspect(at_.server, now);
-    abandon(at_.server.to_string() + " accepts connections but does not answer", now);
-  } else if (now >= leader_deadline_ms()) {
-    sometimes(probe::server_without_leader);
-    abandon(at_.server.to_string() + " knows no leader it can reach", now);
-  } else if (now >= ping_due_ms(calls_since_ms)) {
-    at_.last_ping_ms = now;
-    if (at_.first_ping_ms <= at_.received_ms) at_.first_ping_ms = now;
-    ahead().add().mutable_ping()->set_id(now);
-  }
-}
-
-std::uint64_t leader_link::deadline_ms(std::uint64_t calls_since_ms) const {
-  return std::min(
-      {dial_due_ms_, silence_deadline_ms(), leader_deadline_ms(), ping_due_ms(calls_since_ms)});
-}
-
-std::uint64_t leader_link::silence_deadline_ms() const {
-  if (at_.phase == link_phase::dialling)
-    return at_.phase_since_ms + (search_.is_first_round() ? first_round_ms_max : dial_ms_max);
-  if (at_.phase == link_phase::awaiting_hello) return at_.phase_since_ms + server_hello_ms_max;
-  // Silence counts from a ping: if this process was paused, it has sent none.
-  if (at_.first_ping_ms <= at_.received_ms) return no_deadline;
-  const bool is_slow = at_.in_parts_since_ms != no_deadline
-                       && at_.received_ms >= at_.in_parts_since_ms + slow_transfer_ms;
-  return at_.first_ping_ms + options_.silence_ms - options_.ping_ms
-         + (is_slow ? retransmission_ms : 0);
-}
-
-std::uint64_t leader_link::leader_deadline_ms() const {
-  if (at_.phase != link_phase::awaiting_leader) return no_deadline;
-  return at_.phase_since_ms + (search_.is_first_round() ? first_round_ms_max : leaderless_ms_max);
-}
-
-// Pings come sooner while a call waits, so that the client leaves a stopped leader by the time that
-// the next one is elected.
-std::uint64_t leader_link::ping_due_ms(std::uint64_t calls_since_ms) const {
-  if (!has_hello()) return no_deadline;
-  const std::uint64_t last = std::max(at_.received_ms, at_.last_ping_ms);
-  const std::uint64_t usual = last + options_.ping_ms;
-  if (calls_since_ms != no_deadline)
-    return std::min(usual, std::max(last, calls_since_ms) + options_.ping_ms / 3);
-  if (!is_attached()) return usual;
-  // Pings are most of what an idle client costs, and a session with a long timeout can afford
-  // fewer.
-  constexpr std::uint64_t idle_ping_ms_max = 500;
-  return std::max(usual, last + std::min(options_.timeout_ms / 10, idle_ping_ms_max));
 }
 
 }  // namespace atomix::actors

@@ -1,19 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The connection of a session. It moves from server to server, as `leader_search` says,
 /// until it reaches the leader. Connections that it leaves on the way are kept as spares until
-/// then.
+/// then. If the leader cannot be reached, the connection goes through a member that can.
 ///
 ///   idle -> dialling -> awaiting_hello -> awaiting_leader <-> attached
 ///     ^--------- closed, silent or redirected ---------------------'
 #pragma once
 
 #include "actors/session/leader_search.hpp"
+#include "actors/session/link_patience.hpp"
+#include "actors/session/relay_choice.hpp"
 #include "actors/session/session_mailbox.hpp"
 #include "actors/session/spare_connections.hpp"
 
 #include "net/batch_writer.hpp"
 #include "net/paced_connection.hpp"
 #include "net/transport.hpp"
+
+#include <map>
+#include <string>
 
 namespace atomix::actors {
 
@@ -32,6 +37,8 @@ class leader_link {
   }
   [[nodiscard]] bool is_attached() const { return at_.phase == link_phase::attached; }
   [[nodiscard]] const net::address& server() const { return at_.server; }
+  /// Not empty: `server` relays to the member of this name.
+  [[nodiscard]] const std::string& relayed_to() const { return at_.relayed_to; }
   /// The cluster's UUID; empty if it is unknown.
   [[nodiscard]] const std::string& cluster() const { return search_.cluster(); }
   /// Treats the connected server as the leader. The caller then opens or reattaches the session.
@@ -55,7 +62,10 @@ class leader_link {
   /// a large message has made progress.
   [[nodiscard]] absl::StatusOr<bool> on_part(
       const net::frame& in, std::uint64_t now, std::vector<net::frame>& out);
-  void on_received(std::uint64_t now) { at_.received_ms = now; }
+  void on_received(std::uint64_t now) {
+    note_time(now);
+    at_.received_ms = now;
+  }
   /// These two follow the leader that the server names. They return true if the connected server
   /// leads, and the session must attach.
   [[nodiscard]] bool on_hello(const wire::ServerHello& hello, std::uint64_t now);
@@ -67,6 +77,12 @@ class leader_link {
     ended,  ///< no server is tried any more
   };
   [[nodiscard]] outcome on_closed(const absl::Status& why, std::uint64_t now);
+  /// A ping that was sent at that time has its answer.
+  void on_pong(std::uint64_t sent_ms, std::uint64_t now);
+  /// So has a keep-alive, and the session now lasts until `expiry_ms`.
+  void on_renewal(std::uint64_t sent_ms, std::uint64_t expiry_ms, std::uint64_t now);
+  /// The time after which an answer of the server is overdue, by the measured round trips.
+  [[nodiscard]] std::uint64_t answer_timeout_ms() const { return patience_.timeout_ms(at_.way()); }
   void on_session_confirmed() { search_.on_session_confirmed(); }
   /// Reconnects, because frames that are still in flight belong to the old session.
   void on_session_expired(std::uint64_t now);
@@ -88,11 +104,15 @@ class leader_link {
     link_phase phase = link_phase::idle;
     net::connection_id connection;
     net::address server;
+    std::string relayed_to;
     node_id server_id;
     cluster_tracker::member_map members;  // according to that server
+    std::map<node_id, std::string> names;
     cluster_leader as_leader;
     bool names_cluster = false;  // our hello asked for the cluster of an open session
     bool takes_parts = false;
+    bool relays = false;
+    std::uint64_t greeted_ms = 0;
     bool is_spent = false;         // it has failed or carried a session, and cannot be a spare
     std::uint64_t useless_ms = 0;  // its deadline if it becomes a spare
     std::uint64_t phase_since_ms = 0;
@@ -102,14 +122,20 @@ class leader_link {
     std::uint64_t last_ping_ms = 0;
     // The first ping since `received_ms`, if it is later than that.
     std::uint64_t first_ping_ms = 0;
+
+    [[nodiscard]] route way() const { return {server, relayed_to}; }
   };
 
   [[nodiscard]] bool has_hello() const { return at_.phase >= link_phase::awaiting_leader; }
   void enter(link_phase next, std::uint64_t now);
   void suspend_session();
+  void note_time(std::uint64_t now);
   void dial(net::address server, std::uint64_t now);
   void use(const spare_connection& spare, std::uint64_t now);
-  void send_hello(net::connection_id connection);
+  void send_hello(net::connection_id connection, const route& way);
+  [[nodiscard]] spare_connection connection_on(const route& way, std::uint64_t now);
+  [[nodiscard]] bool is_worth_a_switch(const spare_connection& spare, const net::frame& answer);
+  void note_offer(node_id leader);
   void look_up_members();
   void leave();
   void move_to(net::address server, std::uint64_t now);
@@ -128,6 +154,11 @@ class leader_link {
   attempt at_;
   std::optional<net::paced_connection> line_;  // set unless the phase is idle
   spare_connections spares_;
+  link_patience patience_;
+  relay_choice relay_;
+  std::uint64_t session_expiry_ms_ = 0;
+  std::uint64_t last_turn_ms_ = 0;
+  std::uint64_t resumed_ms_ = 0;  // when the last pause of this process ended
   net::request_writer out_;
   net::request_writer ahead_;
 };

@@ -59,7 +59,7 @@ void leader_search::learn_members(
   for (const auto& m : hello.members())
     if (auto at = net::parse_address(m.address()); at.ok()) members_[node_id{m.id()}] = *at;
   // This address works. The one that the members use may not, for example behind a tunnel.
-  members_[sender] = address;
+  if (!sender.is_none()) members_[sender] = address;
 }
 
 leader_search::news leader_search::learn_leader(const wire::Leadership& reported) {

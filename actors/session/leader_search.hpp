@@ -27,13 +27,18 @@ class leader_search {
   [[nodiscard]] net::address next_server(std::uint64_t now);
   /// Returns null if the leader is unknown or suspected.
   [[nodiscard]] const net::address* leader_address(std::uint64_t now) const;
+  /// Returns null if the member is unknown.
+  [[nodiscard]] const net::address* address_of(node_id member) const {
+    const auto found = members_.find(member);
+    return found == members_.end() ? nullptr : &found->second;
+  }
   /// Whether some server has not been tried since the last success.
   [[nodiscard]] bool is_first_round() const { return failures_ < server_count(); }
   /// The UUID of the cluster; empty if it is unknown.
   [[nodiscard]] const std::string& cluster() const { return cluster_; }
   [[nodiscard]] bool has_session() const { return has_session_; }
 
-  /// `hello` comes from the member `sender`, which was dialled at `address`.
+  /// `hello` comes from the member `sender`, which was dialled at `address`. None: a relay was.
   void learn_members(const wire::ServerHello& hello, node_id sender, const net::address& address);
   [[nodiscard]] news learn_leader(const wire::Leadership& reported);
 

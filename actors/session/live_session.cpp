@@ -109,7 +109,8 @@ bool live_session::on_response(wire::Response& response, std::uint64_t now) {
   } else if (is_ours(response.acknowledge())) {
     is_acknowledgement_awaited_ = true;
   } else if (is_ours(response.session_gone())) {
-    if (response.session_gone().by_administrator()) mailbox_.record_closed({id_, link_.server()});
+    if (response.session_gone().by_administrator())
+      mailbox_.record_closed({id_, link_.server(), link_.relayed_to()});
     order_.deliver(calls_, mailbox_);  // what the cluster did before the end still counts
     return false;
   }
@@ -132,6 +133,7 @@ void live_session::on_reply(const net::query_reply& reply, std::uint64_t now) {
 void live_session::on_kept(const wire::SessionKept& kept, std::uint64_t now) {
   link_.on_session_confirmed();
   lease_.on_confirmed(planted(bug::lease_from_last_keep_alive) ? now : kept.sent_ms());
+  link_.on_renewal(kept.sent_ms(), lease_.expiry_ms(), now);
   if (deadline_ != nullptr && !deadline_->extend(lease_.expiry_ms())) return;
   // A late answer from a former leader does not make the session usable.
   if (!link_.is_attached()) return;
@@ -186,7 +188,8 @@ void live_session::abort(const absl::Status& why) {
 
 std::uint64_t live_session::calls_resend_due_ms() const {
   const std::uint64_t since = calls_.waiting_since_ms();
-  return since == no_deadline ? no_deadline : since + resend_after_ms;
+  return since == no_deadline ? no_deadline
+                              : since + std::max(resend_after_ms, 2 * link_.answer_timeout_ms());
 }
 
 std::uint64_t live_session::deadline_ms() const {

@@ -119,6 +119,7 @@ void session_lifecycle::on_responses(
 
 bool session_lifecycle::on_response(wire::Response& r, std::uint64_t now) {
   if (r.has_pong() || r.has_redirect()) {
+    if (r.has_pong()) link_.on_pong(r.pong().id(), now);
     const auto& reported = r.has_pong() ? r.pong().leadership() : r.redirect().leadership();
     if (link_.on_leadership(reported, now)) attach(now);
     return true;

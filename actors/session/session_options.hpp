@@ -57,6 +57,7 @@ struct session_options {
 struct closed_session {
   session_id id;  ///< none: there is no such session
   net::address leader;
+  std::string relayed_to = {};  ///< not empty: the leader's name, and `leader` is its relay
 };
 
 /// With `read_from`, a new client waits this long for a session before it reads without one.

@@ -10,7 +10,7 @@ namespace atomix::actors {
 
 // Without jitter, the first in a long queue would always be about to give up.
 std::uint64_t spare_connections::deadline_ms(
-    const net::address& server, spare_connection::stage reached, std::uint64_t now) {
+    const route& server, spare_connection::stage reached, std::uint64_t now) {
   constexpr unsigned doublings_max = 3;
   const std::uint64_t shortest_ms = reached == spare_connection::stage::dialling ? 5000 : 1500;
   const auto missed = missed_.find(server);
@@ -20,12 +20,11 @@ std::uint64_t spare_connections::deadline_ms(
 }
 
 void spare_connections::keep(const spare_connection& spare) {
-  const bool is_new = by_server_.try_emplace(spare.server, spare).second;
+  const bool is_new = by_server_.try_emplace(spare.way(), spare).second;
   ATOMIX_CHECK(is_new, "a session has at most one connection to a server");
 }
 
-std::optional<spare_connection> spare_connections::take(
-    const net::address& server, std::uint64_t now) {
+std::optional<spare_connection> spare_connections::take(const route& server, std::uint64_t now) {
   auto found = by_server_.extract(server);
   if (found.empty()) return std::nullopt;
   if (now < found.mapped().useless_ms) return std::move(found.mapped());

@@ -6,6 +6,8 @@
 /// dial again would cost both sides another handshake.
 #pragma once
 
+#include "actors/base/route.hpp"
+
 #include "net/transport.hpp"
 
 #include "raft/base/prng.hpp"
@@ -13,6 +15,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <string>
 
 namespace atomix::actors {
 
@@ -23,9 +26,13 @@ struct spare_connection {
   net::address server;
   stage reached = stage::dialling;
   std::uint64_t useless_ms = 0;  ///< after this time the session stops waiting for it
+  std::string relayed_to = {};   ///< as `route::member`
+  std::uint64_t greeted_ms = 0;  ///< when the hello was sent that has no answer yet
+
+  [[nodiscard]] route way() const { return {server, relayed_to}; }
 };
 
-/// The spare connections, at most one for each server. Only pings have been sent on them.
+/// The spare connections, at most one for each route. Only pings have been sent on them.
 class spare_connections {
  public:
   /// Both arguments outlive this object.
@@ -34,12 +41,12 @@ class spare_connections {
   /// The deadline of a connection to `server` that has just reached this stage. It has jitter, and
   /// doubles with each connection to that server that has missed its deadline.
   [[nodiscard]] std::uint64_t deadline_ms(
-      const net::address& server, spare_connection::stage reached, std::uint64_t now);
+      const route& server, spare_connection::stage reached, std::uint64_t now);
 
   void keep(const spare_connection& spare);
   /// Removes and returns the spare connection to this server, if any. One that has missed its
   /// deadline is closed instead.
-  [[nodiscard]] std::optional<spare_connection> take(const net::address& server, std::uint64_t now);
+  [[nodiscard]] std::optional<spare_connection> take(const route& server, std::uint64_t now);
   [[nodiscard]] std::optional<spare_connection> take(net::connection_id connection);
   /// Closes the open connections, and keeps those that are still being dialled.
   void close_open_ones();
@@ -49,8 +56,8 @@ class spare_connections {
  private:
   net::transport& network_;
   prng& random_;
-  std::map<net::address, spare_connection> by_server_;
-  std::map<net::address, unsigned> missed_;  // the number of missed deadlines of each server
+  std::map<route, spare_connection> by_server_;
+  std::map<route, unsigned> missed_;  // the number of missed deadlines of each server
 };
 
 }  // namespace atomix::actors

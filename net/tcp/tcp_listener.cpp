@@ -3,6 +3,7 @@
 
 #include "net/tcp/tcp_errors.hpp"
 
+#include <asio/ip/v6_only.hpp>
 #include <fcntl.h>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -41,16 +42,25 @@ bool are_descriptors_left(int any) {
 tcp_listener::tcp_listener(std::shared_ptr<tcp_connections> all, connection_handler& handler)
     : all_(std::move(all)), handler_(handler), acceptor_(all_->loop), retry_(all_->loop) {}
 
-std::error_code tcp_listener::bind(const tcp::endpoint& local) {
+std::error_code open_and_listen(tcp::acceptor& acceptor, tcp::endpoint local) {
   std::error_code error;
-  acceptor_.open(local.protocol(), error);
-  if (error) return error;
-  acceptor_mark_ = keep_from_children(acceptor_.native_handle());
-  acceptor_.set_option(tcp::acceptor::reuse_address{true}, error);
-  if (error) return error;
-  acceptor_.bind(local, error);
-  if (error) return error;
-  acceptor_.listen(backlog, error);
+  const bool is_for_both = local.address() == asio::ip::address_v6::any();
+  acceptor.open(local.protocol(), error);
+  if (is_for_both && error == asio::error::address_family_not_supported) {
+    local.address(asio::ip::address_v4::any());
+    acceptor.open(local.protocol(), error);
+  } else if (is_for_both && !error) {
+    acceptor.set_option(asio::ip::v6_only{false}, error);
+  }
+  if (!error) acceptor.set_option(tcp::acceptor::reuse_address{true}, error);
+  if (!error) acceptor.bind(local, error);
+  if (!error) acceptor.listen(backlog, error);
+  return error;
+}
+
+std::error_code tcp_listener::bind(const tcp::endpoint& local) {
+  const std::error_code error = open_and_listen(acceptor_, local);
+  if (!error) acceptor_mark_ = keep_from_children(acceptor_.native_handle());
   return error;
 }
 

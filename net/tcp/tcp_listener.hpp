@@ -12,6 +12,10 @@
 
 namespace atomix::net {
 
+/// `[::]` takes both families whatever the system's default is, or only IPv4 if there is no IPv6.
+[[nodiscard]] std::error_code open_and_listen(
+    asio::ip::tcp::acceptor& acceptor, asio::ip::tcp::endpoint local);
+
 /// Accepts connections until it is destroyed, one after the other. It leaves some descriptors to
 /// the rest of the process: clients must not keep a server from opening its own files.
 class tcp_listener : public std::enable_shared_from_this<tcp_listener> {

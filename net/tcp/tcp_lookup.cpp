@@ -72,7 +72,6 @@ struct tcp_lookup::waiter {
     auto& all = everybody();
     const std::lock_guard lock{all.mutex};
     constexpr std::size_t known_max = 1024;
-    if (found.error == asio::error::host_not_found) all.known.erase(host);
     if (!found.error && all.known.size() >= known_max) all.known.clear();
     if (!found.error) all.known[host] = found.addresses;
     const auto waiting = all.by_name.extract(host);

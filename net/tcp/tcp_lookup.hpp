@@ -44,8 +44,8 @@ class tcp_lookup {
   /// Cancels the call. Requires: called on the thread of `loop`, before the loop is destroyed.
   ~tcp_lookup();
 
-  /// The last answer that this process got for `host`. Empty if there was none, or if a name server
-  /// has said since that there is no such name.
+  /// The last answer that this process got for `host`. Empty if there was none. No error erases it:
+  /// depending on `nsswitch.conf`, an outage looks like a name that does not exist.
   [[nodiscard]] static std::vector<asio::ip::address> last_known(const std::string& host);
 
  private:

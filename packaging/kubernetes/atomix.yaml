@@ -101,6 +101,8 @@ spec:
               value: "[::]:7001"  # IPv6 and IPv4
             - name: ATOMIX_ADMIN
               value: "[::]:7080"
+            - name: ATOMIX_ADMIN_LOCAL_PAGE  # for kubectl port-forward
+              value: "true"
             - name: ATOMIX_DATA  # not the root of the volume, which may hold lost+found
               value: /var/lib/atomix/data
           ports:

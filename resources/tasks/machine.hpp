@@ -35,7 +35,7 @@ namespace atomix::resources::tasks {
 class machine {
  public:
   static constexpr std::string_view type_name = "tasks";
-  static constexpr unsigned version = 2;
+  static constexpr unsigned version = 3;
   using commands = op_list<
       proto::Submit,
       proto::Work,
@@ -48,7 +48,8 @@ class machine {
       proto::Started,
       proto::Cancel,
       proto::Reconfigure,
-      proto::Plan>;
+      proto::Plan,
+      proto::Rewind>;
   using read_commands = op_list<proto::StopWork>;
   using freeing_commands = op_list<proto::Work>;
   using undo = op_list<
@@ -62,7 +63,8 @@ class machine {
   using events = op_list<proto::Assigned, proto::Dismissed, proto::Ended, proto::Revoked>;
   using added = op_list<
       added_in<1, proto::Schedule, proto::Started, proto::Cancel, proto::Reconfigure, proto::List>,
-      added_in<2, proto::Plan, proto::ListScheduled>>;
+      added_in<2, proto::Plan, proto::ListScheduled>,
+      added_in<3, proto::Rewind>>;
 
   static constexpr std::uint64_t tries_default = 10;
   static constexpr std::size_t reason_bytes_max = 1024;
@@ -82,6 +84,7 @@ class machine {
   void apply(commit_context& c, const proto::Cancel& op);
   void apply(commit_context& c, const proto::Reconfigure& op);
   void apply(commit_context& c, const proto::Plan& op);
+  void apply(commit_context& c, const proto::Rewind& op);
   void query(query_context& c, const proto::GetCounts& op) const;
   void query(query_context& c, const proto::GetFailed& op) const;
   void query(query_context& c, const proto::List& op) const;

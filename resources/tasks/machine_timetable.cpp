@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <set>
 #include <vector>
 
 namespace atomix::resources::tasks {
@@ -47,6 +48,23 @@ void machine::on_time_of_day(commit_context& c, std::uint64_t ms) {
     timetable_.emplace(when.next_ms, number);
   }
   assign(c);
+}
+
+// A task keeps its phase. One whose first time is more than a period beyond the wrong time has
+// never been moved.
+void machine::apply(commit_context& c, const proto::Rewind& op) {
+  const std::uint64_t now = op.now_ms();
+  proto::Count moved;
+  for (const auto& [next_ms, number] : std::set{timetable_}) {
+    const std::uint64_t every_ms = plans_.at(number).every_ms;
+    if (every_ms == 0 || next_ms <= now || next_ms - now <= every_ms) continue;
+    if (next_ms - every_ms > time_of_day_ms_) continue;
+    timetable_.erase({next_ms, number});
+    timetable_.emplace(plans_[number].next_ms = now + 1 + (next_ms - now - 1) % every_ms, number);
+    moved.set_tasks(moved.tasks() + 1);
+  }
+  time_of_day_ms_ = std::min(time_of_day_ms_, now);
+  c.reply(moved);
 }
 
 void machine::release(index_t number) {

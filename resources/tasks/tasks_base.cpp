@@ -9,6 +9,7 @@
 
 #include <absl/strings/cord.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace atomix {
@@ -167,6 +168,13 @@ future<std::uint64_t> tasks_base::retry(std::optional<index_t> number) const {
 future<std::uint64_t> tasks_base::discard(std::optional<index_t> number) const {
   return command<tasks_machine>(
       about<tasks_proto::Discard>(number), reading(&tasks_proto::Count::tasks));
+}
+
+future<std::uint64_t> tasks_base::rewind(std::chrono::system_clock::time_point now) const {
+  const auto since = std::chrono::floor<std::chrono::milliseconds>(now.time_since_epoch());
+  tasks_proto::Rewind op;
+  op.set_now_ms(static_cast<std::uint64_t>(std::max<std::int64_t>(since.count(), 0)));
+  return command<tasks_machine>(op, reading(&tasks_proto::Count::tasks));
 }
 
 future<bool> tasks_base::cancel(index_t number) const {

@@ -172,6 +172,10 @@ class tasks_base : public handle {
   /// Removes a task in any stage, with its key and its repetitions. A handler that runs is notified
   /// through `revoked`. Returns false if there is no such task, for example because it is done.
   [[nodiscard]] future<bool> cancel(index_t number) const;
+  /// Mends a list that has seen a time of day in the future, because clocks were wrong: its time
+  /// goes back to `now`, and its repeating tasks go on from there. Returns how many of them are now
+  /// due earlier. Does nothing if the list is not ahead of `now`.
+  [[nodiscard]] future<std::uint64_t> rewind(std::chrono::system_clock::time_point now) const;
 
  protected:
   tasks_base(const std::shared_ptr<invoker>& session, const std::string& name);

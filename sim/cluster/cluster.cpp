@@ -137,6 +137,8 @@ actors::replica_setup cluster::setup_of(std::size_t replica) {
   if (replicas_[replica]->is_old) programs_.make_older(setup);
   if (replicas_[replica]->is_old || options_.quiet_rounds == 0)
     setup.withheld.insert(actors::feature_compares_quietly);
+  if (replicas_[replica]->is_old)
+    setup.withheld.insert({actors::feature_relays, actors::feature_tells_time});
   for (std::size_t i = 0; replicas_[replica]->joins && i < members_.size(); ++i)
     if (i != replica) setup.join.push_back(members_[i].address);
   setup.on_failure = [this, replica](const absl::Status& why) {
@@ -191,7 +193,9 @@ void cluster::start(std::size_t replica) {
       log_to_trace(world_, m.box.id()),
       m.observer.get(),
   };
-  m.actor_world.time_of_day_ms = time_of_day_of(world_, m.actor_world.seed);
+  m.actor_world.time_of_day_ms = [&m, usual = time_of_day_of(world_, m.actor_world.seed)] {
+    return usual() + static_cast<std::uint64_t>(m.clock_error_ms);
+  };
   properties_.restarted(m.number);
   if (recorder* const record = world_.recording()) {
     record->started(m.box.host());

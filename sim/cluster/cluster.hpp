@@ -62,6 +62,10 @@ class cluster {
   [[nodiscard]] bool is_running(std::size_t replica) const {
     return replicas_[replica]->box.is_running();
   }
+  /// Puts the replica's time of day ahead by `ms`, or behind if that is negative.
+  void set_clock_error(std::size_t replica, std::int64_t ms) {
+    replicas_[replica]->clock_error_ms = ms;
+  }
   /// Stops all actors. Then objects that hold sessions may be destroyed, and then this one.
   void kill_all();
   /// While a replica is held, it is not restarted.
@@ -196,6 +200,7 @@ class cluster {
     std::unique_ptr<disk> real_media = {};  // while `media` is an earlier image
     disk_manner manner = {};
     disk_damage harm = {};
+    std::int64_t clock_error_ms = 0;
     bool had_rot = false;
     bool has_closed_log = false;  // its last process stopped in order, and its disk did not fail
     bool lost = false;

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Faults of bandwidth, handshakes and the DNS.
+// Faults of bandwidth, handshakes, the DNS and distance.
 #include "sim/faults/fault_actions.hpp"
 #include "sim/faults/fault_details.hpp"
 
 #include <absl/strings/str_cat.h>
 
+#include <cstdint>
 #include <set>
 #include <string>
 
@@ -15,6 +16,51 @@ void fault_actions::hinder_connecting(const fault& f) {
   if (f.kind == fault_kind::slow_handshakes) slow_handshakes(f);
   if (f.kind == fault_kind::stale_dns) swap_addresses(f);
   if (f.kind == fault_kind::dns_outage) silence_dns(f);
+  if (f.kind == fault_kind::long_link) lengthen_links(f);
+  if (f.kind == fault_kind::followers_only) hide_leader(f);
+  if (f.kind == fault_kind::slow_processors) slow_processors(f);
+  if (f.kind == fault_kind::wrong_clock) set_wrong_clock(f);
+}
+
+// The round trip is from 370 ms to a second.
+void fault_actions::lengthen_links(const fault& f) {
+  if (cluster_.clients() == 0) return;
+  link_quality far = network_.paths().normal();
+  far.base = (185 + 5 * (f.detail % 64)) * millisecond;
+  change_links(f, pairs_around(host_of_client(f), hosts()), far);
+}
+
+void fault_actions::hide_leader(const fault& f) {
+  const std::size_t count = cluster_.replicas();
+  if (cluster_.clients() == 0 || count < 2) return;
+  const std::size_t reached = (cluster_.leader().value_or(0) + 1 + f.detail % (count - 1)) % count;
+  host_pairs cut;
+  for (std::size_t i = 0; i < count; ++i) {
+    if (i == reached) continue;
+    cut.emplace_back(host_of_client(f), cluster_.host_of_replica(i));
+    cut.emplace_back(cluster_.host_of_replica(i), host_of_client(f));
+  }
+  partition(f, cut);
+}
+
+void fault_actions::slow_processors(const fault& f) {
+  const sim_duration step = (100 + 5 * (f.detail % 64)) * microsecond;
+  describe(
+      to_string(f.kind),
+      f.duration,
+      {{}, absl::StrCat("each step takes ", step / microsecond, " microseconds")});
+  world_.set_step_time(step);
+  undo_later(f, [] { return true; }, [this] { world_.set_step_time(cluster_.options().step); });
+}
+
+// The error is from a minute to a month, and three of four clocks are ahead.
+void fault_actions::set_wrong_clock(const fault& f) {
+  const std::size_t replica = f.detail % 2 == 0 ? cluster_.leader().value_or(0) : replica_of(f);
+  const std::int64_t minutes =
+      (f.target % 4 == 0 ? -1 : 1) * (std::int64_t{1} << (f.detail / 4 % 16));
+  describe(f, replica, absl::StrCat("has a clock that is wrong by ", minutes, " minutes"));
+  cluster_.set_clock_error(replica, minutes * 60'000);
+  undo_later(f, [] { return true; }, [this, replica] { cluster_.set_clock_error(replica, 0); });
 }
 
 void fault_actions::thin_links(const fault& f) {

@@ -95,6 +95,10 @@ class fault_actions {
  private:
   void skip_if_down_throughout(const fault& f, const host_pairs& pairs);
   void thin_links(const fault& f);
+  void lengthen_links(const fault& f);
+  void hide_leader(const fault& f);
+  void slow_processors(const fault& f);
+  void set_wrong_clock(const fault& f);
   void slow_handshakes(const fault& f);
   void swap_addresses(const fault& f);
   void silence_dns(const fault& f);

@@ -32,11 +32,11 @@ struct kind_facts {
   enum trait : std::uint16_t {
     partitions = 1,
     worsens_links = 2,
-    of_disk = 4,        ///< it makes a disk slow, full or failing
-    of_connecting = 8,  ///< of names, handshakes, bandwidth or exchanges; drawn beside the others
-    of_client = 16,     ///< `fault::target` is a client
-    of_process = 32,    ///< only runs with users' processes have it; its target is a client too
-    by_operator = 64,   ///< only runs with an operator have it
+    of_disk = 4,           ///< it makes a disk slow, full or failing
+    of_connecting = 8,     ///< of names, handshakes, distance or exchanges; drawn beside the others
+    of_client = 16,        ///< `fault::target` is a client
+    of_process = 32,       ///< only runs with users' processes have it; its target is a client too
+    by_operator = 64,      ///< only runs with an operator have it
     costs_replicas = 128,  ///< such faults are rare, or the others would mostly meet small clusters
     changes_members = 256,  ///< it replaces or moves members, or needs all of them
     hits_computers = 512,   ///< it is drawn for all computers of users, too
@@ -62,6 +62,11 @@ inline constexpr auto is_of_connecting = has_trait<kind_facts::of_connecting>;
 inline constexpr auto needs_operator = has_trait<kind_facts::by_operator>;
 inline constexpr auto needs_processes = has_trait<kind_facts::of_process>;
 inline constexpr auto aims_at_client = has_trait<kind_facts::of_client | kind_facts::of_process>;
+/// Whether the kind is a steady condition, under which sessions must stay and calls be answered.
+[[nodiscard]] constexpr bool is_distance(fault_kind kind) {
+  return kind == fault_kind::long_link || kind == fault_kind::followers_only
+         || kind == fault_kind::slow_processors;
+}
 /// Whether `fault::group` holds the replicas that it hits. For other kinds it is one side of a
 /// partition, or unused.
 [[nodiscard]] constexpr bool hits_group(fault_kind kind) {

@@ -5,6 +5,7 @@
 
 #include "resources/host/wait_table.hpp"
 #include "resources/machine/revisions.hpp"
+#include "resources/session.pb.h"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
@@ -44,6 +45,7 @@ bool may_wait_anew(const recorded_call& call, const recorded_session& session, s
 // Log time stands still without entries: the leader writes one when something is due.
 void fault_free_checks::follow(
     const committed_entry& last, sim_time next, const reference_replay& replayed) {
+  if (awaited_) check_time_of_day(last);
   follow_time_of_day(last, next, replayed.awaited_time_of_day());
   if (!found_.empty() || next <= quiet_.begin + punctuality) return;
   const auto due = replayed.next_deadline();
@@ -58,6 +60,27 @@ void fault_free_checks::follow(
            last.entry.id.index.value(),
            show_time(std::min(next, quiet_.end)),
            show_time(std::max(since, quiet_.begin))),
+       "replicas",
+       {}});
+}
+
+// One wrong clock must not reach the log. A leader whose monotonic clock leaps may be ahead by some
+// seconds, and a wrong clock by at least a minute.
+void fault_free_checks::check_time_of_day(const committed_entry& last) {
+  constexpr std::uint64_t error_ms_max = 30'000;
+  log::Entry body;
+  const std::string_view data = last.entry.data.view();
+  if (!found_.empty() || last.entry.kind != raft::entry_kind::command
+      || !body.ParseFromArray(data.data(), static_cast<int>(data.size())))
+    return;
+  const std::uint64_t true_ms = time_of_day_ms_at(last.at);
+  if (body.time_of_day().ms() <= true_ms + error_ms_max) return;
+  found_.push_back(
+      {"log time",
+       absl::StrFormat(
+           "the time of day at index %d is %d s ahead of the majority's clocks",
+           last.entry.id.index.value(),
+           (body.time_of_day().ms() - true_ms) / 1000),
        "replicas",
        {}});
 }
@@ -109,7 +132,7 @@ void fault_free_checks::check_calls() {
     if (call.called < quiet_.begin || book_.sessions()[call.session].is_disturbed) continue;
     const sim_time until = call.returned ? call.returned_at : book_.now();
     const bool waits_anew = may_wait_anew(call, book_.sessions()[call.session], until);
-    const sim_duration limit = promptness + (waits_anew ? wait_for_change : 0);
+    const sim_duration limit = promptness + quiet_.added_delay + (waits_anew ? wait_for_change : 0);
     if (!quiet_.is_too_long(call.called, until, limit)) continue;
     found_.push_back(violation_by_call(
         book_,
@@ -172,7 +195,7 @@ std::vector<history_violation> fault_free_checks::take_violations(
     const std::map<session_id, reference_session>& sessions) {
   check_calls();
   check_sessions(sessions);
-  check_closings(sessions);
+  if (quiet_.added_delay == 0) check_closings(sessions);
   return std::move(found_);
 }
 

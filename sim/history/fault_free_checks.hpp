@@ -37,6 +37,7 @@ class fault_free_checks {
  private:
   void follow_time_of_day(
       const committed_entry& last, sim_time next, std::optional<std::uint64_t> awaited);
+  void check_time_of_day(const committed_entry& last);
   void check_calls();
   void check_closings(const std::map<session_id, reference_session>& sessions);
   [[nodiscard]] bool may_expire(sim_duration timeout, sim_time at) const;

@@ -65,7 +65,10 @@ class log_order_check {
         add(std::move(o));
     }
     check_let_go();
-    for (history_violation& o : quiet_.take_violations(replayed_.sessions()))
+    std::vector<history_violation> late = quiet_.take_violations(replayed_.sessions());
+    if (late.empty())
+      late = fault_free_checks{book_, around_.distant}.take_violations(replayed_.sessions());
+    for (history_violation& o : late)
       add(std::move(o));
     check_machines();
     check_claims();

@@ -51,6 +51,8 @@ struct circumstances {
   sim_duration client_lag = 0;
   /// How far clocks that are trusted may differ from real time. Units: parts per million.
   std::uint64_t drift_ppm = 10'000;
+  /// In this window the only fault is distance. Sessions stay alive, and calls are answered.
+  fault_free_window distant = {};
 };
 
 /// The states that replicas had after some of the entries.

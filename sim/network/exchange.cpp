@@ -78,6 +78,9 @@ std::optional<exchange> exchange_begun_by(const net::frame& f) {
                                                 : std::nullopt;
     }
     case members:
+    case clock:
+    case relay_request:
+    case relayed_client:
     case client_hello:
     case snapshot_part:
     case server_hello:

@@ -133,6 +133,7 @@ class network {
     bool flush_posted = false;
     bool is_dialling = false;  // what is sent waits until the other side has accepted
     bool is_misled = false;    // the name that it dialled has led to another host
+    bool is_relayed = false;   // faults of another connection may cause a refusal
     bool has_shaken_hands = false;
     std::optional<std::pair<host_id, sim_time>> queued;  // for a handshake: where, and since when
     bool is_new = false;              // accepted, and its handler has not heard of it yet

@@ -307,7 +307,9 @@ void network::note_greeting(side& receiver, const net::frame& hello) const {
 void network::observe(end_ref to, const net::frame& f) {
   side& receiver = *find(to);
   const side& sender = *find(to.other());
-  if (f.type == net::frame_type::refusal) check_refusal(to, f);
+  if (f.type == net::frame_type::relay_request || f.type == net::frame_type::relayed_client)
+    receiver.is_relayed = true;
+  if (f.type == net::frame_type::refusal && !sender.is_relayed) check_refusal(to, f);
   if (f.type == net::frame_type::server_hello) {
     refusals_.note_server_hello(sender.process, f);
     if (on_server_hello_) on_server_hello_(receiver.host, f);

@@ -227,6 +227,12 @@ std::string frame_words(
       return "hashes of a slice of its state";
     case net::frame_type::quiet_hashes:
       return "hashes of a slice of its quiet state";
+    case net::frame_type::clock:
+      return "its time of day";
+    case net::frame_type::relay_request:
+      return "asks for a relay";
+    case net::frame_type::relayed_client:
+      return "relayed client";
     case net::frame_type::members:
       return "list of members";
     case net::frame_type::read_index:

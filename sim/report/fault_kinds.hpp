@@ -80,5 +80,9 @@
   X(process_failed_write, 500, 3'000, of_process, "the next write of a program fails") \
   X(process_full_disk, 200, 4'000, of_process, "the disk of a program is full") \
   X(process_slow_disk, 200, 6'000, of_process, "the disk of a program is slow") \
-  X(cut, 1, 1, partitions, "links between two groups of hosts are cut")
+  X(cut, 1, 1, partitions, "links between two groups of hosts are cut") \
+  X(long_link, 1'000, 12'000, of_connecting, "the round trip of a client takes up to a second") \
+  X(followers_only, 1'000, 12'000, of_connecting, "a client reaches only one member, which does not lead") \
+  X(slow_processors, 1'000, 12'000, of_connecting, "all computers need longer for each step") \
+  X(wrong_clock, 1'000, 20'000, of_connecting, "the time of day of one member is wrong by up to a month")
 // clang-format on

@@ -178,7 +178,8 @@ class simulation {
                            std::size_t client,
                            sim_time at) { return faults_.was_client_paused(client, at); },
         .quiet = quiet,
-        .drift_ppm = std::max<std::uint64_t>(10'000, scenario_.cluster.drift_ppm)};
+        .drift_ppm = std::max<std::uint64_t>(10'000, scenario_.cluster.drift_ppm),
+        .distant = scenario_.distant_window_until(world_.now())};
   }
 
   void start_replicas() {

@@ -4,6 +4,7 @@
 #include "sim/faults/fault_gap.hpp"
 #include "sim/faults/node_fault_plan.hpp"
 #include "sim/scenario/combinations.hpp"
+#include "sim/scenario/drawn_distance.hpp"
 #include "sim/scenario/knobs.hpp"
 #include "sim/scenario/mending.hpp"
 #include "sim/scenario/scenario.hpp"
@@ -355,6 +356,9 @@ scenario draw_scenario(scenario_limits limits) {
         drawn);
   }
   drawn.cluster.untold = draw_untold(w.chance_for("untold"), drawn);
+  if (!own_programs && !limits.plan && !limits.steps && !quiet && drawn.focus == run_focus::none)
+    draw_steady_distance(w.chance_for("distance"), limits.kinds, drawn);
+  spare_clocks_of_majorities(drawn);
   if (limits.has_calls) drawn.calls = draw_calls(w, limits, !own_programs);
   if (drawn.cluster.format_1 != 0 && !own_programs && !leave_first_types(drawn.calls))
     drawn.cluster.format_1 = 0;

@@ -55,4 +55,18 @@ fault_free_window scenario::fault_free_window_until(sim_time now) const {
   return quiet;
 }
 
+// On a long link, a client needs some round trips to find its leader again.
+fault_free_window scenario::distant_window_until(sim_time now) const {
+  constexpr std::uint64_t default_timeout_ms = 5'000;
+  if (faults.faults.size() != 1 || !is_distance(faults.faults.front().kind)) return {};
+  if (network.harms_frames() || cluster.untold != 0 || cluster.has_upgrade()
+      || cluster.session_timeout_ms < default_timeout_ms)
+    return {};
+  const fault& only = faults.faults.front();
+  return {
+      .begin = only.start + (only.kind == fault_kind::long_link ? time_to_find_back : 0),
+      .end = std::min({now, time, only.start + only.duration}),
+      .added_delay = time_to_find_back};
+}
+
 }  // namespace atomix::sim

@@ -53,6 +53,9 @@ struct scenario {
   /// earlier. It may contain a permanent fault that spares a majority. The window is empty on a
   /// network that loses or corrupts frames.
   [[nodiscard]] fault_free_window fault_free_window_until(sim_time now) const;
+  /// The part of the run in which sessions have had time to adapt to distance, if that is its only
+  /// fault.
+  [[nodiscard]] fault_free_window distant_window_until(sim_time now) const;
 };
 
 /// What a scenario is drawn from.

@@ -113,8 +113,8 @@ class SecureCluster(Cluster):
         migrating = {"ATOMIX_TLS": "allow"} if by and self.mode != "require" else {}
         return {"ATOMIX_CONNECT": self.servers, **self.authority.env(by), **migrating}
 
-    def call(self, *arguments, by="root", env=None):
-        return super().call(*arguments, env={**self.env(by), **(env or {})})
+    def call(self, *arguments, by="root", env=None, **options):
+        return super().call(*arguments, env={**self.env(by), **(env or {})}, **options)
 
     def process(self, *arguments, by="root"):
         started = Process(PROGRAM, *arguments, env=self.env(by))

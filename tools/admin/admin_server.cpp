@@ -89,6 +89,7 @@ struct admin_server::parts {
   std::atomic<const replica*> member{nullptr};
   net::address address;
   bool is_on_loopback = false;
+  bool has_local_page = false;
   std::shared_ptr<net::tls_credentials> tls;  // null: plain HTTP
   std::mutex mutex;                           // guards the next three fields
   std::function<std::string()> more_metrics;
@@ -125,12 +126,13 @@ struct admin_server::parts {
   }
 
   // Returns why the request is refused; empty if it is allowed.
-  [[nodiscard]] std::string refusal_of(const request_head& in, const std::string& principal) const {
+  [[nodiscard]] std::string refusal_of(const request_head& in, const http::caller& from) const {
     const std::string_view path = in.path();
     if (path == "/livez" || path == "/readyz") return {};
-    if (tls) return principal == http::no_certificate ? "This needs a client certificate." : "";
+    if (tls)
+      return from.principal == http::no_certificate ? "This needs a client certificate." : "";
     if (path == "/metrics" || path == "/version") return {};
-    if (!is_on_loopback)
+    if (!is_on_loopback && !(has_local_page && from.is_private))
       return "The page needs a client certificate: turn TLS on, or use --admin on loopback.";
     return is_addressed_to(address.host, in) ? "" : "Open the page as localhost or 127.0.0.1.";
   }
@@ -170,18 +172,17 @@ struct admin_server::parts {
   }
 
   // A request that asks the member may block, so it is returned as work for a thread.
-  http::threaded_port::answer serve(const request_head& in, const std::string& principal) {
+  http::threaded_port::answer serve(const request_head& in, const http::caller& from) {
     const std::string_view path = in.path();
     // HAProxy checks health with OPTIONS.
     const bool is_probe = in.method() == "OPTIONS" && (path == "/livez" || path == "/readyz");
     if (in.method() != "GET" && in.method() != "HEAD" && !is_probe) return wrong_method();
-    if (const std::string why = refusal_of(in, principal); !why.empty())
-      return reply_text(403, why);
+    if (const std::string why = refusal_of(in, from); !why.empty()) return reply_text(403, why);
     if (path == "/livez") return reply_text(200, "ok");
     if (path == "/readyz")
       return std::bind_front(&parts::serve_readiness, this, in.parameter("verbose").has_value());
     if (path == "/metrics") return std::bind_front(&parts::serve_metrics, this);
-    if (path == "/overview") return std::bind_front(&parts::serve_overview, this, principal);
+    if (path == "/overview") return std::bind_front(&parts::serve_overview, this, from.principal);
     if (path == "/") return reply(admin_page, "text/html; charset=utf-8");
     if (path == "/version")
       return reply(json_text(record{{"version", std::string(version)}}) + "\n", "application/json");
@@ -208,7 +209,7 @@ void admin_server::add_metrics(std::function<std::string()> source) {
   parts_->more_metrics = std::move(source);
 }
 
-absl::StatusOr<std::string> admin_server::listen(const std::string& where) {
+absl::StatusOr<std::string> admin_server::listen(const std::string& where, bool has_local_page) {
   parts& p = *parts_;
   absl::string_view place = where;
   const bool wants_tls = absl::ConsumePrefix(&place, "https://");
@@ -228,6 +229,7 @@ absl::StatusOr<std::string> admin_server::listen(const std::string& where) {
                 ". Choose another one.")));
   }
   p.address = *address;
+  p.has_local_page = has_local_page;
   p.is_on_loopback = net::is_loopback(address->host);
   if (wants_tls || !p.is_on_loopback) p.tls = p.options.tls.loaded;
   if (wants_tls && !p.tls) {

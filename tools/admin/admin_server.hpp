@@ -18,8 +18,10 @@ class admin_server {
   admin_server& operator=(const admin_server&) = delete;
   ~admin_server();
 
-  /// `where` is "[https://][HOST:]PORT". Returns the URL.
-  [[nodiscard]] absl::StatusOr<std::string> listen(const std::string& where);
+  /// `where` is "[https://][HOST:]PORT". Returns the URL. With `has_local_page`, clients on
+  /// loopback get the page without TLS wherever the port listens.
+  [[nodiscard]] absl::StatusOr<std::string> listen(
+      const std::string& where, bool has_local_page = false);
   /// Reports on `member` from now on; before, the member counts as starting.
   /// Requires: it outlives this object.
   void watch(const replica& member);

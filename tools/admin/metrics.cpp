@@ -190,6 +190,10 @@ std::string metrics_text(
   add_traffic(out, s.local);
   add_machines(out, s);
   add_damage(out, s.damage);
+  if (s.distance.clock_ahead_ms) {
+    out.metric("atomix_clock_offset_seconds", "How far its time of day is ahead of the majority's.")
+        .is(static_cast<double>(*s.distance.clock_ahead_ms) / 1000);
+  }
   add_certificates(out, s.local);
   out.metric("atomix_log_bytes", "Size of the log on disk.").is(s.log_bytes);
   out.metric("atomix_state_bytes", "Size of the state in the newest snapshot.")

@@ -25,7 +25,10 @@ member_answers with_leader(const absl::StatusOr<member_status>& own, const tls_o
   if (!own.ok() || own->leader_id == 0 || own->role == "leader") return given;
   for (const member_status::peer& peer : own->members) {
     if (peer.id != own->leader_id || peer.address.empty()) continue;
-    given.emplace(peer.address, client::status_of(peer.address, leader_patience, tls));
+    // TCP, TLS and the question take a round trip each.
+    const auto patience =
+        leader_patience + 4 * std::chrono::milliseconds{own->distance.leader_round_trip_ms};
+    given.emplace(peer.address, client::status_of(peer.address, patience, tls));
   }
   return given;
 }

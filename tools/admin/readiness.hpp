@@ -23,9 +23,9 @@ struct readiness_check {
 /// Judges only this member, against its leader. Thread-safe.
 class readiness {
  public:
-  /// Waits half a second at most for each answer of the leader, and takes more samples while the
-  /// member is behind and has not advanced. While the leader's name cannot be looked up, a member
-  /// that was ready is judged by its own status.
+  /// Waits half a second and four round trips for each answer of the leader, and takes more samples
+  /// while the member is behind and has not advanced. While the leader's name cannot be looked up,
+  /// a member that was ready is judged by its own status.
   [[nodiscard]] std::vector<readiness_check> check(
       const std::function<absl::StatusOr<member_status>()>& own_status, const tls_options& tls);
   /// From now on `check` takes one sample.

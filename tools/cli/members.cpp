@@ -3,9 +3,11 @@
 
 #include "actors/base/cluster_names.hpp"
 #include "actors/config/quantities.hpp"
+#include "actors/health/distance_findings.hpp"
 
 #include <algorithm>
 #include <future>
+#include <map>
 #include <set>
 #include <thread>
 #include <utility>
@@ -74,6 +76,37 @@ member_answers one_of_each(const member_answers& given) {
   return kept;
 }
 
+// Returns a route through a relay to each member that has answered nowhere. Of the members that
+// relay, the leader knows best who is alive.
+std::vector<std::string> relayed_routes(const member_answers& given) {
+  std::map<std::string, std::string> by_name;
+  const member_status* const leader = leader_in(given);
+  for (const auto& [endpoint, answer] : given) {
+    if (!answer.ok() || !answer->relays || endpoint.find('/') != std::string::npos) continue;
+    for (const member_status::peer& entry : (leader == nullptr ? *answer : *leader).members) {
+      if (entry.active && !has_answered(entry, *answer, given))
+        by_name.try_emplace(entry.name, endpoint + "/" + entry.name);
+    }
+  }
+  std::vector<std::string> routes;
+  routes.reserve(by_name.size());
+  for (const auto& [name, route] : by_name)
+    routes.push_back(route);
+  return routes;
+}
+
+// A relay that fails adds nothing to the error of the direct way.
+void ask_through_relays(
+    member_answers& given,
+    std::chrono::milliseconds patience,
+    const tls_options& tls,
+    const std::string& cluster) {
+  member_answers relayed;
+  ask(relayed_routes(given), patience, tls, cluster, relayed);
+  std::erase_if(relayed, [](const auto& each) { return !each.second.ok(); });
+  given.merge(relayed);
+}
+
 // Asks the listed members that have not answered yet. Others may know a member by an address that
 // is unreachable from here, as behind port mapping, so that address is only a fallback.
 member_answers ask_listed_members(
@@ -87,7 +120,7 @@ member_answers ask_listed_members(
     const std::set<std::string> missed = addresses_listed_in(given).missed;
     ask({missed.begin(), missed.end()}, patience, tls, cluster, given);
   }
-  return one_of_each(given);
+  return given;
 }
 
 // Drops answers of other clusters. Such a server may run at a member's address, but the user did
@@ -128,14 +161,17 @@ member_answers ask_members(
     const std::string& cluster) {
   member_answers given;
   ask(split_list(servers), patience, tls, cluster, given);
-  return ask_listed_members(std::move(given), patience, tls, cluster);
+  given = ask_listed_members(std::move(given), patience, tls, cluster);
+  ask_through_relays(given, patience, tls, cluster);
+  return one_of_each(given);
 }
 
 member_answers ask_other_members(
     const member_status& own, std::chrono::milliseconds patience, const tls_options& tls) {
   const member_status::peer* const entry = actors::entry_of(own, own);
   const bool has_address = entry != nullptr && !entry->address.empty();
-  return ask_listed_members({{has_address ? entry->address : this_server, own}}, patience, tls, {});
+  return one_of_each(
+      ask_listed_members({{has_address ? entry->address : this_server, own}}, patience, tls, {}));
 }
 
 std::string name_at(const member_answers& given, const std::string& endpoint) {
@@ -217,7 +253,7 @@ absl::StatusOr<leading_member> find_leader(
     const std::string& cluster) {
   // A member that hangs must not delay the operator who wants to replace it.
   const std::chrono::milliseconds hurry = std::min(patience, std::chrono::milliseconds{1'000});
-  for (const std::chrono::milliseconds wait : {hurry, patience}) {
+  for (std::chrono::milliseconds wait = hurry;; wait = patience) {
     std::string endpoint;
     const auto answers = of_one_cluster(ask_members(servers, wait, tls, cluster), servers);
     if (!answers.ok()) return answers.status();
@@ -225,10 +261,8 @@ absl::StatusOr<leading_member> find_leader(
     if (const member_status* const leader = leader_in(given, &endpoint))
       return leading_member{*leader, endpoint};
     if (absl::Status refused = refusal_in(given); !refused.ok()) return refused;
-    if (wait == patience) break;
+    if (wait == patience) return absl::UnavailableError(actors::sentences_without_leader(given));
   }
-  return absl::UnavailableError(
-      "No member leads, as far as the members that answered know. A majority must be up.");
 }
 
 }  // namespace atomix::tools

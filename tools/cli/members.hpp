@@ -28,7 +28,8 @@ inline constexpr const char* this_server = "this server";
     const tls_options& tls,
     const std::string& cluster);
 /// Asks `servers`, a comma-separated list, and all members that these know of. Returns one answer
-/// for each server, and the errors of the members that answered at no address.
+/// for each server, and the errors of the members that answered at no address. A member that
+/// answers only through a relay has the endpoint "host:port/NAME".
 [[nodiscard]] member_answers ask_members(
     const std::string& servers,
     std::chrono::milliseconds patience,

@@ -4,6 +4,7 @@
 #include "actors/base/name_check.hpp"
 #include "actors/recovery.hpp"
 #include "actors/rules/missing_features.hpp"
+#include "actors/rules/releases.hpp"
 #include "actors/rules/replica_start.hpp"
 
 #include "net/address.hpp"
@@ -15,6 +16,7 @@
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
+#include <absl/time/time.h>
 
 #include <algorithm>
 #include <chrono>
@@ -73,6 +75,17 @@ std::string note_on_rules(const resources::access::rules& rules) {
       "'. To do without the rules, restore it with --drop-rules.");
 }
 
+// A backup holds no time of day, so its date is that of the file.
+std::string date_of(const std::string& path) {
+  std::error_code ignored;
+  const auto written =
+      std::chrono::file_clock::to_sys(std::filesystem::last_write_time(path, ignored));
+  return absl::FormatTime(
+      "%Y-%m-%dT%H:%M:%SZ",
+      absl::FromTimeT(std::chrono::system_clock::to_time_t(written)),
+      absl::UTCTimeZone());
+}
+
 int inspect(const inspect_arguments& a) {
   if (const auto code = refuse_unless_plain_file(a.file)) return *code;
   const auto files = raft::posix_file_system(raft::file_access::read);
@@ -84,7 +97,7 @@ int inspect(const inspect_arguments& a) {
   std::vector<std::string> members;
   for (const auto& [id, facts] : found->start.members.members)
     members.push_back(facts.name);
-  const std::vector<record> lines{
+  std::vector<record> lines{
       {{"index", found->start.id.index.value()},
        {"term", found->start.id.term.value()},
        {"bytes", found->bytes},
@@ -92,7 +105,14 @@ int inspect(const inspect_arguments& a) {
        {"resources", resources},
        {"members", absl::StrJoin(members, ",")},
        {"cluster", found->start.members.cluster}}};
+  const std::string date = date_of(a.file);
+  const std::string version = actors::oldest_release_with(found->start.members.features);
+  const bool is_json = a.output == output_format::json;
+  if (is_json) lines[0].insert(lines[0].end(), {{"modified", date}, {"needs_version", version}});
   print_table(a.output, keys_of(lines.front()), lines);
+  if (!is_json)
+    say(absl::StrCat(
+        "The file was last written at ", date, ". It needs version ", version, " or later."));
   if (found->rules.are_on()) say(note_on_rules(found->rules));
   if (const auto missing = missing_in(found->start); !missing.empty()) {
     say(missing_features_text(missing)

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix status`: asks every member, also those that only the others know of.
 #include <absl/strings/str_cat.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
 
 #include <algorithm>
 
@@ -36,7 +38,8 @@ const std::vector<std::string>& columns() {
 }
 
 // A table gets no new column, so these fields are in JSON only.
-void add_damage(const damage_status& damage, record& line) {
+void add_details(const member_status& s, record& line) {
+  const damage_status& damage = s.damage;
   line.push_back({"damaged_files", damage.found - damage.mended});
   line.push_back({"mended_files", damage.mended});
   line.push_back({"damage", unless_empty(damage.cause)});
@@ -97,7 +100,7 @@ std::vector<record> lines_of(const examination& found, output_format format) {
   for (const auto& [endpoint, answer] : found.answers) {
     if (answer.ok()) {
       lines.push_back(line_of(endpoint, *answer, found));
-      if (format == output_format::json) add_damage(answer->damage, lines.back());
+      if (format == output_format::json) add_details(*answer, lines.back());
       continue;
     }
     const silent_member m{
@@ -107,6 +110,33 @@ std::vector<record> lines_of(const examination& found, output_format format) {
   for (const std::string& name : members_without_address(found.answers))
     lines.push_back(line_of_silent({"", name, "its address is not known"}, found, format));
   return lines;
+}
+
+// Leaves out the least important columns until the table fits. The sentences below it have the
+// UUID, and why a member is silent.
+void fit_to_terminal(std::vector<std::string>& keys, std::vector<record>& lines) {
+  winsize size{};
+  const std::size_t width =
+      ::ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col != 0 ? size.ws_col : 120;
+  for (const char* left_out :
+       {"cluster_uuid",
+        "snapshot_bytes",
+        "snapshot",
+        "log_bytes",
+        "last",
+        "applied",
+        "resources",
+        "sessions",
+        "survives",
+        "term",
+        "commit",
+        "version",
+        "leader"}) {
+    if (std::ranges::max(table_lines(keys, lines), {}, &std::string::size).size() <= width) return;
+    std::erase(keys, left_out);
+    for (record& line : lines)
+      std::erase_if(line, [left_out](const field& f) { return f.key == left_out; });
+  }
 }
 
 void summarize(const actors::cluster_health& health) {
@@ -120,7 +150,15 @@ void summarize(const actors::cluster_health& health) {
 int run(const call_arguments& a) {
   const examination found =
       health_watch{}.examine([&] { return ask_members(a.servers, a.timeout, a.tls, a.cluster); });
-  print_table(a.output, columns(), lines_of(found, a.output));
+  std::vector<std::string> keys = columns();
+  std::vector<record> lines = lines_of(found, a.output);
+  if (a.output == output_format::table && ::isatty(STDOUT_FILENO) == 1)
+    fit_to_terminal(keys, lines);
+  print_table(a.output, keys, lines);
+  for (const auto& [endpoint, answer] : found.answers) {
+    if (endpoint.find('/') != std::string::npos && answer.ok())
+      say(answer->name + " cannot be reached from here, and has answered through another member.");
+  }
   if (const std::string due = actors::upgrade_sentences(found.answers); !due.empty()) say(due);
   if (const std::string thrown = actors::exception_sentences(found.answers); !thrown.empty())
     say(thrown);

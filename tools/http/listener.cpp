@@ -2,6 +2,7 @@
 #include "tools/http/listener.hpp"
 
 #include "net/tcp/tcp_errors.hpp"
+#include "net/tcp/tcp_listener.hpp"
 #include "net/tcp/tcp_lookup.hpp"
 #include "net/tls_credentials.hpp"
 
@@ -30,13 +31,10 @@ absl::StatusOr<std::list<tcp::acceptor>> bind_all(
   net::found_addresses found = net::look_up(local.host);
   std::list<tcp::acceptor> bound;
   for (const asio::ip::address& each : found.addresses) {
-    try {
-      bound.emplace_back(
-          loop,
-          tcp::endpoint{each, bound.empty() ? local.port : bound.front().local_endpoint().port()});
-    } catch (const std::system_error& e) {
-      found.error = e.code();
-    }
+    tcp::acceptor next{loop};
+    const std::error_code error = net::open_and_listen(
+        next, {each, bound.empty() ? local.port : bound.front().local_endpoint().port()});
+    error ? void(found.error = error) : bound.push_back(std::move(next));
     if (found.error == asio::error::address_in_use) return net::listen_error(found.error, local);
   }
   if (bound.empty()) return net::listen_error(found.error, local);

@@ -45,7 +45,7 @@ class threaded_port::parts final : public service {
   [[nodiscard]] std::shared_ptr<exchange> open(
       caller& from, const request_head& head, std::function<void()> on_output) override {
     auto opened = std::make_shared<single_exchange>();
-    answer found = handlers_.serve(head, from.principal);
+    answer found = handlers_.serve(head, from);
     if (auto* const work = std::get_if<std::function<response()>>(&found)) {
       if (start_job(head.path(), std::move(*work), opened, on_output)) return opened;
       found = handlers_.refuse(503, "Too many requests are in progress.");

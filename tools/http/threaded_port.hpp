@@ -19,7 +19,7 @@ class threaded_port {
 
   struct handlers {
     /// Handles a request. It must not block.
-    std::function<answer(const request_head&, const std::string& principal)> serve;
+    std::function<answer(const request_head&, const caller& from)> serve;
     /// Makes the response for an error of the server itself.
     std::function<response(int status, const std::string& why)> refuse;
     /// Receives warnings for the operator, at most one a second.

@@ -45,10 +45,13 @@ class guarded_work {
     const bool is_lost = loss.is_lost();  // read first, because a refusal is known before the loss
     if (const absl::Status refusal = c.last_refusal(); !refusal.ok()) {
       on_refusal(refusal, is_lost);
-    } else if (is_lost && loss.is_session_over()) {
-      lose(SIGKILL, "The session is over and the lock lost: the command is killed.");
     } else if (is_lost) {
-      lose(SIGKILL, "The lock is lost, as it was deleted: the command is killed.");
+      if (killed_) return;
+      work_.signal(SIGKILL);  // finding the cause takes a moment
+      lose(
+          SIGKILL,
+          loss.was_deleted() ? "The lock is lost, as it was deleted: the command is killed."
+                             : "The session is over and the lock lost: the command is killed.");
     } else if (!loss.is_suspended()) {
       suspended_ = false;
     } else if (!std::exchange(suspended_, true)) {

@@ -53,7 +53,7 @@ int hold_lock(
   }
   if (is_turned_away(c)) {
     say("The session is over and the lock lost.");
-  } else if (l.loss().is_session_over()) {
+  } else if (!l.loss().was_deleted()) {
     say("The session is over and the lock lost: the cluster was out of reach too long.");
   } else {
     say("The lock is lost, as it was deleted.");

@@ -354,6 +354,12 @@ void add_to(CLI::App& app, int& exit_code) {
       {takes::required("TASK", &arguments::number, "Its number"), takes::no_as_answer},
       [](auto& t, auto& a) { return finish(a, t.cancel(index_t{a.number})); });
   verbs.add(
+      "rewind",
+      "After wrong clocks: set the list back to this computer's time of day, print how many\n"
+      "repeating tasks are now due earlier",
+      {},
+      [](auto& t, auto& a) { return finish(a, t.rewind(std::chrono::system_clock::now())); });
+  verbs.add(
       "retry", "Let failed tasks start over, print how many", {take_number}, [](auto& t, auto& a) {
         return finish(a, t.retry(one_or_all(a)));
       });

@@ -81,6 +81,10 @@ void add_monitoring(CLI::App& command, server_settings& a) {
           "Serve health checks, metrics and a web page; a port alone means loopback.\n"
           "Elsewhere, and with https:// in front, the page needs a client certificate")
       ->type_name("HOST:PORT");
+  command.add_flag(
+      "--admin-local-page",
+      a.admin_local_page,
+      "Without TLS, show the page to this machine also if --admin is not on loopback");
   add_choice<log_format>(
       command,
       "--log-format",

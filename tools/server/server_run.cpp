@@ -120,7 +120,7 @@ int run_server(const server_settings& settings) {
   // The admin port starts first, because /livez must answer while a large state is loaded.
   admin_server admin{options};
   if (!settings.admin.empty()) {
-    const auto url = admin.listen(settings.admin);
+    const auto url = admin.listen(settings.admin, settings.admin_local_page);
     if (!url.ok()) return log.fatal(url.status());
     log("info", "health checks, metrics and the web page are at " + *url);
   }

@@ -59,7 +59,10 @@ class operator_requests {
   void begin_hand_over(const hand_over& order) {
     ATOMIX_CHECK(!is_handing_over(), "leadership is handed over once at a time");
     handed_over_ = order.done;
+    wanted_leader_ = order.to;
   }
+  /// None: any member.
+  [[nodiscard]] node_id wanted_leader() const { return wanted_leader_; }
   void end_hand_over(const absl::Status& result) {
     ATOMIX_CHECK(is_handing_over(), "only a hand-over that has begun ends");
     std::exchange(handed_over_, nullptr)(result);
@@ -74,6 +77,7 @@ class operator_requests {
   [[nodiscard]] bool is_retiring() const { return retiring_.done != nullptr; }
 
  private:
+  node_id wanted_leader_;
   std::vector<removal> removals_;
   // By member name, with the time of the request.
   std::map<std::string, std::pair<kind_change, log_time>> kinds_;

@@ -30,8 +30,10 @@ audit_client::audit_client(operator_context& context, audit_client_setup setup)
     if (now == session_state::expired) ++expiries_;
   });
   actors::notify_of_states(
-      client_.shared_session(),
-      [this, &where = context.world](session_state now) { told_.push_back({where.now(), now}); });
+      client_.shared_session(), [this, &where = context.world](session_state now) {
+        told_.push_back({where.now(), now});
+        if (now == session_state::suspended) suspensions_.push_back(where.now());
+      });
   of_leader_ =
       link().cluster().on_leader_change([this](const cluster_leader& now) { told_leader_ = now; });
 }

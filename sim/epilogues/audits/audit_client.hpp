@@ -58,6 +58,8 @@ class audit_client {
   /// Returns the states that `on_state_change` has reported in this round, after the last one of
   /// the previous round.
   [[nodiscard]] const std::vector<told_state>& told() const { return told_; }
+  /// When it was told of a suspension, in all rounds.
+  [[nodiscard]] const std::vector<sim_time>& suspensions() const { return suspensions_; }
   [[nodiscard]] const cluster_leader& told_leader() const { return told_leader_; }
 
   // These record what is done to the client. Each fact holds until the next round, unless it says
@@ -89,6 +91,7 @@ class audit_client {
   standalone_client client_;
   std::vector<std::shared_ptr<delayed_callbacks>> queues_;
   std::vector<told_state> told_;
+  std::vector<sim_time> suspensions_;
   cluster_leader told_leader_;
   unsigned expiries_ = 0;
   access_level level_ = access_level::write;

@@ -58,7 +58,14 @@ void await_losses(const audit_round& round, const audit_client& client, sim_time
 }
 
 void await_suspension(audit_cluster& cluster, const audit_client& client, sim_time since) {
-  const sim_time due = since + client.options().silence_ms * millisecond + time_to_tell;
+  const auto is_recent = [since](sim_time at) {
+    return at < since && at + 60 * second > since;
+  };
+  // A client that has left its leader before, and has found it again, waits twice as long.
+  const auto doublings =
+      std::min<std::ptrdiff_t>(std::ranges::count_if(client.suspensions(), is_recent), 4);
+  const sim_time due =
+      since + (client.options().silence_ms * millisecond << doublings) + time_to_tell;
   const auto knows = [&] {
     return client.told().back().state != session_state::connected
            && client.link().cluster().leader().name.empty();

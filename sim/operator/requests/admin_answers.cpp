@@ -42,7 +42,7 @@ std::string fault_of_transfer(
     const admin_answer& answer,
     const std::vector<server_state>& states) {
   const server_facts facts = facts_about(request, states);
-  // Another member than the successor may win the election. The answer says which one did.
+  // Without a name any member may win the election. The answer says which one did.
   const auto has_won = [&](const server_state& s) {
     return s.leader == answer.leader && (!s.leads || s.leader == request.name);
   };
@@ -50,7 +50,12 @@ std::string fault_of_transfer(
     case absl::StatusCode::kOk:
       if (!facts.handed_over_as_asked && !facts.is_named_leader)
         return "it has not handed over as it was asked to";
+      if (!request.name.empty() && answer.leader != request.name) return "another member has won";
       return unless_true(std::ranges::any_of(states, has_won), "that member has not taken over");
+    case absl::StatusCode::kAborted:
+      return unless_true(
+          !request.name.empty() && facts.handed_over_as_asked,
+          "it has not handed over to that member");
     case absl::StatusCode::kFailedPrecondition:
       return unless_true(
           facts.followed || facts.handed_over

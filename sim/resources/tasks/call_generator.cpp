@@ -83,6 +83,7 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
       case 19:
         return plan(chance, task);
       case 20:
+        if (noise().chance(1, 4)) return rewind(noise().below(3'000));
         return read_scheduled(number.value_or(index_t{}), chance.below(3), level);
       default:
         return submit(task);
@@ -191,6 +192,11 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
         .from(it().scheduled(after, count, level), [this](const auto& some) {
           if (some.ok() && !some->empty()) newest_ = some->front().number;
         });
+  }
+
+  void rewind(std::uint64_t back_ms) {
+    const std::uint64_t ms = time_of_day_ms_at(by().present_time()) - back_ms;
+    command<tasks_proto::Rewind, tasks_proto::Count>(ms).from(it().rewind(time_of_day_at(ms)));
   }
 
   [[nodiscard]] future<bool> cancel(index_t number) {

@@ -93,10 +93,11 @@ class tasks_specification final
   using worker = specified_tasks::worker;
   using some_worker = std::vector<worker>::iterator;
 
-  // Whether the active version has `command`. Version 0 has the first seven, and version 1 eleven.
+  // Whether the active version has `command`. Version 0 has the first seven, version 1 eleven, and
+  // version 2 twelve.
   [[nodiscard]] bool exists(std::string_view command) const {
-    if (version() >= 2 || command.empty()) return true;
-    return static_cast<unsigned char>(command.front()) < (version() == 0 ? 7 : 11);
+    if (version() >= 3 || command.empty()) return true;
+    return static_cast<unsigned char>(command.front()) < (version() == 0 ? 7 : 10 + version());
   }
 
   // --- Commands
@@ -169,6 +170,11 @@ class tasks_specification final
       deadlines_[was.task] = later(now(), config_.now().key_lifetime_ms());
     }
     return yes(true);
+  }
+  specified_answer apply(session_id, const tasks_proto::Rewind& m) {
+    tasks_proto::Count moved;
+    moved.set_tasks(timetable_.rewind(tasks_, m.now_ms()));
+    return with(moved);
   }
   specified_answer apply(session_id, const tasks_proto::Cancel& m) {
     if (!tasks_.contains(m.task())) return yes(false);

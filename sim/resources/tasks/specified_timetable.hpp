@@ -58,6 +58,20 @@ class timetable {
     return beginning;
   }
 
+  /// Goes back to `ms`. Returns how many repeating tasks have moved to their first time after it.
+  [[nodiscard]] std::uint64_t rewind(by_number& all, std::uint64_t ms) {
+    std::uint64_t moved = 0;
+    for (const auto& [due_ms, number] : in_order(all)) {
+      task& t = all.at(number);
+      if (t.every_ms == 0 || due_ms <= ms || due_ms - std::min(due_ms, t.every_ms) > now_ms_)
+        continue;
+      t.next_ms -= (due_ms - ms - 1) / t.every_ms * t.every_ms;
+      moved += t.next_ms == due_ms ? 0 : 1;
+    }
+    now_ms_ = std::min(now_ms_, ms);
+    return moved;
+  }
+
  private:
   /// Returns the due time and the number of each scheduled task, sorted.
   [[nodiscard]] static std::vector<std::pair<std::uint64_t, std::uint64_t>> in_order(

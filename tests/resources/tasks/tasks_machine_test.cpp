@@ -95,6 +95,22 @@ TEST_F(tasks_machine, the_next_time_does_not_overflow) {
   EXPECT_EQ(awaited_time_of_day(), longest);
 }
 
+TEST_F(tasks_machine, a_rewind_moves_only_the_repeating_tasks_that_a_wrong_time_has_moved) {
+  command(worker, proto::Work{});
+  const std::uint64_t repeating = plan(1'000, 100);
+  plan(2'000'000, 100);
+  tell_time_of_day(1'000'000);
+  finish(repeating);
+  proto::Rewind rewind;
+  rewind.set_now_ms(1'250);
+  EXPECT_EQ(ask<proto::Count>(client, rewind).tasks(), 1U);
+  EXPECT_EQ(awaited_time_of_day(), 1'300U);
+  EXPECT_EQ(ask<proto::Count>(client, rewind).tasks(), 0U);
+  EXPECT_EQ(assignments(), 1U);
+  plan(5'000, 0);
+  EXPECT_EQ(assignments(), 0U) << "the wrong time is forgotten";
+}
+
 TEST_F(tasks_machine, version_1_answers_and_acts_as_a_program_without_version_2) {
   begin_at(1);
   const answer first = command(client, in_a_second());

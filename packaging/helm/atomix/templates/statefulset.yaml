@@ -58,6 +58,7 @@ spec:
             - {name: ATOMIX_ADDRESS, value: "$(ATOMIX_ID).$(DOMAIN):7001"}
             - {name: ATOMIX_LISTEN, value: "[::]:7001"}
             - {name: ATOMIX_ADMIN, value: "[::]:7080"}
+            - {name: ATOMIX_ADMIN_LOCAL_PAGE, value: "true"}
             - {name: ATOMIX_DATA, value: /var/lib/atomix/data}
             {{- if $tls }}
             - {name: ATOMIX_TLS_SHARED_NAME, value: {{ .Values.tls.name | replace "$" "$$" | quote }}}

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "actors/health/distance_findings.hpp"
+
+#include "actors/base/escaped_text.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
+#include <absl/time/time.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <cstdlib>
+#include <set>
+#include <vector>
+#include <utility>
+
+namespace atomix::actors {
+namespace {
+
+bool hears_its_leader(const member_status& s) {
+  const auto leader = std::ranges::find(s.members, s.leader_id, &member_status::peer::id);
+  return s.leader_id != 0 && leader != s.members.end() && leader->active;
+}
+
+}  // namespace
+
+std::string sentences_without_leader(const member_answers& given) {
+  const member_status* newest = nullptr;
+  std::set<std::string> answering;
+  for (const auto& [endpoint, answer] : given) {
+    if (!answer.ok()) continue;
+    answering.insert(answer->name);
+    const bool is_newer = newest == nullptr
+                          || std::pair{answer->term, answer->last} > std::pair{newest->term, newest->last};
+    if (is_newer) newest = &*answer;
+  }
+  if (newest != nullptr && hears_its_leader(*newest) && !answering.contains(newest->leader)) {
+    return absl::StrCat(
+        escaped(newest->leader),
+        " leads, as ",
+        escaped(newest->name),
+        " says, but cannot be reached from here. Check its address and the firewalls.");
+  }
+  std::string text = "No member leads, as far as the members that answered know. A majority must be up.";
+  std::vector<std::string> voters;
+  for (const member_status::peer& each : newest == nullptr ? std::vector<member_status::peer>{} : newest->members) {
+    if (!each.learns)
+      voters.push_back(escaped(each.name) + (answering.contains(each.name) ? "" : " (no answer)"));
+  }
+  if (voters.empty()) return text;
+  return absl::StrCat(
+      text, " Only voters count. As far as ", escaped(newest->name), " knows, they are: ", absl::StrJoin(voters, ", "), ".");
+}
+
+// An election takes two round trips to a majority, and the timeout needs a margin beyond that.
+void health_rules::add_distance_findings(const member_answers& given, cluster_health& to) {
+  std::set<std::uint64_t> seen;
+  const member_status* nearest = nullptr;
+  for (const auto& [endpoint, answer] : given) {
+    if (!answer.ok() || !seen.insert(answer->id).second) continue;
+    const distance_status& own = answer->distance;
+    const std::int64_t ahead_ms = own.clock_ahead_ms.value_or(0);
+    if (std::abs(ahead_ms) > distance_status::clock_error_ms_max) {
+      const std::string sentence = absl::StrCat(
+          "The clock of ",
+          escaped(answer->name),
+          " is ",
+          absl::FormatDuration(absl::Seconds(std::abs(ahead_ms) / 1000)),
+          ahead_ms > 0 ? " ahead of" : " behind",
+          " the other voters. Tasks follow the majority. Correct its time of day.");
+      to.notes.push_back({health_issue::wrong_clock, answer->name, "", sentence});
+    }
+    const member_status::peer* const entry = entry_of(*answer, *answer);
+    if (entry != nullptr && !entry->learns
+        && (nearest == nullptr
+            || own.majority_round_trip_ms < nearest->distance.majority_round_trip_ms))
+      nearest = &*answer;
+  }
+  if (nearest == nullptr) return;
+  const std::uint64_t trip_ms = nearest->distance.majority_round_trip_ms;
+  if (2 * trip_ms <= nearest->distance.election_timeout_ms) return;
+  const std::string sentence = absl::StrCat(
+      "The members are far apart: a round trip to a majority takes at least ",
+      trip_ms,
+      " ms. Give all members --election-timeout ",
+      (5 * trip_ms + 99) / 100 * 100,
+      "ms.");
+  to.notes.push_back({health_issue::far_apart, "", "", sentence});
+}
+
+}  // namespace atomix::actors

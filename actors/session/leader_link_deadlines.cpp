@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+// When the link dials, pings, and leaves a server.
+#include "actors/session/leader_link.hpp"
+
+#include "instrumentation/probe.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace atomix::actors {
+namespace {
+
+// In the first round each server gets little time: one that is down or cut off says nothing.
+constexpr std::uint64_t first_round_ms_max = 300;
+constexpr std::uint64_t dial_ms_max = 1000;
+constexpr std::uint64_t server_hello_ms_max = 500;
+constexpr std::uint64_t leaderless_ms_max = 1000;
+// A link that needs this long for a message is congested, and loses packets. Leaving it during a
+// TCP retransmission would restart the message.
+constexpr std::uint64_t slow_transfer_ms = 200;
+constexpr std::uint64_t retransmission_ms = 1500;
+
+}  // namespace
+
+// If a deadline has long passed, this process was paused. That must not count as a round trip.
+void leader_link::note_time(std::uint64_t now) {
+  constexpr std::uint64_t lateness_ms_max = 100;
+  const std::uint64_t last = std::exchange(last_turn_ms_, now);
+  if (now <= last + lateness_ms_max) return;
+  if (now - lateness_ms_max > deadline_ms(no_deadline)) resumed_ms_ = now;
+}
+
+void leader_link::on_tick(std::uint64_t now, std::uint64_t calls_since_ms) {
+  note_time(now);
+  if (now >= relay_.due_ms(search_.has_session()))
+    spares_.keep(connection_on(relay_.take(now), now));
+  if (now >= dial_due_ms_) {
+    dial(search_.next_server(now), now);
+  } else if (now >= silence_deadline_ms()) {
+    sometimes(probe::server_silent);
+    if (has_hello()) at_.is_spent = true;
+    if (is_attached()) patience_.on_silence(term_t{at_.as_leader.term});
+    relay_.on_unreachable(at_.server, now);
+    // A server that had only the short timeout may just be far away.
+    if (at_.phase != link_phase::dialling || !search_.is_first_round())
+      search_.suspect(at_.server, now);
+    abandon(at_.server.to_string() + " accepts connections but does not answer", now);
+  } else if (now >= leader_deadline_ms()) {
+    sometimes(probe::server_without_leader);
+    abandon(at_.server.to_string() + " knows no leader it can reach", now);
+  } else if (now >= ping_due_ms(calls_since_ms)) {
+    at_.last_ping_ms = now;
+    if (at_.first_ping_ms <= at_.received_ms) at_.first_ping_ms = now;
+    ahead().add().mutable_ping()->set_id(now);
+  }
+}
+
+std::uint64_t leader_link::deadline_ms(std::uint64_t calls_since_ms) const {
+  return std::min(
+      {relay_.due_ms(search_.has_session()),
+       dial_due_ms_,
+       silence_deadline_ms(),
+       leader_deadline_ms(),
+       ping_due_ms(calls_since_ms)});
+}
+
+// A connection takes two round trips: one for TCP, and one for TLS.
+std::uint64_t leader_link::silence_deadline_ms() const {
+  const std::uint64_t answer_ms = at_.phase == link_phase::idle ? 0 : answer_timeout_ms();
+  if (at_.phase == link_phase::dialling) {
+    const std::uint64_t least_ms = search_.is_first_round() ? first_round_ms_max : dial_ms_max;
+    return at_.phase_since_ms + std::max(least_ms, 2 * answer_ms);
+  }
+  if (at_.phase == link_phase::awaiting_hello)
+    return at_.phase_since_ms + std::max(server_hello_ms_max, answer_ms);
+  // Silence counts from a ping: if this process was paused, it has sent none.
+  if (at_.first_ping_ms <= at_.received_ms) return no_deadline;
+  const bool is_slow = at_.in_parts_since_ms != no_deadline
+                       && at_.received_ms >= at_.in_parts_since_ms + slow_transfer_ms;
+  const std::uint64_t wait_ms = std::max(options_.silence_ms - options_.ping_ms, answer_ms);
+  const std::uint64_t usual_ms = at_.first_ping_ms + wait_ms + (is_slow ? retransmission_ms : 0);
+  // A slow leader gets more time, but not what the session needs to connect to another one.
+  const std::uint64_t longer_ms =
+      at_.first_ping_ms + (wait_ms << patience_.doublings(at_.first_ping_ms));
+  const std::uint64_t reserve_ms = std::min(session_expiry_ms_, dial_ms_max + 3 * answer_ms);
+  return std::max(usual_ms, std::min(longer_ms, session_expiry_ms_ - reserve_ms));
+}
+
+std::uint64_t leader_link::leader_deadline_ms() const {
+  if (at_.phase != link_phase::awaiting_leader) return no_deadline;
+  return at_.phase_since_ms + (search_.is_first_round() ? first_round_ms_max : leaderless_ms_max);
+}
+
+// Pings come sooner while a call waits, so that the client leaves a stopped leader by the time that
+// the next one is elected.
+std::uint64_t leader_link::ping_due_ms(std::uint64_t calls_since_ms) const {
+  if (!has_hello()) return no_deadline;
+  const std::uint64_t last = std::max(at_.received_ms, at_.last_ping_ms);
+  const std::uint64_t usual = last + options_.ping_ms;
+  if (calls_since_ms != no_deadline)
+    return std::min(usual, std::max(last, calls_since_ms) + options_.ping_ms / 3);
+  if (!is_attached()) return usual;
+  // Pings are most of what an idle client costs, and a session with a long timeout can afford
+  // fewer.
+  constexpr std::uint64_t idle_ping_ms_max = 500;
+  return std::max(usual, last + std::min(options_.timeout_ms / 10, idle_ping_ms_max));
+}
+
+}  // namespace atomix::actors

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file When a session asks a member to relay it to the leader, and when it tries the direct way
+/// again. Both happen on a spare connection, so neither delays the search for the leader.
+#pragma once
+
+#include "actors/base/route.hpp"
+#include "actors/session/session_options.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <utility>
+
+namespace atomix::actors {
+
+class relay_choice {
+ public:
+  /// The leader, and a member that would relay to it.
+  struct offer {
+    net::address direct;
+    route relayed;
+  };
+
+  /// Records what the last server has said.
+  void on_offer(std::optional<offer> latest) { offer_ = std::move(latest); }
+  void on_unreachable(const net::address& server, std::uint64_t now) {
+    missed_.try_emplace(server, now);
+  }
+  /// `direct` is the leader's own address, if the session has reached it through a relay.
+  void on_attached(std::optional<net::address> direct, std::uint64_t now) {
+    if (!is_attached_ || direct != bypassed_) not_before_ms_ = direct ? now + direct_period_ms : 0;
+    bypassed_ = std::move(direct);
+    is_attached_ = true;
+    missed_.clear();
+  }
+  void on_detached() {
+    if (std::exchange(is_attached_, false)) not_before_ms_ = 0;
+  }
+
+  /// When `take` is due. A session that has just lost its leader waits for an election first:
+  /// otherwise each fail-over would cost each client another handshake.
+  [[nodiscard]] std::uint64_t due_ms(bool has_session) const {
+    constexpr std::uint64_t election_ms = 500;
+    if (is_attached_) return bypassed_ ? not_before_ms_ : no_deadline;
+    if (!offer_) return no_deadline;
+    if (bypassed_) return not_before_ms_;
+    const auto missed = missed_.find(offer_->direct);
+    if (missed == missed_.end()) return no_deadline;
+    return std::max(not_before_ms_, missed->second + (has_session ? election_ms : 0));
+  }
+  /// Returns the route to try. Requires: it is due.
+  [[nodiscard]] route take(std::uint64_t now) {
+    constexpr std::uint64_t relay_period_ms = 400;
+    not_before_ms_ = now + (is_attached_ ? direct_period_ms : relay_period_ms);
+    return is_attached_ ? route{*bypassed_} : offer_->relayed;
+  }
+
+ private:
+  static constexpr std::uint64_t direct_period_ms = 20'000;
+
+  std::optional<offer> offer_;
+  std::map<net::address, std::uint64_t> missed_;  // since when, after the session was last attached
+  std::optional<net::address> bypassed_;          // by the last attachment
+  bool is_attached_ = false;
+  std::uint64_t not_before_ms_ = 0;
+};
+
+}  // namespace atomix::actors
