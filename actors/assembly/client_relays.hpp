@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file Passes the frames of clients to members that they cannot reach, and the answers back.
 ///
-///   client --RelayRequest, hello, requests--> this member --RelayedClient, hello, requests--> member
+///   client --RelayRequest, hello, requests--> this member --RelayedClient, hello, requests-->
+///   member
 ///
 /// Each client gets a connection of its own, and one end closes when the other does. The transport
 /// goes on checking the client's certificate.
@@ -13,10 +14,10 @@
 
 #include <cstddef>
 #include <map>
-#include <string>
-#include <vector>
-#include <utility>
 #include <set>
+#include <string>
+#include <utility>
+#include <vector>
 
 namespace atomix::actors {
 
@@ -36,7 +37,9 @@ class client_relays final : private net::connection_handler {
   void on_frames(net::connection_id client, const std::vector<net::frame>& frames);
   void on_closed(net::connection_id client) { end(client, absl::OkStatus()); }
   void close_all();
-  [[nodiscard]] queue_level queue() const { return {"relayed_clients", relays_max, relays_.size()}; }
+  [[nodiscard]] queue_level queue() const {
+    return {"relayed_clients", relays_max, relays_.size()};
+  }
 
  private:
   static constexpr std::size_t relays_max = 8192;
@@ -66,7 +69,7 @@ class client_relays final : private net::connection_handler {
   close_connection close_client_;
   std::map<net::connection_id, relay> relays_;                // by client
   std::map<net::connection_id, net::connection_id> clients_;  // by onward connection
-  std::set<std::string> unreachable_as_listed_;                // names of members
+  std::set<std::string> unreachable_as_listed_;               // names of members
 };
 
 }  // namespace atomix::actors

@@ -11,8 +11,8 @@
 #include <cstdint>
 #include <cstdlib>
 #include <set>
-#include <vector>
 #include <utility>
+#include <vector>
 
 namespace atomix::actors {
 namespace {
@@ -30,8 +30,9 @@ std::string sentences_without_leader(const member_answers& given) {
   for (const auto& [endpoint, answer] : given) {
     if (!answer.ok()) continue;
     answering.insert(answer->name);
-    const bool is_newer = newest == nullptr
-                          || std::pair{answer->term, answer->last} > std::pair{newest->term, newest->last};
+    const bool is_newer =
+        newest == nullptr
+        || std::pair{answer->term, answer->last} > std::pair{newest->term, newest->last};
     if (is_newer) newest = &*answer;
   }
   if (newest != nullptr && hears_its_leader(*newest) && !answering.contains(newest->leader)) {
@@ -41,15 +42,22 @@ std::string sentences_without_leader(const member_answers& given) {
         escaped(newest->name),
         " says, but cannot be reached from here. Check its address and the firewalls.");
   }
-  std::string text = "No member leads, as far as the members that answered know. A majority must be up.";
+  std::string text =
+      "No member leads, as far as the members that answered know. A majority must be up.";
   std::vector<std::string> voters;
-  for (const member_status::peer& each : newest == nullptr ? std::vector<member_status::peer>{} : newest->members) {
+  for (const member_status::peer& each :
+       newest == nullptr ? std::vector<member_status::peer>{} : newest->members) {
     if (!each.learns)
       voters.push_back(escaped(each.name) + (answering.contains(each.name) ? "" : " (no answer)"));
   }
   if (voters.empty()) return text;
   return absl::StrCat(
-      text, " Only voters count. As far as ", escaped(newest->name), " knows, they are: ", absl::StrJoin(voters, ", "), ".");
+      text,
+      " Only voters count. As far as ",
+      escaped(newest->name),
+      " knows, they are: ",
+      absl::StrJoin(voters, ", "),
+      ".");
 }
 
 // An election takes two round trips to a majority, and the timeout needs a margin beyond that.

@@ -33,7 +33,8 @@ class link_silence {
     return std::exchange(of.has_timer, true) ? std::nullopt : of.due;
   }
   void on_answer(node_id peer) {
-    if (const auto of = peers_.find(peer); of != peers_.end()) of->second = {.has_timer = of->second.has_timer};
+    if (const auto of = peers_.find(peer); of != peers_.end())
+      of->second = {.has_timer = of->second.has_timer};
   }
   [[nodiscard]] verdict on_timer(node_id peer, time_point now) {
     constexpr unsigned doublings_max = 4;

@@ -83,6 +83,10 @@ class leader_link {
   void on_renewal(std::uint64_t sent_ms, std::uint64_t expiry_ms, std::uint64_t now);
   /// The time after which an answer of the server is overdue, by the measured round trips.
   [[nodiscard]] std::uint64_t answer_timeout_ms() const { return patience_.timeout_ms(at_.way()); }
+  /// Whether the session has lately left this leader, which was only slow.
+  [[nodiscard]] bool is_leader_slow(std::uint64_t now) const {
+    return patience_.doublings(now) != 0;
+  }
   void on_session_confirmed() { search_.on_session_confirmed(); }
   /// Reconnects, because frames that are still in flight belong to the old session.
   void on_session_expired(std::uint64_t now);

@@ -45,7 +45,7 @@ void live_session::add(session_call&& call, std::uint64_t now) {
   if (call_count() >= limits.outstanding_max
       || calls_.bytes() + bytes > limits.outstanding_bytes_max)
     return complete_call(call.done, too_many_calls(limits));
-  auto* const out = link_.is_attached() ? &link_.out() : nullptr;
+  auto* const out = link_.is_attached() && !holds_calls_ ? &link_.out() : nullptr;
   if (call.is_query) return calls_.add_query(std::move(call), now, out);
   calls_.add_command(std::move(call), order_.acknowledge(), now, out);
 }
@@ -62,6 +62,13 @@ void live_session::reattach(std::uint64_t now) {
   // Send these in a frame of their own. Large calls may follow in this turn, and the server handles
   // no keep-alive before it has the whole frame with the attach.
   link_.flush(now);
+  // The calls may be what makes the leader slow. Then they must not delay the renewal once more.
+  holds_calls_ = link_.is_leader_slow(now) && !is_closing();
+  holds_calls_ ? calls_.restart_timers(now) : send_calls(now);
+}
+
+void live_session::send_calls(std::uint64_t now) {
+  holds_calls_ = false;
   calls_.resend_all(now, link_.out());
   if (is_closing()) send_close();  // last, so that calls made before `close` take effect first
 }
@@ -69,7 +76,7 @@ void live_session::reattach(std::uint64_t now) {
 void live_session::begin_close(std::uint64_t now) {
   if (is_closing()) return;
   close_deadline_ms_ = now + close_ms_max;
-  if (link_.is_attached()) send_close();
+  if (link_.is_attached()) holds_calls_ ? send_calls(now) : send_close();
 }
 
 void live_session::send_keep_alive(std::uint64_t now) {
@@ -138,6 +145,7 @@ void live_session::on_kept(const wire::SessionKept& kept, std::uint64_t now) {
   // A late answer from a former leader does not make the session usable.
   if (!link_.is_attached()) return;
   mailbox_.set_state(session_state::connected, id_);
+  if (holds_calls_) send_calls(now);
   // Earlier events have arrived by now, unless they were lost. Nothing else reveals the loss of a
   // last event, such as the grant of a lock.
   if (order_.has_events(kept.last_event())) return;

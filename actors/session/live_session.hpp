@@ -79,6 +79,7 @@ class live_session {
   [[nodiscard]] bool is_closing() const { return close_deadline_ms_ != no_deadline; }
   [[nodiscard]] std::uint64_t calls_resend_due_ms() const;
   void send_keep_alive(std::uint64_t now);
+  void send_calls(std::uint64_t now);
   void send_close();
   void on_kept(const wire::SessionKept& kept, std::uint64_t now);
 
@@ -91,6 +92,7 @@ class live_session {
   delivery_order order_;
   std::uint64_t attach_attempts_ = 0;
   std::uint64_t close_deadline_ms_ = no_deadline;
+  bool holds_calls_ = false;  // until a keep-alive is confirmed
   bool is_acknowledgement_awaited_ = false;
 };
 

@@ -13,7 +13,8 @@ void draw_steady_distance(prng chance, const std::set<fault_kind>& allowed, scen
   if (kinds.empty() || drawn.time <= 3 * second || drawn.cluster.has_upgrade()) return;
   if (!chance.chance(1, allowed.size() > 4 ? 8 : 2)) return;
   const plan_limits limits{drawn.time, drawn.cluster.replicas, drawn.cluster.clients, allowed};
-  fault only = draw_fault(chance, kinds[chance.below(kinds.size())], chance.below(3 * second), limits);
+  fault only =
+      draw_fault(chance, kinds[chance.below(kinds.size())], chance.below(3 * second), limits);
   only.duration = drawn.time - only.start;
   drawn.faults.faults = {only};
   drawn.network = {drawn.network.base, drawn.network.tail};
@@ -23,10 +24,12 @@ void draw_steady_distance(prng chance, const std::set<fault_kind>& allowed, scen
 
 void spare_clocks_of_majorities(scenario& drawn) {
   const bool keeps_voters =
-      drawn.cluster.replicas >= 3 && !drawn.cluster.has_upgrade() && drawn.cluster.balance_options == 0
+      drawn.cluster.replicas >= 3 && !drawn.cluster.has_upgrade()
+      && drawn.cluster.balance_options == 0
       && std::ranges::none_of(drawn.faults.faults, needs_operator, &fault::kind);
   if (keeps_voters) return;
-  std::erase_if(drawn.faults.faults, [](const fault& f) { return f.kind == fault_kind::wrong_clock; });
+  std::erase_if(
+      drawn.faults.faults, [](const fault& f) { return f.kind == fault_kind::wrong_clock; });
 }
 
 }  // namespace atomix::sim
