@@ -142,15 +142,16 @@ TEST_F(TcpLookup, ANameIsLookedUpAgainAtEachDial) {
   expect_echo({"moved.test", bound.port});
 }
 
+// With some lines of nsswitch.conf, an outage of the DNS looks like a name that does not exist.
 TEST_F(TcpLookup, TheLastAnswerCountsWhileNoNameServerAnswers) {
   const auto bound = listen();
-  for (const char* const answer : {"127.0.0.1", "no answer"}) {
-    names().hosts["known.test"] = answer;
-    expect_echo({"known.test", bound.port});
-  }
   for (const char* const answer : {"no such name", "no answer"}) {
     names().hosts["known.test"] = answer;
     expect_closed(dial({"known.test", bound.port}), absl::StatusCode::kUnavailable, "looked up");
+  }
+  for (const char* const answer : {"127.0.0.1", "no answer", "no such name", "no answer"}) {
+    names().hosts["known.test"] = answer;
+    expect_echo({"known.test", bound.port});
   }
 }
 
