@@ -57,6 +57,7 @@ std::map<std::string, option_setter> setters_of(replica_options& o) {
   return {
       {"address", text_into(o.address)},
       {"admin", ignored},
+      {"admin-local-page", ignored},
       {"backup-count", parsed_into(o.backup_count, parse_count)},
       {"cluster", parsed_into(o.members, split_list)},
       {"cluster-alias", text_into(o.cluster_alias)},

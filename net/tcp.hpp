@@ -48,7 +48,7 @@ struct tcp_options {
   /// more poll of the sockets.
   std::function<void(std::function<void()>)> at_end_of_turn = nullptr;
   /// The timeout of a client's TLS handshake, which may queue behind many others. Members do not
-  /// queue, and use `connect_timeout`.
+  /// queue, and wait twice the `connect_timeout`: a tunnel may still have to connect.
   std::chrono::milliseconds handshake_timeout{60'000};
 };
 

@@ -22,6 +22,21 @@ bool hears_its_leader(const member_status& s) {
   return s.leader_id != 0 && leader != s.members.end() && leader->active;
 }
 
+// If only two voters are up, each differs from the other.
+std::string sentence_on_clock(const member_status& of, bool is_alone) {
+  const std::int64_t ahead_ms = of.distance.clock_ahead_ms.value_or(0);
+  return absl::StrCat(
+      "The clock of ",
+      escaped(of.name),
+      " is ",
+      absl::FormatDuration(absl::Seconds(std::abs(ahead_ms) / 1000)),
+      ahead_ms > 0 ? " ahead of" : " behind",
+      is_alone
+          ? " the other voters. Tasks follow the majority. Correct its time of day."
+          : " the other voters that it hears. Several clocks differ, so tasks may wait for a late "
+            "one. Find out which is wrong.");
+}
+
 }  // namespace
 
 std::string sentences_without_leader(const member_answers& given) {
@@ -35,7 +50,8 @@ std::string sentences_without_leader(const member_answers& given) {
         || std::pair{answer->term, answer->last} > std::pair{newest->term, newest->last};
     if (is_newer) newest = &*answer;
   }
-  if (newest != nullptr && hears_its_leader(*newest) && !answering.contains(newest->leader)) {
+  if (newest == nullptr) return "No member has answered, so it is not known whether one leads.";
+  if (hears_its_leader(*newest) && !answering.contains(newest->leader)) {
     return absl::StrCat(
         escaped(newest->leader),
         " leads, as ",
@@ -45,8 +61,7 @@ std::string sentences_without_leader(const member_answers& given) {
   std::string text =
       "No member leads, as far as the members that answered know. A majority must be up.";
   std::vector<std::string> voters;
-  for (const member_status::peer& each :
-       newest == nullptr ? std::vector<member_status::peer>{} : newest->members) {
+  for (const member_status::peer& each : newest->members) {
     if (!each.learns)
       voters.push_back(escaped(each.name) + (answering.contains(each.name) ? "" : " (no answer)"));
   }
@@ -64,26 +79,21 @@ std::string sentences_without_leader(const member_answers& given) {
 void health_rules::add_distance_findings(const member_answers& given, cluster_health& to) {
   std::set<std::uint64_t> seen;
   const member_status* nearest = nullptr;
+  std::vector<const member_status*> wrong;
   for (const auto& [endpoint, answer] : given) {
     if (!answer.ok() || !seen.insert(answer->id).second) continue;
     const distance_status& own = answer->distance;
-    const std::int64_t ahead_ms = own.clock_ahead_ms.value_or(0);
-    if (std::abs(ahead_ms) > distance_status::clock_error_ms_max) {
-      const std::string sentence = absl::StrCat(
-          "The clock of ",
-          escaped(answer->name),
-          " is ",
-          absl::FormatDuration(absl::Seconds(std::abs(ahead_ms) / 1000)),
-          ahead_ms > 0 ? " ahead of" : " behind",
-          " the other voters. Tasks follow the majority. Correct its time of day.");
-      to.notes.push_back({health_issue::wrong_clock, answer->name, "", sentence});
-    }
+    if (std::abs(own.clock_ahead_ms.value_or(0)) > distance_status::clock_error_ms_max)
+      wrong.push_back(&*answer);
     const member_status::peer* const entry = entry_of(*answer, *answer);
     if (entry != nullptr && !entry->learns
         && (nearest == nullptr
             || own.majority_round_trip_ms < nearest->distance.majority_round_trip_ms))
       nearest = &*answer;
   }
+  for (const member_status* const each : wrong)
+    to.notes.push_back(
+        {health_issue::wrong_clock, each->name, "", sentence_on_clock(*each, wrong.size() == 1)});
   if (nearest == nullptr) return;
   const std::uint64_t trip_ms = nearest->distance.majority_round_trip_ms;
   if (2 * trip_ms <= nearest->distance.election_timeout_ms) return;

@@ -56,6 +56,10 @@ void leader_link::attach(std::uint64_t now) {
   const net::address* const direct = search_.address_of(at_.server_id);
   const bool is_relayed = !at_.relayed_to.empty() && direct != nullptr;
   relay_.on_attached(is_relayed ? std::optional{*direct} : std::nullopt, now);
+  const auto listed = at_.members.find(at_.as_leader.name);
+  const bool is_own_address =
+      listed == at_.members.end() || listed->second.address == at_.server.to_string();
+  entry_.on_attached(is_relayed || !is_own_address ? std::optional{at_.server} : std::nullopt);
   patience_.on_attached(term_t{at_.as_leader.term}, now);
   if (line_ && at_.takes_parts) line_->begin_pacing();
   mailbox_.cluster()->update(at_.members, at_.as_leader);
@@ -248,6 +252,7 @@ bool leader_link::on_hello(const wire::ServerHello& hello, std::uint64_t now) {
   at_.takes_parts = hello.takes_parts();
   at_.relays = hello.relays();
   search_.on_answer(at_.server);
+  entry_.on_answer(at_.server, now);
   on_pong(at_.greeted_ms, now);
   return on_leadership(hello.leadership(), now);
 }
@@ -264,12 +269,12 @@ void leader_link::on_renewal(std::uint64_t sent_ms, std::uint64_t expiry_ms, std
 }
 
 // A relayed connection has only a client's rights, so a member that calls for others needs its own.
-void leader_link::note_offer(node_id leader) {
+void leader_link::note_offer(node_id leader, std::uint64_t now) {
   const net::address* const direct = search_.address_of(leader);
   const auto name = at_.names.find(leader);
   if (direct == nullptr || name == at_.names.end() || !at_.relays || options_.calls_for_others)
-    return relay_.on_offer(std::nullopt);
-  relay_.on_offer(relay_choice::offer{*direct, {at_.server, name->second}});
+    return relay_.on_offer(std::nullopt, now);
+  relay_.on_offer(relay_choice::offer{*direct, {at_.server, name->second}}, now);
 }
 
 bool leader_link::on_leadership(const wire::Leadership& reported, std::uint64_t now) {
@@ -278,7 +283,7 @@ bool leader_link::on_leadership(const wire::Leadership& reported, std::uint64_t 
   if (news == outdated || (news == unchanged && is_attached())) return false;
   at_.as_leader.term = reported.term();
   const bool leads = !at_.server_id.is_none() && at_.server_id == node_id{reported.leader()};
-  if (!leads || !at_.relayed_to.empty()) note_offer(node_id{reported.leader()});
+  if (!leads || !at_.relayed_to.empty()) note_offer(node_id{reported.leader()}, now);
   if (leads) return true;
   const net::address* const leader = search_.leader_address(now);
   if (leader != nullptr && route{*leader} == at_.way() && has_hello()) {

@@ -7,6 +7,7 @@
 ///     ^--------- closed, silent or redirected ---------------------'
 #pragma once
 
+#include "actors/session/entry_probe.hpp"
 #include "actors/session/leader_search.hpp"
 #include "actors/session/link_patience.hpp"
 #include "actors/session/relay_choice.hpp"
@@ -139,11 +140,18 @@ class leader_link {
   void send_hello(net::connection_id connection, const route& way);
   [[nodiscard]] spare_connection connection_on(const route& way, std::uint64_t now);
   [[nodiscard]] bool is_worth_a_switch(const spare_connection& spare, const net::frame& answer);
-  void note_offer(node_id leader);
+  void note_offer(node_id leader, std::uint64_t now);
+  void probe_entry(std::uint64_t now);
   void look_up_members();
   void leave();
   void move_to(net::address server, std::uint64_t now);
   void abandon(std::string why, std::uint64_t now);
+  [[nodiscard]] std::uint64_t relay_due_ms() const {
+    return relay_.due_ms(search_.has_session(), entry_.has_entry());
+  }
+  [[nodiscard]] std::uint64_t entry_due_ms() const {
+    return is_attached() ? no_deadline : entry_.due_ms();
+  }
   [[nodiscard]] std::uint64_t silence_deadline_ms() const;
   [[nodiscard]] std::uint64_t leader_deadline_ms() const;
   [[nodiscard]] std::uint64_t ping_due_ms(std::uint64_t calls_since_ms) const;
@@ -160,6 +168,7 @@ class leader_link {
   spare_connections spares_;
   link_patience patience_;
   relay_choice relay_;
+  entry_probe entry_;
   std::uint64_t session_expiry_ms_ = 0;
   std::uint64_t last_turn_ms_ = 0;
   std::uint64_t resumed_ms_ = 0;  // when the last pause of this process ended

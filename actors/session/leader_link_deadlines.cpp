@@ -30,10 +30,18 @@ void leader_link::note_time(std::uint64_t now) {
   if (now - lateness_ms_max > deadline_ms(no_deadline)) resumed_ms_ = now;
 }
 
+// A new connection to a load balancer may lead to another member than the last one did.
+void leader_link::probe_entry(std::uint64_t now) {
+  const route way{entry_.take(now, answer_timeout_ms())};
+  if (at_.phase != link_phase::idle && at_.way() == way) return;
+  if (const auto former = spares_.take(way, now)) network_.close(former->connection);
+  spares_.keep(connection_on(way, now));
+}
+
 void leader_link::on_tick(std::uint64_t now, std::uint64_t calls_since_ms) {
   note_time(now);
-  if (now >= relay_.due_ms(search_.has_session()))
-    spares_.keep(connection_on(relay_.take(now), now));
+  if (now >= relay_due_ms()) spares_.keep(connection_on(relay_.take(now), now));
+  if (now >= entry_due_ms()) probe_entry(now);
   if (now >= dial_due_ms_) {
     dial(search_.next_server(now), now);
   } else if (now >= silence_deadline_ms()) {
@@ -44,7 +52,10 @@ void leader_link::on_tick(std::uint64_t now, std::uint64_t calls_since_ms) {
     // A server that had only the short timeout may just be far away.
     if (at_.phase != link_phase::dialling || !search_.is_first_round())
       search_.suspect(at_.server, now);
-    abandon(at_.server.to_string() + " accepts connections but does not answer", now);
+    const bool is_open = at_.phase != link_phase::dialling;
+    abandon(
+        at_.server.to_string() + (is_open ? " accepts connections but" : "") + " does not answer",
+        now);
   } else if (now >= leader_deadline_ms()) {
     sometimes(probe::server_without_leader);
     abandon(at_.server.to_string() + " knows no leader it can reach", now);
@@ -57,7 +68,8 @@ void leader_link::on_tick(std::uint64_t now, std::uint64_t calls_since_ms) {
 
 std::uint64_t leader_link::deadline_ms(std::uint64_t calls_since_ms) const {
   return std::min(
-      {relay_.due_ms(search_.has_session()),
+      {relay_due_ms(),
+       entry_due_ms(),
        dial_due_ms_,
        silence_deadline_ms(),
        leader_deadline_ms(),

@@ -23,7 +23,13 @@ class relay_choice {
   };
 
   /// Records what the last server has said.
-  void on_offer(std::optional<offer> latest) { offer_ = std::move(latest); }
+  void on_offer(std::optional<offer> latest, std::uint64_t now) {
+    if (!is_attached_ && latest && (!offer_ || latest->direct != offer_->direct)) {
+      not_before_ms_ = 0;
+      offered_ms_ = now;
+    }
+    offer_ = std::move(latest);
+  }
   void on_unreachable(const net::address& server, std::uint64_t now) {
     missed_.try_emplace(server, now);
   }
@@ -33,6 +39,7 @@ class relay_choice {
     bypassed_ = std::move(direct);
     is_attached_ = true;
     missed_.clear();
+    if (!bypassed_) offer_.reset();
   }
   void on_detached() {
     if (std::exchange(is_attached_, false)) not_before_ms_ = 0;
@@ -40,11 +47,12 @@ class relay_choice {
 
   /// When `take` is due. A session that has just lost its leader waits for an election first:
   /// otherwise each fail-over would cost each client another handshake.
-  [[nodiscard]] std::uint64_t due_ms(bool has_session) const {
+  [[nodiscard]] std::uint64_t due_ms(bool has_session, bool has_entry) const {
     constexpr std::uint64_t election_ms = 500;
     if (is_attached_) return bypassed_ ? not_before_ms_ : no_deadline;
     if (!offer_) return no_deadline;
     if (bypassed_) return not_before_ms_;
+    if (has_entry) return std::max(not_before_ms_, offered_ms_ + election_ms);
     const auto missed = missed_.find(offer_->direct);
     if (missed == missed_.end()) return no_deadline;
     return std::max(not_before_ms_, missed->second + (has_session ? election_ms : 0));
@@ -64,6 +72,7 @@ class relay_choice {
   std::optional<net::address> bypassed_;          // by the last attachment
   bool is_attached_ = false;
   std::uint64_t not_before_ms_ = 0;
+  std::uint64_t offered_ms_ = 0;  // since when the offers name this leader
 };
 
 }  // namespace atomix::actors

@@ -94,9 +94,11 @@ bool snapshot_sender::is_newest_damaged() const {
   return !damaged_.is_none() && damaged_ == newest_.index;
 }
 
+// A late request opens the file of a complete transfer again, and nothing closes it for a minute.
 bool snapshot_sender::is_sending_to_member() const {
   return std::ranges::any_of(uploads_, [](const auto& each) {
-    return !each.first.is_client && each.second.has_begun && each.second.file != nullptr;
+    const upload& up = each.second;
+    return !each.first.is_client && up.has_begun && up.file != nullptr && !up.is_complete;
   });
 }
 

@@ -46,7 +46,7 @@ void tcp_connection::begin_handshake() {
   stream_ = tls_to(*options.tls, dialled_.host);
   is_handshaking_ = true;
   timer_.expires_after(
-      options.tls->is_of_member() ? options.connect_timeout : options.handshake_timeout);
+      options.tls->is_of_member() ? 2 * options.connect_timeout : options.handshake_timeout);
   timer_.async_wait([weak = weak_from_this()](const std::error_code& error) {
     const auto self = weak.lock();
     if (self && !error && (self->is_handshaking_ || self->handler_ == nullptr))

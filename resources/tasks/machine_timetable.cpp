@@ -56,7 +56,8 @@ void machine::apply(commit_context& c, const proto::Rewind& op) {
   const std::uint64_t now = op.now_ms();
   proto::Count moved;
   for (const auto& [next_ms, number] : std::set{timetable_}) {
-    const std::uint64_t every_ms = plans_.at(number).every_ms;
+    const auto planned = plans_.find(number);
+    const std::uint64_t every_ms = planned == plans_.end() ? 0 : planned->second.every_ms;
     if (every_ms == 0 || next_ms <= now || next_ms - now <= every_ms) continue;
     if (next_ms - every_ms > time_of_day_ms_) continue;
     timetable_.erase({next_ms, number});

@@ -93,7 +93,9 @@ void draw_connecting_faults(prng chance, const plan_limits& limits, fault_plan& 
   for (const fault_kind kind : limits.kinds) {
     if (!is_of_connecting(kind) || limits.duration <= earliest) continue;
     const bool is_hunt = kind == fault_kind::interrupted_exchange;
-    if (limits.kinds.size() > 4 && !chance.chance(1, is_hunt ? 3 : 7)) continue;
+    // A wrong clock is left out later if the voters may change.
+    const bool is_frequent = is_hunt || kind == fault_kind::wrong_clock;
+    if (limits.kinds.size() > 4 && !chance.chance(1, is_frequent ? 3 : 7)) continue;
     const sim_time at =
         is_hunt ? chance.below(limits.duration / 2) : chance.between(earliest, limits.duration - 1);
     plan.faults.push_back(draw_fault(chance, kind, at, limits));

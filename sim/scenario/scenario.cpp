@@ -47,7 +47,11 @@ fault_free_window scenario::fault_free_window_until(sim_time now) const {
         return !f.lasting || spares_majority(f, cluster.replicas);
       });
   if (!majority_left) return {};
-  fault_free_window quiet{*over + time_to_find_back, std::min(now, time)};
+  // The restarts of an upgrade are no part of the plan, and a rollback may come at any time.
+  if (cluster.rollbacks != 0) return {};
+  const sim_time upgraded =
+      cluster.older_programs == 0 ? 0 : cluster.upgrade_ms * millisecond + 2 * second;
+  fault_free_window quiet{std::max(*over, upgraded) + time_to_find_back, std::min(now, time)};
   for (const fault& f : faults.faults)
     if (f.lasting) quiet.blow = std::min(quiet.blow, f.start);
   // Clients that were told of few replicas must have had time to learn of the others.

@@ -57,7 +57,7 @@ class Link:
         self._sockets.append(near)
         try:
             if not self.admits_clients and not is_of_member(near.recv(65536, socket.MSG_PEEK) or bytes(5)):
-                raise ConnectionRefusedError
+                return  # without a word, as a firewall does
             far = socket.create_connection(("127.0.0.1", target))
         except OSError:
             near.close()

@@ -43,8 +43,23 @@ class Relays(unittest.TestCase):
         self.assertEqual(cluster.metrics("n3")['atomix_queue_limit{queue="relayed_clients"}'], 8192)
         for name in ("n2", "n3", "n1"):
             cluster.let_lead(name)
-        cluster.kill("n1")
+        cluster.kill("n1", signal.SIGSTOP)
         self.assertEqual(cluster.call("lock", "run", "l", "--wait", "7s", "--timeout", "20s", "--", "true").returncode, 1)
+        holder.close_input()
+        self.assertEqual(holder.wait(), 0, holder.seen)
+
+    def test_a_command_goes_on_when_the_leader_behind_the_relay_freezes(self):
+        class PatientThird(LinkedCluster):
+            def command(self, name):
+                return [*super().command(name), "--heartbeat=80ms", f"--election-timeout={1000 if name == 'n3' else 400}ms"]
+
+        cluster = PatientThird(self.addCleanup, "require")
+        cluster.let_lead("n1")
+        cluster.leave_only("n3")
+        holder = cluster.process("lock", "run", "l", "--session-timeout", "3s", *HOLD)
+        holder.line_with("held")
+        cluster.kill("n1", signal.SIGSTOP)
+        self.assertEqual(cluster.call("lock", "run", "l", "--wait", "3s", "--timeout", "20s", "--", "true").returncode, 1)
         holder.close_input()
         self.assertEqual(holder.wait(), 0, holder.seen)
 

@@ -44,9 +44,10 @@ int list(const call_arguments& a) {
   return exit_ok;
 }
 
-absl::Status ask_leader(const call_arguments& a) {
+absl::Status ask_leader(const call_arguments& a, bool& was_sent) {
   const auto leader = find_leader(a.servers, a.timeout, a.tls, a.cluster);
   if (!leader.ok()) return leader.status();
+  was_sent = true;
   return actors::repeatable_if_leader_changed(
       client::remove_member(leader->endpoint, a.name, a.timeout, a.tls));
 }
@@ -55,8 +56,9 @@ absl::Status ask_leader(const call_arguments& a) {
 // outcome.
 int remove(const call_arguments& a) {
   bool is_repeated = false;
+  bool was_sent = false;
   const absl::Status outcome = retry_for(a.timeout, [&] {
-    const absl::Status answer = ask_leader(a);
+    const absl::Status answer = ask_leader(a, was_sent);
     return std::exchange(is_repeated, true) && absl::IsNotFound(answer) ? absl::OkStatus() : answer;
   });
   // This succeeds, so that a script may repeat it. The message reveals a mistyped name.
@@ -64,6 +66,8 @@ int remove(const call_arguments& a) {
     say(absl::StrCat("Nothing to remove: ", outcome.message(), "."));
     return exit_ok;
   }
+  if (was_sent && absl::IsUnavailable(outcome))
+    say("A leader has got the request, so the member may be removed. See: atomix member list");
   if (!outcome.ok()) return fail(outcome);
   print_record(a.output, {{"removed", a.name}});
   return exit_ok;

@@ -158,6 +158,8 @@ int run(const call_arguments& a) {
   for (const auto& [endpoint, answer] : found.answers) {
     if (endpoint.find('/') != std::string::npos && answer.ok())
       say(answer->name + " cannot be reached from here, and has answered through another member.");
+    if (absl::IsDeadlineExceeded(answer.status()))
+      say("If " + endpoint + " is far away, give it more time with --timeout.");
   }
   if (const std::string due = actors::upgrade_sentences(found.answers); !due.empty()) say(due);
   if (const std::string thrown = actors::exception_sentences(found.answers); !thrown.empty())

@@ -231,7 +231,7 @@ int hold_while_running(
     int code = guard(c, parts, *held, a.session_timeout);
     parts.front.tell(work_has_ended);
     if (const int error = parts.command.start_error()) code = fail_to_start(program, error);
-    held->release(milliseconds{1000});
+    held->release(milliseconds{held->loss().is_suspended() ? 1000 : 3000});
     return code;
   });
 }

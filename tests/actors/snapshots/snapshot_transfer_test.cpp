@@ -88,6 +88,17 @@ TEST_F(snapshot_transfer, a_finished_transfer_keeps_no_log_that_an_operator_want
   EXPECT_EQ(sender.cut_point(wanted), wanted);
 }
 
+// While it sends, a member does not check whether its state has shrunk below the quota.
+TEST_F(snapshot_transfer, a_late_request_does_not_make_a_finished_transfer_run_again) {
+  fetch(last.index);
+  part_wanted late;
+  late.by.member = peer;
+  late.index = last.index;
+  late.offset = late.bytes_max = 100;
+  sender.answer(late);
+  EXPECT_FALSE(sender.is_sending_to_member());
+}
+
 TEST(applied_bytes, a_snapshot_covers_no_large_entries_behind_its_index) {
   applied_bytes log;
   log.note(index_t{100}, 1'000, 500);
