@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file A session that has reached its leader through a relay, a tunnel or a load balancer may reach
-/// no member at the member's own address. So while it searches, it also dials that entry again.
+/// \file A session that has reached its leader through a relay, a tunnel or a load balancer may
+/// reach no member at the member's own address. So while it searches, it also dials that entry
+/// again.
 #pragma once
 
 #include "actors/session/session_options.hpp"
@@ -35,7 +36,8 @@ class entry_probe {
   [[nodiscard]] net::address take(std::uint64_t now, std::uint64_t answer_timeout_ms) {
     constexpr unsigned doublings_max = 6;
     due_ms_ =
-        now + (std::max(period_ms, 3 * answer_timeout_ms) << std::min(unanswered_++, doublings_max));
+        now
+        + (std::max(period_ms, 3 * answer_timeout_ms) << std::min(unanswered_++, doublings_max));
     return *entry_;
   }
 

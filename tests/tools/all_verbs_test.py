@@ -57,7 +57,7 @@ ROWS: dict[str, tuple[str, int | None, *tuple[str, ...]]] = {
     "topic delete": ("t", 1),
     "tasks submit": ("t x", 1, "t x --at noon", "t x --every 0"), "tasks work": ("t -- true", 1, "t --concurrency 0 -- true"),
     "tasks status": ("t", 1, LONG), "tasks list": ("t", 1), "tasks failed": ("t", 1), "tasks cancel": ("t 1", 3),
-    "tasks rewind": ("t",), "tasks retry": ("t", 1), "tasks discard": ("t", 1), "tasks configure": ("t", 1, "t --tries 0"),
+    "tasks rewind": ("t", 1), "tasks retry": ("t", 1), "tasks discard": ("t", 1), "tasks configure": ("t", 1, "t --tries 0"),
     "tasks reconfigure": ("t", 1, "t --tries 0"), "tasks scheduled": ("t", 1), "tasks delete": ("t", 1),
     "queue offer": ("q x", 3, f"{LONG} x"), "queue poll": ("q", 3), "queue remove": ("q x", 3), "queue clear": ("q", 1),
     "queue configure": ("q", 1, "q --limit 0", "q --limit 1000001"), "queue take": ("q", 3), "queue peek": ("q", 3),

@@ -7,6 +7,8 @@
 #include "net/wire.pb.h"
 #include "net/wire_codec.hpp"
 
+#include "instrumentation/planted.hpp"
+
 #include <functional>
 #include <string>
 #include <utility>
@@ -199,19 +201,34 @@ TEST_F(peers_test, a_link_keeps_its_number_whatever_lists_say) {
   EXPECT_EQ(sent(link), (words{"hello", "raft"}));
 }
 
-TEST_F(peers_test, a_newcomer_with_the_name_of_a_member_gets_a_link_of_its_own) {
-  open();
-  const net::connection_id to_member = newest();
+wire::PeerHello hello_of_twin() {
   wire::PeerHello twin;
   twin.set_from(id_of("twin").value());
   twin.set_uuid("another");
   twin.set_address("elsewhere:1");
   twin.mutable_newcomer()->set_joins(true);
-  call(twin);
+  return twin;
+}
+
+TEST_F(peers_test, a_newcomer_with_the_name_of_a_member_gets_a_link_of_its_own) {
+  open();
+  const net::connection_id to_member = newest();
+  call(hello_of_twin());
   EXPECT_NE(newest(), to_member);
   tell(connection_closed{newest_caller, absl::UnavailableError("stopped")});
   send_something();
   EXPECT_EQ(sent(to_member), (words{"hello", "raft"}));
+}
+
+TEST_F(peers_test, the_planted_bug_that_gives_it_the_link_of_the_member_is_found) {
+  open();
+  const net::connection_id to_member = newest();
+  plant(bug::link_follows_name);
+  call(hello_of_twin());
+  tell(connection_closed{newest_caller, absl::UnavailableError("stopped")});
+  send_something();
+  plant(bug::none);
+  EXPECT_NE(sent(to_member), (words{"hello", "raft"}));
 }
 
 TEST_F(peers_test, a_copy_of_a_connected_member_is_refused) {

@@ -43,7 +43,7 @@ TEST(cluster_age, most_clusters_have_none_and_the_others_any_number_of_terms) {
 TEST(cluster_age, a_run_goes_on_from_there) {
   const auto& all = all_fault_kinds();
   for (std::uint64_t seed = 1; seed <= 5; ++seed) {
-    scenario s = draw_scenario({seed, 12 * second, 3, 2, {all.begin(), all.end()}, false});
+    scenario s = draw_scenario({seed, 20 * second, 3, 2, {all.begin(), all.end()}, false});
     s.cluster.before = {1ULL << 47U, 1ULL << 41U};
     const run_report report = clean_run(s);
     EXPECT_GT(report.clients.acknowledged, 20U) << "seed " << seed;

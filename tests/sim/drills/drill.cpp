@@ -155,9 +155,12 @@ AssertionResult drill::logs(const extra_server& server, const std::string& words
 }
 
 AssertionResult drill::is_healthy() const {
+  const actors::cluster_health health = context().health_of(addresses());
+  std::string said = actors::verdict_sentences(health);
+  for (const actors::health_finding& problem : health.problems)
+    absl::StrAppend(&said, " ", problem.sentence);
   return contains(
-      actors::verdict_sentences(context().health_of(addresses())),
-      absl::StrCat("Healthy. The cluster survives ", (addresses().size() - 1) / 2, " more"));
+      said, absl::StrCat("Healthy. The cluster survives ", (addresses().size() - 1) / 2, " more"));
 }
 
 AssertionResult drill::has_problem(

@@ -96,6 +96,7 @@ TEST_P(status_drill, status_names_a_lost_directory) {
 
 // Only the last three syncs together count.
 TEST_P(status_drill, status_names_a_slow_disk) {
+  context().wait(second);  // the writes of the set-up end
   victim().manner().sync_takes = 1'500 * millisecond;
   for (int syncs = 0; syncs < 3; ++syncs) {
     EXPECT_TRUE(is_healthy());
