@@ -134,9 +134,9 @@ BANS = [
         "actors/config/json_shape.hpp: with a callback, the parser's cost is quadratic"),
     Ban("cout", EVERYWHERE, ("tools/", "examples/"), r"std::cout\b", "a returned text, or a sink that is handed in"),
 ]
-# The functions of the Python tests that may sleep: the one that polls, the proxies whose job is to delay, and that of a guest.
+# The functions of the Python tests that may sleep: the one that polls, those whose job is to delay, and that of a guest.
 MAY_SLEEP = {"tests/tools/cluster.py": "wait_until", "tests/tools/slow_link.py": "_write", "tests/tools/linked_cluster.py": "_write",
-             "tests/sim/guest/peers.py": "pass_time"}
+             "tests/tools/distance_test.py": "throttle", "tests/sim/guest/peers.py": "pass_time"}
 
 # Lines: (warn, fail) by kind of file; functions separately; documents only warn.
 SIZES = {".cpp": (300, 400), ".hpp": (200, 300)}

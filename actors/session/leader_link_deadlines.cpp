@@ -34,7 +34,10 @@ void leader_link::note_time(std::uint64_t now) {
 void leader_link::probe_entry(std::uint64_t now) {
   const route way{entry_.take(now, answer_timeout_ms())};
   if (at_.phase != link_phase::idle && at_.way() == way) return;
-  if (const auto former = spares_.take(way, now)) network_.close(former->connection);
+  const spare_connection spare = connection_on(way, now);
+  // One that is still dialling may wait in the queue of a busy server.
+  if (spare.reached == spare_connection::stage::dialling) return spares_.keep(spare);
+  network_.close(spare.connection);
   spares_.keep(connection_on(way, now));
 }
 

@@ -99,7 +99,7 @@ class damage_trial {
     if (!header) return {};
     const std::uint64_t which = chance_.below(log_.current > owner_.first ? 6 : 3);
     if (which == 0) ++header->version;
-    if (which == 1) header->uuid.back() = 'f';
+    if (which == 1) header->uuid.back() = header->uuid.back() == 'f' ? 'e' : 'f';
     if (which == 2) ++header->sequence;
     if (which == 3) header->state.vote = node_id{9};
     if (which == 4)

@@ -93,7 +93,7 @@ TEST_F(snapshot_transfer, a_late_request_does_not_make_a_finished_transfer_run_a
   fetch(last.index);
   part_wanted late;
   late.by.member = peer;
-  late.index = last.index;
+  late.snapshot = last.index;
   late.offset = late.bytes_max = 100;
   sender.answer(late);
   EXPECT_FALSE(sender.is_sending_to_member());
