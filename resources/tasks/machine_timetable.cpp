@@ -56,8 +56,7 @@ void machine::apply(commit_context& c, const proto::Rewind& op) {
   const std::uint64_t now = op.now_ms();
   proto::Count moved;
   for (const auto& [next_ms, number] : std::set{timetable_}) {
-    const auto planned = plans_.find(number);
-    const std::uint64_t every_ms = planned == plans_.end() ? 0 : planned->second.every_ms;
+    const std::uint64_t every_ms = plans_.at(number).every_ms;
     if (every_ms == 0 || next_ms <= now || next_ms - now <= every_ms) continue;
     if (next_ms - every_ms > time_of_day_ms_) continue;
     timetable_.erase({next_ms, number});
@@ -98,7 +97,9 @@ void machine::load_timetable() {
   timetable_.clear();
   for (const auto& [number, when] : plans_) {
     // A delay after a try is only a pause before the retry, which does not hold the timetable back.
-    const bool is_held_back = delayed_.contains(number) && tasks_.at(number).tries == 0;
+    const auto what = tasks_.find(number);
+    const bool is_held_back =
+        delayed_.contains(number) && what != tasks_.end() && what->second.tries == 0;
     if (!is_held_back) timetable_.emplace(when.next_ms, number);
   }
 }

@@ -99,11 +99,12 @@ class damage_trial {
     if (!header) return {};
     const std::uint64_t which = chance_.below(log_.current > owner_.first ? 6 : 3);
     if (which == 0) ++header->version;
-    if (which == 1) header->uuid.back() = header->uuid.back() == 'f' ? 'e' : 'f';
+    if (which == 1) header->uuid.back() = 'f';
     if (which == 2) ++header->sequence;
     if (which == 3) header->state.vote = node_id{9};
-    if (which == 4)
-      header->first_index = std::max(header->first_index, model_.last().index.next()).next();
+    // A log may skip what a snapshot covers, also one that was not installed yet.
+    const index_t covered = std::max(model_.last().index, model_.newest_snapshot().id.index);
+    if (which == 4) header->first_index = std::max(header->first_index, covered.next()).next();
     if (which == 5) ++header->first_batch;
     std::string encoded;
     raft::encode_segment_header(encoded, *header);

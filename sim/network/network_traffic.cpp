@@ -276,6 +276,10 @@ void network::arrive(end_ref to, std::string bytes, std::uint64_t arrow, message
   }
   ++counts_.deliveries;
   if (receiver->misses) gaps_.insert({sender.host, receiver->host});
+  // A relay passes its gap on to a client, which may be on any host.
+  const bool is_passed_on = receiver->misses && (receiver->is_relayed || sender.is_relayed);
+  for (host_id host = 0; is_passed_on && host < links_.hosts(); ++host)
+    gaps_.insert(host);
   draw_end(arrow, fate);
   world_.note(trace_kind::frames, receiver->process, crc32c(bytes), [&] {
     return absl::StrCat(

@@ -10,18 +10,21 @@ add_test(NAME style.types COMMAND mypy --strict --scripts-are-modules --cache-di
                                   tools/sim_coverage tests/examples/commands.py tests/docs/write_examples.py
                                   cmake/doxygen/build.py tools/screenshots tests/docs/pages_test.py tools/count_costs tools/testing
                                   tests/tools/cluster.py tests/tools/slow_link.py tools/fuzz tools/bug_zoo tests/examples/earlier_examples.py
-                                  tools/bench_checker examples/systems
+                                  tools/bench_checker examples/systems --exclude "examples/systems/.*/client.py"
          WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}")
 add_test(NAME style.gate_types COMMAND mypy --strict --allow-untyped-calls --follow-imports=silent --cache-dir "${PROJECT_BINARY_DIR}/mypy-gate"
                                        gate/record.py gate/promise.py cluster.py
          WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}/tests/tools")
+add_test(NAME style.client_types COMMAND mypy --strict --namespace-packages --explicit-package-bases --cache-dir "${PROJECT_BINARY_DIR}/mypy-clients"
+                                         systems/etcd systems/postgres systems/redis
+         WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}/examples")
 # Apart, because its modules have the names of others.
 add_test(NAME style.platform_types COMMAND mypy --strict --cache-dir "${PROJECT_BINARY_DIR}/mypy-platforms" tools/platforms tests/tools/cluster.py
          WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}")
 add_test(NAME style.lint_test COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/lint_test.py")
 add_test(NAME style.doc_tables_test COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/doc_tables_test.py")
 add_test(NAME style.sim_coverage_test COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/sim_coverage_test.py")
-set_tests_properties(style.rules style.self_test style.format style.types style.gate_types style.platform_types style.lint_test style.doc_tables_test style.sim_coverage_test
+set_tests_properties(style.rules style.self_test style.format style.types style.gate_types style.client_types style.platform_types style.lint_test style.doc_tables_test style.sim_coverage_test
                      PROPERTIES LABELS style TIMEOUT 120)
 
 if(PROJECT_IS_TOP_LEVEL)
