@@ -102,9 +102,10 @@ class damage_trial {
     if (which == 1) header->uuid.back() = 'f';
     if (which == 2) ++header->sequence;
     if (which == 3) header->state.vote = node_id{9};
-    // A log may skip what a snapshot covers, also one that was not installed yet.
-    const index_t covered = std::max(model_.last().index, model_.newest_snapshot().id.index);
-    if (which == 4) header->first_index = std::max(header->first_index, covered.next()).next();
+    // If the log restarts here after a snapshot, a near index may continue its discarded entries.
+    const bool may_restart = header->first_index.previous() <= model_.newest_snapshot().id.index;
+    const index_t next = std::max(header->first_index, model_.last().index.next());
+    if (which == 4) header->first_index = index_t{next.value() + (may_restart ? 1'000'000 : 1)};
     if (which == 5) ++header->first_batch;
     std::string encoded;
     raft::encode_segment_header(encoded, *header);
