@@ -91,9 +91,10 @@ void health_rules::add_distance_findings(const member_answers& given, cluster_he
             || own.majority_round_trip_ms < nearest->distance.majority_round_trip_ms))
       nearest = &*answer;
   }
-  for (const member_status* const each : wrong)
+  for (const member_status* const each : wrong) {
     to.notes.push_back(
         {health_issue::wrong_clock, each->name, "", sentence_on_clock(*each, wrong.size() == 1)});
+  }
   if (nearest == nullptr) return;
   const std::uint64_t trip_ms = nearest->distance.majority_round_trip_ms;
   if (2 * trip_ms <= nearest->distance.election_timeout_ms) return;

@@ -223,7 +223,16 @@ void network::close(endpoint& owner, net::connection_id id) {
   side* const closing = find_open(end);
   if (closing == nullptr || closing->owner != &owner) return;
   flush(end);
-  if (const auto& queued = closing->queued; queued && !owner.is_operators_)
+  // A session that asks for relays may have several places in one queue.
+  const auto is_other_place = [closing](const side& each) {
+    return &each != closing && each.owner != nullptr && each.process == closing->process
+           && each.queued && each.queued->first == closing->queued->first;
+  };
+  const auto has_other_place = [&](const std::unique_ptr<connection>& each) {
+    return each != nullptr && std::ranges::any_of(each->ends, is_other_place);
+  };
+  const auto& queued = closing->queued;
+  if (queued && !owner.is_operators_ && std::ranges::none_of(connections_, has_other_place))
     handshakes_.note_given_up(queued->first, closing->process, world_.now() - queued->second);
   closing->owner = nullptr;
   const side& other = *find(end.other());

@@ -110,9 +110,10 @@ int inspect(const inspect_arguments& a) {
   const bool is_json = a.output == output_format::json;
   if (is_json) lines[0].insert(lines[0].end(), {{"modified", date}, {"needs_version", version}});
   print_table(a.output, keys_of(lines.front()), lines);
-  if (!is_json)
+  if (!is_json) {
     say(absl::StrCat(
         "The file was last written at ", date, ". It needs version ", version, " or later."));
+  }
   if (found->rules.are_on()) say(note_on_rules(found->rules));
   if (const auto missing = missing_in(found->start); !missing.empty()) {
     say(missing_features_text(missing)

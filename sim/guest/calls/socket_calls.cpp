@@ -12,6 +12,7 @@
 #include <linux/sockios.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <sys/ioctl.h>
 
 #include <algorithm>
 #include <array>
@@ -129,9 +130,10 @@ word tell_peer_name(thread& t, int descriptor, address to, address size) {
 // --- Options
 
 void require_known(thread& t, int level, int name) {
-  if (!socket_options::is_known(level, name))
+  if (!socket_options::is_known(level, name)) {
     refuse_variant(
         t, absl::StrCat("socket option (level ", level, ", number ", name, ")"), ENOPROTOOPT);
+  }
 }
 
 word set_option(thread& t, int descriptor, int level, int name, address from) {

@@ -80,9 +80,10 @@ std::vector<listed_socket> ip_stack::tcp_sockets() const {
     if (held != nullptr && held->is_tcp && held->receive)
       all.push_back({held->at, {}, held->inode});
   }
-  for (const auto& [key, stream] : streams_)
+  for (const auto& [key, stream] : streams_) {
     if (stream->has_opened() && !stream->is_over())
       all.push_back({stream->local(), stream->remote()});
+  }
   return all;
 }
 

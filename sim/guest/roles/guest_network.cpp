@@ -171,7 +171,8 @@ std::size_t guest_network::open_half(sim::host_id host, std::uint64_t which) {
 
 std::uint64_t guest_network::draw(const packet& leaving, sim::sim_time at) {
   sim::recorder* const record = world_.recording();
-  std::string words = record == nullptr ? "" : words_of(leaving);
+  if (record == nullptr) return no_arrow;
+  std::string words = words_of(leaving);
   if (words.empty()) return no_arrow;
   return record->sent_packet(
       host_of(leaving.from), host_of(leaving.to), at, std::move(words), leaving.bytes);

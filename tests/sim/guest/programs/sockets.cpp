@@ -14,6 +14,7 @@
 #include <tuple>
 #include <utility>
 
+// NOLINTBEGIN(clang-analyzer-unix.StdCLibraryFunctions): each error is shown, also EBADF
 namespace guest_program {
 namespace {
 
@@ -234,3 +235,4 @@ void use_ipv6() {
 }
 
 }  // namespace guest_program
+// NOLINTEND(clang-analyzer-unix.StdCLibraryFunctions)

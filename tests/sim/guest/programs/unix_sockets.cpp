@@ -7,6 +7,7 @@
 
 #include "tests/sim/guest/programs/sockets.hpp"
 
+// NOLINTBEGIN(clang-analyzer-unix.StdCLibraryFunctions): each error is shown, also EBADF
 namespace guest_program {
 namespace {
 
@@ -98,3 +99,4 @@ void use_unix_sockets() {
 }
 
 }  // namespace guest_program
+// NOLINTEND(clang-analyzer-unix.StdCLibraryFunctions)
