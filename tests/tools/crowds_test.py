@@ -61,7 +61,7 @@ class WrongAddresses(unittest.TestCase):
             self.start_with_peer_at(cluster, f"127.0.0.1:{stranger.getsockname()[1]}")
             stranger.settimeout(PATIENCE)
             with stranger.accept()[0], stranger.accept()[0]:
-                self.assertIn("does not answer as a member", cluster.log("n1"))
+                wait_until(lambda: "does not answer as a member" in cluster.log("n1"), "n1 leaves it")
 
 
 if __name__ == "__main__":

@@ -27,7 +27,7 @@ class Reports(unittest.TestCase):
                 holder.signal(signal.SIGCONT)
                 self.assertNotEqual(holder.wait(), 0)
                 holder.reader.join()
-                self.assertIn("session", str(holder.lines.queue))
+                self.assertRegex(str(holder.lines.queue), "session is over|stopped for too long")
                 self.assertNotIn("deleted", str(holder.lines.queue))
 
     def test_inspect_gives_date_and_version(self):

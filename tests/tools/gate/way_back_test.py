@@ -39,6 +39,8 @@ def features_turned_on(release, steps):
         before, log = pending(), session.folder / "n1.err"
         if not before:
             return found  # today's program has no feature that could be turned on
+        if "goal of balancing" not in before:
+            session.run("atomix balance set 0 0").check_returncode()  # the data has a goal, and the steps expect none
         announced = 0
         for step in steps:
             notes = [f"exit code {result.code}" for _, form, result in session.play(step, "text")
