@@ -23,7 +23,7 @@
 {{- if and .Values.monitoring.podMonitor $policy.enabled (not $policy.admin) }}
 {{- fail "The network policy would block Prometheus: name its pods in networkPolicy.admin." }}
 {{- end }}
-{{- $decided := "^(id|address|listen|admin|data|storage|cluster.*|join|replace|(no-)?new-cluster|tls.*|etcd-(listen|advertise|client-certs))$" }}
+{{- $decided := "^(id|address|listen|admin|admin-local-page|data|storage|cluster.*|join|replace|(no-)?new-cluster|tls.*|etcd-(listen|advertise|client-certs))$" }}
 {{- range keys .Values.options }}
 {{- if regexMatch $decided . }}
 {{- fail (printf "options.%s: the chart decides this option. Remove it." .) }}
