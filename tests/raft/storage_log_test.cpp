@@ -12,6 +12,11 @@ struct recovery_case {
   std::vector<save_batch> batches;
 };
 
+// CTest puts the printed parameter into the test's name, which must not change from run to run.
+void PrintTo(const recovery_case& tested, std::ostream* out) {
+  *out << tested.name;
+}
+
 std::vector<save_batch> many(std::uint64_t count, std::size_t size) {
   std::vector<save_batch> out;
   for (std::uint64_t i = 1; i <= count; ++i)
@@ -59,10 +64,7 @@ std::vector<recovery_case> recovery_cases() {
 }
 
 class recovery : public testing::TestWithParam<recovery_case> {};
-INSTANTIATE_TEST_SUITE_P(
-    table, recovery, testing::ValuesIn(recovery_cases()), [](const auto& tested) {
-      return std::string(tested.param.name);
-    });
+INSTANTIATE_TEST_SUITE_P(table, recovery, testing::ValuesIn(recovery_cases()));
 
 /// Reads all entries in steps of `step` bytes.
 std::vector<entry> read_all(log& from, std::size_t step) {
