@@ -97,7 +97,9 @@ disk::disk(prng chance, disk_model model)
   root_->is_folder = true;
 }
 
-disk::~disk() = default;
+disk::~disk() {
+  changes_->empty_moved_folders();
+}
 
 absl::Status disk::planned_fault::due() {
   if (error.ok()) return absl::OkStatus();

@@ -41,7 +41,15 @@ const operation& write_back::add(operation done) {
   done.sequence = ++sequence_;
   done.replaces = done.to.found != nullptr;
   done.from.found = done.to.found = nullptr;
+  if (done.moves_folder()) note_move(done.target);
   return in_flight_.emplace_back(std::move(done));
+}
+
+void write_back::note_move(const inode_ref& folder) {
+  std::erase_if(moved_folders_, [&folder](const inode_ref& each) {
+    return each == folder || each.use_count() == 1;
+  });
+  moved_folders_.push_back(folder);
 }
 
 void write_back::make_last_durable() {
@@ -227,7 +235,16 @@ std::vector<inode_ref*> write_back::references() {
     for (operation& each : *changes)
       all.insert(all.end(), {&each.target, &each.from.folder, &each.to.folder});
   }
+  for (inode_ref& each : moved_folders_)
+    all.push_back(&each);
   return all;
+}
+
+void write_back::empty_moved_folders() {
+  for (const inode_ref& each : moved_folders_) {
+    each->entries.clear();
+    each->durable_entries.clear();
+  }
 }
 
 }  // namespace atomix::sim::disk_parts
