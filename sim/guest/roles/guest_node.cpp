@@ -81,8 +81,9 @@ class guest_node {
     } catch (const tracing_error& cause) {
       link_.parts.findings.add(sim::guest_tracing_check, cause.what(), node_.name());
     }
-    if (kernel_ == nullptr && node_.stopping()) return finish(absl::OkStatus());
-    if (has_ended_ || link_.parts.world.halted()) return;
+    if (!result_ && kernel_ == nullptr && node_.stopping()) finish(absl::OkStatus());
+    if (result_) return ended_.set(*result_);  // may destroy this node
+    if (link_.parts.world.halted()) return;
     check_progress();
     if (gateway_) gateway_->follow_guest();
     plan_turn(std::min(next, now() + longest_sleep));
@@ -317,7 +318,7 @@ class guest_node {
   void finish(const absl::Status& how) {
     check_progress();
     end_guest();
-    if (!std::exchange(has_ended_, true)) ended_.set(how);
+    result_ = how;
   }
 
   context& node_;
@@ -339,8 +340,8 @@ class guest_node {
   moment starts_at_ = 0;     // after the guest has ended without an error
   moment kill_at_ = never;
   bool has_told_deadlock_ = false;
-  bool is_over_ = false;    // a crash has come
-  bool has_ended_ = false;  // `ended_` is set
+  bool is_over_ = false;                // a crash has come
+  std::optional<absl::Status> result_;  // the turn that sets it is the last
 };
 
 // The frame of a coroutine cannot hold a type of this file.
