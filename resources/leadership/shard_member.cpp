@@ -224,10 +224,9 @@ void shard_member::stop(const absl::Status& why) {
 void shard_member::leave() {
   changes_.cancel();
   if (has_joined()) static_cast<void>(group_.update(shard_claim{options_.count, {}, true}.text()));
-  when_ready(runs_ended_.get_future(), [self = shared_from_this()](const absl::Status&) {
-    when_ready(handle_access::leave(self->group_), [left = self->left_](const auto&) {
-      left.set(absl::OkStatus());
-    });
+  // This must not own the member: in a killed process the runs never end, and neither is freed.
+  when_ready(runs_ended_.get_future(), [from = group_, left = left_](const absl::Status&) {
+    when_ready(handle_access::leave(from), [left](const auto&) { left.set(absl::OkStatus()); });
   });
 }
 

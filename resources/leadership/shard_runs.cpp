@@ -43,6 +43,7 @@ void shard_runs::follow(std::unique_lock<std::mutex> lock) {
     when_ready(loop->ended(), [weak = weak_from_this(), number = shard](const absl::Status& how) {
       if (const auto self = weak.lock()) self->on_ended(number, how);
     });
+    session_->finish_before_close(loop);  // it may outlive the member
     loop->start();
   }
 }

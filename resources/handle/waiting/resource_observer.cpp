@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/handle/waiting/resource_observer.hpp"
 
+#include "resources/handle/callbacks/callback_site.hpp"
 #include "resources/handle/deletion_notice.hpp"
 #include "resources/handle/retry_when_full.hpp"
 
@@ -13,7 +14,15 @@ void resource_observer::start(const std::shared_ptr<invoker>& session, resource_
   ATOMIX_CHECK(!weak.expired(), "a shared pointer owns an observer");
   session_ = session;
   resource_ = std::move(resource);
-  const listener_id id = session->watch_state([weak](session_state state) {
+  // The session of a killed process drops its watchers without a call. The waits must end all the
+  // same: their continuations may own the handle, which then would never be freed.
+  const auto end_if_killed = [weak](void*) {
+    const callback_site* const site = running_callback();
+    const auto self = site != nullptr && site->mutes ? weak.lock() : nullptr;
+    if (self != nullptr) self->on_state(session_state::closed);
+  };
+  const std::shared_ptr<void> when_dropped{nullptr, end_if_killed};
+  const listener_id id = session->watch_state([weak, when_dropped](session_state state) {
     if (const auto self = weak.lock()) self->on_state(state);
   });
   states_ = {session, id};

@@ -125,14 +125,19 @@ simulated::result check(
     conduct how, const std::string& faults, simulated::options options = seeds(30)) {
   options.faults = faults;
   options.shrink_runs = 0;
-  const auto what = [how] {
+  std::vector<std::weak_ptr<running_roles>> captured;
+  const auto what = [how, &captured] {
     const auto running = std::make_shared<running_roles>();
+    captured.push_back(running);
     return simulated::experiment{}
         .invariant<write_log>(inside_grants, [](const write_log& m) { return !m.has_stray_write; })
         .process("leader", [=](context& c) { return lead(c, how, running); })
         .in_the_end([running](simulated::client&) { return all_roles_run(running); });
   };
-  return simulated::check(what, options);
+  simulated::result r = simulated::check(what, options);
+  std::erase_if(captured, [](const auto& each) { return each.expired(); });
+  EXPECT_EQ(captured.size(), 0U) << "runs have left their functions behind";
+  return r;
 }
 
 constexpr const char* faults_without_pauses =
