@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/config/config_file.hpp"
 
+#include "actors/base/toml_text.hpp"
+
 #include <absl/strings/ascii.h>
 #include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
@@ -8,13 +10,9 @@
 #include <absl/strings/str_split.h>
 #include <absl/strings/strip.h>
 
-// The parser asserts on some malformed input, which it reports properly without the assertions.
-#define TOML_ASSERT(condition) static_cast<void>(0)
 #include <algorithm>
 #include <optional>
 #include <sstream>
-
-#include <toml++/toml.h>
 
 namespace atomix {
 namespace {
@@ -92,12 +90,9 @@ absl::StatusOr<config_entry> read_toml_entry(
 // TOML.
 std::optional<absl::StatusOr<config_entries>> read_toml(
     const std::string& text, const std::vector<std::string>& lines, std::size_t first) {
-  // The library recurses for each dot in a key, without a limit. No option has a dot in its name.
-  constexpr std::ptrdiff_t dots_max = 10'000;
-  if (std::ranges::count(text, '.') > dots_max) return std::nullopt;
   toml::table table;
   try {
-    table = toml::parse(text);
+    table = parse_toml(text);
   } catch (const toml::parse_error&) {
     return std::nullopt;
   }

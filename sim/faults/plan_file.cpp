@@ -2,6 +2,7 @@
 #include "sim/faults/plan_file.hpp"
 
 #include "actors/base/byte_order_mark.hpp"
+#include "actors/base/toml_text.hpp"
 
 #include "raft/base/visible_text.hpp"
 
@@ -13,14 +14,10 @@
 #include <absl/strings/strip.h>
 #include <absl/time/time.h>
 
-// The parser asserts on some malformed input, which it reports properly without the assertions.
-#define TOML_ASSERT(condition) static_cast<void>(0)
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <fstream>
-
-#include <toml++/toml.h>
 
 namespace atomix::sim {
 namespace {
@@ -232,7 +229,7 @@ absl::StatusOr<plan_file> parse_plan(std::string text, const std::string& path) 
   plan_file plan;
   plan.path = path;
   try {
-    const toml::table table = toml::parse(text);
+    const toml::table table = parse_toml(text);
     for (const auto& [key, value] : table)
       read_plan_key(spelled(key.str()), value, plan);
   } catch (const toml::parse_error& wrong) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/system_file.hpp"
 
+#include "actors/base/toml_text.hpp"
 #include "actors/config/quantities.hpp"
 #include "sim/checker/formats/text_stream.hpp"
 #include "sim/guest/command_role.hpp"
@@ -23,10 +24,6 @@
 #include <optional>
 #include <utility>
 #include <vector>
-
-// As in sim/faults/plan_file.cpp.
-#define TOML_ASSERT(condition) static_cast<void>(0)
-#include <toml++/toml.h>
 
 namespace atomix::guest {
 
@@ -215,7 +212,7 @@ absl::StatusOr<system_file> read_system_file(const std::string& path, const debu
   role_settings common{{}, {}, debug};
   common.options.folder = std::filesystem::absolute(path).parent_path();
   try {
-    return read_system(toml::parse(checker::text_stream{text}.rest()), std::move(common));
+    return read_system(parse_toml(checker::text_stream{text}.rest()), std::move(common));
   } catch (const toml::parse_error& wrong) {
     return absl::InvalidArgumentError(
         absl::StrCat(

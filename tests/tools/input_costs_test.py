@@ -82,7 +82,12 @@ class Files(unittest.TestCase):
     def test_a_plan(self):
         self.check(["sim", "--plan"], 64 * KIB, [
             ("has no key 'x'", "", '[[step]]\nat = "1s"\nstop = "leader"\n', "[[step]]\nx = 1"),
-            ("has no key 'a'", "a", ".a", " = 1")])
+            ("line 1", "a", ".a", " = 1")])
+
+    def test_a_key_cannot_be_deeper_than_the_stack(self):
+        self.file.write_text("a" + ".a" * 30_000 + " = 1")
+        for option in ("--plan", "--system"):
+            self.assertIn("more than 10,000 dots", call("sim", option, self.file).stderr)
 
     def test_a_scenario(self):
         def read(size):
