@@ -145,7 +145,7 @@ class Access(unittest.TestCase):
 
     def test_rules_and_principals_survive_snapshots_and_restarts(self):
         self.start(members=3)
-        holder = self.cluster.process("lock", "run", "app/l", "--", "sh", "-c", "echo held; cat", by="alice")
+        holder = self.cluster.process("lock", "run", "app/l", "--session-timeout", "60s", "--", "sh", "-c", "echo held; cat", by="alice")
         holder.line_with("held")
         self.ok("root", "snapshot", "save", self.cluster.directory + "/backup")
         for name in self.cluster.names:
