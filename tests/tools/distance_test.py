@@ -18,11 +18,12 @@ from secure_cluster import SecureCluster
 HOLD = ("--", "sh", "-c", "echo held; cat")
 RAFT_MESSAGE, TIMEOUT_NOW = 2, 7
 MONTH = 30 * 86400
-WRONG_CLOCK = f"""#define _GNU_SOURCE
-#include <dlfcn.h>
+# No dlsym: it may allocate, and the allocator of the address sanitizer reads the clock.
+WRONG_CLOCK = f"""#include <sys/syscall.h>
 #include <time.h>
+#include <unistd.h>
 int clock_gettime(clockid_t which, struct timespec* t) {{
-  int result = ((int (*)(clockid_t, struct timespec*))dlsym(RTLD_NEXT, "clock_gettime"))(which, t);
+  int result = syscall(SYS_clock_gettime, which, t);
   if (which == CLOCK_REALTIME) t->tv_sec += {MONTH};
   return result;
 }}"""
@@ -97,7 +98,7 @@ class ClusterWithClocks(SecureCluster):
         self.wrong, folder = wrong, tempfile.TemporaryDirectory()
         cleanup(folder.cleanup)
         self.library = os.path.join(folder.name, "clock.so")
-        subprocess.run(["cc", "-shared", "-fPIC", "-xc", "-", "-o", self.library, "-ldl"], input=WRONG_CLOCK, text=True, check=True)
+        subprocess.run(["cc", "-shared", "-fPIC", "-xc", "-", "-o", self.library], input=WRONG_CLOCK, text=True, check=True)
         super().__init__(cleanup, members, mode=None)
 
     def command(self, name):
