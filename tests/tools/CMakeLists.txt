@@ -21,7 +21,6 @@ foreach(theme etcd etcd_answers etcd_audit etcd_costs etcd_locks etcd_move etcd_
   set_tests_properties(tools.${theme} PROPERTIES LABELS e2e TIMEOUT 480
                                                  ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>;PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR}")
 endforeach()
-set_property(TEST tools.etcd_costs APPEND PROPERTY ENVIRONMENT "ATOMIX_SANITIZER=${ATOMIX_SANITIZER}")
 
 # Scenarios that have failed. Only atomix-sim has the simulated clients of etcd's port.
 function(add_replay name)

@@ -14,7 +14,7 @@ endforeach()
 add_test(NAME guest.campaigns COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/examples_test.py" CONFIGURATIONS Full)
 set_tests_properties(guest.campaigns PROPERTIES LABELS "e2e;scripts" TIMEOUT 3600 ENVIRONMENT "ATOMIX_SIM=$<TARGET_FILE:atomix-sim>;GUEST_SEEDS=400")
 
-set(servers "ATOMIX_SIM=$<TARGET_FILE:atomix-sim>;GUEST_OWN_SERVER=$<TARGET_FILE_DIR:guest_client>;ATOMIX_SANITIZER=${ATOMIX_SANITIZER}")
+set(servers "ATOMIX_SIM=$<TARGET_FILE:atomix-sim>;GUEST_OWN_SERVER=$<TARGET_FILE_DIR:guest_client>")
 add_test(NAME guest.servers COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/servers_test.py")
 set_tests_properties(guest.servers PROPERTIES LABELS "e2e;sim" TIMEOUT 900 ENVIRONMENT "${servers}")
 add_test(NAME guest.server_campaigns COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/servers_test.py" CONFIGURATIONS Full)

@@ -20,8 +20,6 @@ OWN = Path(os.environ["GUEST_OWN_SERVER"])
 TUTORIAL = ROOT / "docs/learn/any_system.md"
 IS_FULL = "GUEST_FULL" in os.environ
 LOSS = "appends survive|consistency of|linearizability of|guests recover|must never come"
-# The address sanitizer makes these calls when our server ends.
-CALLS_OF_LEAK_SEARCH = r"not modelled, and have failed: clone with flags 0x800700 \d+, prctl with option 3 \d+, ptrace \d+\n"
 # The system, its control, and what that must show.
 SYSTEMS = (
     (OWN / "system.toml", OWN / "control.toml", LOSS),
@@ -41,8 +39,6 @@ class Servers(SystemTest):
                 if IS_FULL:
                     said += self.play("--seeds", "2..40", "--jobs", 2, system=EXAMPLES / system)
                 self.assertRegex(said, r"\(\d\d+ acknowledged")
-                if "address" in os.environ.get("ATOMIX_SANITIZER", ""):
-                    said = re.sub(CALLS_OF_LEAK_SEARCH, "", said)
                 self.assertNotIn("not modelled", said)
 
     def test_each_control_is_found(self):

@@ -2,7 +2,6 @@
 """What requests cost etcd's port: linear work up to their limits, and little before a login."""
 
 import itertools
-import os
 import random
 import socket
 import unittest
@@ -15,8 +14,6 @@ from growth import cpu_time, expect_linear, numbered, repeated
 from raw_client import encode
 
 JSON_BYTES_MAX, GRPC_BYTES_MAX = 3 << 20, 2 << 20
-# With a sanitizer, the largest requests take longer than the 7 s that the port allows.
-SIZE_DIVISOR = 4 if os.environ.get("ATOMIX_SANITIZER") else 1
 
 
 class Costs(unittest.TestCase):
@@ -50,7 +47,7 @@ class Costs(unittest.TestCase):
                 self.assertIn(answer, str(self.gateway.post("kv/txn", (numbered if "%" in part else repeated)(head, part, tail, size))))
 
             with self.subTest(head + part + tail):
-                expect_linear(send, JSON_BYTES_MAX // SIZE_DIVISOR, self.pid)
+                expect_linear(send, JSON_BYTES_MAX, self.pid)
 
     def test_brackets_in_a_text_are_no_nesting(self):
         self.assertEqual(self.gateway.post("kv/txn", {"unknown": '\\"' + "[{" * 200})[0], 200)
@@ -65,7 +62,7 @@ class Costs(unittest.TestCase):
                     self.channel.unary_unary("/etcdserverpb.KV/Txn")(request, PATIENCE)
 
             with self.subTest(depth):
-                expect_linear(send, GRPC_BYTES_MAX // SIZE_DIVISOR - 1_000, self.pid)
+                expect_linear(send, GRPC_BYTES_MAX - 1_000, self.pid)
 
     def test_http(self):
         probe = b"GET /livez HTTP/1.1\r\n"
