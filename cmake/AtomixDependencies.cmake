@@ -32,6 +32,14 @@ endmacro()
 find_package(Threads REQUIRED GLOBAL)
 atomix_dependency(Abseil absl::strings absl CONFIG)
 atomix_dependency(Asio atomix::asio AtomixAsio)
+# Asio's functions are inline, so the linker would mix ours with those of a program that has another version or other
+# settings. Our copy therefore gets its own names.
+if(TARGET atomix::asio)
+  foreach(name asio asio_detail_posix_thread_function asio_handler_alloc_helpers asio_handler_cont_helpers
+               asio_handler_invoke_helpers asio_signal_handler)
+    set_property(TARGET atomix::asio APPEND PROPERTY INTERFACE_COMPILE_DEFINITIONS ${name}=atomix_${name})
+  endforeach()
+endif()
 atomix_dependency(ISA_L atomix::isal AtomixISAL)
 atomix_dependency(nlohmann_json nlohmann_json::nlohmann_json nlohmann_json CONFIG)
 atomix_dependency(OpenSSL OpenSSL::SSL OpenSSL ${least_OpenSSL})

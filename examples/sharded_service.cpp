@@ -3,8 +3,6 @@
 // some: each of the 8 shards has one owner, and its count never goes back.
 //
 //   sharded_service 127.0.0.1:7001 worker-1
-#include <version>
-// Without a standard header before it, Asio allocates memory unlike the copy inside Atomix.
 #include <asio.hpp>
 #include <atomix/asio.hpp>
 #include <atomix/client.hpp>

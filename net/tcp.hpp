@@ -9,9 +9,9 @@
 #include <functional>
 #include <memory>
 
-namespace asio {
+namespace atomix_asio {  // the name of our copy of Asio
 class io_context;
-}  // namespace asio
+}  // namespace atomix_asio
 
 namespace atomix::net {
 
@@ -59,6 +59,6 @@ struct tcp_options {
 /// Requires: `loop` outlives the transport; the transport is not destroyed by its own handlers.
 /// Ensures:  its destruction closes every connection and listener without a call to a handler.
 [[nodiscard]] std::unique_ptr<transport> make_tcp_transport(
-    asio::io_context& loop, const tcp_options& options = {});
+    atomix_asio::io_context& loop, const tcp_options& options = {});
 
 }  // namespace atomix::net

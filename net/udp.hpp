@@ -6,9 +6,9 @@
 
 #include <memory>
 
-namespace asio {
+namespace atomix_asio {  // the name of our copy of Asio
 class io_context;
-}  // namespace asio
+}  // namespace atomix_asio
 
 namespace atomix::net {
 
@@ -16,6 +16,6 @@ namespace atomix::net {
 /// `bind` with a name looks it up at once and may block. It binds each of the name's addresses.
 ///
 /// Requires: the transport and its ports are used and destroyed on the thread that runs `loop`.
-[[nodiscard]] std::unique_ptr<datagram_transport> make_udp_transport(asio::io_context& loop);
+[[nodiscard]] std::unique_ptr<datagram_transport> make_udp_transport(atomix_asio::io_context& loop);
 
 }  // namespace atomix::net

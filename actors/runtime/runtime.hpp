@@ -17,9 +17,9 @@
 #include <memory>
 #include <system_error>
 
-namespace asio {
+namespace atomix_asio {  // the name of our copy of Asio
 class io_context;
-}  // namespace asio
+}  // namespace atomix_asio
 
 namespace atomix::actors {
 
@@ -70,7 +70,7 @@ class runtime {
   void run_detached(std::function<void()> work) const;
   [[nodiscard]] std::shared_ptr<actor_lock> turn_lock() const;
   /// For further sockets and timers on the actors' thread.
-  [[nodiscard]] asio::io_context& loop() const;
+  [[nodiscard]] atomix_asio::io_context& loop() const;
   /// Makes the queues of one user of this runtime. `executor` replaces the thread of callbacks.
   [[nodiscard]] user_queues queues(callback_strand::executor executor = nullptr) const;
   /// Passes exceptions of sockets, timers and disk work to `listener`, on the actors' thread, which

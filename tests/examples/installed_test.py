@@ -158,6 +158,12 @@ class Examples(unittest.TestCase):
             found = set(re.findall(pattern, client)) - {"atomix::raft::file_system"}  # a null pointer has this type
             self.assertEqual(found, set())
 
+    def test_the_library_shares_no_code_with_the_asio_of_a_program(self):
+        symbols = run("nm", "-C", os.path.join(EXAMPLES, "leader_election"))
+        self.assertIn("atomix_asio::detail::scheduler", symbols)
+        # The namespaces that end in _fn hold only empty objects.
+        self.assertEqual(set(re.findall(r"(?<![\w:])asio(?:::|_(?!\w+_fn::))\w+", symbols)), set())
+
     def test_the_clients(self):
         with Candidates() as candidates:
             candidates.elected()
