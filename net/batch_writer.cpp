@@ -30,6 +30,13 @@ std::string cut_into_frames(frame_type type, std::string_view items, std::size_t
   return out;
 }
 
+bool is_one_item(std::string_view items) {
+  protobuf_wire::ordered_fields rest{items};
+  std::string_view first;
+  rest.take(batch_items_field, first);
+  return rest.took_all();
+}
+
 }  // namespace
 
 template <class Command, class Query, class Other>
@@ -82,7 +89,8 @@ std::string batch_writer<Command, Query, Other>::take_frames(std::size_t bytes_m
   std::string all = std::exchange(frame_, {});
   expected_bytes_ = std::min(2 * all.size(), expected_bytes_max);
   const std::string_view items = std::string_view{all}.substr(frame_header_bytes);
-  if (items.size() > bytes_max) return cut_into_frames(type, items, bytes_max);
+  if (items.size() > bytes_max && !is_one_item(items))
+    return cut_into_frames(type, items, bytes_max);
   end_frame(all, 0, type);
   return all;
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/map/machine.hpp"
 
+#include "resources/machine/list_part.hpp"
+
 #include "instrumentation/limit.hpp"
 #include "instrumentation/probe.hpp"
 #include "raft/base/check.hpp"
@@ -112,13 +114,14 @@ void machine::query(query_context& c, const proto::GetSize&) const {
 
 void machine::query(query_context& c, const proto::Scan& op) const {
   proto::Scanned reply;
+  const auto bytes_of = [&op](const auto& each) {
+    return (op.keys() ? each.first.size() : 0) + (op.values() ? each.second.value.size() : 0);
+  };
   auto at = op.has_after() ? entries_.upper_bound(op.after()) : entries_.begin();
-  std::size_t bytes = 0;
-  for (std::uint64_t count = 0; at != entries_.end(); ++at, ++count) {
-    if (op.limit() != 0 && count == op.limit()) break;
-    if (op.keys()) bytes += at->first.size();
-    if (op.values()) bytes += at->second.value.size();
-    if (bytes > bytes_limit(answer_bytes_max)) return c.fail(answer_too_large());
+  const auto end =
+      end_of_part(at, entries_.end(), op.limit(), bytes_limit(answer_bytes_max), bytes_of);
+  if (!end.ok()) return c.fail(end.status());
+  for (; at != *end; ++at) {
     if (op.keys()) reply.add_keys(at->first);
     if (op.values()) reply.add_values(at->second.value);
   }

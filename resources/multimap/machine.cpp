@@ -158,26 +158,32 @@ void machine::query(query_context& c, const proto::GetSize& op) const {
 }
 
 void machine::query(query_context& c, const proto::Scan& op) const {
-  proto::Scanned reply;
+  // Visits the entries that `op` selects, until `visit` returns false.
+  const auto scan = [this, &op](const auto& visit) {
+    std::uint64_t count = 0;
+    for (auto at = op.has_after_key() ? keys_.lower_bound(op.after_key()) : keys_.begin();
+         at != keys_.end();
+         ++at) {
+      const bool is_begun = op.has_after_key() && at->first == op.after_key();
+      auto value = is_begun ? at->second.upper_bound(op.after_value()) : at->second.begin();
+      for (; value != at->second.end(); ++value)
+        if (!visit(at->first, value->first) || ++count == op.limit()) return;
+    }
+  };
+  // Measure first, so that a refusal copies nothing.
   std::size_t bytes = 0;
-  const auto take = [&](const std::string& key, const std::string& value) {
+  scan([&bytes](const std::string& key, const std::string& value) {
     bytes += key.size() + value.size();
+    return bytes <= bytes_limit(answer_bytes_max);
+  });
+  if (bytes > bytes_limit(answer_bytes_max)) return c.fail(answer_too_large());
+  proto::Scanned reply;
+  scan([&reply](const std::string& key, const std::string& value) {
     auto& entry = *reply.add_entries();
     entry.set_key(key);
     entry.set_value(value);
-    const auto count = static_cast<std::uint64_t>(reply.entries_size());
-    return bytes <= bytes_limit(answer_bytes_max) && (op.limit() == 0 || count < op.limit());
-  };
-  for (auto at = op.has_after_key() ? keys_.lower_bound(op.after_key()) : keys_.begin();
-       at != keys_.end();
-       ++at) {
-    const bool is_begun = op.has_after_key() && at->first == op.after_key();
-    auto value = is_begun ? at->second.upper_bound(op.after_value()) : at->second.begin();
-    while (value != at->second.end() && take(at->first, value->first))
-      ++value;
-    if (value != at->second.end()) break;
-  }
-  if (bytes > bytes_limit(answer_bytes_max)) return c.fail(answer_too_large());
+    return true;
+  });
   c.reply(reply);
 }
 

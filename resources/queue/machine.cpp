@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/queue/machine.hpp"
 
+#include "resources/machine/list_part.hpp"
+
 #include "instrumentation/limit.hpp"
 #include "instrumentation/planted.hpp"
 #include "raft/base/check.hpp"
@@ -188,12 +190,14 @@ void machine::query(query_context& c, const proto::GetSize&) const {
 
 void machine::query(query_context& c, const proto::Scan& op) const {
   proto::Scanned reply;
-  std::size_t bytes = 0;
-  std::uint64_t count = 0;
-  for (auto at = elements_.upper_bound(index_t{op.after()}); at != elements_.end(); ++at) {
-    if (op.limit() != 0 && count++ == op.limit()) break;
-    bytes += at->second.size();
-    if (bytes > bytes_limit(answer_bytes_max)) return c.fail(answer_too_large());
+  const auto bytes_of = [](const auto& element) {
+    return element.second.size();
+  };
+  auto at = elements_.upper_bound(index_t{op.after()});
+  const auto end =
+      end_of_part(at, elements_.end(), op.limit(), bytes_limit(answer_bytes_max), bytes_of);
+  if (!end.ok()) return c.fail(end.status());
+  for (; at != *end; ++at) {
     auto& element = *reply.add_elements();
     element.set_place(at->first.value());
     element.set_value(at->second);

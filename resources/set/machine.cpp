@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/set/machine.hpp"
 
+#include "resources/machine/list_part.hpp"
+
 #include "instrumentation/limit.hpp"
 
 namespace atomix::resources::set {
@@ -55,14 +57,15 @@ void machine::query(query_context& c, const proto::GetSize&) const {
 
 void machine::query(query_context& c, const proto::Scan& op) const {
   proto::Scanned reply;
+  const auto bytes_of = [](const auto& element) {
+    return element.first.size();
+  };
   auto at = op.has_after() ? elements_.upper_bound(op.after()) : elements_.begin();
-  std::size_t bytes = 0;
-  for (std::uint64_t count = 0; at != elements_.end(); ++at, ++count) {
-    if (op.limit() != 0 && count == op.limit()) break;
-    bytes += at->first.size();
-    if (bytes > bytes_limit(answer_bytes_max)) return c.fail(answer_too_large());
+  const auto end =
+      end_of_part(at, elements_.end(), op.limit(), bytes_limit(answer_bytes_max), bytes_of);
+  if (!end.ok()) return c.fail(end.status());
+  for (; at != *end; ++at)
     reply.add_elements(at->first);
-  }
   c.reply(reply);
 }
 

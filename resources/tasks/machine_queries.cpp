@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Counts and lists of tasks.
+#include "resources/machine/list_part.hpp"
 #include "resources/tasks/machine.hpp"
 
 #include "instrumentation/limit.hpp"
@@ -17,13 +18,16 @@ void machine::query(query_context& c, const proto::GetCounts&) const {
 
 void machine::query(query_context& c, const proto::GetFailed& op) const {
   proto::Failed reply;
-  std::size_t bytes = 0;
-  std::uint64_t listed = 0;
-  for (auto at = failed_.upper_bound(index_t{op.after()}); at != failed_.end(); ++at) {
-    if (op.limit() != 0 && listed++ == op.limit()) break;
+  const auto bytes_of = [this](index_t number) {
+    const task& what = tasks_.at(number);
+    return what.content.size() + what.reason.size();
+  };
+  auto at = failed_.upper_bound(index_t{op.after()});
+  const auto end =
+      end_of_part(at, failed_.end(), op.limit(), bytes_limit(answer_bytes_max), bytes_of);
+  if (!end.ok()) return c.fail(end.status());
+  for (; at != *end; ++at) {
     const task& what = tasks_.at(*at);
-    bytes += what.content.size() + what.reason.size();
-    if (bytes > bytes_limit(answer_bytes_max)) return c.fail(answer_too_large());
     auto& shown = *reply.add_tasks();
     shown.set_task(at->value());
     shown.set_content(what.content);
@@ -35,13 +39,16 @@ void machine::query(query_context& c, const proto::GetFailed& op) const {
 
 void machine::query(query_context& c, const proto::List& op) const {
   proto::Tasks reply;
-  std::size_t bytes = 0;
-  std::uint64_t listed = 0;
-  for (auto at = tasks_.upper_bound(index_t{op.after()}); at != tasks_.end(); ++at) {
-    if (op.limit() != 0 && listed++ == op.limit()) break;
+  const auto bytes_of = [](const auto& entry) {
+    const task& what = entry.second;
+    return what.content.size() + what.reason.size() + what.key.size();
+  };
+  auto at = tasks_.upper_bound(index_t{op.after()});
+  const auto end =
+      end_of_part(at, tasks_.end(), op.limit(), bytes_limit(answer_bytes_max), bytes_of);
+  if (!end.ok()) return c.fail(end.status());
+  for (; at != *end; ++at) {
     const auto& [number, what] = *at;
-    bytes += what.content.size() + what.reason.size() + what.key.size();
-    if (bytes > bytes_limit(answer_bytes_max)) return c.fail(answer_too_large());
     auto& shown = *reply.add_tasks();
     shown.set_task(number.value());
     shown.set_content(what.content);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Tasks that wait for a time of day, and tasks that repeat.
+#include "resources/machine/list_part.hpp"
 #include "resources/tasks/machine.hpp"
 
 #include "instrumentation/limit.hpp"
@@ -130,14 +131,17 @@ void machine::load_timetable() {
 
 void machine::query(query_context& c, const proto::ListScheduled& op) const {
   proto::ScheduledTasks reply;
-  std::size_t bytes = 0;
-  std::uint64_t listed = 0;
-  for (auto at = plans_.upper_bound(index_t{op.after()}); at != plans_.end(); ++at) {
-    if (op.limit() != 0 && listed++ == op.limit()) break;
+  const auto bytes_of = [this](const auto& entry) {
+    const task& what = tasks_.at(entry.first);
+    return what.content.size() + what.key.size();
+  };
+  auto at = plans_.upper_bound(index_t{op.after()});
+  const auto end =
+      end_of_part(at, plans_.end(), op.limit(), bytes_limit(answer_bytes_max), bytes_of);
+  if (!end.ok()) return c.fail(end.status());
+  for (; at != *end; ++at) {
     const auto& [number, when] = *at;
     const task& what = tasks_.at(number);
-    bytes += what.content.size() + what.key.size();
-    if (bytes > bytes_limit(answer_bytes_max)) return c.fail(answer_too_large());
     auto& shown = *reply.add_tasks();
     shown.set_task(number.value());
     shown.set_content(what.content);

@@ -90,6 +90,7 @@ atomix_test(
           jobs/job_front_test.cpp
           jobs/lock_loss_test.cpp
           cli/quantities_test.cpp
+          cli/read_in_parts_test.cpp
           os/child_process_test.cpp
           "${PROJECT_SOURCE_DIR}/tools/admin/resource_tables.cpp"
           "${PROJECT_SOURCE_DIR}/tools/jobs/command_work.cpp"

@@ -152,7 +152,7 @@ class Verbs(unittest.TestCase):
         for i in range(9):
             self.assertEqual(self.cluster.call("map", "put", "large", i, "--stdin", input=large).returncode, 0)
         done = self.cluster.call("map", "entries", "large", "--no-header")
-        self.assertEqual([line.split("\t")[0] for line in done.stdout.splitlines()], [str(i) for i in range(9)])
+        self.assertEqual([line.split("\t")[0] for line in done.stdout.splitlines()], [str(i) for i in range(9)], done.stderr)
         self.assertIn("read in parts", done.stderr)
         self.expect("map delete large", "ok")
 

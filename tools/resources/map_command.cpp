@@ -49,10 +49,12 @@ int replace(const table& m, const arguments& a) {
 
 int print_entries(const table& m, const arguments& a) {
   using entry = table::entry_list::value_type;
-  const auto all = read_in_parts<entry>([&](const entry* behind, std::size_t count) {
+  const auto read_part = [&](const entry* behind, std::size_t count) {
     const auto key = behind == nullptr ? std::nullopt : std::optional{behind->first};
     return await(m.entries_after(key, count, a.level), a.timeout);
-  });
+  };
+  const auto all = read_in_parts<entry>(
+      read_part, [](const entry& e) { return e.first.size() + e.second.size(); });
   return show_entries(a, all);
 }
 

@@ -30,10 +30,12 @@ int print_values(const arguments& a, const future<std::vector<std::string>>& pen
 
 int print_entries(const strings& m, const arguments& a) {
   using entry = strings::entry;
-  const auto all = read_in_parts<entry>([&](const entry* behind, std::size_t count) {
+  const auto read_part = [&](const entry* behind, std::size_t count) {
     const auto from = behind == nullptr ? std::nullopt : std::optional{*behind};
     return await(m.entries(from, count, a.level), a.timeout);
-  });
+  };
+  const auto all = read_in_parts<entry>(
+      read_part, [](const entry& e) { return e.first.size() + e.second.size(); });
   return show_entries(a, all);
 }
 

@@ -74,10 +74,12 @@ int offer(const strings& q, const arguments& a) {
 
 int print_elements(const strings& q, const arguments& a) {
   using element = queued<std::string>;
-  const auto all = read_in_parts<element>([&](const element* behind, std::size_t count) {
+  const auto read_part = [&](const element* behind, std::size_t count) {
     return await(
         q.elements(behind == nullptr ? index_t{} : behind->place, count, a.level), a.timeout);
-  });
+  };
+  const auto all =
+      read_in_parts<element>(read_part, [](const element& e) { return e.element.size(); });
   return show_table(a, all, {"value"}, [](const element& e) { return table_row{e.element}; });
 }
 

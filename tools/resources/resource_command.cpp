@@ -36,10 +36,11 @@ class any_resource : public handle {
 };
 
 int list(const client& c, const call_arguments& a) {
+  const auto read_part = [&](const resource_name* behind, std::size_t count) {
+    return await(c.resources_after(behind == nullptr ? "" : behind->name, count), a.timeout);
+  };
   const auto all =
-      read_in_parts<resource_name>([&](const resource_name* behind, std::size_t count) {
-        return await(c.resources_after(behind == nullptr ? "" : behind->name, count), a.timeout);
-      });
+      read_in_parts<resource_name>(read_part, [](const resource_name& r) { return r.name.size(); });
   return show_table(a, all, {"name", "type"}, [](auto& r) { return table_row{r.name, r.type}; });
 }
 

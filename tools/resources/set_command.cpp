@@ -11,10 +11,12 @@ namespace atomix::tools::set_command {
 namespace {
 
 int print_values(const set<>& s, const verb_arguments& a) {
-  const auto all = read_in_parts<std::string>([&](const std::string* behind, std::size_t count) {
+  const auto read_part = [&](const std::string* behind, std::size_t count) {
     const auto from = behind == nullptr ? std::nullopt : std::optional{*behind};
     return await(s.values_after(from, count, a.level), a.timeout);
-  });
+  };
+  const auto all =
+      read_in_parts<std::string>(read_part, [](const std::string& value) { return value.size(); });
   return show_column(a, all, "value");
 }
 

@@ -35,14 +35,15 @@ int print_counts(const strings& t, const arguments& a) {
 template <class Task, class Read>
 absl::StatusOr<std::vector<Task>> read_tasks(const arguments& a, const Read& read) {
   std::size_t have = 0;
-  return read_in_parts<Task>([&](const Task* last, std::size_t count) {
+  const auto read_part = [&](const Task* last, std::size_t count) {
     using part = absl::StatusOr<std::vector<Task>>;
     if (a.limit != 0 && have == a.limit) return part{std::vector<Task>{}};
     if (a.limit != 0 && (count == 0 || count > a.limit - have)) count = a.limit - have;
     part some = await(read(last == nullptr ? index_t{a.after} : last->number, count), a.timeout);
     if (some.ok()) have += some->size();
     return some;
-  });
+  };
+  return read_in_parts<Task>(read_part, [](const Task& task) { return task.content.size(); });
 }
 
 int print_failed(const strings& t, const arguments& a) {

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The writes and reads of the machine of maps.
+#include <sys/resource.h>
+
 #include "tests/resources/map/map_fixture.hpp"
 
 namespace atomix::resources::map {
@@ -30,6 +32,21 @@ TEST_F(map_machine, put_if_absent_never_overwrites) {
   EXPECT_EQ(put_if_absent("a", "1"), absent);
   EXPECT_EQ(put_if_absent("a", "2"), "1");
   EXPECT_EQ(get("a"), "1");
+}
+
+TEST_F(map_machine, refuses_too_large_a_scan_before_it_copies_values) {
+  const auto new_pages = [] {
+    rusage usage{};
+    getrusage(RUSAGE_THREAD, &usage);
+    return usage.ru_minflt;
+  };
+  for (const char* key : {"a", "b", "c", "d", "e", "f", "g", "h", "i"})
+    put(key, std::string(answer_bytes_max / 8, 'x'));
+  proto::Scan all;
+  all.set_values(true);
+  const auto before = new_pages();
+  EXPECT_EQ(run.query(1, all).code, absl::StatusCode::kResourceExhausted);
+  EXPECT_LT(new_pages() - before, 500);
 }
 
 TEST_F(map_machine, removes) {
