@@ -5,6 +5,8 @@
 #include <google/protobuf/util/json_util.h>
 #include <nlohmann/json.hpp>
 
+#include "tools/etcd/txn_limit.hpp"
+
 namespace atomix::tools::etcd {
 namespace {
 
@@ -61,6 +63,7 @@ class field_check {
   // NOLINTNEXTLINE(misc-no-recursion): the depth is bounded by `nesting_max`.
   void visit(json& value, const Descriptor& type) {
     if (!value.is_structured()) return;
+    if (value.is_object() && &type == resources::store::proto::Step::descriptor()) ++steps_;
     for (auto each = value.begin(); each != value.end();) {
       const FieldDescriptor* const field =
           value.is_array() ? nullptr : field_named(each.key(), type);
@@ -79,6 +82,7 @@ class field_check {
     }
   }
   [[nodiscard]] bool has_changed_request() const { return has_changed_; }
+  [[nodiscard]] std::size_t steps() const { return steps_; }
   /// Returns the first field with a wrong type; empty if there is none.
   [[nodiscard]] const std::string& wrong_field() const { return wrong_field_; }
 
@@ -98,6 +102,7 @@ class field_check {
   }
 
   bool has_changed_ = false;
+  std::size_t steps_ = 0;
   std::string wrong_field_;
 };
 
@@ -110,6 +115,7 @@ absl::Status parse_json_request(const std::string& text, google::protobuf::Messa
   field_check check;
   check.visit(request, *into.GetDescriptor());
   if (!check.wrong_field().empty()) return malformed(check.wrong_field() + " has the wrong type");
+  if (absl::Status size = check_step_count(check.steps()); !size.ok()) return size;
   return parse_strictly(check.has_changed_request() ? request.dump() : text, into);
 }
 

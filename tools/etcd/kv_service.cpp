@@ -4,6 +4,8 @@
 #include "resources/store/range_read.hpp"
 #include "resources/store/requests.hpp"
 
+#include "tools/etcd/txn_limit.hpp"
+
 namespace atomix::tools::etcd {
 namespace {
 
@@ -178,6 +180,9 @@ void kv_service::remove(call& c, const kv::Remove& request) {
 }
 
 void kv_service::txn(call& c, kv::Txn& request) {
+  std::size_t steps = 0;
+  resources::store::for_each_step(request, [&steps](const kv::Step&) { ++steps; });
+  if (const absl::Status size = check_step_count(steps); !size.ok()) return c.finish(size);
   const std::uint32_t steps_max = backend_.limits().txn_ops;
   request.set_steps_max(steps_max == resources::store::usual_steps_max ? 0 : steps_max);
   if (!has_known_conditions(request))

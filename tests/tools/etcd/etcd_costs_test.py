@@ -64,6 +64,17 @@ class Costs(unittest.TestCase):
             with self.subTest(depth):
                 expect_linear(send, GRPC_BYTES_MAX - 1_000, self.pid)
 
+    def test_the_cluster_gets_no_transaction_that_no_store_would_accept(self):
+        def log_index():
+            return int(self.gateway.post("maintenance/status")[1]["raftIndex"])
+
+        before = log_index()
+        request = encode({2: {2: {1: b"k"}}}) * 8_193
+        for _ in range(100):
+            with self.assertRaisesRegex(grpc.RpcError, "too many operations"):
+                self.channel.unary_unary("/etcdserverpb.KV/Txn")(request, PATIENCE)
+        self.assertLess(log_index() - before, 100)
+
     def test_http(self):
         probe = b"GET /livez HTTP/1.1\r\n"
         chunked = b"POST /v3/kv/txn HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n1\r\n{\r\n"
