@@ -200,13 +200,21 @@ class invented_volume final : public volume {
     return all;
   }
 
+  static std::string with_terminators(const std::vector<std::string>& texts) {
+    std::string all;
+    for (const std::string& each : texts)
+      all.append(each).push_back('\0');
+    return all;
+  }
+
   static void add_process(const thread& one, const std::string& folder, invented_files& all) {
     const process& p = *one.owner;
     all[absl::StrCat(folder, "/task/", one.id, "/comm")] = text(one.name + "\n");
     if (!all.try_emplace(folder + "/comm", text(one.name + "\n")).second) return;
     all[folder + "/exe"] = link_to(p.program);
     all[folder + "/cwd"] = link_to(*p.folder);
-    all[folder + "/cmdline"] = text(absl::StrJoin(p.arguments, std::string(1, '\0')) + '\0');
+    all[folder + "/cmdline"] = text(with_terminators(p.arguments));
+    all[folder + "/environ"] = text(with_terminators(p.environment));
     all[folder + "/stat"] = text(
         absl::StrCat(
             p.id,

@@ -32,6 +32,7 @@ struct process {
   pid_t session = 0;
   std::string program = {};
   std::vector<std::string> arguments = {};
+  std::vector<std::string> environment = {};  ///< as at the start of the program
   descriptor_table files = {};
   std::shared_ptr<const std::string> folder = {};
   mode_t umask = 022;

@@ -111,6 +111,7 @@ void start_program(
   caller.name = name;
   caller.owner->program = file->path();
   caller.owner->arguments = std::move(arguments);
+  caller.owner->environment = environment;
 }
 
 }  // namespace atomix::guest

@@ -140,6 +140,9 @@ class Kernel(SystemTest):
         self.assertRegex(lines[0], "1 db1 db2 é db1 2031-05-0[56] 2")
         self.assertEqual(lines[1:], ["given", "db1 prepared"])
 
+    def test_proc_has_the_environment_of_a_program(self):
+        self.assertEqual(self.output_of("env -i A=1 B=2 sort -z /proc/self/environ | xargs -0 echo"), ["A=1 B=2"])
+
 
 if __name__ == "__main__":
     unittest.main()
