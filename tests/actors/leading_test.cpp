@@ -190,5 +190,24 @@ TEST_F(leading, shards_move_only_after_their_function_has_ended) {
   EXPECT_TRUE(wait_until([&] { return second.owned().size() == 5; }));
 }
 
+TEST_F(leading, closing_the_client_waits_for_a_function_that_has_outlived_its_shards) {
+  const promise<void> turn;
+  std::optional<fenced_grant> fence;
+  const auto own = [&](std::size_t, const std::stop_token&, const fenced_grant& grant) {
+    fence = grant;
+    told.add("one owns");
+    return turn.get_future();
+  };
+  {
+    const shards first{one.get<group>("g"), {1, "one"}, own};
+    ASSERT_TRUE(told.await("one owns"));
+  }
+  const counter n = one.get<counter>("n").under(*fence);
+  const std::jthread closing{[this] { one.close(); }};
+  for (int i = 0; i < 100; ++i)
+    EXPECT_TRUE(await(n.increment_and_get()).ok());
+  turn.set(absl::OkStatus());
+}
+
 }  // namespace
 }  // namespace atomix::leading_test
