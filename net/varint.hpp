@@ -16,7 +16,7 @@ constexpr std::uint64_t tag(unsigned field, wire_type type) {
 }
 
 constexpr std::size_t varint_size(std::uint64_t value) {
-  return (static_cast<std::size_t>(std::bit_width(value | 1U)) + 6) / 7;
+  return value < 0x80 ? 1 : (static_cast<std::size_t>(std::bit_width(value)) + 6) / 7;
 }
 /// Size of a number with its tag; proto3 leaves out a number that is 0.
 constexpr std::size_t number_size(std::uint64_t value) {
@@ -65,6 +65,10 @@ class reader {
 
   [[nodiscard]] bool done() const { return at_ == end_; }
   [[nodiscard]] bool varint(std::uint64_t& value) {
+    if (at_ != end_ && static_cast<std::uint8_t>(*at_) < 0x80) {  // tags and most lengths
+      value = static_cast<std::uint8_t>(*at_++);
+      return true;
+    }
     value = 0;
     for (unsigned shift = 0; shift < 70 && at_ != end_; shift += 7) {
       const auto byte = static_cast<std::uint8_t>(*at_++);
