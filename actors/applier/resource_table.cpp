@@ -13,7 +13,7 @@ void resource_table::add(resource_number number, std::shared_ptr<resources::mach
   ATOMIX_CHECK(is_new, "a number belongs to one resource");
 }
 
-void resource_table::add_task(resource_number number, resources::task task) {
+void resource_table::add_task(resource_number number, resources::task&& task) {
   auto& host = slots_.at(number).host;
   // A dormant resource holds nothing of any session, and one session may have used millions.
   if (host->is_dormant() && task.kind == resources::task_kind::session_closed) return;

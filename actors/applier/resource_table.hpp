@@ -39,7 +39,7 @@ class resource_table {
   /// Requires: the number is new.
   void add(resource_number number, std::shared_ptr<resources::machine_host> host);
   /// Adds a task, which makes the resource busy. Requires: the resource was not deleted.
-  void add_task(resource_number number, resources::task task);
+  void add_task(resource_number number, resources::task&& task);
   /// Gives a task to the resources that follow restores.
   void announce_restore(index_t index);
   /// Gives a task to the resources that may await this time of day at this entry.

@@ -242,7 +242,7 @@ void session_table::note_overflow(session_id id, const session& s) {
   if (s.gapped || s.events.size() > limits_.events_max
       || s.events_bytes > limits_.events_bytes_max) {
     overflowed_.insert(id);
-  } else {
+  } else if (!overflowed_.empty()) {
     overflowed_.erase(id);
   }
 }
