@@ -9,6 +9,7 @@
 
 namespace atomix::actors {
 
+/// What `done` asks of the session waits in the mailbox. So `done` may run where it is stored.
 inline void complete_call(const completion& done, absl::StatusOr<outcome>&& result) {
   resources::run_callback({"A completion"}, [&] { done(std::move(result)); });
 }

@@ -56,9 +56,8 @@ bool delivery_order::deliver_answer() {
     sometimes(probe::answer_waits_for_event);
     return false;
   }
-  auto answer = std::move(answers_.front());
+  complete_call(answers_.front().done, std::move(answers_.front().result));
   answers_.pop_front();
-  complete_call(answer.done, std::move(answer.result));
   return true;
 }
 

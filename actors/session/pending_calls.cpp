@@ -61,11 +61,10 @@ void pending_calls::add_command(
       .replies_seen = last_completed(),
       .events_seen = events_seen,
       .caller = caller_of(call)};
-  std::string entry;
-  net::protobuf_wire::append_flat<command_content::field>(entry, content);
-  commands_.push_back({++last_sequence_, std::move(entry), std::move(call.done)});
-  bytes_ += commands_.back().entry.size();
-  if (out != nullptr) send(commands_.back(), *out);
+  command& c = commands_.emplace_back(++last_sequence_, std::move(call.done));
+  net::protobuf_wire::append_flat<command_content::field>(c.entry, content);
+  bytes_ += c.entry.size();
+  if (out != nullptr) send(c, *out);
 }
 
 void pending_calls::add_query(session_call&& call, std::uint64_t now, net::request_writer* out) {
@@ -158,10 +157,11 @@ std::optional<index_t> pending_calls::next_reply() const {
 
 void pending_calls::complete_next() {
   ATOMIX_CHECK(next_reply().has_value(), "a command completes only with its reply");
-  auto c = std::move(commands_.front());
-  commands_.pop_front();
-  release_bytes(c.entry.size());
+  command& c = commands_.front();
+  const std::size_t bytes = c.entry.size();
   complete_call(c.done, std::move(*c.result));
+  commands_.pop_front();
+  release_bytes(bytes);
 }
 
 void pending_calls::release_bytes(std::size_t bytes) {

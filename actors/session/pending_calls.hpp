@@ -79,12 +79,14 @@ class pending_calls {
 
  private:
   struct command {
-    std::uint64_t sequence = 0;
+    command(std::uint64_t number, completion&& then) : sequence(number), done(std::move(then)) {}
+
+    std::uint64_t sequence;
     std::string entry;
     completion done;
     bool was_sent = false;  // once sent, it may be applied
-    index_t index = {};     // of the result
-    std::optional<absl::StatusOr<outcome>> result = {};
+    index_t index;          // of the result
+    std::optional<absl::StatusOr<outcome>> result;
   };
   struct query {
     std::uint64_t after_sequence = 0;

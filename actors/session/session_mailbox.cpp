@@ -208,9 +208,10 @@ std::vector<session_call> session_mailbox::take_calls() {
   is_woken_ = false;
   calls_bytes_ = commands_ = 0;
   held_deadlines_ms_.clear();
+  constexpr std::size_t expected_min = 8;
   constexpr std::size_t expected_max = 64;
   std::vector<session_call> next;
-  next.reserve(std::min(2 * calls_.size(), expected_max));
+  next.reserve(std::clamp(2 * calls_.size(), expected_min, expected_max));
   return std::exchange(calls_, std::move(next));
 }
 
