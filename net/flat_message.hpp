@@ -5,7 +5,6 @@
 
 #include "net/varint.hpp"
 
-#include <array>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -29,20 +28,34 @@ inline void write_field(writer& to, unsigned field, std::string_view value) {
   if (!value.empty()) to.bytes(field, value);
 }
 
+/// The size of a message of `size` bytes inside `Depth` others that hold nothing else.
+template <std::size_t Depth>
+constexpr std::size_t nested_size(std::size_t size) {
+  if constexpr (Depth == 0) {
+    return size;
+  } else {
+    return bytes_size(nested_size<Depth - 1>(size));
+  }
+}
+
+/// Writes the tags and lengths of the fields that contain a message of `size` bytes.
+template <unsigned Outer, unsigned... Inner>
+void write_headers(writer& to, std::size_t size) {
+  to.bytes_header(Outer, nested_size<sizeof...(Inner)>(size));
+  if constexpr (sizeof...(Inner) != 0) write_headers<Inner...>(to, size);
+}
+
 /// Appends the bytes that Protobuf would write. `Outer` are the numbers of the fields that contain
 /// the message, the outermost first.
 template <unsigned... Outer, class Flat>
 [[gnu::flatten]] void append_flat(std::string& out, const Flat& message) {
-  constexpr std::array<unsigned, sizeof...(Outer)> outer{Outer...};
   const auto fields = Flat::fields(message);
-  std::array<std::size_t, outer.size() + 1> sizes{};
-  sizes.back() = std::apply([](const auto&... each) { return (field_size(each) + ...); }, fields);
-  for (std::size_t i = outer.size(); i != 0; --i)
-    sizes[i - 1] = bytes_size(sizes[i]);
-  out.append(sizes.front(), '\0');
-  writer to{out.data() + out.size() - sizes.front()};
-  for (std::size_t i = 0; i != outer.size(); ++i)
-    to.bytes_header(outer[i], sizes[i + 1]);
+  const auto size =
+      std::apply([](const auto&... each) { return (field_size(each) + ...); }, fields);
+  const std::size_t start = out.size();
+  out.append(nested_size<sizeof...(Outer)>(size), '\0');
+  writer to{out.data() + start};
+  if constexpr (sizeof...(Outer) != 0) write_headers<Outer...>(to, size);
   unsigned field = 0;
   std::apply([&](const auto&... each) { (write_field(to, ++field, each), ...); }, fields);
 }

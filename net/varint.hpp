@@ -16,7 +16,9 @@ constexpr std::uint64_t tag(unsigned field, wire_type type) {
 }
 
 constexpr std::size_t varint_size(std::uint64_t value) {
-  return value < 0x80 ? 1 : (static_cast<std::size_t>(std::bit_width(value)) + 6) / 7;
+  if (value < 0x80) return 1;
+  if (value < 0x4000) return 2;
+  return (static_cast<std::size_t>(std::bit_width(value)) + 6) / 7;
 }
 /// Size of a number with its tag; proto3 leaves out a number that is 0.
 constexpr std::size_t number_size(std::uint64_t value) {
