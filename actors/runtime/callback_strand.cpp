@@ -14,7 +14,7 @@ thread_local const callback_strand* strand_of_this_thread = nullptr;
 
 }  // namespace
 
-void callback_strand::post(std::function<void()> callback) {
+[[gnu::flatten]] void callback_strand::post(std::function<void()> callback) {
   if (made_.is_inherited()) return resources::run_callback({"A callback", {}, this}, callback);
   std::unique_lock lock{mutex_};
   if (finished_ && (!executor_ || !scheduled_)) {

@@ -27,7 +27,7 @@ void live_session::add(session_call&& call, std::uint64_t now) {
   const session_options& limits = mailbox_.options();
   const auto bytes = call.bytes();
   if (is_closing()) return complete_call(call.done, session_has_ended());
-  if (!call.is_query && as_withdrawn(call.done) != nullptr) {
+  if (call.is_withdrawable && as_withdrawn(call.done) != nullptr) {
     return complete_call(
         call.done, absl::CancelledError("the call was withdrawn before it was sent"));
   }

@@ -82,7 +82,7 @@ class session_proxy final : public session {
 
   void command(const resource_name& resource, std::string operation, completion done) override {
     if (is_inherited()) return complete_call(done, inherited_by_fork());
-    add({false, resource, std::move(operation), consistency::atomic, std::move(done), caller_});
+    add({false, resource, std::move(operation), consistency::atomic, std::move(done)});
   }
   void query(
       const resource_name& resource,
@@ -90,7 +90,7 @@ class session_proxy final : public session {
       consistency level,
       completion done) override {
     if (is_inherited()) return complete_call(done, inherited_by_fork());
-    session_call call{true, resource, std::move(operation), level, std::move(done), caller_};
+    session_call call{true, resource, std::move(operation), level, std::move(done)};
     const auto& lock = mailbox_->options().turn_lock;
     const auto answer = [&] {
       return *reads_ != nullptr && (*reads_)->answer_directly(call);
@@ -133,8 +133,9 @@ class session_proxy final : public session {
       const withdrawal& how) override {
     if (how.is_withdrawn) done = withdrawable{std::move(done), how};
     if (is_inherited()) return complete_call(done, inherited_by_fork());
-    add({false, resource, std::move(operation), consistency::atomic, std::move(done), caller_},
-        how.condition);
+    session_call call{false, resource, std::move(operation), consistency::atomic, std::move(done)};
+    call.is_withdrawable = how.is_withdrawn != nullptr;
+    add(std::move(call), how.condition);
   }
   [[nodiscard]] std::shared_ptr<callback_queue> callbacks() const override {
     return mailbox_->options().callbacks;
@@ -203,6 +204,7 @@ class session_proxy final : public session {
  private:
   [[nodiscard]] bool is_inherited() const { return was_inherited_ || made_.is_inherited(); }
   void add(session_call&& call, const std::function<absl::Status()>& condition = nullptr) {
+    call.caller = caller_;
     mailbox_->add(std::move(call), [this] { send_to_session(actor_, calls_due{}); }, condition);
   }
 

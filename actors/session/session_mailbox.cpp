@@ -42,7 +42,7 @@ void session_mailbox::unsent_calls::fail(const absl::Status& why) const {
     then(why);
 }
 
-void session_mailbox::add(
+[[gnu::flatten]] void session_mailbox::add(
     session_call&& call, waker wake, const std::function<absl::Status()>& condition) {
   std::unique_lock lock{mutex_};
   const bool is_late = is_session_open_ && deadline_->was_seen_passed();

@@ -67,6 +67,14 @@ TEST_F(scripted, an_answer_that_waited_for_an_earlier_one_ends_with_the_session)
   EXPECT_EQ(told.all(), (strings{"unanswered ABORTED", "held back ABORTED"}));
 }
 
+TEST_F(scripted, a_command_that_is_withdrawn_early_is_not_sent) {
+  connect();
+  session->withdrawable_command(
+      {"r", "t"}, "write", tell(told, "write"), {[] { return true; }, "nothing"});
+  ASSERT_TRUE(told.await([](const auto& all) { return !all.empty(); }));
+  EXPECT_EQ(told.all(), strings{"write CANCELLED"});
+}
+
 TEST_F(scripted, a_withdrawn_command_is_sent_again_as_its_substitute) {
   connect();
   const auto is_withdrawn = std::make_shared<std::atomic<bool>>(false);
