@@ -173,7 +173,7 @@ void end_frame(std::string& out, std::size_t start, frame_type type, std::string
 // Sets `complete` to the number of bytes that hold complete frames, up to the first invalid header.
 absl::Status frame_parser::measure(std::string_view bytes, std::size_t& complete) const {
   complete = 0;
-  while (true) {
+  while (complete < bytes.size()) {
     const std::string_view ahead = bytes.substr(complete);
     const bool first = first_ && complete == 0;
     absl::Status header = check_header(ahead, first, first ? first_bytes_max_ : bytes_max_);
@@ -183,23 +183,23 @@ absl::Status frame_parser::measure(std::string_view bytes, std::size_t& complete
     if (ahead.size() < size) return absl::OkStatus();
     complete += size;
   }
+  return absl::OkStatus();
 }
 
 absl::Status frame_parser::push(std::string_view bytes, std::vector<frame>& out) {
   const bool carried = !rest_.empty();
   if (carried) rest_.append(bytes);
-  const std::string_view whole = carried ? std::string_view{rest_} : bytes;
 
   std::size_t complete = 0;
-  absl::Status status = measure(whole, complete);
+  absl::Status status = measure(carried ? std::string_view{rest_} : bytes, complete);
   if (complete == 0) {
     if (!carried && status.ok()) rest_.assign(bytes);
     return status;
   }
-  std::string tail{whole.substr(complete)};
-  std::string owned = carried ? std::move(rest_) : std::string{bytes.substr(0, complete)};
-  const shared_bytes buffer{std::move(owned)};
-  rest_ = std::move(tail);
+  const shared_bytes buffer{
+      carried ? std::exchange(rest_, {}) : std::string{bytes.substr(0, complete)}};
+  const std::string_view whole = carried ? buffer.view() : bytes;
+  if (complete < whole.size()) rest_.assign(whole.substr(complete));
 
   for (std::size_t at = 0; at < complete;) {
     const std::string_view ahead = buffer.view().substr(at);
