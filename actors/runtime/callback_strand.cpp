@@ -10,6 +10,8 @@
 namespace atomix::actors {
 namespace {
 
+constexpr std::size_t usual_batch = 16;
+
 thread_local const callback_strand* strand_of_this_thread = nullptr;
 
 }  // namespace
@@ -21,7 +23,6 @@ thread_local const callback_strand* strand_of_this_thread = nullptr;
     lock.unlock();
     return resources::run_callback({"A callback", {}, this}, callback);
   }
-  constexpr std::size_t usual_batch = 16;
   queued_.reserve(usual_batch);
   queued_.push_back(std::move(callback));
   if (finishing_ || std::exchange(scheduled_, true)) return;
@@ -54,10 +55,11 @@ void callback_strand::run() {
   ++turns_;
   auto taken = std::exchange(queued_, {});
   lock.unlock();
-  call(std::move(taken));
+  call(taken);
   lock.lock();
   running_ = false;
   scheduled_ = !queued_.empty();
+  if (!scheduled_ && taken.capacity() <= usual_batch) queued_.swap(taken);  // reuses its memory
   if (finishing_ || finished_) idle_.notify_all();
   if (finishing_) return;
   const bool again = scheduled_;
@@ -77,7 +79,7 @@ void callback_strand::finish() {
   while (!queued_.empty()) {
     auto taken = std::exchange(queued_, {});
     lock.unlock();
-    call(std::move(taken));
+    call(taken);
     lock.lock();
   }
   finished_ = true;
@@ -92,7 +94,7 @@ void callback_strand::log_exception(const std::string& sentence) const {
   callback_queue::log_exception(sentence);
 }
 
-void callback_strand::call(callbacks taken) const {
+void callback_strand::call(callbacks& taken) const {
   const absl::Cleanup leave = [outer = std::exchange(strand_of_this_thread, this)] {
     strand_of_this_thread = outer;
   };
@@ -100,6 +102,7 @@ void callback_strand::call(callbacks taken) const {
     resources::run_callback({"A callback", {}, this}, callback);
     callback = nullptr;  // the next callback may wait for the destruction of this one's captures
   }
+  taken.clear();
 }
 
 }  // namespace atomix::actors

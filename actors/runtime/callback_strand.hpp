@@ -48,7 +48,8 @@ class callback_strand final : public callback_queue,
 
   void schedule();
   void run();
-  void call(callbacks taken) const;
+  /// Runs the callbacks, and leaves `taken` empty.
+  void call(callbacks& taken) const;
 
   const std::shared_ptr<callback_queue> thread_;
   const executor executor_;  // null: `thread_` runs the callbacks

@@ -5,7 +5,9 @@
 #include "raft/base/signal_mask.hpp"
 #include "raft/base/threads.hpp"
 
+#include <cstddef>
 #include <utility>
+#include <vector>
 
 namespace atomix::actors {
 
@@ -38,13 +40,17 @@ void callback_thread::start() {
 void callback_thread::run() {
   std::unique_lock lock{mutex_};
   runs_on_ = std::this_thread::get_id();
+  constexpr std::size_t kept_callbacks_max = 64;
+  std::vector<std::function<void()>> taken;  // swaps with the queue, so that `post` finds room
   while (!finishing_ || !queued_.empty()) {
-    auto taken = std::exchange(queued_, {});
+    taken.swap(queued_);
     is_asleep_ = taken.empty();
     lock.unlock();
     if (taken.empty()) news_->wait();
     for (const batch_of_callbacks batch; auto& callback : taken)
       std::exchange(callback, nullptr)();
+    taken.clear();
+    if (taken.capacity() > kept_callbacks_max) taken.shrink_to_fit();
     lock.lock();
   }
   finished_ = true;

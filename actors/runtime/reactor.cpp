@@ -72,7 +72,8 @@ void reactor::enqueue(caf::resumable* what) {
 
 void reactor::take_foreign() {
   const std::lock_guard lock{mutex_};
-  runnable_.insert(runnable_.end(), foreign_.begin(), foreign_.end());
+  for (caf::resumable* const what : foreign_)
+    runnable_.push_back(what);
   foreign_.clear();
 }
 
@@ -80,10 +81,10 @@ void reactor::run_actors() {
   take_foreign();
   if (runnable_.empty()) return;
   const std::lock_guard held{*lock_};
+  forget_caf_logger();
   for (int i = 0; i < actors_per_turn && !runnable_.empty(); ++i) {
     auto* what = runnable_.front();
     runnable_.pop_front();
-    forget_caf_logger();
     switch (what->resume(&unit_, messages_per_actor)) {
       case caf::resumable::resume_later:
         runnable_.push_back(what);

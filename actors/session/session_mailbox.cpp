@@ -279,6 +279,7 @@ void session_mailbox::refuse_overdue_calls(std::uint64_t now) {
 // the bytes must be free: several calls may wait, and they are small.
 void session_mailbox::offer_room(std::size_t pending, std::size_t pending_bytes) {
   std::unique_lock lock{mutex_};
+  if (waiting_for_room_.empty()) return;
   const auto calls = pending + calls_.size();
   const auto bytes = pending_bytes + calls_bytes_;
   const bool is_full =
