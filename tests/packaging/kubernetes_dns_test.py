@@ -53,7 +53,7 @@ class Names(unittest.TestCase):
         prod = local_pods.Installation(self, self.dns, manifest(), "prod")
         self.dns.publish(self.dns.records | {prod.host(number): test.addresses[number] for number in (0, 1)})
         prod.start(2)
-        prod.running[2].line_with("has the cluster alias 'atomix.prod'")
+        prod.running[2].any_line_with("has the cluster alias 'atomix.prod'")
         self.assertEqual(prod.probe(2), 503)
         test.start(2)
         test.wait_until_healthy()

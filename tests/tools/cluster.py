@@ -132,6 +132,10 @@ class Process:
             if text in line:
                 return line
 
+    def any_line_with(self, text: str) -> str:
+        """An earlier or a later line that contains `text`. Lines of different threads come in any order."""
+        return next((line for line in self.seen if text in line), "") or self.line_with(text)
+
     def signal(self, number: int) -> None:
         self.process.send_signal(number)
 

@@ -35,8 +35,7 @@ class Start(unittest.TestCase):
         for number in (signal.SIGTERM, signal.SIGINT):
             server = self.start()
             self.assertIn(str(self.port), server.line_with("listens"))
-            if not any("leader is a" in line for line in server.seen):  # another thread logs it
-                server.line_with("leader is a")
+            server.any_line_with("leader is a")
             server.signal(number)
             self.assertEqual(server.wait(), 0)
 
