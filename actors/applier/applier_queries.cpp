@@ -90,7 +90,8 @@ std::shared_ptr<resources::machine_host> prepare_answer(
 
 void answer_next(applier_self self, query_answers& out) {
   auto& s = self->state;
-  query_order q = s.turns.take();
+  auto taken = s.turns.take();
+  query_order& q = taken.front();
   if (q.wait != 0) s.parked.end_wait(q);
   query_answer answer;
   const auto host = prepare_answer(self, q, answer);

@@ -17,13 +17,13 @@ void query_turns::forget(net::connection_id connection) {
   if (const auto line = lines_.extract(connection)) size_ -= line.mapped().size();
 }
 
-query_order query_turns::take() {
+std::list<query_order> query_turns::take() {
   ATOMIX_CHECK(!empty(), "only a query that was added is taken");
   auto line = lines_.upper_bound(served_);
   if (line == lines_.end()) line = lines_.begin();
   served_ = line->first;
-  query_order next = std::move(line->second.front());
-  line->second.pop_front();
+  std::list<query_order> next;
+  next.splice(next.end(), line->second, line->second.begin());
   --size_;
   if (line->second.empty()) lines_.erase(line);
   return next;

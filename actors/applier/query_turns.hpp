@@ -13,9 +13,10 @@ namespace atomix::actors {
 class query_turns {
  public:
   void add(query_order&& query);
-  /// Removes and returns the oldest query of the connection whose turn it is.
-  /// Requires: not `empty()`.
-  [[nodiscard]] query_order take();
+  /// Removes and returns the oldest query of the connection whose turn it is. The query stays in
+  /// its list node, because moving it is a measurable part of a read.
+  /// Requires: not `empty()`. Ensures: the list has one element.
+  [[nodiscard]] std::list<query_order> take();
   void forget(net::connection_id connection);
   void clear() {
     lines_.clear();

@@ -166,7 +166,7 @@ TEST_F(applied_log, queries_wait_for_the_read_index_and_for_the_commands_of_thei
     query_turns ready;
     EXPECT_TRUE(queries.release(state, ready).awaited.empty());
     while (!ready.empty())
-      ids.push_back(ready.take().id);
+      ids.push_back(ready.take().front().id);
     return ids;
   };
   ask(1, 2, 0);
@@ -189,12 +189,12 @@ TEST(ready_queries, connections_take_turns) {
   };
   ask(2, {20, 21, 22});
   ask(3, {30, 31});
-  numbers taken{turns.take().id};
+  numbers taken{turns.take().front().id};
   ask(1, {10});
   ask(4, {40});
   turns.forget(net::connection_id{4});
   while (!turns.empty())
-    taken.push_back(turns.take().id);
+    taken.push_back(turns.take().front().id);
   EXPECT_EQ(taken, (numbers{20, 30, 10, 21, 31, 22}));
 }
 
