@@ -38,7 +38,7 @@ void prepare(tcp::socket& socket, std::chrono::seconds keep_alive) {
 
 void clear(std::string& buffer) {
   if (buffer.capacity() > kept_buffer_bytes) {
-    buffer = std::string{};
+    std::string{}.swap(buffer);  // An assignment would keep the capacity.
   } else {
     buffer.clear();
   }

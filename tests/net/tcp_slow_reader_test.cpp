@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <malloc.h>
+
 #include "tests/net/tcp_fixture.hpp"
 
 namespace atomix::net {
@@ -38,6 +40,23 @@ TEST_F(SlowReader, MayCatchUpBelowTheLimit) {
   keep_reading(reader);
   EXPECT_TRUE(run_until([&] { return bytes_read == size; }));
   EXPECT_TRUE(client.closed_with.empty());
+  reader.close();
+  EXPECT_TRUE(run_until_closed(id));
+}
+
+TEST_F(SlowReader, LeavesNoLargeBufferAfterCatchingUp) {
+  const auto allocated = [] {
+    const auto heap = mallinfo2();
+    return heap.uordblks + heap.hblkhd;
+  };
+  constexpr std::size_t size = 16U << 20U;
+  const std::size_t limit = allocated() + (size / 2);
+  send(std::string(size, 'x'));
+  if (allocated() < limit) GTEST_SKIP() << "mallinfo2 does not see this build's allocator";
+  tcp::socket reader = sleeper.accept();
+  keep_reading(reader);
+  EXPECT_TRUE(run_until([&] { return bytes_read == size; }));
+  EXPECT_LT(allocated(), limit);
   reader.close();
   EXPECT_TRUE(run_until_closed(id));
 }
