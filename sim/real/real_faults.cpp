@@ -265,12 +265,18 @@ std::vector<real_faults::trouble> real_faults::troubles() {
   return std::exchange(troubles_, {});
 }
 
+// Other faults wait meanwhile, so the first question is short. A busy machine needs the second one.
 std::optional<host_id> real_faults::leader() const {
+  const auto found = ask_for_leader(std::chrono::milliseconds{100});
+  return found ? found : ask_for_leader(std::chrono::seconds{1});
+}
+
+std::optional<host_id> real_faults::ask_for_leader(std::chrono::milliseconds timeout) const {
   std::optional<host_id> found;
   std::uint64_t term = 0;
   for (host_id i = 0; i < hosts_.replicas; ++i) {
     if (members_[i].down || members_[i].paused) continue;
-    const auto answer = cluster_.status_of(i, std::chrono::milliseconds{100});
+    const auto answer = cluster_.status_of(i, timeout);
     if (!answer.ok() || answer->role != "leader" || answer->term < term) continue;
     found = i;
     term = answer->term;

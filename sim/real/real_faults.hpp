@@ -86,6 +86,7 @@ class real_faults {
   void took_effect(const fault& f, const told_fault& told);
   void after(sim_duration wait, std::function<void()> what);
   [[nodiscard]] std::optional<host_id> leader() const;
+  [[nodiscard]] std::optional<host_id> ask_for_leader(std::chrono::milliseconds timeout) const;
   [[nodiscard]] bool is_users() const { return network_.computers().has_value(); }
 
   launch::local_cluster& cluster_;

@@ -10,7 +10,8 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from unittest import mock
 
-from cluster import wait_until
+from cluster import free_ports, wait_until
+from linked_cluster import Link
 from secure_cluster import Authority
 
 PROGRAM = os.environ["ATOMIX_PROGRAM"]
@@ -80,6 +81,22 @@ class Torture(unittest.TestCase):
         else:
             self.assertEqual(code, UNKNOWN, said)
             self.assertIn("begins at index", said)  # it has written so much that the log was cut
+
+    def test_a_step_hits_a_leader_that_answers_slowly(self):
+        server, address, plan = (Path(self.place, name) for name in ("server", "server.n1", "plan.toml"))
+        [inner] = free_ports(1)
+        server.write_text(f'#!/bin/bash\necho "$7" >"$0.$3"\nexec "$ATOMIX_PROGRAM" "${{@:1:6}}" 127.0.0.1:{inner} "${{@:8}}"\n')
+        server.chmod(0o755)
+        plan.write_text('time = "3s"\n[[step]]\nat = "1s"\npause = "leader"\nfor = "100ms"\n')
+        with ThreadPoolExecutor() as pool:
+            run = pool.submit(torture, "--plan", plan, "--servers", 1, "--server", server, directory=self.place)
+            outer = wait_until(lambda: address.exists() and address.read_text(), "the server starts")
+            link = Link(int(outer.split(":")[1]), inner)
+            self.addCleanup(link.close)
+            link.round_trip = 0.06  # A question on a new connection takes two of them.
+            code, said = run.result()
+        self.assertEqual(code, VALID, said)
+        self.assertIn("1 paused", said)
 
     def test_a_reserve_is_no_violation(self):
         with mock.patch.dict(os.environ, ATOMIX_QUORUM_HINT="3"):
