@@ -1,13 +1,30 @@
 # SPDX-License-Identifier: Apache-2.0
 """tools/check_upgrade, from the present program to itself. `tools/test --full` upgrades from earlier releases."""
 
+import contextlib
 import os
 import re
+import signal
+import sys
 import unittest
+from pathlib import Path
 
-from scratch_project import output_of, run_script, scratch_project
+from scratch_project import ROOT, output_of, run_script, scratch_project
+
+sys.path.insert(0, str(ROOT / "tests/tools"))
+from cluster import Process  # noqa: E402
 
 PROGRAM = os.environ["ATOMIX_PROGRAM"]
+
+
+def servers_in(folder):
+    """The IDs of the processes whose arguments name `folder`."""
+    found = []
+    for arguments in Path("/proc").glob("[0-9]*/cmdline"):
+        with contextlib.suppress(OSError):  # the process has ended
+            if bytes(folder) in arguments.read_bytes():
+                found.append(int(arguments.parent.name))
+    return found
 
 
 class CheckUpgrade(unittest.TestCase):
@@ -21,6 +38,19 @@ class CheckUpgrade(unittest.TestCase):
         done = run_script("check_upgrade", "--old", broken, "--new", PROGRAM)
         self.assertEqual(done.returncode, 1)
         self.assertRegex(done.stderr, r"^check_upgrade: n\d ended with 3:\ncannot start")
+
+    def test_a_signal_ends_the_servers_and_removes_their_data(self):
+        folder = scratch_project(self, (), {})
+        command = ROOT / "tools/check_upgrade", "--old", PROGRAM, "--new", PROGRAM
+        with Process(*command, env={"TMPDIR": str(folder), "PYTHONDONTWRITEBYTECODE": "1"}) as script:
+            script.line_with("upgrade n1", patience=60)
+            self.assertTrue(servers_in(folder))
+            script.signal(signal.SIGTERM)
+            code = script.wait()
+            for server in (left := servers_in(folder)):
+                os.kill(server, signal.SIGKILL)
+            self.assertEqual((code, left, list(folder.iterdir())), (1, [], []))
+            script.line_with("check_upgrade: stopped")
 
 
 if __name__ == "__main__":

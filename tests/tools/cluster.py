@@ -14,6 +14,7 @@ import shutil
 import signal
 import socket
 import subprocess
+import sys
 import tempfile
 import threading
 import time
@@ -36,6 +37,13 @@ class Failed(AssertionError):
 def environment(extra: Mapping[str, str] | None = None) -> dict[str, str]:
     clean = {k: v for k, v in os.environ.items() if not k.startswith("ATOMIX_")}
     return {**clean, **(extra or {})}
+
+
+def exit_on_signals(script: str) -> None:
+    """Makes a signal end the script by an exception, so that the script ends its servers too."""
+    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+        if signal.getsignal(number) != signal.SIG_IGN:  # as under nohup
+            signal.signal(number, lambda *_: sys.exit(f"{script}: stopped"))
 
 
 def candidate_ports() -> Iterator[int]:
