@@ -39,6 +39,8 @@ class CheckUpgrade(unittest.TestCase):
         self.assertEqual(done.returncode, 1)
         self.assertRegex(done.stderr, r"^check_upgrade: n\d ended with 3:\ncannot start")
 
+
+class Stopping(unittest.TestCase):
     def test_a_signal_ends_the_servers_and_removes_their_data(self):
         folder = scratch_project(self, (), {})
         command = ROOT / "tools/check_upgrade", "--old", PROGRAM, "--new", PROGRAM
