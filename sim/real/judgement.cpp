@@ -25,6 +25,11 @@ bool rests_on_clocks(const sim::violation& v) {
   return std::find(properties.begin(), properties.end(), v.property) != properties.end();
 }
 
+/// Whether `v` says that the cluster did not recover in time after the faults.
+bool is_slow_recovery(const sim::violation& v) {
+  return v.property == "liveness" && v.where == "cluster";
+}
+
 }  // namespace
 
 // Without the log it is unknown which sessions have ended, so any that is not known to be alive may
@@ -82,8 +87,8 @@ void judgement::check_log(
   sim::circumstances around{.now = now, .clocks_trusted = clocks_trusted_};
   around.client_lag = static_cast<std::uint64_t>(report_.longest_stall.count()) * sim::millisecond;
   // An entry of which no client was told counts as committed `now`, when the clients are gone.
-  around.stood_still = [now](std::size_t, sim_time at) {
-    return at >= now;
+  around.stood_still = [this, now](std::size_t, sim_time at) {
+    return at >= now || stalls_.cover(at);
   };
   sim::judgement all = sim::judge_and_place(book_, *agreed, around, replicas);
   places_ = std::move(all.places);
@@ -134,10 +139,12 @@ std::vector<sim::sim_time> judgement::times_told(std::size_t entries, sim::sim_t
 }
 
 void judgement::weigh() {
-  if (clocks_trusted_) return;
+  const bool was_overloaded = stalls_.total() > report_.duration / 10;
+  const auto is_certain = [&](const sim::violation& v) {
+    return !(was_overloaded && is_slow_recovery(v)) && (clocks_trusted_ || !rests_on_clocks(v));
+  };
   auto& all = report_.violations;
-  const auto doubtful = std::stable_partition(
-      all.begin(), all.end(), [](const sim::violation& v) { return !rests_on_clocks(v); });
+  const auto doubtful = std::stable_partition(all.begin(), all.end(), is_certain);
   for (auto v = doubtful; v != all.end(); ++v) {
     report_.doubts.push_back(
         absl::Substitute(

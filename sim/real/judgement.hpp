@@ -4,6 +4,7 @@
 
 #include "sim/history/client_history.hpp"
 #include "sim/history/log_order_check.hpp"
+#include "sim/real/stalls.hpp"
 #include "sim/real/torture_run.hpp"
 #include "sim/report/record.hpp"
 #include "sim/workload/system_under_test.hpp"
@@ -14,6 +15,7 @@
 
 #include <cstdint>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace atomix::sim::real {
@@ -43,7 +45,10 @@ class judgement {
   /// Declares that users' processes make calls too. Then only the log can explain the recorded
   /// answers.
   void expect_other_callers() { has_all_calls_ = false; }
-  /// If this process was stalled too long, turns the violations that rest on clocks into doubts.
+  /// Declares when this process was stalled. Clients cannot notice anything on time then.
+  void allow_for(stalls of_clients) { stalls_ = std::move(of_clients); }
+  /// Turns the violations that this process's stalls could explain into doubts: those that rest on
+  /// clocks after one long stall, and a slow recovery after stalls for a tenth of the run.
   void weigh();
 
  private:
@@ -54,6 +59,7 @@ class judgement {
   bool clocks_trusted_;
   bool has_all_calls_ = true;
   sim_time end_of_faults_ = 0;
+  stalls stalls_;
   torture_report& report_;
   sim::call_places places_;
   std::vector<sim::history_violation> history_violations_;

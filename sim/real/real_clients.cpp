@@ -78,13 +78,14 @@ void real_clients::start() {
 }
 
 void real_clients::pump() {
-  auto last = clock::now();
+  sim_time last = now();
   while (!ending_) {
     std::this_thread::sleep_for(beat);
     on_thread([this] { carry_on(); });
-    const auto present = clock::now();
-    const auto lag = std::chrono::duration_cast<std::chrono::milliseconds>(present - last);
-    stall_ms_ = std::max<std::int64_t>(stall_ms_, lag.count());
+    const sim_time present = now();
+    const auto lag_ms = static_cast<std::int64_t>((present - last) / millisecond);
+    stall_ms_ = std::max<std::int64_t>(stall_ms_, lag_ms);
+    stalls_.add_turn(last, present);
     last = present;
   }
 }

@@ -9,6 +9,7 @@
 #include "sim/engine/world.hpp"
 #include "sim/history/client_history.hpp"
 #include "sim/real/process_events.hpp"
+#include "sim/real/stalls.hpp"
 #include "sim/real/torture_run.hpp"
 #include "sim/recording/recorder.hpp"
 #include "sim/report/record.hpp"
@@ -79,6 +80,8 @@ class real_clients final : public sim::client_computers {
   [[nodiscard]] std::chrono::milliseconds longest_stall() const {
     return std::chrono::milliseconds{stall_ms_.load()};
   }
+  /// Requires: `end` has returned.
+  [[nodiscard]] const stalls& all_stalls() const { return stalls_; }
   /// Whether no stall was so long that clients may have relied on sessions that were over.
   [[nodiscard]] bool clocks_trusted() const { return longest_stall() < stall_max; }
 
@@ -132,6 +135,7 @@ class real_clients final : public sim::client_computers {
   std::unique_ptr<sim::workload> workload_;
   std::atomic<bool> ending_{false};
   std::atomic<std::int64_t> stall_ms_{0};
+  stalls stalls_;  // only the pump writes it
   std::thread pump_;
 };
 

@@ -222,6 +222,7 @@ class one_run {
     system_under_test& system = clients_->system();
     judgement judge{clients_->book(), clients_->clocks_trusted(), report_};
     if (!system.processes().empty()) judge.expect_other_callers();
+    judge.allow_for(clients_->all_stalls());
     judge.measure_silence(calm_from_);
     if (committed) judge.check_log(read_logs(), *committed, now(), {system.machines()});
     clients_->judge();

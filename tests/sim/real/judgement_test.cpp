@@ -249,6 +249,53 @@ TEST(judgement, blames_a_client_for_an_expiry_only_if_it_still_ran) {
           "session 1 expired at 2.000000s, but its client still considers it open"});
 }
 
+stalls one_stall(sim_time from, sim_time to) {
+  stalls one;
+  one.add_turn(from, to);
+  return one;
+}
+
+TEST(judgement, blames_a_client_for_noticing_an_expiry_late_only_if_it_was_not_stalled) {
+  const auto judged = [](const stalls& of_clients) {
+    torture_report report;
+    sim_time time = millisecond;
+    client_history book{[&time] { return time; }, {"c1"}};
+    book.know_clocks([&time](std::size_t) { return time / millisecond; });
+    const std::size_t session = book.add_session(0);
+    book.session_changed(session, session_id{1}, session_state::connected);
+    time = 2 * second;
+    book.session_changed(session, session_id{1}, session_state::expired);
+    judgement::logs logs = log_with_an_expiry();
+    log::Entry kept;
+    kept.mutable_keep_alive()->set_session(1);
+    kept.mutable_keep_alive()->set_sent_ms(1);
+    logs[0][2] = logs[0][1];
+    logs[0][2].id.index = index_t{3};
+    logs[0][1] = entry_of(1, 2, kept.SerializeAsString());
+    judgement judge{book, true, report};
+    judge.allow_for(of_clients);
+    judge.check_log(logs, 3, 3 * second);
+    return report.answer();
+  };
+  EXPECT_EQ(judged(one_stall(100 * millisecond, 400 * millisecond)), checker::verdict::invalid);
+  EXPECT_EQ(judged(one_stall(1'800 * millisecond, 2'100 * millisecond)), checker::verdict::valid);
+}
+
+TEST(judgement, doubts_only_liveness_on_an_overloaded_machine) {
+  const auto judged = [](const char* property, sim_duration stalled) {
+    clients c;
+    c.report.duration = 40 * second;
+    c.report.violations.push_back({property, "", 0, "cluster"});
+    judgement judge{c.book, false, c.report};
+    judge.allow_for(one_stall(0, stalled));
+    judge.weigh();
+    return c.report.answer();
+  };
+  EXPECT_EQ(judged("liveness", 3 * second), checker::verdict::invalid);
+  EXPECT_EQ(judged("liveness", 5 * second), checker::verdict::unknown);
+  EXPECT_EQ(judged("linearizability", 5 * second), checker::verdict::invalid);
+}
+
 TEST(member_logs, agree_on_what_was_committed_and_may_differ_behind_it) {
   const std::vector<raft::entry> one{entry_of(1, 1, "a"), entry_of(1, 2, "b")};
   const std::vector<raft::entry> other{entry_of(1, 1, "a"), entry_of(2, 2, "c")};
