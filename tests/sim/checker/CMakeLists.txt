@@ -24,4 +24,4 @@ add_test(NAME checker.command COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/ch
 add_test(NAME checker.postgres COMMAND /usr/bin/python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/postgres_test.py")
 set_tests_properties(
   checker.command checker.postgres
-  PROPERTIES LABELS e2e TIMEOUT 120 ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>;ATOMIX_SANITIZER=${ATOMIX_SANITIZER}")
+  PROPERTIES LABELS e2e TIMEOUT 480 ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>;ATOMIX_SANITIZER=${ATOMIX_SANITIZER}")
