@@ -3,9 +3,9 @@
 foreach(way installed subproject headers mistakes)
   add_test(NAME examples.${way} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${way}_test.py")
 endforeach()
-# Two examples that are projects of their own, and 2,000 seeds of libraft, take minutes. So does a client that is built from nothing.
+# Three examples that are projects of their own take minutes. So does a client that is built from nothing.
 add_test(NAME examples.projects CONFIGURATIONS Full
-         COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/installed_test.py" Scheduler Semaphore LibraftCampaign)
+         COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/installed_test.py" Scheduler Semaphore Libraft LibraftCampaign)
 add_test(NAME examples.fetched_client CONFIGURATIONS Full
          COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/subproject_test.py" FetchedClient)
 # The examples of earlier releases, from the history of the repository: their syntax always, and the running programs in the full test.

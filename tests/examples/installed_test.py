@@ -331,9 +331,17 @@ class Linking(linking_cases.Linking):
 class Libraft(libraft_cases.Libraft):
     program = os.path.join(BUILT, "libraft", "libraft_test")
 
+    @classmethod
+    def setUpClass(cls):
+        build("libraft/all")
+
 
 class LibraftCampaign(libraft_cases.Campaign):
     program = Libraft.program
+
+    @classmethod
+    def setUpClass(cls):
+        build("libraft/all")
 
 
 class Scheduler(unittest.TestCase):
@@ -372,4 +380,4 @@ class Scheduler(unittest.TestCase):
 if __name__ == "__main__":
     # These cases take minutes, and run only if they are named.
     cases = {name for name, value in globals().items() if isinstance(value, type) and issubclass(value, unittest.TestCase)}
-    unittest.main(defaultTest=sorted(cases - {"Scheduler", "Semaphore", "LibraftCampaign"}))
+    unittest.main(defaultTest=sorted(cases - {"Scheduler", "Semaphore", "Libraft", "LibraftCampaign"}))

@@ -4,7 +4,7 @@ function(atomix_smoke_test name file)
   set_tests_properties(maintenance.${name} PROPERTIES LABELS e2e TIMEOUT 120 ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>")
 endfunction()
 
-# Only for `tools/test --full`: these compile the project again, or keep two cores busy.
+# Only for `tools/test --full`: these compile the project again or a Go client, or keep two cores busy.
 function(atomix_slow_smoke_test name file)
   add_test(NAME maintenance.${name} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${file}_test.py" ${ARGN} CONFIGURATIONS Full)
   set_tests_properties(maintenance.${name} PROPERTIES LABELS "e2e;scripts" TIMEOUT 7200 PROCESSORS 2
@@ -16,8 +16,6 @@ atomix_smoke_test(bench_tables bench_tables Rows)
 atomix_smoke_test(build_for_campaigns build_for_campaigns TinyProject)
 atomix_smoke_test(check_upgrade check_upgrade CheckUpgrade)
 atomix_smoke_test(check_upgrade_stopped check_upgrade Stopping)
-atomix_smoke_test(compare_peers compare_peers)
-set_tests_properties(maintenance.compare_peers PROPERTIES TIMEOUT 480)  # its first run compiles the Go client
 atomix_smoke_test(fuzz fuzz TinyProject)
 atomix_smoke_test(launcher launcher)
 atomix_smoke_test(platforms platforms)
@@ -28,6 +26,7 @@ set_tests_properties(maintenance.site PROPERTIES LABELS "e2e;slow" TIMEOUT 600 S
 
 atomix_slow_smoke_test(full.bench_tables bench_tables RowsUnderFullLoad)
 atomix_slow_smoke_test(full.build_for_campaigns build_for_campaigns ThisProject)
+atomix_slow_smoke_test(full.compare_peers compare_peers)
 atomix_slow_smoke_test(full.count_costs count_costs)
 atomix_slow_smoke_test(full.fuzz fuzz ThisProject)
 atomix_slow_smoke_test(full.sim_coverage sim_coverage)

@@ -59,7 +59,7 @@ class Run:
         self._suite.test("Second compiler", lambda test: "compiler" in test.labels, "Full")
 
     def examples(self) -> None:
-        """the examples scheduler and semaphore, those of earlier releases, a client by FetchContent, and 2,000 seeds of libraft"""
+        """the examples scheduler, semaphore and libraft (2,000 seeds), those of earlier releases, and a client by FetchContent"""
         self._suite.build("all")
         self._suite.test("Examples", lambda test: "examples" in test.labels, "Full")
 

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The servers of examples/systems and our own pass as guests, and their controls fail.
 
-With GUEST_FULL, each gets more seeds, each control is shrunk, and the tutorial and the demo are played.
+With GUEST_FULL, PostgreSQL's weaker levels run too, each system gets more seeds, each control is shrunk,
+and the tutorial and the demo are played.
 """
 
 import os
@@ -26,9 +27,13 @@ SYSTEMS = (
     ("etcd/etcd.toml", "etcd/etcd_control.toml", "linearizability of"),
     ("redis/single.toml", "redis/sentinel.toml", "acknowledged appends survive"),
     ("postgres/serializable.toml", "postgres/serializable_control.toml", LOSS),
+)
+WEAKER_LEVELS = (
     ("postgres/repeatable_read.toml", "postgres/repeatable_read_control.toml", "G2-item"),
     ("postgres/read_committed.toml", "postgres/read_committed_control.toml", "G-single|lost-update"),
 )
+if IS_FULL:
+    SYSTEMS += WEAKER_LEVELS
 
 
 class Servers(SystemTest):
