@@ -3,11 +3,10 @@
 #include "sim/real/socket_owner.hpp"
 
 #include <gtest/gtest.h>
+#include <linux/netlink.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
 #include <unistd.h>
-
-#include <linux/netlink.h>
 
 #include <array>
 #include <fstream>
@@ -18,7 +17,7 @@ namespace atomix::sim::real {
 namespace {
 
 class socket_owner : public ::testing::Test {
-protected:
+ protected:
   void TearDown() override { close_all(); }
 
   /// Returns the port of a new listener.
@@ -43,7 +42,7 @@ protected:
 
   static constexpr std::size_t this_process = 1;
 
-private:
+ private:
   template <class Call>
   int open_with(Call call, std::uint16_t port) {
     sockaddr_in at{};
