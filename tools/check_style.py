@@ -13,10 +13,11 @@ import ast
 import fnmatch
 import os
 import re
-import subprocess
 import sys
 from collections import namedtuple
 from collections.abc import Iterator
+
+from project_files import project_files
 
 Finding = namedtuple("Finding", "path line rule text")
 Ban = namedtuple("Ban", "rule where allowed pattern instead")
@@ -486,22 +487,6 @@ def number_still_needed(t, path, rule, reason):
         fail = FUNCTION_LINES[1]
         actual = max((b - a + 1 for a, b in functions(without_texts(t.text(path)))), default=0)
     return actual > fail and actual == int(reason.split()[0])
-
-
-def project_files(root):
-    """What git tracks; without git, all but hidden folders and build/."""
-    try:
-        listed = subprocess.run(["git", "ls-files", "-z"], cwd=root, capture_output=True, check=True, text=True)
-        files = [f for f in listed.stdout.split("\0") if f and os.path.isfile(os.path.join(root, f))]
-        if files:
-            return files
-    except (OSError, subprocess.CalledProcessError):
-        pass
-    files = []
-    for folder, folders, names in os.walk(root):
-        folders[:] = [f for f in folders if not f.startswith(".") and f not in ("build", "__pycache__")]
-        files += [os.path.relpath(os.path.join(folder, n), root) for n in names if not n.startswith(".")]
-    return files
 
 
 def main():

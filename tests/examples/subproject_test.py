@@ -23,7 +23,7 @@ FETCHED = os.path.join(WORK, "fetched")
 OURS = "_deps/atomix-build/"
 
 sys.path[:0] = [os.path.join(SOURCE, "tools"), os.path.join(SOURCE, "tests", "tools")]
-from check_style import project_files  # noqa: E402
+from project_files import project_files  # noqa: E402
 from cluster import Cluster  # noqa: E402
 
 
