@@ -2,13 +2,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """tools/lint finds in a batch of sources what clang-tidy finds in each of them."""
 
+import contextlib
 import importlib.machinery
 import importlib.util
+import io
 import os
 import sys
 import tempfile
 import types
 import unittest
+from unittest import mock
 
 TOOLS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "tools")
 sys.path.insert(0, TOOLS)
@@ -64,6 +67,19 @@ class Batches(unittest.TestCase):
                 self.assertEqual(clean, 0)
                 self.assertNotEqual(guilty, 0)
                 self.assertIn(name, output)
+
+    def test_a_batch_that_does_not_compile_says_why(self):
+        with contextlib.redirect_stdout(io.StringIO()) as printed:
+            self.assertEqual([code for code, _ in self.check(CLEAN, CLEAN)], [0, 0])
+        self.assertRegex(printed.getvalue(), r"reading 2 files one by one.*1\.cpp:1:5: error: redefinition of 'twice'")
+
+    def test_our_namespace_testing_does_not_hide_that_of_googletest(self):
+        texts = {"tests/a.cpp": b'#include "outer.hpp"\n', "outer.hpp": b'#include "inner.hpp"\n',
+                 "inner.hpp": b"namespace atomix::testing {\n}\n", "tests/b.cpp": b"struct b : testing::Test {};\n", "tests/c.cpp": b""}
+        known = {path: "c++" for path in texts if path.endswith(".cpp")}
+        with mock.patch.object(lint, "read", texts.get):
+            batches = lint.batches_to_read(known, known, 8)
+        self.assertEqual([batch.files for batch in batches], [["tests/b.cpp", "tests/c.cpp"], ["tests/a.cpp"]])
 
     def test_sources_whose_names_clash_are_read_apart(self):
         def unnamed(text):
