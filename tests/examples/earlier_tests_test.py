@@ -31,9 +31,13 @@ TIMEOUT = 600  # seconds, for a C++ test or a file of Python tests
 COMMAND_LINE = ("access", "admin", "all_verbs", "backups", "bench_work", "configuration", "group", "health", "job_control", "kinds",
                 "leadership", "membership", "messaging", "mistakes", "recover", "server", "sessions", "shell", "store", "tasks",
                 "upgrade", "verbs")
+ETCD = ("etcd/etcd", "etcd/etcd_locks")  # with Debian's Python: it has the client library
 ALONE = ("lock_run",)  # asserts on elapsed time
-# It compares the program's verbs with its own table, so every new verb fails it. tests/tools/gate finds a verb that is gone.
-FORBID_ADDITIONS = {"all_verbs_test.py WithoutCluster.test_each_verb_has_a_row"}
+# They compare today's verbs and flags with their own tables, so additions fail them. tests/tools/gate finds what is gone.
+FORBID_ADDITIONS = {"all_verbs_test.py WithoutCluster.test_each_verb_has_a_row",
+                    "all_verbs_test.py WithoutCluster.test_a_flag_does_not_turn_a_duration_into_a_value"}
+# It blocks a signal while an earlier callback may still run. The change log names that case, and the switch that it needs.
+NEED_SIGNAL_SWITCH = {"users_process.gets_a_signal_that_it_blocks_after_connecting"}
 # Files of tests/, without `_test.cpp`.
 CLIENT = (*(f"actors/{name}" for name in ("between_clients", "client", "cluster", "outage", "stalled_client", "users_process", "worker")),
           *(f"resources/handle/{name}" for name in ("braced_options", "callback_guard", "collection", "future", "handles", "own_calls",
@@ -43,17 +47,20 @@ CLIENT = (*(f"actors/{name}" for name in ("between_clients", "client", "cluster"
           "resources/machine/longest_duration", "resources/map/map_cache", "resources/tasks/tasks_submission")
 
 
-def attempt(*command):
+def attempt(*command, **variables):
     """Whether the test passed, and what it printed."""
-    done = subprocess.run(["timeout", str(TIMEOUT), *command], env={**os.environ, "ATOMIX_PROGRAM": str(PREFIX / "bin/atomix")}, cwd=WORK,
+    environment = {**os.environ, "ATOMIX_PROGRAM": str(PREFIX / "bin/atomix"), **variables}
+    done = subprocess.run(["timeout", str(TIMEOUT), *command], env=environment, cwd=WORK,
                           stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace", check=False)
     return done.returncode == 0, done.stdout
 
 
 def run_python(theme):
     """The number of tests, and the output of each that failed."""
-    file = f"{theme}_test.py"
-    has_passed, output = attempt(sys.executable, "-B", EARLIER / "tests/tools" / file)
+    folder = EARLIER / "tests/tools"
+    path = folder / f"{theme}_test.py"
+    file = path.name
+    has_passed, output = attempt("/usr/bin/python3" if theme in ETCD else sys.executable, "-B", path, PYTHONPATH=str(folder))
     failures = {f"{file} {found[1]}": part[-3000:] for part in output.split("=" * 70)
                 if (found := re.match(r"\n(?:FAIL|ERROR): \S+ \(__main__\.([\w.]+)\)", part))}
     ran = re.search(r"^Ran ([1-9]\d*) test", output, re.M)
@@ -63,7 +70,8 @@ def run_python(theme):
 
 
 def run_cpp(program, name):
-    has_passed, output = attempt(program, f"--gtest_filter={name}")
+    switch = {"BLOCK_SIGNALS_IN_CALLBACKS": "1"} if name in NEED_SIGNAL_SWITCH else {}
+    has_passed, output = attempt(program, f"--gtest_filter={name}", **switch)
     return 1, {} if has_passed and "Running 1 test " in output else {f"{program.name} {name}": output[-3000:]}
 
 
@@ -96,7 +104,7 @@ class EarlierTests(unittest.TestCase):
 
     def test_the_command_line(self):
         with ThreadPoolExecutor(2 * CORES) as pool:  # they mostly wait
-            results = list(pool.map(run_python, COMMAND_LINE))
+            results = list(pool.map(run_python, (*ETCD, *COMMAND_LINE)))
         self.judge([*results, *map(run_python, ALONE)], is_python=True)
 
     def test_the_client(self):
