@@ -33,11 +33,8 @@ COMMAND_LINE = ("access", "admin", "all_verbs", "backups", "bench_work", "config
                 "upgrade", "verbs")
 ETCD = ("etcd/etcd", "etcd/etcd_locks")  # with Debian's Python: it has the client library
 ALONE = ("lock_run",)  # asserts on elapsed time
-# They compare today's verbs and flags with their own tables, so additions fail them. tests/tools/gate finds what is gone.
-FORBID_ADDITIONS = {"all_verbs_test.py WithoutCluster.test_each_verb_has_a_row",
-                    "all_verbs_test.py WithoutCluster.test_a_flag_does_not_turn_a_duration_into_a_value"}
-# It blocks a signal while an earlier callback may still run. The change log names that case, and the switch that it needs.
-NEED_SIGNAL_SWITCH = {"users_process.gets_a_signal_that_it_blocks_after_connecting"}
+# It compares the program's verbs with its own table, so every new verb fails it. tests/tools/gate finds a verb that is gone.
+FORBID_ADDITIONS = {"all_verbs_test.py WithoutCluster.test_each_verb_has_a_row"}
 # Files of tests/, without `_test.cpp`.
 CLIENT = (*(f"actors/{name}" for name in ("between_clients", "client", "cluster", "outage", "stalled_client", "users_process", "worker")),
           *(f"resources/handle/{name}" for name in ("braced_options", "callback_guard", "collection", "future", "handles", "own_calls",
@@ -70,8 +67,7 @@ def run_python(theme):
 
 
 def run_cpp(program, name):
-    switch = {"BLOCK_SIGNALS_IN_CALLBACKS": "1"} if name in NEED_SIGNAL_SWITCH else {}
-    has_passed, output = attempt(program, f"--gtest_filter={name}", **switch)
+    has_passed, output = attempt(program, f"--gtest_filter={name}")
     return 1, {} if has_passed and "Running 1 test " in output else {f"{program.name} {name}": output[-3000:]}
 
 
