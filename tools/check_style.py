@@ -136,6 +136,8 @@ BANS = [
         "the clock that the world hands in"),
     Ban("json-callback", EVERYWHERE, (), r"\bparse_event_t\b|\bparser_callback_t\b",
         "actors/config/json_shape.hpp: with a callback, the parser's cost is quadratic"),
+    Ban("stream-iterator", EVERYWHERE, ("tests/",), r"\bistreambuf_iterator\b",
+        "std::getline or `<< file.rdbuf()`: with the iterator, a failed read throws"),
     Ban("cout", EVERYWHERE, ("tools/", "examples/"), r"std::cout\b", "a returned text, or a sink that is handed in"),
 ]
 # The functions of the Python tests that may sleep: the one that polls, those whose job is to delay, and that of a guest.

@@ -8,7 +8,7 @@ import unittest
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
-from cluster import Cluster, Process, wait_until
+from cluster import PROGRAM, Cluster, Process, wait_until
 
 # Prints the id of a process that outlives its shell, unless it is signalled too.
 LEAVES_A_CHILD = "sleep 100 & echo child $!; wait"
@@ -68,6 +68,18 @@ class Tasks(unittest.TestCase):
             worker, child = self.busy_worker("--session-timeout", "2s")
             worker.signal(number)
             wait_until(lambda pid=child: not runs(pid), "the child is killed")
+
+    def test_a_stranger_that_exits_while_the_processes_are_listed_harms_no_task(self) -> None:
+        """Its file in /proc can still be opened, but no longer be read. strace does that to the file of this test's process."""
+        self.tasks("submit", "build")
+        failing_reads = ("strace", "-f", "-P", f"/proc/{os.getpid()}/stat", "-e", "trace=read", "-e", "inject=read:error=ESRCH")
+        worker = self.enterContext(Process(*failing_reads, PROGRAM, "tasks", "work", "jobs", "--connect", self.cluster.servers, "--count", "1",
+                                           "--", "sh", "-c", "sleep 100 & echo child $!", env={"ASAN_OPTIONS": "detect_leaks=0"}))
+        child = int(worker.line_with("child ").split()[-1])
+        worker.any_line_with("(INJECTED)")
+        os.kill(child, signal.SIGTERM)
+        self.assertEqual(worker.wait(), 0)
+        self.assertEqual(self.listed("stage"), [], worker.seen)
 
     def test_the_time_limit_ends_a_command_that_ignores_sigterm(self) -> None:
         self.tasks("configure", "--tries", "1", "--time-limit", "300ms")

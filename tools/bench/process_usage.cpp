@@ -33,7 +33,8 @@ double cpu_seconds(const std::vector<pid_t>& pids) {
   double ticks = 0;
   for (const pid_t pid : std::set<pid_t>{pids.begin(), pids.end()}) {
     std::ifstream file{absl::StrCat("/proc/", pid, "/stat")};
-    const std::string text{std::istreambuf_iterator<char>{file}, {}};
+    std::string text;
+    std::getline(file, text, '\0');
     // The second field, the name, is in parentheses and may contain anything, so count from its
     // end.
     const std::size_t name_end = text.rfind(')');

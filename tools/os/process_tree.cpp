@@ -9,7 +9,6 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
-#include <iterator>
 #include <map>
 #include <optional>
 #include <sstream>
@@ -28,7 +27,8 @@ struct stat_line {
 // parentheses.
 std::optional<stat_line> read_stat(pid_t pid) {
   std::ifstream file{absl::StrCat("/proc/", pid, "/stat")};
-  const std::string text{std::istreambuf_iterator<char>{file}, {}};
+  std::string text;
+  std::getline(file, text, '\0');  // fails if the process has gone since the file was opened
   const std::size_t name_end = text.rfind(')');
   if (name_end == std::string::npos) return std::nullopt;
   std::istringstream rest{text.substr(name_end + 1)};

@@ -14,9 +14,9 @@
 #include <filesystem>
 #include <fstream>
 #include <iostream>
-#include <iterator>
 #include <map>
 #include <mutex>
+#include <sstream>
 #include <thread>
 #include <utility>
 
@@ -38,8 +38,9 @@ constexpr std::uint64_t runs_per_second_opinion = 4;
 std::string checksum_of_plan(const std::string& path) {
   if (path.empty()) return {};
   std::ifstream file{path, std::ios::binary};
-  const std::string text{std::istreambuf_iterator<char>{file}, {}};
-  return absl::StrCat(" # plan ", absl::Hex(crc32c(text)));
+  std::ostringstream text;
+  text << file.rdbuf();
+  return absl::StrCat(" # plan ", absl::Hex(crc32c(text.str())));
 }
 
 // Returns the new name of the file, or nothing if it could not be renamed.

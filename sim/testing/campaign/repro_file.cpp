@@ -15,9 +15,9 @@
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
-#include <iterator>
 #include <mutex>
 #include <set>
+#include <sstream>
 #include <string_view>
 #include <system_error>
 
@@ -41,8 +41,9 @@ std::string signature() {
 }
 
 std::string read_whole_file(const std::string& path) {
-  std::ifstream file{path};
-  return {std::istreambuf_iterator<char>{file}, {}};
+  std::ostringstream text;
+  text << std::ifstream{path}.rdbuf();
+  return text.str();
 }
 
 /// Creates an empty file. Returns false if the name exists.

@@ -14,7 +14,7 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
-#include <iterator>
+#include <sstream>
 #include <system_error>
 #include <vector>
 
@@ -53,8 +53,9 @@ using sim::shell_word;
 
 /// The program and its arguments, as they were given.
 std::vector<std::string> command_line() {
-  std::ifstream file{"/proc/self/cmdline"};
-  std::string text{std::istreambuf_iterator<char>{file}, {}};
+  std::ostringstream all;
+  all << std::ifstream{"/proc/self/cmdline"}.rdbuf();
+  std::string text = all.str();
   if (text.ends_with('\0')) text.pop_back();
   std::vector<std::string> words = absl::StrSplit(text, '\0');
   if (const std::string program = running_program(); !program.empty()) words.front() = program;
