@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/client_options.hpp"
 #include "actors/program/running_program.hpp"
+#include "actors/program/stop_signal_set.hpp"
 #include "actors/run_hooks.hpp"
 #include "actors/runtime/runtime.hpp"
 
@@ -14,7 +15,6 @@
 #include <asio/io_context.hpp>
 #include <asio/ip/host_name.hpp>
 #include <asio/post.hpp>
-#include <asio/signal_set.hpp>
 #include <asio/steady_timer.hpp>
 
 #include <csignal>
@@ -52,11 +52,7 @@ class real_process {
 
   /// `session` is null without a cluster.
   absl::Status run(const actors::session_options* session, const program_function& main) {
-    if (options_.handle_signals) {
-      signals_.add(SIGINT);
-      signals_.add(SIGTERM);
-      await_signal();
-    }
+    if (options_.handle_signals) signals_.listen([this](int signal) { on_signal(signal); });
     const signal_mask mask = signal_mask::of_this_thread();
     runtime_.call([&](caf::actor_system& system, actors::world world) {
       // The whole program is one callback of the calling thread.
@@ -125,30 +121,22 @@ class real_process {
     runtime_.post([this] { program_->request_stop(); });
   }
 
-  void await_signal() {
-    signals_.async_wait([this](const std::error_code& error, int signal) {
-      if (!error) on_signal(signal);
-    });
-  }
-
   // Nothing else ends a program that blocks its thread.
   void kill_after(std::chrono::milliseconds grace, int signal) {
     last_chance_.expires_after(grace + std::chrono::seconds{3});
     last_chance_.async_wait([this, signal](const std::error_code& error) {
       if (error) return;
       log_to_standard_error("the program blocks its thread, so the signal ends the process");
-      signals_.clear();
+      signals_.stop_listening();
+      std::signal(signal, SIG_DFL);  // a signal set of the user's would catch it
       std::raise(signal);
     });
   }
 
   void on_signal(int signal) {
     kill_after(was_signalled_ ? std::chrono::milliseconds{} : options_.stop_timeout, signal);
-    if (!std::exchange(was_signalled_, true)) {
-      await_signal();
-      return request_stop();
-    }
-    signals_.clear();  // a third signal kills at once
+    if (!std::exchange(was_signalled_, true)) return request_stop();
+    signals_.stop_listening();  // a third signal kills at once
     runtime_.post([this] {
       program_->finish(absl::CancelledError("the program was ended by a second signal"));
     });
@@ -157,7 +145,7 @@ class real_process {
   const run_options& options_;
   const actors::run_hooks& hooks_;
   std::shared_ptr<asio::io_context> waiting_ = std::make_shared<asio::io_context>();
-  asio::signal_set signals_{*waiting_};
+  actors::stop_signal_set signals_{*waiting_};
   asio::steady_timer last_chance_{*waiting_};
   bool was_signalled_ = false;
   absl::Status result_;

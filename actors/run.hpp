@@ -27,8 +27,8 @@ struct run_options {
   std::function<void(std::string_view line)> log = {};
   /// A program that has not returned this long after a stop request is terminated.
   std::chrono::milliseconds stop_timeout{10'000};
-  /// SIGINT and SIGTERM request a stop, and a second one ends the program. Afterwards both signals
-  /// have their default action.
+  /// SIGINT and SIGTERM request a stop, and a second one ends the program. An `asio::signal_set` of
+  /// yours hears them too. Afterwards a signal that is in no such set has its default action.
   bool handle_signals = true;
   std::optional<future<void>> stop = {};  ///< requests a stop when it is ready
   /// The program has no session, and calls of handles fail. `client` must name no servers.

@@ -5,7 +5,6 @@ set(real between_clients_test.cpp callback_test.cpp client_test.cpp cluster_test
          runtime/reactor_test.cpp runtime/shared_loop_test.cpp session/session_order_test.cpp session/session_test.cpp
          signals_test.cpp stalled_client_test.cpp users_process_test.cpp
          stranger_test.cpp embedded_test.cpp fairness_test.cpp type_upgrade_test.cpp users_machine_test.cpp worker_test.cpp)
-atomix_test(actors_test SOURCES ${real} DEPENDS atomix_actors atomix_context atomix::asio)
 # Asio 1.22 does not find the coroutines of Clang by itself.
 set_source_files_properties(host_thread_test.cpp PROPERTIES COMPILE_DEFINITIONS "ASIO_HAS_CO_AWAIT;ASIO_HAS_STD_COROUTINE"
                                                             SKIP_PRECOMPILE_HEADERS ON)
@@ -17,10 +16,14 @@ endif()
 if(ATOMIX_SANITIZER)
   set_source_files_properties(users_process_test.cpp PROPERTIES COMPILE_DEFINITIONS ATOMIX_SANITIZED)
 endif()
+atomix_test(actors_test SOURCES ${real} DEPENDS atomix_actors atomix_context atomix::asio)
+# With an Asio of its own, as a user's program has it.
+atomix_test(own_signal_set_test SOURCES own_signal_set_test.cpp DEPENDS atomix_context)
+target_include_directories(own_signal_set_test SYSTEM PRIVATE "${ATOMIX_ASIO_INCLUDE_DIR}")
 # Restore, recovery and transfers of snapshots, on simulated disks and modelled links.
 set(snapshots restore_test.cpp snapshots/snapshot_window_test.cpp)
 atomix_test(snapshots_test SOURCES ${snapshots} DEPENDS atomix_sim)
 # All others: a class, or an actor alone on the simulator's scheduler.
 atomix_find_sources(alone *_test.cpp)
-list(REMOVE_ITEM alone ${real} ${snapshots})
+list(REMOVE_ITEM alone ${real} ${snapshots} own_signal_set_test.cpp)
 atomix_test(actors_alone_test SOURCES ${alone} DEPENDS atomix_sim)
