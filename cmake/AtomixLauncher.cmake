@@ -20,10 +20,17 @@ block(PROPAGATE CMAKE_CXX_COMPILER_LAUNCHER)
     endif()
   endif()
 endblock()
+set(ATOMIX_FAST_MEMORY ${CMAKE_CXX_COMPILER_LAUNCHER})
 
 find_program(ATOMIX_CCACHE ccache)
 if(ATOMIX_CCACHE)
   # Sloppiness: or ccache does not cache what uses a precompiled header. Depend mode: a miss does not run the
   # preprocessor a second time.
-  list(APPEND CMAKE_CXX_COMPILER_LAUNCHER CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_DEPEND=1 CCACHE_INODECACHE=1 "${ATOMIX_CCACHE}")
+  list(APPEND CMAKE_CXX_COMPILER_LAUNCHER CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_DEPEND=1 CCACHE_INODECACHE=1)
+  # The compiler gets paths that are relative to the build directory, so all checkouts share their entries. Builds for
+  # editing keep absolute paths in their messages, and builds with a profile need them.
+  if(ATOMIX_UNITY AND NOT ATOMIX_PROFILE)
+    list(APPEND CMAKE_CXX_COMPILER_LAUNCHER "CCACHE_BASEDIR=${PROJECT_SOURCE_DIR}")
+  endif()
+  list(APPEND CMAKE_CXX_COMPILER_LAUNCHER "${ATOMIX_CCACHE}")
 endif()

@@ -117,7 +117,6 @@ function(atomix_test name)
   endif()
   add_executable(${name} ${arg_SOURCES})
   target_link_libraries(${name} PRIVATE ${arg_DEPENDS} GTest::gtest_main atomix_options rapidcheck)
-  target_compile_definitions(${name} PRIVATE ATOMIX_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
   atomix_compile_as(${name} ${ATOMIX_TEST_PROFILE})
   if(sim IN_LIST arg_LABELS)
     atomix_fast_allocator(${name})  # these tests compute

@@ -12,14 +12,14 @@ list(REMOVE_ITEM sources ${of_disk})
 set(cold ${sources})
 list(FILTER cold INCLUDE REGEX "^(epilogues|operator|resources|run|scenario|workload)/")
 list(REMOVE_ITEM sources ${cold})
+# toml++ is compiled into this source, so that users' tests need no further package.
+set_source_files_properties(faults/plan_file.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 atomix_simulation_library(
   atomix_sim
   SOURCES ${sources}
   COLD_SOURCES ${cold}
   DEPENDS atomix_actors atomix_context atomix_embedding atomix_checker atomix_disk atomix_report ${ATOMIX_CAF} absl::any_invocable
   PRIVATE_DEPENDS $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
-# toml++ is compiled into this source, so that users' tests need no further package.
-set_source_files_properties(faults/plan_file.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 block()
   set(ATOMIX_LIBRARY_PROFILE cold)

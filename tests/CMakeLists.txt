@@ -2,6 +2,8 @@ if(NOT TARGET atomix)
   add_executable(atomix ALIAS atomix_program)  # its name as a part of another project
 endif()
 
+file(CONFIGURE OUTPUT source_directory.txt CONTENT "@PROJECT_SOURCE_DIR@\n" @ONLY)  # for project_paths.hpp
+
 add_subdirectory(raft)
 add_subdirectory(net)
 add_subdirectory(resources)

@@ -31,4 +31,12 @@ jobs:
         with:
           fetch-depth: 0  # tests read earlier releases from the history
           persist-credentials: false
+      # Results of the compiler and of lint, by the hash of their inputs. No result of a test is kept.
+      - uses: actions/cache@v4
+        with:
+          path: |
+            ~/.cache/ccache
+            ~/.cache/atomix-lint
+          key: compiled-${{ github.sha }}
+          restore-keys: compiled-
       - run: .ci/run

@@ -41,7 +41,7 @@ class Block(NamedTuple):
 
     def at_its_place(self) -> str:
         """The code without includes. Compilers and sanitizers name the line of the document."""
-        return f'#line {self.line} "{ROOT / self.document}"\n{INCLUDE.sub("", self.code)}'
+        return f'#line {self.line} "{self.document}"\n{INCLUDE.sub("", self.code)}'
 
 
 def blocks() -> list[Block]:

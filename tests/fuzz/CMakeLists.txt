@@ -15,7 +15,7 @@ function(atomix_fuzz_target name)
   target_link_libraries(${program} PRIVATE ${arg_DEPENDS})
   set_property(TARGET ${program} APPEND_STRING PROPERTY ATOMIX_TARGETS "
 #define LLVMFuzzerTestOneInput fuzz_${name}
-#include \"${CMAKE_CURRENT_SOURCE_DIR}/${name}.cpp\"
+#include \"tests/fuzz/${name}.cpp\"
 #undef LLVMFuzzerTestOneInput
 const bool has_${name} = atomix::fuzz::add_target(\"${name}\", fuzz_${name});
 ")

@@ -13,12 +13,14 @@
 #include <string>
 #include <vector>
 
+#include "tests/project_paths.hpp"
+
 namespace atomix::raft::script_test {
 namespace {
 
 std::vector<std::string> script_names() {
   std::vector<std::string> names;
-  const std::filesystem::path folder = std::string(ATOMIX_SOURCE_DIR) + "/tests/scripts/raft";
+  const std::filesystem::path folder = source_directory() / "tests/scripts/raft";
   for (const auto& file : std::filesystem::directory_iterator(folder)) {
     if (file.path().extension() == ".txt") names.push_back(file.path().stem().string());
   }
@@ -29,8 +31,7 @@ std::vector<std::string> script_names() {
 class scripts : public testing::TestWithParam<std::string> {};
 
 TEST_P(scripts, print_what_they_say) {
-  const std::string path =
-      std::string(ATOMIX_SOURCE_DIR) + "/tests/scripts/raft/" + GetParam() + ".txt";
+  const std::string path = source_directory() / "tests/scripts/raft" / (GetParam() + ".txt");
   std::stringstream before;
   before << std::ifstream(path).rdbuf();
   ASSERT_FALSE(before.str().empty()) << path;

@@ -13,7 +13,6 @@ atomix_test(
   DEPENDS atomix_sim
   TIMEOUT 1800
   LABELS sim)
-target_compile_definitions(sim_run_test PRIVATE ATOMIX_ONE_SEED="$<TARGET_FILE:sim_one_seed>")
 add_dependencies(sim_run_test sim_one_seed)
 add_subdirectory(checker)
 add_subdirectory(drills)
@@ -44,7 +43,6 @@ set_tests_properties(sim.all_traces PROPERTIES LABELS "seeds;sim;slow" TIMEOUT 3
 # Up to 400 runs, until the rarest exchange was interrupted.
 add_executable(sim_exchanges_test run/exchanges_test.cpp)
 target_link_libraries(sim_exchanges_test PRIVATE atomix_sim atomix_options GTest::gtest_main)
-target_compile_definitions(sim_exchanges_test PRIVATE ATOMIX_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 atomix_compile_as(sim_exchanges_test test)
 add_test(NAME sim.exchanges CONFIGURATIONS Full COMMAND sim_exchanges_test)
 set_tests_properties(sim.exchanges PROPERTIES LABELS "seeds;sim;slow" TIMEOUT 3600)

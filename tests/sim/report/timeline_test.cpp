@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "tests/project_paths.hpp"
 #include "tests/sim/report/sample_record.hpp"
 
 namespace atomix::sim {
@@ -27,7 +28,7 @@ TEST(timeline_test, stands_alone) {
     EXPECT_EQ(occurrences(page, foreign), 0U) << foreign;
   EXPECT_EQ(occurrences(page, "@script@"), 0U);
   EXPECT_EQ(occurrences(page, "@style@"), 0U);
-  EXPECT_EQ(occurrences(page, ATOMIX_SOURCE_DIR), 0U);
+  EXPECT_EQ(occurrences(page, source_directory().string()), 0U);
 }
 
 TEST(timeline_test, no_text_of_the_run_is_markup) {

@@ -12,6 +12,8 @@
 #include <sstream>
 #include <string>
 
+#include "tests/project_paths.hpp"
+
 namespace atomix::sim {
 
 inline run_report expect_no_violations(run_report report, std::uint64_t seed) {
@@ -37,8 +39,8 @@ inline run_report clean_stored_run(
     const std::string& suffix = {}, std::optional<std::uint64_t> seed_of_calls = {}) {
   const std::string test = ::testing::UnitTest::GetInstance()->current_test_info()->name();
   std::ostringstream text;
-  text
-      << std::ifstream{ATOMIX_SOURCE_DIR "/tests/sim/scenarios/" + test + suffix + ".json"}.rdbuf();
+  text << std::ifstream{source_directory() / "tests/sim/scenarios" / (test + suffix + ".json")}
+              .rdbuf();
   scenario kept = parse_repro(text.str()).value().what;
   const std::uint64_t seed = seed_of_calls.value_or(kept.seed);
   if (kept.calls.empty()) kept.calls = draw_scenario({seed, kept.time, 0, 0, {}, false}).calls;

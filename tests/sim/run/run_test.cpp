@@ -10,6 +10,8 @@
 #include <cstdio>
 #include <string>
 
+#include "tests/project_paths.hpp"
+
 namespace atomix::sim {
 namespace {
 
@@ -20,10 +22,14 @@ std::string explain(const run_report& report) {
   return text;
 }
 
+std::string one_seed() {
+  return program_directory() / "sim_one_seed";
+}
+
 /// What another process prints, with `environment` in front of its command line (a variable, and
 /// what sets the process up).
 std::string output_of(const std::string& environment, const std::string& arguments) {
-  const std::string command = absl::StrCat(environment, " ", ATOMIX_ONE_SEED, " ", arguments);
+  const std::string command = absl::StrCat(environment, " ", one_seed(), " ", arguments);
   std::FILE* const pipe = popen(command.c_str(), "r");
   std::string output;
   std::array<char, 256> part{};
@@ -35,7 +41,7 @@ std::string output_of(const std::string& environment, const std::string& argumen
 
 /// Whether a run in another process finds something.
 bool ends_badly(const std::string& arguments) {
-  std::FILE* const pipe = popen(absl::StrCat(ATOMIX_ONE_SEED, " ", arguments).c_str(), "r");
+  std::FILE* const pipe = popen(absl::StrCat(one_seed(), " ", arguments).c_str(), "r");
   std::array<char, 256> part{};
   while (pipe != nullptr && std::fgets(part.data(), part.size(), pipe) != nullptr) {
   }
