@@ -48,24 +48,26 @@ case(data slow)
 """,
     "tests/two/CMakeLists.txt": """case(waits_b e2e)
 case(undeclared unit)
+case(alone e2e)
+set_tests_properties(alone PROPERTIES RUN_SERIAL ON)
 case(rules style)
 case(long scripts CONFIGURATIONS Full)
 """,
-    "tests/inputs.toml": '[groups]\nall_data = ["data"]\n[tests]\n"waits_*" = []\nprogram = []\ndata = ["all_data"]\n',
+    "tests/inputs.toml": '[groups]\nall_data = ["data"]\n[tests]\n"waits_*" = []\nalone = []\nprogram = []\ndata = ["all_data"]\n',
     "tests/one/source.txt": "1",
     "tests/case.py": CASE,
     "tests/shared.py": "import deeper\n",
     "tests/deeper.py": "",
     "data/a.txt": "1",
     "tools/setup": "#!/bin/sh\n",
-    "tools/lint": "#!/bin/sh\necho lint >>build/ran\ntest ! -e build/orders/lint\n",
+    "tools/lint": "#!/bin/sh\nexec python3 -B tests/case.py lint\n",
     "CMakePresets.json": json.dumps({
         "version": 6,
         "configurePresets": [{"name": "release", "generator": "Ninja", "binaryDir": "${sourceDir}/build/release"}],
         "buildPresets": [{"name": "release", "configurePreset": "release"}],
         "testPresets": [{"name": "release", "configurePreset": "release", "output": {"outputOnFailure": True}}]}),
 }
-PRODUCT = {"waits_a", "waits_b", "program", "data", "undeclared"}
+PRODUCT = {"alone", "waits_a", "waits_b", "program", "data", "undeclared"}
 
 
 class Runner(unittest.TestCase):
@@ -94,7 +96,7 @@ class Runner(unittest.TestCase):
 
     def test_only_tests_with_changed_inputs_run_again(self):
         self.assertCountEqual(self.run_tool(), PRODUCT)
-        self.assertRegex(self.said, r"(?s)== Phases.*Build release.*== Slowest tests.*\n5 passed, 0 failed, 0 skipped\n$")
+        self.assertRegex(self.said, r"(?s)== Phases.*Build release.*== Slowest tests.*\n6 passed, 0 failed, 0 skipped\n$")
         self.assertEqual(self.run_tool(), [])
         for changed, repeated in (("tests/one/source.txt", {"program"}), ("data/a.txt", {"data"}), ("data/new.txt", {"data"}),
                                   ("README.md", set()), ("tests/deeper.py", PRODUCT)):
@@ -108,7 +110,7 @@ class Runner(unittest.TestCase):
         self.write("build/orders/data", "signal.raise_signal(signal.SIGKILL)")
         self.write("build/orders/waits_b", "sys.exit(77)")
         self.assertCountEqual(self.run_tool(code=1), PRODUCT)
-        self.assertIn("2 passed, 2 failed, 1 skipped", self.said)
+        self.assertIn("3 passed, 2 failed, 1 skipped", self.said)
         self.assertCountEqual(self.run_tool(code=1), {"program", "data", "waits_b"})
         shutil.rmtree(self.root / "build/orders")
         self.write("tests/deeper.py", "2")
@@ -119,23 +121,41 @@ class Runner(unittest.TestCase):
         self.write("build/orders/waits_a", "import os; os.killpg(os.getsid(0), signal.SIGINT)")
         self.run_tool(code=130)
         shutil.rmtree(self.root / "build/orders")
-        self.assertEqual(set(self.run_tool()) | {"waits_b"}, {"waits_a", "waits_b"})
+        self.assertEqual(set(self.run_tool()) | {"waits_b"}, {"waits_a", "waits_b", "alone"})
 
     def test_waiting_tests_overlap_after_the_others(self):
         os.mkfifo(self.root / "meeting")  # opening it waits for the other end
         self.write("build/orders/waits_a", "open(root / 'meeting', 'w')")
         self.write("build/orders/waits_b", "open(root / 'meeting')")
-        self.assertCountEqual(self.run_tool()[-2:], {"waits_a", "waits_b"})
+        self.assertCountEqual(self.run_tool()[-3:-1], {"waits_a", "waits_b"})
 
     def test_style_comes_first_and_a_finding_ends_the_run(self):
-        self.write("build/orders/lint", "")
-        self.assertEqual(self.run_tool("--style", code=1), ["rules", "lint"])
+        self.write("build/orders/rules", "sys.exit(1)")
+        self.assertEqual(self.run_tool("--style", code=1), ["rules"])
         self.assertFalse((self.root / "build/release/tests/one/program").exists())
-        shutil.rmtree(self.root / "build/orders")
-        self.assertCountEqual(self.run_tool("--style", "--again")[2:], PRODUCT)
+
+    def test_a_finding_of_lint_is_printed_and_fails_the_run(self):
+        self.write("build/orders/lint", "sys.exit('a finding')")
+        self.assertCountEqual(self.run_tool("--style", code=1), PRODUCT | {"rules", "lint"})
+        self.assertRegex(self.said, r"(?s)\n== Lint[^\n]*\na finding\n.*\nLint[^\n]* FAILED\n")
+
+    def test_lint_runs_at_the_lowest_priority_beside_all_tests_but_those_that_run_alone(self):
+        os.mkfifo(self.root / "meeting")
+        self.write("build/orders/waits_a", "open(root / 'meeting', 'w')")
+        self.write("build/orders/lint", "import os; open(root / 'meeting'); (root / 'lint_id').write_text(str(os.getpid())); assert os.nice(0) == 19")
+        self.write("build/orders/alone", "assert not pathlib.Path('/proc', (root / 'lint_id').read_text()).exists()")
+        self.assertEqual(self.run_tool("--style")[-1], "alone")
+
+    def test_an_interruption_ends_lint(self):
+        os.mkfifo(self.root / "meeting")
+        self.write("build/orders/lint", "import os; (root / 'meeting').write_text(str(os.getpid())); signal.alarm(60); signal.pause()")
+        self.write("build/orders/waits_a", "import os; (root / 'lint_id').write_text((root / 'meeting').read_text());"
+                                           "os.killpg(os.getsid(0), signal.SIGINT)")
+        self.run_tool("--style", code=130)
+        self.assertFalse(Path("/proc", (self.root / "lint_id").read_text()).exists())
 
     def test_full_goes_on_after_a_part_that_fails(self):
-        self.write("build/orders/lint", "")
+        self.write("build/orders/lint", "sys.exit(1)")
         self.assertEqual(self.run_tool("--full", "style", "scripts", code=1), ["rules", "lint", "long"])
         self.assertRegex(self.said, re.compile(r"^Lint .* FAILED$", re.M))
 

@@ -24,6 +24,7 @@ class Test:
     command: tuple[str, ...] = ()  # empty while its program is not built
     environment: tuple[str, ...] = ()
     labels: frozenset[str] = frozenset()
+    runs_alone: bool = False
 
 
 class Verdict(enum.Enum):
@@ -49,7 +50,7 @@ def list_tests(directory: Path, configuration: str | None = None) -> list[Test]:
     for number, test in enumerate(json.loads(listed.stdout)["tests"], 1):
         properties = {each["name"]: each["value"] for each in test.get("properties", [])}
         tests.append(Test(number, test["name"], tuple(test.get("command", ())), tuple(properties.get("ENVIRONMENT", ())),
-                          frozenset(properties.get("LABELS", ()))))
+                          frozenset(properties.get("LABELS", ())), bool(properties.get("RUN_SERIAL"))))
     return tests
 
 

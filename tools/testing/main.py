@@ -16,6 +16,7 @@ import sys
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
+from background import in_background
 from ctest import Test, Verdict
 from phases import Failed, Phases
 from suite import CORES, Repeat, Suite, Tally
@@ -34,10 +35,17 @@ class Run:
 
     def style(self) -> None:
         """layers, sizes, format, public headers, Python types and clang-tidy"""
-        self._suite.configure()
-        self._suite.test("Style", lambda test: "style" in test.labels)
+        self._test_style()
         self._suite.build("atomix_generated_code")
-        self.phases.run("Lint", ["tools/lint", "--build", str(self._suite.directory)])
+        self.phases.run("Lint", self._lint_command())
+
+    def style_and_product(self) -> None:
+        """Both parts, but lint runs while the tests leave a core idle."""
+        self._test_style()
+        is_wanted = self._build_product(self._suite)
+        self._suite.build("atomix_generated_code")
+        with in_background("Lint: what the tests left", self._lint_command(), self.phases) as finish_lint:
+            self._suite.test(f"Test {self._options.preset}", is_wanted, finish_background=finish_lint)
 
     def product(self) -> None:
         """what tools/test runs without options"""
@@ -64,7 +72,7 @@ class Run:
         self._suite.test("Examples", lambda test: "examples" in test.labels, "Full")
 
     def promise(self) -> None:
-        """the newest promised release's tests of the command line and the client, with today's build"""
+        """promised releases' tests of the command line and the client, and their scenario files, with today's build"""
         self._suite.build("all")
         self._suite.test("Promise", lambda test: "promise" in test.labels, "Full")
 
@@ -105,8 +113,20 @@ class Run:
         self._suite.build("atomix", "atomix-sim")
         return str(self._suite.directory / "tools/atomix")
 
+    def _test_style(self) -> None:
+        self._suite.configure()
+        self._suite.test("Style", lambda test: "style" in test.labels)
+
+    def _lint_command(self) -> list[str]:
+        return ["tools/lint", "--build", str(self._suite.directory)]
+
     def _test_product(self, preset: str) -> None:
-        suite, names = self._suite_of(preset), None
+        suite = self._suite_of(preset)
+        suite.test(f"Test {preset}", self._build_product(suite))
+
+    def _build_product(self, suite: Suite) -> Callable[[Test], bool]:
+        """Builds what the options ask for. The result tells whether they ask for a test."""
+        names = None
         if self._options.folders:
             names = suite.build_for(self._options.folders)
         else:
@@ -116,7 +136,7 @@ class Run:
         def is_wanted(test: Test) -> bool:
             return not test.labels & left_out and ("style" not in test.labels if names is None else test.name in names)
 
-        suite.test(f"Test {preset}", is_wanted)
+        return is_wanted
 
 
 PARTS: dict[str, Callable[[Run], None]] = {
@@ -134,7 +154,7 @@ def parse_arguments(root: Path, arguments: Sequence[str]) -> argparse.Namespace:
     parser.add_argument("--preset", choices=presets, default="release", help="default: release; dev rebuilds faster after an edit")
     parser.add_argument("--quick", action="store_true", help="leave out the tests with the label `slow`")
     size = parser.add_mutually_exclusive_group()
-    size.add_argument("--style", action="store_true", help="first the style checks and lint, as in continuous integration")
+    size.add_argument("--style", action="store_true", help="also the style checks and lint, as in continuous integration")
     size.add_argument("--full", nargs="*", choices=PARTS, metavar="PART", help="all parts below, which takes hours; or only these")
     repeat = parser.add_mutually_exclusive_group()
     repeat.add_argument("--failed", dest="repeat", action="store_const", const=Repeat.FAILED, default=Repeat.CHANGED,
@@ -177,9 +197,10 @@ def main(root: Path, arguments: Sequence[str]) -> int:
     run = Run(root, options)
     try:
         run.phases.run("Packages", ["tools/setup"])
-        if options.full is None:
-            for name in ("style", "product") if options.style else ("product",):
-                PARTS[name](run)
+        if options.style:
+            run.style_and_product()
+        elif options.full is None:
+            run.product()
         else:
             # Nobody watches a run of hours: a part that fails does not stop the others.
             for name in options.full or PARTS:

@@ -39,8 +39,18 @@ class Tally:
         return sum(result.verdict is verdict for result in self.results)
 
 
-def mostly_waits(test: Test) -> bool:
-    return "e2e" in test.labels and not test.labels & {"compiles", "sim"}
+class Kind(enum.Enum):
+    """What tests do, in the order in which they run."""
+
+    COMPUTE = "compute"
+    WAIT = "wait"
+    RUN_ALONE = "run alone"
+
+
+def kind_of(test: Test) -> Kind:
+    if test.runs_alone:
+        return Kind.RUN_ALONE
+    return Kind.WAIT if "e2e" in test.labels and not test.labels & {"compiles", "sim"} else Kind.COMPUTE
 
 
 class Suite:
@@ -71,8 +81,12 @@ class Suite:
             self.build("all")
         return {test.name for test in tests}
 
-    def test(self, title: str, is_wanted: Callable[[Test], bool], configuration: str | None = None) -> None:
-        """Runs the tests that compute, and then those that wait. Raises `Failed` afterwards if one of them failed."""
+    def test(self, title: str, is_wanted: Callable[[Test], bool], configuration: str | None = None,
+             finish_background: Callable[[], None] = lambda: None) -> None:
+        """Runs one kind of tests after the other. Raises `Failed` afterwards if one of them failed.
+
+        `finish_background` waits for other work, before the tests that need the machine to themselves.
+        """
         last = LastResults(self.directory)
         with self._phases.phase(f"{title}: compare inputs"):
             wanted = [test for test in list_tests(self.directory, configuration) if is_wanted(test)]
@@ -85,10 +99,13 @@ class Suite:
         failures = self._tally.count(Verdict.FAILED)
         # With a sanitizer, the servers of one test keep two cores busy.
         waiting = max(1, CORES // 2) if self._preset in SANITIZER_PRESETS else CORES * WAITING_TESTS_PER_CORE
-        for waits, kind, jobs in ((False, "compute", CORES), (True, "wait", waiting)):
-            chosen = {test: fingerprint for test, fingerprint in due.items() if mostly_waits(test) == waits}
+        for kind, jobs in ((Kind.COMPUTE, CORES), (Kind.WAIT, waiting), (Kind.RUN_ALONE, 1)):
+            if kind is Kind.RUN_ALONE:
+                with contextlib.suppress(Failed):  # its phase has failed, and so the run
+                    finish_background()
+            chosen = {test: fingerprint for test, fingerprint in due.items() if kind_of(test) is kind}
             if chosen:
-                with contextlib.suppress(Failed), self._phases.phase(f"{title}: tests that {kind}"):
+                with contextlib.suppress(Failed), self._phases.phase(f"{title}: tests that {kind.value}"):
                     self._run(chosen, [*options, "--parallel", str(jobs)], last)
         if self._tally.count(Verdict.FAILED) > failures:
             raise Failed
