@@ -8,8 +8,11 @@ import sys
 import tarfile
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[2] / "tools"))
+from release_builds import RELEASES  # noqa: E402
+
 # Programs that were written for these commits must keep working: docs/operate/versions.md. The oldest is first.
-PROMISED = ("a8c318c", "21483d5", "d13935c8", "827f15fa")
+PROMISED = tuple(RELEASES)
 SKIPPED = 77  # SKIP_RETURN_CODE of the tests
 
 
@@ -31,6 +34,12 @@ def exit_unless_there_is_history() -> None:
 def has_libraft() -> bool:
     """The example needs the version of Debian 12."""
     return subprocess.run(["pkg-config", "--exact-version=0.15.0", "raft"], check=False).returncode == 0
+
+
+def write_files(commit: str, folder: Path, *paths: str) -> None:
+    """Writes these paths of the commit below `folder`, with the commit's time, so that they are not compiled again."""
+    folder.mkdir(parents=True, exist_ok=True)
+    subprocess.run(["tar", "--extract", "--no-same-owner", "--directory", folder], input=git("archive", commit, *paths), check=True)
 
 
 def write_examples(commit: str, folder: Path) -> None:

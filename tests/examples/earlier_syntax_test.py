@@ -7,17 +7,19 @@ This test checks only their syntax; earlier_programs_test.py links and runs them
 import concurrent.futures
 import os
 import re
-import subprocess
 import tempfile
 import unittest
 from pathlib import Path
 
 from commands import run
 from earlier_examples import PROMISED, exit_unless_there_is_history, write_examples
+from precompiled import CORES, Precompiled
 
 INCLUDE = Path(os.environ["ATOMIX_BUILD"], "include")
 # The flags that the targets of the installed package give to their users.
-COMPILER = (os.environ["ATOMIX_CXX"], "-std=c++20", "-fsyntax-only", f"-I{INCLUDE}", f"-idirafter{INCLUDE / 'atomix'}")
+COMPILER = (os.environ["ATOMIX_CXX"], "-std=c++20", f"-I{INCLUDE}", f"-idirafter{INCLUDE / 'atomix'}")
+PRECOMPILED_REAL = (("atomix/client.hpp",), ("atomix/context.hpp",))
+PRECOMPILED_SIMULATED = (("atomix/testing.hpp", "gtest/gtest.h"),)
 
 
 def with_local_headers(path):
@@ -27,11 +29,8 @@ def with_local_headers(path):
     return text + "".join(with_local_headers(header) for header in headers if header.exists())
 
 
-def errors_of(source):
-    """What the compiler says if it rejects the source; else the empty text."""
-    world = ["-DATOMIX_SIMULATION"] if "<atomix/testing" in with_local_headers(source) or source.stem.endswith("_test") else []
-    done = subprocess.run([*COMPILER, *world, source], capture_output=True, text=True, check=False)
-    return f"exit code {done.returncode}\n{done.stderr[:3000]}" if done.returncode else ""
+def is_simulated(source):
+    return "<atomix/testing" in with_local_headers(source) or source.stem.endswith("_test")
 
 
 class EarlierSyntax(unittest.TestCase):
@@ -46,8 +45,11 @@ class EarlierSyntax(unittest.TestCase):
             self.assertIn(folder / commit / "distributed_lock.cpp", sources)
             for source in sources:
                 distinct.setdefault(with_local_headers(source), source)
-        with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-            for source, errors in zip(distinct.values(), pool.map(errors_of, distinct.values())):
+        real = Precompiled(COMPILER, PRECOMPILED_REAL, folder / "real")
+        simulated = Precompiled((*COMPILER, "-DATOMIX_SIMULATION"), PRECOMPILED_SIMULATED, folder / "simulated")
+        with concurrent.futures.ThreadPoolExecutor(CORES) as pool:
+            results = pool.map(lambda source: (simulated if is_simulated(source) else real).check(source), distinct.values())
+            for source, (errors, _) in zip(distinct.values(), results):
                 with self.subTest(str(source.relative_to(folder))):
                     if errors:
                         self.fail(f"A public header has changed so that an earlier program no longer compiles: {errors}")

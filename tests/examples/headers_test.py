@@ -10,10 +10,11 @@ import unittest
 from pathlib import Path
 
 from commands import run
+from precompiled import CORES, Precompiled
 
 BUILD, CXX = (os.environ[f"ATOMIX_{n}"] for n in ("BUILD", "CXX"))
 STRICT = ("-std=c++20", "-Wall", "-Wextra", "-Werror")
-# Headers of libraries that are precompiled, the largest first. A list serves only headers that include all of it anyway.
+# Headers of libraries that are precompiled.
 STANDARD = ("absl/status/statusor.h", "chrono", "functional", "memory", "optional", "vector")
 PRECOMPILED = (
     (*STANDARD, "google/protobuf/message_lite.h"),
@@ -54,10 +55,18 @@ class Headers(unittest.TestCase):
             self.assertIn(target, headers)
             ways.setdefault(target, header)
         headers = sorted(ways.values())
-        with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-            folder = self.enterContext(tempfile.TemporaryDirectory())
-            ready = list(pool.map(lambda names: self.precompile(names, folder), PRECOMPILED))
-            for header, reached in zip(headers, pool.map(lambda header: self.reached_from(header, ready), headers)):
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        compiler = Precompiled((CXX, *STRICT, "-I", include, "-I", os.path.join(include, "atomix")), PRECOMPILED, folder)
+
+        def compile_alone(header):
+            source = folder / f"{header.replace('/', '-')}.cpp"
+            source.write_text(f"#include <{header}>\nint main() {{}}\n", encoding="utf-8")
+            return compiler.check(source)
+
+        with concurrent.futures.ThreadPoolExecutor(CORES) as pool:
+            for header, (errors, files) in zip(headers, pool.map(compile_alone, headers)):
+                self.assertFalse(errors, f"{header}: {errors}")
+                reached = " ".join(files)
                 hidden = {"atomix/caf.hpp": ["/asio"], "atomix/asio.hpp": ["/caf/"]}.get(header, ["/caf/", "/asio"])
                 if os.path.basename(header)[:-4] not in FOR_MACHINES:
                     hidden.append("google/protobuf")
@@ -85,29 +94,6 @@ class Headers(unittest.TestCase):
         with open(os.path.join(include, header), encoding="utf-8") as file:
             only = re.fullmatch(r'(?://.*\n)+#pragma once\n\n#include "(.*)"\n', file.read())
         return os.path.normpath(os.path.join(os.path.dirname(header), only[1])) if only else header
-
-    @staticmethod
-    def precompile(names, folder):
-        """Its path, and the files that it holds."""
-        path = os.path.join(folder, f"libraries_{PRECOMPILED.index(names)}.hpp")
-        with open(path, "w", encoding="utf-8") as file:
-            file.writelines(f"#include <{name}>\n" for name in names)
-        run(CXX, *STRICT, "-x", "c++-header", path, "-o", path + ".gch")
-        return path, set(run(CXX, *STRICT, "-M", path).split()[1:]) - {path}
-
-    @staticmethod
-    def reached_from(header, precompiled):
-        """Compiles it. The names of all files that the compiler reads for this header."""
-        include = os.path.join(BUILD, "include")
-        with tempfile.TemporaryDirectory() as folder:
-            source = os.path.join(folder, "alone.cpp")
-            with open(source, "w", encoding="utf-8") as file:
-                file.write(f"#include <{header}>\nint main() {{}}\n")
-            compiler = (CXX, *STRICT, "-I", include, "-I", os.path.join(include, "atomix"))
-            reached = run(*compiler, "-M", source)
-            first = next((["-include", path] for path, files in precompiled if files <= set(reached.split())), [])
-            run(*compiler, *first, "-fsyntax-only", source)
-            return reached
 
 
 if __name__ == "__main__":

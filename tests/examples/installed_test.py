@@ -18,6 +18,7 @@ import unittest
 from pathlib import Path
 
 from commands import run
+from precompiled import FAST_COMPILE
 
 BUILD, SOURCE, CXX, WORK = (os.environ[f"ATOMIX_{n}"] for n in ("BUILD", "SOURCE", "CXX", "WORK"))
 PREFIX = os.path.join(WORK, "prefix")
@@ -44,7 +45,8 @@ def setUpModule():
     write_project("own_system", own_system_cases.project())
     run("cmake", "-S", os.path.join(SOURCE, "tests", "examples", "all_examples"), "-B", BUILT, "-G", "Ninja",
         f"-DCMAKE_CXX_COMPILER={CXX}", f"-DCMAKE_PREFIX_PATH={PREFIX}", f"-DFROM_DOCUMENTS={WORK}", "-DCMAKE_BUILD_TYPE=Release",
-        "-DCMAKE_CXX_FLAGS_RELEASE=-O0", f"-DCMAKE_CXX_FLAGS={os.environ.get('ATOMIX_LINK', '')}")
+        "-DCMAKE_CXX_FLAGS_RELEASE=-O0", f"-DCMAKE_CXX_FLAGS={os.environ.get('ATOMIX_LINK', '')}",
+        f"-DCMAKE_CXX_COMPILER_LAUNCHER={FAST_COMPILE}")
     build("all")
 
 
@@ -159,7 +161,7 @@ class Examples(unittest.TestCase):
             self.assertEqual(found, set())
 
     def test_the_library_shares_no_code_with_the_asio_of_a_program(self):
-        symbols = run("nm", "-C", os.path.join(EXAMPLES, "leader_election"))
+        symbols = run("nm", "-C", "--defined-only", os.path.join(EXAMPLES, "leader_election"))
         self.assertIn("atomix_asio::detail::scheduler", symbols)
         # The namespaces that end in _fn hold only empty objects.
         self.assertEqual(set(re.findall(r"(?<![\w:])asio(?:::|_(?!\w+_fn::))\w+", symbols)), set())

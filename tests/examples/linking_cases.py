@@ -29,7 +29,7 @@ class Linking(unittest.TestCase):
         return output
 
     def objects_of(self, target):
-        return sorted(Path(self.built).glob(f"*/CMakeFiles/{target}.dir/**/*.o"))
+        return sorted(Path(self.built).glob(f"**/CMakeFiles/{target}.dir/**/*.o"))
 
     def use_plugins(self, *plugins):
         with Cluster(1) as cluster:
@@ -47,6 +47,10 @@ class Linking(unittest.TestCase):
         self.assertIn("usage", subprocess.run([server], capture_output=True, text=True, check=False).stderr)
         test = self.link("atomix-testing", self.objects_of("simulate"))
         self.assertIn("shrunk to", subprocess.run([test], cwd=self.folder, capture_output=True, text=True, check=False).stdout)
+
+    def test_a_program_without_an_experiment_links_with_the_simulator(self):
+        run(f"{self.built}/no_experiment")
+        run(self.link("atomix-testing", self.objects_of("no_experiment")))
 
     def test_cmake_takes_the_files_of_pkg_config(self):
         (self.folder / "CMakeLists.txt").write_text(

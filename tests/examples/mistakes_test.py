@@ -7,6 +7,7 @@ import tempfile
 import unittest
 
 from commands import run
+from precompiled import FAST_COMPILE
 
 BUILD, CXX = (os.environ[f"ATOMIX_{n}"] for n in ("BUILD", "CXX"))
 # As for an installed package: compilers hide warnings in system headers.
@@ -53,11 +54,11 @@ class Mistakes(unittest.TestCase):
         cls.prelude = os.path.join(cls.enterClassContext(tempfile.TemporaryDirectory()), "prelude.hpp")
         with open(cls.prelude, "w", encoding="utf-8") as file:
             file.write(PRELUDE)
-        run(CXX, *FLAGS, "-x", "c++-header", cls.prelude, "-o", cls.prelude + ".gch")
+        run(FAST_COMPILE, CXX, *FLAGS, "-x", "c++-header", cls.prelude, "-o", cls.prelude + ".gch")
 
     def compile(self, members):
         source = f"struct mine : base {{ {members} }};\nvoid use(machine_registry& all) {{ all.add<mine>(); }}\n"
-        return subprocess.run([CXX, *FLAGS, "-include", self.prelude, "-fsyntax-only", "-x", "c++", "-"],
+        return subprocess.run([FAST_COMPILE, CXX, *FLAGS, "-include", self.prelude, "-fsyntax-only", "-x", "c++", "-"],
                               input=source, capture_output=True, text=True, check=False)
 
     def test_each_is_one_error_with_its_remedy(self):

@@ -14,6 +14,24 @@ foreach(theme gate way_back)
   set_tests_properties(tools.${theme} PROPERTIES LABELS e2e TIMEOUT 600
                                                  ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>;PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR}")
 endforeach()
+set_property(TEST tools.gate APPEND PROPERTY ENVIRONMENT ATOMIX_HAS_GUESTS=${ATOMIX_HAS_GUESTS})
+
+# A use of each public name of each recorded release, as users compile and link it: in both worlds, and with the default linker.
+file(GLOB recorded_uses CONFIGURE_DEPENDS RELATIVE "${PROJECT_SOURCE_DIR}" gate/*.uses)
+list(TRANSFORM recorded_uses REPLACE "(.+)" "#include <\\1>\n")
+list(JOIN recorded_uses "" recorded_uses)
+foreach(world real simulated)
+  set(uses "${CMAKE_CURRENT_BINARY_DIR}/Unity/${world}_uses.cpp")  # tools/lint looks for sources in folders of this name
+  file(CONFIGURE OUTPUT "${uses}" CONTENT "#include \"tests/tools/gate/uses/${world}.cpp\"\n${recorded_uses}")
+  add_executable(${world}_uses "${uses}")
+  target_include_directories(${world}_uses PRIVATE "${PROJECT_SOURCE_DIR}")
+  target_compile_options(${world}_uses PRIVATE -O0 -Wall -Wextra -Werror -Wno-deprecated-declarations)
+  target_link_options(${world}_uses PRIVATE -fuse-ld=bfd)
+endforeach()
+target_link_libraries(real_uses PRIVATE atomix::server atomix::caf)
+target_include_directories(real_uses SYSTEM PRIVATE "${ATOMIX_ASIO_INCLUDE_DIR}")
+target_compile_definitions(real_uses PRIVATE ASIO_HAS_CO_AWAIT ASIO_HAS_STD_COROUTINE)  # for Clang
+target_link_libraries(simulated_uses PRIVATE atomix::testing rapidcheck)
 
 # etcd's API, with Debian's Python: it has the client library.
 foreach(theme etcd etcd_answers etcd_audit etcd_costs etcd_locks etcd_move etcd_operations etcd_passwords etcd_patroni)

@@ -169,11 +169,19 @@ class Releases(unittest.TestCase):
             ((lease,),) = self.rows(f"store lease list {p}.store", "id")
             self.assertEqual(self.rows(f"store list {p}.store", "key", "value", "version", "lease"), [("key", "new", 2, lease)])
 
-    def test_the_snapshot_and_log_of_827f15fa(self):
+    def check_data_of_3736c825(self, parts):
+        self.check_data_of_827f15fa(parts)
+        for p in parts:
+            self.assertEqual(self.rows(f"tasks scheduled {p}.plans", "next", "every"), [("2100-01-01T07:00:00Z", "1h")])
+            ((lease,),) = self.rows(f"store lease list {p}.imported", "id")
+            self.assertEqual(self.rows(f"store list {p}.imported", "key", "value", "modified", "version", "lease"),
+                             [("changed", "new", 3, 2, None), ("leased", "kept", 4, 1, lease)])
+
+    def check_snapshot_and_log(self, release, check_data):
         parts = ["snapshot", "log"]
 
         def check():
-            self.check_data_of_827f15fa(parts)
+            check_data(parts)
             self.check_sessions(parts, FIRST_TYPES + LATER_TYPES)
             self.assertEqual(self.rows("balance show", "voters", "passive"), [(1, 0)])
             for p in parts:
@@ -181,7 +189,7 @@ class Releases(unittest.TestCase):
                 self.assertEqual(self.rows(f"shared_lock state {p}.shared_lock", "readers"), [(1,)])
                 self.assertEqual(self.rows(f"store history {p}.store key", "value"), [("old",), ("new",)])
 
-        self.open("827f15fa")
+        self.open(release)
         check()
         self.answer("upgrade finish")
         self.answer("snapshot take")
@@ -189,17 +197,31 @@ class Releases(unittest.TestCase):
         check()
         self.check_timers_fire(parts)
         for part in parts:
-            self.check_map_is_followed("827f15fa", part)
+            self.check_map_is_followed(release, part)
 
-    def test_the_backup_of_827f15fa(self):
+    def check_backup(self, release, check_data):
         def restore(folder, address):
-            done = call("snapshot", "restore", RELEASES / "827f15fa/backup.snapshot", "--id", "n1", "--address", address, "--data", folder)
+            done = call("snapshot", "restore", RELEASES / release / "backup.snapshot", "--id", "n1", "--address", address, "--data", folder)
             self.assertEqual(done.returncode, 0, done.stderr)
 
         self.cluster = Reopened(self.addCleanup, restore)
-        self.check_data_of_827f15fa(["snapshot"])
+        check_data(["snapshot"])
         self.assertEqual(self.answer("semaphore run snapshot.semaphore --take 3 -- echo mine"), "mine\n", "the old sessions have ended")
         self.check_timers_fire(["snapshot"])
+
+    def test_the_snapshot_and_log_of_827f15fa(self):
+        self.check_snapshot_and_log("827f15fa", self.check_data_of_827f15fa)
+
+    def test_the_backup_of_827f15fa(self):
+        self.check_backup("827f15fa", self.check_data_of_827f15fa)
+
+    def test_the_snapshot_and_log_of_3736c825(self):
+        self.check_snapshot_and_log("3736c825", self.check_data_of_3736c825)
+        for p in ("snapshot", "log"):
+            self.answer(f"tasks cancel {p}.plans --key report")
+
+    def test_the_backup_of_3736c825(self):
+        self.check_backup("3736c825", self.check_data_of_3736c825)
 
 
 if __name__ == "__main__":

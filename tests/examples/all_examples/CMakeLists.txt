@@ -1,19 +1,24 @@
 # Every project that uses the installed package, in one build. Each one finds the package itself, as it does alone.
-# FROM_DOCUMENTS is the folder with the projects that installed_test.py copies from the manual.
+# FROM_DOCUMENTS is the folder with the projects that installed_test.py copies from the manual. It also sets a launcher.
 cmake_minimum_required(VERSION 3.25)
 project(all_examples LANGUAGES CXX)
 set(examples "${PROJECT_SOURCE_DIR}/../../../examples")
 
 find_program(CCACHE ccache)
 if(CCACHE)
-  # Depend mode: a miss does not run the preprocessor a second time.
-  set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_DEPEND=1 GLIBC_TUNABLES=glibc.malloc.hugetlb=1 "${CCACHE}")
+  # Depend mode: a miss does not run the preprocessor a second time. Base directory: all checkouts share their entries.
+  cmake_path(SET root NORMALIZE "${PROJECT_SOURCE_DIR}/../../..")
+  list(APPEND CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_DEPEND=1 "CCACHE_BASEDIR=${root}" "${CCACHE}")
 endif()
 
 # These keep the default linker, for which the order of libraries matters.
 add_subdirectory("${FROM_DOCUMENTS}/documented" documented)
 add_subdirectory(../user_project user_project)
 add_subdirectory(../plugin plugin)
+
+find_package(atomix REQUIRED COMPONENTS testing)
+add_executable(no_experiment ../no_experiment.cpp)
+target_link_libraries(no_experiment PRIVATE atomix::testing)
 
 find_program(MOLD mold)
 if(MOLD)

@@ -8,9 +8,9 @@ foreach(folder actors resources)
   set(sources ${TESTS})
   list(FILTER sources INCLUDE REGEX "^${folder}/")
   list(TRANSFORM sources REPLACE ".+" "${EARLIER}/tests/\\0_test.cpp")
-  add_executable(${folder}_test ${sources})
+  add_executable(${folder}_test main.cpp ${sources})
   target_include_directories(${folder}_test PRIVATE "${EARLIER}")
-  target_link_libraries(${folder}_test PRIVATE atomix::server atomix::asio GTest::gtest_main)
+  target_link_libraries(${folder}_test PRIVATE atomix::server atomix::asio GTest::gtest)
 
   # A unity build, in batches whose names do not clash.
   execute_process(COMMAND python3 -B "${PROJECT_SOURCE_DIR}/../../../tools/source_batches.py" ${sources}

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Scripts that were written for the promised release keep working. See README.md."""
 
+import os
 import re
 import shlex
 import tempfile
@@ -8,15 +9,17 @@ import unittest
 from pathlib import Path
 
 import names
+import public_names
 import session
 import transcript
 from cluster import PROGRAM
-from promise import HERE, RELEASE, breaks, exceptions
+from promise import HERE, RELEASE, breaks, exceptions, switches
 from transcript import Result
 
 NAMES = names.read(HERE / f"{RELEASE}.names")
 VERBS = names.of_kind("verb", NAMES)
-STEPS = transcript.read(HERE / f"{RELEASE}.session")
+HAS_GUESTS = os.environ.get("ATOMIX_HAS_GUESTS") != "OFF"  # other processors than x86-64 have none
+STEPS = [step for step in transcript.read(HERE / f"{RELEASE}.session") if HAS_GUESTS or step.section != "guests"]
 
 
 def differences(program, steps):
@@ -31,7 +34,7 @@ def differences(program, steps):
 
 class Output(unittest.TestCase):
     def test_each_verb_prints_and_exits_as_in_the_release(self):
-        if broken := breaks(differences(PROGRAM, STEPS), exceptions("steps")):
+        if broken := breaks(differences(PROGRAM, STEPS), exceptions("steps", RELEASE)):
             self.fail(f"A script for {RELEASE} would break:\n{broken}")
 
     def test_the_session_calls_each_verb_of_the_release(self):
@@ -45,6 +48,11 @@ class Output(unittest.TestCase):
 class Names(unittest.TestCase):
     def test_no_verb_option_metric_or_route_is_gone(self):
         self.assertEqual(names.missing(NAMES, names.collect(Path(PROGRAM), NAMES)), [])
+
+    def test_each_public_template_has_a_use(self):
+        """The build compiles and links the uses."""
+        by_hand = "".join(path.read_text(encoding="utf-8") for path in HERE.glob("uses/*.cpp"))
+        self.assertEqual(public_names.unused_templates((HERE / f"{RELEASE}.uses").read_text(encoding="utf-8"), by_hand), [])
 
 
 class Controls(unittest.TestCase):
@@ -86,8 +94,19 @@ class Controls(unittest.TestCase):
         self.assertIn("differs", breaks({"a": "differs"}, set()))
         self.assertIn("remove it", breaks({}, {"a"}))
         with tempfile.NamedTemporaryFile("w") as file, self.assertRaisesRegex(ValueError, "which wrong result"):
-            print('[[steps]]\nname = "a"', file=file, flush=True)
-            exceptions("steps", Path(file.name))
+            print('[[steps]]\nrelease = "r"\nname = "a"', file=file, flush=True)
+            exceptions("steps", "r", Path(file.name))
+
+    def test_a_known_break_needs_a_switch_that_the_change_log_names(self):
+        self.assertEqual(list(switches("827f15fa").values()), ["block_signals_in_callbacks"])
+        with tempfile.NamedTemporaryFile("w") as file, self.assertRaisesRegex(ValueError, "does not name it"):
+            print('[[known_breaks]]\nrelease = "r"\nname = "a"\nswitch = "unknown_switch"', file=file, flush=True)
+            switches("r", Path(file.name))
+
+    def test_a_template_without_a_use_is_caught(self):
+        recorded = "".join(f"{public_names.BY_HAND}{name}\n" for name in ("future::then", "resources::decode", "part::operator<"))
+        self.assertEqual(public_names.unused_templates(recorded, "f.future::then(a); resources::decode_all(b); p.part::operator<=(c);"),
+                         ["resources::decode", "part::operator<"])
 
 
 if __name__ == "__main__":

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The newest promised release, and the exceptions from its promise."""
+"""The newest promised release, and the exceptions from the promise."""
 
 from __future__ import annotations
 
@@ -8,15 +8,31 @@ from collections.abc import Mapping
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-RELEASE = "827f15fa"
+RELEASE = "3736c825"
+EXCEPTIONS = HERE / "exceptions.toml"
+CHANGE_LOG = HERE.parents[2] / "CHANGELOG.md"
 
 
-def exceptions(kind: str, path: Path = HERE / "exceptions.toml") -> set[str]:
-    entries = tomllib.loads(path.read_text(encoding="utf-8")).get(kind, [])
-    for entry in entries:
+def entries(kind: str, release: str, path: Path) -> list[dict[str, str]]:
+    return [entry for entry in tomllib.loads(path.read_text(encoding="utf-8")).get(kind, []) if entry["release"] == release]
+
+
+def exceptions(kind: str, release: str, path: Path = EXCEPTIONS) -> set[str]:
+    found = entries(kind, release, path)
+    for entry in found:
         if not entry.get("corrects"):
             raise ValueError(f"{path}: say in `corrects` which wrong result '{entry['name']}' corrects")
-    return {entry["name"] for entry in entries}
+    return {entry["name"] for entry in found}
+
+
+def switches(release: str, path: Path = EXCEPTIONS) -> dict[str, str]:
+    """The tests of the release that are known breaks, each with the switch that restores the old behaviour."""
+    table = CHANGE_LOG.read_text(encoding="utf-8").partition("## Changes that can break a program")[2].partition("\n## ")[0]
+    found = {entry["name"]: entry["switch"] for entry in entries("known_breaks", release, path)}
+    for name, switch in found.items():
+        if f"`{switch}" not in table:
+            raise ValueError(f"{path}: '{name}' needs `{switch}`, but the change log's table of breaking changes does not name it")
+    return found
 
 
 def breaks(differences: Mapping[str, str], excepted: set[str]) -> str:

@@ -16,11 +16,13 @@ from session import RELEASES, Session
 
 VERBS = names.of_kind("verb", names.read(HERE / f"{RELEASE}.names"))
 # `upgrade finish` is meant to turn features on. The other sections do not use the session's server.
-OTHER_SECTIONS = ("upgrade", "mistakes", "local bench", "checker", "simulator")
+OTHER_SECTIONS = ("upgrade", "mistakes", "local bench", "checker", "simulator", "guests")
 # The steps that a release could not run, because it lacked a verb or an option. They are matched as `SECTION: COMMAND`.
+NEW_IN_3736C825 = (r"atomix tasks \w+ plans", "^etcd import:")
 LACKED = {
-    "827f15fa": (),
-    "d13935c8": ("^session:", "atomix balance", "atomix access password", "atomix bench (work|crowd)", "atomix tasks scheduled",
+    "3736c825": (),
+    "827f15fa": NEW_IN_3736C825,
+    "d13935c8": (*NEW_IN_3736C825, "^session:", "atomix balance", "atomix access password", "atomix bench (work|crowd)", "atomix tasks scheduled",
                  "--once", "--temporary", "--total", "--every"),
 }
 # After a read, the member has applied its whole log.

@@ -5,13 +5,15 @@ Usage: ATOMIX_PROGRAM=PROGRAM python3 -B make.py COMMIT
 """
 
 import contextlib
+import subprocess
 import sys
+import tempfile
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent))
 
-from cluster import Cluster, call, wait_until  # noqa: E402
+from cluster import Cluster, Process, call, free_ports, wait_until  # noqa: E402
 from raw_client import CLIENT_HELLO, RESPONSES, RawClient, decode, encode  # noqa: E402
 from secure_cluster import SecureCluster  # noqa: E402
 
@@ -60,6 +62,31 @@ def write_newest_types(cluster: Cluster, ends: contextlib.ExitStack, p: str) -> 
         holder.line_with("held")
 
 
+def start_etcd(ends: contextlib.ExitStack) -> str:
+    """An etcd at revision 4, with one changed key and one that has a lease. Returns its URL."""
+    url, peer = (f"http://127.0.0.1:{port}" for port in free_ports(2))
+    ends.enter_context(Process("etcd", "--name=e", f"--data-dir={ends.enter_context(tempfile.TemporaryDirectory())}",
+                               f"--listen-client-urls={url}", f"--advertise-client-urls={url}", f"--listen-peer-urls={peer}",
+                               f"--initial-advertise-peer-urls={peer}", f"--initial-cluster=e={peer}"))
+
+    def etcdctl(command: str) -> str:
+        return subprocess.run(["etcdctl", f"--endpoints={url}", *command.split()], capture_output=True, text=True, check=False).stdout
+
+    wait_until(lambda: etcdctl("put changed old"), "etcd serves")
+    etcdctl("put changed new")
+    etcdctl(f"put leased kept --lease {etcdctl('lease grant 3600000').split()[1]}")
+    return url
+
+
+def write_plans_and_import(cluster: Cluster, etcd: str, p: str) -> None:
+    plan = f"tasks submit {p}.plans"
+    for command in (f"{plan} daily --at 2100-01-01T06:00:00Z --every 24h --key report",
+                    f"{plan} hourly --at 2100-01-01T07:00:00Z --every 1h --key report --replace",
+                    f"{plan} cancelled --at 2100-01-01T08:00:00Z --key other", f"tasks cancel {p}.plans --key other",
+                    f"tasks rewind {p}.plans", f"store import {p}.imported --from-etcd {etcd}"):
+        run(cluster, command)
+
+
 def write_settings(cluster: SecureCluster) -> None:
     run(cluster, "quota set 1GiB")
     run(cluster, "balance set 1 0")
@@ -93,9 +120,12 @@ def write_with_snapshot(ends: contextlib.ExitStack, target: Path) -> Cluster:
     cluster = SecureCluster(ends.callback, members=1)
     assert cluster.call("access", "allow", "root", "own", "").returncode == 0
     has_newest = call("balance", "--help").stdout.startswith("How many voters")
+    etcd = start_etcd(ends) if "--catch-up" in call("store", "import", "--help").stdout else None
     if has_newest:
         write_settings(cluster)
         write_newest_types(cluster, ends, "snapshot")
+    if etcd:
+        write_plans_and_import(cluster, etcd, "snapshot")
     for part in ("snapshot", "log"):
         write_first_types(cluster, ends, part)
         write_later_types(cluster, ends, part)
@@ -105,6 +135,8 @@ def write_with_snapshot(ends: contextlib.ExitStack, target: Path) -> Cluster:
             run(cluster, f"snapshot save {target / 'backup.snapshot'}")
             if has_newest:
                 write_newest_types(cluster, ends, "log")
+            if etcd:
+                write_plans_and_import(cluster, etcd, "log")
     run(cluster, "value get snapshot.brief")  # its timer has not fired
     return cluster
 
