@@ -1,3 +1,4 @@
+# How the tests of this folder start the compiler.
 list(JOIN ATOMIX_FAST_MEMORY " " fast_memory)
 configure_file(fast_compile.in "${PROJECT_BINARY_DIR}/fast_compile" @ONLY FILE_PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE)
 
