@@ -154,6 +154,12 @@ void leader_link::abandon(std::string why, std::uint64_t now) {
   if (now >= dial_due_ms_) dial(search_.next_server(now), now);
 }
 
+void leader_link::abandon_address(std::string why, std::uint64_t now) {
+  relay_.on_unreachable(at_.server, now);
+  at_.is_spent = true;  // the next dial looks the name up again
+  abandon(std::move(why), now);
+}
+
 void leader_link::on_opened(net::connection_id connection, std::uint64_t now) {
   constexpr auto reached = spare_connection::stage::awaiting_hello;
   if (uses(connection) && at_.phase == link_phase::dialling) {
@@ -239,6 +245,11 @@ void leader_link::send_hello(net::connection_id connection, const route& way) {
 // A server sends another hello when the members change.
 bool leader_link::on_hello(const wire::ServerHello& hello, std::uint64_t now) {
   const bool is_first = at_.phase == link_phase::awaiting_hello;
+  if (is_first && !search_.may_use(hello, at_.server)) {
+    search_.suspect(at_.server, now);
+    abandon_address(at_.server.to_string() + " is no member of the cluster that named it", now);
+    return false;
+  }
   if (is_first) at_.server_id = node_id{hello.id()};
   search_.learn_members(hello, at_.relayed_to.empty() ? at_.server_id : node_id{}, at_.server);
   at_.members = members_in(hello);
@@ -289,9 +300,8 @@ bool leader_link::on_leadership(const wire::Leadership& reported, std::uint64_t 
   if (leads) return true;
   const net::address* const leader = search_.leader_address(now);
   if (leader != nullptr && route{*leader} == at_.way() && has_hello()) {
-    relay_.on_unreachable(*leader, now);
-    at_.is_spent = true;  // the next dial looks the name up again
-    abandon("the leader's address " + leader->to_string() + " leads to another member", now);
+    abandon_address(
+        "the leader's address " + leader->to_string() + " leads to another member", now);
   } else if (leader != nullptr) {
     move_to(*leader, now);
   } else if (is_attached()) {

@@ -146,6 +146,8 @@ class leader_link {
   void leave();
   void move_to(net::address server, std::uint64_t now);
   void abandon(std::string why, std::uint64_t now);
+  /// Leaves an address that leads to the wrong server. A relay may lead to the right one.
+  void abandon_address(std::string why, std::uint64_t now);
   [[nodiscard]] std::uint64_t relay_due_ms() const {
     return relay_.due_ms(search_.has_session(), entry_.has_entry());
   }

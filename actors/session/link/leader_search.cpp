@@ -44,6 +44,13 @@ const net::address* leader_search::leader_address(std::uint64_t now) const {
   return is_avoided ? nullptr : &leader->second;
 }
 
+// A member has no UUID before it knows the founding to be committed, and none with format 1.
+bool leader_search::may_use(const wire::ServerHello& hello, const net::address& dialled) const {
+  if (hello.cluster_uuid() == cluster_ || std::ranges::count(servers_, dialled) != 0) return true;
+  const bool lacks_uuid = hello.cluster_uuid().empty() || cluster_.empty();
+  return lacks_uuid && members_.contains(node_id{hello.id()});
+}
+
 void leader_search::learn_members(
     const wire::ServerHello& hello, node_id sender, const net::address& address) {
   if (!hello.cluster_uuid().empty() && hello.cluster_uuid() != cluster_) {

@@ -38,6 +38,9 @@ class leader_search {
   [[nodiscard]] const std::string& cluster() const { return cluster_; }
   [[nodiscard]] bool has_session() const { return has_session_; }
 
+  /// Whether the server that has sent `hello` may be used. Only an address that the user has given
+  /// may lead to another cluster: a learnt one may belong to a stranger, as behind a tunnel.
+  [[nodiscard]] bool may_use(const wire::ServerHello& hello, const net::address& dialled) const;
   /// `hello` comes from the member `sender`, which was dialled at `address`. None: a relay was.
   void learn_members(const wire::ServerHello& hello, node_id sender, const net::address& address);
   [[nodiscard]] news learn_leader(const wire::Leadership& reported);

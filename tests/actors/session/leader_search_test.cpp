@@ -44,6 +44,24 @@ TEST_F(two_servers, a_silent_leader_is_avoided_for_a_second_or_until_it_leads_a_
   EXPECT_NE(search.leader_address(0), nullptr);
 }
 
+TEST_F(two_servers, only_a_given_address_may_lead_to_another_cluster) {
+  const net::address learnt{"c", 1};
+  const auto hello_of = [](std::uint64_t id, const std::string& uuid) {
+    wire::ServerHello hello;
+    hello.set_id(id);
+    hello.set_cluster_uuid(uuid);
+    return hello;
+  };
+  search.learn_members(hello_of(1, "ours"), node_id{1}, a);
+  search.on_session_confirmed();
+  search.on_session_expired();
+  EXPECT_TRUE(search.may_use(hello_of(9, "ours"), learnt));
+  EXPECT_FALSE(search.may_use(hello_of(2, "theirs"), learnt));
+  EXPECT_TRUE(search.may_use(hello_of(2, ""), learnt)) << "a member that knows no UUID yet";
+  EXPECT_FALSE(search.may_use(hello_of(9, ""), learnt));
+  EXPECT_TRUE(search.may_use(hello_of(9, "restored"), b));
+}
+
 TEST_F(two_servers, pauses_begin_after_a_round_of_failures) {
   EXPECT_EQ(search.on_failure(a), 0U);
   EXPECT_EQ(search.on_failure(b), 0U);
