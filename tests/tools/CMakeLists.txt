@@ -1,7 +1,7 @@
 # The program with real processes on loopback. Each file is one theme.
 foreach(theme quiet_states backups verbs all_verbs formats group messaging tasks shell lock_run job_control server leadership membership surroundings crash snapshots recover
               tls certificates access revocation configuration admin monitoring health mistakes releases upgrade limits kinds store sessions space crowds costs
-              bench_work damage input_costs blocked_log relays distance operator_reports)
+              bench_work damage input_costs blocked_log relays distance operator_reports identity)
   add_test(NAME tools.${theme} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${theme}_test.py")
   set_tests_properties(tools.${theme} PROPERTIES LABELS e2e TIMEOUT 480 ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>")
 endforeach()

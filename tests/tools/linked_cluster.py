@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import contextlib
+import itertools
 import queue
 import socket
 import threading
@@ -26,17 +27,23 @@ def spawn(work: Callable[..., None], *arguments: object) -> None:
 
 
 class Link:
-    """A port that leads to `target`."""
+    """A port that leads to each of the `targets` in turn."""
 
-    def __init__(self, port: int, target: int) -> None:
+    def __init__(self, port: int, *targets: int) -> None:
         self.round_trip = 0.0
         self.admits_clients = True
+        self.target_of_clients: int | None = None  # where clients get if they are not admitted; None: they hear nothing
         self.is_last: Callable[[bytes], bool] = lambda _: False  # after such bytes, the target gets no more
         self._is_cut = False
         self._sockets: list[socket.socket] = []
         self._forgotten: set[socket.socket] = set()
         self._listener = socket.create_server(("127.0.0.1", port))
-        spawn(self._accept, target)
+        spawn(self._accept, targets)
+
+    def close_to_clients(self) -> None:
+        """Clients are refused at once."""
+        self.admits_clients = False
+        (self.target_of_clients,) = free_ports(1)
 
     def forget(self) -> None:
         """Drops all that the open connections carry, and does not close them: as a firewall does after a restart."""
@@ -48,16 +55,18 @@ class Link:
                 one.shutdown(socket.SHUT_RDWR)
             one.close()
 
-    def _accept(self, target: int) -> None:
+    def _accept(self, targets: tuple[int, ...]) -> None:
         with contextlib.suppress(OSError):
-            while True:
+            for target in itertools.cycle(targets):
                 spawn(self._connect, self._listener.accept()[0], target)
 
     def _connect(self, near: socket.socket, target: int) -> None:
         self._sockets.append(near)
         try:
             if not self.admits_clients and not is_of_member(near.recv(65536, socket.MSG_PEEK) or bytes(5)):
-                return  # without a word, as a firewall does
+                if self.target_of_clients is None:
+                    return  # without a word, as a firewall does
+                target = self.target_of_clients
             far = socket.create_connection(("127.0.0.1", target))
         except OSError:
             near.close()

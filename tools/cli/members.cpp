@@ -174,6 +174,13 @@ member_answers ask_other_members(
       ask_listed_members({{has_address ? entry->address : this_server, own}}, patience, tls, {}));
 }
 
+std::string endpoint_of(const member_status& member, const std::string& endpoint) {
+  const member_status::peer* const entry = actors::entry_of(member, member);
+  const bool is_certain =
+      entry == nullptr || entry->address == endpoint || endpoint.find('/') != std::string::npos;
+  return is_certain || !member.relays ? endpoint : endpoint + "/" + member.name;
+}
+
 std::string name_at(const member_answers& given, const std::string& endpoint) {
   for (const auto& [asked, answer] : given) {
     if (!answer.ok()) continue;
@@ -259,7 +266,7 @@ absl::StatusOr<leading_member> find_leader(
     if (!answers.ok()) return answers.status();
     const member_answers& given = *answers;
     if (const member_status* const leader = leader_in(given, &endpoint))
-      return leading_member{*leader, endpoint};
+      return leading_member{*leader, endpoint_of(*leader, endpoint)};
     if (absl::Status refused = refusal_in(given); !refused.ok()) return refused;
     if (wait == patience) return absl::UnavailableError(actors::sentences_without_leader(given));
   }

@@ -39,6 +39,9 @@ inline constexpr const char* this_server = "this server";
 [[nodiscard]] member_answers ask_other_members(
     const member_status& own, std::chrono::milliseconds patience, const tls_options& tls);
 
+/// Returns the endpoint for further requests to the member that has answered at `endpoint`. Behind
+/// a load balancer the next connection may reach another member, which then relays it.
+[[nodiscard]] std::string endpoint_of(const member_status& member, const std::string& endpoint);
 /// Returns the name of the member at `endpoint`, according to the answers; empty if none names it.
 [[nodiscard]] std::string name_at(const member_answers& given, const std::string& endpoint);
 /// Returns the names of the leader's members that have no address and have not answered.
@@ -67,7 +70,7 @@ inline constexpr const char* this_server = "this server";
 
 struct leading_member {
   member_status status;
-  std::string endpoint;
+  std::string endpoint;  ///< see `endpoint_of`
 };
 /// Errors: unavailable – no member leads, as far as the members that answer know;
 ///         failed_precondition – `servers` belong to several clusters.

@@ -30,7 +30,7 @@ bool is_address(const std::string& text) {
 answering_members those_that_answered(const member_answers& given) {
   answering_members found;
   for (const auto& [endpoint, answer] : given)
-    if (answer.ok()) found.push_back({endpoint, *answer});
+    if (answer.ok()) found.push_back({endpoint_of(*answer, endpoint), *answer});
   return found;
 }
 
@@ -91,6 +91,27 @@ absl::StatusOr<std::vector<backup_source>> current_sources(
   return sources;
 }
 
+// A damaged member runs without its log, so its figures say nothing about its data.
+std::string advice_without_commits(const answering_members& found) {
+  const auto has_intact_log = [](const member_status& s) {
+    return s.role != "reserve" && s.damage.found == s.damage.mended && s.last != 0;
+  };
+  const member_status& best = std::ranges::max_element(found, {}, [&](const answering_member& m) {
+                                return std::pair{has_intact_log(m.status), m.status.last};
+                              })->status;
+  if (has_intact_log(best)) {
+    return absl::StrCat(
+        best.name,
+        " has had no leader since it started, so it has applied nothing. ",
+        found.size() > 1 ? "Of the members that answer, it has the longest intact log. " : "",
+        "Stop it, copy its data directory, and use: atomix recover --copy");
+  }
+  if (best.role == "reserve")
+    return best.name + " is a reserve, which gets no data: choose another member.";
+  return "The members that were asked have a damaged log, or none. Start another member, or ask "
+         "it. If none is left, see: atomix recover --help";
+}
+
 absl::StatusOr<std::vector<backup_source>> stale_sources(const answering_members& found) {
   std::vector<backup_source> sources;
   for (const auto& [endpoint, s] : found)
@@ -99,15 +120,7 @@ absl::StatusOr<std::vector<backup_source>> stale_sources(const answering_members
     return a.at_least > b.at_least;
   });
   if (!sources.empty()) return sources;
-  if (found.front().status.role == "reserve") {
-    return absl::FailedPreconditionError(
-        found.front().status.name + " is a reserve, which gets no data: choose another member.");
-  }
-  return absl::FailedPreconditionError(
-      absl::StrCat(
-          found.front().status.name,
-          " has had no leader since it started, so it has applied nothing. "
-          "Stop it, copy its data directory, and use: atomix recover --copy"));
+  return absl::FailedPreconditionError(advice_without_commits(found));
 }
 
 }  // namespace
@@ -116,9 +129,9 @@ absl::StatusOr<std::vector<backup_source>> find_backup_sources(const backup_argu
   const bool has_address = is_address(a.from);
   answering_members found;
   if (has_address) {
-    auto chosen = ask_server(a.from, a.timeout, a.tls, a.cluster);
+    const auto chosen = ask_server(a.from, a.timeout, a.tls, a.cluster);
     if (!chosen.ok()) return chosen.status();
-    found.push_back({a.from, *std::move(chosen)});
+    found.push_back({endpoint_of(*chosen, a.from), *chosen});
     if (a.stale) return stale_sources(found);
   }
   // The leader must be that of the chosen member's cluster.

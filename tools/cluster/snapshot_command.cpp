@@ -169,6 +169,22 @@ int restore_backup(const restore_options& a) {
   return exit_ok;
 }
 
+absl::StatusOr<record> take_snapshot_at(
+    const member_status& member, const std::string& endpoint, const call_arguments& a) {
+  const auto index = client::take_snapshot(endpoint, a.timeout, a.tls);
+  if (!index.ok()) return index.status();
+  const auto after = client::status_of(endpoint, a.timeout, a.tls);
+  if (!after.ok()) return after.status();
+  if (after->name != member.name) {
+    return absl::UnavailableError(
+        absl::Substitute(
+            "both $0 and $1 answer there. Name the members' own addresses with --connect.",
+            member.name,
+            after->name));
+  }
+  return record{{"name", after->name}, {"index", *index}, {"bytes", after->snapshot_bytes}};
+}
+
 // Asks one member after the other, because each is slower while it takes its snapshot.
 int take_snapshots(const call_arguments& a) {
   const auto all = of_one_cluster(
@@ -179,14 +195,14 @@ int take_snapshots(const call_arguments& a) {
   std::vector<record> lines;
   for (const auto& [endpoint, before] : *all) {
     if (before.ok() && before->role == "reserve") continue;
-    const auto index =
-        before.ok() ? client::take_snapshot(endpoint, a.timeout, a.tls) : before.status();
-    const auto after = index.ok() ? client::status_of(endpoint, a.timeout, a.tls) : index.status();
-    if (!after.ok()) {
-      code = fail(absl::StrCat("No snapshot at ", endpoint, ": ", after.status().message()));
-      continue;
+    const absl::StatusOr<record> line =
+        before.ok() ? take_snapshot_at(*before, endpoint_of(*before, endpoint), a)
+                    : absl::StatusOr<record>{before.status()};
+    if (line.ok()) {
+      lines.push_back(*line);
+    } else {
+      code = fail(absl::StrCat("No snapshot at ", endpoint, ": ", line.status().message()));
     }
-    lines.push_back({{"name", after->name}, {"index", *index}, {"bytes", after->snapshot_bytes}});
   }
   print_table(a.output, {"name", "index", "bytes"}, lines);
   return code;

@@ -24,8 +24,10 @@ struct arguments : call_arguments {
 
 member_status resources_of(const member_answers& members, const arguments& a) {
   std::string endpoint;
-  if (leader_in(members, &endpoint) == nullptr) return {};
-  return client::overview_of(endpoint, a.timeout, a.tls).value_or(member_status{});
+  const member_status* const leader = leader_in(members, &endpoint);
+  if (leader == nullptr) return {};
+  return client::overview_of(endpoint_of(*leader, endpoint), a.timeout, a.tls)
+      .value_or(member_status{});
 }
 
 // Names come from users: their control characters must not reach the terminal.
