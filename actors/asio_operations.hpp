@@ -43,6 +43,8 @@ template <class Executor>
 /// the result, on the handler's own executor. Cancelling the operation calls `future::cancel`.
 template <class T, class Token = ::asio::use_awaitable_t<>>
 auto async_wait(future<T> call, Token&& token = {}) {
+  // Not in `begin`: a coroutine that is cancelled already throws without starting the operation.
+  resources::begin_awaiting(call);
   const auto begin = [](auto handler, const future<T>& awaited) {
     auto slot = ::asio::get_associated_cancellation_slot(handler);
     if (slot.is_connected())

@@ -73,7 +73,7 @@ class context {
     const std::function<void()> forget = at_timeout(patience, [call] {
       if (!call.is_ready()) call.cancel();
     });
-    call.then([forget](const auto&) { forget(); });
+    resources::when_readable(call, forget);
     return call;
   }
   /// `after` for coarser units than nanoseconds. The unit's maximum duration means forever.

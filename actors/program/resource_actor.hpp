@@ -118,6 +118,7 @@ class cancel_at_exit final : public caf::attachable {
   explicit cancel_at_exit(std::shared_ptr<call_control> call) : call_(std::move(call)) {}
   void actor_exited(const caf::error& /*why*/, caf::execution_unit* /*host*/) override {
     call_->cancel();
+    call_->give_up();  // the grant may have come first
   }
   bool matches(const token& what) override { return what.ptr == call_.get(); }
 

@@ -55,7 +55,8 @@ struct future_awaiter {
   void await_suspend(std::coroutine_handle<>) const {
     life->outermost().wait = {
         &source, [](const void* awaited) { static_cast<const future<T>*>(awaited)->cancel(); }};
-    source.then([waiting = life](const auto&) {
+    resources::begin_awaiting(source);
+    resources::when_readable(source, [waiting = life] {
       waiting->outermost().wait = {};
       if (waiting->may_go_on()) waiting->frame.resume();
     });
@@ -127,7 +128,8 @@ struct future_value<absl::Status> {
 }  // namespace coroutines
 
 /// What a coroutine of a program returns. It begins when it is awaited or spawned. It owns its
-/// frame: a task that is destroyed is not resumed any more. Used by one thread.
+/// frame: a task that is destroyed is not resumed any more, and gives back a lock, permits or an
+/// element that it was waiting for. Used by one thread.
 template <class T>
 class [[nodiscard]] task {
  public:

@@ -2,6 +2,7 @@
 // The proxy through which users reach the actor of a session.
 #include "actors/session/session.hpp"
 
+#include "actors/session/close_delays.hpp"
 #include "actors/session/complete_call.hpp"
 #include "actors/session/member_reads.hpp"
 #include "actors/session/session_actor.hpp"
@@ -22,6 +23,8 @@
 
 namespace atomix::actors {
 namespace {
+
+constexpr std::chrono::milliseconds close_delay_max{500};
 
 std::uint64_t bounded_ms(std::chrono::milliseconds time) {
   return static_cast<std::uint64_t>(std::clamp(time, {}, resources::longest_wait).count());
@@ -70,7 +73,9 @@ class session_proxy final : public session {
         port_(std::make_shared<direct_proxy>(actor_, seed)),
         reads_(std::move(reads)) {}
   ~session_proxy() override {
-    if (!caller_) close({});
+    if (caller_ || is_inherited()) return;
+    delays_->end();  // nothing can be given back without this object
+    close({});
   }
 
   [[nodiscard]] std::shared_ptr<invoker> on_behalf_of(const std::string& principal) const override {
@@ -108,9 +113,20 @@ class session_proxy final : public session {
   }
   void close(std::function<void()> done) override {
     if (is_inherited()) return done ? done() : void();
-    mailbox_->close(std::move(done), [this] {
-      send_to_session(actor_, session_close{.expires = must_expire_});
-    });
+    const session_close how{.expires = must_expire_};
+    const bool is_deferred =
+        delays_->defer([mailbox = mailbox_, actor = actor_, how, done = std::move(done)] {
+          mailbox->close(done, [&] { send_to_session(actor, how); });
+        });
+    if (!is_deferred) return;
+    // The wait ends when the timer has fired, and also if the session drops it.
+    const std::shared_ptr<void> limit{nullptr, [delays = delays_](void*) { delays->end(); }};
+    call_after(close_delay_max, [limit] {});
+  }
+  // A session that is over refuses the call by itself, and says why.
+  [[nodiscard]] absl::StatusOr<std::shared_ptr<void>> delay_close() override {
+    if (is_inherited() || mailbox_->is_closing()) return std::shared_ptr<void>{};
+    return delays_->add();
   }
   void expire() override { send_to_session(actor_, session_close{.expires = true}); }
   listener_id listen(const std::string& resource, event_listener listener) override {
@@ -216,6 +232,7 @@ class session_proxy final : public session {
   shared_reads reads_;
   std::shared_ptr<const std::string> caller_;
   std::atomic<bool> must_expire_ = false;  // a close must not release what the session holds
+  const std::shared_ptr<close_delays> delays_ = std::make_shared<close_delays>();
   std::mutex work_mutex_;
   std::vector<std::weak_ptr<background_work>> work_;
 };

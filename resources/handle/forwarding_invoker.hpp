@@ -62,6 +62,9 @@ class forwarding_invoker : public invoker {
   void finish_before_close(const std::weak_ptr<background_work>& work) override {
     inner_->finish_before_close(work);
   }
+  [[nodiscard]] absl::StatusOr<std::shared_ptr<void>> delay_close() override {
+    return inner_->delay_close();
+  }
   [[nodiscard]] std::shared_ptr<grant_deadline> deadline() const override {
     return inner_->deadline();
   }

@@ -81,7 +81,8 @@ class future {
   }
   /// Cancels the call. A wait for a lock or an element is withdrawn and ends with cancelled, unless
   /// the lock or element came first: so check the result. Any other call continues in the cluster,
-  /// but this future fails at once with cancelled and an unknown outcome.
+  /// but this future fails at once with cancelled and an unknown outcome. The element that a
+  /// cancelled `poll` removes goes back to its queue.
   void cancel() const {
     if (control_ != nullptr) return control_->cancel();
     const std::shared_ptr<shared> s = shared_;
@@ -206,6 +207,24 @@ void when_ready(const future<T>& source, F next) {
   if (source.control() != nullptr) source.control()->forward();
   future_access::state(source).attach_at_once(
       [next = std::move(next)](future_state<result_t<T>>& ready) { next(ready.value()); });
+}
+
+/// Records that a coroutine or an operation of Asio waits for `source`. If it ends without having
+/// read the result, the call is given up, as after a `get_for` that has run out.
+template <class T>
+void begin_awaiting(const future<T>& source) {
+  if (source.control() != nullptr) source.control()->note_timeout(true);
+}
+
+/// Like `future::then`, but `next` does not get the result, which therefore stays unread.
+template <class T, class F>
+void when_readable(const future<T>& source, F next) {
+  if (source.control() != nullptr) source.control()->poll();
+  const auto state = future_access::state(source).shared_from_this();
+  std::function<void(result_t<T>)> call = [next = std::move(next)](const result_t<T>&) {
+    next();
+  };
+  if (!state->attach(call)) state->call(call);
 }
 
 /// Returns a function that withdraws the call of `source` if that call is waiting. The function

@@ -143,6 +143,12 @@ class invoker {
   }
   /// An orderly close lets `work` finish first, if it still exists.
   virtual void finish_before_close(const std::weak_ptr<background_work>& /*work*/) {}
+  /// An orderly close waits briefly while the result lives, so that a call can give back what it
+  /// has taken. The result may be null.
+  /// Errors: failed_precondition – a close is waiting already, so the call must take nothing.
+  [[nodiscard]] virtual absl::StatusOr<std::shared_ptr<void>> delay_close() {
+    return std::shared_ptr<void>{};
+  }
 
   /// Returns the deadline until which the current session's grants are valid. A completion or
   /// listener gets the deadline of the session in which it runs. Null: there is no deadline, and

@@ -4,6 +4,7 @@
 #include "resources/handle/retry_when_full.hpp"
 #include "resources/queue/machine.hpp"
 #include "resources/queue/queue_base.hpp"
+#include "resources/queue/removal_pause.hpp"
 
 #include "raft/base/crc32c.hpp"
 
@@ -63,6 +64,22 @@ std::optional<std::uint32_t> element_return::take_refusal(
   return all == nullptr ? std::nullopt : all->take(queue);
 }
 
+absl::Status element_return::begin_removal() {
+  const auto by = session_.lock();
+  if (by == nullptr) return absl::OkStatus();
+  absl::StatusOr<std::shared_ptr<void>> delay = by->delay_close();
+  if (!delay.ok()) return delay.status();
+  const std::lock_guard lock{mutex_};
+  close_delay_.swap(*delay);
+  return absl::OkStatus();
+}
+
+void element_return::settle() {
+  std::shared_ptr<void> ended;  // the close may begin, so it is destroyed outside the lock
+  const std::lock_guard lock{mutex_};
+  close_delay_.swap(ended);
+}
+
 void element_return::start(const std::string& element) {
   if (has_started_.exchange(true)) return;
   proto::GiveBack op;
@@ -79,6 +96,7 @@ void element_return::send(const std::string& operation) {
     const bool is_outage = absl::IsAborted(how) || is_without_session(how);
     if (is_outage && certainty_of(how) == certainty::not_done) return self->send(operation);
     self->returned_.set(how);
+    self->settle();
   };
   command_with_retry(by, {queue_, std::string{machine::type_name}}, operation, done);
 }
@@ -92,6 +110,7 @@ absl::Status element_return::after_error(const std::string& element, const absl:
     // Only a poll needs the checksum: a take knows its element by the place.
     if (!is_second_time && place_ == unknown_place)
       refusals::find_or_add(*by)->add(queue_, checksum);
+    if (is_second_time) removal_pause::begin(*by, queue_);
     place_ = is_second_time ? place_at_end : place_of_refused;
   }
   start(element);

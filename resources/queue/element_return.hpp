@@ -8,6 +8,7 @@
 #include <atomic>
 #include <cstdint>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 
@@ -22,6 +23,12 @@ class element_return : public std::enable_shared_from_this<element_return> {
   /// Call it when a call begins that may remove an element. Returns the checksum of the element
   /// that this client has put at the head since its last such call.
   static std::optional<std::uint32_t> take_refusal(invoker& session, const std::string& queue);
+
+  /// Call it before the command that removes an element. An orderly close then waits until the
+  /// element is back, or until `settle`. Errors: the session is closing, so do not send it.
+  [[nodiscard]] absl::Status begin_removal();
+  /// Reports that nothing will go back: there is no element, or the caller has it.
+  void settle();
 
   /// Sets the position to which the element returns. Without it, the element goes to the head, or
   /// to the end if another returned element is there.
@@ -45,6 +52,8 @@ class element_return : public std::enable_shared_from_this<element_return> {
   const promise<void> returned_{nullptr};
   std::atomic<std::uint64_t> place_ = unknown_place;
   std::atomic<bool> has_started_ = false;
+  std::mutex mutex_;  // guards what is below
+  std::shared_ptr<void> close_delay_;
 };
 
 }  // namespace atomix::resources::queue

@@ -21,7 +21,8 @@ namespace atomix {
 /// An element is given to one client once. If that client ends before it has worked on it, the
 /// element is lost: `atomix::tasks` would give it to another client. If `poll` or `take` cannot
 /// decode an element, they put it back at the head and return the codec's error: a
-/// `queue<std::string>` can remove it. The second time it goes to the end, behind later elements.
+/// `queue<std::string>` can remove it. The second time it goes to the end, behind later elements,
+/// and this client's next `poll` or `take` waits for a quarter of a second.
 ///
 /// Certainty: after a failed write, `certainty_of` tells whether it may have taken effect.
 template <class T = std::string>
@@ -51,7 +52,8 @@ class queue : public queue_base {
   [[nodiscard]] future<void> offer(const T& element) const {
     return offer_bytes(codec<T>::encode(element));
   }
-  /// Removes and returns the first element; absent if the queue is empty.
+  /// Removes and returns the first element; absent if the queue is empty. If the future is
+  /// cancelled before the answer has come, the element goes back to the head.
   [[nodiscard]] future<maybe> poll() const { return removed(begin_poll()); }
   /// Removes and returns the first element, or waits for one. Waiting calls are served in order.
   /// The wait ends when the future is cancelled, or when its last copy is destroyed without a
@@ -110,9 +112,11 @@ class queue : public queue_base {
  private:
   static future<maybe> removed(const removal& call) {
     return resources::decoded<maybe>(
-        call.element, [put_back = call.put_back](const bytes& raw) -> absl::StatusOr<maybe> {
+        call.element,
+        [put_back = call.put_back, keep = call.keep](const bytes& raw) -> absl::StatusOr<maybe> {
           absl::StatusOr<maybe> element = resources::decode_optional<T>(raw);
           if (raw && !element.ok()) return put_back(*raw, element.status());
+          keep();
           return element;
         });
   }

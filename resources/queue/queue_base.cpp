@@ -5,6 +5,8 @@
 #include "resources/handle/reply.hpp"
 #include "resources/handle/resource_names.hpp"
 #include "resources/queue/machine.hpp"
+#include "resources/queue/poll_call.hpp"
+#include "resources/queue/removal_pause.hpp"
 #include "resources/queue/takes.hpp"
 
 #include <utility>
@@ -76,17 +78,23 @@ future<optional_bytes> queue_base::poll_bytes() const {
 
 queue_base::removal queue_base::begin_poll() const {
   const auto back = std::make_shared<element_return>(unfenced_session(), name());
-  const future<bytes> polled =
-      command<queue_machine>(queue_proto::Poll{}, reading<queue_proto::Found>(value_in));
-  const auto abandon = [polled, back] {
-    resources::when_ready(polled, [back](const absl::StatusOr<bytes>& got) {
-      if (const bytes element = got.value_or(std::nullopt)) back->start(*element);
-    });
-  };
-  const auto control = std::make_shared<resources::call_control>(
-      [polled] { polled.cancel(); }, abandon, resources::call_control::abandons::after_timeout);
-  control->withdrawn_by([] {});
-  return {polled.controlled_by(control), std::bind_front(&element_return::after_error, back)};
+  const auto call = std::make_shared<resources::queue::poll_call>(callbacks(), back);
+  const future<bytes> element = call->result();
+  resources::queue::removal_pause::after(*unfenced_session(), name(), [self = *this, call] {
+    if (!call->begin()) return;
+    resources::when_ready(
+        self.command<queue_machine>(queue_proto::Poll{}, reading<queue_proto::Found>(value_in)),
+        [call](const absl::StatusOr<bytes>& reply) { call->on_reply(reply); });
+  });
+  return removal_with(element, back);
+}
+
+queue_base::removal queue_base::removal_with(
+    const future<bytes>& element, const std::shared_ptr<element_return>& back) {
+  return {
+      element,
+      std::bind_front(&element_return::after_error, back),
+      std::bind_front(&element_return::settle, back)};
 }
 
 future<optional_bytes> queue_base::take_bytes(
@@ -105,9 +113,8 @@ queue_base::removal queue_base::begin_take(
   if (patience) op.set_wait_ms(static_cast<std::uint64_t>(patience->count()));
   op.set_accepts(true);
   const auto back = std::make_shared<element_return>(unfenced_session(), name());
-  return {
-      waiting_->ask(unfenced_session(), encode_op<queue_machine::commands>(op), back),
-      std::bind_front(&element_return::after_error, back)};
+  return removal_with(
+      waiting_->ask(unfenced_session(), encode_op<queue_machine::commands>(op), back), back);
 }
 
 future<optional_bytes> queue_base::peek_bytes(freshness level) const {

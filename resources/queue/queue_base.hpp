@@ -16,6 +16,7 @@
 #include <vector>
 
 namespace atomix::resources::queue {
+class element_return;
 class takes;
 }  // namespace atomix::resources::queue
 
@@ -78,6 +79,8 @@ class queue_base : public handle {
     future<bytes> element;  ///< absent if there was none
     /// Puts the element back after a codec error, and returns the error for the caller.
     std::function<absl::Status(const std::string& element, const absl::Status& error)> put_back;
+    /// Reports that the caller has the element, so that an orderly close need not wait for it.
+    std::function<void()> keep = nullptr;
   };
 
   queue_base(const std::shared_ptr<invoker>& session, const std::string& name);
@@ -97,6 +100,9 @@ class queue_base : public handle {
   [[nodiscard]] subscription listen(std::function<void(const raw_event&)> listener) const;
 
  private:
+  [[nodiscard]] static removal removal_with(
+      const future<bytes>& element, const std::shared_ptr<resources::queue::element_return>& back);
+
   std::shared_ptr<resources::queue::takes> waiting_;
 };
 

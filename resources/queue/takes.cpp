@@ -4,6 +4,7 @@
 #include "resources/handle/reply.hpp"
 #include "resources/handle/retry_when_full.hpp"
 #include "resources/queue/machine.hpp"
+#include "resources/queue/removal_pause.hpp"
 
 #include "instrumentation/planted.hpp"
 
@@ -30,6 +31,7 @@ class takes::call {
         back_(std::move(back)) {}
 
   [[nodiscard]] const promise<element>& result() const { return result_; }
+  [[nodiscard]] element_return& back() const { return *back_; }
 
   void give_up(wish how) {
     std::unique_lock lock{mutex_};
@@ -96,10 +98,12 @@ future<takes::element> takes::ask(
     std::shared_ptr<element_return> back) {
   const auto self = std::static_pointer_cast<takes>(shared_from_this());
   const auto one = std::make_shared<call>(by, self, name(), std::move(back));
-  by->command(
-      {name(), std::string{machine::type_name}},
-      std::move(operation),
-      [self, one](const absl::StatusOr<outcome>& reply) { self->on_asked(one, reply); });
+  removal_pause::after(*by, name(), [by, self, one, operation = std::move(operation)] {
+    by->command(
+        {self->name(), std::string{machine::type_name}},
+        operation,
+        [self, one](const absl::StatusOr<outcome>& reply) { self->on_asked(one, reply); });
+  });
   const auto cancel = [one] {
     one->give_up(call::wish::cancelled);
   };
@@ -124,6 +128,7 @@ void takes::on_asked(const std::shared_ptr<call>& one, const absl::StatusOr<outc
 void takes::accept(index_t request) {
   const auto found = open_.find(request);
   if (found == open_.end() || !found->second->end_waiting()) return;
+  if (!found->second->back().begin_removal().ok()) return;  // the close ends the request
   proto::Accept op;
   op.set_request(request.value());
   send_with_retry(
@@ -135,6 +140,7 @@ void takes::accept(index_t request) {
 void takes::on_accepted(index_t request, const absl::StatusOr<outcome>& reply) {
   const absl::StatusOr<proto::Accepted> answer = parse_reply<proto::Accepted>(reply);
   if (!open_.contains(request)) return;
+  if (!answer.ok() || !answer->has_value()) open_.at(request)->back().settle();
   if (!answer.ok()) {
     // Any other error precedes the end of the session, or the event of a deletion.
     const bool is_final = reply.ok() || absl::IsPermissionDenied(reply.status());
@@ -174,12 +180,16 @@ void takes::fail_all(const absl::Status& why) {
   // A continuation may ask again.
   for (const auto& [request, one] : std::exchange(open_, {})) {
     static_cast<void>(one->end_waiting());
+    one->back().settle();
     one->result().set(why);
   }
 }
 
 void takes::end(index_t request, absl::StatusOr<element> result) {
-  if (const auto one = remove(request)) one->result().set(std::move(result));
+  const auto one = remove(request);
+  if (one == nullptr) return;
+  one->back().settle();
+  one->result().set(std::move(result));
 }
 
 std::shared_ptr<takes::call> takes::remove(index_t request) {

@@ -1,13 +1,13 @@
 set(ATOMIX_TEST_PROFILE actors_test)
 # On real sockets and threads.
 set(real between_clients_test.cpp callback_test.cpp client_test.cpp cluster_test.cpp failure_test.cpp host_thread_test.cpp
-         leading_test.cpp outage_test.cpp
+         given_up_calls_test.cpp leading_test.cpp outage_test.cpp
          runtime/reactor_test.cpp runtime/shared_loop_test.cpp session/session_order_test.cpp session/session_test.cpp
          signals_test.cpp stalled_client_test.cpp users_process_test.cpp
          stranger_test.cpp embedded_test.cpp fairness_test.cpp type_upgrade_test.cpp users_machine_test.cpp worker_test.cpp)
 # Asio 1.22 does not find the coroutines of Clang by itself.
-set_source_files_properties(host_thread_test.cpp PROPERTIES COMPILE_DEFINITIONS "ASIO_HAS_CO_AWAIT;ASIO_HAS_STD_COROUTINE"
-                                                            SKIP_PRECOMPILE_HEADERS ON)
+set_source_files_properties(given_up_calls_test.cpp host_thread_test.cpp
+                            PROPERTIES COMPILE_DEFINITIONS "ASIO_HAS_CO_AWAIT;ASIO_HAS_STD_COROUTINE" SKIP_PRECOMPILE_HEADERS ON)
 if(ATOMIX_SANITIZER STREQUAL thread)
   # Each message there is a race that cmake/tsan.supp leaves out, and looking that up takes a millisecond.
   set_source_files_properties(callback_test.cpp cluster_test.cpp outage_test.cpp runtime/reactor_test.cpp
