@@ -93,7 +93,8 @@ absl::StatusOr<surviving_directory> surviving_directory::open(
 
 absl::Status surviving_directory::read() {
   auto owner = raft::read_identity(*files_, directory_);
-  if (absl::IsDataLoss(owner.status()) || (owner.ok() && !owner->has_value())) {
+  const bool is_damaged = absl::IsDataLoss(owner.status()) || raft::is_unreadable(owner.status());
+  if (is_damaged || (owner.ok() && !owner->has_value())) {
     if (auto derived = derive_identity(*files_, directory_)) {
       damage_ =
           owner.ok() ? directory_ + "/identity is missing." : raft::cause_of_damage(owner.status());

@@ -4,6 +4,7 @@
 #include "actors/rules/replica_start.hpp"
 
 #include "instrumentation/probe.hpp"
+#include "raft/storage/damage.hpp"
 #include "raft/storage/directory/identity.hpp"
 #include "raft/storage/directory/set_aside.hpp"
 #include "raft/storage/directory/setup.hpp"
@@ -53,6 +54,20 @@ std::string why_no_rejoin(const noted_directory& found, const replica_setup& set
   return {};
 }
 
+// Without a third voter, no majority could admit an emptied member.
+absl::Status cannot_rejoin(
+    const absl::Status& damage, const noted_directory& found, const std::string& why) {
+  const bool is_irreplaceable = found.known && found.known->voters < voters_to_rejoin;
+  return absl::DataLossError(
+      absl::Substitute(
+          "$0 The member does not mend itself, because $1.$2",
+          is_irreplaceable ? raft::cause_of_damage(damage) : std::string{damage.message()},
+          why,
+          is_irreplaceable ? " Keep its data directory. Recover the member with the most data, or "
+                             "restore a backup: see atomix recover --help"
+                           : ""));
+}
+
 bool belongs_to_old_identity(const std::string& name) {
   return name == "identity" || name == "origin" || name == "members" || name == raft::end_mark_name
          || raft::sequence_of(name) || !raft::snapshots_among({name}).empty()
@@ -72,14 +87,7 @@ absl::StatusOr<applicant> applicant::begin(
   made.lock_ = *std::move(lock);
   const noted_directory found{files, setup.directory};
   const std::string why_not = why_no_rejoin(found, setup);
-  if (!why_not.empty() || !found.known) {
-    return absl::DataLossError(
-        absl::Substitute(
-            "$0 The member does not mend itself, because $1. If no other member has the data, see: "
-            "atomix recover --help",
-            damage.message(),
-            why_not));
-  }
+  if (!why_not.empty() || !found.known) return cannot_rejoin(damage, found, why_not);
   made.files_ = &files;
   made.directory_ = setup.directory;
   made.uuid_ = fresh_uuid(seed ^ id_of(found.uuid).value());

@@ -9,6 +9,7 @@
 #include "actors/assembly/rejoining.hpp"
 #include "actors/base/exceptions.hpp"
 #include "actors/base/repeated_warnings.hpp"
+#include "actors/base/timer.hpp"
 #include "actors/gateway/gateway.hpp"
 #include "actors/node/log_writer.hpp"
 #include "actors/node/node.hpp"
@@ -106,6 +107,7 @@ class running_replica final : public replica_actors {
   void on_node_failure(const absl::Status& why);
   void restart();
   void start_again();
+  void plan_reading_again();
   absl::Status launch();
   absl::StatusOr<opened_directory> become_applicant(const absl::Status& damage);
   [[nodiscard]] world world_of_actors() const;
@@ -128,7 +130,10 @@ class running_replica final : public replica_actors {
   bool is_stopped_ = false;
   // Freed in order to report a lack of memory.
   std::vector<char> reserve_ = std::vector<char>(256U << 10U);
-  std::optional<applicant> applicant_;  // present while the actors run without the directory
+  std::optional<applicant> applicant_;   // present while the actors run without the directory
+  std::unique_ptr<timer> next_reading_;  // of a directory that was unreadable
+  std::chrono::seconds reading_pause_{3};
+  bool is_reading_again_ = false;  // the applicant restarts without having been admitted
   std::weak_ptr<raft::log> log_;
   std::unique_ptr<actors_end> ending_;  // of the last restart
   std::uint64_t restarts_ = 0;
@@ -191,12 +196,25 @@ void running_replica::restart() {
 void running_replica::start_again() {
   if (is_stopped_) return;
   if (world_.observer != nullptr) world_.observer->restarts();
-  absl::Status started = applicant_ ? applicant_->record_admission() : absl::OkStatus();
+  const bool is_admitted = !std::exchange(is_reading_again_, false) && applicant_;
+  absl::Status started = is_admitted ? applicant_->record_admission() : absl::OkStatus();
   applicant_.reset();
+  next_reading_.reset();
   if (started.ok()) started = launch();
   if (!started.ok()) return give_up(started);
   acceptor_->reopen(all_.peers, all_.gateway);
   introduce_actors();
+}
+
+// A read error may pass. If it has hit a majority, no leader would ever admit the applicant.
+void running_replica::plan_reading_again() {
+  next_reading_ = std::make_unique<timer>(system_, [this] {
+    if (!all_.node) return;
+    is_reading_again_ = true;
+    restart();
+  });
+  next_reading_->set(next_reading_->now() + reading_pause_);
+  reading_pause_ = std::min(2 * reading_pause_, std::chrono::seconds{300});
 }
 
 world running_replica::world_of_actors() const {
@@ -210,6 +228,7 @@ absl::StatusOr<opened_directory> running_replica::become_applicant(const absl::S
   auto begun = applicant::begin(*world_.files, setup_, damage, world_of_actors().seed);
   if (!begun.ok()) return begun.status();
   applicant_.emplace(*std::move(begun));
+  if (raft::is_unreadable(damage)) plan_reading_again();
   const std::string plan =
       "This member has no vote now, and changes no file until a leader of its cluster admits it as "
       "a new member of the same name. That needs a majority of the voters without it.";
@@ -219,8 +238,8 @@ absl::StatusOr<opened_directory> running_replica::become_applicant(const absl::S
 
 absl::Status running_replica::launch() {
   auto opened = open_directory(world_of_actors(), setup_);
-  if (absl::IsDataLoss(opened.status()) && setup_.mending.is_on)
-    opened = become_applicant(opened.status());
+  const bool is_damaged = absl::IsDataLoss(opened.status()) || raft::is_unreadable(opened.status());
+  if (is_damaged && setup_.mending.is_on) opened = become_applicant(opened.status());
   if (!opened.ok()) return opened.status();
   if (opened->was_admitted) {
     view_->damage->change_plan(

@@ -54,6 +54,14 @@ void report_mended(const snapshot_keeper_state& s, const std::string& file) {
   s.parts.damage->mended(s.world.log, absl::StrCat("This member has replaced ", file, "."));
 }
 
+// What has damaged one file may have hit others, such as the snapshot that replaces a segment.
+void scrub_after_repair(snapshots_self self) {
+  auto& m = self->state.mending;
+  if (!m.segments.empty() || !m.snapshots.empty()) return;
+  ++m.extra_passes;
+  self->send(snapshots_actor{self}, scrub_due{});
+}
+
 bool has_usable_snapshot(const snapshot_keeper_state& s) {
   return !s.parts.newest.index.is_none() && !s.sender->is_newest_damaged();
 }
@@ -130,7 +138,8 @@ void on_scrubbed(snapshots_self self, const scrub_step& step) {
     return self->delayed_send(snapshots_actor{self}, time_to_scrub(step.bytes), scrub_due{});
   if (step.pass == scrub_step::progress::complete) s.parts.damage->scrubbed(self->clock().now());
   s.mending.pass.reset();
-  plan_scrub(self);
+  if (s.mending.extra_passes == 0) return plan_scrub(self);
+  --s.mending.extra_passes;
 }
 
 void on_unsendable_entry(snapshots_self self, const absl::Status& why) {
@@ -149,11 +158,12 @@ void on_damaged_snapshot(snapshots_self self, index_t snapshot, const absl::Stat
 void continue_mending(snapshots_self self) {
   auto& s = self->state;
   s.mending.is_planned = false;
-  std::erase_if(s.mending.snapshots, [&](index_t snapshot) {
+  const auto mended = std::erase_if(s.mending.snapshots, [&](index_t snapshot) {
     if (!mend_snapshot(self, snapshot)) return false;
     report_mended(s, raft::snapshot_name(snapshot));
     return true;
   });
+  if (mended != 0) scrub_after_repair(self);
   if (s.mending.segments.empty()) {
     if (!s.mending.snapshots.empty()) plan_mending(self);
     return;
@@ -180,7 +190,7 @@ void on_segment_left(snapshots_self self, const segment_left& left) {
     m.removed_upto = left.sequence;
     while (!m.segments.empty() && m.segments.begin()->first <= left.sequence)
       report_mended(s, raft::segment_name(m.segments.extract(m.segments.begin()).key()));
-    return;
+    return scrub_after_repair(self);
   }
   if (!s.snapshots_are_on || s.is_unsavable)
     return self->send(s.actors.node, mend_impossible{m.segments.begin()->second});

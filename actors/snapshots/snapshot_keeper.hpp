@@ -54,6 +54,7 @@ struct snapshot_keeper_parts {
 struct mending_state {
   std::shared_ptr<scrubber> pass;  // null between two passes
   std::uint64_t scrubbed_bytes = 0;
+  unsigned extra_passes = 0;                       // begun after a repair, beside the periodic one
   std::map<std::uint64_t, absl::Status> segments;  // the damaged ones
   std::set<index_t> snapshots;                     // the damaged ones
   std::uint64_t removed_upto = 0;                  // late reports about these segments are ignored

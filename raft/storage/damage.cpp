@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "raft/storage/damage.hpp"
 
+#include "raft/base/permanent_error.hpp"
+
 #include <absl/strings/cord.h>
 #include <absl/strings/numbers.h>
 #include <absl/strings/str_cat.h>
@@ -10,10 +12,12 @@ namespace atomix::raft {
 namespace {
 
 constexpr const char* restore_advice =
-    " Restore this member from the others: move the directory away, and start the member with an "
-    "empty one and --no-new-cluster. Do not delete single files by hand: the member could then "
-    "forget what it has promised.";
+    " Restore this member from the others, if a majority of the voters runs without it: move the "
+    "directory away, and start the member with an empty one and --no-new-cluster. Otherwise keep "
+    "the directory, and see `atomix recover --help`. Do not delete single files by hand: the "
+    "member could then forget what it has promised.";
 constexpr const char* segment_payload = "atomix/segment";
+constexpr const char* unreadable_payload = "atomix/unreadable";
 
 }  // namespace
 
@@ -22,8 +26,20 @@ absl::Status damaged(const std::string& what) {
 }
 
 std::string cause_of_damage(const absl::Status& error) {
-  return absl::StrCat(
-      absl::StripSuffix(absl::StripSuffix(error.message(), restore_advice), "."), ".");
+  absl::string_view cause = error.message();
+  for (const char* advice : {restore_advice, ".", ", then start again"})
+    absl::ConsumeSuffix(&cause, advice);
+  return absl::StrCat(cause, ".");
+}
+
+absl::Status as_read_error(absl::Status error) {
+  if ((absl::IsUnavailable(error) || absl::IsInternal(error)) && !is_permanent(error))
+    error.SetPayload(unreadable_payload, {});
+  return error;
+}
+
+bool is_unreadable(const absl::Status& error) {
+  return error.GetPayload(unreadable_payload).has_value();
 }
 
 bool blames_file(const absl::Status& error) {

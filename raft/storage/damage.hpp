@@ -19,6 +19,10 @@ namespace atomix::raft {
 /// nothing about the file, such as a lack of descriptors, gets no mark.
 [[nodiscard]] absl::Status in_segment(std::uint64_t sequence, absl::Status error);
 [[nodiscard]] std::optional<std::uint64_t> damaged_segment(const absl::Status& error);
+/// Returns the error of a read, marked for `is_unreadable` if the device has failed.
+[[nodiscard]] absl::Status as_read_error(absl::Status error);
+/// Whether the device could not read a file. Unlike other damage, that may pass.
+[[nodiscard]] bool is_unreadable(const absl::Status& error);
 /// Whether this error of a read shows that the file is damaged, unreadable or missing.
 [[nodiscard]] bool blames_file(const absl::Status& error);
 

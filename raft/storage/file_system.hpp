@@ -47,7 +47,7 @@ class file {
   /// Reads `size` bytes at `offset`. Unlike with `read`, the result may map the file instead of
   /// copying it.
   /// Requires: the bytes that are used do not change while the result lives, and the file is not
-  ///           truncated. The file may be removed.
+  ///           truncated: see `mapped_entries`. The file may be removed.
   [[nodiscard]] virtual absl::StatusOr<shared_bytes> read_shared(
       std::uint64_t offset, std::size_t size) {
     auto copy = read(offset, size);

@@ -118,8 +118,9 @@ class log {
   /// Errors: see `damaged_segment`. The pass goes on with the next segment.
   [[nodiscard]] virtual absl::StatusOr<std::uint64_t> scrub(
       scrub_position& at, std::size_t bytes) = 0;
-  /// Writes the file `identity` again if it is damaged, and then says what was wrong. May be called
-  /// at any time. Errors: not_found – the directory was deleted or replaced.
+  /// Writes the file `identity` again if it is damaged, or else the next segment that it counts if
+  /// that is missing. Then says what was wrong. May be called at any time.
+  /// Errors: not_found – the directory was deleted or replaced.
   [[nodiscard]] virtual absl::StatusOr<std::string> repair_identity() = 0;
   /// Makes sure that appends go to a later segment. Returns the entry up to which the log must be
   /// cut to remove this one, or nothing if it is gone. For the appending thread.

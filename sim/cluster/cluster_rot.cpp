@@ -27,8 +27,7 @@ std::string cluster::rot_file(std::size_t replica, rot_place where, prng& chance
 
 bool cluster::is_mending(std::size_t replica) const {
   const replica_state& m = *replicas_[replica];
-  if (!m.had_rot) return false;
-  return has_harmful_rot(*m.media)
+  return (m.had_rot && has_harmful_rot(*m.media))
          || (m.actors != nullptr && m.actors->view().damage->is_mending());
 }
 

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Torn tails are repaired, damage is refused, and nothing is ever silently wrong.
+#include "raft/storage/directory/directory_scan.hpp"
+
 #include <absl/strings/str_cat.h>
 #include <gtest/gtest.h>
 
@@ -264,6 +266,78 @@ TEST(damage, of_a_read_entry_is_an_error_not_a_wrong_entry) {
   ASSERT_TRUE((*file)->write(128 + 48 + 3, "?").ok());
   EXPECT_TRUE(absl::IsDataLoss((*o.writer)->read(index_t{1}, 100).status()));
   EXPECT_EQ((*o.writer)->read(index_t{2}, 100)->size(), 2U);
+}
+
+TEST(damage, of_the_prepared_segment_loses_no_later_write) {
+  constexpr const char* prepared = "data/n1/0000000000000002.log";
+  for (const bool is_scrubbed : {false, true}) {
+    sim::disk d(prng(1));
+    model expected;
+    {
+      const opened o = open_log(d);
+      const auto write = [&](const save_batch& b) {
+        ASSERT_TRUE(append_one(**o.writer, b).ok());
+        expected.take(b);
+      };
+      write(entries_of(1, 1, 1, 3'000));
+      ASSERT_TRUE((*o.writer)->prepare().ok());
+      ASSERT_TRUE(d.remove(prepared).ok());
+      if (is_scrubbed) {
+        EXPECT_NE((*o.writer)->repair_identity().value(), "");
+      } else {
+        write(entries_of(1, 2, 2, 3'000));
+      }
+    }
+    const opened again = open_log(d);
+    ASSERT_TRUE(again.writer.ok()) << again.writer.status();
+    EXPECT_EQ(model_of(again.found.recovered), expected);
+  }
+}
+
+std::vector<entry> entries_up_to_damage(const contents& files) {
+  const auto d = disk_with(files);
+  const auto owner = read_identity(*d, directory).value().value_or(identity{});
+  auto found = scan_up_to_damage(*d, directory, owner, d->list(directory).value());
+  return found.ok() ? std::move(found->log.recovered.entries) : std::vector<entry>{};
+}
+
+// Entry 3 is replaced twice. What recovery keeps must be a log that the member once had.
+TEST(recovery, keeps_a_true_log_and_loses_no_entry_to_damage_beside_the_entries) {
+  const std::vector<save_batch> batches{
+      state_of(1, 1),
+      entries_of(1, 1, 3),
+      state_of(1, 1),
+      entries_of(2, 3, 3, 0),
+      entries_of(2, 4, 4),
+      entries_of(3, 3, 3, 3'300),
+      state_of(3, 0),
+      entries_of(3, 4, 4, 1'000),
+      state_of(3, 0),
+      entries_of(3, 5, 6)};
+  const written_log h = run(batches);
+  const contents& whole = h.files.back();
+  ASSERT_TRUE(whole.contains("0000000000000002.log"));
+  const auto was_the_log = [&h](const std::vector<entry>& kept) {
+    return std::ranges::any_of(h.models, [&](const model& m) { return m.entries == kept; });
+  };
+  for (const auto& [name, bytes] : whole) {
+    for (std::size_t at = 0; name.ends_with(".log") && at < bytes.size(); at += 13) {
+      contents flipped = whole;
+      flipped[name][at] = static_cast<char>(bytes[at] ^ 1);
+      const std::vector<entry> kept = entries_up_to_damage(flipped);
+      EXPECT_TRUE(was_the_log(kept)) << name << " at " << at;
+      if (at < segment_header_bytes) {
+        EXPECT_EQ(kept, h.models.back().entries) << name << " at " << at;
+      }
+    }
+  }
+}
+
+TEST(recovery, goes_on_behind_a_damaged_seal) {
+  const written_log h = run({entries_of(1, 1, 3, 24), state_of(0, 0), entries_of(1, 4, 5)});
+  contents flipped = h.files.back();
+  flipped[first_segment][h.ends[1]] ^= 1;
+  EXPECT_EQ(entries_up_to_damage(flipped), h.models.back().entries);
 }
 
 TEST(stale_data, of_another_directory_is_not_taken_for_records) {

@@ -16,9 +16,11 @@ OFTEN = ("--scrub-interval", "200ms")
 class Growing(Cluster):
     """Members that are added later join the first ones."""
 
+    wrapper = ()  # a command that runs the server
+
     def command(self, name):
         if name in self.members:
-            return super().command(name)
+            return [*self.wrapper, *super().command(name)]
         return [self.program, "server", "--id", name, "--data", str(Path(self.directory, name)), "--join", self.servers,
                 "--address", f"127.0.0.1:{self.ports[name]}", *self.flags]
 
@@ -201,6 +203,71 @@ class Damage(unittest.TestCase):
         self.logs("n1", "the damage is mended")
         self.is_whole()
 
+    def test_a_member_whose_log_was_deleted_writes_to_files_that_exist(self):
+        self.begin(1, ("--segment-size", "64KiB", "--scrub-interval", "2s"))
+        self.cluster.output("value", "set", "filler", "x" * 40_000)
+        wait_until(lambda: len(list(self.folder("n1").glob("*.log"))) == 2 or not self.cluster.output("value", "set", "filler", "x" * 500),
+                   "the next segment is prepared")
+        for path in self.folder("n1").glob("*.log"):
+            path.unlink()
+        self.logs("n1", "has replaced 0000000000000001.log")
+        self.cluster.output("value", "set", "later", "kept")
+        self.stop("n1")
+        self.cluster.start("n1")
+        wait_until(lambda: self.read("n1") == WRITTEN, "the value is there")
+        self.assertEqual(self.cluster.output("value", "get", "later"), "kept\n")
+
+    def test_a_segment_that_is_truncated_under_a_member_is_mended(self):
+        self.begin()
+        self.stop("n1", "n2", "n3")
+        self.cluster.start("n1")
+        wait_until(lambda: self.row("n1").get("role") not in (None, "unreachable"), "n1 has read its log")
+        os.truncate(self.folder("n1") / "0000000000000001.log", 0)
+        self.cluster.start("n2")
+        self.cluster.start("n3")
+        wait_until(lambda: self.cluster.check_runs("n1") or "the damage is mended" in self.cluster.log("n1"), "n1 is mended")
+        self.is_whole()
+
+    def start_with_read_error(self, name, file):
+        """The first read of the file fails, in each thread."""
+        self.cluster.wrapper = ["strace", "-D", "-f", "--seccomp-bpf", "-o", os.devnull, "-P", str(self.folder(name) / file),
+                                "-e", "trace=pread64", "-e", "inject=pread64:error=EIO:when=1"]
+        self.cluster.start(name)
+        self.cluster.wrapper = []
+        self.logs(name, "Input/output error")
+
+    def test_a_read_error_at_a_start_is_mended_like_other_damage(self):
+        self.begin()
+        self.stop("n1")
+        self.start_with_read_error("n1", "0000000000000001.log")
+        self.logs("n1", "has got the data from the others")
+        self.is_whole()
+
+    def test_members_read_again_if_a_majority_had_a_read_error(self):
+        self.begin()
+        self.stop("n1", "n2", "n3")
+        for name in ("n1", "n2"):
+            self.start_with_read_error(name, "0000000000000001.log")
+        wait_until(lambda: self.read("n1") == WRITTEN, "the value is there")
+        self.assertIn("The files were intact when they were read again", self.cluster.log("n2"))
+
+    def test_a_stale_backup_advises_the_intact_member(self):
+        self.begin()
+        self.stop("n1", "n2", "n3")
+        for name in ("n1", "n2"):
+            self.flip(name)
+        for name in self.cluster.names:
+            self.cluster.start(name)
+        wait_until(lambda: [row["health"] for row in self.cluster.status()].count("damaged") == 2 and self.row("n3").get("last"), "all answer")
+        self.assertIn("n3 has had no leader", self.cluster.call("snapshot", "save", self.folder("backup"), "--stale").stderr)
+
+    def test_recovery_needs_no_intact_header(self):
+        self.begin(1)
+        self.cluster.output("value", "set", "later", "kept")
+        self.stop("n1")
+        self.flip("n1", old=b"ATOMIXWL", new=b"ATOMIXWM")
+        self.assertEqual(self.recover_and_read("later"), "kept\n")
+
     def test_a_damaged_member_joins_no_other_cluster(self):
         self.begin()
         self.stop("n1", "n2", "n3")
@@ -224,7 +291,8 @@ class Damage(unittest.TestCase):
         self.flip("n1", old=b"lost-for-good", new=b"lost-for-food")
         self.cluster.start("n1")
         self.assertEqual(self.cluster.processes["n1"].wait(PATIENCE), 1)
-        self.assertIn("fewer than three voters", self.cluster.log("n1"))
+        self.assertIn("fewer than three voters. Keep its data directory", self.cluster.log("n1"))
+        self.assertNotIn("from the others", self.cluster.log("n1"))
         before = self.files("n1")
         asked = call("recover", "--data", self.folder("n1"))
         self.assertIn("is used only up to the damage", asked.stderr)

@@ -84,7 +84,7 @@ absl::StatusOr<scanned_directory> scan_directory(
   if (!log.ok()) {
     // Also report damaged snapshots, which may be why the log is unusable.
     snapshots->damaged.emplace_back(log.status().message());
-    return absl::Status{log.status().code(), absl::StrJoin(snapshots->damaged, " ")};
+    return as_read_error({log.status().code(), absl::StrJoin(snapshots->damaged, " ")});
   }
   return scanned_directory{*std::move(snapshots), *std::move(log)};
 }
@@ -95,7 +95,7 @@ absl::StatusOr<scanned_directory> scan_up_to_damage(
     const identity& owner,
     const std::vector<std::string>& names) {
   auto whole = scan_directory(files, directory, owner, names);
-  if (!absl::IsDataLoss(whole.status())) return whole;
+  if (!absl::IsDataLoss(whole.status()) && !is_unreadable(whole.status())) return whole;
   auto snapshots = find_snapshots(files, directory, names);
   if (!snapshots.ok()) return snapshots.status();
   scanned_log best;

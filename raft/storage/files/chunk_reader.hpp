@@ -47,8 +47,10 @@ class chunk_reader {
   }
 
   [[nodiscard]] absl::Status load(std::uint64_t offset, std::size_t size) {
-    const std::size_t wanted = std::max(size, chunk_bytes);
+    const std::size_t wanted = reads_ahead_ ? std::max(size, chunk_bytes) : size;
     auto bytes = source_.read_shared(offset, wanted);
+    // The bytes before a bad sector are still of use.
+    if (!bytes.ok() && std::exchange(reads_ahead_, false)) return load(offset, size);
     if (!bytes.ok()) return bytes.status();
     at_end_ = bytes->size() < wanted;
     chunk_ = *std::move(bytes);
@@ -60,6 +62,7 @@ class chunk_reader {
   shared_bytes chunk_;
   std::uint64_t start_ = 0;
   bool at_end_ = false;  // nothing follows the chunk
+  bool reads_ahead_ = true;
 };
 
 }  // namespace atomix::raft

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <atomic>
+#include <cerrno>
 #include <memory>
 #include <utility>
 
@@ -46,6 +47,22 @@ std::optional<shared_bytes> map_bytes(int fd, std::uint64_t offset, std::size_t 
                                     }};
   if (!populate(start, length)) return std::nullopt;
   return shared_bytes{std::move(owner), {static_cast<const char*>(start) + skipped, size}};
+}
+
+// A kernel that cannot populate has mapped nothing.
+bool mapping_check::is_readable(std::string_view bytes) {
+  const auto page = static_cast<std::uintptr_t>(::sysconf(_SC_PAGESIZE));
+  const auto first = reinterpret_cast<std::uintptr_t>(bytes.data());
+  if (bytes.empty() || mappings() == 0 || (first >= begin_ && first + bytes.size() <= end_))
+    return true;
+  const std::uintptr_t begin = first / page * page;
+  const std::uintptr_t end = (first + bytes.size() + page - 1) / page * page;
+  // NOLINTNEXTLINE(performance-no-int-to-ptr): the start of the first page
+  const bool has_failed = !populate(reinterpret_cast<void*>(begin), end - begin);
+  if (has_failed && (errno == EFAULT || errno == EHWPOISON)) return false;
+  begin_ = begin;
+  end_ = end;
+  return true;
 }
 
 }  // namespace atomix::raft

@@ -2,6 +2,7 @@
 #include "raft/storage/files/text_file.hpp"
 
 #include "raft/base/crc32c.hpp"
+#include "raft/storage/damage.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
@@ -28,10 +29,10 @@ bool matches_checksum(std::string_view text) {
 absl::StatusOr<std::optional<std::string>> read_text(file_system& files, const std::string& path) {
   auto opened = files.open(path, open_mode::existing);
   if (absl::IsNotFound(opened.status())) return std::optional<std::string>{};
-  if (!opened.ok()) return opened.status();
+  if (!opened.ok()) return as_read_error(opened.status());
   (*opened)->bypass_cache();
   auto text = (*opened)->read(0, size_max);
-  if (!text.ok()) return text.status();
+  if (!text.ok()) return as_read_error(text.status());
   return std::optional<std::string>{*std::move(text)};
 }
 

@@ -2,6 +2,7 @@
 #include "raft/storage/log/mapped_entries.hpp"
 
 #include "raft/storage/damage.hpp"
+#include "raft/storage/files/mapped_bytes.hpp"
 #include "raft/storage/log/record.hpp"
 #include "raft/storage/log/segment.hpp"
 
@@ -37,10 +38,13 @@ absl::Status mapped_entries::copy(absl::Span<entry* const> entries, std::size_t&
   buffer->reserve(bytes);  // so that the views stay valid
   std::uint32_t sequence = 0;
   std::uint32_t salt = 0;
+  mapping_check pages;
   for (intact = 0; intact < entries.size(); ++intact) {
     entry& e = *entries[intact];
     const record* const written = find(e.id);
     if (written == nullptr) continue;
+    if (!pages.is_readable(e.data.view()))
+      return unreadable_entry(directory_, written->where, e.id.index);
     if (std::exchange(sequence, written->where.sequence) != written->where.sequence)
       salt = segment_salt(uuid_, sequence);
     const std::size_t begin = buffer->size();

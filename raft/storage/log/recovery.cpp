@@ -37,8 +37,9 @@ class log_scanner {
 
   absl::StatusOr<scanned_log> run() {
     out_.mapped = mapped_entries{directory_, uuid_};
-    absl::Status read = scan_segments();
-    if (range_.ends_at_damage && absl::IsDataLoss(read)) out_.damage = cause_of_damage(read);
+    absl::Status read = as_read_error(scan_segments());
+    if (range_.ends_at_damage && (absl::IsDataLoss(read) || is_unreadable(read)))
+      out_.damage = cause_of_damage(read);
     if (!read.ok() && out_.damage.empty()) return read;
     if (auto status = meet_snapshot(); !status.ok()) return status;
     return std::move(out_);
@@ -86,7 +87,8 @@ class log_scanner {
     // The first segment is preallocated before the directory has an identity.
     if (sequence == range_.first && head->size() < segment_header_bytes)
       return header_is_cut_short(path_of(sequence), head->size());
-    const auto header = decode_segment_header(*head);
+    auto header = decode_segment_header(*head);
+    if (range_.ends_at_damage) bridge_damage(**opened, sequence, header);
     if (!header && sequence == range_.first && sequence > 1)
       return beginning_is_lost(path_of(sequence));
     if (!header) return false;
@@ -124,9 +126,24 @@ class log_scanner {
     return begin != 0;
   }
 
-  /// Moves `offset` to the next record if the snapshot may cover all that lies in between.
+  /// Lets a segment follow although its header, or the end of the previous one, is damaged.
+  void bridge_damage(file& source, std::uint64_t sequence, std::optional<segment_header>& header) {
+    if (!header) {
+      header = header_from_records(source, uuid_, sequence);
+      if (!header) return;
+      // A first entry may replace others. Only the first segment begins the log with it.
+      const index_t next = out_.index.last().next();
+      header->first_index = std::max(header->first_index, next);
+    }
+    if (sequence == range_.first) return;
+    has_skipped_ = has_skipped_ || header->first_batch > out_.next_batch;
+    out_.next_batch = std::max(out_.next_batch, header->first_batch);
+    out_.recovered.state = header->state;  // a new cluster needs no vote
+  }
+
+  /// Moves `offset` to the next record. The next entry shows whether entries lay in between.
   bool skip_damage(file& source, std::uint32_t salt, std::uint64_t& offset) {
-    if (!range_.ends_at_damage || out_.index.last() >= range_.snapshot.id.index) return false;
+    if (!range_.ends_at_damage) return false;
     const auto next = next_record(source, salt, offset + record_align);
     if (!next) return false;
     offset = next->offset;
@@ -261,9 +278,8 @@ class log_scanner {
         continue;
       }
       const index_t index{h.index_or_vote};
-      if (std::exchange(has_skipped_, false) && index <= range_.snapshot.id.index)
-        begin_log(index.previous());
-      if (index.is_none() || index > out_.index.last().next()) {
+      const bool is_behind_gap = std::exchange(has_skipped_, false) && !resume_at(h.id());
+      if (is_behind_gap || index.is_none() || index > out_.index.last().next()) {
         return damaged(
             absl::Substitute(
                 "$0 at offset $1: entry $2 does not follow entry $3.",
@@ -282,6 +298,17 @@ class log_scanner {
     batch.clear();
     ++out_.next_batch;
     return absl::OkStatus();
+  }
+
+  /// Whether the log can go on with this entry after skipped records. A skipped entry would have
+  /// taken its index, or replaced the last entry in a later term.
+  bool resume_at(const entry_id& id) {
+    const index_t last = out_.index.last();
+    const bool is_covered = last < range_.snapshot.id.index && id.index <= range_.snapshot.id.index;
+    if (is_covered) begin_log(id.index.previous());
+    const bool has_entries = last > out_.index.start();
+    return is_covered
+           || (id.index == last.next() && (!has_entries || out_.index.holds({id.term, last})));
   }
 
   /// Keeps the entries that no snapshot covers.

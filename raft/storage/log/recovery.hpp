@@ -12,6 +12,7 @@
 #include "raft/storage/file_system.hpp"
 #include "raft/storage/log/entry_index.hpp"
 #include "raft/storage/log/mapped_entries.hpp"
+#include "raft/storage/log/segment.hpp"
 
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
@@ -33,12 +34,13 @@ struct byte_range {
 
 /// What to read of a log.
 struct scan_range {
-  std::uint64_t first = 1;      ///< the first segment; a snapshot covers those before it
-  std::uint64_t last = 1;       ///< the last segment
-  log_start snapshot;           ///< covers the entries that the log may lack; {0, 0}: no snapshot
-  entry_id earlier;             ///< the last entry of an older snapshot, if there is one
-  bool ends_at_damage = false;  ///< damage is no error: the log is read up to it, or past it if the
-                                ///< snapshot covers it
+  std::uint64_t first = 1;  ///< the first segment; a snapshot covers those before it
+  std::uint64_t last = 1;   ///< the last segment
+  log_start snapshot;       ///< covers the entries that the log may lack; {0, 0}: no snapshot
+  entry_id earlier;         ///< the last entry of an older snapshot, if there is one
+  /// Damage is no error. The log is read up to it, or past it if the snapshot covers it or it holds
+  /// no entry.
+  bool ends_at_damage = false;
 };
 
 struct scanned_log {
@@ -80,6 +82,11 @@ struct found_record {
 /// Searches a segment for the first intact record header from `offset` on.
 [[nodiscard]] std::optional<found_record> next_record(
     file& segment, std::uint32_t salt, std::uint64_t offset);
+
+/// Derives a damaged header from the records of its segment. `first_index` is that of the first
+/// entry, or none; the hard state is missing. Returns nothing if no record is intact.
+[[nodiscard]] std::optional<segment_header> header_from_records(
+    file& segment, const std::string& uuid, std::uint64_t sequence);
 
 /// Returns the last segment among `names` from `first` on, or 0 if there is none.
 /// Errors: data_loss – one is missing in between.

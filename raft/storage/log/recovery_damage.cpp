@@ -20,6 +20,26 @@ std::optional<found_record> next_record(file& segment, std::uint32_t salt, std::
   }
 }
 
+std::optional<segment_header> header_from_records(
+    file& segment, const std::string& uuid, std::uint64_t sequence) {
+  const std::uint32_t salt = segment_salt(uuid, sequence);
+  const auto first = next_record(segment, salt, segment_header_bytes);
+  if (!first) return std::nullopt;
+  segment_header derived;
+  derived.sequence = sequence;
+  derived.uuid = uuid;
+  derived.first_batch = first->batch;
+  chunk_reader reader{segment};
+  record_header record;
+  for (std::uint64_t offset = first->offset; derived.first_index.is_none();
+       offset += record_bytes(record.data_bytes)) {
+    const auto bytes = reader.look_at(offset, record_header_bytes);
+    if (!bytes.ok() || !decode_header(*bytes, salt, offset, record)) break;
+    if (record.type == record_type::entry) derived.first_index = record.id().index;
+  }
+  return derived;
+}
+
 absl::StatusOr<std::uint64_t> last_segment(
     const std::string& directory, const std::vector<std::string>& names, std::uint64_t first) {
   std::vector<std::uint64_t> found;

@@ -240,6 +240,7 @@ absl::Status segmented_log::make_room(std::uint64_t size, std::uint64_t ahead) {
 
 absl::Status segmented_log::switch_segment(std::uint64_t size, std::uint64_t ahead) {
   const std::lock_guard filling(fill_mutex_);
+  reopen_prepared();
   if (prepared_ == nullptr) {
     sometimes(probe::segment_not_prepared);
     const std::uint64_t needed = size + segment_header_bytes;

@@ -67,6 +67,8 @@ class segmented_log final : public log {
   absl::Status append_records(absl::Span<const save_batch> batches);
   absl::Status append_anew(absl::Span<const save_batch> batches, std::size_t beginning);
   absl::Status note_prepared();
+  void reopen_prepared();
+  absl::StatusOr<std::string> repair_prepared();
   [[nodiscard]] std::uint64_t last_segment() const;
   void check_contiguous(absl::Span<const save_batch> batches) const;
   void publish();

@@ -136,10 +136,33 @@ absl::StatusOr<std::uint64_t> segmented_log::scrub(scrub_position& at, std::size
   return in_segment(at.sequence, next.status());
 }
 
+/// The file may have been deleted, replaced or truncated since it was prepared, and writes to the
+/// old handle would then be lost. Requires: `fill_mutex_` is held.
+void segmented_log::reopen_prepared() {
+  if (prepared_ == nullptr) return;
+  auto opened = open_segment(files_, options_.directory, prepared_->sequence);
+  if (absl::IsNotFound(opened.status())) prepared_ = nullptr;
+  if (!opened.ok()) return;
+  (*opened)->filled = std::min<std::uint64_t>((*opened)->filled, prepared_->filled);
+  prepared_ = *std::move(opened);
+}
+
+/// A start would refuse the directory without a segment that the identity counts.
+/// Requires: `fill_mutex_` is held.
+absl::StatusOr<std::string> segmented_log::repair_prepared() {
+  reopen_prepared();
+  const std::uint64_t next = current_->sequence + 1;
+  if (prepared_ != nullptr || owner_.segments < next) return "";
+  auto created = create_segment(files_, options_.directory, next, 0, durable());
+  if (!created.ok()) return created.status();
+  prepared_ = *std::move(created);
+  return absl::StrCat(prepared_->path, " is missing. It held no records yet.");
+}
+
 absl::StatusOr<std::string> segmented_log::repair_identity() {
   const std::lock_guard filling(fill_mutex_);
   const auto found = read_identity(files_, options_.directory);
-  if (found.ok() && found->has_value() && (*found)->uuid == uuid_) return "";
+  if (found.ok() && found->has_value() && (*found)->uuid == uuid_) return repair_prepared();
   if (found.ok()) return absl::NotFoundError(options_.directory + " is not this log's any more.");
   if (!blames_file(found.status())) return found.status();
   if (auto s = write_identity(files_, options_.directory, owner_, durable()); !s.ok()) return s;
