@@ -119,6 +119,8 @@ applier_view view_of(const log_applier& state, const view_request& wanted) {
     view.unmigrated = {left.size(), state.name_of(*left.begin())};
   if (const auto& full = state.table().full(); !full.empty())
     view.full = {full.size(), shortened(state.name_of(*full.begin()))};
+  if (const auto& importing = state.table().importing(); !importing.empty())
+    view.unfinished_import = shortened(state.name_of(*importing.begin()));
   return view;
 }
 

@@ -16,8 +16,10 @@ kept_revisions::kept_revisions(const resources::machine_registry& machines) {
 void kept_revisions::complete(
     const command_view& c, const resources::session_table& sessions, resources::task& work) {
   work.used_revision = used_;
+  const std::string_view token = sessions.token_of(c.session);
+  work.session_salt = session_token::salt_in(token);
   const std::string_view principal =
-      c.caller.empty() ? session_token::principal_in(sessions.token_of(c.session)) : c.caller;
+      c.caller.empty() ? session_token::principal_in(token) : c.caller;
   if (principal.empty()) return;
   if (last_principal_ == nullptr || *last_principal_ != principal)
     last_principal_ = std::make_shared<const std::string>(principal);

@@ -79,16 +79,12 @@ void resource_table::update(
   set_time_of_day(number, one.host->awaited_time_of_day());
   hash_ -= std::exchange(one.hash_share, resources::share_of_hash(number, state_hash));
   hash_ += one.hash_share;
-  if (one.host->stayed_at()) {
-    unmigrated_.insert(number);
-  } else {
-    unmigrated_.erase(number);
-  }
-  if (one.host->is_full()) {
-    full_.insert(number);
-  } else {
-    full_.erase(number);
-  }
+  const auto list_if = [number](bool holds, std::set<resource_number>& list) {
+    holds ? void(list.insert(number)) : void(list.erase(number));
+  };
+  list_if(one.host->stayed_at().has_value(), unmigrated_);
+  list_if(one.host->is_full(), full_);
+  list_if(one.host->is_importing(), importing_);
 }
 
 void resource_table::set_deadline(resource_number number, std::optional<log_time> deadline) {
@@ -129,6 +125,7 @@ std::vector<resource_number> resource_table::end_run() {
     hash_ -= one.hash_share;
     unmigrated_.erase(number);
     full_.erase(number);
+    importing_.erase(number);
     slots_.erase(number);
     deleted.push_back(number);
   }

@@ -70,6 +70,7 @@ class resource_table {
   [[nodiscard]] const std::set<resource_number>& unmigrated() const { return unmigrated_; }
   /// The resources that have reached their own quota.
   [[nodiscard]] const std::set<resource_number>& full() const { return full_; }
+  [[nodiscard]] const std::set<resource_number>& importing() const { return importing_; }
   [[nodiscard]] std::optional<log_time> next_deadline() const;
   /// The earliest time of day that any resource awaits.
   [[nodiscard]] std::optional<std::uint64_t> awaited_time_of_day() const;
@@ -84,6 +85,7 @@ class resource_table {
   bool may_remove_any_ = false;
   std::set<resource_number> unmigrated_;
   std::set<resource_number> full_;
+  std::set<resource_number> importing_;
   std::map<resource_number, log_time> deadline_of_;
   std::set<std::pair<log_time, resource_number>> deadlines_;  // all deadlines, by time
   // The subset for temporary resources.

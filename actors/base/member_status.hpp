@@ -261,6 +261,8 @@ struct member_status {
   damage_status damage = {};      ///< of its own files
   distance_status distance = {};  ///< from the other voters
   bool relays = false;            ///< it can relay clients to other members
+  /// The name of a store that refuses calls, because an import is unfinished; empty: none.
+  std::string unfinished_import = {};
 };
 
 }  // namespace atomix

@@ -110,6 +110,7 @@ member_status read_status(const wire::StatusReply& r) {
   s.machine_exceptions = r.machine_exceptions();
   s.unmigrated = {r.unmigrated(), r.first_unmigrated()};
   s.full = {r.full_stores(), r.first_full_store()};
+  s.unfinished_import = r.unfinished_import();
   s.quota_bytes = r.quota_bytes();
   const wire::BalanceStatus& goal = r.balance();
   s.balance = {goal.quorum_hint(), goal.backup_count(), goal.is_set(), goal.unused_options()};

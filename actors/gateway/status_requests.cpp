@@ -126,6 +126,8 @@ void set_faulty_resources(
   }
   out.set_full_stores(applier.full.count);
   if (applier.full.count > 0) out.set_first_full_store(shown_name(s, scope, applier.full.first));
+  if (!applier.unfinished_import.empty())
+    out.set_unfinished_import(shown_name(s, scope, applier.unfinished_import));
   if (applier.unmigrated.count == 0) return;
   out.set_unmigrated(applier.unmigrated.count);
   out.set_first_unmigrated(shown_name(s, scope, applier.unmigrated.first));

@@ -46,6 +46,7 @@ enum class health_issue : std::uint8_t {
   mended,       ///< only in notes
   wrong_clock,  ///< only in notes
   far_apart,    ///< only in notes
+  importing,
 };
 /// The name of the enumerator: for columns and labels.
 [[nodiscard]] std::string_view name_of_issue(health_issue issue);

@@ -180,6 +180,8 @@ std::string_view name_of_issue(health_issue issue) {
       return "wrong_clock";
     case health_issue::far_apart:
       return "far_apart";
+    case health_issue::importing:
+      return "importing";
   }
   return {};
 }

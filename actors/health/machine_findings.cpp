@@ -67,6 +67,17 @@ health_finding full_store(const full_stores& full) {
           full.count == 1 ? "' is" : absl::StrCat("' and ", full.count - 1, " more are"))};
 }
 
+health_finding unfinished_import(const std::string& store) {
+  return {
+      health_issue::importing,
+      "",
+      "",
+      absl::Substitute(
+          "The store '$0' refuses calls, because an import is unfinished. If the import has "
+          "stopped, repeat it with --catch-up, or delete the store.",
+          escaped(store))};
+}
+
 }  // namespace
 
 std::vector<health_finding> faults_of_machines(const std::vector<server>& servers) {
@@ -87,6 +98,8 @@ std::vector<health_finding> faults_of_machines(const std::vector<server>& server
       std::ranges::max_element(servers, {}, [](const server& s) { return s.status->applied; });
   if (newest != servers.end() && newest->status->full.count > 0)
     found.push_back(full_store(newest->status->full));
+  if (newest != servers.end() && !newest->status->unfinished_import.empty())
+    found.push_back(unfinished_import(newest->status->unfinished_import));
   for (const server& s : servers) {
     if (s.status->refuses_data.empty()) continue;
     const std::string why = escaped(s.status->refuses_data, sentence_bytes_max);

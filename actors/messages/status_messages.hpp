@@ -59,6 +59,7 @@ struct applier_view {
   std::uint64_t member_reads = 0;
   std::vector<resource_summary> summaries = {};
   full_stores full = {};
+  std::string unfinished_import = {};                    ///< see `member_status`
   std::vector<std::vector<session_id>> summarized = {};  ///< the sessions of each summary
   std::map<std::string, std::uint64_t, std::less<>> resource_counts =
       {};  ///< by type; filled along with the holders

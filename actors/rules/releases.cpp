@@ -35,7 +35,8 @@ std::string oldest_release_with(const std::set<std::string>& features) {
       {feature_balance_goal, 11},
       {feature_of_version("tasks", 3), 12},
       {feature_of_version("tasks", 4), 12},
-      {feature_of_version("atomix.store", 2), 12}};
+      {feature_of_version("atomix.store", 2), 12},
+      {feature_of_version("atomix.store", 3), 13}};
   int minor = 1;
   for (const auto& [feature, since] : minor_versions)
     if (features.contains(feature)) minor = std::max(minor, since);

@@ -6,6 +6,8 @@
 /// This way, logs and snapshots keep their format.
 #pragma once
 
+#include <bit>
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -26,6 +28,13 @@ struct session_token {
     const std::size_t end = token.find('\0');
     if (!token.starts_with(mark) || end == std::string_view::npos) return {};
     return token.substr(mark.size(), end - mark.size());
+  }
+  /// Folds the random token into a number, from which the token cannot be derived.
+  [[nodiscard]] static std::uint64_t salt_in(std::string_view token) {
+    std::uint64_t salt = 0;
+    for (const char each : token)
+      salt = std::rotl(salt, 8) ^ static_cast<unsigned char>(each);
+    return salt;
   }
   [[nodiscard]] std::string encode() const { return std::string(mark) + principal + '\0' + chosen; }
 

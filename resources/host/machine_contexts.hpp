@@ -76,6 +76,9 @@ class run_context final : public commit_context {
     return command_ == nullptr || command_->principal == nullptr ? std::string_view{}
                                                                  : *command_->principal;
   }
+  [[nodiscard]] std::uint64_t session_salt() const override {
+    return command_ == nullptr ? 0 : command_->session_salt;
+  }
   [[nodiscard]] std::uint64_t used_revision() const override {
     return command_ == nullptr ? 0 : command_->used_revision;
   }

@@ -28,6 +28,20 @@ concept may_be_full = requires(const M& m) {
   { m.has_reached_quota() } noexcept -> std::same_as<bool>;
 };
 
+template <class M>
+[[nodiscard]] bool is_machine_full([[maybe_unused]] const M& machine) {
+  if constexpr (may_be_full<M>) return machine.has_reached_quota();
+  return false;
+}
+
+/// Whether the machine refuses calls because of an import. `atomix status` reports that.
+template <class M>
+[[nodiscard]] bool is_machine_importing([[maybe_unused]] const M& machine) {
+  if constexpr (requires { machine.has_unfinished_import(); })
+    return machine.has_unfinished_import();
+  return false;
+}
+
 template <replicated_machine M>
 class machine_facts : public machine_host {
  public:

@@ -51,9 +51,10 @@ struct task {
   type_version version = 0;
   std::shared_ptr<const std::string> tenant = {};  ///< see `commit_context`; null: none
   std::uint64_t time_of_day_ms = 0;
-  /// For this and `used_revision`, see `commit_context`.
+  /// For this and the next two, see `commit_context`.
   std::shared_ptr<const std::string> principal = {};
   std::uint64_t used_revision = 0;
+  std::uint64_t session_salt = 0;
 };
 
 /// A run of the log as one resource sees it.
@@ -200,6 +201,8 @@ class machine_host {
   [[nodiscard]] virtual std::optional<summary_view> summary() const { return std::nullopt; }
   /// See `may_be_full`.
   [[nodiscard]] virtual bool is_full() const { return false; }
+  /// See `is_machine_importing`.
+  [[nodiscard]] virtual bool is_importing() const { return false; }
   /// Hash over the machine's state and its timers: equal on all replicas at equal index.
   [[nodiscard]] virtual std::uint64_t state_hash() const = 0;
   /// Passes the next part of the hashed state to `slice`. A host that cannot slice its state passes

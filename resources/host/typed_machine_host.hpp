@@ -104,10 +104,8 @@ class typed_machine_host : public machine_facts<M>, private batch_target {
       return has_holder<Running> ? std::nullopt : std::optional{summary_view{}};
     });
   }
-  [[nodiscard]] bool is_full() const override {
-    if constexpr (may_be_full<M>) return machine().has_reached_quota();
-    return false;
-  }
+  [[nodiscard]] bool is_full() const override { return is_machine_full(machine()); }
+  [[nodiscard]] bool is_importing() const override { return is_machine_importing(machine()); }
   [[nodiscard]] const M& machine() const { return machine_.newest(); }
 
   void begin_at(type_version version) override {

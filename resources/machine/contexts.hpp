@@ -67,6 +67,9 @@ class commit_context {
 
   /// Only with `keeps_revisions`: the caller's principal. Empty without TLS.
   [[nodiscard]] virtual std::string_view principal() const { return {}; }
+  /// Only with `keeps_revisions`: a number that the caller's session has drawn at random. It is in
+  /// the log, so all replicas have the same.
+  [[nodiscard]] virtual std::uint64_t session_salt() const { return 0; }
   /// Only with `keeps_revisions`: a new store begins above this revision, unless it is 0.
   [[nodiscard]] virtual std::uint64_t used_revision() const { return 0; }
   /// Only with `keeps_revisions`, in `on_deleted`: raises the `used_revision` of later entries.

@@ -11,8 +11,8 @@
 namespace atomix::resources {
 
 /// Optional: `static constexpr type_version keeps_revisions_since`, the version of the type from
-/// which its revisions outlive a deletion and a restore. Its commands then get `used_revision` and
-/// `principal` in their context.
+/// which its revisions outlive a deletion and a restore. Its commands then get `used_revision`,
+/// `principal` and `session_salt` in their context.
 template <class M>
 concept keeps_revisions = requires { M::keeps_revisions_since; };
 

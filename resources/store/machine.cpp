@@ -142,16 +142,28 @@ void machine::apply(commit_context& c, const proto::Grant& op) {
   if (leases_.all().contains(op.id())) return c.fail(error_for(refusal::lease_exists));
   if (data_bytes(keys_, leases_) + overhead_bytes > limits_.quota_bytes)
     return c.fail(error_for(refusal::over_quota));
-  // If a client has already chosen this id, step to one that no later log index can equal.
-  constexpr std::uint64_t id_step = (1ULL << 53U) + 1;
-  std::int64_t id = op.id() != 0 ? op.id() : index_of(c);
-  while (id == 0 || leases_.all().contains(id))
-    id = static_cast<std::int64_t>(static_cast<std::uint64_t>(id) + id_step);
+  const std::int64_t id = op.id() != 0 ? op.id() : new_lease_id(c);
   begin(c);
   const std::string_view owner = c.version() == 0 ? c.tenant() : c.principal();
   leases_.add(id, {op.ttl_ms(), {}, c.session(), std::string{owner}});
   extend(c, id);
   c.reply(describe({id}));
+}
+
+// Clients outlive a cluster that is wiped, and must not find their ids in the next one. So the ids
+// count from a random number. They stay below 2^53, where JSON numbers are exact. If a client has
+// chosen an id already, the step leads far away from the ids of later entries.
+std::int64_t machine::new_lease_id(const commit_context& c) {
+  constexpr std::uint64_t ids = (1ULL << 53U) - 1;
+  constexpr std::uint64_t salted_step = 5'566'755'282'872'655;
+  constexpr std::uint64_t unsalted_step = (1ULL << 53U) + 1;
+  const bool is_salted = c.version() >= 3;
+  if (is_salted && lease_salt_ == 0) lease_salt_ = c.session_salt() % ids;
+  for (std::uint64_t number = c.index().value();;
+       number = is_salted ? (number + salted_step) % ids : number + unsalted_step) {
+    const auto id = static_cast<std::int64_t>(is_salted ? (lease_salt_ + number) % ids : number);
+    if (id != 0 && !leases_.all().contains(id)) return id;
+  }
 }
 
 void machine::extend(commit_context& c, std::int64_t lease_id) {

@@ -16,7 +16,8 @@ class machine : public operations {
   /// Version 1: revisions outlast a deletion, and are shorter after a restore. A lease belongs to
   /// the principal that granted it. `Txn::steps_max` and `Changes::follows` take effect.
   /// Version 2: a store can be a copy of an etcd.
-  static constexpr type_version version = 2;
+  /// Version 3: generated lease ids differ between clusters, and a copy knows its source.
+  static constexpr type_version version = 3;
   static constexpr type_version keeps_revisions_since = 1;
   using added = op_list<added_in<2, proto::Import>>;
   using undo = op_list<proto::Renew, proto::Revoke, proto::TimeToLive>;
@@ -41,7 +42,7 @@ class machine : public operations {
   void query(query_context& c, const proto::Changes& op) const;
   void query(query_context& c, const proto::Txn& op) const;
   void query(query_context& c, const proto::ListLeases& op) const;
-  void query(query_context& c, const proto::GetUsage& /*op*/) const { c.reply(usage()); }
+  void query(query_context& c, const proto::GetUsage& op) const;
 
   void on_timer(commit_context& c, timer_key key);
   void on_session_closed(commit_context& c, session_id session);
@@ -76,7 +77,11 @@ class machine : public operations {
   [[nodiscard]] bool has_reached_quota() const noexcept {
     return is_full(data_bytes(keys_, leases_), keys_.keys(), limits_.quota_bytes);
   }
-  auto state() { return fields(began_, limits_, keys_, leases_, since<2>(import_)); }
+  [[nodiscard]] bool has_unfinished_import() const noexcept { return import_.is_unfinished(); }
+  auto state() {
+    return fields(
+        began_, limits_, keys_, leases_, since<2>(import_), since<3>(lease_salt_, source_));
+  }
   void on_loaded();
 
  private:
@@ -101,6 +106,7 @@ class machine : public operations {
   using step_writer = absl::FunctionRef<void(const proto::Step&, proto::StepResult&)>;
   void run(const proto::Txn& op, proto::TxnResult& result, step_writer write) const;
   void remove(commit_context& c, const record& entry);
+  [[nodiscard]] std::int64_t new_lease_id(const commit_context& c);
   void extend(commit_context& c, std::int64_t lease_id);
   void end_lease(commit_context& c, std::int64_t id);
   void skip_to(commit_context& c, std::int64_t revision);
@@ -122,6 +128,8 @@ class machine : public operations {
   key_history keys_;
   lease_table leases_;
   import_progress import_;
+  std::uint64_t lease_salt_ = 0;  // 0: no id was generated yet
+  std::uint64_t source_ = 0;      // the cluster id of the etcd that was copied; 0: not known
 };
 
 }  // namespace atomix::resources::store

@@ -18,6 +18,7 @@ class range_read : public std::enable_shared_from_this<range_read> {
   void start() {
     const proto::Range& range = request_.range;
     chosen_.emplace(range);
+    limit_ = range.limit();
     count_ = 0;
     bytes_ = 0;
     passed_.clear();
@@ -34,7 +35,11 @@ class range_read : public std::enable_shared_from_this<range_read> {
   }
 
  private:
-  [[nodiscard]] std::int64_t limit() const { return request_.range.limit(); }
+  [[nodiscard]] std::int64_t limit() const { return limit_; }
+  [[nodiscard]] bool is_page_full() const {
+    return scan_.packs() && limit_ > 0 && request_.page_bytes_max != 0
+           && bytes_ > request_.page_bytes_max;
+  }
   [[nodiscard]] std::int64_t packed_entries() const {
     if (!scan_.packs()) return 0;
     return limit() > 0 ? std::min(count_, limit()) : count_;
@@ -85,9 +90,11 @@ class range_read : public std::enable_shared_from_this<range_read> {
   void add(proto::Scanned& slice) {
     if (!scan_.is_sequel()) begin_with(slice);
     take_entries_of(slice);
+    if (is_page_full()) limit_ = packed_entries();
     if (slice.next().empty() || (has_enough() && !must_count())) return finish(slice);
     if (request_.counts != nullptr && has_enough() && knows_rest_after(slice)) return finish(slice);
-    const absl::Status goes_on = request_.may_go_on ? request_.may_go_on(bytes_) : absl::OkStatus();
+    const std::uint64_t bytes = is_page_full() ? request_.page_bytes_max : bytes_;
+    const absl::Status goes_on = request_.may_go_on ? request_.may_go_on(bytes) : absl::OkStatus();
     if (!goes_on.ok()) return done_(goes_on);
     if (scan_.revision() <= 0 && !planted(bug::range_mixes_revisions)) scan_.set_revision(present_);
     scan_.set_key(slice.next());
@@ -147,6 +154,7 @@ class range_read : public std::enable_shared_from_this<range_read> {
   proto::Scan scan_;
   std::optional<selection> chosen_;
   std::int64_t present_ = 0;
+  std::int64_t limit_ = 0;  // that of the request, until the page is full
   std::int64_t count_ = 0;
   std::uint64_t bytes_ = 0;
   known_counts::by_first_key passed_;        // where slices ended, and the count up to there

@@ -15,6 +15,9 @@ struct range_request {
   std::function<absl::Status(std::uint64_t bytes)> may_go_on = nullptr;
   std::shared_ptr<known_counts> counts = nullptr;  ///< used on the session's thread
   bool packs = false;  ///< return entries in `packed`, unless they are filtered or sorted
+  /// A packed read with a limit takes no further entries beyond this size, and sets `more`. It may
+  /// go on counting. 0: no such size.
+  std::uint64_t page_bytes_max = 0;
 };
 
 struct range_answer {

@@ -70,6 +70,11 @@ std::pair<absl::StatusCode, const char*> words_for(refusal why) {
           "The store holds a later copy than this source. To start over, delete the store."};
     case refusal::malformed_import:
       return {kInvalidArgument, "The import has a revision, key or lease that no etcd has."};
+    case refusal::other_source:
+      return {
+          kFailedPrecondition,
+          "The store is a copy of another etcd: the cluster ids differ. Check the source. If it is "
+          "right, as after a restore of etcd, add --replace-source."};
   }
   return {kUnknown, ""};
 }

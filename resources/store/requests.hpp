@@ -35,6 +35,7 @@ enum class refusal : std::uint8_t {
   other_import,
   older_source,
   malformed_import,
+  other_source,
 };
 /// Returns the error for a refusal. `detail` is appended to its text.
 [[nodiscard]] absl::Status error_for(refusal why, const std::string& detail = {});

@@ -68,6 +68,8 @@ class specification {
   virtual void begin_above(std::uint64_t /*used_revision*/) {}
   /// Called before each command, with its principal and whether only rules for some keys admit it.
   virtual void act_for(const std::string& /*principal*/, bool /*is_tenant*/) {}
+  /// Called before each command, with `commit_context::session_salt`.
+  virtual void offer_salt(std::uint64_t /*salt*/) {}
   /// Returns all revisions of a store; null for other types.
   [[nodiscard]] virtual const specified_keys* keys() const { return nullptr; }
   /// Returns the revision that the deletion of this resource must record as used.

@@ -115,6 +115,7 @@ specified_machine::done specified_machine::specified(
   if (const task* const c = command_of(tasks)) {
     const std::string_view operation = c->operation.view();
     specification_->begin_above(c->used_revision);
+    specification_->offer_salt(c->session_salt);
     specification_->act_for(c->principal == nullptr ? "" : *c->principal, c->tenant != nullptr);
     all.answer = version_ < first_version_with(resource_.type, operation)
                      ? specified_answer{absl::StatusCode::kInvalidArgument, {}}

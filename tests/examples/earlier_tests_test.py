@@ -50,6 +50,7 @@ def setUpModule():
 
 class Release827f15fa(unittest.TestCase):
     release = "827f15fa"
+    paths = ("tests", "examples/plans")
     # Files of tests/tools. The others are about load, TLS, the simulator, monitoring and data formats.
     command_line = ("etcd/etcd", "etcd/etcd_locks", "access", "admin", "all_verbs", "backups", "bench_work", "configuration", "group",
                     "health", "job_control", "kinds", "leadership", "membership", "messaging", "mistakes", "recover", "server",
@@ -65,7 +66,7 @@ class Release827f15fa(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.files = WORK / cls.release
-        write_files(cls.release, cls.files, "tests", "examples/plans")
+        write_files(cls.release, cls.files, *cls.paths)
 
     def run_python(self, theme):
         """The number of tests, and the output of each that failed."""
@@ -120,6 +121,7 @@ class Release827f15fa(unittest.TestCase):
 
 class Newest(Release827f15fa):
     release = "3736c825"
+    paths = (*Release827f15fa.paths, "docs/use/etcd.md")
     command_line = (*Release827f15fa.command_line, "etcd/etcd_move", "operator_reports", "relays")
     client = (*Release827f15fa.client, "actors/leading", "actors/signals", "resources/handle/fencing")
 

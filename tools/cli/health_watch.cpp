@@ -63,7 +63,7 @@ std::string health_word(const actors::cluster_health& health, const std::string&
   for (const actors::health_finding& f : health.problems) {
     if (f.issue == health_issue::no_leader || f.issue == health_issue::several_clusters
         || f.issue == health_issue::not_migrated || f.issue == health_issue::store_full
-        || f.issue == health_issue::voters_missing
+        || f.issue == health_issue::voters_missing || f.issue == health_issue::importing
         || (f.issue == health_issue::no_space && f.endpoint.empty()))
       return std::string(actors::name_of_issue(f.issue));
   }

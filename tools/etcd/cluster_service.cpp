@@ -199,6 +199,7 @@ void cluster_service::health(call& c, const api::Empty& request) {
 
 void cluster_service::health_without_space(call& c, const api::Empty& /*request*/) {
   if (!is_serving()) return send_health(c, "RAFT NO LEADER");
+  if (known_.usage().has_unfinished_import()) return send_health(c, "IMPORT UNFINISHED");
   send_health(c, known_.leader().is_stalled() ? "RAFT NOT COMMITTING" : "");
 }
 
@@ -223,6 +224,8 @@ void cluster_service::liveness(call& c, const api::Empty& /*request*/) {
 void cluster_service::readiness(call& c, const api::Empty& /*request*/) {
   if (!is_serving())
     return c.send_text(503, "[-]linearizable_read failed: etcdserver: no leader\n");
+  if (known_.usage().has_unfinished_import())
+    return c.send_text(503, "[-]import failed: an import into the store is unfinished\n");
   known_.leader().is_stalled() ? c.send_text(503, "[-]commits failed: the leader commits nothing\n")
                                : c.send_text(200, "ok\n");
 }

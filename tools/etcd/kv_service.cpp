@@ -83,7 +83,7 @@ class kv_service::range_call : public std::enable_shared_from_this<range_call> {
     };
     read_range(
         backend_.store(traffic::reads, c.principal()),
-        {request_, level_, true, may_go_on, counts_, c.body() == encoding::grpc},
+        {request_, level_, true, may_go_on, counts_, c.body() == encoding::grpc, range_bytes_max},
         [self = shared_from_this()](absl::StatusOr<resources::store::range_answer> answer) {
           self->end(answer);
         });

@@ -26,6 +26,8 @@ class etcd_source {
   etcd_source& operator=(const etcd_source&) = delete;
   virtual ~etcd_source() = default;
 
+  /// 0 if it is not known, as in a snapshot.
+  [[nodiscard]] virtual std::uint64_t cluster_id() const = 0;
   [[nodiscard]] virtual std::int64_t revision() const = 0;
   [[nodiscard]] virtual std::uint64_t key_count() const = 0;
   [[nodiscard]] virtual const std::vector<std::int64_t>& lease_ids() const = 0;

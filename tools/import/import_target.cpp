@@ -13,8 +13,10 @@ using resources::store::operations;
 import_target::import_target(const client& c, const call_arguments& a)
     : handle(c.session(), a.name, operations::type_name), timeout_(a.timeout) {}
 
-absl::StatusOr<kv::Usage> import_target::begin(std::int64_t revision) {
-  part_.set_revision(revision);
+absl::StatusOr<kv::Usage> import_target::begin(const etcd_source& from, other_source rule) {
+  part_.set_revision(from.revision());
+  part_.set_source(from.cluster_id());
+  part_.set_replaces_source(rule == other_source::replace);
   part_.set_begins(true);
   return send_part_and_wait();
 }

@@ -18,8 +18,9 @@ class import_target : private handle {
   /// `a` names the store, and the time that each call may take.
   import_target(const client& c, const call_arguments& a);
 
-  /// Begins an import of this revision. From here to `finish`, the store refuses other calls.
-  [[nodiscard]] absl::StatusOr<kv::Usage> begin(std::int64_t revision);
+  enum class other_source : std::uint8_t { refuse, replace };
+  /// Begins an import. From here to `finish`, the store refuses other calls.
+  [[nodiscard]] absl::StatusOr<kv::Usage> begin(const etcd_source& from, other_source rule);
   [[nodiscard]] absl::StatusOr<kv::Leases> leases() const;
   /// Returns the next entries that the store had before the import: those up
   /// to the key `last`. Without `last`, it returns some of the rest, and none at the end.

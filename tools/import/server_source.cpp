@@ -72,10 +72,12 @@ class server_source final : public etcd_source {
   explicit server_source(const etcd_address& address) : url_(address.url), gateway_(address) {
     const json all = count();
     revision_ = number_in(all.at("header"), "revision");
+    expect(absl::SimpleAtoi(all.at("header").value("cluster_id", "0"), &cluster_id_));
     key_count_ = static_cast<std::uint64_t>(number_in(all, "count"));
     lease_ids_ = read_lease_ids();
   }
 
+  [[nodiscard]] std::uint64_t cluster_id() const override { return cluster_id_; }
   [[nodiscard]] std::int64_t revision() const override { return revision_; }
   [[nodiscard]] std::uint64_t key_count() const override { return key_count_; }
   [[nodiscard]] const std::vector<std::int64_t>& lease_ids() const override { return lease_ids_; }
@@ -137,6 +139,7 @@ class server_source final : public etcd_source {
 
   const std::string url_;
   etcd_gateway gateway_;
+  std::uint64_t cluster_id_ = 0;
   std::int64_t revision_ = 0;
   std::uint64_t key_count_ = 0;
   std::vector<std::int64_t> lease_ids_;             // in order

@@ -69,6 +69,7 @@ class snapshot_source final : public etcd_source {
     return done;
   }
 
+  [[nodiscard]] std::uint64_t cluster_id() const override { return 0; }
   [[nodiscard]] std::int64_t revision() const override { return revision_; }
   [[nodiscard]] std::uint64_t key_count() const override { return records_.size(); }
   [[nodiscard]] const std::vector<std::int64_t>& lease_ids() const override { return lease_ids_; }
@@ -98,13 +99,17 @@ class snapshot_source final : public etcd_source {
   using record_map = absl::btree_map<std::string, std::string_view>;
 
   // The changes come in the order of their revisions. A deletion has a 't' after its revision.
+  // `etcdutl snapshot restore --bump-revision` adds an empty record, which only raises the
+  // revision.
   absl::Status add_change(std::string_view revision, std::string_view record) {
     const bool is_deletion = revision.size() == revision_bytes + 1 && revision.back() == 't';
     const std::int64_t number = revision_in(revision);
+    const bool is_bump = record.empty() && !is_deletion;
     if (revision.size() != revision_bytes + (is_deletion ? 1 : 0) || number < revision_
-        || !parse(record, parsed_) || parsed_.key().empty())
+        || !parse(record, parsed_) || (parsed_.key().empty() && !is_bump))
       return absl::DataLossError("a key in it is damaged");
     revision_ = number;
+    if (is_bump) return absl::OkStatus();
     if (is_deletion) {
       records_.erase(parsed_.key());
       return absl::OkStatus();

@@ -289,6 +289,10 @@ void add_import(store_verbs& verbs) {
            &arguments::catches_up,
            "Bring an earlier copy up to date, also by removing keys"),
        takes::option(
+           "--replace-source",
+           &arguments::replaces_source,
+           "Accept an etcd with another cluster id than the earlier copy had"),
+       takes::option(
            "--etcd-user",
            &arguments::etcd_user,
            "Log in there; the password comes from standard input",

@@ -47,8 +47,11 @@ std::string complaint_about_source(const arguments& a) {
     return etcd_import::complaint_about({a.etcd_url, a.etcd_ca, a.etcd_certificate, a.etcd_key});
   if (!a.etcd_user.empty()) return "--etcd-user needs a URL in --from-etcd.";
   if (etcd_import::is_snapshot_file(path)) return {};
-  if (a.etcd_url.empty() && !is_directory_of_etcd(path))
-    return "--catch-up needs --from-etcd, or a snapshot of etcd as FILE.";
+  if (a.etcd_url.empty() && !is_directory_of_etcd(path)) {
+    return absl::StrCat(
+        a.catches_up ? "--catch-up" : "--replace-source",
+        " needs --from-etcd, or a snapshot of etcd as FILE.");
+  }
   return absl::Substitute(
       "'$0' is neither a URL nor a readable snapshot of etcd. `etcdctl snapshot save` makes one; a "
       "stopped etcd has one as member/snap/db in its data directory.",
@@ -101,7 +104,8 @@ int import_values_only(
   const bool is_used = is_error_for(refusal::used_store, why);
   const bool lacks_feature = (absl::IsFailedPrecondition(why) || absl::IsInvalidArgument(why)
                               || absl::IsUnimplemented(why))
-                             && !is_error_for(refusal::older_source, why);
+                             && !is_error_for(refusal::older_source, why)
+                             && !is_error_for(refusal::other_source, why);
   if (!is_used && !lacks_feature) return show(a, why);
   const std::string cause =
       is_used ? "The store has been written to. For a whole copy, stop its clients, and first "
@@ -117,7 +121,8 @@ int import_values_only(
 
 int copy(etcd_source& from, const client& c, const arguments& a) {
   etcd_import::import_target to{c, a};
-  const auto before = to.begin(from.revision());
+  using enum etcd_import::import_target::other_source;
+  const auto before = to.begin(from, a.replaces_source ? replace : refuse);
   if (!before.ok()) return import_values_only(from, c, a, before.status());
   const auto counts = etcd_import::copy_store(from, to, *before, a.catches_up);
   const auto after = counts.ok() ? to.finish() : counts.status();
@@ -148,7 +153,7 @@ int copy(etcd_source& from, const client& c, const arguments& a) {
 bool is_from_etcd(const arguments& a) {
   const bool has_options =
       !(a.etcd_url + a.etcd_user + a.etcd_ca + a.etcd_certificate + a.etcd_key).empty();
-  return has_options || a.catches_up || etcd_import::is_snapshot_file(a.file)
+  return has_options || a.catches_up || a.replaces_source || etcd_import::is_snapshot_file(a.file)
          || is_directory_of_etcd(a.file);
 }
 

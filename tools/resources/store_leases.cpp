@@ -10,7 +10,8 @@
 namespace atomix::tools::store_command {
 namespace {
 
-// etcdctl pads its ids with zeros. Only a restored cluster has ids of 16 decimal digits.
+// etcdctl pads its ids with zeros. Our ids are below 2^53, so their 16 hexadecimal digits begin
+// with a zero, and their decimal digits do not.
 std::optional<lease_id> parse_lease(const std::string& text) {
   lease_id decimal = 0;
   const bool is_decimal = absl::SimpleAtoi(text, &decimal);

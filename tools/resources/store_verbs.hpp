@@ -22,6 +22,7 @@ struct arguments : verb_arguments {
   std::string file = "-";
   std::string etcd_url;
   bool catches_up = false;
+  bool replaces_source = false;
   std::string etcd_user;
   std::string etcd_ca;
   std::string etcd_certificate;

@@ -46,10 +46,14 @@ absl::Status machine::check(const proto::Import& op) const {
 void machine::apply(commit_context& c, const proto::Import& op) {
   absl::Status allowed = validate(op);
   if (!began_.is_none() && !import_.is_copy()) allowed.Update(error_for(refusal::used_store));
+  const bool names_source = c.version() >= 3 && op.begins() && op.source() != 0;
+  if (names_source && source_ != 0 && op.source() != source_ && !op.replaces_source())
+    allowed.Update(error_for(refusal::other_source));
   allowed.Update(import_.check(op, c.session()));
   if (allowed.ok()) allowed = check(op);
   if (!allowed.ok()) return c.fail(allowed);
   choose_first_revision(c);
+  if (names_source) source_ = op.source();
   import_.add(op, c.session(), keys_.revision());
   keys_.import_at(op.revision());
   for (const proto::Grant& each : op.leases())

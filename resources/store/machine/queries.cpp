@@ -141,6 +141,12 @@ proto::Leases machine::describe(const std::vector<std::int64_t>& lease_ids) cons
   return reply;
 }
 
+void machine::query(query_context& c, const proto::GetUsage& /*op*/) const {
+  proto::Usage now = usage();
+  now.set_has_unfinished_import(import_.is_unfinished());
+  c.reply(now);
+}
+
 proto::Usage machine::usage() const {
   proto::Usage reply;
   reply.set_revision(keys_.revision());

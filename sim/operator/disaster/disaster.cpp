@@ -279,9 +279,10 @@ class disaster {
       add(0);
       context_.wait(200 * millisecond);
       health = context_.health_of(addresses);
-      // Ignore full stores: the clients give them tiny quotas.
+      // The clients give stores tiny quotas, and leave imports unfinished.
       std::erase_if(health.problems, [](const actors::health_finding& each) {
-        return each.issue == actors::health_issue::store_full;
+        return each.issue == actors::health_issue::store_full
+               || each.issue == actors::health_issue::importing;
       });
       if (health.is_good() && health.survives == 1 && added_->sum) break;
     }

@@ -2,6 +2,7 @@
 #include "sim/resources/machine_operations.hpp"
 #include "sim/resources/resource_type.hpp"
 #include "sim/resources/store/specified_copy.hpp"
+#include "sim/resources/store/specified_lease_ids.hpp"
 
 #include "resources/store/machine.hpp"
 
@@ -30,6 +31,7 @@ class store_specification final
   }
   void remove() override {}
   void begin_above(std::uint64_t used_revision) override { used_revision_ = used_revision; }
+  void offer_salt(std::uint64_t salt) override { lease_ids_.offer(salt); }
   void act_for(const std::string& principal, bool is_tenant) override {
     principal_ = principal;
     is_tenant_ = is_tenant;
@@ -168,9 +170,9 @@ class store_specification final
     if (data_bytes() + specified_keys::overhead_bytes > limits_.quota_bytes())
       return refused(code::kResourceExhausted);
     begin();
-    std::int64_t id = m.id() == 0 ? static_cast<std::int64_t>(index().value()) : m.id();
-    while (leases_.contains(id))
-      id += (1LL << 53U) + 1;
+    std::int64_t id = m.id();
+    for (std::uint64_t attempt = 0; id == 0 || leases_.contains(id); ++attempt)
+      id = lease_ids_.candidate(index(), version(), attempt);
     leases_[id] = {m.ttl_ms(), std::nullopt, from, version() != 0 || is_tenant_ ? principal_ : ""};
     store_proto::Renew first;
     first.add_ids(id);
@@ -225,7 +227,7 @@ class store_specification final
       return refused(code::kOutOfRange);
     if (copy_.source != 0) begin();
     keys_.compacted = m.revision();
-    return ask(store_proto::GetUsage{});
+    return with(usage());
   }
   specified_answer apply(session_id, const store_proto::Skip& m) {
     if (m.revision() > std::max(restored_above, keys_.revision() + 1))
@@ -235,7 +237,7 @@ class store_specification final
       keys_.revisions.emplace(m.revision(), specified_revision{keys_.at().entries, {}});
       keys_.compacted = m.revision();
     }
-    return ask(store_proto::GetUsage{});
+    return with(usage());
   }
   specified_answer apply(session_id, const store_proto::Configure& m) {
     limits_.MergeFrom(m);
@@ -243,7 +245,7 @@ class store_specification final
     limits_.set_keys_max(std::min<std::uint64_t>(limits_.keys_max(), 100'000));
     limits_.set_slice_keys_max(std::min<std::uint64_t>(limits_.slice_keys_max(), 4'096));
     commit({});
-    return ask(store_proto::GetUsage{});
+    return with(usage());
   }
 
   specified_answer apply(session_id from, const store_proto::Import& m) {
@@ -252,12 +254,14 @@ class store_specification final
     const auto before = std::tuple{began_, keys_, copy_, leases_};
     const std::uint64_t bytes_max = std::max(data_bytes(), limits_.quota_bytes());
     if (began_ == 0) begin();
-    code error = copy_.add(m, from, keys_, limits_.keys_max());
+    const bool is_its_source = version() < 3 || copy_.take_source_of(m);
+    code error =
+        is_its_source ? copy_.add(m, from, keys_, limits_.keys_max()) : code::kFailedPrecondition;
     leases_.clear();
     for (const auto& [id, ttl_ms] : copy_.leases)
       leases_[id].ttl_ms = ttl_ms;
     if (error == code::kOk && data_bytes() > bytes_max) error = code::kResourceExhausted;
-    if (error == code::kOk) return ask(store_proto::GetUsage{});
+    if (error == code::kOk) return with(usage());
     std::tie(began_, keys_, copy_, leases_) = before;
     return refused(error);
   }
@@ -317,6 +321,11 @@ class store_specification final
     return with(reply);
   }
   [[nodiscard]] specified_answer ask(const store_proto::GetUsage&) const {
+    store_proto::Usage reply = usage();
+    reply.set_has_unfinished_import(copy_.is_unfinished);
+    return with(reply);
+  }
+  [[nodiscard]] store_proto::Usage usage() const {
     store_proto::Usage reply;
     reply.set_revision(keys_.revision());
     reply.set_compacted(keys_.compacted);
@@ -325,7 +334,7 @@ class store_specification final
     reply.set_data_bytes(data_bytes());
     reply.set_history_bytes(keys_.history_bytes());
     *reply.mutable_limits() = limits_;
-    return with(reply);
+    return reply;
   }
 
   [[nodiscard]] bool is_other(std::uint64_t store) const { return store != 0 && store != began_; }
@@ -377,6 +386,7 @@ class store_specification final
   store_proto::Configure limits_;
   specified_keys keys_;
   specified_copy copy_;
+  specified_lease_ids lease_ids_;
   std::map<std::int64_t, lease> leases_;
 };
 

@@ -67,6 +67,12 @@ bool is_well_formed(const store_proto::Import& part) {
   return part.revision() >= 1 && part.revision() <= highest;
 }
 
+bool specified_copy::take_source_of(const store_proto::Import& part) {
+  if (!part.begins() || part.source() == 0) return true;
+  const std::uint64_t before = std::exchange(cluster_id, part.source());
+  return before == 0 || before == cluster_id || part.replaces_source();
+}
+
 absl::StatusCode specified_copy::add(
     const store_proto::Import& part,
     session_id from,

@@ -17,7 +17,10 @@ struct specified_copy {
   session_id importer;
   bool is_unfinished = false;
   std::map<std::int64_t, std::uint64_t> leases;  ///< the time to live of each
+  std::uint64_t cluster_id = 0;                  ///< of the source; 0: not known
 
+  /// Records the source that the part names. Returns false if the copy is of another one.
+  [[nodiscard]] bool take_source_of(const store_proto::Import& part);
   /// Applies one part to this copy and to `keys`. Both are useless after an error. The quota is not
   /// checked.
   [[nodiscard]] absl::StatusCode add(

@@ -193,6 +193,8 @@ store_proto::Import store_draws::import() {
     grant.set_id(id);
     if (chance_.chance(3, 4)) grant.set_ttl_ms(chance_.between(500, 6'000));
   }
+  part.set_source(chance_.below(3));
+  part.set_replaces_source(chance_.chance(1, 2));
   return part;
 }
 

@@ -82,6 +82,31 @@ TEST_F(store_import, an_unfinished_one_refuses_calls_until_another_one_ends) {
   EXPECT_FALSE(it.command(1, copy_at(39, "older")).ok());
 }
 
+TEST_F(store_import, a_copy_takes_another_source_only_if_it_is_replaced) {
+  const auto from = [](std::uint64_t source) {
+    proto::Import part = copy_at(40, "v");
+    part.set_source(source);
+    return part;
+  };
+  ASSERT_TRUE(it.command(1, from(5)).ok());
+  ASSERT_TRUE(it.command(1, from(0)).ok()) << "a snapshot has no cluster id";
+  it.reload();
+  proto::Import other = from(6);
+  EXPECT_EQ(it.command(1, other).code, absl::StatusCode::kFailedPrecondition);
+  other.set_replaces_source(true);
+  EXPECT_TRUE(it.command(1, other).ok());
+  EXPECT_FALSE(it.command(1, from(5)).ok());
+}
+
+TEST_F(store_import, version_2_replays_without_sources) {
+  it.begin_at(2);
+  proto::Import part = copy_at(40, "v");
+  for (const std::uint64_t source : {5U, 6U}) {
+    part.set_source(source);
+    EXPECT_TRUE(it.command(1, part).ok());
+  }
+}
+
 TEST_F(store_import, keys_that_readers_have_seen_change_only_with_the_revision) {
   ASSERT_TRUE(it.command(1, copy_at(40, "v")).ok());
   EXPECT_EQ(it.ask<proto::Usage>(1, copy_at(40, "v")).revision(), 40);

@@ -2,12 +2,15 @@
 """Moving in from a real etcd, the mistakes of a move, and the way back."""
 
 import json
+import re
+import struct
 import subprocess
 import tempfile
 import unittest
 from pathlib import Path
 
 import grpc
+from etcd3.etcdrpc import KVStub, PutRequest, RangeRequest
 
 from cluster import PATIENCE, Process, call, free_ports, wait_until
 from etcd_cluster import EVERYTHING, EtcdCluster, b64, start_etcd
@@ -81,8 +84,29 @@ class Move(unittest.TestCase):
             source = start_etcd(self)
             source.post("lease/grant", {"ID": 42, "TTL": seconds})
             source.post("kv/put", {"key": b64("k"), "value": b64(value), "lease": 42})
-            self.copy("--from-etcd", f"http://127.0.0.1:{source.port}", "--catch-up")
+            self.copy("--from-etcd", f"http://127.0.0.1:{source.port}", "--catch-up", "--replace-source")
             self.assertEqual(content_of(self.new)[1:], content_of(source)[1:])
+
+    def test_a_catch_up_from_another_etcd_is_refused(self):
+        self.copy("--from-etcd", self.url)
+        other = start_etcd(self)
+        while other.put("other") <= int(content_of(self.old)[0]):
+            pass
+        for flags in ((), ("--catch-up",)):
+            self.assertIn("a copy of another etcd", self.copy("--from-etcd", f"http://127.0.0.1:{other.port}", *flags, code=1).stderr)
+        self.assertEqual(content_of(self.new), content_of(self.old))
+
+    def test_a_snapshot_whose_revision_was_bumped(self):
+        """Debian's etcd cannot bump. So its last record becomes the empty one that `etcdutl snapshot restore` adds."""
+        last = self.old.put("last")
+        pages = bytearray(self.snapshot().read_bytes()[:-32])
+        for key in (found.start() for found in re.finditer(re.escape(struct.pack(">QcQ", last, b"_", 0)), bytes(pages))):
+            # An element of a leaf has flags, the distance to its key, and the sizes of key and value.
+            for element in (at for at in range(key - 16, key - 4096, -1) if struct.unpack_from("<III", pages, at) == (0, key - at, 17)):
+                struct.pack_into("<I", pages, element + 12, 0)
+                struct.pack_into(">Q", pages, key, 1_000_000)
+        (self.folder / "bumped.db").write_bytes(pages)
+        self.assertIn("1103 keys and 3 leases, from revision 1000000", self.copy(self.folder / "bumped.db").stderr)
 
     def test_a_damaged_snapshot_imports_nothing(self):
         whole = self.snapshot().read_bytes()
@@ -109,7 +133,13 @@ class Move(unittest.TestCase):
         self.assertIn("import into the store is unfinished", self.new.post("kv/range", EVERYTHING)[1]["message"])
         self.assertIn("unfinished", self.cluster.call("store", "status", "etcd").stderr)
         self.cluster.output("store", "configure", "etcd", "--quota", "1GiB")
+        status = self.cluster.call("status")
+        self.assertEqual((status.returncode, "importing" in status.stdout, "an import is unfinished" in status.stderr), (1, True, True), status)
+        wait_until(lambda: "IMPORT UNFINISHED" in self.new.get("/health")[1], "the probe shows it")
+        self.assertEqual([self.new.get(path)[0] for path in ("/health", "/readyz", "/livez")], [503, 503, 200])
         self.copy("--from-etcd", self.url, "--catch-up")
+        self.cluster.output("status")
+        wait_until(lambda: self.new.get("/readyz")[0] == 200, "the probe passes again")
         self.assertEqual(content_of(self.new), content_of(self.old))
 
     def test_a_used_store_gets_only_values_and_hears_what_is_lost(self):
@@ -161,6 +191,17 @@ class ClientsOfEtcd(unittest.TestCase):
         next(goes_on)
         self.cluster.gateway().put("k", "its value")
         self.assertIn(b"its value", next(goes_on))
+
+    def test_a_page_beyond_the_limit_of_a_range_ends_early(self):
+        """`make-mirror` asks for 1,000 keys, whatever their size, and goes on while there are more."""
+        channel = self.enterContext(grpc.insecure_channel(self.cluster.hosts, options=[("grpc.max_receive_message_length", -1)]))
+        kv = KVStub(channel)
+        for number in range(270):
+            kv.Put(PutRequest(key=b"%03d" % number, value=bytes(1 << 20)), PATIENCE)
+        first = kv.Range(RangeRequest(key=b"\0", range_end=b"\0", limit=1_000), PATIENCE)
+        rest = kv.Range(RangeRequest(key=first.kvs[-1].key + b"\0", range_end=b"\0", limit=1_000), PATIENCE)
+        self.assertEqual((first.more, first.count, rest.more), (True, 270, False))
+        self.assertEqual([each.key for each in (*first.kvs, *rest.kvs)], [b"%03d" % number for number in range(270)])
 
     def test_base64_may_have_line_breaks(self):
         gateway = self.cluster.gateway()
