@@ -180,7 +180,7 @@ class Health(unittest.TestCase):
         cluster = SecureCluster(self.addCleanup, members=1, mode=None)
         first, second = (f"127.0.0.1:{port}" for port in free_ports(2))
         self.start(PROGRAM, "server", "--id", "a", "--cluster", f"a={first},b={second}", "--data", Path(cluster.directory, "a"))
-        self.failing_status(cluster, "a has an empty data directory and waits for b", "--connect", first)
+        self.failing_status(cluster, "a has an empty data directory and waits for b to connect to it at " + first, "--connect", first)
 
 
 if __name__ == "__main__":

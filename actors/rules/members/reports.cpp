@@ -65,6 +65,24 @@ std::string why_not_taken_in(const connected_members& peers) {
       own.joins ? " (--address)." : ". To found a new cluster, start it without --no-new-cluster.");
 }
 
+// A founder counts as connected when it has dialled this member.
+std::string why_not_founded(const connected_members& peers) {
+  const membership_setup& own = peers.own();
+  const std::set<std::string> connected = peers.names();
+  std::vector<std::string> names;
+  for (const std::string& name : expected_founders(peers))
+    if (name != own.name && !connected.contains(name)) names.push_back(name);
+  if (names.empty()) return why_kinds_prevent_founding(peers);
+  return absl::Substitute(
+      "$0 has an empty data directory and waits for $1 to connect to it at $2. If they run, check "
+      "that this address is right in the list of each member. Otherwise start them. If one will "
+      "never come, start all others with a list without it: that begins an empty cluster, so do "
+      "not if it has ever held data.",
+      own.name,
+      absl::StrJoin(names, ", "),
+      own.address);
+}
+
 }  // namespace
 
 peer_hello own_hello(const membership& known, const raft::core& core) {
@@ -151,20 +169,11 @@ std::string programs_of(const connected_members& peers) {
 std::string what_is_missing(const membership& known, const raft::core& core) {
   const membership_setup& own = known.peers.own();
   const raft::configuration& c = known.reserve.newest(core);
-  std::vector<std::string> names;
   if (c.voters.empty()) {
-    if (own.joins || !own.may_found) return why_not_taken_in(known.peers);
-    const std::set<std::string> connected = known.peers.names();
-    for (const std::string& name : expected_founders(known.peers))
-      if (name != own.name && !connected.contains(name)) names.push_back(name);
-    if (names.empty()) return why_kinds_prevent_founding(known.peers);
-    return absl::Substitute(
-        "$0 has an empty data directory and waits for $1. Start the members that are missing. If "
-        "one will never come, start all others with a list without it: that begins an empty "
-        "cluster, so do not if it has ever held data.",
-        own.name,
-        absl::StrJoin(names, ", "));
+    const bool founds = own.may_found && !own.joins;
+    return founds ? why_not_founded(known.peers) : why_not_taken_in(known.peers);
   }
+  std::vector<std::string> names;
   for (const auto& [id, facts] : c.members) {
     if (id == own.self || known.peers.is_connected(id) || c.spares.contains(id)) continue;
     for (const auto& [other, g] : known.peers.hellos())
