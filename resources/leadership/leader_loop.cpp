@@ -7,6 +7,7 @@
 
 #include <absl/strings/str_format.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace atomix::resources {
@@ -15,6 +16,12 @@ namespace {
 // A function that returns at once must not flood the cluster.
 constexpr std::chrono::milliseconds pause_between_turns{100};
 constexpr std::chrono::milliseconds pause_after_refusal{1'000};
+constexpr std::chrono::milliseconds time_to_recover{5'000};
+
+std::chrono::milliseconds pause_after_failures(unsigned failures) {
+  constexpr unsigned doublings_max = 5;
+  return pause_between_turns * (1U << std::min(std::max(failures, 1U) - 1, doublings_max));
+}
 
 }  // namespace
 
@@ -48,10 +55,14 @@ future<void> own_end() {
 }
 
 leader_loop::leader_loop(
-    contest in, leader_function<>::body lead, std::shared_ptr<leader_runner> runner)
+    contest in,
+    leader_function<>::body lead,
+    std::shared_ptr<leader_runner> runner,
+    std::function<void()> on_failure)
     : in_(std::move(in)),
       lead_(std::move(lead)),
       runner_(std::move(runner)),
+      on_failure_(std::move(on_failure)),
       ended_(in_.session->callbacks()) {}
 
 void leader_loop::start() {
@@ -130,6 +141,7 @@ void leader_loop::run(const std::shared_ptr<turn>& now) {
   future<void> returned = ready_future<void>(absl::OkStatus());
   absl::Status thrown;
   if (now->grant.is_held()) {
+    if (failures() != 0) await_recovery(now);
     thrown =
         try_callback(runner_->site(), [&] { returned = lead_(now->stop.get_token(), now->grant); });
   }
@@ -140,12 +152,30 @@ void leader_loop::run(const std::shared_ptr<turn>& now) {
           absl::StrFormat(
               "The function of a leader of '%s' failed: %s", self->in_.name, how.message()));
     }
-    {
-      const std::lock_guard lock{self->mutex_};
-      self->failure_ = has_failed ? how : thrown;
-    }
+    self->record_result(has_failed ? how : thrown);
     self->end_turn(*now);
   });
+}
+
+void leader_loop::await_recovery(const std::shared_ptr<turn>& now) {
+  in_.session->call_after(time_to_recover, [weak = weak_from_this(), of = std::weak_ptr{now}] {
+    const auto self = weak.lock();
+    const auto lasting = of.lock();
+    if (self == nullptr || lasting == nullptr) return;
+    const std::lock_guard lock{self->mutex_};
+    if (self->turn_ != lasting) return;
+    self->failure_ = absl::OkStatus();
+    self->failures_ = 0;
+  });
+}
+
+void leader_loop::record_result(const absl::Status& how) {
+  {
+    const std::lock_guard lock{mutex_};
+    failure_ = how;
+    failures_ = how.ok() ? 0 : failures_ + 1;
+  }
+  if (!how.ok() && on_failure_) on_failure_();
 }
 
 // A stop callback may block, so it does not run on the event loop.
@@ -161,8 +191,9 @@ void leader_loop::end_turn(const turn& now) {
   const bool was_stopped = stopped_.has_value();
   lock.unlock();
   if (was_stopped) idle_.set(absl::OkStatus());
-  when_ready(
-      released, [self = shared_from_this()](const auto&) { self->rest(pause_between_turns); });
+  when_ready(released, [self = shared_from_this()](const auto&) {
+    self->rest(pause_after_failures(self->failures()));
+  });
 }
 
 void leader_loop::rest(std::chrono::milliseconds pause) {
@@ -211,6 +242,11 @@ absl::Status leader_loop::last_error() const {
   const bool is_past = state_ == session_state::connected && is_outage(last_error_);
   if (!last_error_.ok() && !is_past) return last_error_;
   return state_ == session_state::expired ? without_cluster() : failure_;
+}
+
+unsigned leader_loop::failures() const {
+  const std::lock_guard lock{mutex_};
+  return failures_;
 }
 
 future<void> leader_loop::finish() {

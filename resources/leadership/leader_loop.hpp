@@ -12,6 +12,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -33,7 +34,12 @@ namespace atomix::resources {
 /// Thread-safe. Requires: owned by a shared pointer.
 class leader_loop final : public background_work, public std::enable_shared_from_this<leader_loop> {
  public:
-  leader_loop(contest in, leader_function<>::body lead, std::shared_ptr<leader_runner> runner);
+  /// `on_failure` is called after each turn whose function has failed. It may be null.
+  leader_loop(
+      contest in,
+      leader_function<>::body lead,
+      std::shared_ptr<leader_runner> runner,
+      std::function<void()> on_failure = nullptr);
 
   void start();
   /// `why` becomes the result of `ended`. Only the first call counts.
@@ -44,6 +50,8 @@ class leader_loop final : public background_work, public std::enable_shared_from
   [[nodiscard]] future<void> ended() const { return ended_.get_future(); }
   [[nodiscard]] bool is_leading() const;
   [[nodiscard]] absl::Status last_error() const;
+  /// How many turns in a row have failed. A turn that lasts for some seconds ends the row.
+  [[nodiscard]] unsigned failures() const;
 
   [[nodiscard]] future<void> finish() override;
   void abandon() override {}
@@ -61,6 +69,8 @@ class leader_loop final : public background_work, public std::enable_shared_from
   void on_entered(const absl::StatusOr<fenced_grant>& got);
   void on_error(const absl::Status& error);
   void run(const std::shared_ptr<turn>& now);
+  void await_recovery(const std::shared_ptr<turn>& now);
+  void record_result(const absl::Status& how);
   void request_stop(const std::shared_ptr<turn>& now);
   void end_turn(const turn& now);
   void rest(std::chrono::milliseconds pause);
@@ -69,6 +79,7 @@ class leader_loop final : public background_work, public std::enable_shared_from
   const contest in_;
   const leader_function<>::body lead_;
   const std::shared_ptr<leader_runner> runner_;
+  const std::function<void()> on_failure_;
   const promise<void> idle_;
   const promise<void> ended_;
   std::atomic<session_state> state_ = session_state::connecting;
@@ -80,7 +91,8 @@ class leader_loop final : public background_work, public std::enable_shared_from
   std::optional<future<fenced_grant>> wait_;
   std::shared_ptr<turn> turn_;
   absl::Status last_error_;  // of the last attempt to stand
-  absl::Status failure_;     // of the last turn
+  absl::Status failure_;     // of the last turn, until the next one has recovered
+  unsigned failures_ = 0;
 };
 
 }  // namespace atomix::resources

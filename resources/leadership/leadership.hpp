@@ -57,7 +57,8 @@ struct leader_function {
 
 /// Stands for a leadership until it is stopped, and runs a function in each turn. The stop token
 /// reports a loss at once. The grant is given back only after the function has ended. After a loss,
-/// an outage, a return or an exception, it stands again. Thread-safe. Move-only.
+/// an outage, a return or an exception, it stands again; after failures in a row, up to three
+/// seconds later. Thread-safe. Move-only.
 ///
 /// Closing the client stops it, and waits for the function: see `client_options::task_grace`.
 class leadership {
@@ -88,8 +89,9 @@ class leadership {
   [[nodiscard]] future<void> ended() const;
   /// Whether it holds the grant now. Costs no request.
   [[nodiscard]] bool is_leading() const;
-  /// Why it cannot stand, or else why its function has failed in the last turn; otherwise ok.
-  /// Refusals and failures are also logged.
+  /// Why it cannot stand, or else why its function has failed in the last turn; otherwise ok. A
+  /// turn that has lasted for five seconds clears the failure. Refusals and failures are also
+  /// logged.
   [[nodiscard]] absl::Status last_error() const;
 
  private:

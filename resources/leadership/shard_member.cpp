@@ -13,6 +13,9 @@ namespace atomix::resources {
 namespace {
 
 constexpr std::chrono::milliseconds pause_after_failed_round{500};
+constexpr std::chrono::seconds first_back_off{4};
+constexpr unsigned back_off_doublings_max = 4;
+constexpr std::chrono::seconds time_to_forget_back_offs{60};
 
 /// The members that take part, in the order in which they joined. The first sets the count.
 struct participants {
@@ -20,12 +23,14 @@ struct participants {
   std::string first;
   std::vector<std::string> ids;
   std::vector<shard_list> claims;
+  std::vector<std::string> leaving;
 
   explicit participants(const std::vector<group_member>& all) {
     for (const group_member& each : all) {
       auto claim = each.is_away ? std::nullopt : shard_claim::parse(each.data);
       if (!claim) continue;
       if (count == 0) std::tie(count, first) = std::pair{claim->count, each.id};
+      if (claim->is_leaving) leaving.push_back(each.id);
       if (claim->count != count || claim->is_leaving) continue;
       ids.push_back(each.id);
       claims.push_back(std::move(claim->shards));
@@ -58,6 +63,7 @@ void shard_member::start() {
     end_round(usable);
     return stop(usable);
   }
+  runs_->on_failing(refresher());
   const std::weak_ptr<shard_member> weak = weak_from_this();
   listeners_.push_back(when_session_is_over(session_, [weak](const absl::Status& why) {
     if (const auto self = weak.lock()) self->stop(why);
@@ -132,17 +138,65 @@ void shard_member::on_members(const std::vector<group_member>& all) {
   }
   const auto me =
       static_cast<std::size_t>(std::ranges::find(present.ids, id_) - present.ids.begin());
-  const bool is_missing = me == plan.size();
+  const bool takes_part = me != plan.size();
+  const bool is_missing = !takes_part && std::ranges::count(present.leaving, id_) == 0;
   if (is_missing) id_.reset();
   lock.unlock();
-  runs_->want(is_missing ? shard_list{} : plan[me]);
-  if (!is_missing && plan[me] == present.claims[me]) return end_round(absl::OkStatus());
-  const future<bool> done = is_missing
-                                ? handle_access::leave(group_)
-                                : group_.update(shard_claim{options_.count, plan[me]}.text());
-  when_ready(done, [self = shared_from_this(), is_missing](const absl::StatusOr<bool>& how) {
-    self->end_round(is_missing ? absl::AbortedError("The member was removed.") : how.status());
+  const bool stays_away = !is_missing && backs_off(plan.size() > (takes_part ? 1U : 0U));
+  const shard_list wanted = takes_part && !stays_away ? plan[me] : shard_list{};
+  runs_->want(wanted);
+  if (is_missing) {
+    return when_ready(handle_access::leave(group_), [self = shared_from_this()](const auto&) {
+      self->end_round(absl::AbortedError("The member was removed."));
+    });
+  }
+  const bool is_claimed = takes_part ? !stays_away && wanted == present.claims[me] : stays_away;
+  is_claimed ? end_round(absl::OkStatus()) : claim({options_.count, wanted, stays_away});
+}
+
+void shard_member::claim(const shard_claim& wanted) {
+  when_ready(group_.update(wanted.text()), [self = shared_from_this()](const auto& how) {
+    self->end_round(how.status());
   });
+}
+
+// The last member keeps its shards, because the cause may pass at any time.
+bool shard_member::backs_off(bool has_others) {
+  const absl::Status failure = runs_->keeps_failing() ? runs_->last_error() : absl::OkStatus();
+  std::unique_lock lock{mutex_};
+  if (!has_others) backed_off_for_ = absl::OkStatus();
+  if (!has_others || !backed_off_for_.ok() || failure.ok()) return !backed_off_for_.ok();
+  backed_off_for_ = failure;
+  const std::chrono::seconds pause =
+      first_back_off * (1U << std::min(back_offs_in_a_row_++, back_off_doublings_max));
+  const std::uint64_t number = ++back_offs_;
+  lock.unlock();
+  runner_->log(
+      absl::StrFormat(
+          "This member of '%s' leaves its shards to the others for %d s, because its function "
+          "keeps failing: %s",
+          group_.name(),
+          pause.count(),
+          failure.message()));
+  session_->call_after(pause, [weak = weak_from_this(), number] {
+    if (const auto self = weak.lock()) self->end_back_off(number);
+  });
+  return true;
+}
+
+void shard_member::end_back_off(std::uint64_t number) {
+  {
+    const std::lock_guard lock{mutex_};
+    if (number != back_offs_) return;
+    backed_off_for_ = absl::OkStatus();
+  }
+  session_->call_after(time_to_forget_back_offs, [weak = weak_from_this(), number] {
+    const auto self = weak.lock();
+    if (self == nullptr) return;
+    const std::lock_guard lock{self->mutex_};
+    if (number == self->back_offs_) self->back_offs_in_a_row_ = 0;
+  });
+  refresh();
 }
 
 bool shard_member::has_joined() const {
@@ -245,7 +299,7 @@ std::vector<std::string> shard_member::owners() const {
 
 absl::Status shard_member::last_error() const {
   std::unique_lock lock{mutex_};
-  absl::Status own = last_error_;
+  absl::Status own = last_error_.ok() ? backed_off_for_ : last_error_;
   lock.unlock();
   return own.ok() ? runs_->last_error() : own;
 }

@@ -3,7 +3,8 @@
 ///
 ///   listen --> read the members --> join, unless that is done --> follow the plan --> claim
 ///
-/// One round runs at a time, so changes that come meanwhile cost one more round.
+/// One round runs at a time, so changes that come meanwhile cost one more round. A member whose
+/// function keeps failing backs off: for a while it claims to be leaving.
 #pragma once
 
 #include "resources/leadership/shard_runs.hpp"
@@ -46,6 +47,11 @@ class shard_member final : public background_work,
   void read();
   void on_members(const std::vector<group_member>& all);
   [[nodiscard]] bool has_joined() const;
+  /// Whether this member should leave the shards to the others now.
+  [[nodiscard]] bool backs_off(bool has_others);
+  void end_back_off(std::uint64_t number);
+  /// Publishes the claim, and ends the round.
+  void claim(const shard_claim& wanted);
   /// Ends the round, because the member `other` has another count.
   void stay_out(const std::string& other, std::size_t count);
   void on_expired();
@@ -68,6 +74,9 @@ class shard_member final : public background_work,
   std::optional<std::string> id_;     // absent: it has not joined
   std::vector<std::string> owners_;
   absl::Status last_error_;
+  absl::Status backed_off_for_;  // the failure of the function; ok: it does not back off
+  std::uint64_t back_offs_ = 0;  // all so far
+  unsigned back_offs_in_a_row_ = 0;
   bool is_in_round_ = false;
   bool is_stale_ = false;  // something has changed since the round began
   bool is_stopped_ = false;

@@ -32,11 +32,14 @@ void shard_runs::want(shard_list shards) {
 
 void shard_runs::follow(std::unique_lock<std::mutex> lock) {
   std::map<std::size_t, std::shared_ptr<leader_loop>> added;
+  const auto on_failure = [weak = weak_from_this()] {
+    if (const auto self = weak.lock(); self && self->keeps_failing()) self->on_failing_();
+  };
   for (const std::size_t shard : wanted_) {
     if (loops_.contains(shard)) continue;
     const atomix::lock of_shard{session_, absl::StrCat(group_, "/shard-", shard)};
     added[shard] = loops_[shard] = std::make_shared<leader_loop>(
-        handle_access::contest_in(of_shard), std::bind_front(work_, shard), runner_);
+        handle_access::contest_in(of_shard), std::bind_front(work_, shard), runner_, on_failure);
   }
   lock.unlock();
   for (const auto& [shard, loop] : added) {
@@ -81,6 +84,15 @@ shard_list shard_runs::owned() const {
 bool shard_runs::is_running() const {
   const std::lock_guard lock{mutex_};
   return std::ranges::any_of(loops_, [](const auto& each) { return each.second->needs_grants(); });
+}
+
+bool shard_runs::keeps_failing() const {
+  constexpr unsigned failures_min = 3;
+  const std::lock_guard lock{mutex_};
+  return !wanted_.empty() && std::ranges::all_of(wanted_, [this](std::size_t shard) {
+    const auto found = loops_.find(shard);
+    return found != loops_.end() && found->second->failures() >= failures_min;
+  });
 }
 
 absl::Status shard_runs::last_error() const {

@@ -25,6 +25,9 @@ struct shard_options {
 /// "GROUP/shard-N", so it starts at its new owner only after the old one has ended or expired.
 /// Thread-safe. Move-only.
 ///
+/// A member whose function keeps failing for all its shards leaves them to the other members, and
+/// tries again after a pause that doubles from four seconds to about a minute.
+///
 /// The data of the group's members belongs to this class. Members with other data get no shard.
 class shards {
  public:

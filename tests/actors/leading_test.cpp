@@ -162,6 +162,37 @@ TEST_F(leading, a_function_that_throws_gives_the_grant_to_the_next) {
   EXPECT_TRUE(has_told("one leads", 2));
 }
 
+TEST_F(leading, the_error_of_a_function_clears_when_it_has_recovered) {
+  const auto failing_once = [this](const std::stop_token& stop, const fenced_grant&) {
+    told.add("one leads");
+    if (told.all().size() == 1) throw std::runtime_error{"it has failed"};
+    wait_for(stop);
+  };
+  const leadership first{one.get<election>("e"), "one", failing_once};
+  ASSERT_TRUE(has_told("one leads", 2));
+  EXPECT_TRUE(absl::IsInternal(first.last_error()));
+  EXPECT_TRUE(wait_until([&] { return first.last_error().ok(); }));
+}
+
+TEST_F(leading, a_member_that_keeps_failing_leaves_its_shards_to_others_and_returns) {
+  std::atomic<bool> is_broken = true;
+  const auto working = [](std::size_t, const std::stop_token& stop, const fenced_grant&) {
+    wait_for(stop);
+  };
+  const auto failing = [&](std::size_t shard, const std::stop_token& stop, const fenced_grant& g) {
+    told.add("one tries");
+    if (is_broken) throw std::runtime_error{"no disk"};
+    working(shard, stop, g);
+  };
+  const shards broken{one.get<group>("g"), {4, "one"}, failing};
+  ASSERT_TRUE(has_told("one tries", 16)) << "the last member keeps its shards";
+  const shards healthy{other.get<group>("g"), {4, "other"}, working};
+  ASSERT_TRUE(wait_until([&] { return healthy.owned().size() == 4; }));
+  EXPECT_TRUE(absl::IsInternal(broken.last_error()));
+  is_broken = false;
+  EXPECT_TRUE(wait_until([&] { return broken.owned().size() == 2 && broken.last_error().ok(); }));
+}
+
 TEST_F(leading, a_fenced_handle_does_not_write_in_the_next_session) {
   const client c = with_short_session();
   const auto held = c.get<lock>("l").hold();
