@@ -111,7 +111,7 @@ absl::StatusOr<replica_options> read_replica_options(
   const auto take = [&setters](const std::string& name, const std::string& value) {
     return setters.contains(name) ? setters.at(name)(value) : absl::NotFoundError(name);
   };
-  if (auto ok = for_each_setting(*text, path, take); !ok.ok()) return ok;
+  if (auto ok = for_each_setting(*text, path, defaults.directory, take); !ok.ok()) return ok;
   return defaults;
 }
 

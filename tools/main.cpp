@@ -84,6 +84,10 @@ int run_program(int argc, char** argv) {
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {
+    if (const auto mistake = find_help_in_command(app)) {
+      say(*mistake);
+      return exit_usage;
+    }
     exit_code = app.exit(error) == 0 ? static_cast<int>(exit_ok) : static_cast<int>(exit_usage);
     const auto hint = exit_code == exit_ok ? std::nullopt : explain_dashes(app, argc, argv);
     if (hint) say(*hint);

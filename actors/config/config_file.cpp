@@ -31,10 +31,19 @@ bool begins_with_quote(absl::string_view text) {
   return absl::StartsWith(text, "\"") || absl::StartsWith(text, "'");
 }
 
+// A semicolon inside a word is a part of it.
+absl::string_view before_comment(absl::string_view text) {
+  std::size_t end = text.find(';');
+  while (end != absl::string_view::npos && end != 0 && text[end - 1] != ' '
+         && text[end - 1] != '\t')
+    end = text.find(';', end + 1);
+  return trimmed(text.substr(0, std::min(end, text.find('#'))));
+}
+
 // Returns the value without quotes and comment, or nothing if a quote is not closed, or text
 // follows it.
 std::optional<std::string> ini_scalar(absl::string_view text) {
-  if (!begins_with_quote(text)) return std::string{trimmed(text.substr(0, text.find('#')))};
+  if (!begins_with_quote(text)) return std::string{before_comment(text)};
   const std::size_t end = text.find(text.front(), 1);
   if (end == absl::string_view::npos) return std::nullopt;
   const absl::string_view rest = trimmed(text.substr(end + 1));
@@ -43,15 +52,17 @@ std::optional<std::string> ini_scalar(absl::string_view text) {
 }
 
 absl::StatusOr<config_entry> read_ini_line(absl::string_view text, std::size_t line) {
-  const std::size_t end = std::min(text.find_first_of("=#"), text.size());
+  const std::size_t end = std::min(text.find_first_of("=#;"), text.size());
   config_entry entry{std::string{trimmed(text.substr(0, end))}, "true", false, line};
-  if (end == text.size() || text[end] == '#') return entry;
-  const auto value = ini_scalar(trimmed(text.substr(end + 1)));
+  if (end == text.size() || text[end] != '=') return entry;
+  const absl::string_view rest = trimmed(text.substr(end + 1));
+  const auto value = ini_scalar(rest);
   if (!value) return error_in_line(line, "has a quote that is not closed, or text after it.");
   entry.value = *value;
+  const absl::string_view whole = trimmed(rest.substr(0, rest.find('#')));
+  if (!begins_with_quote(rest) && whole != *value) entry.with_comment = std::string{whole};
   // A value such as "[::1]:7001" is an address, not a list.
-  absl::string_view list = trimmed(text.substr(end + 1));
-  if (!absl::StartsWith(list, "[") || (absl::StrContains(list, "]:") && !value->ends_with(']')))
+  if (!absl::StartsWith(rest, "[") || (absl::StrContains(rest, "]:") && !value->ends_with(']')))
     return entry;
   if (!value->ends_with(']')) return error_in_line(line, "has an array that is not closed.");
   std::vector<std::string> elements;

@@ -14,11 +14,13 @@ struct config_entry {
   std::string value;  ///< the elements of an array are joined by commas
   bool is_array = false;
   std::size_t line = 0;  ///< the first is 1
+  /// The value with the comment that follows it after a semicolon; empty if there is none.
+  std::string with_comment = {};
 };
 
 /// Returns the entries in file order. A file that is valid TOML is read as TOML. In other files, a
-/// line may also have a value without quotes, only a key, which means "true", or be a comment after
-/// a semicolon.
+/// line may also have a value without quotes, only a key, which means "true", or a comment after a
+/// semicolon that begins a word.
 /// Errors: invalid_argument – "line N ...".
 [[nodiscard]] absl::StatusOr<std::vector<config_entry>> read_config_entries(
     const std::string& text);

@@ -36,6 +36,10 @@ class Files(unittest.TestCase):
                 ('id = "n\u00e9"\r\n'.encode("utf-16"), "id", "n\u00e9"),
                 (b'# caf\xe9\nid = "n1" # caf\xe9', "id", "n1"),
                 ("[default]\n; comment\nElection_Timeout = 900ms # comment", "election-timeout", "900ms"),
+                ("data = state ; on the fast disk", "data", "state"),
+                ("data = a;b\t;comment", "data", "a;b"),
+                ("no-sync ; for tests", "no-sync", True),
+                ("cluster = [a=h:1, b=h:2] ; two", "cluster", "a=h:1,b=h:2"),
                 ("listen = [::1]:7001", "listen", "[::1]:7001"),
                 ("cluster = a=h:1,b=h:2", "cluster", "a=h:1,b=h:2"),
                 ("no-sync\nid = n1", "no-sync", True),
@@ -43,6 +47,20 @@ class Files(unittest.TestCase):
             done = self.read(content)
             self.assertEqual(done.stderr, "", content)
             self.assertEqual(tomllib.loads(done.stdout)[key], value)
+
+    def test_a_comment_that_has_become_a_part_of_a_name_stays_one(self):
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()), "state ; fast")
+        folder.mkdir()
+        (folder / "identity").write_text("cluster prod ; ours\nnode n1\n", encoding="ascii")
+        read = tomllib.loads(self.read(f"id = n1 ; first\ncluster-name = prod ; ours\ndata = {folder}").stdout)
+        self.assertEqual((read["id"], read["cluster-name"], read["data"]), ("n1", "prod ; ours", str(folder)))
+
+    def test_help_after_a_command_is_no_success(self):
+        for verb in (("lock", "run"), ("tasks", "work")):
+            self.assertEqual(call(*verb, "name", "-h").returncode, 0, verb)
+            done = call(*verb, "name", "psql", "-h", "db1")
+            self.assertEqual((done.returncode, done.stdout), (2, ""))
+            self.assertIn("write -- before it", done.stderr)
 
     def test_wrong_files(self):
         for content, words in (('id = "a"\nid = "b"', "line 2, was given in line 1"),

@@ -188,6 +188,18 @@ std::optional<stray_duration> find_stray_duration(
   return std::nullopt;
 }
 
+std::optional<std::string> find_help_in_command(const CLI::App& app) {
+  if (const auto chosen = app.get_subcommands(); !chosen.empty())
+    return find_help_in_command(*chosen.front());
+  const std::vector<CLI::Option*>& given = app.parse_order();
+  const auto command = std::ranges::find(given, app.get_option_no_throw("COMMAND"));
+  if (std::find(command, given.end(), app.get_help_ptr()) == given.end()) return std::nullopt;
+  return absl::StrFormat(
+      "Nothing was run: -h and --help are options of `%1$s`. To pass them to the command, write -- "
+      "before it: %1$s [OPTIONS] NAME -- COMMAND ...",
+      full_name(app));
+}
+
 std::optional<std::string> explain_dashes(const CLI::App& app, int argc, const char* const* argv) {
   const std::vector<std::string> words{argv + 1, argv + argc};
   auto word = words.begin();

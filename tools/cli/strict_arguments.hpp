@@ -62,6 +62,10 @@ struct stray_duration {
 [[nodiscard]] std::optional<stray_duration> find_stray_duration(
     const CLI::App& app, int argc, const char* const* argv);
 
+/// For parsed arguments that ask for help: returns an error message if the request follows the
+/// first word of a command to run, and so may be an option of that command.
+[[nodiscard]] std::optional<std::string> find_help_in_command(const CLI::App& app);
+
 /// For refused arguments: returns a hint on how to write a value that begins with a dash, if such a
 /// value may be the cause.
 [[nodiscard]] std::optional<std::string> explain_dashes(

@@ -240,9 +240,10 @@ void add_server_options(CLI::App& command, server_arguments& a) {
 
 // CLI11's own parser is not used, because it ranks the file above the environment.
 absl::Status apply_config(CLI::App& command, server_arguments& a, const std::string& text) {
-  return for_each_setting(text, a.config, [&](const std::string& name, const std::string& value) {
+  const auto take = [&](const std::string& name, const std::string& value) {
     return apply_setting(command, a, name, value);
-  });
+  };
+  return for_each_setting(text, a.config, a.options.directory, take);
 }
 
 }  // namespace atomix::tools
