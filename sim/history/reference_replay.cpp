@@ -263,6 +263,8 @@ resources::task reference_replay::task_of(session_id session, const log::Command
   made.principal = std::make_shared<std::string>(principal_of(session, c));
   if (is_tenant(session, c)) made.tenant = made.principal;
   made.used_revision = used_revision_;
+  if (const auto alive = alive_.find(session); alive != alive_.end())
+    made.session_salt = actors::session_token::salt_in(alive->second.token);
   return made;
 }
 
