@@ -163,6 +163,8 @@ class Examples(unittest.TestCase):
     def test_the_library_shares_no_code_with_the_asio_of_a_program(self):
         symbols = run("nm", "-C", "--defined-only", os.path.join(EXAMPLES, "leader_election"))
         self.assertIn("atomix_asio::detail::scheduler", symbols)
+        # mold names the slot for the address of the program's handler, which `run` calls if there is one.
+        symbols = symbols.replace("asio_signal_handler$got", "")
         # The namespaces that end in _fn hold only empty objects.
         self.assertEqual(set(re.findall(r"(?<![\w:])asio(?:::|_(?!\w+_fn::))\w+", symbols)), set())
 
