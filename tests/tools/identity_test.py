@@ -19,6 +19,28 @@ class Identity(unittest.TestCase):
         self.assertEqual(stranger.call("value", "get", "order").returncode, 1)
         self.assertEqual(cluster.output("value", "get", "order"), "17\n")
 
+    def test_a_relay_leads_into_no_other_cluster(self):
+        cluster, stranger = LinkedCluster(self.addCleanup), self.enterContext(Cluster(1))
+        cluster.let_lead("n1")
+        cluster.output("value", "set", "order", "16")
+        stranger.output("value", "set", "own", "1")
+        cluster.servers = f"127.0.0.1:{cluster.inner['n3']}"
+        cluster.links["n1"].target_of_all = stranger.ports["n1"]
+        cluster.call("value", "set", "order", "17", "--timeout", "3s")
+        self.assertEqual(stranger.call("value", "get", "order").returncode, 1)
+
+    def test_a_stranger_at_an_address_does_not_hide_a_missing_member(self):
+        cluster, stranger = LinkedCluster(self.addCleanup), self.enterContext(Cluster(1))
+        cluster.let_lead("n1")
+        stranger.output("value", "set", "foreign", "1")
+        cluster.kill("n3")
+        cluster.servers = f"127.0.0.1:{cluster.ports['n1']}"
+        cluster.links["n3"].target_of_all = stranger.ports["n1"]
+        taken = cluster.call("snapshot", "take")
+        self.assertEqual(taken.returncode, 1)
+        self.assertIn("a server of another cluster answers there", taken.stderr)
+        self.assertIn("Members up: 2 of 3", cluster.call("top").stdout)
+
     def test_commands_reach_their_member_behind_a_load_balancer(self):
         cluster = LinkedCluster(self.addCleanup)
         cluster.let_lead("n1")

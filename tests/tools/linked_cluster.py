@@ -33,6 +33,7 @@ class Link:
         self.round_trip = 0.0
         self.admits_clients = True
         self.target_of_clients: int | None = None  # where clients get if they are not admitted; None: they hear nothing
+        self.target_of_all: int | None = None  # where new connections get, also those of members; None: the targets
         self.is_last: Callable[[bytes], bool] = lambda _: False  # after such bytes, the target gets no more
         self._is_cut = False
         self._sockets: list[socket.socket] = []
@@ -58,7 +59,7 @@ class Link:
     def _accept(self, targets: tuple[int, ...]) -> None:
         with contextlib.suppress(OSError):
             for target in itertools.cycle(targets):
-                spawn(self._connect, self._listener.accept()[0], target)
+                spawn(self._connect, self._listener.accept()[0], self.target_of_all or target)
 
     def _connect(self, near: socket.socket, target: int) -> None:
         self._sockets.append(near)

@@ -124,7 +124,7 @@ member_answers ask_listed_members(
 }
 
 // Drops answers of other clusters. Such a server may run at a member's address, but the user did
-// not name it.
+// not name it. That member gets an error, unless it has answered elsewhere.
 member_answers of_named_clusters(const member_answers& given, const std::string& servers) {
   const std::vector<std::string> named = split_list(servers);
   member_answers kept;
@@ -136,6 +136,11 @@ member_answers of_named_clusters(const member_answers& given, const std::string&
     };
     if (!each.second.ok() || std::any_of(named.begin(), named.end(), is_its_cluster))
       kept.insert(each);
+  }
+  for (const std::string& address : addresses_listed_in(kept).missed) {
+    if (given.contains(address))
+      kept.try_emplace(
+          address, absl::UnavailableError("a server of another cluster answers there"));
   }
   return kept;
 }

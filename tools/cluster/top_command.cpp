@@ -22,6 +22,12 @@ struct arguments : call_arguments {
   std::uint64_t count = 0;
 };
 
+// If the user has named several clusters, the examination says so.
+member_answers ask_own_members(const arguments& a) {
+  const member_answers given = ask_members(a.servers, a.timeout, a.tls, a.cluster);
+  return of_one_cluster(given, a.servers).value_or(given);
+}
+
 member_status resources_of(const member_answers& members, const arguments& a) {
   std::string endpoint;
   const member_status* const leader = leader_in(members, &endpoint);
@@ -96,8 +102,7 @@ int run(arguments a) {
   overview_builder builder;
   health_watch watch;
   for (std::uint64_t shown = 1; !signals.take() && !is_reader_gone(); ++shown) {
-    const examination found =
-        watch.examine([&] { return ask_members(a.servers, a.timeout, a.tls, a.cluster); });
+    const examination found = watch.examine([&] { return ask_own_members(a); });
     const member_answers& members = found.answers;
     if (const absl::Status refused = refusal_in(members); !refused.ok()) return fail(refused);
     const overview view = builder.next(found, resources_of(members, a));

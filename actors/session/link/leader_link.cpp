@@ -245,9 +245,10 @@ void leader_link::send_hello(net::connection_id connection, const route& way) {
 // A server sends another hello when the members change.
 bool leader_link::on_hello(const wire::ServerHello& hello, std::uint64_t now) {
   const bool is_first = at_.phase == link_phase::awaiting_hello;
-  if (is_first && !search_.may_use(hello, at_.server)) {
+  // A relay dials an address that the user has not given, and may reach a stranger too.
+  if (is_first && !search_.may_use(hello, at_.relayed_to.empty() ? at_.server : net::address{})) {
     search_.suspect(at_.server, now);
-    abandon_address(at_.server.to_string() + " is no member of the cluster that named it", now);
+    abandon_address(at_.way().to_string() + " is no member of the cluster that named it", now);
     return false;
   }
   if (is_first) at_.server_id = node_id{hello.id()};
