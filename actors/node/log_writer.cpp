@@ -34,6 +34,13 @@ raft::entry_id last_of(const std::vector<raft::save_batch>& batches) {
   return {};
 }
 
+/// Returns whether `result` is damage that the snapshot keeper now mends.
+bool report_damage(const absl::Status& result, mends mode, const replica_refs& to) {
+  const bool is_mended = mode == mends::yes && raft::damaged_segment(result);
+  if (is_mended) caf::anon_send(to.snapshots, damage_found{result});
+  return is_mended;
+}
+
 void prepare_ahead(log_writer_self self) {
   auto& s = self->state;
   if (s.preparing || s.bytes_since_prepare < s.prepare_distance) return;
@@ -59,8 +66,9 @@ void seal(log_writer_self self, std::function<void()> then) {
   s.disk->run(
       disk_lane::log,
       [log = s.log, result] { *result = log->seal(); },
-      [node = s.actors.node, result, then = std::move(then)] {
-        if (!result->ok()) caf::anon_send(node, log_failed{*result});
+      [to = s.actors, mode = s.mode, result, then = std::move(then)] {
+        if (!report_damage(*result, mode, to) && !result->ok())
+          caf::anon_send(to.node, log_failed{*result});
         if (then) then();
       });
 }
@@ -171,9 +179,7 @@ void load(log_writer_self self, const raft::load_request& what) {
       disk_lane::background,
       [log = s.log, result, what] { *result = log->read(what.from, what.bytes_max); },
       [to = s.actors, result, peer = what.peer, mode = s.mode] {
-        const bool is_damage = mode == mends::yes && raft::damaged_segment(result->status());
-        if (is_damage) caf::anon_send(to.snapshots, damage_found{result->status()});
-        if (!result->ok() && !is_damage)
+        if (!report_damage(result->status(), mode, to) && !result->ok())
           return caf::anon_send(to.node, log_failed{result->status()});
         // Without entries, the core asks again after the follower's next heartbeat.
         caf::anon_send(
@@ -216,6 +222,7 @@ log_writer_actor::behavior_type log_writer(log_writer_self self, const log_write
       },
       [=](const prepare_done& done) {
         self->state.preparing = false;
+        if (report_damage(done.result, self->state.mode, self->state.actors)) return;
         // The log is usable until its segment is full; the next append says so if it matters.
         if (!done.result.ok()) self->state.bytes_since_prepare = 0;
       },

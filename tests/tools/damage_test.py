@@ -2,6 +2,7 @@
 """Bits flip in the files of real servers. No other member gets the damage, and no acknowledged write is lost."""
 
 import os
+import shutil
 import signal
 import unittest
 import urllib.request
@@ -217,14 +218,30 @@ class Damage(unittest.TestCase):
         wait_until(lambda: self.read("n1") == WRITTEN, "the value is there")
         self.assertEqual(self.cluster.output("value", "get", "later"), "kept\n")
 
+    def test_a_write_finds_out_that_its_segment_is_gone(self):
+        self.begin(1)
+        harms = (Path.unlink, lambda path: os.truncate(path, 0), lambda path: os.replace(shutil.copy(path, self.folder("copy")), path))
+        for number, harm in enumerate(harms, 1):
+            harm(max(self.folder("n1").glob("*.log")))
+            self.cluster.output("value", "set", "later", number)
+            self.logs("n1", "the damage is mended", number)
+            self.cluster.kill("n1")
+            self.cluster.start("n1")
+            wait_until(lambda: self.read("n1") == WRITTEN, "the value is there")
+            self.assertEqual(self.cluster.output("value", "get", "later"), f"{number}\n")
+
     def test_a_segment_that_is_truncated_under_a_member_is_mended(self):
         self.begin()
         self.stop("n1", "n2", "n3")
         self.cluster.start("n1")
         wait_until(lambda: self.row("n1").get("role") not in (None, "unreachable"), "n1 has read its log")
         os.truncate(self.folder("n1") / "0000000000000001.log", 0)
+        # As a follower, n1 first applies the entries that it has mapped. A leader would read the file again.
+        self.cluster.kill("n1", signal.SIGSTOP)
         self.cluster.start("n2")
         self.cluster.start("n3")
+        wait_until(lambda: self.read("n2") == WRITTEN, "the others have a leader")
+        self.cluster.kill("n1", signal.SIGCONT)
         wait_until(lambda: self.cluster.check_runs("n1") or "the damage is mended" in self.cluster.log("n1"), "n1 is mended")
         self.is_whole()
 
@@ -259,7 +276,9 @@ class Damage(unittest.TestCase):
         for name in self.cluster.names:
             self.cluster.start(name)
         wait_until(lambda: [row["health"] for row in self.cluster.status()].count("damaged") == 2 and self.row("n3").get("last"), "all answer")
-        self.assertIn("n3 has had no leader", self.cluster.call("snapshot", "save", self.folder("backup"), "--stale").stderr)
+        advice = self.cluster.call("snapshot", "save", self.folder("backup"), "--stale").stderr
+        self.assertIn("n3 has had no leader", advice)
+        self.assertIn("A damaged log may still hold more", advice)
 
     def test_recovery_needs_no_intact_header(self):
         self.begin(1)

@@ -100,10 +100,17 @@ std::string advice_without_commits(const answering_members& found) {
                                 return std::pair{has_intact_log(m.status), m.status.last};
                               })->status;
   if (has_intact_log(best)) {
+    const bool is_any_damaged = std::ranges::any_of(found, [](const answering_member& m) {
+      return m.status.damage.found != m.status.damage.mended;
+    });
     return absl::StrCat(
         best.name,
         " has had no leader since it started, so it has applied nothing. ",
         found.size() > 1 ? "Of the members that answer, it has the longest intact log. " : "",
+        is_any_damaged ? "A damaged log may still hold more, so keep all data directories, and "
+                         "first compare them: `atomix recover --data DIR` changes nothing, and "
+                         "prints the last usable entry. If none has more than this member: "
+                       : "",
         "Stop it, copy its data directory, and use: atomix recover --copy");
   }
   if (best.role == "reserve")

@@ -258,7 +258,7 @@ absl::Status segmented_log::switch_segment(std::uint64_t size, std::uint64_t ahe
   const std::lock_guard guard(state_mutex_);
   ends_[current_->sequence] = position_;
   current_ = std::exchange(prepared_, nullptr);
-  position_ = published_ = 0;
+  position_ = published_ = last_batch_at_ = 0;
   return absl::OkStatus();
 }
 
@@ -267,6 +267,7 @@ void segmented_log::publish() {
   for (const placed_entry& placed : encoder_.entries()) {
     if (index_.place(placed.id, placed.location)) ++replacements_;
   }
+  last_batch_at_ = std::max<std::uint64_t>(published_, segment_header_bytes);
   published_ = position_;
   last_written_ = index_.last();
 }
@@ -280,6 +281,11 @@ absl::Status segmented_log::fail(absl::Status first) {
 }
 
 absl::Status segmented_log::prepare() {
+  const absl::Status filled = fill_ahead();
+  return filled.ok() ? check_current() : filled;
+}
+
+absl::Status segmented_log::fill_ahead() {
   const std::lock_guard filling(fill_mutex_);
   std::uint64_t position = 0;
   {

@@ -76,6 +76,8 @@ class segmented_log final : public log {
   [[nodiscard]] absl::Status failure() const;
   absl::Status write_seal();
   void mark_end();
+  [[nodiscard]] absl::Status check_current() const;
+  absl::Status fill_ahead();
   [[nodiscard]] std::uint64_t end_of_scrub(scrub_position& at) const;
 
   absl::StatusOr<read_plan> plan_read(index_t from, std::size_t bytes_max) const;
@@ -119,6 +121,7 @@ class segmented_log final : public log {
   std::shared_ptr<segment_file> current_;        // changed under both `fill_mutex_` and this one
   std::uint64_t first_;                          // the first segment
   std::uint64_t published_;                      // end of what is durable in `current_`
+  std::uint64_t last_batch_at_ = 0;              // its offset in `current_`; 0: it is not known
   std::map<std::uint64_t, std::uint64_t> ends_;  // of the records of earlier segments
 };
 

@@ -44,6 +44,18 @@ class record_check {
     return from + at;
   }
 
+  /// Checks only the header of the segment, and that of the record at `offset`.
+  absl::Status check_headers(std::uint64_t offset) {
+    const auto first = source_.read(0, segment_header_bytes);
+    if (!first.ok()) return first.status();
+    if (!has_own_header(*first)) return damage_at(0, "the header");
+    const auto bytes = source_.read(offset, record_header_bytes);
+    if (!bytes.ok()) return bytes.status();
+    record_header header;
+    const bool is_intact = decode_header(*bytes, segment_salt(uuid_, sequence_), offset, header);
+    return is_intact ? absl::OkStatus() : damage_at(offset, "a record");
+  }
+
  private:
   [[nodiscard]] bool has_own_header(std::string_view bytes) const {
     const auto header = decode_segment_header(bytes);
@@ -82,6 +94,24 @@ void segmented_log::mark_end() {
     write_end_mark(files_, options_.directory, uuid_, next_batch_ - uncounted);
 }
 
+/// Writes to a file that was deleted, replaced or truncated succeed, and are lost. So this looks
+/// for the last batch under the file's name. Returns only an error with a `damaged_segment`.
+absl::Status segmented_log::check_current() const {
+  std::unique_lock guard(state_mutex_);
+  const std::shared_ptr<segment_file> segment = current_;
+  const std::uint64_t offset = last_batch_at_;
+  guard.unlock();
+  if (offset == 0) return absl::OkStatus();
+  const auto named = files_.open(segment->path, open_mode::existing);
+  const absl::Status found =
+      named.ok()
+          ? record_check{**named, segment->path, uuid_, segment->sequence}.check_headers(offset)
+          : named.status();
+  guard.lock();
+  const bool is_damaged = blames_file(found) && segment->sequence >= first_;  // else it was cut
+  return is_damaged ? in_segment(segment->sequence, found) : absl::OkStatus();
+}
+
 absl::Status segmented_log::seal() {
   if (!failure().ok()) return absl::OkStatus();
   mark_end();
@@ -91,7 +121,8 @@ absl::Status segmented_log::seal() {
   if (absl::IsResourceExhausted(room)) return absl::OkStatus();
   if (!room.ok()) return fail(room);
   sometimes(probe::log_sealed);
-  return write_seal();
+  const absl::Status sealed = write_seal();
+  return sealed.ok() ? check_current() : sealed;
 }
 
 absl::StatusOr<std::optional<index_t>> segmented_log::leave_segment(std::uint64_t sequence) {
