@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file Atomix in a program on stand-alone Asio 1.22 or later. Only a header: the program provides
-/// Asio. Each executor must be a strand, or belong to a context that one thread runs, and must
-/// outlive the client.
+/// Asio. Each executor must be a strand, or belong to a context that one thread runs. Those of
+/// `posting_to` and `spawn_until` must outlive the client.
 #pragma once
 
 #include "resources/handle/future.hpp"
@@ -13,13 +13,18 @@
 #include <asio/bind_cancellation_slot.hpp>
 #include <asio/cancellation_signal.hpp>
 #include <asio/co_spawn.hpp>
+#include <asio/execution/context.hpp>
+#include <asio/execution_context.hpp>
 #include <asio/executor_work_guard.hpp>
 #include <asio/post.hpp>
+#include <asio/query.hpp>
 #include <asio/use_awaitable.hpp>
 
 #include <exception>
 #include <functional>
+#include <list>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <stop_token>
 #include <utility>
@@ -30,6 +35,56 @@
 #endif
 
 namespace atomix {
+namespace detail {
+
+/// Owns the handlers that wait for futures. As with Asio's own operations, the end of their context
+/// destroys them, and that gives up their calls. Thread-safe.
+class waiting_handlers final : public ::asio::execution_context::service {
+ public:
+  using key_type = waiting_handlers;
+
+  explicit waiting_handlers(::asio::execution_context& owner) : service(owner) {}
+
+  /// Returns a function that calls `post`, unless the context has ended. Call it at most once.
+  [[nodiscard]] std::function<void()> add(std::function<void()> post) {
+    const std::lock_guard lock{table_->mutex};
+    const auto place = table_->posts.insert(table_->posts.end(), std::move(post));
+    return [all = table_, place] {
+      const std::lock_guard posting{all->mutex};  // so the context cannot end meanwhile
+      if (all->has_ended) return;
+      (*place)();
+      all->posts.erase(place);
+    };
+  }
+
+ private:
+  struct table {
+    std::mutex mutex;
+    std::list<std::function<void()>> posts;
+    bool has_ended = false;
+  };
+
+  void shutdown() override {
+    std::list<std::function<void()>> dropped;  // they run users' destructors, outside the lock
+    const std::lock_guard lock{table_->mutex};
+    table_->has_ended = true;
+    dropped.swap(table_->posts);
+  }
+
+  const std::shared_ptr<table> table_ = std::make_shared<table>();
+};
+
+template <class Executor>
+std::function<void()> while_context_lives(const Executor& executor, std::function<void()> post) {
+  if constexpr (::asio::can_query_v<Executor, ::asio::execution::context_t>) {
+    ::asio::execution_context& context = ::asio::query(executor, ::asio::execution::context);
+    return ::asio::use_service<waiting_handlers>(context).add(std::move(post));
+  } else {
+    return post;
+  }
+}
+
+}  // namespace detail
 
 /// Returns a value for `client_options::executor` that posts callbacks to `executor`.
 template <class Executor>
@@ -57,10 +112,11 @@ auto async_wait(future<T> call, Token&& token = {}) {
     };
     const auto parts = std::make_shared<std::pair<decltype(work), decltype(finish)>>(
         std::move(work), std::move(finish));
-    resources::future_access::state(awaited).attach_at_once([parts](auto& /*ready*/) {
+    const auto post = detail::while_context_lives(parts->first.get_executor(), [parts] {
       ::asio::post(parts->first.get_executor(), std::move(parts->second));
       parts->first.reset();
     });
+    resources::future_access::state(awaited).attach_at_once([post](auto& /*ready*/) { post(); });
   };
   return ::asio::async_initiate<Token, void(result_t<T>)>(begin, token, std::move(call));
 }

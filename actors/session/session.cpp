@@ -24,7 +24,8 @@
 namespace atomix::actors {
 namespace {
 
-constexpr std::chrono::milliseconds close_delay_max{500};
+// A client waits 1.5 s for its close. What goes back within this time is still sent.
+constexpr std::chrono::milliseconds close_delay_max{1'250};
 
 std::uint64_t bounded_ms(std::chrono::milliseconds time) {
   return static_cast<std::uint64_t>(std::clamp(time, {}, resources::longest_wait).count());

@@ -10,6 +10,9 @@
 #include "resources/semaphore/semaphore.hpp"
 #include "resources/shared_lock/shared_lock.hpp"
 
+#include <asio/detached.hpp>
+#include <asio/io_context.hpp>
+
 #include <deque>
 
 #include "tests/actors/running_cluster.hpp"
@@ -63,7 +66,7 @@ class slow_session final : public resources::forwarding_invoker {
   std::shared_ptr<reply_line> line_ = std::make_shared<reply_line>();
 };
 
-enum class way : std::uint8_t { cancel, time_limit, get_for, coroutine, asio, drop };
+enum class way : std::uint8_t { cancel, time_limit, get_for, coroutine, asio, asio_ends, drop };
 enum class then : std::uint8_t { goes_on, closes };
 /// What the manual promises for a future that is dropped without a look.
 enum class dropping : std::uint8_t { gives_up, keeps };
@@ -71,6 +74,11 @@ enum class dropping : std::uint8_t { gives_up, keeps };
 template <class T>
 task<> await_in_coroutine(future<T> call) {
   co_await call;
+}
+
+template <class T>
+::asio::awaitable<void> await_in_asio(future<T> call) {
+  co_await async_wait(std::move(call));
 }
 
 /// Returns whether the caller may still get the result, from the future that it holds then.
@@ -92,6 +100,10 @@ std::optional<future<T>> give_up(way how, future<T> call, invoker& session) {
   } else if (how == way::asio) {
     // A coroutine that is cancelled already destroys the operation in this way.
     [[maybe_unused]] const auto unstarted = async_wait(std::move(call));
+  } else if (how == way::asio_ends) {
+    ::asio::io_context io;
+    ::asio::co_spawn(io, await_in_asio(std::move(call)), ::asio::detached);
+    io.poll();
   }
   return std::nullopt;
 }
@@ -165,7 +177,8 @@ TEST_P(given_up_calls, acquire_of_a_shared_lock) {
 }
 
 std::string name_of(const testing::TestParamInfo<std::tuple<way, then>>& row) {
-  constexpr std::array ways{"cancel", "time_limit", "get_for", "coroutine", "asio", "drop"};
+  constexpr std::array ways{
+      "cancel", "time_limit", "get_for", "coroutine", "asio", "asio_ends", "drop"};
   return absl::StrCat(
       ways.at(static_cast<std::size_t>(std::get<way>(row.param))),
       std::get<then>(row.param) == then::closes ? "_and_close" : "");
@@ -176,7 +189,13 @@ INSTANTIATE_TEST_SUITE_P(
     given_up_calls,
     testing::Combine(
         testing::Values(
-            way::cancel, way::time_limit, way::get_for, way::coroutine, way::asio, way::drop),
+            way::cancel,
+            way::time_limit,
+            way::get_for,
+            way::coroutine,
+            way::asio,
+            way::asio_ends,
+            way::drop),
         testing::Values(then::goes_on, then::closes)),
     name_of);
 
