@@ -1,10 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """Topics, tasks, queues, multimaps and buses with real processes, through a change of leader and an outage."""
 
+import itertools
 import json
+import os
+import subprocess
 import unittest
 
-from cluster import Cluster, wait_until
+from cluster import PATIENCE, Cluster, wait_until
 
 
 class Messaging(unittest.TestCase):
@@ -66,6 +69,17 @@ class Messaging(unittest.TestCase):
         self.assertEqual(waits.wait(), 128 + 2)
         self.expect("queue offer orders pears", "ok")
         self.expect("queue poll orders", "pears")
+
+    def test_an_element_that_cannot_be_printed_stays(self):
+        self.expect("queue offer orders pears", "ok")
+        reader, writer = os.pipe()
+        os.close(reader)
+        with open("/dev/full", "wb") as full, open(writer, "wb") as without_reader:
+            for verb, (output, code) in itertools.product(("poll", "take"), ((full, 3), (without_reader, 141))):
+                done = subprocess.run([self.cluster.program, "queue", verb, "orders", "--connect", self.cluster.servers],
+                                      stdout=output, stderr=subprocess.PIPE, timeout=PATIENCE, check=False)
+                self.assertEqual(done.returncode, code, done.stderr)
+                self.expect("queue values orders --no-header", "pears")
 
     def test_collections_outlive_the_leader(self):
         self.expect("multimap put routes /shop host-1", "true")

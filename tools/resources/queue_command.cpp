@@ -48,21 +48,45 @@ int wait_for_element(const future<bytes>& taken, const stop_signals& signals, co
   return exit_ok;
 }
 
-int take(const arguments& a) {
+// Offers an element again if it cannot be printed.
+int print_removed(const std::string& element, const arguments& a) {
+  const int code = is_reader_gone()
+                       ? 128 + SIGPIPE
+                       : check_output(show(a, absl::StatusOr<bytes>{element}), a.failed);
+  if (code == exit_ok) return code;
+  const int offered = with_client(a, [&](const client& c) {
+    const absl::Status how = await(c.get<strings>(a.name).offer(element), a.timeout);
+    return how.ok() ? exit_ok : fail(a, how);
+  });
+  say(offered == exit_ok ? "The element was not printed, and is now at the end of the queue."
+                         : "The element was not printed, and may be lost. It is: " + element);
+  return code;
+}
+
+int remove_first(const arguments& a, const std::function<future<bytes>(const strings&)>& remove) {
   const stop_signals signals;
   std::optional<future<bytes>> taken;
   const int code = with_client(a, signals, [&](const client& c) {
-    const auto q = c.get<strings>(a.name);
-    taken =
-        a.wait ? q.take(*a.wait)
-               : resources::decoded<bytes>(q.take(), [](const std::string& e) { return bytes{e}; });
+    taken = remove(c.get<strings>(a.name));
     return wait_for_element(*taken, signals, a);
   });
+  if (!taken || !taken->is_ready()) return code;
   // An element may have arrived at the last moment. It has left the queue, so it must be printed.
-  const bool is_over = taken && taken->is_ready();
-  const bool has_element = is_over && taken->get().value_or(bytes{}).has_value();
-  return is_over && (code == exit_ok || has_element) ? check_output(show(a, taken->get()), a.failed)
-                                                     : code;
+  if (const bytes element = taken->get().value_or(bytes{})) return print_removed(*element, a);
+  return code == exit_ok ? check_output(show(a, taken->get()), a.failed) : code;
+}
+
+int take(const arguments& a) {
+  return remove_first(a, [&a](const strings& q) {
+    if (a.wait) return q.take(*a.wait);
+    return resources::decoded<bytes>(q.take(), [](const std::string& e) { return bytes{e}; });
+  });
+}
+
+int poll(const arguments& given) {
+  arguments a = given;
+  a.wait = std::chrono::milliseconds{0};
+  return remove_first(a, [](const strings& q) { return q.poll(); });
 }
 
 int offer(const strings& q, const arguments& a) {
@@ -108,11 +132,11 @@ void add_writes(resource_verbs<strings, arguments>& verbs) {
       "Add an element at the end; exit code 1 if the queue is full",
       {takes::value("The element"), takes::no_as_answer},
       offer);
-  verbs.add(
+  verbs.add_program(
       "poll",
       "Remove and print the first element; exit code 1 if there is none",
       {takes::no_as_answer},
-      [](auto& q, auto& a) { return finish(a, q.poll()); });
+      poll);
   verbs.add(
       "remove",
       "Remove the first element that is equal; exit code 1 if there is none",
