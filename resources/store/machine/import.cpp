@@ -45,10 +45,10 @@ absl::Status machine::check(const proto::Import& op) const {
 // An imported lease has no owner, so that whoever held it at etcd may renew it.
 void machine::apply(commit_context& c, const proto::Import& op) {
   absl::Status allowed = validate(op);
-  if (!began_.is_none() && !import_.is_copy()) allowed.Update(error_for(refusal::used_store));
   const bool names_source = c.version() >= 3 && op.begins() && op.source() != 0;
   if (names_source && source_ != 0 && op.source() != source_ && !op.replaces_source())
     allowed.Update(error_for(refusal::other_source));
+  if (!began_.is_none() && !import_.is_copy()) allowed.Update(error_for(refusal::used_store));
   allowed.Update(import_.check(op, c.session()));
   if (allowed.ok()) allowed = check(op);
   if (!allowed.ok()) return c.fail(allowed);

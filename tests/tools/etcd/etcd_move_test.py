@@ -95,6 +95,8 @@ class Move(unittest.TestCase):
         for flags in ((), ("--catch-up",)):
             self.assertIn("a copy of another etcd", self.copy("--from-etcd", f"http://127.0.0.1:{other.port}", *flags, code=1).stderr)
         self.assertEqual(content_of(self.new), content_of(self.old))
+        self.new.put("written here")
+        self.assertIn("a copy of another etcd", self.copy("--from-etcd", f"http://127.0.0.1:{other.port}", code=1).stderr)
 
     def test_a_snapshot_whose_revision_was_bumped(self):
         """Debian's etcd cannot bump. So its last record becomes the empty one that `etcdutl snapshot restore` adds."""
