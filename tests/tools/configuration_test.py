@@ -58,9 +58,17 @@ class Files(unittest.TestCase):
     def test_help_after_a_command_is_no_success(self):
         for verb in (("lock", "run"), ("tasks", "work")):
             self.assertEqual(call(*verb, "name", "-h").returncode, 0, verb)
-            done = call(*verb, "name", "psql", "-h", "db1")
-            self.assertEqual((done.returncode, done.stdout), (2, ""))
-            self.assertIn("write -- before it", done.stderr)
+            for command in ("psql -h db1", "ssh host -- psql -h db1"):
+                done = call(*verb, "name", *command.split())
+                self.assertEqual((done.returncode, done.stdout), (2, ""), command)
+                self.assertIn("write -- before it", done.stderr)
+
+    def test_an_option_that_a_command_does_not_get_is_named(self):
+        with Cluster(1) as cluster:
+            done = cluster.call("lock", "run", "name", "echo", "pods", "-o", "json")
+            self.assertEqual((done.returncode, done.stdout), (0, "pods\n"))
+            self.assertIn("--output is read as an option of atomix", done.stderr)
+            self.assertEqual(cluster.call("lock", "run", "name", "-o", "json", "echo", "pods").stderr, "")
 
     def test_wrong_files(self):
         for content, words in (('id = "a"\nid = "b"', "line 2, was given in line 1"),

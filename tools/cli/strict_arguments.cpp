@@ -193,10 +193,15 @@ std::optional<std::string> find_help_in_command(const CLI::App& app) {
     return find_help_in_command(*chosen.front());
   const std::vector<CLI::Option*>& given = app.parse_order();
   const auto command = std::ranges::find(given, app.get_option_no_throw("COMMAND"));
-  if (std::find(command, given.end(), app.get_help_ptr()) == given.end()) return std::nullopt;
+  if (command == given.end()) return std::nullopt;
+  bool has_help = std::find(command, given.end(), app.get_help_ptr()) != given.end();
+  // CLI11 gives the outer commands what follows a `--` inside the command.
+  for (const CLI::App* outer = app.get_parent(); outer != nullptr; outer = outer->get_parent())
+    has_help = has_help || outer->count("--help") != 0;
+  if (!has_help) return std::nullopt;
   return absl::StrFormat(
-      "Nothing was run: -h and --help are options of `%1$s`. To pass them to the command, write -- "
-      "before it: %1$s [OPTIONS] NAME -- COMMAND ...",
+      "Nothing was run: an option of the command, such as -h, was read as one of `%s`. To pass "
+      "options to the command, write -- before it.",
       full_name(app));
 }
 

@@ -128,6 +128,18 @@ std::string complaint_about_name(const CLI::App& noun, const std::string& name) 
   return wrong.empty() ? wrong : "NAME: " + wrong;
 }
 
+// They stay options of the verb, because existing scripts rely on that.
+void warn_of_options_behind(const CLI::Option& command, const CLI::App& verb) {
+  const std::vector<CLI::Option*>& given = verb.parse_order();
+  const auto stray =
+      std::find_if(std::ranges::find(given, &command), given.end(), [](const CLI::Option* option) {
+        return !option->get_positional();
+      });
+  if (stray == given.end()) return;
+  say((*stray)->get_name()
+      + " is read as an option of atomix. To pass options to the command, write -- before it.");
+}
+
 int run_if_valid(const verb_arguments& a, const std::function<int()>& run) {
   for (const auto& rule : a.rules)
     if (const std::string wrong = rule(); !wrong.empty()) return refuse_usage(wrong);
@@ -151,8 +163,9 @@ void verb_list::add_verb(
   for (const verb_option& add : options)
     add(verb, *into);
   const CLI::Option* command = verb.get_option_no_throw("COMMAND");
-  verb.callback([into, command, &exit_code = exit_code_, run = std::move(run)] {
+  verb.callback([into, command, &verb, &exit_code = exit_code_, run = std::move(run)] {
     if (command != nullptr) {
+      warn_of_options_behind(*command, verb);
       into->name = without_mark(into->name);
       // Use the raw arguments, because CLI11's conversion takes "{}" for an empty list.
       into->command.clear();
