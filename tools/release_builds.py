@@ -22,9 +22,10 @@ def build_release(commit: str, name: str = "atomix") -> Path:
     source.mkdir(parents=True, exist_ok=True)
     files = subprocess.run(["git", "archive", commit], cwd=ROOT, stdout=subprocess.PIPE, check=True).stdout
     subprocess.run(["tar", "-x", "-C", str(source)], input=files, check=True)
+    # -w: a warning is an error there, and an earlier release cannot be corrected.
     subprocess.run(
         ["cmake", "-S", str(source), "-B", str(build), "-G", "Ninja", "-DCMAKE_BUILD_TYPE=Release", "-DATOMIX_TESTS=OFF",
-         "-DATOMIX_UNITY=ON", "-DATOMIX_SHARE_OBJECTS=OFF", "--no-warn-unused-cli"],
+         "-DATOMIX_UNITY=ON", "-DATOMIX_SHARE_OBJECTS=OFF", "-DCMAKE_CXX_FLAGS=-w", "--no-warn-unused-cli"],
         stdout=subprocess.DEVNULL, check=True)
     subprocess.run(["cmake", "--build", str(build), "--target", name], check=True)
     return program

@@ -5,6 +5,7 @@
 #include "sim/checker/history/utf8.hpp"
 
 #include <algorithm>
+#include <string>
 #include <utility>
 
 namespace atomix::checker {
@@ -19,10 +20,10 @@ edn_scanner::byte_kinds edn_scanner::kinds_of_bytes(bool is_json) {
   byte_kinds kinds{};
   for (std::size_t code = 0; code < kinds.size(); ++code) {
     const char c = static_cast<char>(code);
+    const std::string text(1, c);
     if (code >= 0xc0) kinds[code] = byte_kind::wide;
-    if (first_space({&c, 1}) != 0 || c == ',' || (is_json && c == ':'))
-      kinds[code] = byte_kind::space;
-    if (contains("()[]{}\";", {&c, 1})) kinds[code] = byte_kind::delimiter;
+    if (first_space(text) != 0 || c == ',' || (is_json && c == ':')) kinds[code] = byte_kind::space;
+    if (contains("()[]{}\";", text)) kinds[code] = byte_kind::delimiter;
   }
   return kinds;
 }
