@@ -57,7 +57,7 @@ void report_mended(const snapshot_keeper_state& s, const std::string& file) {
 // What has damaged one file may have hit others, such as the snapshot that replaces a segment.
 void scrub_after_repair(snapshots_self self) {
   auto& m = self->state.mending;
-  if (!m.segments.empty() || !m.snapshots.empty()) return;
+  if (!m.segments.empty()) return;
   ++m.extra_passes;
   self->send(snapshots_actor{self}, scrub_due{});
 }
@@ -158,12 +158,11 @@ void on_damaged_snapshot(snapshots_self self, index_t snapshot, const absl::Stat
 void continue_mending(snapshots_self self) {
   auto& s = self->state;
   s.mending.is_planned = false;
-  const auto mended = std::erase_if(s.mending.snapshots, [&](index_t snapshot) {
+  std::erase_if(s.mending.snapshots, [&](index_t snapshot) {
     if (!mend_snapshot(self, snapshot)) return false;
     report_mended(s, raft::snapshot_name(snapshot));
     return true;
   });
-  if (mended != 0) scrub_after_repair(self);
   if (s.mending.segments.empty()) {
     if (!s.mending.snapshots.empty()) plan_mending(self);
     return;
