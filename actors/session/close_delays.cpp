@@ -29,6 +29,7 @@ bool close_delays::defer(std::function<void()> close) {
   is_closing_ = true;
   if (count_ != 0 && !has_ended_) {
     deferred_.push_back(std::move(close));
+    has_deferred_ = true;
     return true;
   }
   lock.unlock();

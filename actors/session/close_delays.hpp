@@ -6,6 +6,7 @@
 
 #include <absl/status/statusor.h>
 
+#include <atomic>
 #include <cstddef>
 #include <functional>
 #include <memory>
@@ -23,11 +24,14 @@ class close_delays : public std::enable_shared_from_this<close_delays> {
   bool defer(std::function<void()> close);
   /// Calls the deferred functions now. Later ones are not deferred.
   void end();
+  /// Whether a close has ever been deferred.
+  [[nodiscard]] bool has_deferred() const { return has_deferred_; }
 
  private:
   void remove();
 
   const fork_mark made_;
+  std::atomic<bool> has_deferred_ = false;
   std::mutex mutex_;  // guards all below
   std::size_t count_ = 0;
   bool is_closing_ = false;

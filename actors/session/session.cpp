@@ -5,10 +5,12 @@
 #include "actors/session/close_delays.hpp"
 #include "actors/session/complete_call.hpp"
 #include "actors/session/member_reads.hpp"
+#include "actors/session/owner_calls.hpp"
 #include "actors/session/session_actor.hpp"
 #include "actors/session/session_clock.hpp"
 #include "actors/session/withdrawable.hpp"
 
+#include "resources/handle/closing_permit.hpp"
 #include "resources/handle/serving/background_work.hpp"
 
 #include "raft/base/forks.hpp"
@@ -24,8 +26,8 @@
 namespace atomix::actors {
 namespace {
 
-// A client waits 1.5 s for its close. What goes back within this time is still sent.
-constexpr std::chrono::milliseconds close_delay_max{1'250};
+constexpr std::uint64_t deferred_close_ms_max = 1'000;  // as for any other close
+constexpr std::uint64_t reading_ms = 75;  // for a user's thread to read a reply that has come
 
 std::uint64_t bounded_ms(std::chrono::milliseconds time) {
   return static_cast<std::uint64_t>(std::clamp(time, {}, resources::longest_wait).count());
@@ -83,6 +85,7 @@ class session_proxy final : public session {
     const auto made = std::make_shared<session_proxy>(
         caf::actor_cast<session_actor>(actor_), mailbox_, 0, reads_);
     made->caller_ = std::make_shared<const std::string>(principal);
+    made->delays_ = delays_;
     return made;
   }
 
@@ -99,7 +102,7 @@ class session_proxy final : public session {
     session_call call{true, resource, std::move(operation), level, std::move(done)};
     const auto& lock = mailbox_->options().turn_lock;
     const auto answer = [&] {
-      return *reads_ != nullptr && (*reads_)->answer_directly(call);
+      return *reads_ != nullptr && !delays_->has_deferred() && (*reads_)->answer_directly(call);
     };
     if (!lock || level == consistency::atomic || !lock->try_between_turns(answer))
       add(std::move(call));
@@ -119,10 +122,7 @@ class session_proxy final : public session {
         delays_->defer([mailbox = mailbox_, actor = actor_, how, done = std::move(done)] {
           mailbox->close(done, [&] { send_to_session(actor, how); });
         });
-    if (!is_deferred) return;
-    // The wait ends when the timer has fired, and also if the session drops it.
-    const std::shared_ptr<void> limit{nullptr, [delays = delays_](void*) { delays->end(); }};
-    call_after(close_delay_max, [limit] {});
+    if (is_deferred) limit_deferred_close();
   }
   // A session that is over refuses the call by itself, and says why.
   [[nodiscard]] absl::StatusOr<std::shared_ptr<void>> delay_close() override {
@@ -220,7 +220,25 @@ class session_proxy final : public session {
 
  private:
   [[nodiscard]] bool is_inherited() const { return was_inherited_ || made_.is_inherited(); }
+  // The close waits for the replies under way, and then only briefly: a result may never be read.
+  void limit_deferred_close() {
+    const auto give_up = [actor = actor_, delays = delays_] {
+      delays->end();
+      send_to_session(actor, session_close{.expires = true});
+    };
+    send_to_session(actor_, session_timer{deferred_close_ms_max, give_up});
+    const resources::closing_permit permit;
+    // Any query is answered after all earlier commands.
+    resources::when_ready(
+        resource_exists(*this, "any"), [actor = actor_, delays = delays_](const auto&) {
+          // The delays end when the timer has fired, and also if the session drops it.
+          const std::shared_ptr<void> limit{nullptr, [delays](void*) { delays->end(); }};
+          send_to_session(actor, session_timer{reading_ms, [limit] {}});
+        });
+  }
   void add(session_call&& call, const std::function<absl::Status()>& condition = nullptr) {
+    if (delays_->has_deferred() && !resources::closing_permit::is_held())
+      return complete_call(call.done, session_has_ended());
     call.caller = caller_;
     mailbox_->add(std::move(call), [this] { send_to_session(actor_, calls_due{}); }, condition);
   }
@@ -233,7 +251,7 @@ class session_proxy final : public session {
   shared_reads reads_;
   std::shared_ptr<const std::string> caller_;
   std::atomic<bool> must_expire_ = false;  // a close must not release what the session holds
-  const std::shared_ptr<close_delays> delays_ = std::make_shared<close_delays>();
+  std::shared_ptr<close_delays> delays_ = std::make_shared<close_delays>();
   std::mutex work_mutex_;
   std::vector<std::weak_ptr<background_work>> work_;
 };

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/queue/element_return.hpp"
 
+#include "resources/handle/closing_permit.hpp"
 #include "resources/handle/retry_when_full.hpp"
 #include "resources/queue/machine.hpp"
 #include "resources/queue/queue_base.hpp"
@@ -98,7 +99,11 @@ void element_return::send(const std::string& operation) {
     self->returned_.set(how);
     self->settle();
   };
-  command_with_retry(by, {queue_, std::string{machine::type_name}}, operation, done);
+  const auto call = [queue = queue_, operation](invoker& session, completion ended) {
+    const closing_permit permit;
+    session.command({queue, std::string{machine::type_name}}, operation, std::move(ended));
+  };
+  call_with_retry(by, call, done);
 }
 
 absl::Status element_return::after_error(const std::string& element, const absl::Status& error) {

@@ -73,12 +73,12 @@ enum class dropping : std::uint8_t { gives_up, keeps };
 
 template <class T>
 task<> await_in_coroutine(future<T> call) {
-  co_await call;
+  static_cast<void>(co_await call);
 }
 
 template <class T>
 ::asio::awaitable<void> await_in_asio(future<T> call) {
-  co_await async_wait(std::move(call));
+  static_cast<void>(co_await async_wait(std::move(call)));
 }
 
 /// Returns whether the caller may still get the result, from the future that it holds then.
@@ -213,7 +213,10 @@ TEST_F(undecodable_element, survives_a_close_that_begins_before_it_is_read) {
   const auto taken = numbers.take();
   ASSERT_TRUE(wait_until([&] { return taken.is_ready(); }));
   const std::jthread closing{[this] { consumer.close(); }};
-  ASSERT_TRUE(wait_until([&] { return !consumer.session()->delay_close().ok(); }));
+  // The close waits only briefly, so this thread must not sleep.
+  while (consumer.session()->delay_close().ok() && consumer.state() != session_state::closed) {
+  }
+  EXPECT_TRUE(absl::IsFailedPrecondition(numbers.offer(1).get()));
   EXPECT_TRUE(absl::IsInvalidArgument(taken.get().status()));
   EXPECT_EQ(await(raw.size()).value(), 1U);
 }
