@@ -138,9 +138,8 @@ member_answers of_named_clusters(const member_answers& given, const std::string&
       kept.insert(each);
   }
   for (const std::string& address : addresses_listed_in(kept).missed) {
-    if (given.contains(address))
-      kept.try_emplace(
-          address, absl::UnavailableError("a server of another cluster answers there"));
+    if (!given.contains(address)) continue;
+    kept.try_emplace(address, absl::UnavailableError("a server of another cluster answers there"));
   }
   return kept;
 }
