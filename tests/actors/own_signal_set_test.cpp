@@ -60,6 +60,7 @@ class waiting_program {
   waiting_program() { started_.get_future().wait(); }
   waiting_program(const waiting_program&) = delete;
   waiting_program& operator=(const waiting_program&) = delete;
+  // NOLINTNEXTLINE(bugprone-exception-escape): an exception ends the test
   ~waiting_program() { stop_.set(absl::OkStatus()); }
 
   [[nodiscard]] bool ends() {
