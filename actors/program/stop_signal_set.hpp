@@ -20,6 +20,7 @@ class stop_signal_set {
   explicit stop_signal_set(asio::io_context& loop) : signals_(loop), next_check_(loop) {}
   stop_signal_set(const stop_signal_set&) = delete;
   stop_signal_set& operator=(const stop_signal_set&) = delete;
+  // NOLINTNEXTLINE(bugprone-exception-escape): an exception ends the process
   ~stop_signal_set() { stop_listening(); }
 
   /// Calls `on_signal` on the loop, with the number of each signal that arrives.
