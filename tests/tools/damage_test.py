@@ -223,8 +223,8 @@ class Damage(unittest.TestCase):
         harms = (Path.unlink, lambda path: os.truncate(path, 0), lambda path: os.replace(shutil.copy(path, self.folder("copy")), path))
         for number, harm in enumerate(harms, 1):
             harm(max(self.folder("n1").glob("*.log")))
-            self.cluster.output("value", "set", "later", number)
-            self.logs("n1", "the damage is mended", number)
+            wait_until(lambda n=number: self.cluster.output("value", "set", "later", n)
+                       and self.cluster.log("n1").count("the damage is mended") >= n, "the segment is replaced")
             self.cluster.kill("n1")
             self.cluster.start("n1")
             wait_until(lambda: self.read("n1") == WRITTEN, "the value is there")

@@ -76,7 +76,7 @@ class segmented_log final : public log {
   [[nodiscard]] absl::Status failure() const;
   absl::Status write_seal();
   void mark_end();
-  [[nodiscard]] absl::Status check_current() const;
+  [[nodiscard]] absl::Status check_current();
   absl::Status fill_ahead();
   [[nodiscard]] std::uint64_t end_of_scrub(scrub_position& at) const;
 
@@ -105,6 +105,7 @@ class segmented_log final : public log {
   bool marks_end_ = false;  // from the first call of `seal` on
   const bool is_outdated_;
   std::atomic<bool> lacks_room_ = false;
+  std::atomic<bool> was_current_missing_ = false;  // at the last call of `check_current`
 
   // Order of locking: fill, read, state.
   std::mutex fill_mutex_;  // guards the extension of files, and the next two fields

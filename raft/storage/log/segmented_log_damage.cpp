@@ -96,13 +96,20 @@ void segmented_log::mark_end() {
 
 /// Writes to a file that was deleted, replaced or truncated succeed, and are lost. So this looks
 /// for the last batch under the file's name. Returns only an error with a `damaged_segment`.
-absl::Status segmented_log::check_current() const {
+absl::Status segmented_log::check_current() {
   std::unique_lock guard(state_mutex_);
   const std::shared_ptr<segment_file> segment = current_;
   const std::uint64_t offset = last_batch_at_;
   guard.unlock();
   if (offset == 0) return absl::OkStatus();
   const auto named = files_.open(segment->path, open_mode::existing);
+  // If the whole directory is being deleted, no repair can work, and the member must stay up for a
+  // backup. A later check tells the two apart.
+  const bool is_missing = absl::IsNotFound(named.status());
+  const bool was_missing = was_current_missing_.exchange(is_missing);
+  if (is_missing
+      && !(was_missing && read_identity(files_, options_.directory).value_or(std::nullopt)))
+    return absl::OkStatus();
   const absl::Status found =
       named.ok()
           ? record_check{**named, segment->path, uuid_, segment->sequence}.check_headers(offset)
