@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/history/session_calls.hpp"
 
+#include "resources/queue/machine.hpp"
+
 #include <absl/strings/substitute.h>
 
 #include <algorithm>
@@ -8,6 +10,14 @@
 
 namespace atomix::sim {
 namespace {
+
+/// A close waits for such a command, because it undoes an earlier call.
+bool gives_element_back(const recorded_call& call) {
+  using queue_machine = resources::queue::machine;
+  const std::string start =
+      resources::encode_op<queue_machine::commands>(resources::queue::proto::GiveBack{});
+  return call.resource.type == queue_machine::type_name && call.operation.starts_with(start);
+}
 
 class calls_of_session {
  public:
@@ -62,7 +72,7 @@ class calls_of_session {
       const recorded_call& call = book_.calls()[position];
       const bool is_later = call.call_order > s_.left_order;
       const bool is_in_log = !places.calls[position].is_none();
-      if (is_later && is_in_log)
+      if (is_later && is_in_log && !gives_element_back(call))
         return object("closing keeps order", position, "is carried out after the close");
       const bool is_cut_short = call.code == absl::StatusCode::kAborted && !call.is_query;
       if (is_complete && !is_later && is_cut_short && !is_in_log)
