@@ -3,20 +3,58 @@
 
 #include "resources/queue/machine.hpp"
 
+#include "instrumentation/probe.hpp"
+
 #include <absl/strings/substitute.h>
 
 #include <algorithm>
+#include <optional>
+#include <set>
 #include <utility>
 
 namespace atomix::sim {
 namespace {
 
-/// A close waits for such a command, because it undoes an earlier call.
-bool gives_element_back(const recorded_call& call) {
-  using queue_machine = resources::queue::machine;
-  const std::string start =
-      resources::encode_op<queue_machine::commands>(resources::queue::proto::GiveBack{});
-  return call.resource.type == queue_machine::type_name && call.operation.starts_with(start);
+namespace queue_proto = resources::queue::proto;
+using queue_machine = resources::queue::machine;
+using queue_element = std::pair<std::string, std::string>;  // the queue's name, and the value
+
+template <class Command>
+std::optional<Command> queue_command_in(const recorded_call& call) {
+  const std::string tag = resources::encode_op<queue_machine::commands>(Command{});
+  if (call.is_query || call.resource.type != queue_machine::type_name) return std::nullopt;
+  Command command;
+  if (!call.operation.starts_with(tag)) return std::nullopt;
+  if (!command.ParseFromString(call.operation.substr(tag.size()))) return std::nullopt;
+  return command;
+}
+
+template <class Command, class Reply>
+void add_removed(const recorded_call& call, std::multiset<queue_element>& removed) {
+  Reply reply;
+  const bool is_answered = call.ok() && queue_command_in<Command>(call).has_value();
+  if (is_answered && reply.ParseFromString(call.result) && reply.has_value())
+    removed.emplace(call.resource.name, reply.value());
+}
+
+/// Returns the elements that the client of `s` has removed with calls before its close.
+std::multiset<queue_element> removed_before_close(
+    const client_history& book, const recorded_session& s) {
+  std::multiset<queue_element> removed;
+  for (const recorded_call& call : book.calls()) {
+    if (call.call_order > s.left_order || book.sessions()[call.session].first != s.first) continue;
+    add_removed<queue_proto::Poll, queue_proto::Found>(call, removed);
+    add_removed<queue_proto::Accept, queue_proto::Accepted>(call, removed);
+  }
+  return removed;
+}
+
+/// Whether `call` puts back one of `removed`, which then loses it. A close waits for such a call.
+bool gives_back_one_of(std::multiset<queue_element>& removed, const recorded_call& call) {
+  const auto command = queue_command_in<queue_proto::GiveBack>(call);
+  if (!command || removed.extract({call.resource.name, command->value()}).empty()) return false;
+  sometimes(probe::element_returned_during_close);
+  return true;
 }
 
 class calls_of_session {
@@ -68,11 +106,12 @@ class calls_of_session {
   /// `is_complete`: the close is in the log, and has not overtaken a lost frame.
   void check_close(const call_places& places, bool is_complete) {
     if (!s_.left) return;
+    std::multiset<queue_element> removed = removed_before_close(book_, s_);
     for (const std::size_t position : s_.calls) {
       const recorded_call& call = book_.calls()[position];
       const bool is_later = call.call_order > s_.left_order;
       const bool is_in_log = !places.calls[position].is_none();
-      if (is_later && is_in_log && !gives_element_back(call))
+      if (is_later && is_in_log && !gives_back_one_of(removed, call))
         return object("closing keeps order", position, "is carried out after the close");
       const bool is_cut_short = call.code == absl::StatusCode::kAborted && !call.is_query;
       if (is_complete && !is_later && is_cut_short && !is_in_log)

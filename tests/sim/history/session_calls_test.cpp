@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/history/session_calls.hpp"
 
+#include "resources/queue/machine.hpp"
+
 #include "tests/sim/history/judged_history.hpp"
 
 namespace atomix::sim {
@@ -39,6 +41,52 @@ TEST_F(session_calls, no_command_is_carried_out_after_the_close) {
   book.session_left(0);
   answer_add(call_add(1), commit_add(1, 1), 0, 1);
   EXPECT_EQ(history_violations(), checks{"closing keeps order"});
+}
+
+class queue_at_close : public session_calls {
+ protected:
+  void poll(const std::string& element) {
+    resources::queue::proto::Found reply;
+    reply.set_value(element);
+    carry_out(resources::queue::proto::Poll{}, reply.SerializeAsString());
+  }
+  void give_back(const std::string& element) {
+    resources::queue::proto::GiveBack command;
+    command.set_value(element);
+    carry_out(command, {});
+  }
+  [[nodiscard]] bool keeps_order() const {
+    return judge_session_calls(book, book.sessions()[0], {}, places_, frame_order::kept).empty();
+  }
+
+ private:
+  template <class Command>
+  void carry_out(const Command& command, const std::string& reply) {
+    recorded_call call;
+    call.resource = {"q", "queue"};
+    call.operation = resources::encode_op<resources::queue::machine::commands>(command);
+    const index_t at{places_.calls.size() + 1};
+    book.add_return(book.add_call(call), outcome{at, reply});
+    places_.calls.push_back(at);
+  }
+
+  call_places places_;
+};
+
+TEST_F(queue_at_close, gets_back_a_removed_element_once) {
+  poll("a");
+  book.session_left(0);
+  give_back("a");
+  EXPECT_TRUE(keeps_order());
+  give_back("a");
+  EXPECT_FALSE(keeps_order());
+}
+
+TEST_F(queue_at_close, gets_back_no_other_element) {
+  poll("a");
+  book.session_left(0);
+  give_back("b");
+  EXPECT_FALSE(keeps_order());
 }
 
 TEST_F(session_calls, commands_are_answered_in_order) {

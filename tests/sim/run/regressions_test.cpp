@@ -301,6 +301,12 @@ TEST(regression, an_older_program_may_be_refused) {
   clean_stored_run();
 }
 
+// The check of closes took the command that puts an element back for a call that comes too late.
+TEST(regression, an_element_goes_back_while_a_close_waits) {
+  const auto returned = static_cast<std::size_t>(probe::element_returned_during_close);
+  EXPECT_GT(clean_stored_run().probed[returned], 0U);
+}
+
 // The only server that a client was told of moved before the client had connected.
 TEST(regression, a_member_moves_only_when_the_clients_that_know_it_alone_have_connected) {
   scenario s;
