@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The real disk: the same promises, in a temporary directory.
+#include "raft/storage/damage.hpp"
 #include "raft/storage/files/posix_file_system.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -190,6 +191,24 @@ TEST_F(posix, shared_reads_equal_copies_and_outlive_the_file) {
   ASSERT_TRUE(files_->remove(in("f")).ok());
   for (const auto& [part, expected] : parts)
     EXPECT_TRUE(part.view() == expected) << part.size() << " bytes, expected " << expected.size();
+}
+
+// The pages behind the new end of a mapped file raise SIGBUS when they are read.
+TEST_F(posix, entries_of_a_segment_that_is_truncated_after_recovery_are_damaged) {
+  log_options large = options();
+  large.segment_bytes = 4U << 20U;
+  {
+    const opened o = open_log(*files_, large);
+    ASSERT_TRUE(o.writer.ok()) << o.writer.status();
+    ASSERT_TRUE(append_one(**o.writer, entries_of(1, 1, 10, 100'000)).ok());
+  }
+  opened again = open_log(*files_, large);
+  std::vector<entry>& entries = again.found.recovered.entries;
+  ASSERT_EQ(entries.size(), 10U);
+  std::filesystem::resize_file(in("data/0000000000000001.log"), 250'000);
+  std::size_t intact = 0;
+  EXPECT_EQ(damaged_segment(again.found.mapped.copy(entries, intact)), 1U);
+  EXPECT_EQ(intact, 2U);
 }
 
 TEST_F(posix, a_file_that_grew_is_synced_with_its_size) {
