@@ -3,6 +3,7 @@
 // it. The caller gets the thing, or it goes back.
 #include "actors/asio_operations.hpp"
 #include "actors/program/task.hpp"
+#include "actors/session/session.hpp"
 
 #include "resources/handle/forwarding_invoker.hpp"
 #include "resources/handle/time_limit.hpp"
@@ -81,7 +82,17 @@ template <class T>
   static_cast<void>(co_await async_wait(std::move(call)));
 }
 
-/// Returns whether the caller may still get the result, from the future that it holds then.
+/// Runs `act` on the thread of the session's callbacks, and waits for it.
+void among_callbacks(invoker& session, const std::function<void()>& act) {
+  const promise<void> done;
+  session.callbacks()->post([&act, done] {
+    act();
+    done.set(absl::OkStatus());
+  });
+  EXPECT_TRUE(await(done.get_future()).ok());
+}
+
+/// Returns the future of the call if the caller may still get the result from it.
 template <class T>
 std::optional<future<T>> give_up(way how, future<T> call, invoker& session) {
   if (how == way::cancel) {
@@ -94,9 +105,12 @@ std::optional<future<T>> give_up(way how, future<T> call, invoker& session) {
   } else if (how == way::get_for) {
     EXPECT_FALSE(call.get_for(milliseconds{1}).has_value());
   } else if (how == way::coroutine) {
-    task<> waiting = await_in_coroutine(std::move(call));
-    waiting.start(nullptr);
-    EXPECT_TRUE(waiting.withdraw());
+    // A task belongs to the thread that resumes it.
+    among_callbacks(session, [&call] {
+      task<> waiting = await_in_coroutine(std::move(call));
+      waiting.start(nullptr);
+      EXPECT_TRUE(waiting.withdraw());
+    });
   } else if (how == way::asio) {
     // A coroutine that is cancelled already destroys the operation in this way.
     [[maybe_unused]] const auto unstarted = async_wait(std::move(call));
@@ -212,12 +226,17 @@ struct undecodable_element : testing::Test {
 TEST_F(undecodable_element, survives_a_close_that_begins_before_it_is_read) {
   const auto taken = numbers.take();
   ASSERT_TRUE(wait_until([&] { return taken.is_ready(); }));
-  const std::jthread closing{[this] { consumer.close(); }};
-  // The close waits only briefly, so this thread must not sleep.
-  while (consumer.session()->delay_close().ok() && consumer.state() != session_state::closed) {
-  }
-  EXPECT_TRUE(absl::IsFailedPrecondition(numbers.offer(1).get()));
-  EXPECT_TRUE(absl::IsInvalidArgument(taken.get().status()));
+  // The close waits only briefly, but its timer cannot fire while this runs on the session's
+  // thread.
+  const promise<void> closed;
+  const auto session = std::dynamic_pointer_cast<actors::session>(consumer.session());
+  ASSERT_NE(session, nullptr);
+  session->call_after({}, [&, closed] {
+    session->close([closed] { closed.set(absl::OkStatus()); });
+    EXPECT_TRUE(absl::IsFailedPrecondition(numbers.offer(1).get()));
+    EXPECT_TRUE(absl::IsInvalidArgument(taken.get().status()));
+  });
+  ASSERT_TRUE(await(closed.get_future()).ok());
   EXPECT_EQ(await(raw.size()).value(), 1U);
 }
 
