@@ -80,7 +80,11 @@ void resource_table::update(
   hash_ -= std::exchange(one.hash_share, resources::share_of_hash(number, state_hash));
   hash_ += one.hash_share;
   const auto list_if = [number](bool holds, std::set<resource_number>& list) {
-    holds ? void(list.insert(number)) : void(list.erase(number));
+    if (holds) {
+      list.insert(number);
+    } else {
+      list.erase(number);
+    }
   };
   list_if(one.host->stayed_at().has_value(), unmigrated_);
   list_if(one.host->is_full(), full_);

@@ -151,7 +151,8 @@ void shard_member::on_members(const std::vector<group_member>& all) {
     });
   }
   const bool is_claimed = takes_part ? !stays_away && wanted == present.claims[me] : stays_away;
-  is_claimed ? end_round(absl::OkStatus()) : claim({options_.count, wanted, stays_away});
+  if (is_claimed) return end_round(absl::OkStatus());
+  claim({options_.count, wanted, stays_away});
 }
 
 void shard_member::claim(const shard_claim& wanted) {
