@@ -76,6 +76,8 @@ class Release827f15fa(unittest.TestCase):
         script = [path]
         if theme == "all_verbs":
             script = [PROJECT / "with_own_flags.py", json.dumps(names.of_kind("verb", names.read(GATE / f"{self.release}.names")))]
+        elif (self.release, theme) == ("827f15fa", "mistakes"):
+            script = [PROJECT / "with_repeated_deletion.py"]
         has_passed, output = attempt(python, "-B", *script, PYTHONPATH=str(folder))
         failures = {f"{path.name} {found[1]}": part[-3000:] for part in output.split("=" * 70)
                     if (found := re.match(r"\n(?:FAIL|ERROR): \S+ \(\w+\.([\w.]+)\)", part))}
