@@ -118,11 +118,12 @@ class session_proxy final : public session {
   void close(std::function<void()> done) override {
     if (is_inherited()) return done ? done() : void();
     const session_close how{.expires = must_expire_};
-    const bool is_deferred =
-        delays_->defer([mailbox = mailbox_, actor = actor_, how, done = std::move(done)] {
-          mailbox->close(done, [&] { send_to_session(actor, how); });
-        });
-    if (is_deferred) limit_deferred_close();
+    const auto begin = [mailbox = mailbox_, actor = actor_, how] {
+      mailbox->close([&] { send_to_session(actor, how); });
+    };
+    const bool is_open = mailbox_->announce_close(done);
+    if (delays_->defer(begin)) limit_deferred_close();
+    if (!is_open && done) done();
   }
   // A session that is over refuses the call by itself, and says why.
   [[nodiscard]] absl::StatusOr<std::shared_ptr<void>> delay_close() override {

@@ -264,10 +264,10 @@ bool session_lifecycle::expire_if_overdue(std::uint64_t now) {
 }
 
 void session_lifecycle::expire(std::uint64_t now) {
-  if (mailbox_.is_closing()) return stop(session_state::closed);
+  if (mailbox_.will_close()) return stop(session_state::closed);
   if (!mailbox_.options().reopen) return stop(session_state::expired);
   end_calls(session_state::expired);
-  if (mailbox_.is_closing()) return stop(session_state::closed);  // a listener has closed it
+  if (mailbox_.will_close()) return stop(session_state::closed);  // a listener has closed it
   sometimes(probe::session_reopened);
   is_reopening_ = limits_waits_ = true;
   mailbox_.set_state(session_state::connecting, session_id{});

@@ -82,17 +82,20 @@ void session_mailbox::wait_for_room(room_listener then, waker wake) {
   if (!std::exchange(is_woken_, true)) wake();
 }
 
-void session_mailbox::close(std::function<void()> done, waker wake) {
+bool session_mailbox::announce_close(const std::function<void()>& done) {
   // End the grants now: the cluster frees what the session holds before this client hears of it.
   if (const auto present = deadline()) present->end();
-  std::unique_lock lock{mutex_};
+  const std::lock_guard lock{mutex_};
+  will_close_ = true;
+  if (is_over_locked()) return false;
+  if (done) closers_.push_back(done);
+  return true;
+}
+
+void session_mailbox::close(waker wake) {
+  const std::lock_guard lock{mutex_};
   is_closing_ = true;
-  if (!is_over_locked()) {
-    if (done) closers_.push_back(std::move(done));
-    return wake();
-  }
-  lock.unlock();
-  if (done) done();
+  if (!is_over_locked()) wake();
 }
 
 listener_id session_mailbox::listen(const std::string& resource, event_listener listener) {
@@ -150,7 +153,7 @@ std::shared_ptr<grant_deadline> session_mailbox::begin_session(std::uint64_t unt
   const std::lock_guard lock{mutex_};
   is_session_open_ = true;
   deadline_ = std::make_shared<grant_deadline>(clock_, until_ms);
-  if (is_closing_) deadline_->end();
+  if (will_close_) deadline_->end();
   return deadline_;
 }
 
@@ -163,7 +166,7 @@ std::string session_mailbox::server_errors() const {
 // that was used at once had no `connect` to report why the servers turn it away.
 absl::Status session_mailbox::why_over_locked() const {
   if (!refusal_.ok()) return absl::FailedPreconditionError(refusal_.message());
-  if (!options_.is_used_at_once || is_closing_ || state_ != session_state::closed
+  if (!options_.is_used_at_once || will_close_ || state_ != session_state::closed
       || server_errors_.empty())
     return session_has_ended();
   return absl::FailedPreconditionError("no session: " + server_errors_locked());
@@ -348,6 +351,11 @@ void session_mailbox::confirm_close() {
   lock.unlock();
   for (const auto& done : closers)
     done();
+}
+
+bool session_mailbox::will_close() const {
+  const std::lock_guard lock{mutex_};
+  return will_close_;
 }
 
 bool session_mailbox::is_closing() const {

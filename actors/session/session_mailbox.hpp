@@ -61,7 +61,11 @@ class session_mailbox {
   void add(
       session_call&& call, waker wake, const std::function<absl::Status()>& condition = nullptr);
   void wait_for_room(room_listener then, waker wake);
-  void close(std::function<void()> done, waker wake);
+  /// The first step of a close: the grants end, and an expiry closes the session. `done` is kept
+  /// for `confirm_close`. Returns false instead if the session is over.
+  [[nodiscard]] bool announce_close(const std::function<void()>& done);
+  /// The second step: later calls are refused.
+  void close(waker wake);
   listener_id listen(const std::string& resource, event_listener listener);
   listener_id watch_state(state_listener listener);
   void forget(listener_id listener);
@@ -99,8 +103,10 @@ class session_mailbox {
   /// `connected` again.
   void record_refusal(absl::Status why);
   void record_closed(closed_session which);
-  /// Calls the `done` of each `close`. Requires: `is_over`.
+  /// Calls the `done` of each close. Requires: `is_over`.
   void confirm_close();
+  /// Whether `announce_close` was called.
+  [[nodiscard]] bool will_close() const;
   [[nodiscard]] bool is_closing() const;
   /// Whether the session has ended, and no other follows.
   [[nodiscard]] bool is_over() const;
@@ -128,6 +134,7 @@ class session_mailbox {
   std::size_t late_calls_bytes_ = 0;
   bool is_woken_ = false;
   std::vector<room_listener> waiting_for_room_;
+  bool will_close_ = false;
   bool is_closing_ = false;
   std::vector<std::function<void()>> closers_;
   listener_id last_listener_;

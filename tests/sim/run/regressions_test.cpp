@@ -307,6 +307,11 @@ TEST(regression, an_element_goes_back_while_a_close_waits) {
   EXPECT_GT(clean_stored_run().probed[returned], 0U);
 }
 
+// The session expired while its close waited for a poll, and reported its grants as lost.
+TEST(regression, a_close_that_waits_reports_no_loss) {
+  clean_stored_run();
+}
+
 // The only server that a client was told of moved before the client had connected.
 TEST(regression, a_member_moves_only_when_the_clients_that_know_it_alone_have_connected) {
   scenario s;
