@@ -126,6 +126,7 @@ TEST_F(leading, a_refused_client_says_why_its_leadership_has_ended) {
 TEST_F(leading, another_count_of_shards_starts_after_all_old_functions_have_ended) {
   const promise<void> go_on;
   const auto old_work = [&](std::size_t, const std::stop_token& stop, const fenced_grant&) {
+    told.add("the old function runs");
     wait_for(stop);
     await(go_on.get_future()).IgnoreError();
   };
@@ -134,7 +135,7 @@ TEST_F(leading, another_count_of_shards_starts_after_all_old_functions_have_ende
     wait_for(stop);
   };
   const shards before{one.get<group>("g"), {1, "before"}, old_work};
-  ASSERT_TRUE(wait_until([&] { return before.owned().size() == 1; }));
+  ASSERT_TRUE(told.await("the old function runs"));
   const shards after{other.get<group>("g"), {2, "after"}, new_work};
   ASSERT_TRUE(wait_until([&] { return absl::IsFailedPrecondition(after.last_error()); }));
   before.stop();
