@@ -111,11 +111,11 @@ set(ATOMIX_PUBLIC_HEADERS
     sim/checker/models/model.hpp
     sim/checker/models/stand_ins.hpp
     sim/checker/search/search.hpp
-    sim/guest/command.hpp
     sim/guest/settings/command_options.hpp
-    sim/resources/user_type.hpp
+    sim/service/resources/user_type.hpp
     sim/testing/checked_machine.hpp
     sim/testing/client.hpp
+    sim/testing/command.hpp
     sim/testing/experiment.hpp
     sim/testing/generated_operations.hpp
     sim/testing/nodes.hpp
@@ -183,6 +183,9 @@ foreach(header callback_guard.hpp callback_queue.hpp callback_site.hpp off_loop.
   atomix_forward(resources/handle/${header} resources/handle/callbacks/${header})
 endforeach()
 
+atomix_forward(sim/guest/command.hpp sim/testing/command.hpp)
+atomix_forward(sim/resources/user_type.hpp sim/service/resources/user_type.hpp)
+
 # Values belonged to the checker.
 foreach(header shared.hpp value.hpp)
   atomix_forward(sim/checker/${header} actors/history/${header})
@@ -201,7 +204,7 @@ foreach(header actors/client actors/recovery actors/replica actors/base/version 
                resources/handle/consistency resources/handle/future resources/handle/handle resources/handle/reply
                resources/host/machine_registry resources/machine/listeners
                resources/state/large_map sim/testing/testing actors/program/context actors/program/task actors/run
-               raft/base/signals sim/guest/command resources/handle/callbacks/callback_scope
+               raft/base/signals sim/testing/command resources/handle/callbacks/callback_scope
                resources/leadership/leadership resources/leadership/shards)
   cmake_path(GET header FILENAME name)
   atomix_umbrella(${name} ${header}.hpp)
@@ -236,7 +239,7 @@ endfunction()
 # NAME:LIBRARIES:WORLD. atomix::NAME only links the libraries. CMake refuses a program that links both worlds.
 set(ATOMIX_PUBLIC_TARGETS "")
 foreach(public client:atomix_client,atomix_context,atomix_embedding:real client_only:atomix_client,atomix_context:real
-               server:atomix_context,atomix_embedding:real testing:atomix_guest,atomix_testing:simulated)
+               server:atomix_context,atomix_embedding:real testing:atomix_systems,atomix_testing:simulated)
   string(REPLACE ":" ";" public "${public}")
   list(GET public 0 name)
   list(GET public 1 library)

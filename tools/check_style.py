@@ -27,11 +27,23 @@ Ban = namedtuple("Ban", "rule where allowed pattern instead")
 # Who may include whom: folder -> (folders of this project, other libraries). `std` is the C++ library,
 # `posix` the C headers of the system. The longest path that matches counts.
 ANY = ("",)
-# Folders of the simulator: each may use those before it.
-SIMULATOR = ("engine/", "report/", "resources/", "recording/", "network/", "disk/", "history/", "invariants/",
-             "cluster/", "faults/", "operator/context/", "operator/requests/", "operator/mistakes/", "operator/invariants/",
-             "operator/disaster/", "operator/access/", "operator/", "epilogues/", "workload/", "nodes/",
-             "scenario/", "run/", "real/", "testing/", "guest/")
+# What the general simulator may know of the product: no Raft, no messages of our protocol, no log, no resource type.
+INTERFACES = ("instrumentation/", "raft/base/", "actors/base/", "actors/program/", "actors/history/", "resources/handle/",
+              "net/address.hpp", "net/datagrams.hpp", "net/frame.hpp", "net/transport.hpp", "raft/storage/file_system.hpp")
+PRODUCT = ("instrumentation/", "raft/", "net/", "resources/", "actors/")
+# The wings of the simulator: path -> (what it may use, its folders). Each folder may also use those before it.
+WINGS = {
+    "sim/world/": (INTERFACES, ("engine/", "record/", "recording/", "network/", "disk/", "hosts/", "plans/", "faults/", "nodes/")),
+    "sim/guest/": ((*INTERFACES, "sim/world/", "sim/checker/"), ("",)),
+    "sim/service/": (
+        (*PRODUCT, "sim/world/", "sim/checker/"),
+        ("resources/", "wire/", "damage/", "history/", "invariants/", "cluster/", "faults/", "operator/context/", "operator/requests/",
+         "operator/mistakes/", "operator/invariants/", "operator/disaster/", "operator/access/", "operator/", "epilogues/", "workload/"),
+    ),
+    "sim/": (
+        (*PRODUCT, "sim/world/", "sim/checker/", "sim/guest/", "sim/service/"), ("report/", "run/scenario/", "run/", "real/", "testing/"),
+    ),
+}
 LAYERS = {
     "instrumentation/": (("instrumentation/",), ("std", "absl/")),
     "raft/base/": (("raft/base/",), ("std", "absl/")),
@@ -52,9 +64,11 @@ LAYERS = {
     "examples/": (("examples/", "atomix/"), ("std", "absl/", "atomix/", "caf/", "google/protobuf/", "gtest/", "rapidcheck", "raft.h", "asio")),
 }
 
-for place, folder in enumerate(SIMULATOR, 1):
-    below = tuple(f"sim/{other}" for other in SIMULATOR[:place])
-    LAYERS[f"sim/{folder}"] = (("instrumentation/", "raft/", "net/", "resources/", "actors/", "sim/checker/", *below), ANY)
+for wing, (outside, folders) in WINGS.items():
+    for place, folder in enumerate(folders, 1):
+        LAYERS[wing + folder] = ((*outside, *(wing + other for other in folders[:place])), ANY)
+# The record of a run holds calls as the checker reads them.
+LAYERS["sim/world/record/"] = ((*LAYERS["sim/world/record/"][0], "sim/checker/history/"), ANY)
 
 # Inside of these folders: subfolder -> the other subfolders that it may use. "" stands for the files at the top,
 # "*" for all subfolders that are not named here. No subfolder may use the top, but for Protobuf messages.
@@ -81,7 +95,6 @@ SUBFOLDERS: dict[str, dict[str, tuple[str, ...]]] = {
         "kernel": ("base", "tracing", "files", "ip", "sockets"), "calls": ("base", "tracing", "files", "kernel", "sockets"),
         "scheduler": ("base", "tracing", "files", "kernel", "calls"),
         "workloads": (), "settings": ("workloads",), "roles": ("ip", "kernel", "scheduler", "workloads", "settings"),
-        "": ("workloads", "settings", "roles"),
     },
     "sim/checker/": {
         "history": (), "formats": ("history",), "models": ("history",), "search": ("history", "models"),

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The production scheduler: one thread runs sockets, timers and actors (the simulator's twin
-/// is sim/engine/coordinator.hpp). Asio's `io_context` is the loop; CAF's runnable actors are
+/// is sim/world/engine/coordinator.hpp). Asio's `io_context` is the loop; CAF's runnable actors are
 /// drained in it.
 ///
 ///   turn := wait for a socket, completion or timer -> ready sockets and completions

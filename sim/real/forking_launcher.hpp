@@ -5,7 +5,7 @@
 #pragma once
 
 #include "actors/launch/process_launcher.hpp"
-#include "sim/workload/system_under_test.hpp"
+#include "sim/service/workload/system_under_test.hpp"
 
 #include <csignal>
 

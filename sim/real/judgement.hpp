@@ -2,12 +2,12 @@
 /// \file What the history of a run, and the logs on its disks, say about it.
 #pragma once
 
-#include "sim/history/client_history.hpp"
-#include "sim/history/log_order_check.hpp"
 #include "sim/real/stalls.hpp"
 #include "sim/real/torture_run.hpp"
-#include "sim/report/record.hpp"
-#include "sim/workload/system_under_test.hpp"
+#include "sim/service/history/client_history.hpp"
+#include "sim/service/history/log_order_check.hpp"
+#include "sim/service/workload/system_under_test.hpp"
+#include "sim/world/record/record.hpp"
 
 #include "raft/core/entry.hpp"
 

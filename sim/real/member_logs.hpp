@@ -2,7 +2,7 @@
 /// \file What the members of a cluster have on their disks when the run is over.
 #pragma once
 
-#include "sim/history/log_order_check.hpp"
+#include "sim/service/history/log_order_check.hpp"
 
 #include "raft/core/entry.hpp"
 

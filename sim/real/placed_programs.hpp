@@ -2,7 +2,7 @@
 /// \file Which of a user's programs run on which computer.
 #pragma once
 
-#include "sim/workload/system_under_test.hpp"
+#include "sim/service/workload/system_under_test.hpp"
 
 #include <vector>
 

@@ -11,7 +11,7 @@
 #include "sim/real/process_events.hpp"
 
 #include "sim/checker/formats/edn.hpp"
-#include "sim/recording/recorder.hpp"
+#include "sim/world/recording/recorder.hpp"
 
 #include "raft/base/check.hpp"
 #include "raft/base/visible_text.hpp"

@@ -6,7 +6,7 @@
 #include "actors/program/program_observer.hpp"
 #include "sim/real/placed_programs.hpp"
 #include "sim/real/tag_changes.hpp"
-#include "sim/workload/process_health.hpp"
+#include "sim/world/nodes/process_health.hpp"
 
 #include <fstream>
 #include <map>

@@ -2,8 +2,8 @@
 #include "sim/real/real_clients.hpp"
 
 #include "actors/runtime/reactor.hpp"
-#include "sim/engine/numbered_names.hpp"
 #include "sim/real/routed_transport.hpp"
+#include "sim/world/engine/numbered_names.hpp"
 
 #include <absl/strings/str_cat.h>
 

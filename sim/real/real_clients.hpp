@@ -4,18 +4,18 @@
 #pragma once
 
 #include "actors/runtime/runtime.hpp"
-#include "sim/cluster/client_computers.hpp"
-#include "sim/engine/violations.hpp"
-#include "sim/engine/world.hpp"
-#include "sim/history/client_history.hpp"
 #include "sim/real/process_events.hpp"
 #include "sim/real/stalls.hpp"
 #include "sim/real/torture_run.hpp"
-#include "sim/recording/recorder.hpp"
-#include "sim/report/record.hpp"
-#include "sim/scenario/scenario.hpp"
-#include "sim/workload/system_under_test.hpp"
-#include "sim/workload/workload.hpp"
+#include "sim/run/scenario/scenario.hpp"
+#include "sim/service/cluster/client_computers.hpp"
+#include "sim/service/history/client_history.hpp"
+#include "sim/service/workload/system_under_test.hpp"
+#include "sim/service/workload/workload.hpp"
+#include "sim/world/engine/violations.hpp"
+#include "sim/world/engine/world.hpp"
+#include "sim/world/record/record.hpp"
+#include "sim/world/recording/recorder.hpp"
 
 #include "net/address.hpp"
 

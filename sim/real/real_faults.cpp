@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/real/real_faults.hpp"
 
-#include "sim/faults/fault_details.hpp"
+#include "sim/world/plans/fault_details.hpp"
 
 #include <absl/strings/str_cat.h>
 

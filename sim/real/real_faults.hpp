@@ -3,13 +3,13 @@
 #pragma once
 
 #include "actors/launch/local_cluster.hpp"
-#include "sim/engine/time.hpp"
-#include "sim/faults/fault_plan.hpp"
-#include "sim/faults/fault_schedule.hpp"
-#include "sim/faults/fault_words.hpp"
-#include "sim/faults/idle_steps.hpp"
 #include "sim/real/fault_network.hpp"
 #include "sim/real/tag_changes.hpp"
+#include "sim/world/engine/time.hpp"
+#include "sim/world/faults/fault_schedule.hpp"
+#include "sim/world/faults/idle_steps.hpp"
+#include "sim/world/plans/fault_plan.hpp"
+#include "sim/world/plans/fault_words.hpp"
 
 #include <cstdint>
 #include <functional>

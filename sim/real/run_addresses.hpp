@@ -4,7 +4,7 @@
 #pragma once
 
 #include "actors/program/node_address.hpp"
-#include "sim/faults/run_hosts.hpp"
+#include "sim/world/plans/run_hosts.hpp"
 
 #include "net/address.hpp"
 

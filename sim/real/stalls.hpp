@@ -2,7 +2,7 @@
 /// \file When the thread of the clients did not get to run, because the machine was busy.
 #pragma once
 
-#include "sim/engine/time.hpp"
+#include "sim/world/engine/time.hpp"
 
 #include <algorithm>
 #include <vector>

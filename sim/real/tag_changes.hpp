@@ -2,7 +2,7 @@
 /// \file Carries changes of tags from the thread that reads events to the one that injects faults.
 #pragma once
 
-#include "sim/network/links.hpp"
+#include "sim/world/network/links.hpp"
 
 #include <chrono>
 #include <condition_variable>

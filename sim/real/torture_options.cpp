@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The hosts and the faults of a real run.
-#include "sim/faults/node_fault_plan.hpp"
 #include "sim/real/torture_run.hpp"
+#include "sim/world/plans/node_fault_plan.hpp"
 
 #include <utility>
 

@@ -3,10 +3,10 @@
 /// or paused. It knows nothing of what went on inside the servers.
 #pragma once
 
-#include "sim/engine/time.hpp"
-#include "sim/faults/fault_plan.hpp"
-#include "sim/faults/fault_words.hpp"
-#include "sim/report/record.hpp"
+#include "sim/world/engine/time.hpp"
+#include "sim/world/plans/fault_plan.hpp"
+#include "sim/world/plans/fault_words.hpp"
+#include "sim/world/record/record.hpp"
 
 #include <cstddef>
 #include <string>

@@ -3,8 +3,6 @@
 
 #include "actors/client.hpp"
 #include "actors/launch/local_cluster.hpp"
-#include "sim/faults/plan_text.hpp"
-#include "sim/history/log_order_check.hpp"
 #include "sim/real/forking_launcher.hpp"
 #include "sim/real/judgement.hpp"
 #include "sim/real/member_logs.hpp"
@@ -12,7 +10,9 @@
 #include "sim/real/real_faults.hpp"
 #include "sim/real/torture_record.hpp"
 #include "sim/report/store.hpp"
-#include "sim/scenario/scenario.hpp"
+#include "sim/run/scenario/scenario.hpp"
+#include "sim/service/history/log_order_check.hpp"
+#include "sim/world/plans/plan_text.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>

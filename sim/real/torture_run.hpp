@@ -3,14 +3,14 @@
 #pragma once
 
 #include "actors/launch/process_launcher.hpp"
-#include "sim/engine/time.hpp"
-#include "sim/engine/violations.hpp"
-#include "sim/faults/fault_plan.hpp"
-#include "sim/faults/fitted_plan.hpp"
 #include "sim/real/fault_network.hpp"
 #include "sim/run/check_calls.hpp"
-#include "sim/workload/system_under_test.hpp"
-#include "sim/workload/workload.hpp"
+#include "sim/service/workload/system_under_test.hpp"
+#include "sim/service/workload/workload.hpp"
+#include "sim/world/engine/time.hpp"
+#include "sim/world/engine/violations.hpp"
+#include "sim/world/plans/fault_plan.hpp"
+#include "sim/world/plans/fitted_plan.hpp"
 
 #include "net/tls_options.hpp"
 

@@ -2,7 +2,7 @@
 #include "sim/report/history.hpp"
 
 #include "sim/report/check_names.hpp"
-#include "sim/report/escape.hpp"
+#include "sim/world/record/escape.hpp"
 
 #include <algorithm>
 #include <tuple>

@@ -2,8 +2,8 @@
 /// \file What clients saw, in Jepsen's format (EDN): for its checkers, and for ours.
 #pragma once
 
-#include "sim/report/record.hpp"
 #include "sim/report/text_sink.hpp"
+#include "sim/world/record/record.hpp"
 
 #include <cstddef>
 #include <vector>

@@ -2,7 +2,7 @@
 /// \file A history from a file as the record of a run, so that the page can draw it.
 #pragma once
 
-#include "sim/report/record.hpp"
+#include "sim/world/record/record.hpp"
 
 namespace atomix::sim {
 

@@ -3,7 +3,7 @@
 /// leaves out.
 #pragma once
 
-#include "sim/report/record.hpp"
+#include "sim/world/record/record.hpp"
 
 #include <array>
 #include <vector>

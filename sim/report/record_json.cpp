@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // page/record.js reads these rows, so change both files together.
-#include "sim/report/escape.hpp"
 #include "sim/report/load.hpp"
 #include "sim/report/timeline.hpp"
+#include "sim/world/record/escape.hpp"
 
 #include <algorithm>
 #include <deque>

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/report/store.hpp"
 
-#include "sim/report/escape.hpp"
 #include "sim/report/history.hpp"
 #include "sim/report/text_sink.hpp"
 #include "sim/report/timeline.hpp"
+#include "sim/world/record/escape.hpp"
 
 #include <algorithm>
 #include <array>

@@ -13,7 +13,7 @@
 /// STAMP.
 #pragma once
 
-#include "sim/report/record.hpp"
+#include "sim/world/record/record.hpp"
 
 #include <absl/status/status.h>
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/report/timeline.hpp"
 
-#include "sim/report/escape.hpp"
-#include "sim/report/fault_kinds.hpp"
 #include "sim/report/page.hpp"
+#include "sim/world/plans/fault_kinds.hpp"
+#include "sim/world/record/escape.hpp"
 
 namespace atomix::sim {
 namespace {

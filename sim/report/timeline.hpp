@@ -3,8 +3,8 @@
 /// HTML, CSS and JavaScript are the files `page/` beside this one; this is how they get the record.
 #pragma once
 
-#include "sim/report/record.hpp"
 #include "sim/report/text_sink.hpp"
+#include "sim/world/record/record.hpp"
 
 namespace atomix::sim {
 

@@ -3,7 +3,7 @@
 /// it.
 #pragma once
 
-#include "sim/engine/violations.hpp"
+#include "sim/world/engine/violations.hpp"
 
 #include "resources/handle/callbacks/callback_site.hpp"
 

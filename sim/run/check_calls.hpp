@@ -5,8 +5,8 @@
 
 #include "sim/checker/history/history.hpp"
 #include "sim/checker/search/search.hpp"
-#include "sim/history/checked_calls.hpp"
-#include "sim/report/record.hpp"
+#include "sim/service/history/checked_calls.hpp"
+#include "sim/world/record/record.hpp"
 
 #include <cstddef>
 #include <vector>

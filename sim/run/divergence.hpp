@@ -4,7 +4,7 @@
 #pragma once
 
 #include "sim/run/run.hpp"
-#include "sim/scenario/scenario.hpp"
+#include "sim/run/scenario/scenario.hpp"
 
 #include <cstdint>
 #include <optional>

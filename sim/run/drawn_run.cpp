@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs whose scenario is drawn from their options.
 #include "sim/run/run.hpp"
-#include "sim/scenario/guest_scenario.hpp"
+#include "sim/run/scenario/guest_scenario.hpp"
 
 namespace atomix::sim {
 

@@ -2,7 +2,7 @@
 /// \file Reports each broken invariant as a violation. Production ends the process.
 #pragma once
 
-#include "sim/engine/violations.hpp"
+#include "sim/world/engine/violations.hpp"
 
 #include "raft/base/check.hpp"
 

@@ -2,10 +2,10 @@
 /// \file Judges the calls of resources when a run is over.
 #pragma once
 
-#include "sim/engine/violations.hpp"
-#include "sim/history/client_history.hpp"
-#include "sim/history/log_order_check.hpp"
-#include "sim/resources/operation_words.hpp"
+#include "sim/service/history/client_history.hpp"
+#include "sim/service/history/log_order_check.hpp"
+#include "sim/service/resources/operation_words.hpp"
+#include "sim/world/engine/violations.hpp"
 
 namespace atomix::sim {
 

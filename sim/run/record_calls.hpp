@@ -3,10 +3,10 @@
 /// were answered, in the words of `sim/checker`, each at its position in the order of the log.
 #pragma once
 
-#include "sim/history/client_history.hpp"
-#include "sim/history/log_order_check.hpp"
-#include "sim/report/record.hpp"
-#include "sim/resources/operation_words.hpp"
+#include "sim/service/history/client_history.hpp"
+#include "sim/service/history/log_order_check.hpp"
+#include "sim/service/resources/operation_words.hpp"
+#include "sim/world/record/record.hpp"
 
 #include <vector>
 

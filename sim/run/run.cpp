@@ -1,21 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/run/run.hpp"
 
-#include "sim/cluster/cluster.hpp"
-#include "sim/engine/numbered_names.hpp"
-#include "sim/epilogues/epilogues.hpp"
-#include "sim/faults/fault_injector.hpp"
-#include "sim/faults/fault_schedule.hpp"
-#include "sim/history/client_history.hpp"
-#include "sim/history/log_order_check.hpp"
-#include "sim/nodes/node_faults.hpp"
-#include "sim/operator/cluster_operator.hpp"
-#include "sim/recording/recorder.hpp"
 #include "sim/run/callback_check.hpp"
 #include "sim/run/invariant_check.hpp"
 #include "sim/run/judge_calls.hpp"
 #include "sim/run/run_record.hpp"
-#include "sim/scenario/guest_scenario.hpp"
+#include "sim/run/scenario/guest_scenario.hpp"
+#include "sim/service/cluster/cluster.hpp"
+#include "sim/service/epilogues/epilogues.hpp"
+#include "sim/service/faults/fault_injector.hpp"
+#include "sim/service/history/client_history.hpp"
+#include "sim/service/history/log_order_check.hpp"
+#include "sim/service/operator/cluster_operator.hpp"
+#include "sim/service/workload/placed_programs.hpp"
+#include "sim/world/engine/numbered_names.hpp"
+#include "sim/world/faults/fault_schedule.hpp"
+#include "sim/world/nodes/node_faults.hpp"
+#include "sim/world/recording/recorder.hpp"
 
 #include <absl/strings/str_cat.h>
 
@@ -63,15 +64,15 @@ class simulation {
         faults_(world_, network_, cluster_, what.nodes),
         operator_({world_, network_, cluster_, faults_, findings_}, book_),
         injector_(world_, network_, cluster_, faults_, operator_),
-        processes_({world_, network_, cluster_, findings_, book_, *system_}, what.nodes),
+        processes_({world_, network_, findings_, cluster_.options(), *system_}, what.nodes),
         node_faults_(faults_, processes_),
         schedule_(processes_.tags(), schedule_hooks()) {
+    place_programs(system_->processes(), cluster_, book_, processes_);
     injector_.share_with([this](const fault& f) { on_fault(f); });
     world_.set_grain(what.cluster.grain);
     world_.set_step_time(what.cluster.step);
     world_.set_visit_time(what.cluster.step / 5);
-    if (recorder_ != nullptr) recorder_->speak_also(system_->words());
-    if (recorder_ != nullptr) recorder_->describe_messages(system_->message_words());
+    if (recorder_ != nullptr) use_words_of(*system_, *recorder_, recorded_log());
     if (options.trace) world_.trace().read(options.trace);
     if (options.checkpoints) world_.trace().keep_checkpoints();
     if (options.mark_after) world_.trace().mark_after(*options.mark_after);
@@ -147,10 +148,13 @@ class simulation {
     return made;
   }
 
+  recorder_log& recorded_log() { return cluster_.properties().recorded_log(); }
+
   std::shared_ptr<run_record> record_of(run_report report) {
     report.played = scenario_;
     const run_traces traces{
         *recorder_,
+        recorded_log(),
         book_,
         cluster_.properties().log(),
         around(),
@@ -166,7 +170,7 @@ class simulation {
   [[nodiscard]] circumstances around() const {
     bool kept = scenario_.keeps_frames_in_order();
     for (std::size_t i = 0; i < cluster_.clients(); ++i)
-      kept = kept && !network_.has_gaps(cluster_.host_of_client(i));
+      kept = kept && !cluster_.traffic().has_gaps(cluster_.host_of_client(i));
     fault_free_window quiet = scenario_.fault_free_window_until(world_.now());
     if (const sim_time transferred = operator_.last_long_transfer(); transferred != 0)
       quiet.begin = std::max(quiet.begin, transferred + time_to_find_back);
@@ -370,7 +374,7 @@ class simulation {
   network network_;
   cluster cluster_;
   workload workload_;
-  fault_actions faults_;
+  cluster_faults faults_;
   cluster_operator operator_;
   fault_injector injector_;
   user_processes processes_;

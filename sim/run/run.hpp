@@ -3,15 +3,15 @@
 /// depends only on the options.
 #pragma once
 
-#include "sim/engine/violations.hpp"
-#include "sim/engine/world.hpp"
-#include "sim/faults/fault_plan.hpp"
-#include "sim/network/network.hpp"
-#include "sim/nodes/node_disk.hpp"
-#include "sim/report/record.hpp"
-#include "sim/scenario/scenario.hpp"
-#include "sim/workload/system_under_test.hpp"
-#include "sim/workload/workload.hpp"
+#include "sim/run/scenario/scenario.hpp"
+#include "sim/service/workload/system_under_test.hpp"
+#include "sim/service/workload/workload.hpp"
+#include "sim/world/engine/violations.hpp"
+#include "sim/world/engine/world.hpp"
+#include "sim/world/network/network.hpp"
+#include "sim/world/nodes/node_disk.hpp"
+#include "sim/world/plans/fault_plan.hpp"
+#include "sim/world/record/record.hpp"
 
 #include "instrumentation/probe.hpp"
 

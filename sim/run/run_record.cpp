@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/run/run_record.hpp"
 
-#include "sim/report/marks.hpp"
 #include "sim/run/check_calls.hpp"
 #include "sim/run/record_calls.hpp"
+#include "sim/service/wire/wire_words.hpp"
+#include "sim/world/record/marks.hpp"
 
 #include <absl/strings/str_cat.h>
 
@@ -51,6 +52,13 @@ checked_calls write_resource_calls(const run_traces& traces, run_record& record)
 
 }  // namespace
 
+void use_words_of(const system_under_test& system, recorder& events, recorder_log& log) {
+  log.speak_also(system.words());
+  events.describe_messages(system.message_words());
+  events.describe_writes([more = system.words(), own = system.message_words()](
+                             std::string_view bytes) { return write_words(bytes, more, own); });
+}
+
 run_record write_down(const run_traces& traces, const run_report& report) {
   run_record record;
   record.seed = report.played.seed;
@@ -69,6 +77,7 @@ run_record write_down(const run_traces& traces, const run_report& report) {
   }
   tell_figures(report, record);
   traces.recorded.fill(record);
+  traces.recorded_log.fill(record);
 
   const bool has_cluster = report.played.has_cluster();
   checked_calls checked = traces.own.checked;

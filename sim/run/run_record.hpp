@@ -3,11 +3,12 @@
 /// the checks say.
 #pragma once
 
-#include "sim/history/client_history.hpp"
-#include "sim/history/log_order_check.hpp"
-#include "sim/recording/recorder.hpp"
-#include "sim/report/record.hpp"
 #include "sim/run/run.hpp"
+#include "sim/service/history/client_history.hpp"
+#include "sim/service/history/log_order_check.hpp"
+#include "sim/service/wire/recorder_log.hpp"
+#include "sim/world/record/record.hpp"
+#include "sim/world/recording/recorder.hpp"
 
 #include <optional>
 #include <vector>
@@ -16,6 +17,7 @@ namespace atomix::sim {
 
 struct run_traces {
   recorder& recorded;
+  recorder_log& recorded_log;
   const client_history& book;
   const std::vector<committed_entry>& log;
   circumstances around;
@@ -24,6 +26,9 @@ struct run_traces {
   own_calls own;
   sim_time until;  ///< see `run_options::record_until`
 };
+
+/// Lets the record describe operations and messages as the system under test does.
+void use_words_of(const system_under_test& system, recorder& events, recorder_log& log);
 
 /// Returns the record of the run. The caller adds the build, and how to repeat the run.
 [[nodiscard]] run_record write_down(const run_traces& traces, const run_report& report);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/run/shrink.hpp"
 
-#include "sim/scenario/knobs.hpp"
-#include "sim/scenario/scenario_reductions.hpp"
+#include "sim/run/scenario/knobs.hpp"
+#include "sim/run/scenario/scenario_reductions.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -3,9 +3,9 @@
 /// calls, clients and replicas, in less time, and on a calmer network.
 #pragma once
 
-#include "sim/engine/violations.hpp"
 #include "sim/run/run.hpp"
-#include "sim/scenario/scenario.hpp"
+#include "sim/run/scenario/scenario.hpp"
+#include "sim/world/engine/violations.hpp"
 
 #include <cstddef>
 #include <functional>

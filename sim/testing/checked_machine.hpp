@@ -6,7 +6,7 @@
 #include "actors/history/value.hpp"
 #include "sim/checker/models/machine_model.hpp"
 #include "sim/checker/models/machine_words.hpp"
-#include "sim/resources/user_type.hpp"
+#include "sim/service/resources/user_type.hpp"
 
 #include "resources/host/machine_registry.hpp"
 #include "resources/host/typed_machine_host.hpp"

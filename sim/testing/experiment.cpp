@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/experiment.hpp"
 
-#include "sim/faults/plan_file.hpp"
-#include "sim/faults/run_hosts.hpp"
 #include "sim/testing/calls/call_models.hpp"
 #include "sim/testing/guest_role.hpp"
 #include "sim/testing/standard_library/standard_library.hpp"
+#include "sim/world/plans/plan_file.hpp"
+#include "sim/world/plans/run_hosts.hpp"
 
 #include "raft/base/visible_text.hpp"
 

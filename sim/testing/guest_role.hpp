@@ -2,8 +2,8 @@
 /// \file A role whose nodes run an unmodified program. sim/guest implements it.
 #pragma once
 
-#include "sim/faults/run_hosts.hpp"
 #include "sim/testing/experiment.hpp"
+#include "sim/world/plans/run_hosts.hpp"
 
 #include <cstdint>
 #include <memory>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/plan.hpp"
 
-#include "sim/scenario/scenario.hpp"
-#include "sim/scenario/scenario_reductions.hpp"
+#include "sim/run/scenario/scenario.hpp"
+#include "sim/run/scenario/scenario_reductions.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>

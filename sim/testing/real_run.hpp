@@ -2,11 +2,11 @@
 /// \file An experiment on real processes, and what it shares with simulated runs.
 #pragma once
 
-#include "sim/engine/violations.hpp"
-#include "sim/faults/fitted_plan.hpp"
 #include "sim/testing/campaign/environment.hpp"
 #include "sim/testing/experiment.hpp"
 #include "sim/testing/result.hpp"
+#include "sim/world/engine/violations.hpp"
+#include "sim/world/plans/fitted_plan.hpp"
 
 namespace atomix::testing {
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/result.hpp"
 
-#include "sim/engine/time.hpp"
+#include "sim/world/engine/time.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>

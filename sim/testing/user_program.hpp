@@ -2,10 +2,10 @@
 /// \file A client program of the user's as a program of the workload.
 #pragma once
 
-#include "sim/history/call_book.hpp"
+#include "sim/service/history/call_book.hpp"
+#include "sim/service/workload/workload.hpp"
 #include "sim/testing/client.hpp"
 #include "sim/testing/experiment.hpp"
-#include "sim/workload/workload.hpp"
 
 #include <exception>
 #include <memory>

@@ -2,12 +2,12 @@
 #include "sim/testing/user_subject.hpp"
 
 #include "sim/checker/history/brief.hpp"
-#include "sim/engine/numbered_names.hpp"
-#include "sim/history/call_book.hpp"
+#include "sim/service/history/call_book.hpp"
 #include "sim/testing/calls/call_verdict.hpp"
 #include "sim/testing/campaign/chosen_faults.hpp"
 #include "sim/testing/guest_role.hpp"
 #include "sim/testing/user_program.hpp"
+#include "sim/world/engine/numbered_names.hpp"
 
 #include "raft/base/visible_text.hpp"
 

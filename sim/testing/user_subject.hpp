@@ -2,9 +2,9 @@
 /// \file An experiment of the user's as the subject of a run.
 #pragma once
 
+#include "sim/service/workload/system_under_test.hpp"
 #include "sim/testing/experiment.hpp"
 #include "sim/testing/result.hpp"
-#include "sim/workload/system_under_test.hpp"
 
 #include <memory>
 

@@ -3,7 +3,7 @@
 #include "actors/assembly/replica_actors.hpp"
 #include "actors/assembly/snapshot_backup.hpp"
 #include "actors/surviving_directory.hpp"
-#include "sim/disk/disk.hpp"
+#include "sim/world/disk/disk.hpp"
 
 #include "instrumentation/planted.hpp"
 #include "raft/core/configuration.hpp"

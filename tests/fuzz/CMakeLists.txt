@@ -50,25 +50,20 @@ atomix_fuzz_target(etcd DEPENDS atomix_etcd atomix_resources atomix_backup_check
 atomix_fuzz_target(etcd_snapshot DEPENDS atomix_etcd_snapshots)
 atomix_fuzz_target(frames DEPENDS atomix_net)
 atomix_fuzz_target(history DEPENDS atomix_checker)
-atomix_fuzz_target(identity DEPENDS atomix_disk)
-atomix_fuzz_target(log DEPENDS atomix_disk)
-atomix_fuzz_target(members DEPENDS atomix_disk)
+atomix_fuzz_target(identity DEPENDS atomix_disk atomix_storage)
+atomix_fuzz_target(log DEPENDS atomix_disk atomix_storage)
+atomix_fuzz_target(members DEPENDS atomix_disk atomix_storage)
 atomix_fuzz_target(notes DEPENDS atomix_actors atomix_disk)
 atomix_fuzz_target(peer DEPENDS atomix_net)
 atomix_fuzz_target(quantities DEPENDS atomix_command_line atomix_net)
 if(ATOMIX_SANITIZER MATCHES fuzzer)
-  # Of the simulator only what reads scenarios and plans: all of it would take clang another quarter of an hour.
+  # Of the simulator only its world, and what reads scenarios: all of it would take clang another quarter of an hour.
   set(simulator "${PROJECT_SOURCE_DIR}/sim")
-  atomix_fuzz_target(
-    scenario SOURCES few_programs.cpp "${simulator}/engine/event_queue.cpp" "${simulator}/engine/random_delay.cpp"
-                     "${simulator}/faults/fault_plan.cpp" "${simulator}/network/links.cpp"
-                     "${simulator}/scenario/knobs.cpp" "${simulator}/scenario/scenario_fields.cpp"
-                     "${simulator}/scenario/scenario_file.cpp"
-    DEPENDS atomix_checker atomix_core_sim atomix_net_protos atomix::caf absl::any_invocable nlohmann_json::nlohmann_json)
-  atomix_fuzz_target(
-    fault_plan SOURCES "${simulator}/engine/random_delay.cpp" "${simulator}/faults/fault_plan.cpp"
-                       "${simulator}/faults/fitted_plan.cpp" "${simulator}/faults/plan_file.cpp"
-    DEPENDS atomix_core_sim absl::time)
+  set(scenario_files knobs.cpp scenario_fields.cpp scenario_file.cpp)
+  list(TRANSFORM scenario_files PREPEND "${simulator}/run/scenario/")
+  atomix_fuzz_target(scenario SOURCES few_programs.cpp ${scenario_files}
+                     DEPENDS atomix_world atomix_checker atomix_core_sim nlohmann_json::nlohmann_json)
+  atomix_fuzz_target(fault_plan DEPENDS atomix_world)
 else()
   atomix_fuzz_target(fault_plan DEPENDS atomix_sim)
   atomix_fuzz_target(scenario DEPENDS atomix_sim)

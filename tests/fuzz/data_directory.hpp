@@ -2,7 +2,7 @@
 /// \file Data directories on a disk in memory, made of whatever bytes.
 #pragma once
 
-#include "sim/disk/disk.hpp"
+#include "sim/world/disk/disk.hpp"
 
 #include "raft/storage/files/text_file.hpp"
 

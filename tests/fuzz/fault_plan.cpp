@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A fault plan, for `atomix sim --plan`.
-#include "sim/faults/fitted_plan.hpp"
+#include "sim/world/plans/fitted_plan.hpp"
 
 #include "tests/fuzz/target.hpp"
 

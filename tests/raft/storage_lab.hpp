@@ -2,7 +2,7 @@
 /// \file Short words for tests of the log: batches, a model of what must be there, whole files.
 #pragma once
 
-#include "sim/disk/disk.hpp"
+#include "sim/world/disk/disk.hpp"
 
 #include "raft/storage/log.hpp"
 

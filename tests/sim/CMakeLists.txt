@@ -14,6 +14,14 @@ atomix_test(
   TIMEOUT 1800
   LABELS sim)
 add_dependencies(sim_run_test sim_one_seed)
+
+# Each of these programs holds all objects of a wing, and links only if the wing calls nothing beyond its libraries.
+file(CONFIGURE OUTPUT wing_main.cpp CONTENT "int main() {}\n")
+foreach(wing world guest service)
+  add_executable(links_${wing} "${CMAKE_CURRENT_BINARY_DIR}/wing_main.cpp")
+  target_link_libraries(links_${wing} PRIVATE "$<LINK_LIBRARY:WHOLE_ARCHIVE,atomix_${wing}>")
+endforeach()
+
 add_subdirectory(checker)
 add_subdirectory(drills)
 add_subdirectory(planted)

@@ -2,7 +2,7 @@
 /// \file For tests of one check: three nodes, entries for their logs, and what the check finds.
 #pragma once
 
-#include "sim/engine/violations.hpp"
+#include "sim/world/engine/violations.hpp"
 
 #include "raft/core/core.hpp"
 

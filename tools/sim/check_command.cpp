@@ -3,7 +3,7 @@
 #include "actors/config/quantities.hpp"
 #include "sim/checker/formats/edn.hpp"
 #include "sim/checker/history/cat.hpp"
-#include "sim/report/escape.hpp"
+#include "sim/world/record/escape.hpp"
 
 #include <CLI/CLI.hpp>
 #include <absl/strings/str_cat.h>

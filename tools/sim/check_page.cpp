@@ -2,8 +2,8 @@
 #include "tools/sim/check_page.hpp"
 
 #include "sim/report/history_record.hpp"
-#include "sim/report/marks.hpp"
 #include "sim/report/timeline.hpp"
+#include "sim/world/record/marks.hpp"
 
 #include <algorithm>
 #include <filesystem>

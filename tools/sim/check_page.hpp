@@ -4,7 +4,7 @@
 
 #include "sim/checker/check.hpp"
 #include "sim/checker/history/anomaly.hpp"
-#include "sim/report/record.hpp"
+#include "sim/world/record/record.hpp"
 
 #include <absl/status/status.h>
 

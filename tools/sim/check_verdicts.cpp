@@ -4,7 +4,7 @@
 #include "sim/checker/drawing.hpp"
 #include "sim/checker/history/brief.hpp"
 #include "sim/checker/suggestions.hpp"
-#include "sim/report/marks.hpp"
+#include "sim/world/record/marks.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix sim`: runs seeds in the simulator and says what they found.
 #include "actors/config/quantities.hpp"
-#include "sim/report/escape.hpp"
 #include "sim/run/bug_zoo.hpp"
 #include "sim/run/divergence.hpp"
 #include "sim/run/run.hpp"
-#include "sim/scenario/scenario_file.hpp"
+#include "sim/run/scenario/scenario_file.hpp"
+#include "sim/world/record/escape.hpp"
 
 #include <CLI/CLI.hpp>
 #include <absl/strings/str_cat.h>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/sim/sim_failure.hpp"
 
-#include "sim/scenario/scenario_file.hpp"
+#include "sim/run/scenario/scenario_file.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>

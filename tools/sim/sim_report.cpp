@@ -5,7 +5,7 @@
 #include "sim/report/store.hpp"
 #include "sim/report/text_sink.hpp"
 #include "sim/run/bug_zoo.hpp"
-#include "sim/scenario/scenario_file.hpp"
+#include "sim/run/scenario/scenario_file.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <unistd.h>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/sim/sim_text.hpp"
 
-#include "sim/report/escape.hpp"
 #include "sim/run/bug_zoo.hpp"
+#include "sim/world/record/escape.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>

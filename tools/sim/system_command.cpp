@@ -2,11 +2,11 @@
 #include "tools/sim/system_command.hpp"
 
 #include "actors/config/quantities.hpp"
-#include "sim/guest/system_file.hpp"
-#include "sim/nodes/guest_stage.hpp"
-#include "sim/report/escape.hpp"
 #include "sim/testing/campaign/campaign.hpp"
 #include "sim/testing/campaign/running_test.hpp"
+#include "sim/testing/systems/system_file.hpp"
+#include "sim/world/nodes/guest_stage.hpp"
+#include "sim/world/record/escape.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>

@@ -2,8 +2,8 @@
 // `atomix torture`: real processes under faults, with a check of what their clients were told.
 #include "actors/config/quantities.hpp"
 #include "sim/real/torture_run.hpp"
-#include "sim/report/escape.hpp"
 #include "sim/run/bug_zoo.hpp"
+#include "sim/world/record/escape.hpp"
 
 #include "net/tls/tls_credentials.hpp"
 #include "net/tls/tls_identity.hpp"

@@ -2,9 +2,9 @@
 /// \file A file of a simulated disk that is open or mapped.
 #pragma once
 
-#include "sim/disk/disk.hpp"
 #include "sim/guest/base/real_file.hpp"
 #include "sim/guest/files/open_file.hpp"
+#include "sim/world/disk/disk.hpp"
 
 #include <cstdint>
 #include <memory>

@@ -2,9 +2,9 @@
 /// \file What the kernel of one life of a node gets from outside.
 #pragma once
 
-#include "sim/disk/disk.hpp"
 #include "sim/guest/files/host_volume.hpp"
 #include "sim/guest/ip/ip_stack.hpp"
+#include "sim/world/disk/disk.hpp"
 
 #include "raft/base/prng.hpp"
 

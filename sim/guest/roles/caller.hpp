@@ -5,7 +5,7 @@
 #include "actors/program/context.hpp"
 #include "sim/guest/settings/role_settings.hpp"
 #include "sim/guest/workloads/workload.hpp"
-#include "sim/nodes/guest_stage.hpp"
+#include "sim/world/nodes/guest_stage.hpp"
 
 #include <chrono>
 #include <optional>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/roles/guest_network.hpp"
 
-#include "sim/recording/recorder.hpp"
-#include "sim/recording/user_messages.hpp"
+#include "sim/world/recording/recorder.hpp"
+#include "sim/world/recording/user_messages.hpp"
 
 #include "raft/base/crc32c.hpp"
 

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "sim/guest/ip/ip_stack.hpp"
-#include "sim/nodes/guest_stage.hpp"
-#include "sim/report/record.hpp"
+#include "sim/world/nodes/guest_stage.hpp"
+#include "sim/world/record/record.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -7,7 +7,7 @@
 #include "sim/guest/roles/node_setup.hpp"
 #include "sim/guest/roles/program_gateway.hpp"
 #include "sim/guest/scheduler/kernel.hpp"
-#include "sim/nodes/process_environment.hpp"
+#include "sim/world/nodes/process_environment.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/substitute.h>
@@ -43,11 +43,7 @@ struct lives_of_nodes {
 
 class guest_node {
  public:
-  guest_node(
-      context& node,
-      const role_settings& role,
-      const testing::node_options& how,
-      promise<void> ended)
+  guest_node(context& node, const role_settings& role, const role_faults& how, promise<void> ended)
       : node_(node), role_(role), how_(how), ended_(std::move(ended)) {
     link_.disk.before_end(std::bind_front(&guest_node::before_end, this));
     stack_.begin_life([this] { wake(); });
@@ -323,7 +319,7 @@ class guest_node {
 
   context& node_;
   const role_settings& role_;
-  const testing::node_options how_;
+  const role_faults how_;
   sim::process_environment& clocks_ =
       dynamic_cast<sim::process_environment&>(*sim::running_environment());
   const sim::guest_link link_ = clocks_.link().value();
@@ -346,10 +342,7 @@ class guest_node {
 
 // The frame of a coroutine cannot hold a type of this file.
 std::shared_ptr<void> start_node(
-    context& node,
-    const role_settings& role,
-    const testing::node_options& how,
-    promise<void> ended) {
+    context& node, const role_settings& role, const role_faults& how, promise<void> ended) {
   return std::make_shared<guest_node>(node, role, how, std::move(ended));
 }
 
@@ -359,7 +352,7 @@ std::string why_guests_are_unsupported() {
   return {};
 }
 
-task<absl::Status> run_guest(context& node, const role_settings& role, testing::node_options how) {
+task<absl::Status> run_guest(context& node, const role_settings& role, role_faults how) {
   const promise<void> ended;
   const std::shared_ptr<void> running = start_node(node, role, how, ended);
   co_return co_await ended.get_future();

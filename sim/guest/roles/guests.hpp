@@ -3,13 +3,19 @@
 #pragma once
 
 #include "actors/program/context.hpp"
-#include "sim/faults/run_hosts.hpp"
 #include "sim/guest/settings/role_settings.hpp"
+#include "sim/world/plans/run_hosts.hpp"
 
 #include <string>
 #include <vector>
 
 namespace atomix::guest {
+
+/// See `testing::node_options`.
+struct role_faults {
+  bool faults = true;
+  bool after_faults = false;
+};
 
 /// Empty if this build can run guests.
 [[nodiscard]] std::string why_guests_are_unsupported();
@@ -18,6 +24,6 @@ namespace atomix::guest {
     const role_settings& role, const std::vector<sim::user_node>& nodes, std::size_t node);
 /// One life of a node. `role` outlives it.
 [[nodiscard]] task<absl::Status> run_guest(
-    context& node, const role_settings& role, testing::node_options how);
+    context& node, const role_settings& role, role_faults how);
 
 }  // namespace atomix::guest

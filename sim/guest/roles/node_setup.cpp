@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/roles/node_setup.hpp"
 
-#include "sim/engine/time_of_day.hpp"
 #include "sim/guest/roles/guests.hpp"
 #include "sim/guest/roles/output_tail.hpp"
 #include "sim/guest/scheduler/kernel.hpp"
+#include "sim/world/engine/time_of_day.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>

@@ -2,9 +2,9 @@
 /// \file What a node sees at its start: its variables, its hosts, and its first data.
 #pragma once
 
-#include "sim/faults/run_hosts.hpp"
 #include "sim/guest/kernel/kernel_setup.hpp"
 #include "sim/guest/settings/role_settings.hpp"
+#include "sim/world/plans/run_hosts.hpp"
 
 #include <string>
 #include <vector>

@@ -20,7 +20,7 @@ absl::Status prepare_data(
 }
 
 task<absl::Status> run_guest(
-    context& /*node*/, const role_settings& /*role*/, testing::node_options /*how*/) {
+    context& /*node*/, const role_settings& /*role*/, role_faults /*how*/) {
   co_return absl::UnimplementedError(why_guests_are_unsupported());
 }
 

@@ -7,7 +7,7 @@
 #include "sim/guest/kernel/program_start.hpp"
 #include "sim/guest/kernel/signals.hpp"
 #include "sim/guest/tracing/core_file.hpp"
-#include "sim/report/escape.hpp"
+#include "sim/world/record/escape.hpp"
 
 #include <absl/strings/str_cat.h>
 

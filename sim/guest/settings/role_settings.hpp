@@ -4,7 +4,6 @@
 
 #include "sim/guest/settings/command_options.hpp"
 #include "sim/guest/settings/pattern.hpp"
-#include "sim/testing/nodes.hpp"
 
 #include <chrono>
 #include <optional>

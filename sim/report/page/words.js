@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What the names in a record mean, for readers who do not know the project. Each check has its
-// words: tests/sim/report/words_test.py compares them with the simulator. FAULT_WORDS comes from sim/report/fault_kinds.hpp.
+// words: tests/sim/report/words_test.py compares them with the simulator. FAULT_WORDS comes from sim/world/plans/fault_kinds.hpp.
 
 const FATES = ['arrived', 'swallowed', 'lost', 'corrupted', 'repeated', 'unread'];
 // Of fates: the message was not received.

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/accidents/accident.hpp"
 
-#include "sim/engine/program_environment.hpp"
-#include "sim/engine/world.hpp"
+#include "sim/world/engine/program_environment.hpp"
+#include "sim/world/engine/world.hpp"
 
 #include <absl/debugging/symbolize.h>
 #include <execinfo.h>

@@ -2,7 +2,7 @@
 /// \file Where a run was when it crashed or hung. A signal handler may call all of this.
 #pragma once
 
-#include "sim/engine/time.hpp"
+#include "sim/world/engine/time.hpp"
 
 #include <absl/functional/function_ref.h>
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/accidents/run_watch.hpp"
 
-#include "sim/engine/program_environment.hpp"
-#include "sim/engine/world.hpp"
+#include "sim/world/engine/program_environment.hpp"
+#include "sim/world/engine/world.hpp"
 
 #include <sys/resource.h>
 #include <unistd.h>

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "sim/checker/history/history.hpp"
-#include "sim/history/client_history.hpp"
-#include "sim/report/record.hpp"
+#include "sim/service/history/client_history.hpp"
+#include "sim/world/record/record.hpp"
 
 #include <string_view>
 #include <vector>

@@ -4,7 +4,7 @@
 #include "sim/checker/check.hpp"
 #include "sim/checker/drawing.hpp"
 #include "sim/checker/history/brief.hpp"
-#include "sim/history/workload_verdict.hpp"
+#include "sim/service/history/workload_verdict.hpp"
 #include "sim/testing/calls/call_sessions.hpp"
 
 #include <absl/strings/str_cat.h>

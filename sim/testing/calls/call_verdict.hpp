@@ -2,10 +2,10 @@
 /// \file Checks the calls that users' programs have recorded, each object by its model.
 #pragma once
 
-#include "sim/engine/violations.hpp"
-#include "sim/history/checked_calls.hpp"
-#include "sim/history/client_history.hpp"
+#include "sim/service/history/checked_calls.hpp"
+#include "sim/service/history/client_history.hpp"
 #include "sim/testing/calls/call_models.hpp"
+#include "sim/world/engine/violations.hpp"
 
 #include <string>
 #include <vector>

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/campaign/campaign.hpp"
 
-#include "sim/nodes/guest_stage.hpp"
 #include "sim/report/store.hpp"
 #include "sim/run/campaign_loop.hpp"
-#include "sim/scenario/scenario_file.hpp"
+#include "sim/run/scenario/scenario_file.hpp"
 #include "sim/testing/campaign/repro_file.hpp"
 #include "sim/testing/campaign/running_test.hpp"
 #include "sim/testing/real_run.hpp"
 #include "sim/testing/user_subject.hpp"
+#include "sim/world/nodes/guest_stage.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>

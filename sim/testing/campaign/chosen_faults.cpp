@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/campaign/chosen_faults.hpp"
 
-#include "sim/faults/node_fault_plan.hpp"
-#include "sim/report/escape.hpp"
+#include "sim/world/plans/node_fault_plan.hpp"
+#include "sim/world/record/escape.hpp"
 
 #include <absl/strings/ascii.h>
 #include <absl/strings/str_cat.h>

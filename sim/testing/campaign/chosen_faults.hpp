@@ -2,10 +2,10 @@
 /// \file The faults of a test: the kinds that its options name, its plan file, and its own steps.
 #pragma once
 
-#include "sim/faults/fitted_plan.hpp"
+#include "sim/service/workload/system_under_test.hpp"
 #include "sim/testing/nodes.hpp"
 #include "sim/testing/plan.hpp"
-#include "sim/workload/system_under_test.hpp"
+#include "sim/world/plans/fitted_plan.hpp"
 
 #include <memory>
 #include <set>

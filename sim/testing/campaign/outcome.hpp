@@ -2,9 +2,9 @@
 /// \file The outcome of one run, as its campaign gets it, possibly from a child process.
 #pragma once
 
-#include "sim/engine/violations.hpp"
 #include "sim/testing/campaign/child_pool.hpp"
 #include "sim/testing/result.hpp"
+#include "sim/world/engine/violations.hpp"
 
 #include <cstdint>
 #include <optional>

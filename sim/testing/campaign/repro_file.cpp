@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/campaign/repro_file.hpp"
 
-#include "sim/report/escape.hpp"
 #include "sim/report/text_sink.hpp"
 #include "sim/testing/campaign/running_test.hpp"
+#include "sim/world/record/escape.hpp"
 
 #include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/campaign/running_test.hpp"
 
-#include "sim/report/escape.hpp"
+#include "sim/world/record/escape.hpp"
 
 #include <absl/strings/ascii.h>
 #include <absl/strings/match.h>

@@ -2,9 +2,9 @@
 /// \file Judges whether a test without a violation has covered enough.
 #pragma once
 
-#include "sim/faults/fault_plan.hpp"
 #include "sim/testing/plan.hpp"
 #include "sim/testing/result.hpp"
+#include "sim/world/plans/fault_plan.hpp"
 
 #include <cstdint>
 #include <set>

@@ -2,7 +2,7 @@
 /// \file A node's clocks in the terms of POSIX.
 #pragma once
 
-#include "sim/engine/program_environment.hpp"
+#include "sim/world/engine/program_environment.hpp"
 
 #include <ctime>
 #include <optional>

@@ -2,7 +2,7 @@
 /// \file Random bytes from the seed.
 #pragma once
 
-#include "sim/engine/program_environment.hpp"
+#include "sim/world/engine/program_environment.hpp"
 
 #include <cstddef>
 

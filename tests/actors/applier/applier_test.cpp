@@ -2,8 +2,8 @@
 // The applier alone: what it sends the gateway for the entries that it applies.
 #include "actors/applier/applier.hpp"
 
-#include "sim/disk/disk.hpp"
-#include "sim/engine/process.hpp"
+#include "sim/world/disk/disk.hpp"
+#include "sim/world/engine/process.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>

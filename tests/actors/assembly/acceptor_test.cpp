@@ -3,7 +3,7 @@
 // drives.
 #include "actors/assembly/acceptor.hpp"
 
-#include "sim/engine/process.hpp"
+#include "sim/world/engine/process.hpp"
 
 #include "net/wire.pb.h"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/base/repeated_warnings.hpp"
 
-#include "sim/engine/process.hpp"
+#include "sim/world/engine/process.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <gtest/gtest.h>

@@ -3,8 +3,8 @@
 #include "actors/base/turn.hpp"
 
 #include "actors/base/alarm.hpp"
-#include "sim/engine/process.hpp"
-#include "sim/engine/time.hpp"
+#include "sim/world/engine/process.hpp"
+#include "sim/world/engine/time.hpp"
 
 #include <caf/all.hpp>
 

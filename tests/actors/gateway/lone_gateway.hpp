@@ -4,7 +4,7 @@
 
 #include "actors/base/parse.hpp"
 #include "actors/gateway/gateway.hpp"
-#include "sim/engine/process.hpp"
+#include "sim/world/engine/process.hpp"
 
 #include <string>
 #include <utility>

@@ -2,7 +2,7 @@
 // The log writer alone: what it tells the node, save by save and load by load.
 #include "actors/node/log_writer.hpp"
 
-#include "sim/engine/process.hpp"
+#include "sim/world/engine/process.hpp"
 
 #include <gtest/gtest.h>
 

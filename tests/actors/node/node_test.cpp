@@ -3,7 +3,7 @@
 #include "actors/node/node.hpp"
 
 #include "actors/rules/core_observer.hpp"
-#include "sim/engine/process.hpp"
+#include "sim/world/engine/process.hpp"
 
 #include <gtest/gtest.h>
 

@@ -2,7 +2,7 @@
 // The connections between nodes, seen from one of them: what it sends, and when it dials.
 #include "actors/peers/peers.hpp"
 
-#include "sim/engine/process.hpp"
+#include "sim/world/engine/process.hpp"
 
 #include "net/wire.pb.h"
 #include "net/wire_codec.hpp"

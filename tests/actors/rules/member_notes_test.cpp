@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/rules/member_notes.hpp"
 
-#include "sim/disk/disk.hpp"
+#include "sim/world/disk/disk.hpp"
 
 #include <gtest/gtest.h>
 

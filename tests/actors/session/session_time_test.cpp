@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The timeouts of a session and of its `leader_link`, to the millisecond of the client's clock.
-#include "sim/engine/process.hpp"
+#include "sim/world/engine/process.hpp"
 
 #include "resources/session.pb.h"
 

@@ -4,7 +4,7 @@
 #include "actors/snapshots/applied_bytes.hpp"
 #include "actors/snapshots/snapshot_fetcher.hpp"
 #include "actors/snapshots/snapshot_sender.hpp"
-#include "sim/disk/disk.hpp"
+#include "sim/world/disk/disk.hpp"
 
 #include "raft/storage/files/memory_file_system.hpp"
 

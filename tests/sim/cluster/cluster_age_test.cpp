@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Clusters that are old when a run begins.
-#include "sim/cluster/cluster_age.hpp"
+#include "sim/service/cluster/cluster_age.hpp"
 
 #include <bit>
 #include <cstdint>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The core drill has no false alarms, and finds bugs of raft/core that whole clusters rarely show.
-#include "sim/epilogues/drills/core_drill.hpp"
+#include "sim/service/epilogues/drills/core_drill.hpp"
 
 #include "instrumentation/planted.hpp"
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The lock of a directory on a simulated disk belongs to one process.
-#include "sim/disk/disk.hpp"
+#include "sim/world/disk/disk.hpp"
 
 #include <gtest/gtest.h>
 

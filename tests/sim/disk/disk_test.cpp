@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The simulated disk: its names behave like those of a real one, and each model loses what it may.
-#include "sim/disk/disk.hpp"
+#include "sim/world/disk/disk.hpp"
 
 #include "raft/storage/files/posix_file_system.hpp"
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // What media do to a log by themselves: always noticed, wherever it is, and undone to the byte.
-#include "sim/disk/log_damage.hpp"
+#include "sim/service/damage/log_damage.hpp"
 
-#include "sim/disk/disk_damage.hpp"
+#include "sim/service/damage/disk_damage.hpp"
 
 #include <string>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The storage drill has no false alarms, and finds the bugs that are planted in raft/storage.
-#include "sim/epilogues/drills/storage_drill.hpp"
+#include "sim/service/epilogues/drills/storage_drill.hpp"
 
 #include "instrumentation/planted.hpp"
 

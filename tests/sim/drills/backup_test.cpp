@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Downloads of a snapshot that go wrong, and those of older clients. A session that ends while the
 // snapshot is taken.
-#include "sim/disk/whole_files.hpp"
+#include "sim/service/damage/whole_files.hpp"
 
 #include "net/wire.pb.h"
 #include "resources/session.pb.h"

@@ -64,7 +64,7 @@ struct drill_world::world_parts {
   callback_check callbacks{found};
   network wires{where, found};
   cluster idle{where, wires, found, idle_cluster()};
-  fault_actions faults{where, wires, idle};
+  cluster_faults faults{where, wires, idle};
   operator_context context{{where, wires, idle, faults, found}};
 };
 

@@ -3,7 +3,7 @@
 /// faults. Each violation that the simulator finds fails the test.
 #pragma once
 
-#include "sim/operator/context/side_cluster.hpp"
+#include "sim/service/operator/context/side_cluster.hpp"
 
 #include <gtest/gtest.h>
 

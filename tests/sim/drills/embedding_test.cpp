@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Programs that embed a replica: their exceptions, their hosts, and recovery without their types.
 #include "actors/surviving_directory.hpp"
-#include "sim/cluster/tiny_machines.hpp"
+#include "sim/service/cluster/tiny_machines.hpp"
 
 #include "resources/counter/counter.hpp"
 #include "resources/set/machine.hpp"

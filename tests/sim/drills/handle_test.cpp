@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Public calls that the programs of a run do not make, and what status shows of them.
-#include "sim/cluster/tiny_machines.hpp"
+#include "sim/service/cluster/tiny_machines.hpp"
 
 #include "resources/bus/bus.hpp"
 #include "resources/election/election.hpp"

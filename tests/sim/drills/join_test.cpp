@@ -2,7 +2,7 @@
 // Servers that are started beside a cluster, and must not become its members. The logs and the
 // status must say why.
 #include "actors/rules/peer_hello.hpp"
-#include "sim/disk/whole_files.hpp"
+#include "sim/service/damage/whole_files.hpp"
 
 #include "net/wire.pb.h"
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Buses and groups where random calls do not take them: to their limits, and with many handles.
-#include "sim/cluster/tiny_machines.hpp"
+#include "sim/service/cluster/tiny_machines.hpp"
 
 #include "resources/bus/bus.hpp"
 #include "resources/group/group.hpp"

@@ -5,7 +5,7 @@
 #include "actors/base/refusal.hpp"
 #include "actors/rules/member_lists.hpp"
 #include "actors/rules/peer_hello.hpp"
-#include "sim/disk/whole_files.hpp"
+#include "sim/service/damage/whole_files.hpp"
 
 #include "net/wire.pb.h"
 #include "net/wire_codec.hpp"

@@ -2,7 +2,7 @@
 // Starts, checks, restores and recoveries with wrong options or directories.
 #include "actors/assembly/snapshot_backup.hpp"
 #include "actors/surviving_directory.hpp"
-#include "sim/disk/whole_files.hpp"
+#include "sim/service/damage/whole_files.hpp"
 
 #include "resources/value/value.hpp"
 

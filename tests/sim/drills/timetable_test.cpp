@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Tasks by the time of day in a cluster: through an outage, and through a rolling upgrade.
 #include "actors/rules/features.hpp"
-#include "sim/engine/time_of_day.hpp"
+#include "sim/world/engine/time_of_day.hpp"
 
 #include "resources/tasks/tasks.hpp"
 

@@ -4,7 +4,7 @@
 #include "actors/rules/features.hpp"
 #include "actors/state/replica_state.hpp"
 #include "actors/surviving_directory.hpp"
-#include "sim/cluster/score_machines.hpp"
+#include "sim/service/cluster/score_machines.hpp"
 
 #include "resources/counter/counter.pb.h"
 #include "resources/session.pb.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/engine/program_environment.hpp"
-#include "sim/engine/world.hpp"
+#include "sim/world/engine/program_environment.hpp"
+#include "sim/world/engine/world.hpp"
 
 #include <gtest/gtest.h>
 

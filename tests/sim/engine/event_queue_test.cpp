@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/engine/event_queue.hpp"
+#include "sim/world/engine/event_queue.hpp"
 
-#include "sim/engine/local_clock.hpp"
+#include "sim/world/engine/local_clock.hpp"
 
 #include "raft/base/prng.hpp"
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The scheduler under actors that know nothing of it.
-#include "sim/engine/process.hpp"
+#include "sim/world/engine/process.hpp"
 
 #include "resources/handle/alarm_clock.hpp"
 

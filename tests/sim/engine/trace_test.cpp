@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/engine/trace.hpp"
+#include "sim/world/engine/trace.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/faults/fault_effects.hpp"
+#include "sim/world/faults/fault_effects.hpp"
 
 #include <gtest/gtest.h>
 

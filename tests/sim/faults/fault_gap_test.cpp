@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/faults/fault_gap.hpp"
+#include "sim/world/plans/fault_gap.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/faults/fault_plan.hpp"
+#include "sim/world/plans/fault_plan.hpp"
 
-#include "sim/faults/partition_shapes.hpp"
-#include "sim/scenario/scenario.hpp"
+#include "sim/run/scenario/scenario.hpp"
+#include "sim/world/plans/partition_shapes.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a report says of the links that a fault cuts.
-#include "sim/faults/fault_words.hpp"
+#include "sim/world/plans/fault_words.hpp"
 
 #include <gtest/gtest.h>
 

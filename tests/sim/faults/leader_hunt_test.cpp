@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Faults that wait for their target find it, and find the same one in a replay.
-#include "sim/scenario/scenario_file.hpp"
+#include "sim/run/scenario/scenario_file.hpp"
 
 #include "tests/sim/run/clean_run.hpp"
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/faults/fitted_plan.hpp"
-#include "sim/faults/partition_shapes.hpp"
+#include "sim/world/plans/fitted_plan.hpp"
+#include "sim/world/plans/partition_shapes.hpp"
 
 #include <gtest/gtest.h>
 

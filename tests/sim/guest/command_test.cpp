@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Guests in an experiment, beside other nodes and a cluster, under all faults.
-#include "sim/guest/command.hpp"
+#include "sim/testing/command.hpp"
 
 #include "resources/counter/counter.hpp"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compares the cost of a guest's system call with that of a bare ptrace stop, on one processor.
-#include "sim/guest/command.hpp"
 #include "sim/guest/tracing/own_processor.hpp"
+#include "sim/testing/command.hpp"
 
 #include <sys/ptrace.h>
 #include <sys/resource.h>

@@ -2,7 +2,7 @@
 /// \file A small history and the log behind it, for tests of the checks that compare them.
 #pragma once
 
-#include "sim/history/log_order_check.hpp"
+#include "sim/service/history/log_order_check.hpp"
 
 #include "resources/counter/counter.pb.h"
 #include "resources/counter/machine.hpp"

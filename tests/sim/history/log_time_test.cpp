@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The time of log entries follows only the leader's clock.
-#include "sim/history/log_time.hpp"
+#include "sim/service/history/log_time.hpp"
 
 #include "tests/sim/findings_fixture.hpp"
 

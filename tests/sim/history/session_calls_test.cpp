@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/history/session_calls.hpp"
+#include "sim/service/history/session_calls.hpp"
 
 #include "resources/queue/machine.hpp"
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What nodes have promised, in memory and on their media.
-#include "sim/invariants/durability_check.hpp"
+#include "sim/service/invariants/durability_check.hpp"
 
 #include "raft/storage/log.hpp"
 

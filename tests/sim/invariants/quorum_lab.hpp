@@ -2,7 +2,7 @@
 /// \file Three nodes step by step, and what the checks say of them.
 #pragma once
 
-#include "sim/invariants/quorum_properties.hpp"
+#include "sim/service/invariants/quorum_properties.hpp"
 
 #include <map>
 #include <memory>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Contradictory facts are found, and named; agreeing ones are not.
-#include "sim/invariants/raft_properties.hpp"
+#include "sim/service/invariants/raft_properties.hpp"
 
 #include <string>
 #include <vector>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a leader does step by step: what serves something is left alone, what is in vain is named.
-#include "sim/invariants/redundant_traffic.hpp"
+#include "sim/service/invariants/redundant_traffic.hpp"
 
 #include "tests/sim/findings_fixture.hpp"
 

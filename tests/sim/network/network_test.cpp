@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/network/network.hpp"
+#include "sim/world/network/network.hpp"
+
+#include "sim/service/wire/wire_observer.hpp"
 
 #include "net/wire.pb.h"
 
@@ -42,6 +44,7 @@ struct network_test : testing::Test {
   world at{42};
   findings found{at};
   network wires{at, found};
+  wire_observer traffic{wires, found};
   host_id a = wires.paths().add_host("a");
   host_id b = wires.paths().add_host("b");
   process_id process_a = at.add_process("a");
@@ -242,17 +245,17 @@ TEST_F(network_test, two_are_linked_from_a_greeting_until_one_end_is_gone) {
   wire::PeerHello said;
   said.set_to(meant.value());
   net::append_frame(hello, net::frame_type::peer_hello, said.SerializeAsString());
-  EXPECT_FALSE(wires.are_linked(a, b, at.now(), meant)) << "nobody said who he is";
+  EXPECT_FALSE(traffic.are_linked(a, b, at.now(), meant)) << "nobody said who he is";
   end_a->send(line, hello);
   const sim_time before = at.now();
   run(1 * second);
-  EXPECT_FALSE(wires.are_linked(a, b, before, meant));
-  EXPECT_TRUE(wires.are_linked(a, b, at.now(), meant));
-  EXPECT_FALSE(wires.are_linked(b, a, at.now(), meant)) << "it was a that dialled";
-  EXPECT_FALSE(wires.are_linked(a, b, at.now(), node_id{8})) << "another node was meant";
+  EXPECT_FALSE(traffic.are_linked(a, b, before, meant));
+  EXPECT_TRUE(traffic.are_linked(a, b, at.now(), meant));
+  EXPECT_FALSE(traffic.are_linked(b, a, at.now(), meant)) << "it was a that dialled";
+  EXPECT_FALSE(traffic.are_linked(a, b, at.now(), node_id{8})) << "another node was meant";
   wires.open_half(a, 0);
   run(1 * millisecond);
-  EXPECT_FALSE(wires.are_linked(a, b, at.now(), meant));
+  EXPECT_FALSE(traffic.are_linked(a, b, at.now(), meant));
 }
 
 TEST_F(network_test, a_greeting_may_be_lost) {
@@ -260,8 +263,8 @@ TEST_F(network_test, a_greeting_may_be_lost) {
   wires.paths().set_quality(a, b, {.lost_ppm = 1'000'000});
   send(0, 1);
   run(1 * second);
-  EXPECT_FALSE(wires.are_linked(a, b, at.now(), meant));
-  EXPECT_TRUE(wires.is_greeting_lost(a, b, meant));
+  EXPECT_FALSE(traffic.are_linked(a, b, at.now(), meant));
+  EXPECT_TRUE(traffic.is_greeting_lost(a, b, meant));
 }
 
 TEST_F(network_test, a_paused_process_hears_everything_later) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Which refusals the simulator takes to be right.
-#include "sim/network/refusal_check.hpp"
+#include "sim/service/wire/refusal_check.hpp"
 
 #include "net/wire.pb.h"
 

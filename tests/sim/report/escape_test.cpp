@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/report/escape.hpp"
+#include "sim/world/record/escape.hpp"
 
 #include <gtest/gtest.h>
 #include <rapidcheck.h>

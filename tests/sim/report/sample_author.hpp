@@ -2,7 +2,7 @@
 /// \file Writes the run of sample_record.hpp: its events, and how messages travel.
 #pragma once
 
-#include "sim/report/record.hpp"
+#include "sim/world/record/record.hpp"
 
 #include "raft/base/prng.hpp"
 

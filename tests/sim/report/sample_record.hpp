@@ -3,7 +3,7 @@
 /// it: a leader that is cut off still answers reads from its own copy.
 #pragma once
 
-#include "sim/report/record.hpp"
+#include "sim/world/record/record.hpp"
 
 namespace atomix::sim {
 

@@ -20,9 +20,9 @@ def known(table):
 
 
 def checks():
-    sources = [p.read_text() for p in (*SIM.rglob("*.cpp"), *SIM.glob("run/*.hpp"), *SIM.glob("workload/*.hpp"),
-                                       *SIM.glob("operator/*/*.hpp"), SIM / "testing/campaign/outcome.hpp",
-                                       SIM / "history/workload_verdict.hpp", SIM / "nodes/guest_stage.hpp")
+    sources = [p.read_text() for p in (*SIM.rglob("*.cpp"), *SIM.glob("run/*.hpp"), *SIM.glob("service/workload/*.hpp"),
+                                       *SIM.glob("service/operator/*/*.hpp"), SIM / "testing/campaign/outcome.hpp",
+                                       SIM / "service/history/workload_verdict.hpp", *SIM.glob("world/nodes/*.hpp"))
                if not p.is_relative_to(SIM / "checker")]  # it names anomalies
     return {name for text in sources for names in NAMED.findall(text) for name in names if name}
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What clients believe that they hold: what is promised is checked, and nothing else.
-#include "sim/resources/grant_beliefs.hpp"
+#include "sim/service/resources/grant_beliefs.hpp"
 
 #include <gtest/gtest.h>
 

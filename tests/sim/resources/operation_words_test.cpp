@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Operations, answers and events as reports and histories have them.
-#include "sim/resources/operation_words.hpp"
+#include "sim/service/resources/operation_words.hpp"
 
 #include "resources/counter/machine.hpp"
 #include "resources/lock/machine.hpp"

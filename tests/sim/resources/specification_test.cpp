@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Machines and their specifications agree on whatever is asked of them; and where a machine is
 // wrong, even on every replica alike, the replay says so.
-#include "sim/resources/resource_type.hpp"
-#include "sim/resources/specified_machine.hpp"
+#include "sim/service/resources/resource_type.hpp"
+#include "sim/service/resources/specified_machine.hpp"
 
 #include "resources/catalog.hpp"
 #include "resources/host/machine_registry.hpp"

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "sim/run/run.hpp"
-#include "sim/scenario/scenario_file.hpp"
+#include "sim/run/scenario/scenario_file.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs in which members restart between a request and its answer.
-#include "sim/network/exchange.hpp"
+#include "sim/service/wire/exchange.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a run that is written down leaves for its report.
 #include "sim/checker/formats/read_history.hpp"
-#include "sim/recording/recorder.hpp"
 #include "sim/report/history.hpp"
 #include "sim/report/text_sink.hpp"
 #include "sim/run/check_calls.hpp"
 #include "sim/run/run.hpp"
+#include "sim/world/recording/recorder.hpp"
 
 #include <gtest/gtest.h>
 
@@ -114,7 +114,7 @@ TEST(record, has_all_kinds_of_events) {
 
 TEST(record, keeps_the_newest_items_at_its_limits) {
   world w{1};
-  recorder r{w, {.messages = 3, .disk = 3, .lines = 3, .entries = 3, .roles = 3}};
+  recorder r{w, {.messages = 3, .disk = 3, .lines = 3, .roles = 3}};
   r.add_lane("n1", true);
   r.add_lane("n2", true);
   for (int i = 0; i < 10; ++i) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Small scenarios that have failed, each with its bug.
-#include "sim/scenario/scenario_file.hpp"
+#include "sim/run/scenario/scenario_file.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -46,7 +46,7 @@ std::string with_usual_fields(const char* fields) {
 }
 
 // An event was swallowed, its connection went on, and the next answer came without it. That is no
-// fault of the cluster: connections that outlive a partition are not whole (`network::has_gaps`).
+// fault of the cluster: connections that outlive a partition are not whole: see `has_gaps`.
 // This one is a complete file, as an earlier version wrote it.
 constexpr const char* scenario_a_connection_that_outlives_a_cut_has_a_gap = R"json({
   "format": 1,

@@ -3,8 +3,8 @@
 #include "sim/run/shrink.hpp"
 
 #include "sim/run/divergence.hpp"
-#include "sim/scenario/scenario_file.hpp"
-#include "sim/scenario/scenario_reductions.hpp"
+#include "sim/run/scenario/scenario_file.hpp"
+#include "sim/run/scenario/scenario_reductions.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/recording/user_messages.hpp"
+#include "sim/world/recording/user_messages.hpp"
 
-#include "sim/recording/wire_words.hpp"
+#include "sim/service/wire/wire_words.hpp"
 
 #include "net/frame.hpp"
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Each focus is drawn, stays within its limits, and makes its moments common.
-#include "sim/scenario/focus.hpp"
+#include "sim/run/scenario/focus.hpp"
 
-#include "sim/scenario/scenario_file.hpp"
+#include "sim/run/scenario/scenario_file.hpp"
 
 #include "instrumentation/probe.hpp"
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Sizes, limits and timeouts: drawn for some runs, written to files, set back by shrinkers.
-#include "sim/scenario/knobs.hpp"
+#include "sim/run/scenario/knobs.hpp"
 
-#include "sim/scenario/scenario_file.hpp"
-#include "sim/scenario/scenario_reductions.hpp"
+#include "sim/run/scenario/scenario_file.hpp"
+#include "sim/run/scenario/scenario_reductions.hpp"
 
 #include <cstdint>
 #include <map>

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Files of scenarios: what cannot be played is refused with its field, and all that is drawn can
 // be.
-#include "sim/scenario/scenario_file.hpp"
+#include "sim/run/scenario/scenario_file.hpp"
 
-#include "sim/scenario/scenario_reductions.hpp"
+#include "sim/run/scenario/scenario_reductions.hpp"
 
 #include <gtest/gtest.h>
 

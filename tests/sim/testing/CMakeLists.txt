@@ -33,7 +33,7 @@ atomix_test(
           real_nodes_test.cpp
           task_test.cpp
           upgrade_test.cpp
-  DEPENDS atomix_etcd atomix_guest atomix_testing atomix::caf example_bank_protos
+  DEPENDS atomix_etcd atomix_systems atomix_testing atomix::caf example_bank_protos
   TIMEOUT 300
   LABELS sim)
 # As users include: <atomix/machine.hpp>.

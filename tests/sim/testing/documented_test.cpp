@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The code of docs/use/campaigns.md, checker.md, transactions.md and guests.md, which tests/docs
 // looks for here.
-#include "sim/guest/command.hpp"
+#include "sim/testing/command.hpp"
 #include "sim/testing/testing.hpp"
 
 #include <gtest/gtest.h>

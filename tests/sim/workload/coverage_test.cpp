@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compares what the clients of campaigns send with the Protobuf descriptors: every operation of the
 // catalog and every request of etcd's port must be sent, and each of their fields must vary.
-#include "sim/resources/machine_messages.hpp"
 #include "sim/run/run.hpp"
-#include "sim/workload/system_under_test.hpp"
+#include "sim/service/resources/machine_messages.hpp"
+#include "sim/service/workload/system_under_test.hpp"
 
 #include "resources/catalog.hpp"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The program "lists" passes on our store, and fails if its calls are told something wrong.
 #include "sim/run/run.hpp"
-#include "sim/workload/system_under_test.hpp"
+#include "sim/service/workload/system_under_test.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What is held against calls, whatever they were about.
-#include "sim/workload/workload.hpp"
+#include "sim/service/workload/workload.hpp"
 
 #include "resources/handle/consistency.hpp"
 

@@ -3,7 +3,7 @@
 /// etcd's port. The run checks that its transactions are strict-serializable.
 #pragma once
 
-#include "sim/workload/workload.hpp"
+#include "sim/service/workload/workload.hpp"
 
 #include <memory>
 

@@ -3,7 +3,7 @@
 /// process, and etcd's port of a real server.
 #pragma once
 
-#include "sim/workload/workload.hpp"
+#include "sim/service/workload/workload.hpp"
 
 #include "net/tls_options.hpp"
 

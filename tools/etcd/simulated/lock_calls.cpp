@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/etcd/simulated/lock_calls.hpp"
 
-#include "sim/resources/call_text.hpp"
+#include "sim/service/resources/call_text.hpp"
 
 #include <absl/strings/str_format.h>
 

@@ -6,8 +6,8 @@
 /// about the store's revisions. Each error must have its cause, and etcd's words for it.
 #pragma once
 
-#include "sim/resources/call_text.hpp"
-#include "sim/resources/store/store_draws.hpp"
+#include "sim/service/resources/call_text.hpp"
+#include "sim/service/resources/store/store_draws.hpp"
 
 #include "tools/etcd/simulated/port_methods.hpp"
 #include "tools/etcd/simulated/simulated_port.hpp"

@@ -3,7 +3,7 @@
 /// session, and are shown to the checks. Members, passwords and refusals by a rule are made up.
 #pragma once
 
-#include "sim/workload/workload.hpp"
+#include "sim/service/workload/workload.hpp"
 
 #include <map>
 #include <set>

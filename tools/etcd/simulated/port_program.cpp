@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/etcd/simulated/port_program.hpp"
 
-#include "sim/workload/system_under_test.hpp"
+#include "sim/service/workload/system_under_test.hpp"
 
 #include "tools/cli/simulator_commands.hpp"
 #include "tools/etcd/simulated/list_store.hpp"

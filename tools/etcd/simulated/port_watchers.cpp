@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/etcd/simulated/port_watchers.hpp"
 
-#include "sim/resources/call_text.hpp"
+#include "sim/service/resources/call_text.hpp"
 
 #include "tools/etcd/simulated/port_methods.hpp"
 

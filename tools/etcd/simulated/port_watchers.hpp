@@ -3,8 +3,8 @@
 /// range, through every revision that it is told of.
 #pragma once
 
-#include "sim/resources/store/store_draws.hpp"
-#include "sim/resources/store/watch_check.hpp"
+#include "sim/service/resources/store/store_draws.hpp"
+#include "sim/service/resources/store/watch_check.hpp"
 
 #include <deque>
 #include <map>

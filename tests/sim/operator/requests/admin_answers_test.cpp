@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Which answers to the operator's requests count as true.
-#include "sim/operator/requests/admin_answers.hpp"
+#include "sim/service/operator/requests/admin_answers.hpp"
 
 #include <gtest/gtest.h>
 

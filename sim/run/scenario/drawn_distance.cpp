@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/run/scenario/drawn_distance.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <vector>
+
+namespace atomix::sim {
+
+void draw_steady_distance(prng chance, const std::set<fault_kind>& allowed, scenario& drawn) {
+  std::vector<fault_kind> kinds;
+  std::ranges::copy_if(allowed, std::back_inserter(kinds), is_distance);
+  if (kinds.empty() || drawn.time <= 3 * second || drawn.cluster.has_upgrade()) return;
+  if (!chance.chance(1, allowed.size() > 4 ? 8 : 2)) return;
+  const plan_limits limits{drawn.time, drawn.cluster.replicas, drawn.cluster.clients, allowed};
+  fault only =
+      draw_fault(chance, kinds[chance.below(kinds.size())], chance.below(3 * second), limits);
+  only.duration = drawn.time - only.start;
+  drawn.faults.faults = {only};
+  drawn.network = {drawn.network.base, drawn.network.tail};
+  drawn.cluster.session_timeout_ms = 5'000;
+  drawn.cluster.untold = 0;
+}
+
+void spare_clocks_of_majorities(scenario& drawn) {
+  const bool keeps_voters =
+      drawn.cluster.replicas >= 3 && !drawn.cluster.has_upgrade()
+      && drawn.cluster.balance_options == 0
+      && std::ranges::none_of(drawn.faults.faults, needs_operator, &fault::kind);
+  if (keeps_voters) return;
+  std::erase_if(
+      drawn.faults.faults, [](const fault& f) { return f.kind == fault_kind::wrong_clock; });
+}
+
+}  // namespace atomix::sim

@@ -1,0 +1,371 @@
+// SPDX-License-Identifier: Apache-2.0
+// Draws a scenario from a seed.
+#include "sim/run/scenario/combinations.hpp"
+#include "sim/run/scenario/drawn_distance.hpp"
+#include "sim/run/scenario/knobs.hpp"
+#include "sim/run/scenario/mending.hpp"
+#include "sim/run/scenario/scenario.hpp"
+#include "sim/service/workload/system_under_test.hpp"
+#include "sim/world/engine/random_delay.hpp"
+#include "sim/world/plans/fault_gap.hpp"
+#include "sim/world/plans/node_fault_plan.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <string>
+#include <tuple>
+#include <utility>
+
+namespace atomix::sim {
+namespace {
+
+constexpr sim_duration pause_between_calls = 250 * millisecond;
+
+cluster_options draw_cluster(prng chance, const scenario_limits& limits) {
+  cluster_options drawn;
+  drawn.replicas = limits.nodes;
+  drawn.clients = limits.clients;
+  drawn.disks_lie = limits.disks_lie;
+  drawn.disks = limits.disks;
+  drawn.drift_ppm = std::uint64_t{100} << chance.below(7);
+  const auto scale = static_cast<unsigned>(chance.between(1, 3));
+  drawn.timing.election_ticks = 20 * scale;
+  drawn.timing.heartbeat_ticks = 4 * scale;
+  return drawn;
+}
+
+link_quality draw_network(prng chance) {
+  link_quality drawn;
+  drawn.base = (std::uint64_t{50} << chance.below(7)) * microsecond;
+  drawn.tail = drawn.base / 4 * chance.between(0, 8);
+  // A third of the runs have connections like TCP's. A third let frames overtake each other, and a
+  // third also lose and repeat a few all the time.
+  const std::uint64_t kind = chance.below(3);
+  if (kind >= 1) drawn.reordered_ppm = 20'000;
+  if (kind == 2) drawn.lost_ppm = drawn.repeated_ppm = 2'000;
+  return drawn;
+}
+
+/// Draws the replicas that are healed in the end: all in half of the cases, and otherwise a
+/// majority.
+std::uint64_t draw_core(prng chance, std::size_t replicas) {
+  if (chance.chance(1, 2)) return ~std::uint64_t{0};
+  std::uint64_t core = (std::uint64_t{1} << replicas) - 1;
+  for (std::size_t left = (replicas - 1) / 2; left > 0; --left)
+    core &= ~(std::uint64_t{1} << chance.below(replicas));
+  return core | (chance.next() << 32U);
+}
+
+/// Draws the replicas that clients are not told of. Clients can learn of these only from a replica
+/// that is up, so one that they know must be in the core.
+std::uint64_t draw_untold(prng chance, const scenario& s) {
+  if (chance.chance(1, 2)) return 0;
+  const std::uint64_t all = (std::uint64_t{1} << s.cluster.replicas) - 1;
+  // In half of the cases, clients are told of a single replica.
+  const std::uint64_t one = std::uint64_t{1} << chance.below(s.cluster.replicas);
+  const std::uint64_t untold = all & (chance.chance(1, 2) ? ~one : chance.next());
+  return (s.core & all & ~untold) == 0 ? 0 : untold;
+}
+
+/// Draws the programs of a run. Each run omits some types of resource, and one in eight keeps only
+/// one.
+std::vector<std::size_t> draw_programs(prng chance, prng alone, std::size_t count) {
+  std::vector<std::size_t> drawn;
+  if (alone.chance(1, 8)) return {alone.below(count)};
+  for (std::size_t i = 0; i < count; ++i) {
+    // Pick about five programs. A run with more finds no more bugs, and takes longer.
+    if (chance.chance(5, std::max<std::uint64_t>(count, 8))) drawn.push_back(i);
+  }
+  if (drawn.empty()) drawn.push_back(chance.below(count));
+  return drawn;
+}
+
+/// Adds all calls until `end` for the client and program that `call` names.
+void add_calls(
+    std::vector<planned_call>& calls,
+    planned_call call,
+    prng chance,
+    sim_duration pause,
+    sim_time end) {
+  for (;;) {
+    call.at += pause / 4 + draw_exponential(chance, pause * 3 / 4);
+    if (call.at >= end) return;
+    call.word = chance.next();
+    calls.push_back(call);
+  }
+}
+
+std::vector<planned_call> draw_calls(
+    const world& w, const scenario_limits& limits, bool is_catalog) {
+  const std::size_t added_programs = is_catalog ? catalog_description().added : 0;
+  std::vector<planned_call> calls;
+  auto programs = draw_programs(w.chance_for("programs"), w.chance_for("alone"), limits.programs);
+  sim_duration pause = pause_between_calls;
+  // The last program has most of the calls of every type, and all listeners and caches.
+  const std::size_t various = limits.programs - 1;
+  if (limits.focus == run_focus::sessions && programs.back() != various)
+    programs.push_back(various);
+  if (limits.focus == run_focus::one_type) {
+    prng which = w.chance_for("one type");
+    programs = {which.chance(1, 2) ? various : which.below(limits.programs)};
+    pause /= 5;  // as many calls as five programs make
+  }
+  prng adds = w.chance_for("added programs");
+  for (std::size_t i = limits.programs; i < limits.programs + added_programs; ++i) {
+    if (adds.chance(1, 3) || catalog_description().programs[i] == limits.sure_program)
+      programs.push_back(i);
+  }
+  for (std::size_t client = 0; client < limits.clients; ++client) {
+    for (const std::size_t program : programs) {
+      const prng chance = w.chance_for(absl::StrCat("calls ", client, " ", program));
+      // Its calls are spread over all types, and some kinds of them would hardly be made.
+      const bool is_spread = is_catalog && program == various && pause == pause_between_calls;
+      add_calls(calls, {0, client, program, 0}, chance, is_spread ? pause / 3 : pause, limits.time);
+    }
+  }
+  std::sort(calls.begin(), calls.end(), [](const auto& a, const auto& b) {
+    return std::tie(a.at, a.client, a.program) < std::tie(b.at, b.client, b.program);
+  });
+  return calls;
+}
+
+/// Keeps only calls to the types of format 1; the others need all replicas to be upgraded. Returns
+/// false if there are no such calls.
+bool leave_first_types(std::vector<planned_call>& calls) {
+  const std::set<std::string> first{"value", "counter", "map", "lock", "election"};
+  const std::vector<std::string>& names = catalog_description().programs;
+  const auto is_later = [&](const planned_call& c) {
+    return !first.contains(names[c.program]);
+  };
+  if (std::all_of(calls.begin(), calls.end(), is_later)) return false;
+  std::erase_if(calls, is_later);
+  return true;
+}
+
+/// Adds a permanent fault of a minority, after the cluster has recovered from all others and with
+/// time left to recover again. Returns whether it added one.
+bool strike_minority(scenario& drawn, const scenario_limits& limits, prng& chance) {
+  const std::optional<sim_time> over = drawn.faults.end();
+  if (!over) return false;
+  const sim_time start = *over + time_to_find_back + chance.between(0, 1'000) * millisecond;
+  if (start + time_to_find_back + 2 * second > limits.time) return false;
+  const auto one =
+      draw_lasting_fault(chance, {limits.time, limits.nodes, limits.clients, limits.kinds}, start);
+  if (!one) return false;
+  drawn.faults.faults.push_back(*one);
+  // With this timeout, sessions outlive the fault, whichever process it hits.
+  if (chance.chance(1, 2)) drawn.cluster.session_timeout_ms = 10'000;
+  return true;
+}
+
+/// Draws the disks and programs with which the replicas begin.
+void draw_beginning(
+    const world& w, const scenario_limits& limits, bool may_be_old, scenario& drawn) {
+  // No program of format 1 had versions of types.
+  if (drawn.cluster.before.term != 0 && !limits.has_versions && !limits.has_upgrade)
+    drawn.cluster.format_1 = w.chance_for("format").below(2);
+  // Forming a cluster needs all replicas, so then all of them must come back in the end.
+  const bool all_come_back = drawn.faults.end().has_value();
+  if (drawn.focus == run_focus::forming || (all_come_back && w.chance_for("blank").chance(1, 6))) {
+    drawn.cluster.blank = 1;
+    drawn.cluster.before = {};
+    drawn.cluster.format_1 = 0;
+    drawn.core = ~std::uint64_t{0};
+  }
+  // Some replicas begin with an older version. Calls that need a newer feature are refused until
+  // all have it.
+  prng programs = w.chance_for("older programs");
+  const bool is_format_1 = drawn.cluster.format_1 != 0;
+  const std::uint64_t all = (std::uint64_t{1} << drawn.cluster.replicas) - 1;
+  if (limits.has_upgrade
+      || (all_come_back && may_be_old && programs.chance(1, is_format_1 ? 3 : 6))) {
+    const std::uint64_t some = programs.between(1, all);
+    drawn.cluster.older_programs = limits.has_upgrade || programs.chance(1, 2) ? all : some;
+    drawn.cluster.older_types = limits.has_upgrade || is_format_1 || programs.chance(1, 2) ? 1 : 0;
+    drawn.core = ~std::uint64_t{0};
+    draw_upgrade(w.chance_for("upgrade steps"), limits.time, drawn.cluster);
+  }
+  if (may_be_old || limits.has_upgrade) draw_finish(w.chance_for("finish"), drawn.cluster);
+}
+
+/// A server with a new name needs a rule to join, unless all members share a certificate.
+void draw_access_rules(prng chance, scenario& drawn) {
+  if (drawn.focus == run_focus::rules) {
+    drawn.cluster.format_1 = drawn.cluster.older_programs = drawn.cluster.older_types = 0;
+    drawn.cluster.rollbacks = 0;
+  } else if (!chance.chance(1, 5) || drawn.cluster.has_upgrade()) {
+    return;
+  }
+  const bool has_newcomers = std::ranges::any_of(drawn.faults.faults, [](const fault& f) {
+    return f.kind == fault_kind::removed_member || needs_operator(f.kind);
+  });
+  const bool shares = has_newcomers || chance.chance(1, 4);
+  drawn.cluster.access_rules = shares ? shared_certificate : own_certificates;
+}
+
+/// Runs with a fault-free window get no focus: its faults would fill the window.
+run_focus focus_of(const world& w, const scenario_limits& limits, bool is_quiet) {
+  if (limits.focus) return *limits.focus;
+  const bool has_all_kinds = limits.kinds.size() == all_fault_kinds().size();
+  return has_all_kinds && !is_quiet ? draw_focus(w.chance_for("focus")) : run_focus::none;
+}
+
+/// Draws the values that the limits leave open.
+void complete(scenario_limits& limits, prng size) {
+  const std::uint64_t nodes = size.below(8);
+  const std::uint64_t clients = size.between(1, 6);
+  // Five replicas are as likely as all other sizes together, because most clusters have five.
+  if (limits.nodes == 0) limits.nodes = nodes == 0 || size.chance(1, 2) ? 5 : nodes;
+  if (limits.clients == 0) limits.clients = limits.has_calls || limits.has_processes ? clients : 1;
+  if (limits.programs == 0) {
+    limits.programs = catalog_description().programs.size() - catalog_description().added;
+  } else if (limits.kinds.size() == all_fault_kinds().size()) {
+    // Tests of users' machines have an operator only if they name its faults.
+    std::erase_if(limits.kinds, needs_operator);
+    for (const fault_kind kind : known_fault_kinds())
+      if (limits.has_processes && needs_processes(kind)) limits.kinds.insert(kind);
+  }
+  // An upgrade needs all members, and so do programs that embed them.
+  if (limits.has_upgrade || limits.embeds_replicas) std::erase_if(limits.kinds, costs_replicas);
+}
+
+void follow_plan(scenario_limits& limits) {
+  limits.nodes = limits.plan->world().servers;
+  limits.clients = limits.plan->world().clients;
+  limits.time = limits.plan->world().time;
+  limits.kinds.clear();
+  limits.focus = run_focus::none;
+}
+
+fault_plan draw_faults(
+    const world& w, const scenario_limits& limits, run_focus focus, sim_duration time) {
+  const plan_limits plan{time, limits.nodes, limits.clients, limits.kinds};
+  fault_plan drawn;
+  if (limits.plan) {
+    drawn = limits.plan->faults(w.chance_for("faults"));
+  } else if (limits.has_cluster) {
+    drawn = draw_fault_plan(w.chance_for("faults"), plan);
+    if (limits.has_processes) add_process_faults(w.chance_for("process faults"), plan, drawn);
+    drawn = draw_focus_faults(w.chance_for("focus faults"), focus, plan, std::move(drawn));
+  }
+  if (limits.steps) {
+    for (const fault& f : limits.steps->faults(w.chance_for("steps")).faults)
+      drawn.faults.push_back(f);
+  }
+  if (limits.has_processes || !limits.user_nodes.empty() || limits.steps) {
+    const fault_pools pools{
+        {limits.nodes, limits.clients, limits.user_nodes}, limits.has_processes};
+    pools.add_faults(w.chance_for("node faults"), plan, drawn);
+    aim_at_file_calls(w.chance_for("file calls"), plan, drawn);
+  }
+  return drawn;
+}
+
+/// Draws the network, and the knobs and past of the cluster.
+void draw_settings(
+    const world& w, const scenario_limits& limits, bool own_programs, scenario& drawn) {
+  drawn.cluster = draw_cluster(w.chance_for("cluster"), limits);
+  drawn.network = draw_network(w.chance_for("network"));
+  draw_knobs(w.chance_for("knobs"), drawn.network, drawn.cluster);
+  // Clients allow for clocks that differ by a tenth (`session_lease`); these clocks differ by up to
+  // half of that.
+  if (w.chance_for("drift").chance(1, 6)) drawn.cluster.drift_ppm = 25'000;
+  drawn.cluster.before = cluster_age::draw(w.chance_for("earlier life"));
+  const bool may_lose_power = limits.kinds.contains(fault_kind::power_loss);
+  if (may_lose_power && w.chance_for("cut starts").chance(1, 3)) drawn.cluster.starts_until_cut = 4;
+  // Snapshots are taken anywhere from every few entries to hardly ever.
+  if (auto chance = w.chance_for("snapshots"); chance.chance(3, 4))
+    drawn.cluster.snapshot_bytes = std::uint64_t{256} << chance.below(10);
+  if (!own_programs) draw_session_limits(w.chance_for("session limits"), drawn.cluster);
+  if (!own_programs) draw_extremes(w.chance_for("extremes"), drawn.cluster);
+  if (own_programs) draw_slices(w.chance_for("slices"), drawn.cluster);
+  if (!own_programs || limits.has_upgrade)
+    draw_comparison(w.chance_for("comparison"), drawn.cluster);
+  draw_focus_knobs(w.chance_for("focus knobs"), drawn.focus, drawn.cluster);
+}
+
+/// Here only the allowed kinds of faults lose datagrams or make clocks drift much.
+scenario draw_without_cluster(const world& w, scenario_limits limits) {
+  scenario drawn;
+  drawn.seed = limits.seed;
+  drawn.time = limits.time;
+  drawn.nodes = limits.user_nodes;
+  drawn.cluster.disks = limits.disks;
+  drawn.cluster.replicas = drawn.cluster.clients = limits.nodes = limits.clients = 0;
+  drawn.network = draw_network(w.chance_for("network"));
+  if (!limits.kinds.contains(fault_kind::lossy))
+    drawn.network = {drawn.network.base, drawn.network.tail};
+  prng knobs = w.chance_for("knobs");
+  const std::uint64_t drift_ppm = std::uint64_t{100} << knobs.below(7);
+  drawn.cluster.drift_ppm = limits.kinds.contains(fault_kind::clock_rate) ? drift_ppm : 100;
+  if (knobs.chance(1, 4)) drawn.cluster.grain = (100 * microsecond) << knobs.below(4);
+  if (knobs.chance(1, 4)) drawn.cluster.step = (5 * microsecond) << knobs.below(4);
+  drawn.faults = draw_faults(w, limits, run_focus::none, limits.time);
+  return drawn;
+}
+
+}  // namespace
+
+scenario draw_scenario(scenario_limits limits) {
+  const world w{limits.seed};
+  if (limits.plan) follow_plan(limits);
+  if (!limits.has_cluster) return draw_without_cluster(w, std::move(limits));
+  if (limits.steps) limits.nodes = limits.steps->world().servers;
+  if (limits.steps) limits.clients = limits.steps->world().clients;
+  const bool own_programs = limits.programs != 0;
+  // Some runs have no faults after the first quarter, to show what goes wrong by itself.
+  prng lulls = w.chance_for("quiet");
+  const bool may_be_quiet =
+      lulls.chance(1, 6) && !limits.has_upgrade && !limits.plan && !limits.steps;
+  scenario drawn;
+  drawn.nodes = limits.user_nodes;
+  limits.focus = drawn.focus = focus_of(w, limits, may_be_quiet);
+  draw_focus_size(w.chance_for("focus size"), drawn.focus, limits.nodes, limits.clients);
+  complete(limits, w.chance_for("size"));
+  drawn.seed = limits.seed;
+  drawn.time = limits.time;
+  draw_settings(w, limits, own_programs, drawn);
+  const bool quiet = may_be_quiet && drawn.focus == run_focus::none;
+  drawn.faults = draw_faults(w, limits, drawn.focus, quiet ? limits.time / 4 : limits.time);
+  if (!own_programs && !limits.plan && !limits.steps)
+    leave_gap(w.chance_for("gap"), limits.time, drawn.faults);
+  draw_mending(w.chance_for("mending"), limits, {own_programs, quiet}, drawn);
+  prng lasting = w.chance_for("lasting");
+  const bool struck = quiet && lasting.chance(2, 3) && strike_minority(drawn, limits, lasting);
+  const auto& faults = drawn.faults.faults;
+  if (std::any_of(faults.begin(), faults.end(), [](const fault& f) {
+        return f.kind == fault_kind::hunted_leader;
+      }))
+    draw_short_appends(w.chance_for("short appends"), drawn.network, drawn.cluster);
+  drawn.core = draw_core(w.chance_for("core"), limits.nodes);
+  // Replacing a member, or forming a new cluster, needs a majority of the others, so all are
+  // healed.
+  if (std::any_of(
+          faults.begin(), faults.end(), [](const fault& f) { return changes_members(f.kind); }))
+    drawn.core = ~std::uint64_t{0};
+  if (limits.plan || limits.steps || limits.embeds_replicas) drawn.core = ~std::uint64_t{0};
+  draw_beginning(w, limits, !quiet && !own_programs && !limits.plan, drawn);
+  if (!own_programs && !limits.plan) draw_access_rules(w.chance_for("access rules"), drawn);
+  if (!own_programs && !limits.plan && !limits.steps && !quiet) {
+    draw_combinations(
+        w.chance_for("combinations"),
+        {limits.time, limits.nodes, limits.clients, limits.kinds},
+        drawn);
+  }
+  drawn.cluster.untold = draw_untold(w.chance_for("untold"), drawn);
+  if (!own_programs && !limits.plan && !limits.steps && !quiet && drawn.focus == run_focus::none)
+    draw_steady_distance(w.chance_for("distance"), limits.kinds, drawn);
+  spare_clocks_of_majorities(drawn);
+  if (limits.has_calls) drawn.calls = draw_calls(w, limits, !own_programs);
+  if (drawn.cluster.format_1 != 0 && !own_programs && !leave_first_types(drawn.calls))
+    drawn.cluster.format_1 = 0;
+  // In half of the quiet runs, clients are silent too from the middle on. Only timers act then.
+  if (quiet && !struck && lulls.chance(1, 2))
+    std::erase_if(drawn.calls, [&](const planned_call& c) { return c.at > limits.time / 2; });
+  return drawn;
+}
+
+}  // namespace atomix::sim

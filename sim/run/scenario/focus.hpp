@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The focus of a run: one part of the product that the run keeps busy, with faults at the
+/// moments that matter there.
+#pragma once
+
+#include "sim/service/cluster/cluster_options.hpp"
+#include "sim/world/plans/fault_plan.hpp"
+
+#include "raft/base/prng.hpp"
+
+#include <absl/status/statusor.h>
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+namespace atomix::sim {
+
+enum class run_focus : std::uint8_t {
+  none,       ///< a mix of all faults, at random times
+  forming,    ///< a new cluster is formed from empty disks
+  members,    ///< members are removed, replaced and moved
+  transfers,  ///< leaders transfer their leadership
+  snapshots,  ///< snapshots are written, sent and installed
+  sessions,   ///< sessions open, move and end
+  one_type,   ///< many calls to one type of resource
+  rules,      ///< access rules are revoked under waiting calls; only on request
+};
+
+[[nodiscard]] std::string_view to_string(run_focus focus);
+/// Parses the name of a focus. For "random" the result is empty.
+/// Errors: invalid_argument, with the valid names.
+[[nodiscard]] absl::StatusOr<std::optional<run_focus>> parse_focus(std::string_view text);
+
+[[nodiscard]] run_focus draw_focus(prng chance);
+
+/// If there is a focus, replaces `replicas` and `clients`, where they are 0, with numbers that suit
+/// it.
+void draw_focus_size(prng chance, run_focus focus, std::size_t& replicas, std::size_t& clients);
+
+/// Changes the settings that the focus needs.
+void draw_focus_knobs(prng chance, run_focus focus, cluster_options& drawn);
+
+/// Keeps a share of `mix`, and adds episodes: a fault that starts the work in focus, and faults
+/// that wait for a moment of that work. Without a focus the result is `mix`.
+[[nodiscard]] fault_plan draw_focus_faults(
+    prng chance, run_focus focus, const plan_limits& limits, fault_plan mix);
+
+}  // namespace atomix::sim

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/run/scenario/knobs.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <vector>
+
+namespace atomix::sim {
+namespace {
+
+constexpr sim_duration near_by = 400 * microsecond;
+// Runs with a coarser grain of time get no tiny appends. One entry per append takes a hop each, and
+// a hop takes at least a grain; clients would then wait for each other, not for a fault.
+constexpr sim_duration fine_grain = millisecond;
+constexpr std::uint64_t some_entries = 2U << 10U;
+
+std::vector<std::uint64_t> usual_values() {
+  const cluster_options usual;
+  std::vector<std::uint64_t> values;
+  each_knob(usual, [&](const char*, const auto& number) { values.push_back(number); });
+  return values;
+}
+
+/// Returns `least` times a power of `factor`. All `steps` powers are equally likely.
+std::uint64_t draw_step(prng& chance, std::uint64_t least, std::uint64_t factor, unsigned steps) {
+  for (std::uint64_t step = chance.below(steps); step > 0; --step)
+    least *= factor;
+  return least;
+}
+
+}  // namespace
+
+std::size_t count_of_knobs() {
+  return usual_values().size();
+}
+
+bool are_sound(const cluster_options& o) {
+  return o.grain > 0 && o.timing.heartbeat_ticks > 0
+         && 2 * o.timing.heartbeat_ticks <= o.timing.election_ticks
+         && ((o.before.term | o.before.time_ms) >> 62U) == 0;
+}
+
+void make_usual(cluster_options& o, std::size_t which) {
+  const std::vector<std::uint64_t> usual = usual_values();
+  std::size_t at = 0;
+  each_knob(o, [&]<class Number>(const char*, Number& number) {
+    if (at == which) number = static_cast<Number>(usual[at]);
+    ++at;
+  });
+}
+
+void draw_knobs(prng chance, const link_quality& network, cluster_options& drawn) {
+  prng other = chance;  // a copy, so that the other draws do not depend on this one
+  static_cast<void>(other.next());
+  drawn.clients_reopen = other.below(2);
+  drawn.session_timeout_ms = draw_step(chance, 2'500, 2, 3);
+  if (chance.chance(1, 2)) return;
+  const bool near = network.base <= near_by;
+  const auto turned = [&] {
+    return chance.chance(1, 2);
+  };
+  if (turned()) drawn.segment_bytes = draw_step(chance, segment_bytes_min, 2, 3);
+  // An append holds one entry, up to five, or up to twenty; one append is in flight, or a few.
+  const std::uint64_t least = near ? 1 : some_entries;
+  if (turned()) drawn.timing.append_bytes_max = draw_step(chance, least, near ? 24 : 2, 3);
+  if (turned()) drawn.timing.inflight_bytes_max = draw_step(chance, least, near ? 24 : 2, 3);
+  if (turned()) drawn.timing.cache_bytes_max = draw_step(chance, 1, 16, 4);
+  if (turned()) drawn.grain = draw_step(chance, 100 * microsecond, 7, 3);
+  if (drawn.grain > fine_grain) {
+    auto& t = drawn.timing;
+    t.append_bytes_max = std::max(t.append_bytes_max, some_entries);
+    t.inflight_bytes_max = std::max(t.inflight_bytes_max, some_entries);
+  }
+  if (turned()) drawn.step = draw_step(chance, 5 * microsecond, 5, 3);
+  // Not with reordering: calls that overtake each other are repeated only after 2 s, and would seem
+  // late.
+  const bool small_frames = turned() && network.reordered_ppm == 0;
+  if (small_frames) drawn.frame_bytes_max = draw_step(chance, 1, 64, 3);
+  if (!turned()) return;
+  // The timeout is so short that a slow sync costs an election, or so long that clients give up
+  // first.
+  const bool hasty = near && turned();
+  drawn.timing.election_ticks = static_cast<unsigned>(hasty ? chance.between(5, 12) : 100);
+  drawn.timing.heartbeat_ticks = static_cast<unsigned>(hasty ? chance.between(1, 2) : 20);
+}
+
+void draw_short_appends(prng chance, const link_quality& network, cluster_options& drawn) {
+  const bool fast = network.base <= near_by && drawn.grain <= fine_grain;
+  if (fast && chance.chance(1, 2)) drawn.timing.append_bytes_max = 1;
+}
+
+void draw_session_limits(prng chance, cluster_options& drawn) {
+  if (chance.chance(1, 2)) return;
+  if (chance.chance(1, 2)) drawn.sessions.replies_max = draw_step(chance, 8, 4, 3);
+  if (chance.chance(1, 2)) drawn.sessions.events_max = draw_step(chance, 4, 8, 3);
+  // The limit allows a few calls at once, but is low enough that a leak reaches it soon.
+  if (chance.chance(1, 2)) drawn.calls_bytes_max = draw_step(chance, 1U << 10U, 8, 2);
+}
+
+void draw_extremes(prng chance, cluster_options& drawn) {
+  const bool has_large_containers = chance.chance(1, 8);
+  if (has_large_containers) {
+    drawn.container_entries = draw_step(chance, 48, 2, 2);
+    drawn.snapshot_bytes = std::min<std::uint64_t>(drawn.snapshot_bytes, 4U << 10U);
+  }
+  // A state of more than 32 slices goes to the helper thread.
+  if (has_large_containers || chance.chance(1, 8)) drawn.slice_bytes = draw_step(chance, 4, 4, 3);
+  if (chance.chance(1, 3)) drawn.part_bytes = draw_step(chance, 256, 4, 2);
+  if (chance.chance(1, 8)) drawn.tiny_limits = 1;
+  if (chance.chance(1, 10)) drawn.session_timeout_ms = draw_step(chance, 500, 2, 2);
+  if (chance.chance(1, 4)) drawn.storage_steps = 80;
+  if (chance.chance(1, 4)) drawn.core_rounds = 500;
+  // The second draw chooses nothing, but the later draws of each seed depend on it.
+  const bool omits_drill = chance.chance(1, 4);
+  if (omits_drill) static_cast<void>(chance.between(1, drill_of_kinds - 1));
+  if (chance.chance(1, 8) && drawn.grain <= fine_grain) drawn.machine_thread = 1;
+  if (!omits_drill && chance.chance(1, 8))
+    drawn.scripted_drill = chance.below(2) == 0 ? drill_of_reads : drill_of_kinds;
+  if (chance.chance(1, 4)) drawn.member_readers = chance.below(512) | 1U;
+  if (chance.chance(1, 3)) drawn.audit_rounds = 16;
+}
+
+void draw_slices(prng chance, cluster_options& drawn) {
+  if (!chance.chance(1, 4)) return;
+  drawn.slice_bytes = draw_step(chance, 4, 4, 3);
+  drawn.snapshot_bytes = std::min<std::uint64_t>(drawn.snapshot_bytes, 4U << 10U);
+}
+
+void draw_comparison(prng chance, cluster_options& drawn) {
+  if (chance.chance(1, 4)) {
+    drawn.compare_ms = draw_step(chance, 50, 3, 2);
+    drawn.compared_bytes = draw_step(chance, 1, 20, 3);
+  }
+  if (chance.chance(1, 2)) drawn.quiet_rounds = 1;
+}
+
+void draw_upgrade(prng chance, sim_duration time, cluster_options& drawn) {
+  const bool goes_back = chance.chance(1, 2);
+  if (goes_back) drawn.rollbacks = chance.between(1, drawn.older_programs);
+  // A rollback and a second upgrade must fit into the run, too.
+  const std::uint64_t parts = draw_step(chance, goes_back ? 3 : 1, 2, 2);
+  drawn.upgrade_ms = std::max<std::uint64_t>(time / millisecond / parts, 1);
+}
+
+void draw_finish(prng chance, cluster_options& drawn) {
+  if (!drawn.has_upgrade() || chance.chance(3, 5)) return;
+  drawn.finish = chance.chance(1, 2) ? finish_after_faults : finish_never;
+}
+
+}  // namespace atomix::sim

@@ -1,0 +1,254 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/run/scenario/scenario_fields.hpp"
+
+#include "actors/config/json_shape.hpp"
+#include "sim/checker/history/brief.hpp"
+#include "sim/checker/history/utf8.hpp"
+#include "sim/run/scenario/knobs.hpp"
+#include "sim/world/engine/time.hpp"
+#include "sim/world/plans/run_hosts.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/substitute.h>
+
+#include <algorithm>
+#include <cmath>
+#include <optional>
+#include <stdexcept>
+#include <vector>
+
+namespace atomix::sim {
+namespace {
+
+using nlohmann::json;
+
+constexpr std::uint64_t no_limit = ~std::uint64_t{0};
+constexpr std::uint64_t ppm_max = 1'000'000;
+constexpr sim_duration duration_max = 2'592'000 * second;  // 30 days
+constexpr std::uint64_t computers_max = 9;  // the most replicas, and the most clients
+constexpr std::uint64_t all_hosts = bits_of(0, 2 * computers_max + user_nodes_max);
+constexpr presence needed = presence::needed;
+constexpr presence may_be_absent = presence::optional;
+
+// The ranges are somewhat wider than what runs draw, because files may be written by hand. Beyond
+// them, runs would report false violations.
+constexpr number_field number_fields[] = {
+    {"format", 0, 1'000, needed},
+    {"seed", 0, no_limit, needed},
+    {"time_ns", 0, duration_max, needed},
+    {"replicas", 1, computers_max, needed},
+    {"clients", 1, computers_max, needed},
+    {"election_ticks", 5, 200, needed},
+    {"heartbeat_ticks", 1, 100, needed},
+    {"append_bytes_max", 0, no_limit, needed},
+    {"inflight_bytes_max", 0, no_limit, needed},
+    {"cache_bytes_max", 0, no_limit, needed},
+    // Sessions must expire within the calm end.
+    {"session_timeout_ms", 500, 20'000, needed},
+    {"segment_bytes", segment_bytes_min, 1U << 30U, may_be_absent},
+    {"replies_max", 1, no_limit, may_be_absent},
+    {"events_max", 4, no_limit, may_be_absent},
+    {"calls_bytes_max", 1U << 10U, no_limit, may_be_absent},
+    {"frame_bytes_max", 0, no_limit, may_be_absent},
+    {"earlier_term", 0, (std::uint64_t{1} << 62U) - 1, may_be_absent},
+    {"earlier_ms", 0, (std::uint64_t{1} << 62U) - 1, may_be_absent},
+    {"untold", 0, (1U << computers_max) - 1, may_be_absent},
+    {"format_1", 0, 1, may_be_absent},
+    {"blank", 0, 1, may_be_absent},
+    {"older_programs", 0, (1U << computers_max) - 1, may_be_absent},
+    {"starts_until_cut", 0, no_limit, may_be_absent},
+    {"grain_ns", 1, 5 * millisecond, may_be_absent},
+    {"step_ns", 0, 200 * microsecond, may_be_absent},
+    {"clients_reopen", 0, 1, may_be_absent},
+    {"snapshot_bytes", 0, std::uint64_t{1} << 62U, may_be_absent},
+    {"slice_bytes", 0, 1U << 20U, may_be_absent},
+    {"part_bytes", 0, 1U << 20U, may_be_absent},
+    {"container_entries", 0, 10'000, may_be_absent},
+    {"tiny_limits", 0, 1, may_be_absent},
+    {"storage_steps", 0, 10'000, may_be_absent},
+    {"core_rounds", 0, 100'000, may_be_absent},
+    {"scripted_drill", 0, drill_of_reads, may_be_absent},
+    {"audit_rounds", 0, 1'000, may_be_absent},
+    {"older_types", 0, 1, may_be_absent},
+    {"upgrade_ms", 1, duration_max / millisecond, may_be_absent},
+    {"rollbacks", 0, (1U << computers_max) - 1, may_be_absent},
+    {"finish", finish_soon, finish_never, may_be_absent},
+    {"compare_ms", 50, duration_max / millisecond, may_be_absent},
+    {"compared_bytes", 1, 4U << 20U, may_be_absent},
+    {"scrub_ms", 0, duration_max / millisecond, may_be_absent},
+    {"quiet_rounds", 0, 1, may_be_absent},
+    {"machine_thread", 0, 1, may_be_absent},
+    {"access_rules", 0, shared_certificate, may_be_absent},
+    {"member_readers", 0, 511, may_be_absent},
+    {"balance_options", 0, (1U << computers_max) - 1, may_be_absent},
+    {"storage_cuts", 0, 1, may_be_absent},
+    {"disk_model", 0, static_cast<std::uint64_t>(disk_model::ext4), may_be_absent},
+    {"disk_noise", 0, no_limit, may_be_absent},
+    // Clients allow for clocks that differ by a tenth (`session_lease`).
+    {"drift_ppm", 0, ppm_max / 20, needed},
+    {"delay_ns", 0, 10 * millisecond, needed},
+    {"delay_tail_ns", 0, 10 * millisecond, needed},
+    {"lost_ppm", 0, ppm_max, needed},
+    {"repeated_ppm", 0, ppm_max, needed},
+    {"reordered_ppm", 0, ppm_max, needed},
+    {"corrupt_ppm", 0, ppm_max, needed},
+    {"core", 0, no_limit, may_be_absent},
+    // The fields of a fault. Its target is taken modulo the number of hosts.
+    {"start_ns", 0, duration_max, needed},
+    {"duration_ns", 0, duration_max, needed},
+    {"target", 0, computers_max * (computers_max + 1) - 1, needed},
+    {"group", 0, all_hosts, needed},
+    {"others", 0, all_hosts, may_be_absent},
+    {"detail", 0, 63, needed},
+    {"file_work", 0, no_limit, may_be_absent},
+    {"stall", 0, 2 * actors::disk_lanes, may_be_absent},
+    {"sessions", 0, 64, may_be_absent},
+    // The fields of a fault's trigger.
+    {"skip", 0, no_limit, needed},
+    {"after_ns", 0, duration_max, needed},
+    {"length_ns", 0, duration_max, needed},
+    // The fields of a call.
+    {"at_ns", 0, duration_max, needed},
+    {"client", 0, computers_max - 1, needed},
+    {"node", 0, user_nodes_max - 1, needed},
+    {"word", 0, no_limit, needed},
+};
+
+std::string range_of(const number_field& field) {
+  return absl::StrCat("a whole number from ", field.least, " to ", field.most);
+}
+
+// Also accepts whole numbers that other programs wrote as 2e10, if the conversion is exact.
+std::optional<std::uint64_t> whole_number(const json& found) {
+  constexpr double exact_max = 9'007'199'254'740'992;  // 2^53
+  if (found.is_number_unsigned()) return found.get<std::uint64_t>();
+  if (!found.is_number_float()) return std::nullopt;
+  const auto number = found.get<double>();
+  const bool is_exact = number >= 0 && number <= exact_max && std::floor(number) == number;
+  return is_exact ? std::optional{static_cast<std::uint64_t>(number)} : std::nullopt;
+}
+
+// Describes where parsing stopped: line and column, the text there, and the valid range of a number
+// there.
+std::string describe_place(std::string_view text, std::size_t bytes_read) {
+  const std::size_t at = std::min(bytes_read == 0 ? 0 : bytes_read - 1, text.size());
+  const std::string_view before = text.substr(0, at);
+  const std::size_t begin = before.rfind('\n') + 1;  // 0 if there is none
+  const std::size_t first = std::min(text.find_first_not_of(" \t", begin), text.size());
+  const std::string_view line = text.substr(first, text.find_first_of("\r\n", first) - first);
+  std::string place = absl::Substitute(
+      "line $0, column $1$2",
+      std::count(before.begin(), before.end(), '\n') + 1,
+      checker::count_characters(before.substr(begin)) + 1,
+      line.empty() ? " (the end)" : " in '" + checker::brief_text(line) + "'");
+  const std::size_t name_end = std::min(before.rfind("\":"), before.size());
+  const std::size_t name = before.substr(0, name_end).rfind('"') + 1;
+  const number_field* const field = find_number_field(before.substr(name, name_end - name));
+  if (field != nullptr && name >= begin)
+    absl::StrAppend(&place, "; ", std::string{field->name}, " must be ", range_of(*field));
+  return place;
+}
+
+void check_shape(std::string_view text) {
+  constexpr std::size_t depth_max = 9;  // a scenario needs 3; printing recurses for each level
+  const json_shape shape{text, depth_max};
+  if (shape.is_too_deep()) throw std::invalid_argument("lists are nested too deeply");
+  if (const auto& name = shape.repeated_name())
+    throw std::invalid_argument(absl::StrCat(checker::brief_text(*name), " is there twice"));
+}
+
+}  // namespace
+
+const number_field* find_number_field(std::string_view name) {
+  const auto* const found =
+      std::find_if(std::begin(number_fields), std::end(number_fields), [name](const auto& f) {
+        return f.name == name;
+      });
+  return found == std::end(number_fields) ? nullptr : found;
+}
+
+scenario_fields::scenario_fields(const json& object, std::string place)
+    : object_(object), place_(std::move(place)) {
+  if (object.is_object()) return;
+  const std::string name = place_.empty() ? "the file" : place_.substr(0, place_.size() - 1);
+  throw std::invalid_argument(
+      absl::StrCat(
+          name, " is ", checker::brief_text(object.dump()), "; it must be an object, {...}"));
+}
+
+void scenario_fields::refuse(
+    std::string_view name, const json& found, const std::string& expected) const {
+  throw std::invalid_argument(
+      absl::Substitute(
+          "$0$1 is $2; it must be $3",
+          place_,
+          std::string{name},
+          checker::brief_text(found.dump()),
+          expected));
+}
+
+const json* scenario_fields::find(const char* name, presence when) {
+  known_.insert(name);
+  const auto found = object_.find(name);
+  if (found != object_.end()) return &*found;
+  if (when == presence::optional) return nullptr;
+  const number_field* const field = find_number_field(name);
+  throw std::invalid_argument(
+      absl::StrCat(
+          place_, name, " is missing", field == nullptr ? "" : "; it must be " + range_of(*field)));
+}
+
+std::uint64_t scenario_fields::number_in(const json& found, const number_field& field) const {
+  const auto number = whole_number(found);
+  if (!number || *number < field.least || *number > field.most)
+    refuse(field.name, found, range_of(field));
+  return *number;
+}
+
+void scenario_fields::read(const char* name, bool& into, presence when) {
+  const json* const found = find(name, when);
+  if (found == nullptr) return;
+  if (!found->is_boolean()) refuse(name, *found, "true or false");
+  into = found->get<bool>();
+}
+
+std::string scenario_fields::text(const char* name) {
+  const json& found = *find(name, presence::needed);
+  if (!found.is_string()) refuse(name, found, "a text");
+  return found.get<std::string>();
+}
+
+const json& scenario_fields::list(const char* name) {
+  const json& found = *find(name, presence::needed);
+  if (!found.is_array()) refuse(name, found, "a list, [...]");
+  return found;
+}
+
+void scenario_fields::expect_no_others() const {
+  for (const auto& [name, found] : object_.items()) {
+    if (known_.contains(name)) continue;
+    throw std::invalid_argument(
+        absl::StrCat(
+            place_,
+            checker::brief_text(name),
+            " is not a field that this program knows: is it misspelt, or did a later version write "
+            "it?"));
+  }
+}
+
+json parse_scenario_text(std::string_view text) {
+  std::string converted;
+  const std::string_view utf8 = checker::as_utf8(text, converted);
+  check_shape(utf8);
+  try {
+    return json::parse(utf8);
+  } catch (const json::parse_error& wrong) {
+    std::string reason = wrong.what();
+    // Drop the prefix of "[json.exception.parse_error.101] parse error at line 1, column 2: syntax
+    // ...".
+    reason.erase(0, std::min(reason.find(": ") + 2, reason.size()));
+    throw std::invalid_argument(absl::StrCat(describe_place(utf8, wrong.byte), ": ", reason));
+  }
+}
+
+}  // namespace atomix::sim

@@ -1,0 +1,347 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/run/scenario/scenario_file.hpp"
+
+#include "sim/run/scenario/knobs.hpp"
+#include "sim/run/scenario/scenario_fields.hpp"
+
+#include "instrumentation/probe.hpp"
+
+#include <absl/status/status.h>
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
+#include <absl/strings/substitute.h>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <bit>
+#include <cstdint>
+#include <stdexcept>
+#include <utility>
+#include <vector>
+
+namespace atomix::sim {
+namespace {
+
+using nlohmann::json;
+using nlohmann::ordered_json;
+
+constexpr int format = 1;
+
+// Visits every scalar number of a scenario by name. Reading and writing share this one table.
+template <class Scenario, class Visit>
+void each_number(Scenario& s, Visit visit) {
+  visit("seed", s.seed);
+  visit("time_ns", s.time);
+  if (s.has_cluster()) {
+    visit("replicas", s.cluster.replicas);
+    visit("clients", s.cluster.clients);
+    each_knob(s.cluster, visit);
+  } else {
+    visit("grain_ns", s.cluster.grain);
+    visit("step_ns", s.cluster.step);
+  }
+  visit("drift_ppm", s.cluster.drift_ppm);
+  visit("disk_model", s.cluster.disks);
+  visit("disk_noise", s.cluster.disk_noise);
+  visit("disks_lie", s.cluster.disks_lie);
+  visit("delay_ns", s.network.base);
+  visit("delay_tail_ns", s.network.tail);
+  visit("lost_ppm", s.network.lost_ppm);
+  visit("repeated_ppm", s.network.repeated_ppm);
+  visit("reordered_ppm", s.network.reordered_ppm);
+  visit("corrupt_ppm", s.network.corrupt_ppm);
+  visit("calm_noise", s.calm_noise);
+  visit("core", s.core);
+}
+
+template <class List, class Write>
+std::string json_list(const char* name, const List& list, Write write) {
+  std::string text = absl::StrCat("  \"", name, "\": [");
+  const char* before = "\n    ";
+  for (const auto& each : list) {
+    absl::StrAppend(
+        &text, before, write(each).dump(-1, ' ', false, json::error_handler_t::replace));
+    before = ",\n    ";
+  }
+  return text + (list.empty() ? "]" : "\n  ]");
+}
+
+ordered_json json_of(const fault& f) {
+  ordered_json j;
+  j["kind"] = std::string{to_string(f.kind)};
+  j["start_ns"] = f.start;
+  j["duration_ns"] = f.duration;
+  j["target"] = f.target;
+  j["group"] = f.group;
+  j["detail"] = f.detail;
+  if (f.others != 0) j["others"] = f.others;
+  if (f.file_work != 0) j["file_work"] = f.file_work;
+  if (f.stall != 0) j["stall"] = f.stall;
+  if (f.sessions != 0) j["sessions"] = f.sessions;
+  if (f.lasting) j["lasting"] = true;
+  if (f.is_step) j["step"] = true;
+  if (f.aim != fault_aim::target) j["aim"] = fault_aim_names()[static_cast<std::size_t>(f.aim)];
+  if (!f.tags.of_group.empty()) j["group_tag"] = f.tags.of_group;
+  if (!f.tags.of_others.empty()) j["others_tag"] = f.tags.of_others;
+  if (!f.trigger) return j;
+  if (f.tags.awaited.empty()) j["probe"] = probe_name(static_cast<std::size_t>(f.trigger->at));
+  if (!f.tags.awaited.empty()) j["when"] = f.tags.awaited;
+  j["skip"] = f.trigger->skip;
+  j["after_ns"] = f.trigger->delay;
+  j["length_ns"] = f.trigger->length;
+  return j;
+}
+
+ordered_json json_of(const planned_call& c, const system_description& about) {
+  ordered_json j;
+  j["at_ns"] = c.at;
+  if (c.program == planned_call::of_node) {
+    j["node"] = c.client;
+  } else {
+    j["client"] = c.client;
+    j["program"] = about.programs[c.program];
+  }
+  j["word"] = c.word;
+  return j;
+}
+
+std::string quoted_choices(const std::vector<std::string>& names) {
+  return absl::StrCat("one of ", absl::StrJoin(names, ", "));
+}
+
+fault_aim read_aim(scenario_fields& fields) {
+  const std::string name = fields.text("aim");
+  const auto& names = fault_aim_names();
+  const auto found = std::find(names.begin(), names.end(), name);
+  if (found == names.end()) fields.refuse("aim", name, quoted_choices(names));
+  return static_cast<fault_aim>(found - names.begin());
+}
+
+probe read_probe(scenario_fields& fields) {
+  const std::string name = fields.text("probe");
+  std::size_t index = 0;
+  while (index < probes && probe_name(index) != name)
+    ++index;
+  if (index == probes) fields.refuse("probe", name, "a name that atomix sim --probes prints");
+  return static_cast<probe>(index);
+}
+
+fault_trigger read_trigger(scenario_fields& fields, probe at) {
+  fault_trigger trigger{.at = at};
+  fields.read("skip", trigger.skip);
+  fields.read("after_ns", trigger.delay);
+  fields.read("length_ns", trigger.length);
+  return trigger;
+}
+
+void expect_own_hosts(const fault& f, const host_counts& hosts, const scenario_fields& fields) {
+  if (f.aim != fault_aim::hosts) {
+    if (hosts.replicas == 0) fields.refuse("aim", "not hosts", "hosts, as there is no cluster");
+    return;
+  }
+  const std::string expected = absl::StrCat("a set of the ", hosts.all(), " hosts, as bits");
+  if ((f.group >> hosts.all()) != 0) fields.refuse("group", f.group, expected);
+  if ((f.others >> hosts.all()) != 0 || (f.kind == fault_kind::bridge && f.others == 0))
+    fields.refuse("others", f.others, expected);
+}
+
+fault read_fault(const json& j, std::string place, const host_counts& hosts) {
+  scenario_fields fields{j, std::move(place)};
+  fault f;
+  const std::string kind = fields.text("kind");
+  const auto& kinds = known_fault_kinds();
+  std::vector<std::string> names(kinds.size());
+  std::transform(kinds.begin(), kinds.end(), names.begin(), [](fault_kind each) {
+    return std::string{to_string(each)};
+  });
+  const auto found = std::find(names.begin(), names.end(), kind);
+  if (found == names.end()) fields.refuse("kind", kind, quoted_choices(names));
+  f.kind = kinds[static_cast<std::size_t>(found - names.begin())];
+  fields.read("start_ns", f.start);
+  fields.read("duration_ns", f.duration);
+  fields.read("target", f.target);
+  fields.read("group", f.group);
+  fields.read("detail", f.detail);
+  fields.read("lasting", f.lasting, presence::optional);
+  fields.read("step", f.is_step, presence::optional);
+  if (fields.has("others")) fields.read("others", f.others);
+  fields.read("file_work", f.file_work);
+  fields.read("stall", f.stall);
+  fields.read("sessions", f.sessions);
+  if (fields.has("aim")) f.aim = read_aim(fields);
+  if (fields.has("group_tag")) f.tags.of_group = fields.text("group_tag");
+  if (fields.has("others_tag")) f.tags.of_others = fields.text("others_tag");
+  if (fields.has("when")) f.tags.awaited = fields.text("when");
+  if (fields.has("when")) f.trigger = read_trigger(fields, {});
+  if (fields.has("probe")) f.trigger = read_trigger(fields, read_probe(fields));
+  expect_own_hosts(f, hosts, fields);
+  fields.expect_no_others();
+  return f;
+}
+
+planned_call read_call(
+    const json& j, std::string place, std::size_t clients, const system_description& about) {
+  scenario_fields fields{j, std::move(place)};
+  planned_call c;
+  fields.read("at_ns", c.at);
+  fields.read("client", c.client);
+  fields.read("word", c.word);
+  if (c.client >= clients)
+    fields.refuse("client", c.client, absl::StrCat("less than the number of clients, ", clients));
+  const auto& names = about.programs;
+  std::string name = fields.text("program");
+  if (const auto now = about.replaced.find(name); now != about.replaced.end()) name = now->second;
+  const auto found = std::find(names.begin(), names.end(), name);
+  if (found == names.end()) fields.refuse("program", name, quoted_choices(names));
+  c.program = static_cast<std::size_t>(found - names.begin());
+  fields.expect_no_others();
+  return c;
+}
+
+// Checks the constraints between several fields.
+void expect_sound(const scenario& s, const scenario_fields& fields) {
+  if (!s.has_cluster()) return;
+  const auto& timing = s.cluster.timing;
+  if (timing.election_ticks < 2 * timing.heartbeat_ticks) {
+    fields.refuse(
+        "election_ticks",
+        timing.election_ticks,
+        absl::StrCat("at least twice heartbeat_ticks, which is ", timing.heartbeat_ticks));
+  }
+  const std::uint64_t all = (std::uint64_t{1} << s.cluster.replicas) - 1;
+  if (2 * static_cast<std::size_t>(std::popcount(s.core & all)) <= s.cluster.replicas) {
+    fields.refuse(
+        "core",
+        s.core,
+        absl::StrCat(
+            "a number in whose lowest ", s.cluster.replicas, " bits more than half are set"));
+  }
+}
+
+json names_of_nodes(const std::vector<user_node>& nodes) {
+  json names = json::array();
+  for (const user_node& each : nodes)
+    names.push_back(each.name);
+  return names;
+}
+
+void read_fields_of_guests(scenario_fields& fields, repro& r) {
+  if (fields.has("host_files")) fields.list("host_files").get_to(r.host_files);
+  if (!fields.has("node_calls")) return;
+  for (const json& each : fields.list("node_calls")) {
+    scenario_fields of_call{each, "node_calls[]."};
+    planned_call& call = r.what.calls.emplace_back(planned_call{.program = planned_call::of_node});
+    of_call.read("at_ns", call.at);
+    of_call.read("node", call.client);
+    of_call.read("word", call.word);
+    if (call.client >= r.what.nodes.size() || r.what.nodes[call.client].calls_a_second == 0)
+      of_call.refuse("node", call.client, "the position of a node that takes calls");
+    of_call.expect_no_others();
+  }
+  std::ranges::stable_sort(r.what.calls, {}, &planned_call::at);
+}
+
+repro read_repro(const json& j, const system_description& about) {
+  scenario_fields fields{j, ""};
+  int written = 0;
+  fields.read("format", written);
+  if (written != format) fields.refuse("format", written, "1: another version wrote the file");
+  repro r;
+  r.what.nodes = about.nodes;
+  if (!about.has_cluster) r.what.cluster.replicas = r.what.cluster.clients = 0;
+  if (fields.has("nodes") || !about.nodes.empty()) {
+    const json& named = fields.list("nodes");
+    const json own = names_of_nodes(about.nodes);
+    if (named != own) fields.refuse("nodes", named, "those of the experiment, " + own.dump());
+  }
+  each_number(r.what, [&](const char* name, auto& number) { fields.read(name, number); });
+  expect_sound(r.what, fields);
+  const auto place_in = [](const char* list, std::size_t i) {
+    return absl::StrCat(list, "[", i, "].");
+  };
+  const json& faults = fields.list("faults");
+  for (std::size_t i = 0; i < faults.size(); ++i)
+    r.what.faults.faults.push_back(read_fault(faults[i], place_in("faults", i), r.what.hosts()));
+  const json& calls = fields.list("calls");
+  for (std::size_t i = 0; i < calls.size(); ++i) {
+    r.what.calls.push_back(
+        read_call(calls[i], place_in("calls", i), r.what.cluster.clients, about));
+  }
+  read_fields_of_guests(fields, r);
+  r.bug = fields.text("bug");
+  r.check = fields.text("check");
+  r.sentence = fields.text("sentence");
+  fields.pass_over("test");  // `sim/testing` recognizes its own files by this field
+  fields.expect_no_others();
+  return r;
+}
+
+}  // namespace
+
+std::string to_json(const repro& r, const system_description& about) {
+  ordered_json head;
+  head["format"] = format;
+  head["check"] = r.check;
+  head["sentence"] = r.sentence;
+  head["bug"] = r.bug;
+  if (!r.what.nodes.empty()) head["nodes"] = names_of_nodes(r.what.nodes);
+  each_number(r.what, [&](const char* name, const auto& number) { head[name] = number; });
+  std::string text = head.dump(2, ' ', false, ordered_json::error_handler_t::replace);
+  text.resize(text.rfind('\n'));
+  const auto fault_line = [](const fault& f) {
+    return json_of(f);
+  };
+  const auto call_line = [&](const planned_call& c) {
+    return json_of(c, about);
+  };
+  absl::StrAppend(&text, ",\n", json_list("faults", r.what.faults.faults, fault_line));
+  std::array<std::vector<planned_call>, 2> calls;
+  for (const planned_call& c : r.what.calls)
+    calls.at(c.program == planned_call::of_node ? 1 : 0).push_back(c);
+  absl::StrAppend(&text, ",\n", json_list("calls", calls[0], call_line));
+  if (!calls[1].empty())
+    absl::StrAppend(&text, ",\n", json_list("node_calls", calls[1], call_line));
+  if (!r.host_files.empty()) {
+    absl::StrAppend(
+        &text, ",\n", json_list("host_files", r.host_files, [](const std::string& line) {
+          return json(line);
+        }));
+  }
+  return text + "\n}\n";
+}
+
+absl::StatusOr<repro> parse_repro(std::string_view text, const system_description& about) {
+  try {
+    return read_repro(parse_scenario_text(text), about);
+  } catch (const std::exception& wrong) {
+    return absl::InvalidArgumentError(absl::StrCat("not a scenario: ", wrong.what()));
+  }
+}
+
+std::string to_test(const repro& r, const std::string& name) {
+  std::string comment = r.sentence;
+  std::replace(comment.begin(), comment.end(), '\n', ' ');
+  const std::string plant =
+      r.bug.empty()
+          ? ""
+          : absl::StrCat(
+                "  plant(find_bug(\"", r.bug, "\")->planted);  // without it this is green\n");
+  return absl::Substitute(
+      "// SPDX-License-Identifier: Apache-2.0\n// $0: $1$2#include "
+      "\"sim/run/scenario/scenario_file.hpp\"\n#include \"sim/run/run.hpp\"\n\n#include "
+      "<gtest/gtest.h>\n\nnamespace atomix::sim {\nnamespace {\n\nconstexpr const char* "
+      "scenario_$3 = R\"json($4)json\";\n\nTEST(regression, $3) {\n  const auto found = "
+      "parse_repro(scenario_$3);\n  ASSERT_TRUE(found.ok()) << found.status();\n$5  const "
+      "run_report report = run(found->what, run_options{});\n$6  for (const violation& v : "
+      "report.violations)\n    ADD_FAILURE() << show_time(v.at) << \" \" << v.where << \": \" << "
+      "v.property << \": \" << v.sentence;\n}\n\n}  // namespace\n}  // namespace atomix::sim\n",
+      r.check,
+      comment,
+      r.bug.empty() ? "\n" : "\n#include \"sim/run/bug_zoo.hpp\"\n",
+      name,
+      to_json(r),
+      plant,
+      r.bug.empty() ? "" : "  plant(bug::none);\n");
+}
+
+}  // namespace atomix::sim

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Scenario files: a complete scenario and the violation that it shows. A failure writes one,
+/// which can be replayed, attached to a report, or kept as a test.
+#pragma once
+
+#include "sim/run/scenario/scenario.hpp"
+#include "sim/service/workload/system_under_test.hpp"
+#include "sim/world/engine/violations.hpp"
+
+#include <absl/status/statusor.h>
+
+#include <string>
+#include <string_view>
+
+namespace atomix::sim {
+
+struct repro {
+  scenario what;
+  std::string bug;       ///< the planted bug, if any: a name in `bug_zoo`
+  std::string check;     ///< the property that is violated; empty: none
+  std::string sentence;  ///< how it was violated
+  /// "CHECKSUM PATH" for each file of the host that guests have read.
+  std::vector<std::string> host_files = {};
+};
+
+/// Returns `r` as JSON, with one line for each fault and each call.
+[[nodiscard]] std::string to_json(
+    const repro& r, const system_description& about = catalog_description());
+
+/// Parses a scenario file. `about` is the system that it was drawn for, and names the programs.
+/// Errors: invalid_argument, the message says where the mistake is, and what is expected there.
+[[nodiscard]] absl::StatusOr<repro> parse_repro(
+    std::string_view text, const system_description& about = catalog_description());
+
+/// Returns a GoogleTest file with the test `name`, which plays `r` and expects no violation. So it
+/// fails until the bug is fixed. The test plants the same bug as `r`, if any.
+[[nodiscard]] std::string to_test(const repro& r, const std::string& name);
+
+}  // namespace atomix::sim

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Where the clients of a workload are: computers of the simulated cluster, or this process.
+#pragma once
+
+#include "actors/session/session.hpp"
+#include "sim/world/engine/world.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string>
+
+namespace atomix::sim {
+
+class client_computers {
+ public:
+  client_computers() = default;
+  client_computers(const client_computers&) = delete;
+  client_computers& operator=(const client_computers&) = delete;
+  virtual ~client_computers() = default;
+
+  [[nodiscard]] virtual std::size_t clients() const = 0;
+  /// Opens a new session for the client. The caller drops any earlier one.
+  [[nodiscard]] virtual std::shared_ptr<actors::session> open_session(std::size_t client) = 0;
+  /// Whether the client opens a new session by itself after an expiry, without `open_session`.
+  [[nodiscard]] virtual bool reopens_sessions(std::size_t /*client*/) const { return false; }
+  [[nodiscard]] virtual process_id process_of_client(std::size_t client) const = 0;
+  [[nodiscard]] virtual const std::string& name_of_client(std::size_t client) const = 0;
+  /// The host name at which other clients reach this one.
+  [[nodiscard]] virtual std::string reachable_name_of_client(std::size_t client) const {
+    return name_of_client(client);
+  }
+  /// What the clock of its computer shows, in milliseconds.
+  [[nodiscard]] virtual std::uint64_t shown_to_client(std::size_t client) const = 0;
+  /// Whether the client is paused or stalled, or just was, so that it may not know yet that its
+  /// session has ended.
+  [[nodiscard]] virtual bool is_behind(std::size_t /*client*/) const { return false; }
+};
+
+}  // namespace atomix::sim

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The computers of the clients of a simulated cluster, and their sessions.
+#pragma once
+
+#include "actors/rules/replica_setup.hpp"
+#include "sim/service/cluster/client_computers.hpp"
+#include "sim/service/cluster/cluster_options.hpp"
+#include "sim/service/wire/wire_observer.hpp"
+#include "sim/world/engine/violations.hpp"
+#include "sim/world/hosts/computer.hpp"
+
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace atomix::sim {
+
+class client_pool final : public client_computers {
+ public:
+  /// Keeps references to `options` and to `servers`, whose addresses may change.
+  client_pool(
+      findings& f, const cluster_options& options, const std::vector<actors::member>& servers)
+      : findings_(f), options_(options), servers_(servers) {}
+
+  /// Requires: the servers have their hosts, so that those of the clients come after them.
+  void start(world& w, network& n, wire_observer& traffic);
+  [[nodiscard]] computer& computer_of(std::size_t i) const { return clients_[i]->box; }
+  [[nodiscard]] actors::session_options session_options(bool is_first_session) const;
+  /// The session of client `i`; none if it has none.
+  [[nodiscard]] session_id session_of(std::size_t i) const;
+  /// Whether a client knows only some replicas, this one among them, and has not met the cluster
+  /// yet. If the replica moved or were lost, nothing could tell that client where the cluster is.
+  [[nodiscard]] bool depends_on(std::size_t replica) const;
+  /// Whether client `i` is waiting for its session to open.
+  [[nodiscard]] bool is_connecting(std::size_t i) const;
+
+  [[nodiscard]] std::size_t clients() const override { return clients_.size(); }
+  [[nodiscard]] std::shared_ptr<actors::session> open_session(std::size_t i) override;
+  [[nodiscard]] bool reopens_sessions(std::size_t /*i*/) const override {
+    return options_.clients_reopen != 0;
+  }
+  [[nodiscard]] process_id process_of_client(std::size_t i) const override {
+    return computer_of(i).id();
+  }
+  [[nodiscard]] const std::string& name_of_client(std::size_t i) const override {
+    return computer_of(i).name();
+  }
+  [[nodiscard]] std::uint64_t shown_to_client(std::size_t i) const override {
+    return computer_of(i).clock_ms();
+  }
+  [[nodiscard]] bool is_behind(std::size_t i) const override {
+    return !computer_of(i).is_responsive();
+  }
+
+ private:
+  struct client_state {
+    computer box;
+    actors::world actor_world = {};
+    std::uint64_t sessions = 0;
+    std::weak_ptr<actors::session> newest = {};
+  };
+
+  void check_one_cluster(host_id to, const net::frame& hello);
+  [[nodiscard]] std::vector<net::address> known_servers(bool is_first_session) const;
+
+  findings& findings_;
+  const cluster_options& options_;
+  const std::vector<actors::member>& servers_;
+  std::vector<std::unique_ptr<client_state>> clients_;
+  std::string cluster_uuid_;  // the first UUID that any client was told
+};
+
+}  // namespace atomix::sim

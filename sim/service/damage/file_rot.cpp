@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/service/damage/file_rot.hpp"
+
+#include "sim/service/damage/log_damage.hpp"
+#include "sim/service/damage/whole_files.hpp"
+#include "sim/world/disk/pages.hpp"
+
+#include "instrumentation/probe.hpp"
+#include "raft/base/zeros.hpp"
+#include "raft/storage/directory/directory_scan.hpp"
+#include "raft/storage/directory/set_aside.hpp"
+#include "raft/storage/log/end_mark.hpp"
+#include "raft/storage/log/record.hpp"
+#include "raft/storage/log/segment.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+#include <optional>
+#include <vector>
+
+namespace atomix::sim {
+namespace {
+
+struct byte_span {
+  std::string name;
+  std::uint64_t begin = 0;
+  std::uint64_t end = 0;
+};
+
+std::optional<raft::scanned_log> scan_cache(const disk& media, disk::with_rot keeps) {
+  const uncounted audit;
+  const auto copy = media.copy_of_cache(keeps);
+  const auto owner = raft::read_identity(*copy, data_directory).value_or(std::nullopt);
+  if (!owner) return std::nullopt;
+  auto found = raft::scan_directory(*copy, data_directory, *owner, data_files(*copy));
+  if (!found.ok()) return std::nullopt;
+  return std::move(found->log);
+}
+
+std::optional<byte_span> any_file(const disk& media, prng& chance) {
+  const auto intact = media.copy_of_cache(disk::with_rot::no);
+  const std::vector<std::string> names = data_files(*intact);
+  if (names.empty()) return std::nullopt;
+  const std::string& name = names[chance.below(names.size())];
+  const std::string bytes = read_data_file(*intact, name);
+  const std::size_t used = size_without_zeros(bytes);
+  return byte_span{name, 0, used == 0 || chance.chance(1, 8) ? bytes.size() : used};
+}
+
+std::optional<byte_span> place_in_log(const disk& media, rot_place where, prng& chance) {
+  const auto log = scan_cache(media, disk::with_rot::no);
+  if (!log || log->recovered.entries.empty()) return std::nullopt;
+  const auto& entries = log->recovered.entries;
+  const bool is_last = where == rot_place::last_record;
+  const raft::entry& e = is_last ? entries.back() : entries[chance.below(entries.size())];
+  const raft::entry_location at = log->index.at(e.id.index);
+  const std::uint64_t data = at.offset + raft::record_header_bytes;
+  return byte_span{
+      raft::segment_name(at.sequence), is_last ? at.offset : data, data + e.data.size()};
+}
+
+}  // namespace
+
+std::string rot_file(disk& media, rot_place where, prng& chance) {
+  const auto span =
+      where == rot_place::any_file ? any_file(media, chance) : place_in_log(media, where, chance);
+  if (!span || span->begin == span->end) return {};
+  const std::uint64_t at = chance.between(span->begin, span->end - 1);
+  const std::string path = data_path(span->name);
+  if (where != rot_place::any_file || chance.chance(3, 4)) {
+    media.rot(path, at, std::string(1, static_cast<char>(1U << chance.below(8))));
+    return absl::StrCat("a flipped bit in ", path, " at offset ", at);
+  }
+  const std::uint64_t sector = at / pages::sector_bytes * pages::sector_bytes;
+  media.rot(
+      path,
+      sector,
+      random_bytes(chance, std::min<std::uint64_t>(pages::sector_bytes, span->end - sector)));
+  return absl::StrCat("a garbled sector in ", path, " at offset ", sector);
+}
+
+bool has_harmful_rot(const disk& media) {
+  const auto rotten = media.rotten_files();
+  if (rotten.empty()) return false;
+  const auto log = scan_cache(media, disk::with_rot::no);
+  return std::ranges::any_of(rotten, [&log](const auto& each) {
+    const std::string name = each.first.substr(each.first.rfind('/') + 1);
+    if (const auto sequence = raft::sequence_of(name); sequence && log)
+      return log->ends.contains(*sequence) && each.second < log->ends.at(*sequence);
+    const bool is_draft = name.ends_with(".new") && !name.ends_with(".snapshot.new");
+    // The list of format 1 is not read once the log names the members.
+    return !is_draft && name != "reserve" && name != raft::end_mark_name && name != "members"
+           && !name.ends_with(raft::set_aside_suffix);
+  });
+}
+
+rot_at_end undo_rot_at_end(disk& media) {
+  if (media.rotten_files().empty()) return rot_at_end::none;
+  const auto seen = scan_cache(media, disk::with_rot::yes);
+  const auto intact = scan_cache(media, disk::with_rot::no);
+  if (!seen || !intact || !intact->last_batch) return rot_at_end::none;
+  // A seal holds nothing, so its loss does not count.
+  if (seen->next_batch + (intact->is_sealed ? 1 : 0) >= intact->next_batch) return rot_at_end::none;
+  const raft::byte_range& last = *intact->last_batch;
+  const auto read_last = [&](disk::with_rot keeps) {
+    return read_data_file(*media.copy_of_cache(keeps), raft::segment_name(last.sequence))
+        .substr(last.begin, last.end - last.begin);
+  };
+  const bool is_last_intact = read_last(disk::with_rot::yes) == read_last(disk::with_rot::no);
+  for (std::uint64_t sequence = seen->current; sequence <= last.sequence; ++sequence) {
+    media.undo_rot(
+        data_path(raft::segment_name(sequence)), sequence == seen->current ? seen->position : 0);
+  }
+  if (!intact->is_sealed) return rot_at_end::unsealed;
+  return is_last_intact ? rot_at_end::seal_is_ignored : rot_at_end::seal_is_damaged;
+}
+
+}  // namespace atomix::sim

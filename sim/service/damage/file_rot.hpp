@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Damage of any byte of any file in a data directory, and what a replica can know of it.
+#pragma once
+
+#include "sim/world/disk/disk.hpp"
+
+#include "raft/base/prng.hpp"
+
+#include <cstdint>
+#include <string>
+
+namespace atomix::sim {
+
+enum class rot_place : std::uint8_t {
+  any_file,
+  recovered_entry,  ///< the data of an entry that no snapshot covers
+  last_record,      ///< the last batch that is no seal
+};
+
+/// Flips a bit, or garbles a sector. Returns a description; empty if there is no such place.
+[[nodiscard]] std::string rot_file(disk& media, rot_place where, prng& chance);
+
+/// Whether a file that the replica needs has a damaged byte that it would use.
+[[nodiscard]] bool has_harmful_rot(const disk& media);
+
+/// What the next start does about damage at the end of the log.
+enum class rot_at_end : std::uint8_t {
+  none,             ///< it loses nothing without noticing
+  unsealed,         ///< it takes damage of a batch without a seal for a torn write
+  seal_is_damaged,  ///< the same, because the seal is damaged too
+  seal_is_ignored,  ///< it loses a batch although an intact seal follows
+};
+/// Finds that out, and undoes such damage.
+[[nodiscard]] rot_at_end undo_rot_at_end(disk& media);
+
+}  // namespace atomix::sim

@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/service/damage/log_damage.hpp"
+
+#include "actors/rules/member_notes.hpp"
+#include "sim/service/damage/whole_files.hpp"
+#include "sim/world/disk/pages.hpp"
+
+#include "instrumentation/probe.hpp"
+#include "raft/storage/directory/directory_scan.hpp"
+#include "raft/storage/directory/identity.hpp"
+#include "raft/storage/log/record.hpp"
+#include "raft/storage/log/segment.hpp"
+
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+
+namespace atomix::sim {
+namespace {
+
+constexpr std::uint64_t sector = pages::sector_bytes;
+
+struct record_place {
+  std::string path;
+  std::uint64_t offset = 0;
+};
+
+std::string path_of(std::uint64_t sequence) {
+  return data_path(raft::segment_name(sequence));
+}
+
+/// Returns a byte of any entry, or of anything in the last segment before the last batch: its
+/// header, votes, or replaced entries.
+std::optional<record_place> draw_byte(const raft::scanned_log& log, prng& chance) {
+  const raft::byte_range& last = *log.last_batch;
+  if (last.begin > 0 && chance.chance(1, 3))
+    return record_place{path_of(last.sequence), chance.below(last.begin)};
+  const auto proven = [&](const raft::entry_location& at) {
+    return at.sequence < last.sequence || at.offset < last.begin;
+  };
+  index_t end = log.index.start();
+  while (end < log.index.last() && proven(log.index.at(end.next())))
+    end = end.next();
+  const std::uint64_t count = end.value() - log.index.start().value();
+  if (count == 0) return std::nullopt;
+  const index_t chosen{log.index.start().value() + 1 + chance.below(count)};
+  const raft::entry_location at = log.index.at(chosen);
+  const raft::entry* const entry = log.recovered.find(chosen);
+  const std::size_t bytes = raft::record_bytes(entry == nullptr ? 0 : entry->data.size());
+  return record_place{path_of(at.sequence), at.offset + chance.below(bytes)};
+}
+
+}  // namespace
+
+std::optional<damage> damage::inflict(disk& media, damage_kind kind, prng chance) {
+  const auto log = recover_copy(media, nullptr);
+  if (!log.ok() || !log->last_batch) return std::nullopt;
+  const raft::byte_range& last = *log->last_batch;
+  const auto hit = draw_byte(*log, chance);
+  if (!hit) return std::nullopt;
+  const std::uint64_t begin = hit->offset / sector * sector;
+  switch (kind) {
+    case damage_kind::flipped_bit: {
+      const std::string before = media.media_of(hit->path, hit->offset, 1);
+      std::string after = before;
+      const unsigned flipped = static_cast<unsigned char>(after[0]) ^ (1U << chance.below(8));
+      after[0] = static_cast<char>(flipped);
+      media.overwrite(hit->path, hit->offset, after);
+      return damage{
+          hit->path,
+          {{hit->path, hit->offset, before}},
+          absl::StrCat("a bit of ", hit->path, " at offset ", hit->offset, " is flipped")};
+    }
+    case damage_kind::stray_write: {
+      // Both sectors are in the last segment, before the last batch. The data of one lands in the
+      // other.
+      const std::uint64_t count = last.begin / sector;
+      if (count < 2) return std::nullopt;
+      const std::uint64_t meant = chance.below(count) * sector;
+      const std::uint64_t met = chance.below(count) * sector;
+      const std::string path = path_of(last.sequence);
+      const std::string written = media.media_of(path, meant, sector);
+      const std::string before = media.media_of(path, met, sector);
+      if (written == before) return std::nullopt;
+      media.overwrite(path, met, written);
+      media.overwrite(path, meant, std::string(sector, '\0'));
+      return damage{
+          path,
+          {{path, meant, written}, {path, met, before}},
+          absl::StrCat("the write for offset ", meant, " of ", path, " went to offset ", met)};
+    }
+    case damage_kind::bad_sector:
+      // Only a sector that is not written any more, because a write would make it readable again.
+      if (hit->path == path_of(last.sequence) && begin + sector > last.begin) return std::nullopt;
+      media.lose_sector(hit->path, begin);
+      return damage{
+          hit->path,
+          {},
+          absl::StrCat("the sector of ", hit->path, " at offset ", begin, " cannot be read")};
+  }
+  return std::nullopt;
+}
+
+bool damage::is_gone(const disk& media) const {
+  if (!media.has_durable(path_)) return true;
+  const uncounted audit;
+  const auto owner = raft::read_identity(*media.copy_of_media(), data_directory);
+  const auto sequence = raft::sequence_of(path_.substr(path_.rfind('/') + 1));
+  return owner.ok() && owner->has_value() && sequence && *sequence < (*owner)->first;
+}
+
+void damage::mend(disk& media) const {
+  if (!media.has_durable(path_)) return;
+  for (const piece& p : pieces_)
+    media.overwrite(p.path, p.offset, p.before);
+  media.find_sectors();
+}
+
+absl::StatusOr<raft::scanned_log> recover_copy(const disk& d, const damage* harm) {
+  const uncounted audit;
+  const auto copy = d.copy_of_media();
+  if (harm != nullptr) harm->mend(*copy);
+  raft::scanned_log nothing;
+  const std::vector<std::string> names = data_files(*copy);
+  if (names.empty()) return nothing;  // the replica has never started
+  auto owner = raft::read_identity(*copy, data_directory);
+  if (!owner.ok()) return owner.status();
+  if (!owner->has_value()) return nothing;  // nothing was promised yet
+  // The files of a former identity are being set aside.
+  const std::string noted =
+      actors::member_notes::owner_of(*copy, data_directory, actors::note::cluster);
+  if (!noted.empty() && noted != (*owner)->uuid) return nothing;
+  auto found = raft::scan_directory(*copy, data_directory, **owner, names);
+  if (!found.ok()) return found.status();
+  return std::move(found->log);
+}
+
+}  // namespace atomix::sim

@@ -1,0 +1,274 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/service/epilogues/audits/operator_commands.hpp"
+
+#include "actors/base/status_reply.hpp"
+#include "actors/rules/members/goal.hpp"
+#include "actors/rules/space_rules.hpp"
+
+#include "resources/map/map.hpp"
+
+#include <absl/strings/match.h>
+#include <absl/strings/substitute.h>
+
+#include <algorithm>
+
+namespace atomix::sim {
+namespace {
+
+using actors::balance_goal;
+
+struct operator_command {
+  wire::Request request;
+  /// Whether the command is true of this configuration.
+  std::function<bool(const raft::configuration&)> is_done = nullptr;
+  /// The expected answer of the leader, without a fault.
+  absl::StatusCode due = absl::StatusCode::kOk;
+};
+
+absl::StatusCode code_of_command(const absl::StatusOr<wire::Response>& r) {
+  if (!r.ok()) return r.status().code();
+  return static_cast<absl::StatusCode>(
+      r->quota_set().code() | r->balance_set().code() | r->kind_set().code()
+      | r->session_list().code() | r->session_ended().code());
+}
+
+operator_command quota_command(std::uint64_t bytes) {
+  operator_command made{{}, [bytes](const auto& c) { return actors::quota_of(c) == bytes; }};
+  made.request.mutable_set_quota()->set_bytes(bytes);
+  if (bytes != 0 && bytes < (64U << 10U)) made.due = absl::StatusCode::kInvalidArgument;
+  return made;
+}
+
+operator_command balance_command(balance_goal goal) {
+  operator_command made{{}, [goal](const auto& c) {
+                          return actors::is_goal_set(c)
+                                 && actors::recorded_goal(c).value_or(balance_goal{}) == goal;
+                        }};
+  made.request.mutable_set_balance()->set_quorum_hint(goal.quorum_hint);
+  made.request.mutable_set_balance()->set_backup_count(goal.backup_count);
+  if (goal.quorum_hint == 0 && goal.backup_count != 0)
+    made.due = absl::StatusCode::kInvalidArgument;
+  return made;
+}
+
+operator_command kind_command(const extra_server& member, member_kind kind) {
+  operator_command made{{}, [id = member.view().raft.self, kind](const raft::configuration& c) {
+                          return c.kind_of(id) == kind && c.outgoing.empty()
+                                 && c.voters.contains(id) == (kind == member_kind::active);
+                        }};
+  made.request.mutable_set_kind()->set_name(member.setup().name);
+  made.request.mutable_set_kind()->set_kind(static_cast<std::uint32_t>(kind));
+  return made;
+}
+
+class commanding_operator {
+ public:
+  commanding_operator(audit_cluster& cluster, prng& chance) : cluster_(cluster), chance_(chance) {}
+
+  /// Asks the leader. `meanwhile` may end the leader's process.
+  void give(const operator_command& command, const std::function<void()>& meanwhile = nullptr) {
+    const auto on_answer = [&](const wire::Response& answer) {
+      if (code_of_command(answer) != absl::StatusCode::kOk) return;
+      if (!command.is_done(cluster_.committed().members()))
+        report(command.request, "succeeds before it is committed");
+    };
+    cluster_.set_sync_time(5 * millisecond);
+    extra_server& asked = cluster_.leading_server();
+    const auto answer =
+        cluster_.ask(cluster_.auditor(), asked, command.request, on_answer, meanwhile);
+    cluster_.set_sync_time(0);
+    if (!meanwhile) expect(command.request, answer, command.due);
+  }
+
+  void set_quota() {
+    const std::uint64_t drawn[] = {0, chance_.between(1, 65'535), (1U << 30U) + chance_.below(4)};
+    const operator_command command =
+        quota_command(drawn[std::min<std::uint64_t>(chance_.below(6), 2)]);
+    give_through_faults(command);
+    if (command.due != absl::StatusCode::kOk) return;
+    if (status().quota_bytes != command.request.set_quota().bytes())
+      report(command.request, "does not show in the status");
+  }
+
+  /// Ends with all members as voters.
+  void set_balance() {
+    const std::uint64_t all = cluster_.size();
+    if (chance_.chance(1, 4)) give(balance_command({0, 1}));
+    give_through_faults(balance_command({all, chance_.below(3)}));
+    operator_command by_hand = kind_command(cluster_.member(0), member_kind::passive);
+    by_hand.due = absl::StatusCode::kFailedPrecondition;
+    give(by_hand);
+    if (all > 1 && chance_.chance(1, 3)) {
+      const std::uint64_t fewer = chance_.between(1, all - 1);
+      reach_goal({fewer, all - fewer});
+      reach_goal({all, 0});
+    }
+    give(balance_command({0, 0}));
+  }
+
+  void set_kinds() {
+    const extra_server& follower = cluster_.member(cluster_.present_leader().value_or(0) + 1);
+    operator_command demotion = kind_command(follower, member_kind::passive);
+    if (cluster_.size() == 1) demotion.due = absl::StatusCode::kFailedPrecondition;
+    give(demotion);
+    give(kind_command(follower, member_kind::active));
+  }
+
+  /// Only the leader takes these commands, and only from an administrator.
+  void give_wrongly() {
+    wire::Request all[9] = {
+        quota_command(1U << 29U).request,
+        balance_command({1, 2}).request,
+        kind_command(cluster_.member(0), member_kind::passive).request};
+    all[3].mutable_list_sessions();
+    all[4].mutable_end_session()->set_session(cluster_.auditor().link().id().value());
+    all[5].mutable_transfer_leadership();
+    all[6].mutable_remove_member()->set_name(cluster_.member(0).setup().name);
+    all[7].mutable_finish_upgrade();
+    all[8].mutable_snapshot()->set_client(1);
+    if (cluster_.size() > 1) {
+      const wire::Request& request = all[chance_.below(5)];
+      const extra_server& follower = cluster_.member(cluster_.present_leader().value_or(0) + 1);
+      const auto answer = cluster_.ask(cluster_.auditor(), follower, request);
+      expect(request, answer, absl::StatusCode::kUnavailable);
+    }
+    for (int i = 0; i < 3 && cluster_.has_rules(); ++i) {
+      const wire::Request& request = all[chance_.below(std::size(all))];
+      const auto answer =
+          cluster_.ask(cluster_.any_client(chance_), cluster_.leading_server(), request);
+      expect(request, answer, absl::StatusCode::kPermissionDenied);
+    }
+  }
+
+  [[nodiscard]] member_status status() {
+    wire::Request request;
+    request.mutable_status();
+    const auto answer = cluster_.ask(cluster_.auditor(), cluster_.leading_server(), request);
+    return actors::read_status(answer.value_or(wire::Response{}).status());
+  }
+
+ private:
+  /// A command may be repeated.
+  void give_through_faults(const operator_command& command) {
+    if (chance_.chance(1, 6)) {
+      give(command, [this] {
+        cluster_.pause(chance_);
+        end_leader(cluster_, chance_);
+        cluster_.recover();
+      });
+    }
+    give(command);
+  }
+
+  /// The leader may lose its vote.
+  void reach_goal(balance_goal goal) {
+    cluster_.note_outage_of_all();
+    const operator_command command = balance_command(goal);
+    give(command, [] {});
+    const auto is_reached = [&] {
+      const raft::configuration& now = cluster_.committed().members();
+      return now.voters.size() == goal.quorum_hint && now.outgoing.empty();
+    };
+    if (!cluster_.wait_until(is_reached)) report(command.request, "changes no kind");
+    cluster_.recover();
+  }
+
+  void expect(
+      const wire::Request& request,
+      const absl::StatusOr<wire::Response>& answer,
+      absl::StatusCode due) const {
+    if (code_of_command(answer) == due) return;
+    report(
+        request,
+        absl::Substitute(
+            "ends with $0, not with $1",
+            absl::StatusCodeToString(code_of_command(answer)),
+            absl::StatusCodeToString(due)));
+  }
+
+  void report(const wire::Request& request, const std::string& what) const {
+    cluster_.report(
+        "operators get true answers",
+        absl::StrCat("the request {", request.ShortDebugString(), "} ", what));
+  }
+
+  audit_cluster& cluster_;
+  prng& chance_;
+};
+
+/// How much data a cluster must take, and may take.
+struct data_bounds {
+  std::uint64_t least = 0;
+  std::uint64_t most = 0;
+  const char* reason = "";  ///< the reason in the error beyond these bounds
+};
+
+data_bounds limit_by_quota(audit_cluster& cluster, prng& chance) {
+  const std::uint64_t quota = chance.between(64, 96) << 10U;
+  commanding_operator{cluster, chance}.give(quota_command(quota));
+  return {quota / 2, quota + quota / 16, "quota"};
+}
+
+data_bounds limit_by_disks(audit_cluster& cluster, prng& chance) {
+  const std::uint64_t bytes = chance.between(400, 600) << 10U;
+  for (std::size_t i = 0; i < cluster.size(); ++i)
+    cluster.member(i).media().set_size(bytes);
+  cluster.wait(2'200 * millisecond);  // lets the members check their disks
+  return {bytes / 4, bytes * 3 / 4, "disks"};
+}
+
+}  // namespace
+
+void give_commands(const audit_round& round) {
+  commanding_operator giver{round.cluster, round.chance};
+  for (int i = 0; i < 2 && round.cluster.goes_on(); ++i) {
+    switch (round.chance.below(6)) {
+      case 0:
+        giver.set_quota();
+        break;
+      case 1:
+        giver.set_balance();
+        break;
+      case 2:
+        giver.set_kinds();
+        break;
+      case 3:
+        giver.give_wrongly();
+        break;
+      case 4:
+        take_snapshot(round.cluster, round.cluster.member(round.chance.below(3)), round.chance);
+        break;
+      default:
+        save_and_restore(round);
+    }
+    round.act();
+  }
+}
+
+void fill_cluster(audit_cluster& cluster, prng& chance) {
+  const auto expect = [&cluster](bool holds, const std::string& otherwise) {
+    if (!holds) cluster.report("data is refused in time", otherwise);
+  };
+  const data_bounds room =
+      chance.chance(2, 3) ? limit_by_quota(cluster, chance) : limit_by_disks(cluster, chance);
+  const map<std::uint64_t, std::string> data{cluster.auditor().session(), "data"};
+  const std::string content(chance.between(room.least / 16, room.least / 8), '.');
+  std::uint64_t accepted = 0;
+  absl::Status last = cluster.finish(data.set(accepted, content));
+  while (last.ok() && ++accepted * content.size() <= room.most)
+    last = cluster.finish(data.set(accepted, content));
+  const std::uint64_t bytes = accepted * content.size();
+  expect(
+      absl::IsResourceExhausted(last) && certainty_of(last) == certainty::not_done
+          && absl::StrContains(last.message(), room.reason) && bytes >= room.least,
+      absl::StrCat("after ", bytes, " of ", room.most, " bytes, a write gets ", last.ToString()));
+  expect(cluster.value_of(data.size()) == accepted, "a refused write has had an effect");
+  cluster.value_of(chance.chance(1, 2) ? data.clear() : data.destroy());
+  const sim_time until = cluster.now() + 5 * second;
+  while (!cluster.finish(data.set(0, content)).ok() && cluster.goes_on()) {
+    expect(cluster.now() < until, "writes are refused long after a deletion");
+    cluster.wait(100 * millisecond);
+  }
+}
+
+}  // namespace atomix::sim

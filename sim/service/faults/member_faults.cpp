@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/service/faults/member_faults.hpp"
+
+#include "sim/world/plans/fault_details.hpp"
+
+#include <set>
+
+namespace atomix::sim {
+
+/// Returns the first replica from `first` on whose loss leaves a majority in the core.
+std::optional<std::size_t> member_faults::expendable(std::size_t first) const {
+  const std::size_t count = cluster_.replicas();
+  // A scenario that was written by hand may change members at the same time.
+  const std::set<node_id>& voters = cluster_.properties().committed_under().voters;
+  const auto counts = [&](std::size_t replica) {
+    const bool votes = voters.empty() || voters.contains(cluster_.number_of(replica));
+    return votes && actions_.in_core(replica) && !cluster_.is_leaving(replica);
+  };
+  for (std::size_t i = 0; i < count; ++i) {
+    const std::size_t candidate = (first % count + i) % count;
+    std::size_t gone = 0;
+    for (std::size_t other = 0; other < count; ++other) {
+      if (!counts(other) || other == candidate) ++gone;
+    }
+    if (gone <= (count - 1) / 2 && !cluster_.all_clients().depends_on(candidate)) return candidate;
+  }
+  return std::nullopt;
+}
+
+/// Damages the log while the computer is off, or while it runs. A running replica finds the damage
+/// when it reads the log for a lagging follower, or when it is restarted at the end of the fault.
+void member_faults::damage_log(const fault& f, damage_kind how) {
+  const bool is_temporary = is_damage_temporary(f);
+  const auto found = is_temporary ? std::optional{actions_.replica_of(f)} : expendable(f.target);
+  if (!found || !cluster_.is_running(*found)) return;
+  const std::size_t replica = *found;
+  const bool keeps_running = damages_while_running(f);
+  if (!keeps_running) cluster_.end(replica, ending::power_loss);
+  const permanence lasts = is_temporary ? permanence::temporary : permanence::permanent;
+  const auto words = cluster_.damage_log(replica, how, prng{(f.group << 16U) ^ f.detail}, lasts);
+  if (words) {
+    const condition refused = has_changed(cluster_.disk_of(replica).counts().reads_refused);
+    actions_.effects().open(
+        f.kind, [=, this] { return is_temporary ? refused() : cluster_.is_lost(replica); });
+    actions_.describe(
+        is_temporary ? f : f.with_duration(permanently), replica, "has a damaged log: " + *words);
+  }
+  if (!keeps_running) actions_.restart(replica, 0);
+  world_.after(f.duration, process_id{}, [this, replica, restarts = keeps_running && words] {
+    cluster_.repair_log(replica);
+    if (!restarts || actions_.is_healed()) return;
+    cluster_.end(replica, ending::killed);
+    actions_.restart(replica, 0);
+  });
+}
+
+void member_faults::lose_disk(const fault& f) {
+  // Prefer the leader, because the loss of a follower changes little.
+  const auto found = expendable(cluster_.leader().value_or(f.target));
+  if (!found || cluster_.is_lost(*found)) return;
+  actions_.effects().count_fired(f.kind);
+  actions_.describe(f.with_duration(permanently), *found, "is lost permanently, with its disk");
+  actions_.end_replica(f.kind, *found, ending::power_loss);
+  cluster_.lose(*found);
+}
+
+void member_faults::empty_disk(const fault& f) {
+  const std::size_t replica = actions_.replica_of(f);
+  if (!cluster_.is_running(replica) || !cluster_.can_spare_one()) return;
+  actions_.effects().open(f.kind, [this] { return cluster_.can_spare_one(); });
+  actions_.describe(f, replica, "comes back later with an empty disk");
+  cluster_.end(replica, ending::power_loss);
+  cluster_.empty_disk(replica);
+  actions_.restart(replica, f.duration);
+}
+
+void member_faults::move_member(const fault& f) {
+  const std::size_t replica = actions_.replica_of(f);
+  if (!cluster_.is_running(replica) || !cluster_.may_move(replica)) return;
+  actions_.effects().open(f.kind, [this, replica] { return cluster_.is_running(replica); });
+  actions_.describe(f, replica, "comes back later at another address");
+  cluster_.end(replica, ending::killed);
+  cluster_.move(replica);
+  actions_.restart(replica, f.duration);
+}
+
+}  // namespace atomix::sim

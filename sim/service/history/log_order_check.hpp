@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Judges what clients saw by the order of the committed log. If every call fits at its
+/// position in that order, and the order respects real time, the history is linearizable; nothing
+/// has to be searched for. A replay of the log says what each call must have been answered.
+///
+/// The replay runs the machines of the replicas, so these are compared with their specifications: a
+/// machine with the same bug everywhere would fit its own log.
+///
+/// It asks for more than linearizability of each resource: the order is one for all of them, and
+/// the index that a client is told must be the one its answer belongs to.
+#pragma once
+
+#include "actors/base/world.hpp"
+#include "actors/rules/core_observer.hpp"
+#include "sim/service/history/client_history.hpp"
+#include "sim/service/history/fault_free_window.hpp"
+#include "sim/service/history/history_violation.hpp"
+#include "sim/service/history/reference_replay.hpp"
+#include "sim/world/engine/time.hpp"
+
+#include "raft/core/entry.hpp"
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <vector>
+
+namespace atomix::sim {
+
+struct committed_entry {
+  raft::entry entry;
+  sim_time at = 0;  ///< when the first node committed it
+};
+
+/// Whether what travels over one connection keeps its order and is whole, as with TCP; or whether
+/// frames may get lost, or overtake each other, within one.
+enum class frame_order : std::uint8_t { kept, may_break };
+
+/// The assumptions under which a history is judged.
+struct circumstances {
+  sim_time now = 0;  ///< the end of the history
+  frame_order frames = frame_order::kept;
+  /// True if clocks kept to the speed that sessions rely on. A client then knows that its session
+  /// is over before the cluster ends it, as it gives up after nine tenths of the timeout.
+  bool clocks_trusted = false;
+  /// Whether the client was paused at that time, and so could not know of the end of its session.
+  std::function<bool(std::size_t client, sim_time at)> stood_still = {};
+  /// In this window calls must be answered at once, sessions stay alive, and deadlines are met.
+  fault_free_window quiet = {};
+  /// The longest delay that a client may have suffered, at unknown times.
+  sim_duration client_lag = 0;
+  /// How far clocks that are trusted may differ from real time. Units: parts per million.
+  std::uint64_t drift_ppm = 10'000;
+  /// In this window the only fault is distance. Sessions stay alive, and calls are answered.
+  fault_free_window distant = {};
+};
+
+/// The states that replicas had after some of the entries.
+using replica_states = std::map<index_t, actors::applied_state>;
+
+/// What else is known of replicas.
+struct replicas_seen {
+  /// The types that they know.
+  resources::machine_registry machines = resources::builtin_machines();
+  const replica_states* states = nullptr;  ///< null: no state was observed
+};
+
+/// `log` is complete and in order, from index 1. Replicas are judged as well: sessions must live as
+/// the log says, and machines be in the state that it gives. Cost: one replay of the log.
+/// Ensures: the first few violations, in the order of the calls; none if all is well.
+[[nodiscard]] std::vector<history_violation> judge(
+    const client_history& book,
+    const std::vector<committed_entry>& log,
+    const circumstances& around,
+    const replicas_seen& replicas = {});
+
+/// Where each call of a history took effect (none: not known, or never), and where sessions ended.
+struct call_places {
+  std::vector<index_t> calls;  ///< the index of each call, by position in `client_history::calls`
+  std::map<session_id, index_t> ended;
+};
+
+struct judgement {
+  std::vector<history_violation> history_violations;
+  call_places places;
+};
+
+/// Returns the violations and the places of the calls from one replay.
+[[nodiscard]] judgement judge_and_place(
+    const client_history& book,
+    const std::vector<committed_entry>& log,
+    const circumstances& around,
+    const replicas_seen& replicas = {});
+
+/// Tells `book` when its sessions ended. With `with_commands`, also which commands were applied.
+/// That is wrong for types with versions, whose hosts refuse commands too.
+void note_places(
+    const call_places& places,
+    const std::vector<committed_entry>& log,
+    bool with_commands,
+    client_history& book);
+
+}  // namespace atomix::sim

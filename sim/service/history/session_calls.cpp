@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/service/history/session_calls.hpp"
+
+#include "resources/queue/machine.hpp"
+
+#include "instrumentation/probe.hpp"
+
+#include <absl/strings/substitute.h>
+
+#include <algorithm>
+#include <optional>
+#include <set>
+#include <utility>
+
+namespace atomix::sim {
+namespace {
+
+namespace queue_proto = resources::queue::proto;
+using queue_machine = resources::queue::machine;
+using queue_element = std::pair<std::string, std::string>;  // the queue's name, and the value
+
+template <class Command>
+std::optional<Command> queue_command_in(const recorded_call& call) {
+  const std::string tag = resources::encode_op<queue_machine::commands>(Command{});
+  if (call.is_query || call.resource.type != queue_machine::type_name) return std::nullopt;
+  Command command;
+  if (!call.operation.starts_with(tag)) return std::nullopt;
+  if (!command.ParseFromString(call.operation.substr(tag.size()))) return std::nullopt;
+  return command;
+}
+
+template <class Command, class Reply>
+void add_removed(const recorded_call& call, std::multiset<queue_element>& removed) {
+  Reply reply;
+  const bool is_answered = call.ok() && queue_command_in<Command>(call).has_value();
+  if (is_answered && reply.ParseFromString(call.result) && reply.has_value())
+    removed.emplace(call.resource.name, reply.value());
+}
+
+/// Returns the elements that the client of `s` has removed with calls before its close.
+std::multiset<queue_element> removed_before_close(
+    const client_history& book, const recorded_session& s) {
+  std::multiset<queue_element> removed;
+  for (const recorded_call& call : book.calls()) {
+    if (call.call_order > s.left_order || book.sessions()[call.session].first != s.first) continue;
+    add_removed<queue_proto::Poll, queue_proto::Found>(call, removed);
+    add_removed<queue_proto::Accept, queue_proto::Accepted>(call, removed);
+  }
+  return removed;
+}
+
+/// Whether `call` puts back one of `removed`, which then loses it. A close waits for such a call.
+bool gives_back_one_of(std::multiset<queue_element>& removed, const recorded_call& call) {
+  const auto command = queue_command_in<queue_proto::GiveBack>(call);
+  if (!command || removed.extract({call.resource.name, command->value()}).empty()) return false;
+  sometimes(probe::element_returned_during_close);
+  return true;
+}
+
+class calls_of_session {
+ public:
+  calls_of_session(const client_history& book, const recorded_session& s) : book_(book), s_(s) {}
+
+  void check_states() {
+    const auto wrong = std::ranges::adjacent_find(s_.states, [](const auto& a, const auto& b) {
+      return a.second != b.second && !may_follow(a.second, b.second);
+    });
+    if (wrong == s_.states.end()) return;
+    found_.push_back(
+        {"session",
+         absl::Substitute(
+             "session $0 is $1 at $2, after it was $3",
+             s_.id.value(),
+             std::string{to_string(wrong[1].second)},
+             show_time(wrong[1].first),
+             std::string{to_string(wrong->second)}),
+         book_.client_of(s_),
+         {}});
+  }
+
+  void check_order_of_answers() {
+    std::uint64_t last = 0;
+    for (const std::size_t position : s_.calls) {
+      const recorded_call& call = book_.calls()[position];
+      if (call.is_query || !call.ok()) continue;
+      if (std::exchange(last, call.return_order) > call.return_order)
+        return object("session", position, "is answered before an earlier command");
+    }
+  }
+
+  // A query has no effect. Only the end of its session aborts a call that is not in the log.
+  void check_errors(const call_places& places) {
+    const bool is_over = s_.state == session_state::expired || s_.state == session_state::closed;
+    for (const std::size_t position : s_.calls) {
+      const recorded_call& call = book_.calls()[position];
+      if (!call.returned || call.ok()) continue;
+      const bool is_at_end = is_over && call.returned_at >= s_.state_since;
+      const bool is_aborted = call.code == absl::StatusCode::kAborted;
+      if (call.is_query && call.outcome == certainty::unknown)
+        return object("errors have causes", position, "has an unknown outcome: " + call.error);
+      if (is_aborted && !is_at_end && !call.is_query && places.calls[position].is_none())
+        return object("errors have causes", position, "is aborted in an open session");
+    }
+  }
+
+  /// `is_complete`: the close is in the log, and has not overtaken a lost frame.
+  void check_close(const call_places& places, bool is_complete) {
+    if (!s_.left) return;
+    std::multiset<queue_element> removed = removed_before_close(book_, s_);
+    for (const std::size_t position : s_.calls) {
+      const recorded_call& call = book_.calls()[position];
+      const bool is_later = call.call_order > s_.left_order;
+      const bool is_in_log = !places.calls[position].is_none();
+      if (is_later && is_in_log && !gives_back_one_of(removed, call))
+        return object("closing keeps order", position, "is carried out after the close");
+      const bool is_cut_short = call.code == absl::StatusCode::kAborted && !call.is_query;
+      if (is_complete && !is_later && is_cut_short && !is_in_log)
+        return object("closing keeps order", position, "is overtaken by the close of its session");
+    }
+  }
+
+  [[nodiscard]] std::vector<history_violation> take_violations() { return std::move(found_); }
+
+ private:
+  void object(const char* check, std::size_t position, const std::string& reason) {
+    found_.push_back(violation_by_call(book_, check, position, reason));
+  }
+
+  const client_history& book_;
+  const recorded_session& s_;
+  std::vector<history_violation> found_;
+};
+
+}  // namespace
+
+bool may_follow(session_state before, session_state next) {
+  using enum session_state;
+  switch (before) {
+    case connecting:
+      return next == connected || next == closed;
+    case connected:
+    case suspended:
+      return next != before && next != connecting;
+    case expired:
+      return next == connecting || next == closed;
+    case closed:
+      return false;
+  }
+  return false;
+}
+
+std::vector<history_violation> judge_session_calls(
+    const client_history& book,
+    const recorded_session& s,
+    const reference_session& log,
+    const call_places& places,
+    frame_order frames) {
+  calls_of_session calls{book, s};
+  calls.check_states();
+  calls.check_order_of_answers();
+  calls.check_errors(places);
+  const bool is_closed = !log.ended.is_none() && !log.expired && !log.let_go;
+  calls.check_close(places, is_closed && frames == frame_order::kept);
+  return calls.take_violations();
+}
+
+}  // namespace atomix::sim

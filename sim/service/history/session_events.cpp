@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/service/history/session_events.hpp"
+
+#include <absl/strings/str_format.h>
+#include <absl/strings/substitute.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <utility>
+
+namespace atomix::sim {
+namespace {
+
+/// A connected session must have received all events that are older than this.
+constexpr sim_duration event_patience = 12 * second;
+
+// Whether the call was answered as its session ended. The session then delivers the answers that it
+// has, but no events.
+bool came_at_the_end(const recorded_session& s, const recorded_call& call) {
+  const bool over = s.state == session_state::expired || s.state == session_state::closed;
+  return over && call.returned_at == s.state_since;
+}
+
+// A client that does not know yet that its session is gone gets answers to queries, but no events.
+bool went_by(const reference_session& log, index_t index) {
+  return log.let_go || (!log.ended.is_none() && log.ended <= index);
+}
+
+class events_of_session {
+ public:
+  events_of_session(
+      const client_history& book,
+      const recorded_session& heard,
+      const reference_session& due,
+      const std::vector<committed_entry>& log,
+      const circumstances& around)
+      : book_(book), heard_(heard), due_(due), log_(log), around_(around) {}
+
+  std::vector<history_violation> judge() {
+    if (are_those_of_the_log()) {
+      check_missing();
+      check_order();
+      check_wanted();
+      check_barriers();
+    }
+    return std::move(found_);
+  }
+
+ private:
+  bool are_those_of_the_log() {
+    for (std::size_t i = 0; i < heard_.events.size(); ++i) {
+      const recorded_event& seen = heard_.events[i];
+      const reference_event* const due = i < due_.events.size() ? &due_.events[i] : nullptr;
+      if (due != nullptr && due->index == seen.index && due->resource == seen.resource
+          && due->event == seen.event)
+        continue;
+      object(
+          absl::Substitute(
+              "event $0 of its session came from $1 at index $2$3",
+              i + 1,
+              seen.resource,
+              seen.index.value(),
+              due == nullptr ? std::string{", but the log has no such event"}
+                             : absl::StrFormat(
+                                   ", but the next in the log is that of %s at index %d",
+                                   due->resource,
+                                   due->index.value())));
+      return false;
+    }
+    return true;
+  }
+
+  void check_missing() {
+    if (heard_.state != session_state::connected || heard_.events.size() >= due_.events.size())
+      return;
+    const reference_event& due = due_.events[heard_.events.size()];
+    const sim_time at = log_[due.index.value() - 1].at;
+    if (at + event_patience > around_.now) return;
+    object(
+        absl::StrFormat(
+            "the event of %s at index %d, committed at %s, never arrived, although the session is "
+            "open",
+            due.resource,
+            due.index.value(),
+            show_time(at)));
+  }
+
+  // A client that gets an answer at some index must have received all events of earlier indexes,
+  // and none of later ones. Replies do not count the events before them; only the order within the
+  // connection ensures this. If that breaks, an early event may come late, but it still comes: see
+  // `check_missing`.
+  void check_order() {
+    for (const std::size_t position : heard_.calls) {
+      const recorded_call& call = book_.calls()[position];
+      if (!call.ok() || came_at_the_end(heard_, call)) continue;
+      if (call.is_query && (call.level == consistency::local || went_by(due_, call.index)))
+        continue;
+      // A query at some index saw that entry, too.
+      const index_t end = call.is_query ? call.index.next() : call.index;
+      const auto due = std::lower_bound(
+          due_.events.begin(), due_.events.end(), end, [](const auto& e, index_t index) {
+            return e.index < index;
+          });
+      const auto came = std::lower_bound(
+          heard_.events.begin(),
+          heard_.events.end(),
+          call.return_order,
+          [](const auto& e, std::uint64_t order) { return e.order < order; });
+      const auto count_due = due - due_.events.begin();
+      const auto count_came = came - heard_.events.begin();
+      const bool all_came = count_came >= count_due || around_.frames == frame_order::may_break;
+      const bool none_of_later = count_came <= count_due || call.is_query;
+      if (none_of_later && all_came) continue;
+      found_.push_back(violation_by_call(
+          book_,
+          "events",
+          position,
+          absl::StrFormat(
+              "its client had received %d %s %d%s due before it",
+              count_came,
+              count_came <= count_due ? "of" : "events, not the",
+              count_due,
+              count_came <= count_due ? " events" : "")));
+      return;
+    }
+  }
+
+  // Checks that every event had a listener. Otherwise the cluster keeps and sends events for
+  // nothing.
+  void check_wanted() {
+    const auto idle = std::find_if(
+        heard_.events.begin(), heard_.events.end(), [](const auto& e) { return !e.wanted; });
+    if (idle == heard_.events.end()) return;
+    object(
+        absl::StrFormat(
+            "an event of %s came at index %d, although the log had ended the subscription",
+            idle->resource,
+            idle->index.value()));
+  }
+
+  // `events_handled` of another client waits for this session, unless that has ended.
+  void check_barriers() {
+    for (const recorded_barrier& barrier : book_.barriers()) {
+      const recorded_session& asking = book_.sessions()[barrier.session];
+      if (&asking == &heard_ || went_by(due_, barrier.index)) continue;
+      const auto came =
+          std::ranges::upper_bound(heard_.events, barrier.order, {}, &recorded_event::order)
+          - heard_.events.begin();
+      const auto is_covered = [&writes = barrier.covers](const reference_event& e) {
+        const auto write = writes.find(e.index);
+        return write != writes.end() && write->second == e.resource;
+      };
+      const auto late = std::find_if(due_.events.begin() + came, due_.events.end(), is_covered);
+      if (late == due_.events.end()) continue;
+      return object(
+          absl::StrFormat(
+              "%s was told at %s that all events were handled, but that of %s at index %d had not "
+              "arrived",
+              book_.client_of(asking),
+              show_time(barrier.at),
+              late->resource,
+              late->index.value()));
+    }
+  }
+
+  void object(std::string sentence) {
+    found_.push_back({"events", std::move(sentence), book_.client_of(heard_), {}});
+  }
+
+  const client_history& book_;
+  const recorded_session& heard_;
+  const reference_session& due_;
+  const std::vector<committed_entry>& log_;
+  const circumstances& around_;
+  std::vector<history_violation> found_;
+};
+
+}  // namespace
+
+std::vector<history_violation> judge_events(
+    const client_history& book,
+    const recorded_session& heard,
+    const reference_session& due,
+    const std::vector<committed_entry>& log,
+    const circumstances& around) {
+  return events_of_session{book, heard, due, log, around}.judge();
+}
+
+}  // namespace atomix::sim

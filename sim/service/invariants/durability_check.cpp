@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/service/invariants/durability_check.hpp"
+
+#include "sim/service/invariants/majorities.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
+
+namespace atomix::sim {
+namespace {
+
+bool holds_entry(const raft::recovered_state& kept, const raft::entry_id& id) {
+  // Entries that a snapshot covers were committed, so no other entry can be at that index.
+  if (id.index <= kept.start.id.index) return true;
+  const raft::entry* const found = kept.find(id.index);
+  return found != nullptr && found->id == id;
+}
+
+bool is_same_entry(const raft::entry& one, const raft::entry& other) {
+  return one.id == other.id && one.kind == other.kind && one.time == other.time
+         && one.data.view() == other.data.view();
+}
+
+}  // namespace
+
+const raft::recovered_state* durability_check::recover(node& n) {
+  if (n.read_version == n.media->media_version()) return &n.kept;
+  auto log = recover_copy(*n.media, n.harm ? &*n.harm : nullptr);
+  if (!log.ok()) {
+    findings_.add(
+        "recovery", absl::StrCat("its disk cannot be read: ", log.status().ToString()), n.name);
+    return nullptr;
+  }
+  n.read_version = n.media->media_version();
+  n.kept = std::move(log->recovered);
+  return &n.kept;
+}
+
+void durability_check::check_promises(node_id id, const raft::recovered_state& kept) {
+  const std::string forgotten = given_.of(id).forgotten_by(
+      kept.state, [&](const raft::entry_id& entry) { return holds_entry(kept, entry); });
+  if (forgotten.empty()) return;
+  findings_.add(
+      "votes and acknowledgements are durable",
+      absl::StrCat("its disk lacks ", forgotten),
+      nodes_.at(id).name);
+}
+
+void durability_check::look_at(node_id id) {
+  if (const auto* const kept = recover(nodes_.at(id))) check_promises(id, *kept);
+}
+
+void durability_check::check(const raft::entry_id& last, const raft::configuration& members) {
+  std::set<node_id> holding;
+  std::string without;
+  for (auto& [id, n] : nodes_) {
+    const auto* const kept = recover(n);
+    if (kept == nullptr) return;
+    check_promises(id, *kept);
+    if (holds_entry(*kept, last)) {
+      holding.insert(id);
+    } else {
+      absl::StrAppend(&without, without.empty() ? "" : ", ", n.name);
+    }
+  }
+  check_majority(holding, members, last, without);
+}
+
+void durability_check::check_contents(
+    const std::vector<committed_entry>& log, const raft::configuration& members) {
+  std::vector<std::set<node_id>> holding(log.size());
+  for (auto& [id, n] : nodes_) {
+    const auto* const found = recover(n);
+    if (found == nullptr) return;
+    for (std::size_t i = 0; i < log.size(); ++i) {
+      const index_t index = log[i].entry.id.index;
+      const raft::entry* const kept = found->find(index);
+      // The content of snapshots is compared elsewhere, whenever a node starts from one.
+      const bool is_in_snapshot = index <= found->start.id.index;
+      if (is_in_snapshot || (kept != nullptr && is_same_entry(*kept, log[i].entry)))
+        holding[i].insert(id);
+    }
+  }
+  for (std::size_t i = 0; i < log.size() && findings_.empty(); ++i)
+    check_majority(holding[i], members, log[i].entry.id, "the others");
+}
+
+void durability_check::check_majority(
+    const std::set<node_id>& holding,
+    const raft::configuration& members,
+    const raft::entry_id& what,
+    const std::string& without) {
+  const auto holds_it = [&holding](node_id id) {
+    return holding.contains(id);
+  };
+  if (members.voters.empty() || is_majority(members, holds_it)) return;
+  findings_.add(
+      "committed entries are durable",
+      absl::StrFormat(
+          "term %d index %d is committed, but only %d of %d disks have it",
+          what.term.value(),
+          what.index.value(),
+          holding.size(),
+          members.voters.size()),
+      without);
+}
+
+}  // namespace atomix::sim

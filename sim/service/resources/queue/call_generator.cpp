@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/service/resources/calls_of.hpp"
+#include "sim/service/resources/picky_text.hpp"
+#include "sim/service/resources/resource_type.hpp"
+
+#include "resources/queue/machine.hpp"
+#include "resources/queue/queue.hpp"
+
+#include <absl/strings/str_cat.h>
+
+namespace atomix {
+
+inline std::string fields_of(const queue_config& config) {
+  return sim::as_text(config.elements_max);
+}
+inline std::string fields_of(const queued<std::string>& one) {
+  return sim::text_of_all(one.place, one.element);
+}
+
+}  // namespace atomix
+
+namespace atomix::sim {
+namespace {
+
+namespace queue_proto = resources::queue::proto;
+using text_queue = queue<std::string>;
+
+std::string taken_at_once(const queue_proto::Taken& reply) {
+  if (reply.request() != 0) return {};
+  return reply.has_value() ? as_text(reply.value()) : "nil";
+}
+
+std::unique_ptr<any_message> acceptance(std::string_view command, const std::string& reply) {
+  if (!resources::decode_as<resources::queue::machine::commands, queue_proto::Accept>(command))
+    return nullptr;
+  return std::make_unique<queue_proto::Accepted>(parsed<queue_proto::Accepted>(reply));
+}
+
+std::string taken_later(std::uint64_t request, const any_message& event) {
+  if (const auto* e = message_as<queue_proto::Accepted>(event); e && e->request() == request) {
+    if (e->has_value()) return as_text(e->value());
+    return e->waits() ? "" : "nil";
+  }
+  if (const auto* e = message_as<queue_proto::Given>(event); e && e->request() == request)
+    return as_text(e->value());
+  if (const auto* e = message_as<queue_proto::TimedOut>(event); e && e->request() == request)
+    return "nil";
+  if (const auto* e = message_as<queue_proto::Deleted>(event); e && e->request() == request)
+    return as_text(absl::AbortedError("deleted"));
+  return {};
+}
+
+std::string queue_change_of(const any_message& event, std::optional<queue_change> only) {
+  using enum queue_change;
+  if (const auto* e = message_as<queue_proto::Added>(event))
+    return listens_to(only, added) ? text_of_all(added, e->value()) : "";
+  if (!listens_to(only, removed)) return {};
+  if (const auto* e = message_as<queue_proto::Removed>(event))
+    return text_of_all(removed, e->value());
+  return message_as<queue_proto::Cleared>(event) ? text_of_all(cleared, std::nullopt) : "";
+}
+
+class queue_calls final : public calls_of<text_queue, resources::queue::machine> {
+ public:
+  using calls_of::calls_of;
+
+  void bind(const std::shared_ptr<invoker>& session) override {
+    calls_of::bind(session);
+    monitor()->treat_replies_as_events(acceptance);
+  }
+
+  // For the checker's queue model all elements are distinct, so that each dequeue matches one
+  // enqueue.
+  void call(prng& chance) override {
+    const std::string element =
+        has_everything() ? draw_text(chance) : absl::StrCat(parts().client, " ", ++offered_);
+    const auto patience = draw_patience(chance, 500);
+    switch (chance.below(has_everything() ? 15 : 4)) {
+      case 0:
+        return command<queue_proto::Poll, queue_proto::Found>().from(it().poll());
+      case 1:
+        // The wait goes on if the handle is destroyed.
+        return take(chance.chance(1, 4) ? another() : it(), patience);
+      case 4:
+        return take_without_limit();
+      case 5:
+        return command<queue_proto::Remove, queue_proto::Answer>(element).from(
+            it().remove(element));
+      case 6:
+        return command<queue_proto::Clear>().from(it().clear());
+      case 7:
+        return configure(chance.chance(1, 8) ? 1'000'001 : chance.below(20));
+      case 14:
+        return take_and_give_up(patience, chance.below(300) * millisecond);
+      case 8:
+      case 9:
+      case 10:
+      case 11:
+        return read(chance, element);
+      default:
+        return offer(element);
+    }
+  }
+
+  void look() override { wait_for(it().size(consistency::atomic)); }
+
+  [[nodiscard]] subscription listen(
+      prng& chance, const std::shared_ptr<listener_check>& check) override {
+    const auto only = draw_kind<queue_change>(chance);
+    check->expect(monitor(), [only](const any_message& e) { return queue_change_of(e, only); });
+    const auto listener = [this, check](const text_queue::event& e) {
+      if (check->hear(e.index, text_of_all(e.kind, e.element), e.status))
+        static_cast<void>(it().elements({}, 0, consistency::sequential));
+    };
+    return command<queue_proto::Listen>().made(listen_to(only, listener));
+  }
+
+ private:
+  void offer(const std::string& element, const inspection<void>& inspect = {}) {
+    command<queue_proto::Offer>(element).from(it().offer(element), inspect);
+  }
+
+  void take(const text_queue& with, std::chrono::milliseconds patience) {
+    command<queue_proto::Take>(patience, false, true)
+        .gives<queue_proto::Taken>(taken_at_once)
+        .or_ends_with(taken_later)
+        .from(with.take(patience));
+  }
+
+  // The same client offers elements until the wait has ended.
+  void take_without_limit() {
+    const auto is_waiting = std::make_shared<bool>(true);
+    command<queue_proto::Take>(0, true, true)
+        .gives<queue_proto::Taken>(taken_at_once)
+        .or_ends_with(taken_later)
+        .from(it().take(), [is_waiting](const auto&) { *is_waiting = false; });
+    offer_later(is_waiting);
+  }
+
+  // The future is cancelled or dropped, at any step of the call.
+  void take_and_give_up(std::chrono::milliseconds patience, sim_duration delay) {
+    auto taken = std::make_shared<future<std::optional<std::string>>>(
+        command<queue_proto::Take>(patience, false, true).made(it().take(patience)));
+    const bool cancels = noise().chance(1, 2);
+    if (cancels) wait_for(*taken);
+    by().after(delay, [taken = std::move(taken), cancels] {
+      if (cancels) taken->cancel();
+    });
+    noise().chance(1, 2) ? offer("given up") : wait_for(it().size());
+  }
+
+  void offer_later(const std::shared_ptr<bool>& is_waiting) {
+    by().after(200 * millisecond, [this, is_waiting] {
+      if (!*is_waiting) return;
+      if (by().is_without_session()) return offer_later(is_waiting);
+      offer("late", [this, is_waiting](const absl::Status&) { offer_later(is_waiting); });
+    });
+  }
+
+  void configure(std::uint64_t elements_max) {
+    command<queue_proto::Configure, queue_proto::Configuration>(elements_max)
+        .invalid_if(elements_max == 0 || elements_max > 1'000'000)
+        .from(it().configure({elements_max}));
+  }
+
+  void read(prng& chance, const std::string& element) {
+    const freshness level = draw_level(chance);
+    if (chance.chance(1, 8)) {
+      return query<queue_proto::GetFirst>(consistency::atomic)
+          .gives<queue_proto::Found>([](const auto& r) { return after_decoding(as_text(r)); })
+          .from(queue<picky_text>{monitor(), parts().resource}.peek());
+    }
+    switch (chance.below(6)) {
+      case 0:
+        return query<queue_proto::GetFirst, queue_proto::Found>(level).from(it().peek(level));
+      case 1:
+        return query<queue_proto::Contains, queue_proto::Answer>(level, element)
+            .from(it().contains(element, level));
+      case 2:
+        return query<queue_proto::GetSize, queue_proto::Size>(level).from(it().size(level));
+      case 3:
+        return query<queue_proto::GetSize>(level)
+            .gives<queue_proto::Size>([](const auto& r) { return as_text(r.elements() == 0); })
+            .from(it().is_empty(level));
+      default:
+        return read_part(chance.below(3), level);
+    }
+  }
+
+  // Reads the next page, from where the last one ended.
+  void read_part(std::size_t count, freshness level) {
+    query<queue_proto::Scan, queue_proto::Scanned>(level, place_, count)
+        .from(it().elements(place_, count, level), [this](const auto& part) {
+          place_ = part.ok() && !part->empty() ? part->front().place : index_t{};
+        });
+  }
+
+  std::uint64_t offered_ = 0;
+  index_t place_;
+};
+
+}  // namespace
+
+std::unique_ptr<call_generator> generate_queue_calls(const generator_parts& parts) {
+  return std::make_unique<queue_calls>(parts);
+}
+
+}  // namespace atomix::sim

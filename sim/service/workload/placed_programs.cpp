@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/service/workload/placed_programs.hpp"
+
+#include "sim/service/history/recording_invoker.hpp"
+
+#include "raft/base/check.hpp"
+
+#include <algorithm>
+#include <memory>
+
+namespace atomix::sim {
+namespace {
+
+/// `caller` is the position of the process among the clients of the history.
+session_opener opener_for(cluster& c, client_history& book, std::size_t caller) {
+  if (c.replicas() == 0) return nullptr;
+  return
+      [&c, &book, caller](
+          caf::actor_system& system, const actors::world& outside, actors::program_setup& setup) {
+        actors::session_options options = c.all_clients().session_options(false);
+        options.has_one_thread = true;  // as in `atomix::run`
+        options.label = setup.name;
+        setup.session = actors::start_session(system, outside, options);
+        const auto calls = std::make_shared<recording_invoker>(book, caller, setup.session, true);
+        calls->disturb();
+        setup.calls = calls;
+      };
+}
+
+}  // namespace
+
+void place_programs(
+    std::span<const process_program> programs,
+    cluster& c,
+    client_history& book,
+    user_processes& into) {
+  for (const process_program& program : programs) {
+    for (std::size_t i = 0; program.embeds_replica && i < c.replicas(); ++i)
+      into.add(program, c.computer_of(i), opener_for(c, book, c.clients() + i));
+    for (std::size_t i = 0; !program.embeds_replica && !program.is_role && i < c.clients(); ++i)
+      into.add(program, c.all_clients().computer_of(i), opener_for(c, book, i));
+  }
+  const bool embeds_replicas = std::ranges::any_of(programs, &process_program::embeds_replica);
+  std::size_t caller = c.clients() + (embeds_replicas ? c.replicas() : 0);
+  for (const user_node& node : into.guests().nodes()) {
+    const auto program = std::ranges::find_if(
+        programs, [&node](const process_program& p) { return p.is_role && p.name == node.role; });
+    ATOMIX_CHECK(
+        program != programs.end(), "a plan is played with the experiment it was drawn for");
+    into.add_node(node, *program, opener_for(c, book, caller++));
+  }
+}
+
+}  // namespace atomix::sim

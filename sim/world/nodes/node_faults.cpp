@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/world/nodes/node_faults.hpp"
+
+#include <utility>
+
+namespace atomix::sim {
+
+void node_faults::begin(const fault& f) {
+  if (has_trait<kind_facts::worsens_links>(f.kind)) return actions_.worsen_links(f);
+  if (has_trait<kind_facts::partitions>(f.kind))
+    return actions_.partition(f, blocked_by(f, actions_.hosts(), std::nullopt));
+  if (f.kind == fault_kind::hunted_leader) return actions_.effects().count_fired(f.kind);
+  for (const host_id host : hosts_in(f.kind == fault_kind::half_open ? f.group : 0))
+    actions_.open_half(f, host);
+  for (user_process* one : processes_.on(f.group))
+    hit(*one, f.kind, f);
+}
+
+void node_faults::on_cluster_fault(const fault& f) {
+  const bool is_shared = has_trait<kind_facts::of_disk>(f.kind) || f.kind == fault_kind::clock_jump
+                         || f.kind == fault_kind::clock_rate;
+  if (!is_shared && !needs_processes(f.kind)) return;
+  for (user_process* one :
+       processes_.on(bit_of(is_shared ? actions_.replica_of(f) : actions_.host_of_client(f))))
+    hit(*one, facts_of(f.kind).effect, f);
+}
+
+void node_faults::hit(user_process& one, fault_kind effect, const fault& f) {
+  if (has_trait<kind_facts::of_disk>(effect)) {
+    one.storage().end_faults_after(f.duration);
+    return actions_.harm_disk(f, effect, one.host(), one.storage().media(), one.storage().manner());
+  }
+  switch (effect) {
+    case fault_kind::killed:
+      return take_down(one, ending::killed, f);
+    case fault_kind::stopped:
+      return take_down(one, ending::stopped, f);
+    case fault_kind::power_loss:
+    case fault_kind::blackout:
+    case fault_kind::struck:
+      return take_down(one, ending::power_loss, f);
+    case fault_kind::paused:
+    case fault_kind::client_stalled:
+      return actions_.suspend(f, one, stops_clock(f));
+    case fault_kind::clock_jump:
+    case fault_kind::clock_rate:
+      return actions_.change_clock(f, one, [] { return true; });
+    default:
+      if (costs_replicas(effect) || effect == fault_kind::emptied_disk) damage_disk(one, f);
+  }
+}
+
+void node_faults::count(const user_process& one, const fault& f, std::string words) {
+  actions_.effects().count_fired(f.kind);
+  actions_.describe(f, one.host(), std::move(words));
+}
+
+bool node_faults::hold_down(user_process& one, const fault& f) {
+  const bool was_up = !one.is_held_down();
+  one.hold_down();
+  actions_.schedule(f.duration, [&one] { one.release(); });
+  return was_up;
+}
+
+// Half of the crashes wait for a file call: a random moment would hardly ever hit one.
+void node_faults::take_down(user_process& one, ending how, const fault& f) {
+  if (crashes_only_in_file_call(f)) return strike(one, how, f);
+  const char* const words = ending_words(how);
+  const bool was_up = hold_down(one, f);
+  if (!was_up || !waits_to_crash(f) || how == ending::stopped) {
+    was_up ? count(one, f, words) : actions_.skip(f, one.host(), "was down already");
+    return one.crash(how);
+  }
+  const auto has_crashed = std::make_shared<bool>(false);
+  const auto on_crash = [this, &one, f, words, has_crashed] {
+    *has_crashed = true;
+    count(one, f, words);
+  };
+  one.crash_at_file_call(how, f, on_crash);
+  actions_.schedule(f.duration / 2, [&one, how, f, has_crashed, on_crash] {
+    if (*has_crashed) return;
+    one.storage().forget_crash(f);
+    on_crash();
+    one.crash(how);
+  });
+}
+
+// A process that makes too few file calls during the fault does not crash.
+void node_faults::strike(user_process& one, ending how, const fault& f) {
+  one.crash_at_file_call(how, f, [this, &one, how, f] {
+    hold_down(one, f);
+    count(one, f, std::string{ending_words(how)} + " in a file call");
+  });
+  actions_.schedule(f.duration, [&one, f] { one.storage().forget_crash(f); });
+}
+
+// Loses a process permanently, but only if more than half of its role remains.
+void node_faults::lose(user_process& one, const fault& f) {
+  int margin = 0;
+  for (const user_process* each : processes_.on(~std::uint64_t{0})) {
+    if (each->program().name == one.program().name)
+      margin += each->is_wanted() && each != &one ? 1 : -1;
+  }
+  if (margin <= 0) return;
+  count(one, f.with_duration(permanently), "is lost, with its disk");
+  one.end(ending::power_loss);
+}
+
+void node_faults::damage_disk(user_process& one, const fault& f) {
+  if (!one.is_wanted()) return;
+  if (f.kind == fault_kind::lost_disk) return lose(one, f);
+  hold_down(one, f);
+  one.crash(ending::power_loss);
+  if (f.kind == fault_kind::emptied_disk) {
+    one.storage().replace();
+    return count(one, f, "comes back with an empty disk");
+  }
+  const std::string words = one.storage().damage(f.kind);
+  if (words.empty())
+    return actions_.describe(f, one.host(), "loses power, and has no data to damage");
+  count(one, f, "loses power, and " + words);
+}
+
+}  // namespace atomix::sim

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Keeps faults from overlapping so much that no call succeeds. Such a run would check
+/// nothing of what clients see.
+#pragma once
+
+#include "sim/world/plans/fault_plan.hpp"
+
+#include "raft/base/prng.hpp"
+
+namespace atomix::sim {
+
+/// If the faults of `plan` fill nearly all of `time`, ends or drops those that fall into a drawn
+/// gap of some seconds. Runs that are too short for a gap stay as they are.
+void leave_gap(prng chance, sim_duration time, fault_plan& plan);
+
+}  // namespace atomix::sim

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Draws the faults that hit the hosts of users' nodes and processes. Such a `fault` has one
+/// of the kinds that also hit replicas, and its `aim` is `fault_aim::hosts`. Its field `group`
+/// holds the hosts that it hits. The meaning of its field `others` depends on the kind:
+///
+///     bridge                      the host that joins `group` and the rest
+///     ring, chain, star, partial  the hosts among which the partition cuts links
+///     leader-sees-few, cut        the hosts that `group` does not reach
+#pragma once
+
+#include "sim/world/plans/fault_plan.hpp"
+#include "sim/world/plans/run_hosts.hpp"
+
+#include <optional>
+#include <vector>
+
+namespace atomix::sim {
+
+/// Groups of users' computers that faults treat alike: the nodes of a role, or all clients with
+/// processes.
+class fault_pools {
+ public:
+  /// `has_processes`: users' processes run on the computers of the clients.
+  fault_pools(const host_counts& hosts, bool has_processes);
+
+  /// Whether a drawn fault of this kind can hit one of them.
+  [[nodiscard]] bool can_hit(fault_kind kind) const;
+  /// Returns `drawn`, aimed at some of these computers. Requires: `can_hit(drawn.kind)`.
+  [[nodiscard]] fault aim(prng& chance, const fault& drawn) const;
+  /// Adds faults of those `limits.kinds` that can hit them.
+  void add_faults(prng chance, plan_limits limits, fault_plan& plan) const;
+
+ private:
+  struct pool {
+    std::uint64_t hosts = 0;
+    bool are_nodes = true;
+    bool has_disk_damage = false;
+
+    [[nodiscard]] bool takes(fault_kind kind) const;
+  };
+
+  std::vector<pool> pools_;
+  std::size_t hosts_;
+  bool has_cluster_;
+};
+
+/// Lets the crashes of users' programs that wait for a file call fall into any call, and adds power
+/// cuts during the recovery from some crashes.
+void aim_at_file_calls(prng chance, const plan_limits& limits, fault_plan& plan);
+
+}  // namespace atomix::sim
