@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The hosts and the faults of a real run.
 #include "sim/real/torture_run.hpp"
+#include "sim/world/plans/fault_list.hpp"
 #include "sim/world/plans/node_fault_plan.hpp"
 
 #include <utility>
@@ -40,15 +41,13 @@ fault_plan torture_options::planned_faults() const {
 }
 
 absl::Status torture_options::choose_faults(const std::string& names) {
-  faults = possible_faults();
-  if (names == "all") return absl::OkStatus();
-  const auto kinds = parse_fault_kinds(names);
-  if (!kinds.ok()) return kinds.status();
-  for (const fault_kind kind : *kinds) {
-    if (faults.contains(kind)) continue;
+  const std::set<fault_kind> possible = possible_faults();
+  const auto kinds = parse_fault_list(names, possible, [&possible](fault_kind kind) {
+    if (possible.contains(kind)) return absl::OkStatus();
     return absl::InvalidArgumentError(
         "only the simulator can inject " + std::string{to_string(kind)});
-  }
+  });
+  if (!kinds.ok()) return kinds.status();
   faults = *kinds;
   return absl::OkStatus();
 }

@@ -10,9 +10,7 @@
 #include "sim/testing/guest_role.hpp"
 #include "sim/testing/user_subject.hpp"
 
-#include <absl/strings/ascii.h>
 #include <absl/strings/str_cat.h>
-#include <absl/strings/str_split.h>
 
 namespace atomix::testing {
 namespace {
@@ -33,12 +31,7 @@ absl::Status set_kinds(
     sim::real::torture_options& real,
     const std::string& names,
     const std::set<sim::fault_kind>& chosen) {
-  for (const absl::string_view part : absl::StrSplit(names, ',')) {
-    const std::string word{absl::StripAsciiWhitespace(part)};
-    if (word.starts_with('-')) continue;
-    if (absl::Status possible = real.choose_faults(word); !possible.ok()) return possible;
-  }
-  real.faults = real.possible_faults();
+  if (absl::Status possible = real.choose_faults(names); !possible.ok()) return possible;
   if (names != "all")
     std::erase_if(real.faults, [&chosen](sim::fault_kind kind) { return !chosen.contains(kind); });
   return absl::OkStatus();

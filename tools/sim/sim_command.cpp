@@ -5,6 +5,7 @@
 #include "sim/run/divergence.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/scenario/scenario_file.hpp"
+#include "sim/world/plans/fault_list.hpp"
 #include "sim/world/record/escape.hpp"
 
 #include <CLI/CLI.hpp>
@@ -250,7 +251,9 @@ void add_sim_command(CLI::App& app, int& exit_code) {
       ->capture_default_str();
   command->add_option("--clients", flags->clients, "Clients; 0: random, 1 to 6")
       ->capture_default_str();
-  command->add_option("--faults", flags->faults, "all, none, or names of kinds, with commas")
+  command
+      ->add_option(
+          "--faults", flags->faults, "all, none, or kinds with commas; all,-KIND leaves one out")
       ->capture_default_str();
   command
       ->add_option(

@@ -35,7 +35,7 @@ std::string settings_text(const sim_flags& flags) {
   if (!flags.plan.empty()) absl::StrAppend(&text, " --plan ", sim::shell_word(flags.plan));
   if (flags.nodes != 0) absl::StrAppend(&text, " --nodes ", flags.nodes);
   if (flags.clients != 0) absl::StrAppend(&text, " --clients ", flags.clients);
-  if (flags.faults != "all") absl::StrAppend(&text, " --faults ", flags.faults);
+  if (flags.faults != "all") absl::StrAppend(&text, " --faults ", sim::shell_word(flags.faults));
   if (flags.focus != "random") absl::StrAppend(&text, " --focus ", flags.focus);
   if (!flags.bug.empty()) absl::StrAppend(&text, " --bug ", flags.bug);
   if (flags.disks_lie) absl::StrAppend(&text, " --lying-disks");

@@ -173,7 +173,7 @@ std::string command_to_repeat(const torture_flags& flags) {
       o.time.count(),
       o.members,
       o.clients);
-  if (flags.faults != "all") text += " --faults " + flags.faults;
+  if (flags.faults != "all") text += " --faults " + sim::shell_word(flags.faults);
   if (!flags.plan.empty()) text += " --plan " + sim::shell_word(flags.plan);
   if (o.tls.is_on()) {
     text += " --tls-cert " + sim::shell_word(o.tls.certificate) + " --tls-key "
@@ -254,7 +254,9 @@ void add_torture_command(CLI::App& app, int& exit_code) {
   command->add_option("--clients", o.clients, "1 to 16")
       ->check(in_range(1, 16))
       ->capture_default_str();
-  command->add_option("--faults", flags->faults, "all, none, or names of kinds, with commas")
+  command
+      ->add_option(
+          "--faults", flags->faults, "all, none, or kinds with commas; all,-KIND leaves one out")
       ->capture_default_str();
   command->add_option(
       "--dir", o.directory, "Directory for data and logs; default: a temporary one here");

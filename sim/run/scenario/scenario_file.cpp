@@ -3,6 +3,7 @@
 
 #include "sim/run/scenario/knobs.hpp"
 #include "sim/run/scenario/scenario_fields.hpp"
+#include "sim/world/plans/fault_list.hpp"
 
 #include "instrumentation/probe.hpp"
 
@@ -154,7 +155,7 @@ fault read_fault(const json& j, std::string place, const host_counts& hosts) {
   std::transform(kinds.begin(), kinds.end(), names.begin(), [](fault_kind each) {
     return std::string{to_string(each)};
   });
-  const auto found = std::find(names.begin(), names.end(), kind);
+  const auto found = std::find(names.begin(), names.end(), as_kind_name(kind));
   if (found == names.end()) fields.refuse("kind", kind, quoted_choices(names));
   f.kind = kinds[static_cast<std::size_t>(found - names.begin())];
   fields.read("start_ns", f.start);

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/campaign/chosen_faults.hpp"
 
+#include "sim/world/plans/fault_list.hpp"
 #include "sim/world/plans/node_fault_plan.hpp"
 #include "sim/world/record/escape.hpp"
 
-#include <absl/strings/ascii.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
 #include <absl/strings/str_replace.h>
-#include <absl/strings/str_split.h>
 
 #include <utility>
 
@@ -49,29 +48,11 @@ kind_set usual_kinds(const sim::system_description& about) {
 
 absl::StatusOr<kind_set> parse_kinds(
     const std::string& text, const sim::system_description& about) {
-  if (text == "all" || text == "none") return sim::parse_fault_kinds(text);
-  kind_set chosen;
-  for (const absl::string_view part : absl::StrSplit(text, ',')) {
-    const std::string word{absl::StripAsciiWhitespace(part)};
-    const bool is_left_out = word.starts_with('-');
-    const auto named = word == "all" ? usual_kinds(about)
-                                     : sim::parse_fault_kinds(word.substr(is_left_out ? 1 : 0));
-    if (!named.ok()) return named.status();
-    if (is_left_out && chosen.empty()) {
-      return absl::InvalidArgumentError(
-          absl::StrCat("'", word, "' leaves out nothing: write \"all,", word, "\""));
-    }
-    if (is_left_out) {
-      for (const sim::fault_kind kind : *named)
-        chosen.erase(kind);
-      continue;
-    }
-    for (const sim::fault_kind kind : *named) {
-      if (absl::Status hits = check_can_hit(kind, about); !hits.ok()) return hits;
-      chosen.insert(kind);
-    }
-  }
-  return chosen;
+  // The run itself reduces "all" to the kinds that apply.
+  if (text == "all") return sim::parse_fault_kinds(text);
+  return sim::parse_fault_list(text, usual_kinds(about), [&about](sim::fault_kind kind) {
+    return check_can_hit(kind, about);
+  });
 }
 
 std::string toml_list(const std::vector<std::string>& names) {

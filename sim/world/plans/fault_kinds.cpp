@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/world/plans/fault_plan.hpp"
 
-#include <absl/strings/str_format.h>
 #include <absl/strings/str_replace.h>
-#include <absl/strings/str_split.h>
 
 #include <algorithm>
 
@@ -49,28 +47,6 @@ const std::vector<fault_kind>& all_fault_kinds() {
   static const auto all =
       kinds_that([](fault_kind kind) { return !needs_processes(kind) && kind != fault_kind::cut; });
   return all;
-}
-
-absl::StatusOr<std::set<fault_kind>> parse_fault_kinds(std::string_view text) {
-  if (text == "all") return std::set(all_fault_kinds().begin(), all_fault_kinds().end());
-  const auto all = kinds_that([](fault_kind kind) { return kind != fault_kind::cut; });
-  std::set<fault_kind> chosen;
-  if (text == "none") return chosen;
-  for (const auto part : absl::StrSplit(absl::string_view{text.data(), text.size()}, ',')) {
-    const std::string name{part};
-    const auto found =
-        std::ranges::find(all, name, [](fault_kind kind) { return to_string(kind); });
-    if (found != all.end()) {
-      chosen.insert(*found);
-      continue;
-    }
-    std::string known = "all, none";
-    for (const fault_kind kind : all)
-      known.append(", ").append(to_string(kind));
-    return absl::InvalidArgumentError(
-        absl::StrFormat("No fault is called \"%s\"; there are: %s.", name, known));
-  }
-  return chosen;
 }
 
 }  // namespace atomix::sim

@@ -9,8 +9,6 @@
 #include "instrumentation/probe.hpp"
 #include "raft/base/prng.hpp"
 
-#include <absl/status/statusor.h>
-
 #include <cstdint>
 #include <optional>
 #include <set>
@@ -73,10 +71,6 @@ inline constexpr auto aims_at_client = has_trait<kind_facts::of_client | kind_fa
   return kind == fault_kind::killed || kind == fault_kind::power_loss
          || kind == fault_kind::partial;
 }
-
-/// Parses "all", "none", or names separated by commas.
-/// Errors: invalid_argument, with the valid names.
-[[nodiscard]] absl::StatusOr<std::set<fault_kind>> parse_fault_kinds(std::string_view text);
 
 /// Which host a fault hits. It is `fault::target` if there is no such host when the fault begins.
 enum class fault_aim : std::uint8_t {

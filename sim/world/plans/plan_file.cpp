@@ -3,6 +3,7 @@
 
 #include "actors/base/byte_order_mark.hpp"
 #include "actors/base/toml_text.hpp"
+#include "sim/world/plans/fault_list.hpp"
 
 #include "raft/base/visible_text.hpp"
 
@@ -164,8 +165,8 @@ void read_step_key(const std::string& key, const toml::node& value, plan_step& s
   } else if (key == "times") {
     step.times = read_count(value, key, plan_times_max);
   } else {
-    const auto* const action =
-        std::ranges::find_if(plan_actions, [&key](const auto& a) { return key == a.key; });
+    const auto* const action = std::ranges::find(
+        plan_actions, as_kind_name(key), [](const auto& a) { return as_kind_name(a.key); });
     if (action == std::end(plan_actions)) {
       refuse_node(
           value,

@@ -2,6 +2,7 @@
 #include "sim/world/plans/fault_plan.hpp"
 
 #include "sim/run/scenario/scenario.hpp"
+#include "sim/world/plans/fault_list.hpp"
 #include "sim/world/plans/partition_shapes.hpp"
 
 #include <gtest/gtest.h>
@@ -78,6 +79,17 @@ TEST(fault_plan, nothing_lasts_where_there_is_no_minority) {
   EXPECT_FALSE(draw_lasting_fault(prng{1}, limits, 0));
   EXPECT_FALSE(spares_majority({.kind = fault_kind::killed, .group = 0b111}, 5));
   EXPECT_TRUE(spares_majority({.kind = fault_kind::killed, .group = 0b101}, 5));
+}
+
+TEST(fault_plan, a_list_takes_exceptions_and_the_verbs_of_plans) {
+  using enum fault_kind;
+  const std::set<fault_kind> most = parse_fault_kinds("all, -clock-jump,-power-cut").value();
+  EXPECT_EQ(most.size(), all_fault_kinds().size() - 2);
+  EXPECT_FALSE(most.contains(clock_jump) || most.contains(power_loss));
+  EXPECT_EQ(
+      parse_fault_kinds("kill,power-cut,process-power-cut").value(),
+      (std::set{killed, power_loss, process_power_loss}));
+  EXPECT_FALSE(parse_fault_kinds("-killed").ok());
 }
 
 TEST(fault_plan, an_unknown_name_is_refused_with_the_known_ones) {

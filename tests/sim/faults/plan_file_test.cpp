@@ -33,6 +33,14 @@ TEST(plan_file, a_stall_hits_the_named_client) {
   EXPECT_EQ(stall.duration, 7 * second);
 }
 
+TEST(plan_file, a_step_may_name_the_kind_of_its_fault) {
+  for (const std::string name : {"killed", "stopped", "paused", "power-loss", "failed-sync"}) {
+    const auto plan = fitted(name + " = 'n1'");
+    ASSERT_TRUE(plan.ok()) << plan.status();
+    EXPECT_EQ(to_string((*plan)->faults(prng{1}).faults.at(0).kind), name);
+  }
+}
+
 TEST(plan_file, a_server_stays_down_until_its_last_outage_ends) {
   const auto plan = fitted("kill = 'n1'\n[[step]]\nkill = 'n1'\nat = '3s'\nfor = '5s'");
   const fault first = plan.value()->faults(prng{1}).faults.at(0);

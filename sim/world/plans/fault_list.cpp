@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/world/plans/fault_list.hpp"
+
+#include <absl/strings/ascii.h>
+#include <absl/strings/str_format.h>
+#include <absl/strings/str_split.h>
+
+#include <array>
+#include <utility>
+
+namespace atomix::sim {
+namespace {
+
+constexpr std::array<std::pair<std::string_view, std::string_view>, 8> kinds_of_verbs{{
+    {"kill", "killed"},
+    {"stop", "stopped"},
+    {"pause", "paused"},
+    {"stall", "client-stalled"},
+    {"power-cut", "power-loss"},
+    {"isolate", "isolated"},
+    {"fail-sync", "failed-sync"},
+    {"fail-write", "failed-write"},
+}};
+
+// The kind `cut` needs the hosts that only a plan can name.
+absl::StatusOr<fault_kind> find_kind(const std::string& name) {
+  const std::string wanted = as_kind_name(name);
+  std::string known = "all, none";
+  for (const fault_kind kind : known_fault_kinds()) {
+    if (kind == fault_kind::cut) continue;
+    if (to_string(kind) == wanted) return kind;
+    known.append(", ").append(to_string(kind));
+  }
+  return absl::InvalidArgumentError(
+      absl::StrFormat("No fault is called \"%s\"; there are: %s.", name, known));
+}
+
+absl::StatusOr<std::set<fault_kind>> kinds_of_word(
+    const std::string& word, const std::set<fault_kind>& all) {
+  if (word == "all") return all;
+  if (word == "none") return std::set<fault_kind>{};
+  const absl::StatusOr<fault_kind> kind = find_kind(word);
+  if (!kind.ok()) return kind.status();
+  return std::set{*kind};
+}
+
+}  // namespace
+
+std::string as_kind_name(std::string_view name) {
+  constexpr std::string_view of_process = "process-";
+  const std::size_t prefix = name.starts_with(of_process) ? of_process.size() : 0;
+  for (const auto& [verb, kind] : kinds_of_verbs)
+    if (name.substr(prefix) == verb) return std::string{name.substr(0, prefix)}.append(kind);
+  return std::string{name};
+}
+
+absl::StatusOr<std::set<fault_kind>> parse_fault_list(
+    std::string_view text,
+    const std::set<fault_kind>& all,
+    absl::FunctionRef<absl::Status(fault_kind)> may_name) {
+  std::set<fault_kind> chosen;
+  for (const auto part : absl::StrSplit(absl::string_view{text.data(), text.size()}, ',')) {
+    const std::string word{absl::StripAsciiWhitespace(part)};
+    const bool is_left_out = word.starts_with('-');
+    const auto named = kinds_of_word(word.substr(is_left_out ? 1 : 0), all);
+    if (!named.ok()) return named.status();
+    if (is_left_out && chosen.empty()) {
+      return absl::InvalidArgumentError(
+          absl::StrFormat("'%s' leaves out nothing: write \"all,%s\"", word, word));
+    }
+    if (is_left_out) {
+      std::erase_if(chosen, [&named](fault_kind kind) { return named->contains(kind); });
+      continue;
+    }
+    if (word != "all" && !named->empty()) {
+      if (absl::Status allowed = may_name(*named->begin()); !allowed.ok()) return allowed;
+    }
+    chosen.insert(named->begin(), named->end());
+  }
+  return chosen;
+}
+
+absl::StatusOr<std::set<fault_kind>> parse_fault_kinds(std::string_view text) {
+  return parse_fault_list(
+      text, {all_fault_kinds().begin(), all_fault_kinds().end()}, [](fault_kind) {
+        return absl::OkStatus();
+      });
+}
+
+}  // namespace atomix::sim

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The names of faults as people write them, in flags, options, plans and scenario files.
+#pragma once
+
+#include "sim/world/plans/fault_plan.hpp"
+
+#include <absl/functional/function_ref.h>
+#include <absl/status/status.h>
+#include <absl/status/statusor.h>
+
+#include <set>
+#include <string>
+#include <string_view>
+
+namespace atomix::sim {
+
+/// Some faults have two names: a verb, such as `power-cut`, and the name of their kind, such as
+/// `power-loss`. Returns the second for the first, and any other text unchanged.
+[[nodiscard]] std::string as_kind_name(std::string_view name);
+
+/// Parses names of faults that commas separate. "all" stands for the kinds in `all`, "none" for no
+/// kind, and "-NAME" leaves out a kind. `may_name` is asked about each kind that is added by name.
+/// Errors: invalid_argument, with the valid names; or those of `may_name`.
+[[nodiscard]] absl::StatusOr<std::set<fault_kind>> parse_fault_list(
+    std::string_view text,
+    const std::set<fault_kind>& all,
+    absl::FunctionRef<absl::Status(fault_kind)> may_name);
+/// The same, where "all" stands for `all_fault_kinds`, and any kind may be named.
+[[nodiscard]] absl::StatusOr<std::set<fault_kind>> parse_fault_kinds(std::string_view text);
+
+}  // namespace atomix::sim
