@@ -5,6 +5,7 @@
 #include "actors/launch/process_launcher.hpp"
 #include "sim/real/fault_network.hpp"
 #include "sim/run/check_calls.hpp"
+#include "sim/run/verdict.hpp"
 #include "sim/service/workload/system_under_test.hpp"
 #include "sim/service/workload/workload.hpp"
 #include "sim/world/engine/time.hpp"
@@ -78,8 +79,7 @@ struct torture_report {
   std::string page;     ///< to open in a browser, if something was found or it was asked for
 
   [[nodiscard]] checker::verdict answer() const {
-    if (!violations.empty()) return checker::verdict::invalid;
-    return doubts.empty() ? checker::verdict::valid : checker::verdict::unknown;
+    return verdict_of(one_run(!violations.empty(), !doubts.empty()));
   }
 };
 

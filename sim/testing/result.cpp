@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/result.hpp"
 
+#include "sim/testing/campaign/running_test.hpp"
 #include "sim/world/engine/time.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -46,10 +47,10 @@ std::string show_counts(const char* caption, const std::map<std::string, std::ui
 }
 
 std::string show_other_disk(bool happens_there) {
-  return happens_there ? "this also happens on a disk like ext4\n"
-                       : "this needs the weakest disk that POSIX allows, it seems: on a disk like "
-                         "ext4 the same\n"
-                         "faults did not cause it. ATOMIX_DISK=ext4 plays all seeds on that disk\n";
+  if (happens_there) return "this also happens on a disk like ext4\n";
+  return "this needs the weakest disk that POSIX allows, it seems: on a disk like ext4 the same\n"
+         "faults did not cause it. "
+         + hints().to_choose_ext4 + " plays all seeds on that disk\n";
 }
 
 std::string show_sometimes(const tally& sums) {

@@ -5,6 +5,7 @@
 #include "sim/service/history/call_book.hpp"
 #include "sim/testing/calls/call_verdict.hpp"
 #include "sim/testing/campaign/chosen_faults.hpp"
+#include "sim/testing/campaign/running_test.hpp"
 #include "sim/testing/guest_role.hpp"
 #include "sim/testing/user_program.hpp"
 #include "sim/world/engine/numbered_names.hpp"
@@ -200,9 +201,9 @@ class user_subject final : public sim::system_under_test {
     if (of_nodes_.empty()) return;
     if (has_success) return doubt_long_silence();
     doubt_ = absl::Substitute(
-        "none of the $0 calls of the nodes succeeded. Do they call returned() when they get an "
-        "answer?",
-        of_nodes_.size());
+        "none of the $0 calls of the nodes succeeded. $1",
+        of_nodes_.size(),
+        hints().if_no_call_succeeds);
   }
 
   void doubt_long_silence() {

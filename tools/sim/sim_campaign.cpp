@@ -7,6 +7,7 @@
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
+#include <nlohmann/json.hpp>
 #include <unistd.h>
 
 #include <condition_variable>
@@ -43,6 +44,15 @@ std::string checksum_of_plan(const std::string& path) {
   return absl::StrCat(" # plan ", absl::Hex(crc32c(text.str())));
 }
 
+bool read_totals(const std::string& line, testing::totals& into) {
+  try {
+    nlohmann::json::parse(line).get_to(into);
+    return true;
+  } catch (const nlohmann::json::exception&) {
+    return false;
+  }
+}
+
 // Returns the new name of the file, or nothing if it could not be renamed.
 std::optional<std::string> set_aside(const std::string& path) {
   std::error_code error;
@@ -72,9 +82,8 @@ int campaign::carry_out() {
   play_seeds(signals);
   stop_signals::let_next_one_kill();
   show_progress(true);
-  std::cout << sums_.text(watch_.seconds()) << sums_.failures_text();
-  std::cout << sums_.inconclusive_text();
-  if (flags_.probes) std::cout << sums_.table_of_probes();
+  std::cout << show_totals(sums_, watch_.seconds(), speeds_);
+  if (flags_.probes) std::cout << table_of_probes(sums_);
   if (is_interrupted_) {
     std::cout << "interrupted after " << sums_.runs << " of " << range_.size() << " seeds; "
               << (flags_.progress_file.empty()
@@ -87,19 +96,16 @@ int campaign::carry_out() {
               << " failures; --reports-max sets the limit\n";
   }
   if (!all_written_) return exit_internal_error;
-  const bool clean = sums_.found == 0 && reached_all_probes();
-  if (!clean) return exit_violation;
-  return is_interrupted_ || shows_too_little() ? exit_unknown : exit_valid;
-}
-
-// Short runs, and faults that the user has chosen, may well stop all calls of many runs.
-bool campaign::shows_too_little() const {
-  if (sums_.inconclusive == sums_.runs) return true;
-  const bool are_most = sums_.inconclusive > sums_.runs / 2;
-  if (!sums_.has_too_many_inconclusive() || !(are_most || is_default_mix())) return false;
-  std::cout << "TOO MANY RUNS SHOW NOTHING: with the default faults and 20 s, less than 1 % do. "
-               "Raise --time, or run one of the seeds above with --trace.\n";
-  return true;
+  if (sums_.found != 0 || !reached_all_probes()) return exit_violation;
+  if (is_interrupted_) return exit_unknown;
+  // Short runs, and faults that the user has chosen, may well stop all calls of many runs.
+  const checker::verdict answer =
+      sim::verdict_of(sums_, is_default_mix() ? sim::tolerance::few : sim::tolerance::few_or_half);
+  if (answer == checker::verdict::unknown && sums_.inconclusive != sums_.runs) {
+    std::cout << "TOO MANY RUNS SHOW NOTHING: with the default faults and 20 s, less than 1 % do. "
+                 "Raise --time, or run one of the seeds above with --trace.\n";
+  }
+  return verdict_code(answer);
 }
 
 bool campaign::is_default_mix() const {
@@ -108,13 +114,10 @@ bool campaign::is_default_mix() const {
 }
 
 // A probe that an option excludes, or that short runs cannot reach, proves nothing by its absence.
-bool campaign::wants_all_probes() const {
-  return sums_.runs >= probing_runs && is_default_mix() && flags_.bug.empty();
-}
-
 bool campaign::reached_all_probes() const {
-  const auto never = sums_.missing_probes();
-  if (never.empty() || !wants_all_probes()) return true;
+  const auto never = missing_probes(sums_);
+  const bool wants_all = sums_.runs >= probing_runs && is_default_mix() && flags_.bug.empty();
+  if (never.empty() || !wants_all) return true;
   std::cout << "PROBES NEVER REACHED: a campaign of this size should reach all of them.\n";
   for (const std::size_t i : never)
     std::cout << "  " << probe_name(i) << ": " << probe_description(i) << "\n";
@@ -183,7 +186,13 @@ bool campaign::add(std::uint64_t seed, played_seed played) {
   const bool ends = is_bad && flags_.stop_at_first;
   if (ends) save_progress();  // a campaign that continues begins with this seed
   unfinished_.empty() ? void(++next_) : unfinished_.pop_front();
-  sums_.add(report, played.seconds);
+  testing::totals one = totals_of(report);
+  if (played.parted) {
+    one.found = 1;
+    one.failed_seeds = {seed};
+  }
+  sums_.add(one);
+  speeds_.push_back(static_cast<double>(report.simulated) / 1e9 / played.seconds);
   // Only failures are played again with recording, so that the many other runs stay cheap.
   if (!report.ok() && !flags_.report.empty() && reported_++ < flags_.reports_max) {
     sim::run_options again = options_for(seed);
@@ -192,7 +201,6 @@ bool campaign::add(std::uint64_t seed, played_seed played) {
     if (!write_reports(report, std::nullopt, options_for(seed), flags_)) all_written_ = false;
   }
   if (is_bad) {
-    sums_.add_failure(seed);
     if (played.parted) std::cout << "seed " << seed << ": " << played.parted->words();
     std::cout << "seed " << seed << ": VIOLATION\n"
               << show_violations(report.violations) << "  repeat with  "
@@ -214,7 +222,10 @@ void campaign::show_progress(bool last) {
 
 void campaign::draw_progress(double now, bool last) const {
   const double wall = now + static_cast<double>(sums_.wall_ms) / 1e3;
-  const double simulated = static_cast<double>(sums_.simulated_ms) / 1e3;
+  const double simulated = std::chrono::duration<double>{sums_.simulated}.count();
+  std::uint64_t faults = 0;
+  for (const auto& [kind, count] : sums_.fired)
+    faults += count;
   std::cerr << absl::StrFormat(
       "\r%d of %d seeds, %.1f runs/s, %.0f simulated s (%.0f times as fast), %d faults, %d found%s",
       sums_.runs,
@@ -222,7 +233,7 @@ void campaign::draw_progress(double now, bool last) const {
       static_cast<double>(sums_.runs) / wall,
       simulated,
       simulated / wall,
-      sums_.faults,
+      faults,
       sums_.found,
       last ? "\n" : "   ");
 }
@@ -242,11 +253,11 @@ std::string campaign::settings() const {
 // and must be repeated.
 void campaign::save_progress() const {
   if (flags_.progress_file.empty()) return;
-  campaign_totals until_now = sums_;
+  testing::totals until_now = sums_;
   until_now.wall_ms += static_cast<std::uint64_t>(watch_.seconds() * 1e3);
   const std::string fresh = flags_.progress_file + ".new";
   std::ofstream file{fresh};
-  file << settings() << "\n" << until_now.to_json() << "\n" << next_;
+  file << settings() << "\n" << nlohmann::json(until_now).dump() << "\n" << next_;
   for (const std::uint64_t seed : unfinished_)
     file << " " << seed;
   file << "\n";
@@ -282,7 +293,7 @@ bool campaign::read_progress(std::istream& file) {
               << "). ";
     return false;
   }
-  if (known != settings() || !sums_.read_json(sums) || !(file >> next_)) {
+  if (known != settings() || !read_totals(sums, sums_) || !(file >> next_)) {
     std::cerr << "atomix sim: " << flags_.progress_file << " is damaged. ";
     return false;
   }

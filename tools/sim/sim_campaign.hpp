@@ -63,10 +63,8 @@ class campaign {
   /// returns false.
   [[nodiscard]] bool read_progress(std::istream& file);
   [[nodiscard]] std::string settings() const;
-  /// Whether the campaign must reach every probe: it is large, and no option restricts it.
+  /// Whether no option restricts the runs.
   [[nodiscard]] bool is_default_mix() const;
-  [[nodiscard]] bool shows_too_little() const;
-  [[nodiscard]] bool wants_all_probes() const;
   [[nodiscard]] bool reached_all_probes() const;
 
   const sim_flags& flags_;
@@ -77,7 +75,8 @@ class campaign {
   bool all_written_ = true;
   stopwatch watch_;
   double shown_at_ = 0;
-  campaign_totals sums_;
+  testing::totals sums_;
+  std::vector<double> speeds_;  // see `show_totals`
   std::uint64_t next_;
   // Seeds before `next_` that an earlier release left unfinished; they come first.
   std::deque<std::uint64_t> unfinished_;

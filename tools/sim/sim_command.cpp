@@ -6,7 +6,6 @@
 #include "sim/run/run.hpp"
 #include "sim/run/scenario/scenario_file.hpp"
 #include "sim/world/plans/fault_list.hpp"
-#include "sim/world/record/escape.hpp"
 
 #include <CLI/CLI.hpp>
 #include <absl/strings/str_cat.h>
@@ -16,11 +15,9 @@
 #include <charconv>
 #include <chrono>
 #include <csignal>
-#include <fstream>
 #include <iostream>
 #include <memory>
 #include <optional>
-#include <sstream>
 #include <string>
 #include <string_view>
 
@@ -36,22 +33,15 @@
 namespace atomix::tools {
 namespace {
 
-bool parse_range(const std::string& text, seed_range& range) {
-  const std::size_t dots = text.find("..");
-  if (dots == std::string::npos) return false;
+absl::StatusOr<seed_range> parse_range(const std::string& text) {
+  const std::size_t dots = std::min(text.find(".."), text.size());
   const auto first = parse_count(text.substr(0, dots));
-  const auto last = parse_count(text.substr(dots + 2));
-  if (!first.ok() || !last.ok() || *first > *last) return false;
-  range = {*first, *last};
-  return true;
-}
-
-bool parse_time(const std::string& text, sim::sim_duration& time) {
-  constexpr std::chrono::hours longest{4};
-  const auto parsed = parse_seconds(text);
-  if (!parsed.ok() || parsed->count() == 0 || *parsed > longest) return false;
-  time = static_cast<sim::sim_duration>(parsed->count()) * sim::millisecond;
-  return true;
+  const auto last = parse_count(text.substr(std::min(dots + 2, text.size())));
+  if (!first.ok() || !last.ok() || *first > *last)
+    return absl::InvalidArgumentError("--seeds wants a range such as 1..200");
+  const seed_range range{*first, *last};
+  if (range.size() == 0) return absl::InvalidArgumentError("--seeds wants fewer than 2^64 seeds");
+  return range;
 }
 
 // The seed that this thread plays, for the message after a crash.
@@ -70,11 +60,6 @@ void report_crash(int signal) {
   std::raise(signal);
 }
 
-int refuse_sim(const std::string& sentence) {
-  std::cerr << "atomix sim: " << sentence << "\n";
-  return exit_bad_arguments;
-}
-
 int play_one(const sim_flags& flags, const sim::scenario& what, sim::run_options options) {
   present_seed = what.seed;
   options.checkpoints = flags.twice;
@@ -82,18 +67,12 @@ int play_one(const sim_flags& flags, const sim::scenario& what, sim::run_options
   options.record = !flags.report.empty();
   if (flags.trace) {
     std::cout << what.faults_text();
-    options.trace = [](const std::string& line) {
-      std::cout << sim::escape_invalid_utf8(line, "\\x") << "\n";
-    };
+    options.trace = print_trace_line;
   }
   const stopwatch watch;
   const sim::run_report report = sim::run(what, options);
   std::cout << show_run(report, watch.seconds(), how_to_repeat(flags, what.seed));
-  if (flags.probes) {
-    campaign_totals one;
-    one.add(report, watch.seconds());
-    std::cout << one.table_of_probes();
-  }
+  if (flags.probes) std::cout << table_of_probes(totals_of(report));
   options.trace = nullptr;
   if (flags.twice) {
     if (const auto parted = sim::find_divergence(what, options, report)) {
@@ -105,8 +84,8 @@ int play_one(const sim_flags& flags, const sim::scenario& what, sim::run_options
   std::optional<sim::shrunk> small;
   if (!report.ok() && flags.shrink) small = make_small(report, options, flags);
   if (options.record && !write_reports(report, small, options, flags)) return exit_internal_error;
-  if (!report.ok()) return exit_violation;
-  return report.judged && report.doubt.empty() ? exit_valid : exit_unknown;
+  const bool has_doubt = !report.judged || !report.doubt.empty();
+  return verdict_code(sim::verdict_of(sim::one_run(!report.ok(), has_doubt)));
 }
 
 bool plant_bug(const std::string& name) {
@@ -117,13 +96,9 @@ bool plant_bug(const std::string& name) {
 }
 
 int replay(const sim_flags& flags, const sim::run_options& options) {
-  std::ifstream file{flags.replay};
-  std::stringstream text;
-  if (!file || !(text << file.rdbuf())) {
-    return refuse_sim(
-        absl::StrCat("cannot read ", flags.replay, "; is it the file that --shrink wrote?"));
-  }
-  const auto found = sim::parse_repro(text.str());
+  const auto text = read_scenario_file(flags.replay);
+  if (!text.ok()) return refuse_sim(text.status());
+  const auto found = sim::parse_repro(*text);
   if (!found.ok())
     return refuse_sim(absl::StrCat(flags.replay, ": ", std::string{found.status().message()}));
   if (!flags.bug.empty()) return play_one(flags, found->what, options);
@@ -159,10 +134,7 @@ void warn_of_unused_flags(const CLI::App& command) {
   }
 }
 
-int run_many(const sim_flags& flags, const sim::run_options& options) {
-  seed_range range;
-  if (!parse_range(flags.seeds, range)) return refuse_sim("--seeds wants a range such as 1..200");
-  if (range.size() == 0) return refuse_sim("--seeds wants fewer than 2^64 seeds");
+int run_many(const sim_flags& flags, const sim::run_options& options, seed_range range) {
   campaign all{flags, options, range, [](std::uint64_t seed) { present_seed = seed; }};
   int code = all.carry_out();
   if (!all.failure() || !flags.shrink || all.was_interrupted()) return code;
@@ -171,15 +143,7 @@ int run_many(const sim_flags& flags, const sim::run_options& options) {
   return write_reports(*all.failure(), small, options, flags) ? code : exit_internal_error;
 }
 
-int system_command(const sim_flags& flags, const CLI::App& command) {
-  seed_range range;
-  if (flags.seeds.empty() || !flags.replay.empty()) return run_system(flags, command, std::nullopt);
-  if (!parse_range(flags.seeds, range) || range.size() == 0)
-    return refuse_sim("--seeds wants a range such as 1..200");
-  return run_system(flags, command, range);
-}
-
-int sim_command(const sim_flags& flags) {
+int run_service(const sim_flags& flags, std::optional<seed_range> seeds) {
   if (flags.list_bugs) {
     std::cout << show_bugs();
     return exit_valid;
@@ -190,15 +154,18 @@ int sim_command(const sim_flags& flags) {
             "--bug: '", flags.bug, "' cannot be planted; --list-bugs lists those that can"));
   }
   sim::run_options options;
-  if (!flags.plan.empty()) options.time = 0;
-  if ((flags.plan.empty() || !flags.time.empty()) && !parse_time(flags.time, options.time))
-    return refuse_sim("--time wants a duration from 1 ms to 4 hours, such as 60s or 1.5m");
+  std::chrono::milliseconds time{0};  // a plan may have its own
+  if (flags.plan.empty() || !flags.time.empty()) {
+    if (const absl::Status s = read_duration("--time", flags.time, time); !s.ok())
+      return refuse_sim(s);
+  }
+  options.time = static_cast<sim::sim_duration>(time.count()) * sim::millisecond;
   if (flags.nodes > 9)
     return refuse_sim("--nodes wants a number from 1 to 9, or 0 for a random one");
   if (flags.clients > 9)
     return refuse_sim("--clients wants a number from 1 to 9, or 0 for a random one");
   const auto kinds = sim::parse_fault_kinds(flags.faults);
-  if (!kinds.ok()) return refuse_sim(std::string{kinds.status().message()});
+  if (!kinds.ok()) return refuse_sim(kinds.status());
   if (std::ranges::any_of(*kinds, sim::needs_processes)) {
     return refuse_sim(
         "--faults: faults of processes are for experiments with programs of your own");
@@ -206,7 +173,7 @@ int sim_command(const sim_flags& flags) {
   if (!flags.plan.empty()) {
     const auto plan = sim::fitted_plan::fit(
         sim::read_plan(flags.plan), {flags.nodes, flags.clients, options.time});
-    if (!plan.ok()) return refuse_sim(std::string{plan.status().message()});
+    if (!plan.ok()) return refuse_sim(plan.status());
     options.plan = *plan;
   }
   if (flags.replay.empty()
@@ -215,7 +182,7 @@ int sim_command(const sim_flags& flags) {
                  "faults, because an election may take that long.\n";
   }
   const auto focus = sim::parse_focus(flags.focus);
-  if (!focus.ok()) return refuse_sim(std::string{focus.status().message()});
+  if (!focus.ok()) return refuse_sim(focus.status());
   options.seed = flags.seed;
   options.focus = *focus;
   options.faults = *kinds;
@@ -229,8 +196,19 @@ int sim_command(const sim_flags& flags) {
   for (const int signal : {SIGABRT, SIGSEGV, SIGBUS, SIGFPE, SIGILL})
     std::signal(signal, report_crash);
   if (!flags.replay.empty()) return replay(flags, options);
-  if (!flags.seeds.empty()) return run_many(flags, options);
+  if (seeds) return run_many(flags, options, *seeds);
   return play_one(flags, sim::scenario_of(options), options);
+}
+
+int sim_command(const sim_flags& flags, const CLI::App& command) {
+  std::optional<seed_range> seeds;
+  if (!flags.seeds.empty() && flags.replay.empty()) {
+    const auto range = parse_range(flags.seeds);
+    if (!range.ok()) return refuse_sim(range.status());
+    seeds = *range;
+  }
+  return command.count("--system") == 0 ? run_service(flags, seeds)
+                                        : run_system(flags, command, seeds);
 }
 
 }  // namespace
@@ -294,8 +272,7 @@ void add_sim_command(CLI::App& app, int& exit_code) {
   command->callback([flags, command, &exit_code] {
     warn_of_unused_flags(*command);
     if (!flags->plan.empty() && command->count("--time") == 0) flags->time.clear();
-    exit_code =
-        command->count("--system") == 0 ? sim_command(*flags) : system_command(*flags, *command);
+    exit_code = sim_command(*flags, *command);
   });
 }
 

@@ -1,15 +1,50 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/sim/sim_text.hpp"
 
+#include "actors/config/quantities.hpp"
 #include "sim/run/bug_zoo.hpp"
 #include "sim/world/record/escape.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
 
-#include "tools/cli/verdict_codes.hpp"
+#include <fstream>
+#include <iostream>
+#include <sstream>
 
 namespace atomix::tools {
+
+int refuse_sim(const std::string& sentence, int code) {
+  std::cerr << "atomix sim: " << sentence << "\n";
+  return code;
+}
+
+int refuse_sim(const absl::Status& why) {
+  return refuse_sim(std::string{why.message()});
+}
+
+absl::Status read_duration(
+    const char* flag, const std::string& text, std::chrono::milliseconds& into) {
+  const auto parsed = parse_seconds(text);
+  if (!parsed.ok() || parsed->count() == 0 || *parsed > std::chrono::hours{4}) {
+    return absl::InvalidArgumentError(
+        absl::StrCat(flag, " wants a duration from 1 ms to 4 hours, such as 60s or 1.5m"));
+  }
+  into = *parsed;
+  return absl::OkStatus();
+}
+
+absl::StatusOr<std::string> read_scenario_file(const std::string& path) {
+  std::ifstream file{path};
+  std::ostringstream text;
+  if (file && text << file.rdbuf()) return text.str();
+  return absl::InvalidArgumentError(
+      "cannot read " + path + "; is it the file that --shrink wrote?");
+}
+
+void print_trace_line(const std::string& line) {
+  std::cout << sim::escape_invalid_utf8(line, "\\x") << "\n";
+}
 
 const char* verdict_name(checker::verdict v) {
   if (v == checker::verdict::unknown) return "unknown";
@@ -99,15 +134,13 @@ std::string show_counts(const std::map<std::string, std::uint64_t>& counts) {
   return text.empty() ? "none" : text;
 }
 
-std::string show_transactions(const sim::workload_counts& counts) {
-  if (counts.transactions == 0) return {};
+std::string show_transactions(std::uint64_t all, std::uint64_t at_port) {
+  if (all == 0) return {};
   return absl::StrFormat(
-      "  list-append  %d transactions committed, %d of them through etcd's port\n",
-      counts.transactions,
-      counts.port_transactions);
+      "  list-append  %d transactions committed, %d of them through etcd's port\n", all, at_port);
 }
 
-std::string show_warnings(const std::vector<std::string>& sentences) {
+std::string show_warnings(std::span<const std::string> sentences) {
   std::string text;
   for (const std::string& sentence : sentences)
     text += "  warning      " + sentence + "\n";
@@ -175,7 +208,8 @@ std::string show_run(
       report.network.frames_repeated,
       report.network.frames_reordered,
       report.network.frames_corrupted,
-      focus_line(report.played.focus) + show_transactions(report.clients),
+      focus_line(report.played.focus)
+          + show_transactions(report.clients.transactions, report.clients.port_transactions),
       show_faults(report.fired, report.mattered),
       show_warnings(report.idle_steps),
       repeat);

@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What `atomix sim` prints.
+/// \file The flags of `atomix sim`, and what it prints.
 #pragma once
 
 #include "sim/checker/check.hpp"
 #include "sim/run/run.hpp"
 
+#include <chrono>
 #include <map>
+#include <span>
 #include <string>
 #include <vector>
+
+#include "tools/cli/verdict_codes.hpp"
 
 namespace atomix::tools {
 
@@ -43,6 +47,14 @@ struct sim_flags {
   bool trace_calls = false;
 };
 
+/// These print why `atomix sim` cannot go on, and return its exit code.
+int refuse_sim(const std::string& sentence, int code = exit_bad_arguments);
+int refuse_sim(const absl::Status& why);
+[[nodiscard]] absl::Status read_duration(
+    const char* flag, const std::string& text, std::chrono::milliseconds& into);
+[[nodiscard]] absl::StatusOr<std::string> read_scenario_file(const std::string& path);
+void print_trace_line(const std::string& line);
+
 /// These return "valid", "invalid" or "unknown", and the corresponding exit code.
 [[nodiscard]] const char* verdict_name(checker::verdict v);
 [[nodiscard]] int verdict_code(checker::verdict v);
@@ -67,7 +79,7 @@ struct sim_flags {
 /// Returns a text such as "3 replicas, 1 client, 2 faults, 4 calls, 1.2 s".
 [[nodiscard]] std::string show_size(const sim::scenario& s);
 /// These two return whole lines, and none if there is nothing to say.
-[[nodiscard]] std::string show_transactions(const sim::workload_counts& counts);
-[[nodiscard]] std::string show_warnings(const std::vector<std::string>& sentences);
+[[nodiscard]] std::string show_transactions(std::uint64_t all, std::uint64_t at_port);
+[[nodiscard]] std::string show_warnings(std::span<const std::string> sentences);
 
 }  // namespace atomix::tools

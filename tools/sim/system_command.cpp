@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/sim/system_command.hpp"
 
-#include "actors/config/quantities.hpp"
 #include "sim/testing/campaign/campaign.hpp"
 #include "sim/testing/campaign/running_test.hpp"
 #include "sim/testing/systems/system_file.hpp"
@@ -10,15 +9,12 @@
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
-#include <absl/strings/str_replace.h>
 
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
-#include <fstream>
 #include <functional>
 #include <iostream>
-#include <sstream>
 #include <string>
 
 #include "tools/cli/verdict_codes.hpp"
@@ -27,22 +23,6 @@
 namespace atomix::tools {
 
 namespace {
-
-int refuse_system(const absl::Status& why, int code = exit_bad_arguments) {
-  std::cerr << "atomix sim: " << std::string{why.message()} << "\n";
-  return code;
-}
-
-absl::Status read_duration(
-    const char* flag, const std::string& text, std::chrono::milliseconds& into) {
-  const auto parsed = parse_seconds(text);
-  if (!parsed.ok() || parsed->count() == 0 || *parsed > std::chrono::hours{4}) {
-    return absl::InvalidArgumentError(
-        absl::StrCat(flag, " wants a duration from 1 ms to 4 hours, such as 60s or 1.5m"));
-  }
-  into = *parsed;
-  return absl::OkStatus();
-}
 
 // The library asks with the variable that a test would set.
 std::string command_of_system(
@@ -68,11 +48,7 @@ absl::StatusOr<testing::environment> choices_of(
   chosen.report = flags.report;
   chosen.plays_twice = flags.twice;
   if (!seeds) chosen.seed = flags.seed;
-  if (flags.trace || flags.trace_calls) {
-    chosen.on_trace = [](const std::string& line) {
-      std::cout << sim::escape_invalid_utf8(line, "\\x") << "\n";
-    };
-  }
+  if (flags.trace || flags.trace_calls) chosen.on_trace = print_trace_line;
   chosen.on_progress = [seeds, watch = stopwatch{}, told = 0.0](std::uint64_t runs) mutable {
     constexpr double period = 10;
     if (!seeds || watch.seconds() < told + period) return;
@@ -80,13 +56,9 @@ absl::StatusOr<testing::environment> choices_of(
     std::cerr << runs << " of " << seeds->size() << " seeds\n";
   };
   if (flags.replay.empty()) return chosen;
-  std::ifstream file{flags.replay};
-  std::ostringstream text;
-  if (!file || !(text << file.rdbuf())) {
-    return absl::InvalidArgumentError(
-        "cannot read " + flags.replay + "; is it the file that --shrink wrote?");
-  }
-  chosen.repro = text.str();
+  const auto text = read_scenario_file(flags.replay);
+  if (!text.ok()) return text.status();
+  chosen.repro = *text;
   chosen.replay = flags.replay;
   chosen.seed.reset();
   return chosen;
@@ -94,23 +66,20 @@ absl::StatusOr<testing::environment> choices_of(
 
 int tell_result(const testing::result& r, bool is_one_run, double seconds) {
   const std::string claim = r.ok() ? "" : r.found->claim;
-  if (claim == "options") return refuse_system(absl::InvalidArgumentError(r.found->sentence));
-  if (claim == sim::guest_tracing_check)
-    return refuse_system(absl::InternalError(r.found->sentence), exit_internal_error);
+  if (claim == "options") return refuse_sim(r.found->sentence);
+  if (claim == sim::guest_tracing_check) return refuse_sim(r.found->sentence, exit_internal_error);
   const bool shows_too_little = claim == testing::inconclusive_claim
                                 || claim == testing::unused_model_claim
                                 || claim == testing::sometimes_claim;
-  const bool is_unknown = shows_too_little || (r.ok() && r.inconclusive * 2 > r.runs);
-  if (r.ok()) std::cout << (is_unknown ? "unknown\n" : "valid\n");
-  std::cout << absl::StrReplaceAll(
-      r.text(),
-      {{"with ATOMIX_TRACE=FILE before it: the trace; ATOMIX_REPORT=DIR: a page",
-        "with --trace: the trace; with --report DIR: a page; with --shrink: a smaller run"},
-       {"ATOMIX_DISK=ext4 plays", "disk = \"ext4\" plays"},
-       {" Do they call returned() when they get an answer?", " --trace shows their output."}});
+  const checker::verdict answer =
+      shows_too_little
+          ? checker::verdict::unknown
+          : sim::verdict_of({r.runs, r.ok() ? 0U : 1U, r.inconclusive}, sim::tolerance::half);
+  if (r.ok()) std::cout << verdict_name(answer) << "\n";
+  std::cout << r.text();
   if (is_one_run) std::cout << absl::StrFormat("  trace hash: %016x\n", r.trace_hash);
   std::cout << absl::StrFormat("  real time: %.1f s\n", seconds);
-  return is_unknown ? exit_unknown : r.ok() ? exit_valid : exit_violation;
+  return verdict_code(answer);
 }
 
 }  // namespace
@@ -154,8 +123,7 @@ int run_system(const sim_flags& flags, const CLI::App& command, std::optional<se
         "--probes",
         "--list-bugs",
         "--lying-disks"}) {
-    if (command.count(flag) != 0)
-      return refuse_system(absl::InvalidArgumentError(absl::StrCat(flag, " is not for --system")));
+    if (command.count(flag) != 0) return refuse_sim(absl::StrCat(flag, " is not for --system"));
   }
   guest::debugging debug{flags.trace_calls};
   for (const std::string& output : {flags.report, flags.out})
@@ -164,22 +132,25 @@ int run_system(const sim_flags& flags, const CLI::App& command, std::optional<se
                           ? absl::OkStatus()
                           : read_duration("--cores-at", flags.cores_at, debug.cores_at.emplace());
   auto file = guest::read_system_file(flags.system, debug);
-  if (!file.ok()) return refuse_system(file.status());
+  if (!file.ok()) return refuse_sim(file.status());
   testing::options& how = file->options;
   if (command.count("--time") != 0) fits.Update(read_duration("--time", flags.time, how.time));
   if (command.count("--faults") != 0) how.faults = flags.faults;
   fits.Update(read_duration("--shrink-time", flags.shrink_time, how.shrink_time));
   const auto chosen = choices_of(flags, seeds);
   fits.Update(chosen.status());
-  if (!fits.ok()) return refuse_system(fits);
+  if (!fits.ok()) return refuse_sim(fits);
   how.seed = seeds ? seeds->first : flags.seed;
   how.runs = seeds ? seeds->size() : 1;
   how.jobs = seeds ? std::max(1U, flags.jobs) : 0;
   how.shrink_runs = flags.shrink ? flags.shrink_tries : 0;
   how.directory = flags.out;
   how.plan_file = flags.plan;
-  testing::spell_commands_with(
-      std::bind_front(command_of_system, std::cref(flags), std::cref(command)));
+  testing::hints() = {
+      std::bind_front(command_of_system, std::cref(flags), std::cref(command)),
+      "with --trace: the trace; with --report DIR: a page; with --shrink: a smaller run",
+      "disk = \"ext4\"",
+      "--trace shows their output."};
   const stopwatch watch;
   const testing::result r = testing::simulate(file->experiment, how, *chosen);
   return tell_result(r, !seeds, watch.seconds());

@@ -231,7 +231,7 @@ int torture_command(torture_flags& flags, const CLI::App& given) {
   const torture_report report = torture(flags.options);
   std::cout << show(flags, report) << std::flush;
   // Scripts rely on the lines of the standard output.
-  std::cerr << show_transactions(report.counts);
+  std::cerr << show_transactions(report.counts.transactions, report.counts.port_transactions);
   return verdict_code(report.answer());
 }
 

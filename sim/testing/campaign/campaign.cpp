@@ -183,13 +183,14 @@ run_outcome campaign::play_seed(std::uint64_t seed, bool compares) {
 }
 
 void campaign::add(std::uint64_t seed, run_outcome played) {
-  ++result_.runs;
   result_.seed = seed;
   result_.trace_hash = played.trace_hash;
-  add_to(result_.sums, played.sums);
+  sums_.add(played.sums);
   if (played.survived != nullptr)
-    result_.sums.warnings.insert(absl::StrCat("the run of seed ", seed, " ", played.survived));
-  if (played.ok() && !played.doubt.empty()) ++result_.inconclusive;
+    sums_.warnings.insert(absl::StrCat("the run of seed ", seed, " ", played.survived));
+  result_.sums = static_cast<const tally&>(sums_);
+  result_.runs = sums_.runs;
+  result_.inconclusive = sums_.inconclusive;
   if (!played.ok()) result_.found = finding_of(played.found);
   if (!played.difference.empty()) result_.found = finding_of_difference(played);
   last_.played = std::move(played);
@@ -228,7 +229,8 @@ void campaign::judge_seeds(const options& how, extent played) {
   const bool is_strict =
       runs_.has_plan() || about.has_processes || about.embeds_replicas || !about.nodes.empty();
   if (played == extent::campaign) judge_faults(result_, how, runs_.kinds());
-  if (is_strict && !is_over() && result_.runs != 0 && result_.inconclusive == result_.runs)
+  const bool is_unknown = sim::verdict_of(sums_) == checker::verdict::unknown;
+  if (is_strict && !is_over() && result_.runs != 0 && is_unknown)
     result_.found = finding{inconclusive_claim, last_.played.doubt, "the experiment"};
   judge(played);
 }
@@ -272,8 +274,7 @@ void campaign::tell(
   const std::string command = command_again(variable, value);
   if (command_.empty()) {
     command_ = command;
-    result_.again +=
-        "see it again (with ATOMIX_TRACE=FILE before it: the trace; ATOMIX_REPORT=DIR: a page)\n";
+    result_.again += "see it again (" + hints().to_see_more + ")\n";
   }
   absl::StrAppend(&result_.again, what, ":\n  ", command, "\n");
 }

@@ -77,6 +77,7 @@ class campaign {
   std::vector<std::string> host_files_;  // of the scenario file that was read
   failure last_;                         // the last run that was played; it may have passed
   std::optional<failure> smallest_;
+  totals sums_;
   result result_;
   std::string command_;  // the command that replays the run
 };

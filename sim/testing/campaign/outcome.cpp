@@ -11,43 +11,12 @@
 #include <sys/wait.h>
 
 #include <algorithm>
-#include <chrono>
 #include <cstddef>
-#include <iterator>
-#include <map>
-#include <set>
 #include <string_view>
-#include <type_traits>
-#include <utility>
 #include <vector>
 
 namespace atomix::testing {
 namespace {
-
-using named_counts = std::map<std::string, std::uint64_t>;
-
-/// The only list of a tally's fields. `act` gets the same field of all tallies.
-template <class Act, class... Tally>
-void for_each_sum(Act act, Tally&... sums) {
-  act(sums.calls...);
-  act(sums.acknowledged...);
-  act(sums.failed...);
-  act(sums.unknown...);
-  act(sums.elections...);
-  act(sums.restarts...);
-  act(sums.faults...);
-  act(sums.simulated...);
-  act(sums.sometimes...);
-  act(sums.checked_calls...);
-  act(sums.warnings...);
-  act(sums.planned_faults...);
-  act(sums.crashes...);
-  act(sums.crashes_in_file_calls...);
-  act(sums.lossy_power_cuts...);
-  act(sums.guests...);
-  act(sums.missing_system_calls...);
-  act(sums.host_files...);
-}
 
 /// Visits what a child tells its parent.
 template <class Visit>
@@ -58,7 +27,7 @@ void for_each_field(run_outcome& o, Visit visit) {
   visit(o.found.at);
   visit(o.found.happened);
   visit(o.trace_hash);
-  for_each_sum(visit, o.sums);
+  visit(o.sums);
 }
 
 using nlohmann::json;
@@ -66,38 +35,16 @@ template <class Field>
 void add_field(json& list, const Field& field) {
   if constexpr (requires { field.has_value(); }) {
     list.push_back(field ? json(*field) : json());
-  } else if constexpr (requires { field.count(); }) {
-    list.push_back(field.count());
   } else {
     list.push_back(field);
   }
 }
 template <class Field>
 void read_field(const json& sent, Field& field) {
-  if constexpr (std::is_class_v<Field> && std::is_trivially_copyable_v<Field>) {
-    if (!sent.is_null()) field = Field(sent.get<std::uint64_t>());
+  if constexpr (requires { field.has_value(); }) {
+    if (!sent.is_null()) field = sent.get<std::uint64_t>();
   } else {
     sent.get_to(field);
-  }
-}
-
-template <class Number>
-void add_sum(Number& total, const Number& more) {
-  total += more;
-}
-void add_sum(named_counts& total, const named_counts& more) {
-  for (const auto& [name, count] : more)
-    total[name] += count;
-}
-// A warning may name something that each run draws anew, so only a few that begin alike are kept.
-void add_sum(std::set<std::string>& total, const std::set<std::string>& more) {
-  constexpr std::size_t start_size = 16;
-  constexpr std::ptrdiff_t alike_max = 10;
-  for (const std::string& text : more) {
-    const std::string start = text.substr(0, start_size);
-    const auto after_alike = total.lower_bound(start + '\xff');
-    const bool has_room = std::distance(total.lower_bound(start), after_alike) < alike_max;
-    if (has_room || text.size() < start_size) total.insert(text);
   }
 }
 
@@ -142,10 +89,6 @@ sim::violation violation_of_death(const child_end& end) {
 
 }  // namespace
 
-void add_to(tally& total, const tally& more) {
-  for_each_sum([](auto& sum, const auto& other) { add_sum(sum, other); }, total, more);
-}
-
 // GoogleTest keeps a failed EXPECT in the memory of the child, where the test would never see it.
 std::string answer_of(const std::function<run_outcome()>& play) {
   const bool had_failed = has_test_failed();
@@ -174,6 +117,7 @@ run_outcome outcome_of(const child_end& end) {
   } else {
     played.found = violation_of_death(end);
     played.died_in_step = end.seen.step;
+    played.sums.runs = played.sums.found = 1;
   }
   return played;
 }

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "sim/testing/campaign/child_pool.hpp"
-#include "sim/testing/result.hpp"
+#include "sim/testing/campaign/totals.hpp"
 #include "sim/world/engine/violations.hpp"
 
 #include <cstdint>
@@ -21,15 +21,13 @@ struct run_outcome {
   sim::violation found;  ///< its property is empty if the run passed
   std::uint64_t trace_hash = 0;
   std::string doubt;  ///< see `sim::run_report`
-  tally sums;
+  totals sums;
   std::string difference;  ///< how a second play differed; empty: it did not, or there was none
   std::optional<std::uint64_t> died_in_step;  ///< see `accident::step`
   const char* survived = nullptr;             ///< see `accident::what`: the child went on after it
 
   [[nodiscard]] bool ok() const { return found.property.empty(); }
 };
-
-void add_to(tally& total, const tally& more);
 
 /// Plays a run in a child, and serializes its outcome for the parent.
 [[nodiscard]] std::string answer_of(const std::function<run_outcome()>& play);

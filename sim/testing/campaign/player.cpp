@@ -10,24 +10,6 @@
 #include <utility>
 
 namespace atomix::testing {
-namespace {
-
-void add_report_to(tally& sums, const sim::run_report& report) {
-  sums.warnings.insert(report.idle_steps.begin(), report.idle_steps.end());
-  sums.elections += report.elections;
-  sums.restarts += report.restarts;
-  sums.crashes += report.crashes.all;
-  sums.crashes_in_file_calls += report.crashes.in_calls;
-  sums.lossy_power_cuts += report.crashes.lossy;
-  sums.simulated += std::chrono::nanoseconds{report.simulated};
-  for (const auto& [kind, count] : report.effective) {
-    if (count != 0) sums.faults[std::string(sim::to_string(kind))] += count;
-  }
-  for (const sim::fault& planned : report.played.faults.faults)
-    sums.planned_faults.emplace(sim::to_string(planned.kind));
-}
-
-}  // namespace
 
 player::player(const experiment_maker& what) {
   options_.about = describe_system(what, sums_);
@@ -79,8 +61,7 @@ run_outcome player::play(const sim::scenario& what, bool calm_end) {
   if (!last_.ok()) played.found = last_.violations.front();
   played.trace_hash = last_.trace_hash;
   played.doubt = last_.doubt;
-  played.sums = *sums_;
-  add_report_to(played.sums, last_);
+  played.sums = totals_of(last_, *sums_);
   return played;
 }
 

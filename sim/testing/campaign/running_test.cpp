@@ -62,8 +62,6 @@ std::vector<std::string> command_line() {
   return words;
 }
 
-std::function<std::string(const std::string&, const std::string&)> other_spelling;
-
 }  // namespace
 
 std::string running_test() {
@@ -85,12 +83,13 @@ std::string running_program() {
   return std::string(absl::StripSuffix(path, " (deleted)"));
 }
 
-void spell_commands_with(std::function<std::string(const std::string&, const std::string&)> spell) {
-  other_spelling = std::move(spell);
+user_hints& hints() {
+  static user_hints of_program;
+  return of_program;
 }
 
 std::string command_again(const std::string& variable, const std::string& value) {
-  if (other_spelling) return other_spelling(variable, value);
+  if (hints().command) return hints().command(variable, value);
   std::string command = absl::StrCat("env -C ", shell_word(started_in));
   // GoogleTest's sharding might skip this test.
   if (std::getenv("GTEST_TOTAL_SHARDS") != nullptr)

@@ -26,9 +26,16 @@ namespace atomix::testing {
 /// program has changed its directory since.
 [[nodiscard]] std::string path_from_start(const std::string& path);
 
-/// From now on `command_again` returns what `spell` does. This is for programs that are no tests.
-/// Requires: no campaign has begun.
-void spell_commands_with(
-    std::function<std::string(const std::string& variable, const std::string& value)> spell);
+/// The advice that results give. The defaults are for tests.
+struct user_hints {
+  /// If set, `command_again` returns what this does.
+  std::function<std::string(const std::string& variable, const std::string& value)> command;
+  std::string to_see_more =
+      "with ATOMIX_TRACE=FILE before it: the trace; ATOMIX_REPORT=DIR: a page";
+  std::string to_choose_ext4 = "ATOMIX_DISK=ext4";
+  std::string if_no_call_succeeds = "Do they call returned() when they get an answer?";
+};
+/// A program that is no test changes them before its first campaign.
+[[nodiscard]] user_hints& hints();
 
 }  // namespace atomix::testing

@@ -33,6 +33,7 @@ atomix_test(
           real_nodes_test.cpp
           task_test.cpp
           upgrade_test.cpp
+          verdict_test.cpp
   DEPENDS atomix_etcd atomix_systems atomix_testing atomix::caf example_bank_protos
   TIMEOUT 300
   LABELS sim)

@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/testing/campaign/totals.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <nlohmann/json.hpp>
+
+#include <chrono>
+#include <iterator>
+#include <set>
+#include <utility>
+
+namespace atomix::testing {
+namespace {
+
+/// The only list of the fields, but for the simulated time. `act` gets the same field of all
+/// totals. Progress files of earlier releases have some of these names.
+template <class Act, class... Totals>
+void for_each_sum(Act act, Totals&... all) {
+  act("runs", all.runs...);
+  act("found", all.found...);
+  act("inconclusive", all.inconclusive...);
+  act("calls", all.calls...);
+  act("done", all.acknowledged...);
+  act("refused", all.failed...);
+  act("unknown", all.unknown...);
+  act("elections", all.elections...);
+  act("restarts", all.restarts...);
+  act("effective", all.faults...);
+  act("sometimes", all.sometimes...);
+  act("checked_calls", all.checked_calls...);
+  act("warnings_of_test", all.warnings...);
+  act("planned_faults", all.planned_faults...);
+  act("crashes", all.crashes...);
+  act("crashes_in_file_calls", all.crashes_in_file_calls...);
+  act("lossy_power_cuts", all.lossy_power_cuts...);
+  act("guests", all.guests...);
+  act("missing_system_calls", all.missing_system_calls...);
+  act("host_files", all.host_files...);
+  act("failed_seeds", all.failed_seeds...);
+  act("inconclusive_seeds", all.inconclusive_seeds...);
+  act("warnings", all.idle_steps...);
+  act("wall_ms", all.wall_ms...);
+  act("lost", all.lost...);
+  act("transactions", all.transactions...);
+  act("port_transactions", all.port_transactions...);
+  act("fired", all.fired...);
+  act("mattered", all.mattered...);
+  act("points", all.points...);
+  act("focus", all.runs_by_focus...);
+  act("probed_runs", all.probed_runs...);
+  act("probed", all.probed...);
+}
+
+void add_sum(std::uint64_t& total, std::uint64_t more) {
+  total += more;
+}
+void add_sum(named_counts& total, const named_counts& more) {
+  for (const auto& [name, count] : more)
+    total[name] += count;
+}
+template <class Item>
+void add_sum(std::vector<Item>& total, const std::vector<Item>& more) {
+  constexpr std::size_t listed_max = 20;
+  for (const Item& each : more)
+    if (total.size() < listed_max) total.push_back(each);
+}
+// A warning may name something that each run draws anew, so only a few that begin alike are kept.
+void add_sum(std::set<std::string>& total, const std::set<std::string>& more) {
+  constexpr std::size_t start_size = 16;
+  constexpr std::ptrdiff_t alike_max = 10;
+  for (const std::string& text : more) {
+    const std::string start = text.substr(0, start_size);
+    const auto after_alike = total.lower_bound(start + '\xff');
+    const bool has_room = std::distance(total.lower_bound(start), after_alike) < alike_max;
+    if (has_room || text.size() < start_size) total.insert(text);
+  }
+}
+
+named_counts by_name(const std::map<sim::fault_kind, std::uint64_t>& counts) {
+  named_counts named;
+  for (const auto& [kind, count] : counts)
+    if (count != 0) named[sim::facts_of(kind).name] = count;
+  return named;
+}
+
+}  // namespace
+
+void totals::add(const totals& more) {
+  for_each_sum([](const char*, auto& sum, const auto& other) { add_sum(sum, other); }, *this, more);
+  simulated += more.simulated;
+}
+
+totals totals_of(const sim::run_report& run, tally counted) {
+  totals one;
+  static_cast<tally&>(one) = std::move(counted);
+  static_cast<sim::run_counts&>(one) = sim::one_run(!run.ok(), !run.doubt.empty());
+  if (one.found != 0) one.failed_seeds = {run.played.seed};
+  if (one.inconclusive != 0) one.inconclusive_seeds = {run.played.seed};
+  if (!run.idle_steps.empty())
+    one.idle_steps = {absl::StrCat("seed ", run.played.seed, ": ", run.idle_steps.front())};
+  one.warnings.insert(run.idle_steps.begin(), run.idle_steps.end());
+  one.simulated = std::chrono::nanoseconds{run.simulated};
+  one.elections = run.elections;
+  one.restarts = run.restarts;
+  one.lost = run.lost;
+  one.transactions = run.clients.transactions;
+  one.port_transactions = run.clients.port_transactions;
+  one.crashes = run.crashes.all;
+  one.crashes_in_file_calls = run.crashes.in_calls;
+  one.lossy_power_cuts = run.crashes.lossy;
+  one.fired = by_name(run.fired);
+  one.mattered = by_name(run.mattered);
+  one.faults = by_name(run.effective);
+  one.points = run.points;
+  one.runs_by_focus[std::string{sim::to_string(run.played.focus)}] = 1;
+  for (const sim::fault& planned : run.played.faults.faults)
+    one.planned_faults.emplace(sim::to_string(planned.kind));
+  for (std::size_t i = 0; i < probes; ++i) {
+    if (run.probed[i] == 0) continue;
+    one.probed[probe_name(i)] = run.probed[i];
+    one.probed_runs[probe_name(i)] = 1;
+  }
+  return one;
+}
+
+void to_json(nlohmann::json& j, const totals& all) {
+  for_each_sum([&j](const char* name, const auto& field) { j[name] = field; }, all);
+  j["simulated_ns"] = all.simulated.count();
+}
+
+void from_json(const nlohmann::json& j, totals& all) {
+  for_each_sum([&j](const char* name, auto& field) { field = j.value(name, field); }, all);
+  if (j.contains("simulated_ns")) {
+    all.simulated = std::chrono::nanoseconds{j.at("simulated_ns").get<std::int64_t>()};
+  } else {
+    all.simulated = std::chrono::milliseconds{j.at("simulated_ms").get<std::int64_t>()};
+  }
+}
+
+}  // namespace atomix::testing
