@@ -97,7 +97,8 @@ result simulate(const experiment_maker& what, const options& how, environment ch
     all.judge_seeds(how, chosen.part.count == 1 ? extent::campaign : extent::part);
   }
   all.tell_again(chosen);
-  if (chosen.repro || chosen.seed || all.is_over()) all.write_report(chosen.report, !chosen.seed);
+  if (chosen.repro || chosen.seed || all.is_over())
+    all.write_report(chosen.report, chosen.seed.has_value());
   result all_runs = all.take();
   if (ignores_file)
     all_runs.sums.warnings.insert("ATOMIX_REPLAY is for another experiment, so seeds were played");

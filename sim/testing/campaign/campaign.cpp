@@ -261,7 +261,6 @@ void campaign::tell_again(const environment& chosen) {
   if (!result_.repro_file.empty())
     tell("what it was shrunk to", "ATOMIX_REPLAY", path_from_start(result_.repro_file));
   tell("all of it", "ATOMIX_SEED", absl::StrCat(result_.seed));
-  if (chosen.seed) command_ = command_of_seed(result_.seed);
 }
 
 void campaign::tell_again() {
@@ -279,10 +278,10 @@ void campaign::tell(
   absl::StrAppend(&result_.again, what, ":\n  ", command, "\n");
 }
 
-void campaign::write_report(const std::string& directory, bool prefers_smallest) {
+void campaign::write_report(const std::string& directory, bool adds_whole_run) {
   if (directory.empty() || result_.runs == 0) return;
   const auto write = [&] {
-    return report_of(smallest_ && prefers_smallest ? *smallest_ : last_, directory);
+    return write_pages(directory, adds_whole_run);
   };
   if (where_.jobs == 0) {
     result_.report = write();
@@ -294,7 +293,7 @@ void campaign::write_report(const std::string& directory, bool prefers_smallest)
 }
 
 // A run that dies is recorded up to the step before.
-std::string campaign::report_of(const failure& shown, const std::string& directory) const {
+sim::run_record campaign::record_of(const failure& shown) const {
   sim::run_options how = runs_.plain_options();
   how.record = true;
   if (shown.played.died_in_step.value_or(0) != 0) how.until_event = *shown.played.died_in_step - 1;
@@ -305,7 +304,23 @@ std::string campaign::report_of(const failure& shown, const std::string& directo
   }
   record.command = command_;
   record.repro = result_.repro;
-  const sim::report_place place{directory, file_name_of(runs_.about().programs.front()), stamp()};
+  return record;
+}
+
+// Returns the path of the last page, or else an error message.
+std::string campaign::write_pages(const std::string& directory, bool adds_whole_run) const {
+  sim::report_place place{directory, file_name_of(runs_.about().programs.front()), stamp()};
+  if (smallest_ && adds_whole_run) {
+    sim::run_record whole = record_of(last_);
+    const std::string small = std::filesystem::path{place.path_of(whole)}.filename() += "-small";
+    whole.command = command_of_seed(result_.seed);
+    whole.repro_size = smallest_->what.size_text();
+    whole.repro_report = absl::StrCat("../", small, "/timeline.html");
+    if (const absl::Status written = sim::write_report(whole, place); !written.ok())
+      return std::string(written.message());
+    place.stamp = small;
+  }
+  const sim::run_record record = record_of(smallest_ ? *smallest_ : last_);
   const absl::Status written = sim::write_report(record, place);
   return written.ok() ? place.path_of(record) + "/timeline.html" : std::string(written.message());
 }

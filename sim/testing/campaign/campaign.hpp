@@ -9,6 +9,7 @@
 #include "sim/testing/campaign/shrinking.hpp"
 #include "sim/testing/campaign/verdicts.hpp"
 #include "sim/testing/result.hpp"
+#include "sim/world/record/record.hpp"
 
 #include <absl/status/status.h>
 
@@ -55,7 +56,8 @@ class campaign {
   /// Adds to the result the command that reruns the test. For tests that choose their own scenario.
   void tell_again();
   /// Replays the smallest failure, or else the last run, and writes its report to `directory`.
-  void write_report(const std::string& directory, bool prefers_smallest);
+  /// With `adds_whole_run`, the run that was shrunk gets a report too, which links to the other.
+  void write_report(const std::string& directory, bool adds_whole_run);
 
   [[nodiscard]] result take() { return std::move(result_); }
 
@@ -66,7 +68,8 @@ class campaign {
   void compare_host_files();
   void on_failure(const options& how);
   void write_repro(const std::string& directory);
-  [[nodiscard]] std::string report_of(const failure& shown, const std::string& directory) const;
+  [[nodiscard]] sim::run_record record_of(const failure& shown) const;
+  [[nodiscard]] std::string write_pages(const std::string& directory, bool adds_whole_run) const;
   [[nodiscard]] std::string stamp() const;
   void tell(const std::string& what, const std::string& variable, const std::string& value);
 

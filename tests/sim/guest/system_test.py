@@ -37,6 +37,17 @@ class System(SystemTest):
         (self.folder / "run.sh").write_text(f"exec {STORE} register\n")
         self.assertIn("this file has changed: run.sh", self.play("--replay", scenario))
 
+    def test_one_seed_gets_reports_of_the_shrunk_run_and_of_the_whole_one(self):
+        self.write("[ -f /data/f ] && echo again; touch /data/f; sync; exec sleep 1000", 'never = "again"', 'time = "5s"\n')
+        (self.folder / "plan.toml").write_text('[[step]]\npause = "db"\nfor = "100ms"\nevery = "300ms"\ntimes = 3\n'
+                                               '[[step]]\nat = "4s"\nkill = "db"\n')
+        said = self.play("--plan", "plan.toml", "--shrink", "--shrink-tries", 60, "--report", "store", code=INVALID)
+        small = (self.folder / "store/latest").resolve()
+        whole = small.with_name(small.name.removesuffix("-small"))
+        self.assertIn(f"{small.name}/timeline.html", said)
+        self.assertEqual([(each / "plan").read_text().count("s for ") for each in (whole, small)], [4, 1])
+        self.assertIn(f"../{small.name}/timeline.html", (whole / "timeline.html").read_text().replace("\\/", "/"))
+
     def test_a_guest_that_fails_is_shown_with_its_output(self):
         calls = 'calls = "register"'
         for command, more, expected in (
