@@ -66,6 +66,17 @@ std::optional<kv::TxnResult> last_txn_result(const store_exchanges& sent) {
   return std::nullopt;
 }
 
+// Whether a query is open that reads keys, or waits for one key other than these two.
+bool awaits_other_reply(
+    const store_exchanges& sent, const std::string& one, const std::string& other) {
+  return std::ranges::any_of(sent, [&](const auto& each) {
+    if (each->reply || !each->level || !each->is_for_caller) return false;
+    const auto wait = each->template as<kv::Changes>();
+    if (!wait) return each->template as<kv::Txn>().has_value();
+    return wait->range_end().empty() && wait->key() != one && wait->key() != other;
+  });
+}
+
 }  // namespace
 
 // Without a lease of the caller, the key stays for a minute if its holder goes.
@@ -158,10 +169,12 @@ void lock_calls::give_up(const contender& c, const simulated_port::call& waiting
     const kv::RangeResult all =
         result.ok() ? result->responses(0).response_range() : kv::RangeResult{};
     if (all.kvs().empty() || all.kvs(0).key() != key) return leave(0);
-    const auto is_for_one_key = [](const kv::Changes& asked) {
-      return asked.range_end().empty();
+    // The call watches its own key too. That reply shows nothing while another one may be lost.
+    const auto is_for_its_turn = [waiting, key](const kv::Changes& asked) {
+      return asked.range_end().empty()
+             && !awaits_other_reply(*waiting->exchanges, asked.key(), key);
     };
-    await({[waiting] { return waiting->has_ended(); }, is_for_one_key, leave});
+    await({[waiting] { return waiting->has_ended(); }, is_for_its_turn, leave});
   };
   if (chance_.chance(1, 4)) return leave(0);
   port_.cluster().store().query<kv::TxnResult>(
