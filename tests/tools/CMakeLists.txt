@@ -57,8 +57,8 @@ add_replay(a_candidate_may_hear_only_of_its_loss)
 add_replay(a_leader_finishes_a_snapshot_transfer)
 # A member was a reserve when balancing was turned off, so it had no log to apply.
 add_replay(a_reserve_is_promoted_before_logs_are_compared)
-# A deposed leader installed a snapshot right after it had fetched a newer one.
-add_replay(an_installed_snapshot_stays_as_fallback)
+# A contender's query for the key ahead was lost, and the check took the call for stuck.
+add_replay(a_contender_may_wait_for_a_lost_query)
 # The candidate resigned between two sessions, and the check still expected it in the election.
 add_replay(a_candidate_that_resigns_in_an_outage_stays_out)
 # `resign` failed while the handle's own entry still waited for a session, and that entry made the next `run` fail.

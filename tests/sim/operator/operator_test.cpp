@@ -247,7 +247,7 @@ TEST(regression, only_a_cluster_of_all_replicas_needs_the_member) {
 // The leader waited for a member that was being mended, and that member for entries that the leader
 // could not read.
 TEST(regression, a_damaged_leader_without_snapshots_hands_over) {
-  clean_stored_run();
+  clean_run(stored_scenario());
 }
 
 // The leader kept its log for a transfer that the check no longer counted.
@@ -255,19 +255,14 @@ TEST(regression, a_member_with_an_emptied_disk_finishes_no_earlier_transfer) {
   clean_stored_run();
 }
 
-// A goal had made a member a spare, and the check expected that it votes again.
+// A goal had made a member a spare, and the checks expected that it has the log and a vote.
 TEST(regression, a_spare_stays_one_when_balancing_is_turned_off) {
-  clean_stored_run();
-}
-
-// A goal had made the successor a spare.
-TEST(regression, a_transfer_to_a_spare_may_be_refused) {
-  clean_stored_run();
+  clean_run(stored_scenario());
 }
 
 // The configuration that ended the upgrade was lost with its leader.
 TEST(regression, an_upgrade_is_finished_again_if_its_entry_was_lost) {
-  clean_stored_run();
+  clean_run(stored_scenario());
 }
 
 // Reordered parts of a large message broke the connection while a watch waited for a change.

@@ -39,7 +39,7 @@ TEST(connecting, an_outage_of_the_dns_is_survived) {
 }
 
 TEST(connecting, the_administrator_of_rules_uses_no_cluster_that_was_founded_by_mistake) {
-  EXPECT_GT(clean_stored_run().fired[fault_kind::emptied_founder], 0U);
+  EXPECT_GT(clean_run(stored_scenario()).fired[fault_kind::emptied_founder], 0U);
 }
 
 TEST(connecting, a_thin_link_is_survived) {

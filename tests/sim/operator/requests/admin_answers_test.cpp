@@ -44,6 +44,13 @@ TEST(admin_answers, a_refused_transfer_needs_its_reason) {
   EXPECT_FALSE(is_true_transfer("n2", {absl::DeadlineExceededError("")}, {leading}));
 }
 
+TEST(admin_answers, a_transfer_to_a_spare_may_be_refused) {
+  server_state with_spare = leading;
+  with_spare.is_named_spare = true;
+  EXPECT_TRUE(is_true_transfer("n2", {absl::FailedPreconditionError("")}, {with_spare}));
+  EXPECT_FALSE(is_true_transfer("n2", {absl::FailedPreconditionError("")}, {leading}));
+}
+
 TEST(admin_answers, a_removal_is_done_once_it_is_committed) {
   EXPECT_TRUE(is_true_removal({}, leading, absent));
   EXPECT_FALSE(is_true_removal({}, leading, leaving));
