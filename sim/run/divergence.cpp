@@ -13,14 +13,10 @@ namespace {
 
 constexpr const char* ended_before = "(nothing: the run had ended)";
 
-std::vector<trace_mark> marks_of(const scenario& what, const run_options& options) {
-  return run(what, options).marks;
-}
-
 void compare_events(const scenario& what, run_options options, divergence& found) {
   options.mark_after = found.checkpoint;
-  const std::vector<trace_mark> one = marks_of(what, options);
-  const std::vector<trace_mark> other = marks_of(what, options);
+  const std::vector<trace_mark> one = run(what, options).marks;
+  const std::vector<trace_mark> other = run(what, options).marks;
   const auto same = [](const trace_mark& a, const trace_mark& b) {
     return a.hash == b.hash;
   };

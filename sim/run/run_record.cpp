@@ -8,9 +8,7 @@
 
 #include <absl/strings/str_cat.h>
 
-#include <algorithm>
 #include <string>
-#include <vector>
 
 namespace atomix::sim {
 namespace {

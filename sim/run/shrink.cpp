@@ -28,11 +28,9 @@ class shrinker {
   }
 
   shrunk carry_out() {
-    descend();
+    descend(1);
     look_elsewhere();
-    noises_ = noises_max;
-    while (!over() && make_smaller()) {
-    }
+    descend(noises_max);
     return std::move(result_);
   }
 
@@ -58,7 +56,7 @@ class shrinker {
     smaller |= thin_out_calls();
     smaller |= remove_from([](scenario& s) -> auto& { return s.faults.faults; });
     smaller |= remove_from([](scenario& s) -> auto& { return s.calls; });
-    smaller |= leave_one_call();
+    smaller |= attempt_any(with_one_call_before_a_fault(best()));
     smaller |= calm_down();
     smaller |= take_steps(more_usual);
     smaller |= take_steps(with_fewer_victims);
@@ -68,8 +66,8 @@ class shrinker {
     return smaller || best().time < before / 8 * 7;
   }
 
-  void descend() {
-    noises_ = 1;
+  void descend(std::uint64_t noises) {
+    noises_ = noises;
     while (!over() && make_smaller()) {
     }
   }
@@ -82,7 +80,7 @@ class shrinker {
     for (std::size_t i = 0; i < count && !over() && !has_few(best()); ++i) {
       const shrunk smallest = result_;
       if (!fails(part_of(failing_, chance_))) continue;
-      descend();
+      descend(1);
       if (size_of(best()) >= size_of(smallest.smallest)) {
         result_.smallest = smallest.smallest;
         result_.found = smallest.found;
@@ -115,6 +113,11 @@ class shrinker {
       if (fails(candidate)) return true;
     }
     return false;
+  }
+
+  bool attempt_any(std::vector<scenario> candidates) {
+    return std::ranges::any_of(
+        candidates, [&](scenario& each) { return attempt(std::move(each)); });
   }
 
   // Plays `candidate`. If it shows the same violation, it becomes the best so far.
@@ -214,12 +217,6 @@ class shrinker {
     return smaller;
   }
 
-  bool leave_one_call() {
-    auto fewer = with_one_call_before_a_fault(best());
-    return std::any_of(
-        fewer.begin(), fewer.end(), [&](scenario& each) { return attempt(std::move(each)); });
-  }
-
   bool remove_clients() {
     bool smaller = false;
     for (std::size_t i = best().cluster.clients; i-- > 0 && best().cluster.clients > 1;)
@@ -252,13 +249,8 @@ class shrinker {
 
   // Takes steps for as long as one of the scenarios that `steps_from` offers still fails.
   bool take_steps(std::vector<scenario> (*steps_from)(const scenario&)) {
-    const auto take_one = [&] {
-      auto next = steps_from(best());
-      return std::any_of(
-          next.begin(), next.end(), [&](scenario& each) { return attempt(std::move(each)); });
-    };
     bool smaller = false;
-    while (take_one())
+    while (attempt_any(steps_from(best())))
       smaller = true;
     return smaller;
   }

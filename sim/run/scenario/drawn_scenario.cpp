@@ -335,16 +335,12 @@ scenario draw_scenario(scenario_limits limits) {
   draw_mending(w.chance_for("mending"), limits, {own_programs, quiet}, drawn);
   prng lasting = w.chance_for("lasting");
   const bool struck = quiet && lasting.chance(2, 3) && strike_minority(drawn, limits, lasting);
-  const auto& faults = drawn.faults.faults;
-  if (std::any_of(faults.begin(), faults.end(), [](const fault& f) {
-        return f.kind == fault_kind::hunted_leader;
-      }))
+  if (drawn.faults.has(fault_kind::hunted_leader))
     draw_short_appends(w.chance_for("short appends"), drawn.network, drawn.cluster);
   drawn.core = draw_core(w.chance_for("core"), limits.nodes);
   // Replacing a member, or forming a new cluster, needs a majority of the others, so all are
   // healed.
-  if (std::any_of(
-          faults.begin(), faults.end(), [](const fault& f) { return changes_members(f.kind); }))
+  if (std::ranges::any_of(drawn.faults.faults, changes_members, &fault::kind))
     drawn.core = ~std::uint64_t{0};
   if (limits.plan || limits.steps || limits.embeds_replicas) drawn.core = ~std::uint64_t{0};
   draw_beginning(w, limits, !quiet && !own_programs && !limits.plan, drawn);

@@ -10,7 +10,6 @@
 
 #include <algorithm>
 #include <string>
-#include <utility>
 #include <vector>
 
 namespace atomix::sim {
@@ -273,9 +272,7 @@ fault_plan draw_focus_faults(
                      : lasts / 2 + chance.between(700, 2'200) * millisecond;
   }
   std::erase_if(plan.faults, [&](const fault& f) { return !limits.kinds.contains(f.kind); });
-  std::stable_sort(plan.faults.begin(), plan.faults.end(), [](const fault& a, const fault& b) {
-    return a.start < b.start;
-  });
+  std::ranges::stable_sort(plan.faults, {}, &fault::start);
   return plan;
 }
 

@@ -14,13 +14,6 @@ constexpr sim_duration near_by = 400 * microsecond;
 constexpr sim_duration fine_grain = millisecond;
 constexpr std::uint64_t some_entries = 2U << 10U;
 
-std::vector<std::uint64_t> usual_values() {
-  const cluster_options usual;
-  std::vector<std::uint64_t> values;
-  each_knob(usual, [&](const char*, const auto& number) { values.push_back(number); });
-  return values;
-}
-
 /// Returns `least` times a power of `factor`. All `steps` powers are equally likely.
 std::uint64_t draw_step(prng& chance, std::uint64_t least, std::uint64_t factor, unsigned steps) {
   for (std::uint64_t step = chance.below(steps); step > 0; --step)
@@ -30,8 +23,14 @@ std::uint64_t draw_step(prng& chance, std::uint64_t least, std::uint64_t factor,
 
 }  // namespace
 
+std::vector<std::uint64_t> knob_values(const cluster_options& o) {
+  std::vector<std::uint64_t> values;
+  each_knob(o, [&](const char*, const auto& number) { values.push_back(number); });
+  return values;
+}
+
 std::size_t count_of_knobs() {
-  return usual_values().size();
+  return knob_values(cluster_options{}).size();
 }
 
 bool are_sound(const cluster_options& o) {
@@ -41,7 +40,7 @@ bool are_sound(const cluster_options& o) {
 }
 
 void make_usual(cluster_options& o, std::size_t which) {
-  const std::vector<std::uint64_t> usual = usual_values();
+  const std::vector<std::uint64_t> usual = knob_values(cluster_options{});
   std::size_t at = 0;
   each_knob(o, [&]<class Number>(const char*, Number& number) {
     if (at == which) number = static_cast<Number>(usual[at]);

@@ -10,6 +10,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <vector>
 
 namespace atomix::sim {
 
@@ -63,6 +64,7 @@ void each_knob(Options& o, Visit visit) {
   visit("storage_cuts", o.storage_cuts);
 }
 
+[[nodiscard]] std::vector<std::uint64_t> knob_values(const cluster_options& o);
 [[nodiscard]] std::size_t count_of_knobs();
 /// Whether the timeouts of `o` are consistent, and no number is large enough to overflow.
 [[nodiscard]] bool are_sound(const cluster_options& o);

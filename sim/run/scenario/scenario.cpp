@@ -34,9 +34,7 @@ std::string scenario::size_text() const {
 bool scenario::keeps_frames_in_order() const {
   // A frame with a flipped bit ends its connection; one that is lost or overtaken does not.
   const bool harmed = (network.lost_ppm | network.repeated_ppm | network.reordered_ppm) != 0;
-  return !harmed && std::none_of(faults.faults.begin(), faults.faults.end(), [](const fault& f) {
-    return f.kind == fault_kind::lossy;
-  });
+  return !harmed && !faults.has(fault_kind::lossy);
 }
 
 fault_free_window scenario::fault_free_window_until(sim_time now) const {

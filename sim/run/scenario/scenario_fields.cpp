@@ -15,7 +15,6 @@
 #include <cmath>
 #include <optional>
 #include <stdexcept>
-#include <vector>
 
 namespace atomix::sim {
 namespace {
@@ -160,10 +159,7 @@ void check_shape(std::string_view text) {
 }  // namespace
 
 const number_field* find_number_field(std::string_view name) {
-  const auto* const found =
-      std::find_if(std::begin(number_fields), std::end(number_fields), [name](const auto& f) {
-        return f.name == name;
-      });
+  const auto* const found = std::ranges::find(number_fields, name, &number_field::name);
   return found == std::end(number_fields) ? nullptr : found;
 }
 

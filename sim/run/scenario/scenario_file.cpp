@@ -165,7 +165,7 @@ fault read_fault(const json& j, std::string place, const host_counts& hosts) {
   fields.read("detail", f.detail);
   fields.read("lasting", f.lasting, presence::optional);
   fields.read("step", f.is_step, presence::optional);
-  if (fields.has("others")) fields.read("others", f.others);
+  fields.read("others", f.others);
   fields.read("file_work", f.file_work);
   fields.read("stall", f.stall);
   fields.read("sessions", f.sessions);

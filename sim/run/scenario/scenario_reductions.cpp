@@ -188,21 +188,16 @@ scenario calmed(scenario s) {
 }
 
 std::vector<scenario> more_usual(const scenario& s) {
-  const auto values_of = [](const cluster_options& o) {
-    std::vector<std::uint64_t> values;
-    each_knob(o, [&](const char*, const auto& number) { values.push_back(number); });
-    return values;
-  };
-  const auto before = values_of(s.cluster);
+  const auto before = knob_values(s.cluster);
   std::vector<scenario> all;
   scenario usual = s;
   for (std::size_t knob = 0; knob < before.size(); ++knob) {
     scenario one = s;
     make_usual(one.cluster, knob);
     make_usual(usual.cluster, knob);
-    if (values_of(one.cluster) != before && are_sound(one.cluster)) all.push_back(std::move(one));
+    if (knob_values(one.cluster) != before && are_sound(one.cluster)) all.push_back(std::move(one));
   }
-  if (values_of(usual.cluster) != before) all.insert(all.begin(), std::move(usual));
+  if (knob_values(usual.cluster) != before) all.insert(all.begin(), std::move(usual));
   return all;
 }
 

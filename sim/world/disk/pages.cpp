@@ -72,11 +72,8 @@ bool pages::may_differ(const pages& other, std::size_t i) const {
 
 void pages::take_sector(const pages& other, std::size_t i, std::size_t sector) {
   const std::size_t start = sector * sector_bytes;
-  const page* source = other.at(i);
-  const std::string_view bytes = source == nullptr
-                                     ? std::string_view{}
-                                     : std::string_view(source->data() + start, sector_bytes);
-  if (!bytes.empty()) return write(i * page_bytes + start, bytes);
+  if (const page* source = other.at(i))
+    return write(i * page_bytes + start, std::string_view(source->data() + start, sector_bytes));
   if (at(i) == nullptr) return;
   page& mine = own(i);
   std::fill_n(mine.begin() + static_cast<std::ptrdiff_t>(start), sector_bytes, '\0');

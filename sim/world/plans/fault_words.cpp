@@ -2,6 +2,7 @@
 #include "sim/world/plans/fault_words.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
 
 #include <algorithm>
 #include <bit>
@@ -76,10 +77,7 @@ std::string words_of_each(const host_pairs& cut, const host_counts& hosts) {
       ends |= bit_of(from) | bit_of(to);
     return absl::StrCat(links.size(), " links cut among ", names_of(hosts_in(ends), hosts));
   }
-  std::string words;
-  for (const std::string& link : links)
-    absl::StrAppend(&words, words.empty() ? "" : ", ", link);
-  return words + " cut";
+  return absl::StrJoin(links, ", ") + " cut";
 }
 
 }  // namespace

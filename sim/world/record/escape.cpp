@@ -9,7 +9,6 @@
 #include <absl/strings/str_replace.h>
 
 #include <algorithm>
-#include <array>
 #include <cstddef>
 #include <limits>
 
@@ -17,11 +16,9 @@ namespace atomix::sim {
 namespace {
 
 constexpr std::string_view replacement = "\xEF\xBF\xBD";
-constexpr std::string_view digits = "0123456789abcdef";
 
 std::string unicode_escape(unsigned c) {
-  std::string out = "\\u00";
-  return out += {digits[c >> 4U], digits[c & 15U]};
+  return absl::StrCat("\\u", absl::Hex(c, absl::kZeroPad4));
 }
 
 /// Quotes `text`. `special` returns the escape of an ASCII character, or "" if it needs none.
@@ -62,7 +59,7 @@ std::string plain_escape(char c) {
 }
 
 bool is_alphanumeric(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+  return absl::ascii_isalnum(static_cast<unsigned char>(c));
 }
 
 }  // namespace
@@ -113,26 +110,8 @@ std::string edn_integer(std::uint64_t number) {
 }
 
 std::string html_text(std::string_view text) {
-  std::string out;
-  for (const char c : text) {
-    switch (c) {
-      case '<':
-        out += "&lt;";
-        break;
-      case '>':
-        out += "&gt;";
-        break;
-      case '&':
-        out += "&amp;";
-        break;
-      case '"':
-        out += "&quot;";
-        break;
-      default:
-        out += c;
-    }
-  }
-  return out;
+  return absl::StrReplaceAll(
+      std::string{text}, {{"<", "&lt;"}, {">", "&gt;"}, {"&", "&amp;"}, {"\"", "&quot;"}});
 }
 
 std::string one_line(std::string_view text) {
@@ -143,15 +122,12 @@ std::string one_line(std::string_view text) {
 }
 
 std::string hexadecimal(std::uint64_t number) {
-  std::string out(16, '0');
-  for (std::size_t i = out.size(); i-- > 0; number >>= 4U)
-    out[i] = digits[number & 15U];
-  return out;
+  return absl::StrCat(absl::Hex(number, absl::kZeroPad16));
 }
 
 std::string shell_word(const std::string& word) {
   const bool is_plain = std::all_of(word.begin(), word.end(), [](char c) {
-    return absl::ascii_isalnum(static_cast<unsigned char>(c)) || absl::StrContains("_@%+=:,./-", c);
+    return is_alphanumeric(c) || absl::StrContains("_@%+=:,./-", c);
   });
   if (is_plain && !word.empty()) return word;
   return absl::StrCat("'", absl::StrReplaceAll(word, {{"'", "'\\''"}}), "'");

@@ -110,10 +110,9 @@ void recorder::disk_worked(const std::string& name, disk_mark mark) {
   disk_.add(std::move(mark));
 }
 
-std::size_t recorder::fault(fault_band band) {
+void recorder::fault(fault_band band) {
   band.from = world_.now();
   faults_.push_back(std::move(band));
-  return faults_.size() - 1;
 }
 
 void recorder::healed() {

@@ -63,9 +63,8 @@ class recorder {
 
   /// Records disk work of the computer called `name`, and sets the mark's lane.
   void disk_worked(const std::string& name, disk_mark mark);
-  /// Records a fault that begins now. Returns its number, for callers that learn its end only
-  /// later.
-  std::size_t fault(fault_band band);
+  /// Records a fault that begins now.
+  void fault(fault_band band);
   /// Ends now all recorded faults that were to last longer.
   void healed();
   /// Records the lane's clock from now on. `fresh` says that the computer was switched on.
