@@ -8,7 +8,6 @@
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
-#include <utility>
 
 namespace atomix::sim::real {
 namespace {

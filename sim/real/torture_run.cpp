@@ -234,8 +234,7 @@ class one_run {
     judge.check_calls(record, system.words());
     judge.add_own_calls(record, system);
     judge.weigh();
-    const bool good = report_.answer() == checker::verdict::valid;
-    if (!good) {
+    if (report_.answer() != checker::verdict::valid) {
       cluster_->keep_files();
       report_.kept_in = cluster_->directory();
     }
@@ -300,8 +299,8 @@ class one_run {
     return lowest;
   }
 
-  absl::StatusOr<std::vector<std::vector<raft::entry>>> read_logs() {
-    std::vector<std::vector<raft::entry>> logs;
+  absl::StatusOr<judgement::logs> read_logs() {
+    judgement::logs logs;
     for (std::size_t i = 0; i < options_.members; ++i) {
       auto read = read_log(cluster_->data_of(i), absl::StrCat("n", i + 1));
       if (!read.ok()) return read.status();

@@ -40,10 +40,7 @@ constexpr renamed all_renamed[] = {
 }  // namespace
 
 std::string_view first_name_of(std::string_view check) {
-  const auto* const found =
-      std::find_if(std::begin(all_renamed), std::end(all_renamed), [check](const renamed& r) {
-        return r.now == check;
-      });
+  const auto* const found = std::ranges::find(all_renamed, check, &renamed::now);
   return found == std::end(all_renamed) ? check : found->first;
 }
 

@@ -39,9 +39,7 @@ std::vector<nemesis_line> nemesis_lines_of(const run_record& record) {
     lines.push_back({f.from, false, &f});
     if (f.to > f.from && f.to < record.duration) lines.push_back({f.to, true, &f});
   }
-  std::stable_sort(lines.begin(), lines.end(), [](const nemesis_line& a, const nemesis_line& b) {
-    return a.at < b.at;
-  });
+  std::ranges::stable_sort(lines, {}, &nemesis_line::at);
   return lines;
 }
 
@@ -128,9 +126,7 @@ std::vector<history_line> history_lines(const std::vector<call_bar>& calls) {
     if (!call.is_open())
       placed.push_back({{call.ended(), i, true}, call.op.ret, call.ended() == call.began()});
   }
-  std::sort(placed.begin(), placed.end(), [](const placed_line& a, const placed_line& b) {
-    return a.order() < b.order();
-  });
+  std::ranges::sort(placed, {}, &placed_line::order);
   std::vector<history_line> lines;
   lines.reserve(placed.size());
   for (const placed_line& p : placed)

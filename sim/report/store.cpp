@@ -17,10 +17,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-absl::Status failure(std::string_view verb, const std::string& path, const std::error_code& e) {
-  return file_error(verb, path, e.value());
-}
-
 absl::Status check_part(const std::string& what, const std::string& part) {
   const bool bad = part.empty() || part == "." || part == ".." || part == "latest"
                    || part.find('/') != std::string::npos || part.find('\0') != std::string::npos;
@@ -38,9 +34,9 @@ absl::Status point(const fs::path& link, const fs::path& target, const std::stri
   const fs::path fresh = link.parent_path() / ("." + link.filename().string() + "-" + stamp);
   fs::remove(fresh, error);
   fs::create_symlink(target, fresh, error);
-  if (error) return failure("create the link", fresh.string(), error);
+  if (error) return file_error("create the link", fresh.string(), error.value());
   fs::rename(fresh, link, error);
-  if (error) return failure("replace the link", link.string(), error);
+  if (error) return file_error("replace the link", link.string(), error.value());
   return absl::OkStatus();
 }
 
@@ -60,35 +56,31 @@ void write_trace(const run_record& record, text_sink& out) {
   }
 }
 
-template <class Write>
-absl::Status write_file(const fs::path& path, Write write) {
+void write_text(const std::string& content, text_sink& out) {
+  out.write(content);
+  if (!content.empty() && content.back() != '\n') out.write("\n");
+}
+
+template <class Write, class Content>
+absl::Status write_file(const fs::path& path, Write write, const Content& content) {
   file_sink out(path.string());
-  write(out);
+  write(content, out);
   return out.close();
 }
 
 absl::Status write_files(const run_record& record, const fs::path& folder) {
-  const auto text = [](const std::string& content) {
-    return [&content](text_sink& out) {
-      out.write(content);
-      if (!content.empty() && content.back() != '\n') out.write("\n");
-    };
-  };
-  absl::Status status =
-      write_file(folder / "history.edn", [&](text_sink& out) { write_history(record, out); });
-  status.Update(
-      write_file(folder / "results.edn", [&](text_sink& out) { write_results(record, out); }));
-  status.Update(write_file(folder / "trace", [&](text_sink& out) { write_trace(record, out); }));
-  status.Update(
-      write_file(folder / "timeline.html", [&](text_sink& out) { write_timeline(record, out); }));
-  status.Update(write_file(folder / "plan", text(record.plan)));
+  absl::Status status = write_file(folder / "history.edn", write_history, record);
+  status.Update(write_file(folder / "results.edn", write_results, record));
+  status.Update(write_file(folder / "trace", write_trace, record));
+  status.Update(write_file(folder / "timeline.html", write_timeline, record));
+  status.Update(write_file(folder / "plan", write_text, record.plan));
   if (!record.repro.empty()) {
-    status.Update(write_file(folder / "repro.json", text(record.repro)));
+    status.Update(write_file(folder / "repro.json", write_text, record.repro));
     return status;
   }
   std::error_code error;  // ignored: there may be no earlier report to remove
   if (fs::remove(folder / "repro.json", error); error)
-    status.Update(failure("remove", (folder / "repro.json").string(), error));
+    status.Update(file_error("remove", (folder / "repro.json").string(), error.value()));
   return status;
 }
 
@@ -107,7 +99,7 @@ absl::Status write_report(const run_record& record, const report_place& place) {
   if (!status.ok()) return status;
   std::error_code error;
   fs::create_directories(folder, error);
-  if (error) return failure("create the directory", folder.string(), error);
+  if (error) return file_error("create the directory", folder.string(), error.value());
   if (status = write_files(record, folder); !status.ok()) return status;
   const fs::path top = place.directory.empty() ? "." : place.directory;
   status = point(top / place.name / "latest", stamp, stamp);

@@ -19,16 +19,19 @@ std::string show(const finding& f) {
   return absl::StrCat("  ", sim::show_time(at), "  ", f.where, ": ", f.sentence, "\n");
 }
 
+std::string show_counts(const char* caption, const std::map<std::string, std::uint64_t>& counts) {
+  if (counts.empty()) return {};
+  return absl::StrCat(
+      "  ", caption, ": ", absl::StrJoin(counts, ", ", absl::PairFormatter(" ")), "\n");
+}
+
 std::string show_faults(const tally& sums) {
-  std::string effective;
-  for (const auto& [kind, count] : sums.faults)
-    absl::StrAppend(&effective, effective.empty() ? "  faults: " : ", ", kind, " ", count);
   std::string idle;
   for (const std::string& kind : sums.planned_faults) {
     if (!sums.faults.contains(kind))
       absl::StrAppend(&idle, idle.empty() ? "  without effect: " : ", ", kind);
   }
-  return effective + (effective.empty() ? "" : "\n") + idle + (idle.empty() ? "" : "\n");
+  return show_counts("faults", sums.faults) + idle + (idle.empty() ? "" : "\n");
 }
 
 std::string show_crashes(const tally& sums) {
@@ -38,12 +41,6 @@ std::string show_crashes(const tally& sums) {
       sums.crashes,
       sums.crashes_in_file_calls,
       sums.lossy_power_cuts);
-}
-
-std::string show_counts(const char* caption, const std::map<std::string, std::uint64_t>& counts) {
-  if (counts.empty()) return {};
-  return absl::StrCat(
-      "  ", caption, ": ", absl::StrJoin(counts, ", ", absl::PairFormatter(" ")), "\n");
 }
 
 std::string show_other_disk(bool happens_there) {

@@ -91,7 +91,7 @@ int check_for_linearizability(
     const check_flags& flags, checker::modelled_part part, bool may_be_valid, check_page* page) {
   checker::history& h = part.operations;
   const auto model = checker::make_model(part.model, part.initial);
-  if (!model.ok()) return refuse_check(std::string{model.status().message()});
+  if (!model.ok()) return refuse_check(model.status());
   const stopwatch watch;
   checker::search_limits limits;
   limits.configurations = ~std::size_t{0};
@@ -99,9 +99,9 @@ int check_for_linearizability(
     return watch.seconds() > flags.seconds;
   };
   const auto report = checker::check(h, **model, limits);
-  if (!report.ok()) return refuse_check(std::string{report.status().message()});
+  if (!report.ok()) return refuse_check(report.status());
   const absl::Status judged = checker::check_results_of_writes(h, **model);
-  if (!judged.ok()) return refuse_check(std::string{judged.message()});
+  if (!judged.ok()) return refuse_check(judged);
   if (!may_be_valid && report->answer == verdict::valid) {
     const char* const why = "No operation succeeded, so there is nothing to judge.";
     if (page != nullptr) page->add_doubt(why);

@@ -158,8 +158,7 @@ absl::Status choose_plan(torture_flags& flags, const CLI::App& given) {
   sim::plan_world world{.is_real = true};
   if (given.count("--servers") != 0) world.servers = o.members;
   if (given.count("--clients") != 0) world.clients = o.clients;
-  if (given.count("--time") != 0)
-    world.time = static_cast<sim::sim_duration>(o.time.count()) * sim::millisecond;
+  if (given.count("--time") != 0) world.time = o.duration();
   const auto plan = sim::fitted_plan::fit(sim::read_plan(flags.plan), world);
   if (plan.ok()) o.follow(*plan);
   return plan.status();

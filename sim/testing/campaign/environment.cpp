@@ -16,19 +16,19 @@
 namespace atomix::testing {
 namespace {
 
-absl::Status read_number(const char* name, std::optional<std::uint64_t>& number) {
+std::string text_of_variable(const char* name) {
   const char* const text = std::getenv(name);
-  if (text == nullptr || *text == '\0') return absl::OkStatus();
+  return text == nullptr ? "" : text;
+}
+
+absl::Status read_number(const char* name, std::optional<std::uint64_t>& number) {
+  const std::string text = text_of_variable(name);
+  if (text.empty()) return absl::OkStatus();
   std::uint64_t value = 0;
   if (!absl::SimpleAtoi(text, &value))
     return absl::InvalidArgumentError(absl::StrCat(name, " is \"", text, "\", not a number"));
   number = value;
   return absl::OkStatus();
-}
-
-std::string text_of_variable(const char* name) {
-  const char* const text = std::getenv(name);
-  return text == nullptr ? "" : text;
 }
 
 std::uint64_t usable_cores() {
@@ -75,18 +75,16 @@ absl::StatusOr<environment> read_environment() {
   if (absl::Status s = read_jobs(read.jobs); !s.ok()) return s;
   if (absl::Status s = read_hang_limit(read.hang_ms); !s.ok()) return s;
   if (absl::Status s = read_shard(read.part); !s.ok()) return s;
-  if (const char* trace = std::getenv("ATOMIX_TRACE")) read.trace = trace;
-  if (const char* report = std::getenv("ATOMIX_REPORT")) read.report = report;
-  if (const char* plan = std::getenv("ATOMIX_PLAN")) read.plan = plan;
-  if (const char* disk = std::getenv("ATOMIX_DISK")) read.disk = disk;
-  if (const char* world = std::getenv("ATOMIX_WORLD")) {
-    const std::string name = world;
-    read.is_real = name == "real";
-    if (!read.is_real && !name.empty() && name != "simulated")
-      return absl::InvalidArgumentError("ATOMIX_WORLD is \"" + name + "\", not real or simulated");
-  }
-  const char* const path = std::getenv("ATOMIX_REPLAY");
-  if (path == nullptr || *path == '\0') return read;
+  read.trace = text_of_variable("ATOMIX_TRACE");
+  read.report = text_of_variable("ATOMIX_REPORT");
+  read.plan = text_of_variable("ATOMIX_PLAN");
+  read.disk = text_of_variable("ATOMIX_DISK");
+  const std::string world = text_of_variable("ATOMIX_WORLD");
+  read.is_real = world == "real";
+  if (!read.is_real && !world.empty() && world != "simulated")
+    return absl::InvalidArgumentError("ATOMIX_WORLD is \"" + world + "\", not real or simulated");
+  const std::string path = text_of_variable("ATOMIX_REPLAY");
+  if (path.empty()) return read;
   std::ifstream file{path};
   std::ostringstream text;
   if (!file || !(text << file.rdbuf()))

@@ -7,7 +7,6 @@
 #include "sim/testing/user_subject.hpp"
 
 #include <fstream>
-#include <utility>
 
 namespace atomix::testing {
 

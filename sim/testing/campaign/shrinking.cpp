@@ -66,12 +66,11 @@ std::optional<bool> happens_on_ext4(player& runs, const failure& failed, const i
 }
 
 failure shrink(player& runs, const failure& failed, const options& how, const isolation& where) {
-  const std::size_t tries_max = how.shrink_runs;
   std::string size = failed.what.size_text();
   std::size_t tries = 0;
   auto told = std::chrono::steady_clock::now();
   sim::shrink_limits limits;
-  limits.tries_max = tries_max;
+  limits.tries_max = how.shrink_runs;
   const auto time = how.shrink_time.count() == 0 && runs.about().has_guests
                         ? std::chrono::minutes{1}
                         : how.shrink_time;
@@ -88,7 +87,7 @@ failure shrink(player& runs, const failure& failed, const options& how, const is
     if (const auto now = std::chrono::steady_clock::now(); now - told >= std::chrono::seconds{5}) {
       told = now;
       constexpr char line[] = "atomix: shrinking seed %d: run %d of at most %d, %s\n";
-      print_at_once(absl::StrFormat(line, failed.what.seed, tries, tries_max, size));
+      print_at_once(absl::StrFormat(line, failed.what.seed, tries, how.shrink_runs, size));
     }
     if (where.jobs == 0) return sim::run(what, played).violations;
     const run_outcome tried = try_in_child(
