@@ -47,9 +47,7 @@ std::string general_sentence(
   std::string text = cat("The ", describe(failing), " cannot be explained");
   if (f.states.empty()) return text + " together with what returned before it.";
   const bool some_are_used =
-      std::any_of(report.concurrent.begin(), report.concurrent.end(), [&report](std::size_t open) {
-        return std::find(report.order.begin(), report.order.end(), open) != report.order.end();
-      });
+      std::ranges::find_first_of(report.concurrent, report.order) != report.concurrent.end();
   append(text, ": after all that returned before it, ", states_text(m, f.states));
   if (report.concurrent.empty()) return text + ".";
   return text

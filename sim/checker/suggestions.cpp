@@ -5,6 +5,8 @@
 #include "sim/checker/history/brief.hpp"
 #include "sim/checker/history/cat.hpp"
 
+#include <absl/strings/str_replace.h>
+
 #include <algorithm>
 #include <vector>
 
@@ -49,10 +51,7 @@ std::string sentence_about(const value& initial) {
 }  // namespace
 
 std::string for_shell(std::string_view argument) {
-  std::string quoted = "'";
-  for (const char c : argument)
-    quoted += c == '\'' ? std::string{"'\\''"} : std::string(1, c);
-  return quoted + "'";
+  return "'" + absl::StrReplaceAll(std::string{argument}, {{"'", "'\\''"}}) + "'";
 }
 
 std::string suggest_initial_value(

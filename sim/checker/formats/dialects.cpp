@@ -176,10 +176,7 @@ void split_keys(history& h) {
 }
 
 history with_dequeues_for_drains(history h) {
-  const bool drains =
-      std::any_of(h.operations.begin(), h.operations.end(), [](const operation& op) {
-        return op.f == "drain";
-      });
+  const bool drains = std::ranges::count(h.operations, "drain", &operation::f) != 0;
   return drains ? drain_expander{std::move(h)}.expand() : h;
 }
 

@@ -7,6 +7,8 @@
 #include "sim/checker/history/cat.hpp"
 #include "sim/checker/history/utf8.hpp"
 
+#include <absl/cleanup/cleanup.h>
+
 #include <algorithm>
 #include <array>
 #include <utility>
@@ -38,17 +40,6 @@ bool is_short(const value& v, int& parts) {
 std::string closing_text(char end) {
   return cat("'", std::string(1, end), "'");
 }
-
-class one_deeper {
- public:
-  explicit one_deeper(unsigned& depth) : depth_(depth) { ++depth_; }
-  one_deeper(const one_deeper&) = delete;
-  one_deeper& operator=(const one_deeper&) = delete;
-  ~one_deeper() { --depth_; }
-
- private:
-  unsigned& depth_;
-};
 
 }  // namespace
 
@@ -132,7 +123,10 @@ bool edn_reader::enter() {
 }
 
 edn_reader::result edn_reader::read() {
-  const one_deeper here{depth_};
+  ++depth_;
+  const absl::Cleanup leave = [this] {
+    --depth_;
+  };
   if (depth_ > nesting_max) {
     return in_.error(
         cat("values are nested more than ", nesting_max, " deep, which is the limit."),

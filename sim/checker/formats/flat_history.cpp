@@ -88,9 +88,7 @@ class flat_reader {
       operation& op = operations_[moments_[position].number];
       (moments_[position].returns ? op.ret : op.call) = position;
     }
-    std::sort(operations_.begin(), operations_.end(), [](const operation& a, const operation& b) {
-      return a.call < b.call;
-    });
+    std::ranges::sort(operations_, {}, &operation::call);
     history h;
     h.operations = std::move(operations_);
     return h;

@@ -31,8 +31,6 @@ class text_stream {
   void advance(std::size_t used);
   /// Extends the window to the end of the text, and returns it.
   std::string_view rest();
-  /// The number of bytes before the window.
-  [[nodiscard]] std::size_t dropped() const { return dropped_; }
   /// The size of the whole text, as far as it is known.
   [[nodiscard]] std::size_t size() const;
 

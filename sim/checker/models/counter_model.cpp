@@ -114,10 +114,7 @@ class counter_model final : public model {
   class sums {
    public:
     explicit sums(std::vector<mark> marks) : marks_(std::move(marks)) {
-      const auto earlier = [](const mark& a, const mark& b) {
-        return a.position < b.position;
-      };
-      std::sort(marks_.begin(), marks_.end(), earlier);
+      std::ranges::sort(marks_, {}, &mark::position);
       up_.push_back(0);
       down_.push_back(0);
       for (const mark& m : marks_) {
@@ -126,10 +123,7 @@ class counter_model final : public model {
       }
     }
     [[nodiscard]] std::pair<wide, wide> before(std::size_t position) const {
-      const auto i = std::lower_bound(
-          marks_.begin(), marks_.end(), position, [](const mark& m, std::size_t at) {
-            return m.position < at;
-          });
+      const auto i = std::ranges::lower_bound(marks_, position, {}, &mark::position);
       const auto count = static_cast<std::size_t>(i - marks_.begin());
       return {up_[count], down_[count]};
     }

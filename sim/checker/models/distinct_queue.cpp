@@ -75,19 +75,13 @@ bool distinct_queue::settle(passage way) {
 }
 
 void distinct_queue::sort() {
-  std::sort(taken_.begin(), taken_.end(), [](const passage& a, const passage& b) {
-    return a.in_call < b.in_call;
-  });
-  std::sort(untaken_.begin(), untaken_.end(), [](const passage& a, const passage& b) {
-    return a.in_ret < b.in_ret;
-  });
+  std::ranges::sort(taken_, {}, &passage::in_call);
+  std::ranges::sort(untaken_, {}, &passage::in_ret);
 }
 
 bool distinct_queue::overtaken() const {
   std::vector<passage> earlier = taken_;
-  std::sort(earlier.begin(), earlier.end(), [](const passage& a, const passage& b) {
-    return a.in_ret < b.in_ret;
-  });
+  std::ranges::sort(earlier, {}, &passage::in_ret);
   std::size_t last_out = 0;  // the latest dequeue call of the values that were enqueued earlier
   auto next = earlier.begin();
   return std::any_of(taken_.begin(), taken_.end(), [&](const passage& way) {

@@ -131,8 +131,7 @@ class lock_model final : public model {
       // earlier.
       if (to > op.ret) spans.push_back({op.ret, to, i});
     }
-    std::sort(
-        spans.begin(), spans.end(), [](const span& a, const span& b) { return a.from < b.from; });
+    std::ranges::sort(spans, {}, &span::from);
     for (std::size_t k = 1; k < spans.size(); ++k) {
       if (spans[k].from > spans[k - 1].to) continue;
       return counterexample{

@@ -29,9 +29,7 @@ map_precheck::map_precheck(const part& p, const value& initial) : part_(p), init
     if (replaces_key(op)) replacing_.push_back(&op);
     if (writes_key(op) && op.known == certainty::ok) acknowledged_.push_back(&op);
   }
-  std::sort(acknowledged_.begin(), acknowledged_.end(), [](const operation* a, const operation* b) {
-    return a->ret < b->ret;
-  });
+  std::ranges::sort(acknowledged_, {}, &operation::ret);
 }
 
 const std::string* map_precheck::text_of(const operation& get) const {
@@ -46,10 +44,7 @@ std::string_view map_precheck::begins(const operation* replacing) const {
 
 std::vector<const operation*> map_precheck::missing(
     const operation& get, std::string_view text) const {
-  auto i =
-      std::partition_point(acknowledged_.begin(), acknowledged_.end(), [&get](const operation* op) {
-        return op->ret < get.call;
-      });
+  auto i = std::ranges::lower_bound(acknowledged_, get.call, {}, &operation::ret);
   std::vector<const operation*> missing;
   for (std::size_t n = 0; n < looked_at_max && i != acknowledged_.begin(); ++n) {
     const operation* op = *--i;

@@ -6,6 +6,8 @@
 #include "sim/checker/history/elements.hpp"
 #include "sim/checker/models/models.hpp"
 
+#include <absl/strings/str_join.h>
+
 #include <utility>
 
 namespace atomix::checker {
@@ -49,15 +51,6 @@ const std::vector<std::string>& model_names() {
   return names;
 }
 
-namespace {
-std::string names_text() {
-  std::string text;
-  for (const std::string& name : model_names())
-    append(text, text.empty() ? "" : ", ", name);
-  return text;
-}
-}  // namespace
-
 absl::StatusOr<model_ptr> make_model(std::string_view name, const std::optional<value>& initial) {
   const auto cannot_start = [name] {
     return absl::InvalidArgumentError(
@@ -80,7 +73,7 @@ absl::StatusOr<model_ptr> make_model(std::string_view name, const std::optional<
       cat("there is no model '",
           brief_text(name),
           "', use one of ",
-          names_text(),
+          absl::StrJoin(model_names(), ", "),
           ", ",
           other_model_names));
 }

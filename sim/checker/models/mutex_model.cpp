@@ -75,7 +75,6 @@ class mutex_model final : public model {
   // first n operations need n - `free` of them.
   static std::optional<counterexample> count(
       const part& p, std::string_view f, std::string_view others, std::size_t free) {
-    std::vector<std::size_t> returns;
     std::vector<std::size_t> calls;
     std::vector<std::pair<std::size_t, std::size_t>> by_return;
     for (std::size_t i = 0; i < p.size(); ++i) {

@@ -5,7 +5,7 @@
 
 namespace atomix::checker {
 
-queue_pruning::queue_pruning(const part& p, const value& initial) : studied_(true) {
+queue_pruning::queue_pruning(const part& p, const value& initial) {
   for (const value& v : *initial.items())
     passages_[v].ins += 2;  // counts as a duplicate, so that nothing is concluded about it
   for (std::size_t i = 0; i < p.size(); ++i) {
@@ -28,10 +28,7 @@ queue_pruning::queue_pruning(const part& p, const value& initial) : studied_(tru
   }
   for (auto& [v, way] : passages_)
     if (way.ins == 1 && way.outs == 1) by_return_.push_back(&way);
-  std::sort(
-      by_return_.begin(), by_return_.end(), [](const passage_times* a, const passage_times* b) {
-        return a->out_ret < b->out_ret;
-      });
+  std::ranges::sort(by_return_, {}, &passage_times::out_ret);
 }
 
 const queue_pruning::passage_times* queue_pruning::find(const value& v) const {
@@ -42,7 +39,7 @@ const queue_pruning::passage_times* queue_pruning::find(const value& v) const {
 const value queue_pruning::untaken = value::word("untaken");
 
 const value& queue_pruning::stored(const value& v) const {
-  const passage_times* way = studied_ ? find(v) : nullptr;
+  const passage_times* way = find(v);
   return way != nullptr && way->outs == 0 ? untaken : v;
 }
 
@@ -53,12 +50,12 @@ std::size_t queue_pruning::rank(const operation& op) const {
 }
 
 bool queue_pruning::promised(const value& front) const {
-  const passage_times* way = studied_ ? find(front) : nullptr;
+  const passage_times* way = find(front);
   return way != nullptr && way->once() && way->outs == 1;
 }
 
 bool queue_pruning::refuses(const std::vector<value>& items, const operation& enqueue) const {
-  const passage_times* mine = studied_ ? find(enqueue.argument) : nullptr;
+  const passage_times* mine = find(enqueue.argument);
   if (mine == nullptr) return false;
   if (mine->outs == 0) return enqueue.known == certainty::unknown;  // no dequeue depends on it
   if (!mine->once()) return false;
@@ -105,13 +102,9 @@ bool queue_pruning::overtaken(const passages& inside, const outlook& now) const 
   for (const std::uint32_t i : now.waiting)
     entering.push_back(enters_[i]);
   const auto first =
-      std::partition_point(by_return_.begin(), by_return_.end(), [&now](const passage_times* way) {
-        return way->out_ret < now.position;
-      });
+      std::ranges::lower_bound(by_return_, now.position, {}, &passage_times::out_ret);
   const auto end =
-      std::partition_point(first, by_return_.end(), [last_out](const passage_times* way) {
-        return way->out_ret < last_out;
-      });
+      std::ranges::lower_bound(first, by_return_.end(), last_out, {}, &passage_times::out_ret);
   return std::any_of(first, end, [&](const passage_times* way) {
     const bool outside = way->out_call > now.position || way->in_call > now.position
                          || std::find(entering.begin(), entering.end(), way) != entering.end();

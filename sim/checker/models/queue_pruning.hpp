@@ -46,7 +46,6 @@ class queue_pruning {
   [[nodiscard]] bool overtaken(const passages& inside, const outlook& now) const;
   [[nodiscard]] bool never_empty(const passages& inside, bool stays, const outlook& now) const;
 
-  bool studied_ = false;
   std::vector<std::size_t> lost_dequeues_;  // the calls of dequeues that never returned
   std::map<value, passage_times> passages_;
   passages by_return_;  // the values that are dequeued once

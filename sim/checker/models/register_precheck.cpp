@@ -70,9 +70,7 @@ class register_precheck {
   void sort_certain() {
     for (const setter& s : setters_)
       if (s.op->known == certainty::ok) certain_.push_back({s, s, s.op->ret, false});
-    std::sort(certain_.begin(), certain_.end(), [](const latest& a, const latest& b) {
-      return a.ret < b.ret;
-    });
+    std::ranges::sort(certain_, {}, &latest::ret);
     for (std::size_t i = 1; i < certain_.size(); ++i)
       certain_[i].merge(certain_[i - 1]);
   }
@@ -113,10 +111,7 @@ class register_precheck {
   // Returns the successful write of another value that began last among those that ended before
   // `reader` began.
   [[nodiscard]] const operation* replacement(const operation& reader, std::uint32_t id) const {
-    const auto i = std::lower_bound(
-        certain_.begin(), certain_.end(), reader.call, [](const latest& l, std::size_t at) {
-          return l.ret < at;
-        });
+    const auto i = std::ranges::lower_bound(certain_, reader.call, {}, &latest::ret);
     if (i == certain_.begin()) return nullptr;
     const latest& l = *std::prev(i);
     if (l.best.value_id != id) return l.best.op;

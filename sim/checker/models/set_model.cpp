@@ -140,10 +140,7 @@ class set_model final : public model {
   static value changed(const value& state, const value& item, bool present) {
     value next = state;
     auto& entries = next.as<dictionary>()->entries;
-    const auto before = [](const auto& entry, const value& k) {
-      return entry.first < k;
-    };
-    const auto i = std::lower_bound(entries.begin(), entries.end(), item, before);
+    const auto i = std::ranges::lower_bound(entries, item, {}, &std::pair<value, value>::first);
     if (present) {
       entries.insert(i, {item, value{}});
     } else {

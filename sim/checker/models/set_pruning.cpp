@@ -174,12 +174,10 @@ bool set_pruning::possible(
 }
 
 bool set_pruning::refutes(const value& state, std::size_t position) const {
-  const auto next = std::partition_point(
-      reads_.begin(), reads_.end(), [position](const later_read& r) { return r.call <= position; });
+  const auto next = std::ranges::upper_bound(reads_, position, {}, &later_read::call);
   if (next == reads_.end()) return false;
   // The read that returns first is the tightest constraint.
-  const auto first = std::min_element(
-      next, reads_.end(), [](const later_read& a, const later_read& b) { return a.ret < b.ret; });
+  const auto first = std::ranges::min_element(next, reads_.end(), {}, &later_read::ret);
   for (std::size_t k = 0; k < fates_.size(); ++k) {
     const bool there = state.find(fates_[k].item) != nullptr;
     if (there == first->has[k]) continue;

@@ -5,12 +5,12 @@
 #include "sim/checker/workloads/workloads.hpp"
 
 #include <absl/numeric/int128.h>
+#include <absl/strings/str_format.h>
 #include <absl/strings/str_join.h>
 
 #include <algorithm>
 #include <map>
 #include <set>
-#include <sstream>
 #include <tuple>
 
 namespace atomix::checker {
@@ -65,9 +65,7 @@ class tally {
 };
 
 std::string text_of_total(absl::int128 total) {
-  std::ostringstream text;
-  text << total;
-  return text.str();
+  return absl::StrFormat("%d", total);
 }
 
 bool is_read_of_bank(const operation& op) {

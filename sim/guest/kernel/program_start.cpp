@@ -8,9 +8,7 @@
 #include <absl/strings/ascii.h>
 #include <elf.h>
 
-#include <algorithm>
 #include <array>
-#include <cstring>
 #include <map>
 #include <memory>
 #include <string_view>
@@ -21,8 +19,7 @@ namespace atomix::guest {
 namespace {
 
 bool is_for_this_processor(std::string_view head) {
-  Elf64_Ehdr header{};
-  std::memcpy(&header, head.data(), std::min(head.size(), sizeof header));
+  const auto header = plain_from<Elf64_Ehdr>(head);
   return head.starts_with(ELFMAG) && header.e_ident[EI_CLASS] == ELFCLASS64
          && header.e_machine == EM_X86_64;
 }
