@@ -13,7 +13,7 @@
 
 #include <absl/strings/str_cat.h>
 
-#include <algorithm>
+#include <utility>
 
 namespace atomix::sim {
 namespace {
@@ -68,7 +68,7 @@ std::optional<damage> damage::inflict(disk& media, damage_kind kind, prng chance
       media.overwrite(hit->path, hit->offset, after);
       return damage{
           hit->path,
-          {{hit->path, hit->offset, before}},
+          {{hit->offset, before}},
           absl::StrCat("a bit of ", hit->path, " at offset ", hit->offset, " is flipped")};
     }
     case damage_kind::stray_write: {
@@ -86,7 +86,7 @@ std::optional<damage> damage::inflict(disk& media, damage_kind kind, prng chance
       media.overwrite(path, meant, std::string(sector, '\0'));
       return damage{
           path,
-          {{path, meant, written}, {path, met, before}},
+          {{meant, written}, {met, before}},
           absl::StrCat("the write for offset ", meant, " of ", path, " went to offset ", met)};
     }
     case damage_kind::bad_sector:
@@ -112,7 +112,7 @@ bool damage::is_gone(const disk& media) const {
 void damage::mend(disk& media) const {
   if (!media.has_durable(path_)) return;
   for (const piece& p : pieces_)
-    media.overwrite(p.path, p.offset, p.before);
+    media.overwrite(path_, p.offset, p.before);
   media.find_sectors();
 }
 

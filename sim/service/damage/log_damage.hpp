@@ -40,7 +40,6 @@ class damage {
 
  private:
   struct piece {
-    std::string path;
     std::uint64_t offset = 0;
     std::string before;
   };

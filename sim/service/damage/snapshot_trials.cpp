@@ -15,7 +15,6 @@
 #include <absl/strings/str_cat.h>
 
 #include <string_view>
-#include <utility>
 
 namespace atomix::sim {
 namespace {

@@ -183,8 +183,7 @@ std::map<std::string, std::uint64_t> fault_injector::points() const {
 }
 
 void fault_injector::reached(std::string_view point) {
-  auto passed = std::find_if(
-      points_.begin(), points_.end(), [&](const passed_point& p) { return p.name == point; });
+  auto passed = std::ranges::find(points_, point, &passed_point::name);
   if (passed == points_.end()) passed = points_.insert(passed, {point, 0});
   ++passed->times;
   if (armed_.empty() || actions_.is_healed()) return;

@@ -15,10 +15,8 @@ namespace atomix::sim {
 namespace {
 
 bool appends_a_command(const raft::effects& out) {
-  const auto& saved = out.save.entries;
-  return std::any_of(saved.begin(), saved.end(), [](const raft::entry& e) {
-    return e.kind == raft::entry_kind::command;
-  });
+  return std::ranges::any_of(
+      out.save.entries, [](const raft::entry& e) { return e.kind == raft::entry_kind::command; });
 }
 
 template <class Predicate>

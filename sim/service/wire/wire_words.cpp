@@ -261,16 +261,12 @@ std::string place_words(const raft::entry_id& id) {
   return absl::StrCat("term ", id.term.value(), " index ", id.index.value());
 }
 
-std::string entry_words(const raft::entry& e, const more_words& more) {
-  return absl::StrCat(raft::describe(e.id), " ", content_words(e, more));
-}
-
 std::string message_words(const raft::message& m, const more_words& more) {
   const auto* const append = std::get_if<raft::append_request>(&m);
   if (append == nullptr) return raft::describe(m);
   part_list entries;
   for (const raft::entry& e : append->entries)
-    entries.add(entry_words(e, more));
+    entries.add(absl::StrCat(raft::describe(e.id), " ", content_words(e, more)));
   return absl::Substitute(
       "append term=$0 previous=$1 commit=$2 [$3]",
       append->term.value(),

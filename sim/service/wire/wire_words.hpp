@@ -15,8 +15,6 @@ namespace atomix::sim {
 
 /// Formats an entry id as `term 3 index 92`.
 [[nodiscard]] std::string place_words(const raft::entry_id& id);
-/// Describes an entry, as in `3/92 session 7 #3: lock acquire`.
-[[nodiscard]] std::string entry_words(const raft::entry& e, const more_words& more = {});
 /// Describes an entry without its term and index, as in `session 7 #3: lock acquire`.
 [[nodiscard]] std::string content_words(const raft::entry& e, const more_words& more = {});
 /// Describes a Raft message like `raft::describe`, but also decodes its commands.

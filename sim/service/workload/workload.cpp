@@ -265,9 +265,8 @@ void workload::check_outcome(bool are_unused_left_out) {
 }
 
 bool workload::at_rest() const {
-  return std::all_of(clients_.begin(), clients_.end(), [](const auto& c) {
-    return std::all_of(
-        c->programs.begin(), c->programs.end(), [](const auto& p) { return p->at_rest(); });
+  return std::ranges::all_of(clients_, [](const auto& c) {
+    return std::ranges::all_of(c->programs, [](const auto& p) { return p->at_rest(); });
   });
 }
 

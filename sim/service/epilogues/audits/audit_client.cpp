@@ -53,7 +53,7 @@ void audit_client::begin_round() {
   told_ = {told_.back()};
   expiries_ = 0;
   lowest_level_ = level_;
-  has_outage_ = is_expelled_ = is_new_ = false;
+  has_outage_ = is_expelled_ = false;
 }
 
 void audit_client::note_level(access_level level) {

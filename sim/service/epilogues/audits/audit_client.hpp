@@ -78,7 +78,6 @@ class audit_client {
   [[nodiscard]] bool has_outage() const { return has_outage_; }
   [[nodiscard]] bool is_expelled() const { return is_expelled_; }
   [[nodiscard]] bool is_closed() const { return is_closed_; }
-  [[nodiscard]] bool is_new() const { return is_new_; }
   /// Returns the number of sessions that have expired in this round, as the event loop knows.
   [[nodiscard]] unsigned expiries() const { return expiries_; }
   [[nodiscard]] bool has_lost_session() const { return expiries_ != 0 || is_closed_; }
@@ -99,7 +98,6 @@ class audit_client {
   bool has_outage_ = false;
   bool is_expelled_ = false;
   bool is_closed_ = false;
-  bool is_new_ = true;
   std::shared_ptr<counting_invoker> counted_;
   listening of_leader_;
 };

@@ -91,18 +91,11 @@ class reads_drill {
     expect_latest("a reader may read", consistency::local);
     cluster_.value_of(rules.revoke("t3", ""), "a revocation");
     context().wait(200 * millisecond);
-    cluster_.expect_status(
-        "a read",
-        cluster_.finish(of_reader_.get(consistency::local)).status(),
-        absl::StatusCode::kPermissionDenied,
-        "");
+    expect_denied("a read", cluster_.finish(of_reader_.get(consistency::local)).status());
     use_rules_by_key(rules);
   }
 
   void use_rules_by_key(const access_control& rules) const {
-    const auto expect_denied = [this](const char* what, const absl::Status& got) {
-      cluster_.expect_status(what, got, absl::StatusCode::kPermissionDenied, "");
-    };
     const atomix::store<> of_owner{writer_.shared_session(), "keys"};
     const atomix::store<> of_tenant{reader_.shared_session(), "keys"};
     const lease_id foreign = cluster_.value_of(of_owner.grant(std::chrono::hours{1}), "a lease");
@@ -181,6 +174,9 @@ class reads_drill {
         cluster_.finish(of_reader_.get(level)).status(),
         absl::StatusCode::kUnavailable,
         words);
+  }
+  void expect_denied(const char* what, const absl::Status& got) const {
+    cluster_.expect_status(what, got, absl::StatusCode::kPermissionDenied);
   }
   void stop_voters() const {
     for (std::size_t i = 0; i < cluster_.size(); ++i)

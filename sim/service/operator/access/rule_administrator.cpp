@@ -101,11 +101,8 @@ void rule_administrator::use_store() {
 
 // Starts a client with a tenant's certificate, which sends a command in the administrator's name.
 void rule_administrator::start_impostor() {
-  const auto options = [this] {
-    actors::session_options made = client_options_for(context_.cluster);
-    made.calls_for_others = true;
-    return made;
-  }();
+  actors::session_options options = client_options_for(context_.cluster);
+  options.calls_for_others = true;
   const std::string& name = tenants_.front().principal();
   impostor_ = std::make_unique<standalone_client>(context_, options, name);
   const auto disguised = impostor_->session().on_behalf_of(administrator_name);

@@ -3,8 +3,6 @@
 
 #include "sim/world/plans/fault_details.hpp"
 
-#include <absl/strings/str_cat.h>
-
 namespace atomix::sim {
 namespace {
 

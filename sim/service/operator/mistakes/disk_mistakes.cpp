@@ -10,7 +10,6 @@
 #include <absl/strings/str_cat.h>
 #include <absl/strings/substitute.h>
 
-#include <algorithm>
 #include <utility>
 
 namespace atomix::sim {

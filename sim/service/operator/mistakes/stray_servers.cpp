@@ -9,8 +9,6 @@
 #include <absl/strings/str_cat.h>
 #include <absl/strings/substitute.h>
 
-#include <utility>
-
 namespace atomix::sim {
 
 void stray_servers::join(const fault& f) {

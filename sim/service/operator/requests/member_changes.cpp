@@ -132,8 +132,7 @@ bool member_changes::are_replicas_the_voters() const {
 }
 
 void member_changes::await_members() {
-  for (std::size_t i = 0; i < context_.cluster.replicas(); ++i)
-    if (!context_.faults.in_core(i)) return;
+  if (!context_.faults.are_all_in_core()) return;
   if (context_.wait_until([this] { return are_replicas_the_voters(); }, time_to_change_members))
     return;
   const raft::configuration now = context_.committed_members();

@@ -6,7 +6,6 @@
 #include "sim/service/operator/requests/admin_client.hpp"
 
 #include <memory>
-#include <optional>
 #include <vector>
 
 namespace atomix::sim {

@@ -11,8 +11,6 @@
 
 #include <absl/strings/str_cat.h>
 
-#include <utility>
-
 namespace atomix::sim {
 namespace {
 
