@@ -32,8 +32,7 @@ void client_history::session_changed(std::size_t session, session_id id, session
 }
 
 std::string client_history::oldest_pending_call() const {
-  const auto open = std::find_if(
-      calls_.begin(), calls_.end(), [](const recorded_call& c) { return !c.returned; });
+  const auto open = std::ranges::find(calls_, false, &recorded_call::returned);
   if (open == calls_.end()) return {};
   return absl::Substitute(
       "; oldest call: $0 for $1, since $2",

@@ -40,6 +40,10 @@ bool may_wait_anew(const recorded_call& call, const recorded_session& session, s
          && std::ranges::any_of(session.states, interrupts);
 }
 
+history_violation violation_by_replicas(const char* check, const std::string& sentence) {
+  return {check, sentence, "replicas", {}};
+}
+
 }  // namespace
 
 // Log time stands still without entries: the leader writes one when something is due.
@@ -53,15 +57,13 @@ void fault_free_checks::follow(
   const auto left_ms = due->value() - std::min(due->value(), last.entry.time.value());
   const sim_time since = last.at + std::min(left_ms, far_ms) * millisecond;
   if (!quiet_.is_too_long(since, next, punctuality)) return;
-  found_.push_back(
-      {"deadlines",
-       absl::StrFormat(
-           "no entry followed index %d until %s, although a timeout was due at %s",
-           last.entry.id.index.value(),
-           show_time(std::min(next, quiet_.end)),
-           show_time(std::max(since, quiet_.begin))),
-       "replicas",
-       {}});
+  found_.push_back(violation_by_replicas(
+      "deadlines",
+      absl::StrFormat(
+          "no entry followed index %d until %s, although a timeout was due at %s",
+          last.entry.id.index.value(),
+          show_time(std::min(next, quiet_.end)),
+          show_time(std::max(since, quiet_.begin)))));
 }
 
 // One wrong clock must not reach the log. A leader whose monotonic clock leaps may be ahead by some
@@ -75,14 +77,12 @@ void fault_free_checks::check_time_of_day(const committed_entry& last) {
     return;
   const std::uint64_t true_ms = time_of_day_ms_at(last.at);
   if (body.time_of_day().ms() <= true_ms + error_ms_max) return;
-  found_.push_back(
-      {"log time",
-       absl::StrFormat(
-           "the time of day at index %d is %d s ahead of the majority's clocks",
-           last.entry.id.index.value(),
-           (body.time_of_day().ms() - true_ms) / 1000),
-       "replicas",
-       {}});
+  found_.push_back(violation_by_replicas(
+      "log time",
+      absl::StrFormat(
+          "the time of day at index %d is %d s ahead of the majority's clocks",
+          last.entry.id.index.value(),
+          (body.time_of_day().ms() - true_ms) / 1000)));
 }
 
 // An awaited time of day must be logged in time, however long the cluster was without a leader.
@@ -95,14 +95,12 @@ void fault_free_checks::follow_time_of_day(
   const sim_time since =
       std::max(awaited_since_, (due_ms + time_of_day_error_ms_max) * millisecond);
   if (!quiet_.is_too_long(since, next, promptness)) return;
-  found_.push_back(
-      {"deadlines",
-       absl::StrFormat(
-           "no entry had the time of day until %s, although a task was due at %s",
-           show_time(std::min(next, quiet_.end)),
-           show_time(since)),
-       "replicas",
-       {}});
+  found_.push_back(violation_by_replicas(
+      "deadlines",
+      absl::StrFormat(
+          "no entry had the time of day until %s, although a task was due at %s",
+          show_time(std::min(next, quiet_.end)),
+          show_time(since))));
 }
 
 // Until the leader is struck, followers learn the log time from it, even if nothing is written.
@@ -114,16 +112,14 @@ void fault_free_checks::follow_time(const committed_entry& last, const committed
   const std::uint64_t least_ms = (quiet_.blow - since - punctuality) / millisecond;
   const std::uint64_t passed_ms = e.entry.time.value() - last.entry.time.value();
   if (passed_ms + least_ms / 100 >= least_ms) return;
-  found_.push_back(
-      {"log time",
-       absl::StrFormat(
-           "term %d begins %d ms after the entry before, which was committed %d ms before its "
-           "leader failed",
-           e.entry.id.term.value(),
-           passed_ms,
-           least_ms),
-       "replicas",
-       {}});
+  found_.push_back(violation_by_replicas(
+      "log time",
+      absl::StrFormat(
+          "term %d begins %d ms after the entry before, which was committed %d ms before its "
+          "leader failed",
+          e.entry.id.term.value(),
+          passed_ms,
+          least_ms)));
 }
 
 void fault_free_checks::check_calls() {

@@ -21,12 +21,8 @@ using queue_element = std::pair<std::string, std::string>;  // the queue's name,
 
 template <class Command>
 std::optional<Command> queue_command_in(const recorded_call& call) {
-  const std::string tag = resources::encode_op<queue_machine::commands>(Command{});
   if (call.is_query || call.resource.type != queue_machine::type_name) return std::nullopt;
-  Command command;
-  if (!call.operation.starts_with(tag)) return std::nullopt;
-  if (!command.ParseFromString(call.operation.substr(tag.size()))) return std::nullopt;
-  return command;
+  return resources::decode_as<queue_machine::commands, Command>(call.operation);
 }
 
 template <class Command, class Reply>

@@ -98,15 +98,9 @@ class events_of_session {
         continue;
       // A query at some index saw that entry, too.
       const index_t end = call.is_query ? call.index.next() : call.index;
-      const auto due = std::lower_bound(
-          due_.events.begin(), due_.events.end(), end, [](const auto& e, index_t index) {
-            return e.index < index;
-          });
-      const auto came = std::lower_bound(
-          heard_.events.begin(),
-          heard_.events.end(),
-          call.return_order,
-          [](const auto& e, std::uint64_t order) { return e.order < order; });
+      const auto due = std::ranges::lower_bound(due_.events, end, {}, &reference_event::index);
+      const auto came =
+          std::ranges::lower_bound(heard_.events, call.return_order, {}, &recorded_event::order);
       const auto count_due = due - due_.events.begin();
       const auto count_came = came - heard_.events.begin();
       const bool all_came = count_came >= count_due || around_.frames == frame_order::may_break;
@@ -129,8 +123,7 @@ class events_of_session {
   // Checks that every event had a listener. Otherwise the cluster keeps and sends events for
   // nothing.
   void check_wanted() {
-    const auto idle = std::find_if(
-        heard_.events.begin(), heard_.events.end(), [](const auto& e) { return !e.wanted; });
+    const auto idle = std::ranges::find(heard_.events, false, &recorded_event::wanted);
     if (idle == heard_.events.end()) return;
     object(
         absl::StrFormat(

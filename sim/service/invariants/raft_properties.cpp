@@ -9,7 +9,6 @@
 #include <absl/strings/str_format.h>
 
 #include <algorithm>
-#include <string_view>
 #include <utility>
 #include <variant>
 

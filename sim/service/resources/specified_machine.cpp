@@ -20,13 +20,12 @@ namespace {
 using resources::task;
 using resources::task_kind;
 
-const task* command_of(const std::vector<task>& tasks) {
-  const bool has_one = !tasks.empty() && tasks.back().kind == task_kind::command;
-  return has_one ? &tasks.back() : nullptr;
+bool last_is(const std::vector<task>& tasks, task_kind kind) {
+  return !tasks.empty() && tasks.back().kind == kind;
 }
 
-bool removes(const std::vector<task>& tasks) {
-  return !tasks.empty() && tasks.back().kind == task_kind::deleted;
+const task* command_of(const std::vector<task>& tasks) {
+  return last_is(tasks, task_kind::command) ? &tasks.back() : nullptr;
 }
 
 // Returns the version that added `command` to a type of the catalog.
@@ -68,21 +67,22 @@ specified_machine::specified_machine(
 
 resources::batch_results specified_machine::run(
     resources::clock_mark mark, std::vector<task> tasks) {
-  if (!tasks.empty() && tasks.back().kind == task_kind::upgraded) version_ = tasks.back().version;
+  if (last_is(tasks, task_kind::upgraded)) version_ = tasks.back().version;
   const auto clock = std::make_shared<const std::vector<resources::clock_mark>>(1, mark);
   const resources::batch work{clock, std::move(tasks)};
   const std::vector<task>& asked = work.tasks;
+  const bool removes = last_is(asked, task_kind::deleted);
   auto results = machine_->run(work);
   deadline_ = results.next_deadline;
   if (plain_ != nullptr) {
     compare(mark, command_of(asked), results, run_plain(work));
-    if (!removes(asked)) compare_state(mark);
+    if (!removes) compare_state(mark);
   }
   if (specification_ == nullptr) return results;
   compare(mark, command_of(asked), results, specified(mark, asked));
-  if (removes(asked) && results.retired_revision != specification_->retired_revision())
+  if (removes && results.retired_revision != specification_->retired_revision())
     object("leaves another revision to later stores than its specification");
-  if (removes(asked)) return results;
+  if (removes) return results;
   compare_state(mark);
   const auto other = specification_->next_deadline();
   if (other && (!deadline_ || *other < *deadline_)) deadline_ = other;
@@ -121,10 +121,9 @@ specified_machine::done specified_machine::specified(
                      ? specified_answer{absl::StatusCode::kInvalidArgument, {}}
                      : specification_->command(c->session, operation);
   }
-  if (removes(tasks)) specification_->remove();
-  if (!tasks.empty() && tasks.back().kind == task_kind::upgraded)
-    specification_->upgrade_to(version_);
-  if (!tasks.empty() && tasks.back().kind == task_kind::time_of_day)
+  if (last_is(tasks, task_kind::deleted)) specification_->remove();
+  if (last_is(tasks, task_kind::upgraded)) specification_->upgrade_to(version_);
+  if (last_is(tasks, task_kind::time_of_day))
     specification_->tell_time_of_day(tasks.back().time_of_day_ms);
   all.events = specification_->take_events();
   sort_by_session(all.events);

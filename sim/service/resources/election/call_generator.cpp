@@ -10,6 +10,7 @@
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 namespace atomix {
@@ -34,11 +35,16 @@ class election_calls : public calls_of<election, resources::election::machine> {
   using calls_of::calls_of;
 
   void unbind() override {
+    hears_of_loss_.cancel();
     belief_.reset();
     calls_of::unbind();
   }
 
  protected:
+  void listen_for_loss(const std::function<void(index_t)>& lost) {
+    hears_of_loss_ = it().on_lost(lost);
+  }
+
   void believe_in(index_t epoch, call_moment asked) {
     if (is_bound()) belief_ = believe(it().leadership(epoch), {asked});
   }
@@ -63,6 +69,7 @@ class election_calls : public calls_of<election, resources::election::machine> {
 
  private:
   std::shared_ptr<belief> belief_;  // the belief in the last leadership; kept after its end
+  listening hears_of_loss_;
 };
 
 /// All clients run for one leadership. Two clients must never believe that they lead at once, and
@@ -73,13 +80,9 @@ class contended_election final : public election_calls {
 
   void bind(const std::shared_ptr<invoker>& session) override {
     calls_of::bind(session);
-    hears_of_loss_ = it().on_lost([this](index_t epoch) { lost(epoch); });
+    listen_for_loss([this](index_t epoch) { lost(epoch); });
     enters_again_ = false;
     next_session();
-  }
-  void unbind() override {
-    hears_of_loss_.cancel();
-    election_calls::unbind();
   }
   void next_session() override {
     forget();
@@ -186,7 +189,6 @@ class contended_election final : public election_calls {
   }
 
   exclusive_grant grant_;
-  listening hears_of_loss_;
   bool resigned_ = false;          // the client has resigned, or tried to
   std::optional<index_t> former_;  // the last epoch that the client has resigned
   index_t last_won_;
@@ -209,11 +211,7 @@ class shared_election final : public election_calls {
     calls_of::bind(session);
     candidate_.reset();
     told_.reset();
-    hears_of_loss_ = it().on_lost([this](index_t /*epoch*/) { candidate_.reset(); });
-  }
-  void unbind() override {
-    hears_of_loss_.cancel();
-    election_calls::unbind();
+    listen_for_loss([this](index_t /*epoch*/) { candidate_.reset(); });
   }
 
   void call(prng& chance) override {
@@ -294,7 +292,6 @@ class shared_election final : public election_calls {
 
   std::optional<std::string> candidate_;  // the candidacy of the handle that is kept
   std::optional<last_candidacy> told_;
-  listening hears_of_loss_;
   std::uint64_t runs_ = 0;
 };
 

@@ -170,8 +170,7 @@ class election_specification final : public specification_with_listeners<
     return reply;
   }
   [[nodiscard]] std::vector<candidate>::const_iterator place_of(session_id session) const {
-    return std::find_if(
-        race_.begin(), race_.end(), [&](const candidate& c) { return c.session == session; });
+    return std::ranges::find(race_, session, &candidate::session);
   }
 
   std::vector<candidate> race_;  // in the order of entering; the first one leads

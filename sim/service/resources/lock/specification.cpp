@@ -98,8 +98,7 @@ class lock_specification final
 
   specified_answer apply(session_id from, const lock_proto::Acquire& m) {
     make_temporary_if(m.temporary());
-    const bool waits = std::any_of(
-        line_.begin(), line_.end(), [&](const request& r) { return r.session == from; });
+    const bool waits = std::ranges::find(line_, from, &request::session) != line_.end();
     if (waits || holds(from)) return refused(absl::StatusCode::kFailedPrecondition);
     request r{from, m.handle(), index(), std::nullopt};
     lock_proto::Asked reply;

@@ -113,9 +113,7 @@ class multimap_specification final : public specification_with_listeners<
     return yes(find(m.key(), m.value()) != entries_.size());
   }
   [[nodiscard]] specified_answer ask(const multimap_proto::ContainsValue& m) const {
-    return yes(std::any_of(entries_.begin(), entries_.end(), [&](const entry& e) {
-      return e.value == m.value();
-    }));
+    return yes(std::ranges::find(entries_, m.value(), &entry::value) != entries_.end());
   }
   [[nodiscard]] specified_answer ask(const multimap_proto::GetSize& m) const {
     return count(

@@ -97,8 +97,7 @@ class set_specification final : public specification_with_listeners<
     tell_listeners(event);
   }
   [[nodiscard]] bool has(const std::string& bytes) const {
-    return std::any_of(
-        elements_.begin(), elements_.end(), [&](const element& e) { return e.bytes == bytes; });
+    return std::ranges::find(elements_, bytes, &element::bytes) != elements_.end();
   }
 
   std::vector<element> elements_;  // in the order in which they were last added

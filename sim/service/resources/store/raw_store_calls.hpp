@@ -7,7 +7,6 @@
 #include "resources/store/remote.hpp"
 
 #include <cstdint>
-#include <functional>
 
 namespace atomix::sim {
 
