@@ -25,7 +25,7 @@ std::uint64_t draw_step(prng& chance, std::uint64_t least, std::uint64_t factor,
 
 std::vector<std::uint64_t> knob_values(const cluster_options& o) {
   std::vector<std::uint64_t> values;
-  each_knob(o, [&](const char*, const auto& number) { values.push_back(number); });
+  each_knob(o, [&](const number_field&, const auto& number) { values.push_back(number); });
   return values;
 }
 
@@ -42,7 +42,7 @@ bool are_sound(const cluster_options& o) {
 void make_usual(cluster_options& o, std::size_t which) {
   const std::vector<std::uint64_t> usual = knob_values(cluster_options{});
   std::size_t at = 0;
-  each_knob(o, [&]<class Number>(const char*, Number& number) {
+  each_knob(o, [&]<class Number>(const number_field&, Number& number) {
     if (at == which) number = static_cast<Number>(usual[at]);
     ++at;
   });

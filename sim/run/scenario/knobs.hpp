@@ -15,53 +15,73 @@
 namespace atomix::sim {
 
 inline constexpr std::uint64_t segment_bytes_min = 4U << 10U;
+inline constexpr std::uint64_t no_limit = ~std::uint64_t{0};
+inline constexpr sim_duration duration_max = 2'592'000 * second;  ///< 30 days
+inline constexpr std::uint64_t computers_max = 9;  ///< the most replicas, and the most clients
 
-/// Calls `visit(name, number)` for each knob, always in this order.
+enum class presence : std::uint8_t {
+  needed,    ///< every release writes the field
+  optional,  ///< files of earlier releases lack the field; the default applies
+};
+
+/// A number in a scenario file. Its range is somewhat wider than what runs draw, because files may
+/// be written by hand. Beyond it, runs would report false violations.
+struct number_field {
+  const char* name;
+  std::uint64_t least;
+  std::uint64_t most;
+  presence when = presence::optional;
+};
+
+/// Calls `visit(field, number)` for each knob, always in this order.
 template <class Options, class Visit>
 void each_knob(Options& o, Visit visit) {
-  visit("election_ticks", o.timing.election_ticks);
-  visit("heartbeat_ticks", o.timing.heartbeat_ticks);
-  visit("append_bytes_max", o.timing.append_bytes_max);
-  visit("inflight_bytes_max", o.timing.inflight_bytes_max);
-  visit("cache_bytes_max", o.timing.cache_bytes_max);
-  visit("session_timeout_ms", o.session_timeout_ms);
-  visit("segment_bytes", o.segment_bytes);
-  visit("replies_max", o.sessions.replies_max);
-  visit("events_max", o.sessions.events_max);
-  visit("calls_bytes_max", o.calls_bytes_max);
-  visit("frame_bytes_max", o.frame_bytes_max);
-  visit("earlier_term", o.before.term);
-  visit("earlier_ms", o.before.time_ms);
-  visit("untold", o.untold);
-  visit("format_1", o.format_1);
-  visit("blank", o.blank);
-  visit("older_programs", o.older_programs);
-  visit("starts_until_cut", o.starts_until_cut);
-  visit("grain_ns", o.grain);
-  visit("step_ns", o.step);
-  visit("clients_reopen", o.clients_reopen);
-  visit("snapshot_bytes", o.snapshot_bytes);
-  visit("slice_bytes", o.slice_bytes);
-  visit("part_bytes", o.part_bytes);
-  visit("container_entries", o.container_entries);
-  visit("tiny_limits", o.tiny_limits);
-  visit("storage_steps", o.storage_steps);
-  visit("core_rounds", o.core_rounds);
-  visit("scripted_drill", o.scripted_drill);
-  visit("older_types", o.older_types);
-  visit("upgrade_ms", o.upgrade_ms);
-  visit("rollbacks", o.rollbacks);
-  visit("finish", o.finish);
-  visit("compare_ms", o.compare_ms);
-  visit("compared_bytes", o.compared_bytes);
-  visit("machine_thread", o.machine_thread);
-  visit("access_rules", o.access_rules);
-  visit("member_readers", o.member_readers);
-  visit("audit_rounds", o.audit_rounds);
-  visit("scrub_ms", o.scrub_ms);
-  visit("quiet_rounds", o.quiet_rounds);
-  visit("balance_options", o.balance_options);
-  visit("storage_cuts", o.storage_cuts);
+  constexpr std::uint64_t all_replicas = (1U << computers_max) - 1;
+  constexpr std::uint64_t duration_max_ms = duration_max / millisecond;
+  visit({"election_ticks", 5, 200, presence::needed}, o.timing.election_ticks);
+  visit({"heartbeat_ticks", 1, 100, presence::needed}, o.timing.heartbeat_ticks);
+  visit({"append_bytes_max", 0, no_limit, presence::needed}, o.timing.append_bytes_max);
+  visit({"inflight_bytes_max", 0, no_limit, presence::needed}, o.timing.inflight_bytes_max);
+  visit({"cache_bytes_max", 0, no_limit, presence::needed}, o.timing.cache_bytes_max);
+  // Sessions must expire within the calm end.
+  visit({"session_timeout_ms", 500, 20'000, presence::needed}, o.session_timeout_ms);
+  visit({"segment_bytes", segment_bytes_min, 1U << 30U}, o.segment_bytes);
+  visit({"replies_max", 1, no_limit}, o.sessions.replies_max);
+  visit({"events_max", 4, no_limit}, o.sessions.events_max);
+  visit({"calls_bytes_max", 1U << 10U, no_limit}, o.calls_bytes_max);
+  visit({"frame_bytes_max", 0, no_limit}, o.frame_bytes_max);
+  visit({"earlier_term", 0, (std::uint64_t{1} << 62U) - 1}, o.before.term);
+  visit({"earlier_ms", 0, (std::uint64_t{1} << 62U) - 1}, o.before.time_ms);
+  visit({"untold", 0, all_replicas}, o.untold);
+  visit({"format_1", 0, 1}, o.format_1);
+  visit({"blank", 0, 1}, o.blank);
+  visit({"older_programs", 0, all_replicas}, o.older_programs);
+  visit({"starts_until_cut", 0, no_limit}, o.starts_until_cut);
+  visit({"grain_ns", 1, 5 * millisecond}, o.grain);
+  visit({"step_ns", 0, 200 * microsecond}, o.step);
+  visit({"clients_reopen", 0, 1}, o.clients_reopen);
+  visit({"snapshot_bytes", 0, std::uint64_t{1} << 62U}, o.snapshot_bytes);
+  visit({"slice_bytes", 0, 1U << 20U}, o.slice_bytes);
+  visit({"part_bytes", 0, 1U << 20U}, o.part_bytes);
+  visit({"container_entries", 0, 10'000}, o.container_entries);
+  visit({"tiny_limits", 0, 1}, o.tiny_limits);
+  visit({"storage_steps", 0, 10'000}, o.storage_steps);
+  visit({"core_rounds", 0, 100'000}, o.core_rounds);
+  visit({"scripted_drill", 0, drill_of_reads}, o.scripted_drill);
+  visit({"older_types", 0, 1}, o.older_types);
+  visit({"upgrade_ms", 1, duration_max_ms}, o.upgrade_ms);
+  visit({"rollbacks", 0, all_replicas}, o.rollbacks);
+  visit({"finish", finish_soon, finish_never}, o.finish);
+  visit({"compare_ms", 50, duration_max_ms}, o.compare_ms);
+  visit({"compared_bytes", 1, 4U << 20U}, o.compared_bytes);
+  visit({"machine_thread", 0, 1}, o.machine_thread);
+  visit({"access_rules", 0, shared_certificate}, o.access_rules);
+  visit({"member_readers", 0, 511}, o.member_readers);
+  visit({"audit_rounds", 0, 1'000}, o.audit_rounds);
+  visit({"scrub_ms", 0, duration_max_ms}, o.scrub_ms);
+  visit({"quiet_rounds", 0, 1}, o.quiet_rounds);
+  visit({"balance_options", 0, all_replicas}, o.balance_options);
+  visit({"storage_cuts", 0, 1}, o.storage_cuts);
 }
 
 [[nodiscard]] std::vector<std::uint64_t> knob_values(const cluster_options& o);

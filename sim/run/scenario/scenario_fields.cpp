@@ -4,7 +4,6 @@
 #include "actors/config/json_shape.hpp"
 #include "sim/checker/history/brief.hpp"
 #include "sim/checker/history/utf8.hpp"
-#include "sim/run/scenario/knobs.hpp"
 #include "sim/world/engine/time.hpp"
 #include "sim/world/plans/run_hosts.hpp"
 
@@ -15,72 +14,25 @@
 #include <cmath>
 #include <optional>
 #include <stdexcept>
+#include <vector>
 
 namespace atomix::sim {
 namespace {
 
 using nlohmann::json;
 
-constexpr std::uint64_t no_limit = ~std::uint64_t{0};
 constexpr std::uint64_t ppm_max = 1'000'000;
-constexpr sim_duration duration_max = 2'592'000 * second;  // 30 days
-constexpr std::uint64_t computers_max = 9;  // the most replicas, and the most clients
 constexpr std::uint64_t all_hosts = bits_of(0, 2 * computers_max + user_nodes_max);
 constexpr presence needed = presence::needed;
 constexpr presence may_be_absent = presence::optional;
 
-// The ranges are somewhat wider than what runs draw, because files may be written by hand. Beyond
-// them, runs would report false violations.
+// All but the knobs.
 constexpr number_field number_fields[] = {
     {"format", 0, 1'000, needed},
     {"seed", 0, no_limit, needed},
     {"time_ns", 0, duration_max, needed},
     {"replicas", 1, computers_max, needed},
     {"clients", 1, computers_max, needed},
-    {"election_ticks", 5, 200, needed},
-    {"heartbeat_ticks", 1, 100, needed},
-    {"append_bytes_max", 0, no_limit, needed},
-    {"inflight_bytes_max", 0, no_limit, needed},
-    {"cache_bytes_max", 0, no_limit, needed},
-    // Sessions must expire within the calm end.
-    {"session_timeout_ms", 500, 20'000, needed},
-    {"segment_bytes", segment_bytes_min, 1U << 30U, may_be_absent},
-    {"replies_max", 1, no_limit, may_be_absent},
-    {"events_max", 4, no_limit, may_be_absent},
-    {"calls_bytes_max", 1U << 10U, no_limit, may_be_absent},
-    {"frame_bytes_max", 0, no_limit, may_be_absent},
-    {"earlier_term", 0, (std::uint64_t{1} << 62U) - 1, may_be_absent},
-    {"earlier_ms", 0, (std::uint64_t{1} << 62U) - 1, may_be_absent},
-    {"untold", 0, (1U << computers_max) - 1, may_be_absent},
-    {"format_1", 0, 1, may_be_absent},
-    {"blank", 0, 1, may_be_absent},
-    {"older_programs", 0, (1U << computers_max) - 1, may_be_absent},
-    {"starts_until_cut", 0, no_limit, may_be_absent},
-    {"grain_ns", 1, 5 * millisecond, may_be_absent},
-    {"step_ns", 0, 200 * microsecond, may_be_absent},
-    {"clients_reopen", 0, 1, may_be_absent},
-    {"snapshot_bytes", 0, std::uint64_t{1} << 62U, may_be_absent},
-    {"slice_bytes", 0, 1U << 20U, may_be_absent},
-    {"part_bytes", 0, 1U << 20U, may_be_absent},
-    {"container_entries", 0, 10'000, may_be_absent},
-    {"tiny_limits", 0, 1, may_be_absent},
-    {"storage_steps", 0, 10'000, may_be_absent},
-    {"core_rounds", 0, 100'000, may_be_absent},
-    {"scripted_drill", 0, drill_of_reads, may_be_absent},
-    {"audit_rounds", 0, 1'000, may_be_absent},
-    {"older_types", 0, 1, may_be_absent},
-    {"upgrade_ms", 1, duration_max / millisecond, may_be_absent},
-    {"rollbacks", 0, (1U << computers_max) - 1, may_be_absent},
-    {"finish", finish_soon, finish_never, may_be_absent},
-    {"compare_ms", 50, duration_max / millisecond, may_be_absent},
-    {"compared_bytes", 1, 4U << 20U, may_be_absent},
-    {"scrub_ms", 0, duration_max / millisecond, may_be_absent},
-    {"quiet_rounds", 0, 1, may_be_absent},
-    {"machine_thread", 0, 1, may_be_absent},
-    {"access_rules", 0, shared_certificate, may_be_absent},
-    {"member_readers", 0, 511, may_be_absent},
-    {"balance_options", 0, (1U << computers_max) - 1, may_be_absent},
-    {"storage_cuts", 0, 1, may_be_absent},
     {"disk_model", 0, static_cast<std::uint64_t>(disk_model::ext4), may_be_absent},
     {"disk_noise", 0, no_limit, may_be_absent},
     // Clients allow for clocks that differ by a tenth (`session_lease`).
@@ -144,7 +96,7 @@ std::string describe_place(std::string_view text, std::size_t bytes_read) {
   const std::size_t name = before.substr(0, name_end).rfind('"') + 1;
   const number_field* const field = find_number_field(before.substr(name, name_end - name));
   if (field != nullptr && name >= begin)
-    absl::StrAppend(&place, "; ", std::string{field->name}, " must be ", range_of(*field));
+    absl::StrAppend(&place, "; ", field->name, " must be ", range_of(*field));
   return place;
 }
 
@@ -159,8 +111,14 @@ void check_shape(std::string_view text) {
 }  // namespace
 
 const number_field* find_number_field(std::string_view name) {
-  const auto* const found = std::ranges::find(number_fields, name, &number_field::name);
-  return found == std::end(number_fields) ? nullptr : found;
+  static const std::vector<number_field> all = [] {
+    std::vector<number_field> fields{std::begin(number_fields), std::end(number_fields)};
+    cluster_options any;
+    each_knob(any, [&fields](const number_field& knob, auto&) { fields.push_back(knob); });
+    return fields;
+  }();
+  const auto found = std::ranges::find(all, name, &number_field::name);
+  return found == all.end() ? nullptr : &*found;
 }
 
 scenario_fields::scenario_fields(const json& object, std::string place)

@@ -3,6 +3,8 @@
 /// would report false violations, or play something other than the file says.
 #pragma once
 
+#include "sim/run/scenario/knobs.hpp"
+
 #include <nlohmann/json.hpp>
 
 #include <cstdint>
@@ -12,17 +14,6 @@
 
 namespace atomix::sim {
 
-enum class presence : std::uint8_t {
-  needed,    ///< every release writes the field
-  optional,  ///< files of earlier releases lack the field; the default applies
-};
-
-struct number_field {
-  std::string_view name;
-  std::uint64_t least;
-  std::uint64_t most;
-  presence when;
-};
 /// Returns the numeric field with this name; null if there is none.
 [[nodiscard]] const number_field* find_number_field(std::string_view name);
 

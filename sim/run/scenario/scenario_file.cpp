@@ -36,7 +36,7 @@ void each_number(Scenario& s, Visit visit) {
   if (s.has_cluster()) {
     visit("replicas", s.cluster.replicas);
     visit("clients", s.cluster.clients);
-    each_knob(s.cluster, visit);
+    each_knob(s.cluster, [&](const number_field& knob, auto& number) { visit(knob.name, number); });
   } else {
     visit("grain_ns", s.cluster.grain);
     visit("step_ns", s.cluster.step);

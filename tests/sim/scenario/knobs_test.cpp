@@ -17,7 +17,7 @@ namespace {
 
 std::map<std::string, std::uint64_t> values_of(const cluster_options& o) {
   std::map<std::string, std::uint64_t> values;
-  each_knob(o, [&](const char* name, const auto& number) { values[name] = number; });
+  each_knob(o, [&](const number_field& knob, const auto& number) { values[knob.name] = number; });
   return values;
 }
 
