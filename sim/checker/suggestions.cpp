@@ -77,8 +77,7 @@ std::optional<other_reading> verdict_of_other_reading(
   const bool strict = answer == verdict::valid;
   const nil_result nil = strict ? nil_result::observed : nil_result::unobserved;
   if (h.nil == nil && h.failed_cas_observes == strict) return std::nullopt;
-  if (std::none_of(h.operations.begin(), h.operations.end(), may_be_read_otherwise))
-    return std::nullopt;
+  if (std::ranges::none_of(h.operations, may_be_read_otherwise)) return std::nullopt;
   h.nil = nil;
   h.failed_cas_observes = strict;
   const auto again = check(h, m, limits);

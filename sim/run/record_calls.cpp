@@ -214,9 +214,8 @@ class writer {
     std::vector<std::size_t> order(calls_.size());
     for (std::size_t i = 0; i < order.size(); ++i)
       order[i] = i;
-    std::stable_sort(order.begin(), order.end(), [&](std::size_t a, std::size_t b) {
-      return start_of(a) < start_of(b);
-    });
+    std::ranges::stable_sort(
+        order, [&](std::size_t a, std::size_t b) { return start_of(a) < start_of(b); });
     const std::size_t clients = clients_.empty() ? 0 : std::ranges::max(clients_) + 1;
     std::vector<std::vector<std::optional<ending>>> busy(clients);  // by client, by process
     for (const std::size_t i : order) {
@@ -241,7 +240,7 @@ class writer {
         placed[bar.object()].push_back(i);
     }
     for (auto& [object, calls] : placed) {
-      std::stable_sort(calls.begin(), calls.end(), [&](std::size_t a, std::size_t b) {
+      std::ranges::stable_sort(calls, [&](std::size_t a, std::size_t b) {
         return std::tie(moments_[a].index, moments_[a].rank)
                < std::tie(moments_[b].index, moments_[b].rank);
       });

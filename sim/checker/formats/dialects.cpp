@@ -120,7 +120,7 @@ class drain_expander {
     made_.push_back(std::move(op));
   }
   history renumbered() {
-    std::sort(moments_.begin(), moments_.end(), [](const timed_event& a, const timed_event& b) {
+    std::ranges::sort(moments_, [](const timed_event& a, const timed_event& b) {
       return std::tie(a.position, a.within) < std::tie(b.position, b.within);
     });
     std::vector<std::size_t> by_call;
@@ -150,8 +150,8 @@ history in_common_words(history h, history_format format, const read_options& op
   if (shows_keys(h)) split_keys(h);
   const auto& all = h.operations;
   const bool strict = format == history_format::console_log || format == history_format::flat
-                      || std::any_of(all.begin(), all.end(), is_from_our_programs);
-  const bool sees_nil = strict || std::any_of(all.begin(), all.end(), is_from_elle);
+                      || std::ranges::any_of(all, is_from_our_programs);
+  const bool sees_nil = strict || std::ranges::any_of(all, is_from_elle);
   h.nil = options.nil.value_or(sees_nil ? nil_result::observed : nil_result::unobserved);
   h.failed_cas_observes = options.failed_cas_observes.value_or(strict);
   return with_dequeues_for_drains(std::move(h));
@@ -159,10 +159,9 @@ history in_common_words(history h, history_format format, const read_options& op
 
 bool shows_keys(const history& h) {
   const auto& all = h.operations;
-  const bool all_pairs = std::all_of(all.begin(), all.end(), [](const operation& op) {
-    return !op.key && begins_with_a_name(pair_in(op.argument));
-  });
-  return all_pairs && std::any_of(all.begin(), all.end(), [](const operation& op) {
+  const bool all_pairs = std::ranges::all_of(
+      all, [](const operation& op) { return !op.key && begins_with_a_name(pair_in(op.argument)); });
+  return all_pairs && std::ranges::any_of(all, [](const operation& op) {
            return reads_a_key(op) || sets_a_key(op);
          });
 }

@@ -22,15 +22,14 @@ bool is_short(const value& v, int& parts) {
   constexpr std::size_t text_max = 64;
   if (--parts < 0) return false;
   const auto all_short = [&parts](const std::vector<value>& items) {
-    return std::all_of(
-        items.begin(), items.end(), [&](const value& item) { return is_short(item, parts); });
+    return std::ranges::all_of(items, [&](const value& item) { return is_short(item, parts); });
   };
   if (const auto* text = v.as<std::string>()) return text->size() <= text_max;
   if (const auto* word = v.as<keyword>()) return word->name.size() <= text_max;
   if (const auto* word = v.as<symbol>()) return word->name.size() <= text_max;
   if (const auto* tag = v.as<tagged>()) return tag->tag.size() <= text_max && all_short(tag->items);
   if (const auto* map = v.as<dictionary>()) {
-    return std::all_of(map->entries.begin(), map->entries.end(), [&](const auto& entry) {
+    return std::ranges::all_of(map->entries, [&](const auto& entry) {
       return is_short(entry.first, parts) && is_short(entry.second, parts);
     });
   }
@@ -278,8 +277,8 @@ absl::Status edn_reader::read_escape(std::string& text) {
   }
   const char name = in_.take();
   if (name != 'u') {
-    const auto found = std::find_if(
-        known.begin(), known.end(), [name](const auto& escape) { return escape.first == name; });
+    const auto found =
+        std::ranges::find_if(known, [name](const auto& escape) { return escape.first == name; });
     text += found == known.end() ? name : found->second;
     return absl::OkStatus();
   }

@@ -80,10 +80,9 @@ class flat_reader {
 
   // Builds the history in place, so that a long one does not need twice its memory.
   history take() {
-    std::sort(
-        moments_.begin(), moments_.end(), [](const call_or_return& a, const call_or_return& b) {
-          return std::tie(a.time, a.returns, a.number) < std::tie(b.time, b.returns, b.number);
-        });
+    std::ranges::sort(moments_, [](const call_or_return& a, const call_or_return& b) {
+      return std::tie(a.time, a.returns, a.number) < std::tie(b.time, b.returns, b.number);
+    });
     for (std::size_t position = 0; position < moments_.size(); ++position) {
       operation& op = operations_[moments_[position].number];
       (moments_[position].returns ? op.ret : op.call) = position;

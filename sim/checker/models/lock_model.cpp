@@ -77,9 +77,8 @@ class lock_model final : public model {
     for (std::size_t i = 0; i < p.size(); ++i)
       if (p.at(i).f == words_.acquire && token_of(p.at(i)) != nullptr) by_return.push_back(i);
     const std::vector<std::size_t> by_call = by_return;
-    std::sort(by_return.begin(), by_return.end(), [&p](std::size_t a, std::size_t b) {
-      return p.at(a).ret < p.at(b).ret;
-    });
+    std::ranges::sort(
+        by_return, [&p](std::size_t a, std::size_t b) { return p.at(a).ret < p.at(b).ret; });
     const operation* highest = nullptr;
     std::size_t next = 0;
     for (const std::size_t i : by_call) {
@@ -123,7 +122,7 @@ class lock_model final : public model {
       const auto may_give_back = [&](const operation* release) {
         return gives_back(*release, op);
       };
-      if (std::any_of(open.begin(), open.end(), may_give_back)) continue;
+      if (std::ranges::any_of(open, may_give_back)) continue;
       std::size_t to = operation::never;
       for (std::size_t j = i + 1; j < p.size() && to == operation::never; ++j)
         if (gives_back(p.at(j), op)) to = p.at(j).call;

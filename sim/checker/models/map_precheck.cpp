@@ -62,15 +62,13 @@ std::optional<counterexample> map_precheck::look_at(std::size_t i) const {
   // Whether the get's result can begin with `replacing`, with all missing appends before that.
   const auto explains = [&](const operation* replacing) {
     if (replacing->call > get.ret || !text->starts_with(begins(replacing))) return false;
-    return std::none_of(lost.begin(), lost.end(), [replacing](const operation* op) {
-      return op->call > replacing->ret;
-    });
+    return std::ranges::none_of(
+        lost, [replacing](const operation* op) { return op->call > replacing->ret; });
   };
-  if (std::any_of(replacing_.begin(), replacing_.end(), explains)) return std::nullopt;
-  const auto replaced =
-      std::find_if(replacing_.begin(), replacing_.end(), [&get](const operation* op) {
-        return op->known == certainty::ok && op->ret < get.call;
-      });
+  if (std::ranges::any_of(replacing_, explains)) return std::nullopt;
+  const auto replaced = std::ranges::find_if(replacing_, [&get](const operation* op) {
+    return op->known == certainty::ok && op->ret < get.call;
+  });
   const bool from_the_first = replaced == replacing_.end() && text->starts_with(begins(nullptr));
   if (from_the_first && lost.empty()) return std::nullopt;
   if (lost.empty()) {

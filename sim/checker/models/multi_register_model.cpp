@@ -59,8 +59,7 @@ class multi_register_model final : public model {
   [[nodiscard]] value initial() const override { return initial_; }
   [[nodiscard]] bool observes(const operation& op) const override {
     const auto& items = *op.argument.items();
-    return std::all_of(
-        items.begin(), items.end(), [](const value& v) { return is_read(*v.items()); });
+    return std::ranges::all_of(items, [](const value& v) { return is_read(*v.items()); });
   }
   [[nodiscard]] bool divides() const override { return true; }
   [[nodiscard]] std::vector<value> touches(const operation& op) const override {

@@ -79,8 +79,7 @@ std::vector<std::pair<const operation*, std::size_t>> queue_precheck::demands() 
       all.emplace_back(&op, way->second.in->call);
     }
   }
-  std::sort(
-      all.begin(), all.end(), [](const auto& a, const auto& b) { return a.second < b.second; });
+  std::ranges::sort(all, [](const auto& a, const auto& b) { return a.second < b.second; });
   return all;
 }
 
@@ -91,9 +90,8 @@ void queue_precheck::look_at_order() {
   std::vector<const passage*> ways;
   for (const auto& [v, way] : passages_)
     if (way.once && way.in != nullptr) ways.push_back(&way);
-  std::sort(ways.begin(), ways.end(), [](const passage* a, const passage* b) {
-    return a->in->ret < b->in->ret;
-  });
+  std::ranges::sort(
+      ways, [](const passage* a, const passage* b) { return a->in->ret < b->in->ret; });
   earlier before;
   auto next = ways.begin();
   for (const auto& [dequeue, since] : demands()) {

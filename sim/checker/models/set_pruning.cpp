@@ -49,7 +49,7 @@ std::vector<growing_set::seen_set> growing_set::reads() const {
     if (op.f == "read" && op.known == certainty::ok && !nothing_(op.result))
       reads.push_back({i, *as_set(op.result)});
   }
-  std::stable_sort(reads.begin(), reads.end(), [](const seen_set& a, const seen_set& b) {
+  std::ranges::stable_sort(reads, [](const seen_set& a, const seen_set& b) {
     return size_of(a.items) < size_of(b.items);
   });
   return reads;
@@ -108,8 +108,8 @@ std::vector<std::size_t> growing_set::with_silent_reads(const std::vector<placed
   for (std::size_t i = 0; i < part_.size(); ++i) {
     const operation& op = part_.at(i);
     if (op.f != "read" || !nothing_(op.result)) continue;
-    const auto later = std::find_if(
-        order.begin(), order.end(), [&](std::size_t n) { return operations[n].call > op.ret; });
+    const auto later =
+        std::ranges::find_if(order, [&](std::size_t n) { return operations[n].call > op.ret; });
     order.insert(later, part_.numbers[i]);
   }
   return order;
@@ -137,7 +137,7 @@ std::optional<decision> growing_set::decide() const {
       all.push_back({layer + 2, i});
     }
   }
-  std::sort(all.begin(), all.end(), [this](const placed& a, const placed& b) {
+  std::ranges::sort(all, [this](const placed& a, const placed& b) {
     return std::pair{a.layer, part_.at(a.i).call} < std::pair{b.layer, part_.at(b.i).call};
   });
   if (auto found = out_of_order(all)) return decision{.why_not = std::move(found)};
@@ -168,9 +168,8 @@ set_pruning::set_pruning(const part& p, const says_nothing& nothing) {
 
 bool set_pruning::possible(
     const std::vector<change>& changes, std::size_t position, std::size_t before) {
-  return std::any_of(changes.begin(), changes.end(), [&](const change& c) {
-    return c.ret >= position && c.call < before;
-  });
+  return std::ranges::any_of(
+      changes, [&](const change& c) { return c.ret >= position && c.call < before; });
 }
 
 bool set_pruning::refutes(const value& state, std::size_t position) const {

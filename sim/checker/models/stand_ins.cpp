@@ -37,9 +37,8 @@ bool stand_ins::is_session(std::uint64_t number) {
 bool stand_ins::equate(std::uint64_t own, std::uint64_t told) {
   if (told == 0) return false;  // 0 means "no place"
   if (is_session(own)) {
-    const auto others = std::any_of(sessions_.begin(), sessions_.end(), [&](const auto& known) {
-      return known.second == told && known.first != own;
-    });
+    const auto others = std::ranges::any_of(
+        sessions_, [&](const auto& known) { return known.second == told && known.first != own; });
     return !others && sessions_.try_emplace(own, told).first->second == told;
   }
   const auto above = places_.lower_bound(own);
@@ -51,8 +50,8 @@ bool stand_ins::equate(std::uint64_t own, std::uint64_t told) {
 }
 
 std::optional<std::uint64_t> stand_ins::place_told_as(std::uint64_t told) const {
-  const auto found = std::find_if(
-      places_.begin(), places_.end(), [told](const auto& known) { return known.second == told; });
+  const auto found =
+      std::ranges::find_if(places_, [told](const auto& known) { return known.second == told; });
   return found == places_.end() ? std::nullopt : std::optional{found->first};
 }
 
@@ -98,11 +97,10 @@ bool shows(const value& told, const value& own, stand_ins& known) {
   }
   if (const auto* all = own.as<dictionary>(); all != nullptr && !all->is_set) {
     const auto* some = told.as<dictionary>();
-    return some != nullptr
-           && std::all_of(some->entries.begin(), some->entries.end(), [&](const auto& each) {
-                const value* same = own.find(each.first);
-                return same != nullptr && shows(each.second, *same, known);
-              });
+    return some != nullptr && std::ranges::all_of(some->entries, [&](const auto& each) {
+             const value* same = own.find(each.first);
+             return same != nullptr && shows(each.second, *same, known);
+           });
   }
   if (const auto* number = told.as<std::int64_t>()) return own == value{std::to_string(*number)};
   const auto* items = own.items();

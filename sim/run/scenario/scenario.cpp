@@ -40,10 +40,9 @@ bool scenario::keeps_frames_in_order() const {
 fault_free_window scenario::fault_free_window_until(sim_time now) const {
   const std::optional<sim_time> over = faults.end();
   if (!over || network.lost_ppm != 0 || network.corrupt_ppm != 0) return {};
-  const bool majority_left =
-      std::all_of(faults.faults.begin(), faults.faults.end(), [&](const fault& f) {
-        return !f.lasting || spares_majority(f, cluster.replicas);
-      });
+  const bool majority_left = std::ranges::all_of(faults.faults, [&](const fault& f) {
+    return !f.lasting || spares_majority(f, cluster.replicas);
+  });
   if (!majority_left) return {};
   // The restarts of an upgrade are no part of the plan, and a rollback may come at any time.
   if (cluster.rollbacks != 0) return {};

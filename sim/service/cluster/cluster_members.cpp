@@ -45,7 +45,7 @@ bool cluster::can_spare_one() const {
   const raft::configuration& now = properties_.committed_under();
   return replicas_.size() >= 3 && !are_members_reserved_ && damage_due_ == 0 && now.outgoing.empty()
          && now.learners.empty() && now.voters.size() == replicas_.size()
-         && std::all_of(replicas_.begin(), replicas_.end(), [&](const auto& m) {
+         && std::ranges::all_of(replicas_, [&](const auto& m) {
               const bool knows_it = properties_.applied_by(m->number) >= properties_.committed_by();
               return now.voters.contains(m->number) && knows_it && !m->harm.current() && !m->lost
                      && !m->leaves_cluster && !m->is_removal_open && !is_mending(m->box.host());
@@ -165,9 +165,8 @@ void cluster::on_removed(std::size_t replica) {
 
 bool cluster::may_move(std::size_t replica) const {
   if (clients_.depends_on(replica)) return false;
-  const auto away = std::count_if(members_.begin(), members_.end(), [](const actors::member& m) {
-    return m.address.port != member_port;
-  });
+  const auto away = std::ranges::count_if(
+      members_, [](const actors::member& m) { return m.address.port != member_port; });
   return members_[replica].address.port != member_port
          || 2 * static_cast<std::size_t>(away + 1) < members_.size();
 }

@@ -72,10 +72,9 @@ class log_order_check {
       add(std::move(o));
     check_machines();
     check_claims();
-    std::stable_sort(
-        found_.begin(), found_.end(), [](const history_violation& a, const history_violation& b) {
-          return a.call.value_or(~std::size_t{0}) < b.call.value_or(~std::size_t{0});
-        });
+    std::ranges::stable_sort(found_, [](const history_violation& a, const history_violation& b) {
+      return a.call.value_or(~std::size_t{0}) < b.call.value_or(~std::size_t{0});
+    });
     if (found_.size() > findings_max) found_.resize(findings_max);
     return std::move(found_);
   }
@@ -287,7 +286,7 @@ class log_order_check {
     const auto at = [this](index_t index) {
       return log_[index.value() - 1].at;
     };
-    return std::count_if(s.given_up.begin(), s.given_up.end(), [&](index_t again) {
+    return std::ranges::count_if(s.given_up, [&](index_t again) {
       return at(again) > at(s.given_up.front()) + time_to_apply;
     });
   }

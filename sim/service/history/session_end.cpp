@@ -49,7 +49,7 @@ class end_of_session {
     const bool closed = !log_.ended.is_none() && !log_.expired;
     if (closed || log_.let_go || !s_.left || log_.kept_ms <= s_.left_ms + 1) return;
     const raft::entry& word = entries_[log_.kept.value() - 1].entry;
-    const bool went_on = std::any_of(entries_.begin(), entries_.end(), [&](const auto& c) {
+    const bool went_on = std::ranges::any_of(entries_, [&](const auto& c) {
       return c.entry.id.term == word.id.term && c.entry.time > later(word.time, time_to_close_ms);
     });
     if (!went_on || around_.frames != frame_order::kept) return;
@@ -97,7 +97,7 @@ class end_of_session {
   // A client that still trusts an expired session may believe that it holds what others were
   // granted.
   void check_answers(sim_time over) {
-    const auto heard = std::find_if(s_.calls.begin(), s_.calls.end(), [&](std::size_t position) {
+    const auto heard = std::ranges::find_if(s_.calls, [&](std::size_t position) {
       const recorded_call& call = book_.calls()[position];
       return call.ok() && call.returned_at > over + milliseconds_rounded;
     });
@@ -107,9 +107,8 @@ class end_of_session {
   }
 
   void check_belief(sim_time over) {
-    const auto later = std::find_if(s_.states.begin(), s_.states.end(), [&](const auto& each) {
-      return each.first > over + milliseconds_rounded;
-    });
+    const auto later = std::ranges::find_if(
+        s_.states, [&](const auto& each) { return each.first > over + milliseconds_rounded; });
     if (later == s_.states.begin()) return;
     const session_state believed = std::prev(later)->second;
     if (believed != session_state::connected && believed != session_state::suspended) return;

@@ -29,8 +29,8 @@ bool answers_ballot(const raft::effects& out, node_id to) {
   const auto is_answer = [to](const raft::outbound& m) {
     return m.to == to && std::holds_alternative<raft::vote_reply>(m.body);
   };
-  return std::any_of(out.urgent.begin(), out.urgent.end(), is_answer)
-         || std::any_of(out.after_save.begin(), out.after_save.end(), is_answer);
+  return std::ranges::any_of(out.urgent, is_answer)
+         || std::ranges::any_of(out.after_save, is_answer);
 }
 
 bool grants_vote(const raft::effects& out, node_id to) {
@@ -38,8 +38,7 @@ bool grants_vote(const raft::effects& out, node_id to) {
     const auto* reply = std::get_if<raft::vote_reply>(&m.body);
     return reply != nullptr && reply->granted && m.to == to;
   };
-  return std::any_of(out.urgent.begin(), out.urgent.end(), granted)
-         || std::any_of(out.after_save.begin(), out.after_save.end(), granted);
+  return std::ranges::any_of(out.urgent, granted) || std::ranges::any_of(out.after_save, granted);
 }
 
 std::string vote_words(const raft::vote_request& asked, const std::string& candidate) {
@@ -127,8 +126,8 @@ void quorum_properties::check_stepped_down(
     return id == now.self || (since != node.heard.end() && has_just_heard(now.self, since->second));
   };
   if (!is_majority(node.members, is_heard)) return;
-  const auto heard = std::count_if(
-      node.heard.begin(), node.heard.end(), [&](const auto& each) { return is_heard(each.first); });
+  const auto heard =
+      std::ranges::count_if(node.heard, [&](const auto& each) { return is_heard(each.first); });
   add("leader stickiness",
       absl::StrCat(
           "has just heard from ", heard, " others, but steps down in term ", node.term.value()),
@@ -243,9 +242,8 @@ void quorum_properties::check_pace(
   if (now.role != raft::role_name::pre_candidate) return void(node.asks = {});
   if (passed == nullptr) return;
   node.asks.ticks += passed->count;
-  const bool asks = std::any_of(out.urgent.begin(), out.urgent.end(), [](const auto& m) {
-    return std::holds_alternative<raft::vote_request>(m.body);
-  });
+  const bool asks = std::ranges::any_of(
+      out.urgent, [](const auto& m) { return std::holds_alternative<raft::vote_request>(m.body); });
   if (!asks) return;
   const std::uint64_t wait = std::exchange(node.asks.ticks, 0);
   const bool same = wait == std::exchange(node.asks.last, wait);

@@ -254,10 +254,8 @@ void quorum_properties::check_read(
     return id == self || (last != node.confirmed.end() && last->second > asked.rounds_begun);
   };
   if (is_majority(node.members, has_confirmed)) return;
-  const auto others =
-      std::count_if(node.confirmed.begin(), node.confirmed.end(), [&](const auto& each) {
-        return has_confirmed(each.first);
-      });
+  const auto others = std::ranges::count_if(
+      node.confirmed, [&](const auto& each) { return has_confirmed(each.first); });
   add("read index",
       absl::StrFormat(
           "answers a read without knowing that it still leads term %d: since the read arrived %d%s "

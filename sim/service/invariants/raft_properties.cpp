@@ -109,9 +109,8 @@ void raft_properties::stepped(
   if (committed() == before) return;
   // A step that changes the members may commit some entries under the old ones, and some under the
   // new.
-  const bool changes = std::any_of(saved.begin(), saved.end(), [](const raft::entry& e) {
-    return e.kind == raft::entry_kind::configuration;
-  });
+  const bool changes = std::ranges::any_of(
+      saved, [](const raft::entry& e) { return e.kind == raft::entry_kind::configuration; });
   if (changes) {
     committed_under_ = {};
   } else if (committed_under_.voters.empty() || committed_by_ != after.configured_by()) {

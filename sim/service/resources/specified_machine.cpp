@@ -40,9 +40,8 @@ resources::type_version first_version_with(std::string_view type, std::string_vi
 
 // Sorts events by session, because no session can observe the order between sessions.
 void sort_by_session(std::vector<specified_event>& events) {
-  std::stable_sort(events.begin(), events.end(), [](const auto& one, const auto& other) {
-    return one.to < other.to;
-  });
+  std::ranges::stable_sort(
+      events, [](const auto& one, const auto& other) { return one.to < other.to; });
 }
 
 std::string show_bytes(const std::string& bytes) {

@@ -40,8 +40,7 @@ fault_kind draw_kind(prng& chance, const std::set<fault_kind>& allowed) {
 /// Drops membership changes if some kind loses replicas permanently: the remaining majority could
 /// not admit new members.
 std::vector<fault_kind> that_go_together(std::vector<fault_kind> kinds) {
-  if (std::any_of(kinds.begin(), kinds.end(), costs_replicas))
-    std::erase_if(kinds, changes_members);
+  if (std::ranges::any_of(kinds, costs_replicas)) std::erase_if(kinds, changes_members);
   return kinds;
 }
 
@@ -138,7 +137,7 @@ bool fault_plan::has(fault_kind kind) const {
 }
 
 bool fault_plan::bends_clocks() const {
-  return std::any_of(faults.begin(), faults.end(), [](const fault& f) {
+  return std::ranges::any_of(faults, [](const fault& f) {
     return f.aim != fault_aim::hosts
            && (f.kind == fault_kind::clock_jump || f.kind == fault_kind::clock_rate);
   });

@@ -134,9 +134,8 @@ host_pairs blocked_by(
 std::optional<host_id> common_host(const host_pairs& pairs) {
   if (pairs.empty()) return std::nullopt;
   for (const host_id one : {pairs.front().first, pairs.front().second}) {
-    const bool in_all = std::all_of(pairs.begin(), pairs.end(), [one](const auto& pair) {
-      return pair.first == one || pair.second == one;
-    });
+    const bool in_all = std::ranges::all_of(
+        pairs, [one](const auto& pair) { return pair.first == one || pair.second == one; });
     if (in_all) return one;
   }
   return std::nullopt;

@@ -126,9 +126,8 @@ std::string hexadecimal(std::uint64_t number) {
 }
 
 std::string shell_word(const std::string& word) {
-  const bool is_plain = std::all_of(word.begin(), word.end(), [](char c) {
-    return is_alphanumeric(c) || absl::StrContains("_@%+=:,./-", c);
-  });
+  const bool is_plain = std::ranges::all_of(
+      word, [](char c) { return is_alphanumeric(c) || absl::StrContains("_@%+=:,./-", c); });
   if (is_plain && !word.empty()) return word;
   return absl::StrCat("'", absl::StrReplaceAll(word, {{"'", "'\\''"}}), "'");
 }

@@ -146,9 +146,8 @@ class group_specification final : public specification_with_listeners<
     return yes(true);
   }
   specified_answer apply(session_id from, const group_proto::Resign& m) {
-    const auto present = std::count_if(members_.begin(), members_.end(), [](const auto& each) {
-      return !each.second.session.is_none();
-    });
+    const auto present = std::ranges::count_if(
+        members_, [](const auto& each) { return !each.second.session.is_none(); });
     const auto id = own(from, m);
     if (!id || *id != leader_ || present < 2) return yes(false);
     members_[*id].candidate_since = index();
@@ -206,16 +205,15 @@ class group_specification final : public specification_with_listeners<
     for (const auto& [number, sent] : messages_) {
       if (sent.repeats && *sent.repeats <= now()) over.emplace_back(*sent.repeats, index_t{number});
     }
-    std::sort(over.begin(), over.end());
+    std::ranges::sort(over);
     for (const auto& [time, created] : over) {
       if (messages_.contains(created.value())) {
         repeat(created.value());
         continue;
       }
       const index_t joined = created;
-      const auto found = std::find_if(members_.begin(), members_.end(), [&](const auto& each) {
-        return each.second.joined == joined;
-      });
+      const auto found = std::ranges::find_if(
+          members_, [&](const auto& each) { return each.second.joined == joined; });
       if (found != members_.end()) leave(std::string{found->first});
     }
   }

@@ -151,9 +151,8 @@ class map_specification final
     return yes(entries_.contains(m.key()));
   }
   [[nodiscard]] specified_answer ask(const map_proto::ContainsValue& m) const {
-    return yes(std::any_of(entries_.begin(), entries_.end(), [&](const auto& e) {
-      return e.second.value == m.value();
-    }));
+    return yes(
+        std::ranges::any_of(entries_, [&](const auto& e) { return e.second.value == m.value(); }));
   }
   [[nodiscard]] specified_answer ask(const map_proto::GetSize&) const {
     map_proto::Size reply;
@@ -181,7 +180,7 @@ class map_specification final
     for (const auto& [key, e] : entries_) {
       if (e.ends && *e.ends <= now()) over.emplace_back(*e.ends, e.write, key);
     }
-    std::sort(over.begin(), over.end());
+    std::ranges::sort(over);
     for (const auto& [ends, order, key] : over)
       erase(key, true);
   }
