@@ -239,7 +239,7 @@ endfunction()
 # NAME:LIBRARIES:WORLD. atomix::NAME only links the libraries. CMake refuses a program that links both worlds.
 set(ATOMIX_PUBLIC_TARGETS "")
 foreach(public client:atomix_client,atomix_context,atomix_embedding:real client_only:atomix_client,atomix_context:real
-               server:atomix_context,atomix_embedding:real testing:atomix_systems,atomix_testing:simulated)
+               server:atomix_context,atomix_embedding:real testing:atomix_testing:simulated)
   string(REPLACE ":" ";" public "${public}")
   list(GET public 0 name)
   list(GET public 1 library)

@@ -114,7 +114,7 @@ add_library(atomix_simulated_port STATIC ${of_simulated_port})
 target_link_libraries(atomix_simulated_port PUBLIC atomix_etcd atomix_sim PRIVATE atomix_options nlohmann_json::nlohmann_json ${ATOMIX_HTTP_CLIENT})
 atomix_compile_as(atomix_simulated_port program)
 add_executable(atomix-sim simulator_main.cpp ${simulator_commands})
-target_link_libraries(atomix-sim PRIVATE atomix_serving atomix_simulated_port atomix_etcd atomix_command_line atomix_checker atomix_systems atomix_real atomix_options atomix::asio
+target_link_libraries(atomix-sim PRIVATE atomix_serving atomix_simulated_port atomix_etcd atomix_command_line atomix_checker atomix_testing atomix_real atomix_options atomix::asio
                                          Threads::Threads)
 # The clients of `atomix bench` should cost little beside the servers.
 if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug")

@@ -77,10 +77,7 @@ experiment& experiment::process_with_replica(std::string name, program_function 
 
 experiment& experiment::nodes(
     std::string role, std::size_t count, program_function main, const node_options& how) {
-  if (auto* const guest = main.target<guest_program>()) {
-    guest->how = how;
-    guest->role->declare(*this);
-  }
+  if (const guest_role* const guest = guest_in(main)) guest->declare(*this);
   roles_.push_back({std::move(role), count, std::move(main), how});
   return *this;
 }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file A role whose nodes run an unmodified program. sim/guest implements it.
+/// \file The `program_function` of a role whose nodes run an unmodified program.
 #pragma once
 
+#include "sim/guest/settings/role_settings.hpp"
 #include "sim/testing/experiment.hpp"
 #include "sim/world/plans/run_hosts.hpp"
 
@@ -14,34 +15,26 @@ namespace atomix::testing {
 
 class guest_role {
  public:
-  guest_role() = default;
-  guest_role(const guest_role&) = delete;
-  guest_role& operator=(const guest_role&) = delete;
-  virtual ~guest_role() = default;
+  /// An error becomes the mistake of the experiment.
+  explicit guest_role(absl::StatusOr<guest::role_settings> settings);
 
   /// Empty if the role can run.
-  [[nodiscard]] virtual std::string mistake(const node_options& how) const = 0;
+  [[nodiscard]] std::string mistake(const node_options& how) const;
   /// Adds the model of its calls.
-  virtual void declare(experiment& in) const = 0;
-  [[nodiscard]] virtual std::uint64_t calls_a_second() const = 0;
+  void declare(experiment& in) const;
+  [[nodiscard]] std::uint64_t calls_a_second() const;
   /// Makes the first data of one of the `nodes`. Later runs and child processes reuse them.
-  [[nodiscard]] virtual absl::Status prepare(
-      const std::vector<sim::user_node>& nodes, std::size_t node) const = 0;
-  [[nodiscard]] virtual task<absl::Status> run(context& node, const node_options& how) const = 0;
-};
+  [[nodiscard]] absl::Status prepare(
+      const std::vector<sim::user_node>& nodes, std::size_t node) const;
+  task<absl::Status> operator()(context& node) const;
 
-/// The `program_function` of such a role.
-struct guest_program {
-  std::shared_ptr<const guest_role> role;
-  node_options how = {};
-
-  task<absl::Status> operator()(context& node) const { return role->run(node, how); }
+ private:
+  std::shared_ptr<const absl::StatusOr<guest::role_settings>> settings_;
 };
 
 /// Returns null for an ordinary program.
 [[nodiscard]] inline const guest_role* guest_in(const program_function& main) {
-  const auto* const program = main.target<guest_program>();
-  return program == nullptr ? nullptr : program->role.get();
+  return main.target<guest_role>();
 }
 
 }  // namespace atomix::testing

@@ -8,7 +8,6 @@
 #include <absl/status/status.h>
 
 #include <optional>
-#include <string>
 
 #include "tools/sim/sim_text.hpp"
 

@@ -3,7 +3,7 @@
 
 #include "sim/testing/campaign/campaign.hpp"
 #include "sim/testing/campaign/running_test.hpp"
-#include "sim/testing/systems/system_file.hpp"
+#include "sim/testing/system_file.hpp"
 #include "sim/world/nodes/guest_stage.hpp"
 #include "sim/world/record/escape.hpp"
 

@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <set>
 #include <tuple>
-#include <utility>
 
 namespace atomix::checker {
 

@@ -8,8 +8,6 @@
 
 #include <absl/strings/str_join.h>
 
-#include <utility>
-
 namespace atomix::checker {
 namespace {
 

@@ -10,7 +10,6 @@
 #include "sim/checker/search/search.hpp"
 
 #include <cstddef>
-#include <optional>
 #include <vector>
 
 namespace atomix::checker {

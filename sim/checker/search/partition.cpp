@@ -4,7 +4,6 @@
 #include "sim/checker/history/cat.hpp"
 
 #include <map>
-#include <numeric>
 #include <optional>
 #include <utility>
 

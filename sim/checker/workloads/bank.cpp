@@ -8,7 +8,6 @@
 #include <absl/strings/str_format.h>
 #include <absl/strings/str_join.h>
 
-#include <algorithm>
 #include <map>
 #include <set>
 #include <tuple>

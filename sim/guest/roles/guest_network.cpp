@@ -103,7 +103,7 @@ void guest_network::carry(const packet& leaving, prng& chance) {
   sim::link_counts& counts = links_.counts(from, to);
   if (!links_.passes(from, to)) {
     ++counts.swallowed;
-    return draw_end(draw(leaving, now), message_fate::swallowed);
+    return sim::record_fate(world_, draw(leaving, now), message_fate::swallowed);
   }
   ++counts.carried;
   const auto is_harmed = [&](std::uint32_t ppm) {
@@ -114,12 +114,13 @@ void guest_network::carry(const packet& leaving, prng& chance) {
   const sim::link_quality& quality = links_.quality(from, to);
   sim::sim_duration delay = links_.delay(from, to, chance);
   if (is_harmed(quality.corrupt_ppm)) {
-    draw_end(draw(leaving, now), message_fate::corrupted);
+    sim::record_fate(world_, draw(leaving, now), message_fate::corrupted);
     const packet reset{packet_kind::reset, leaving.from, leaving.to, leaving.connection};
     if (leaving.kind == packet_kind::data) post(reset, now + delay, message_fate::arrived);
     return;
   }
-  if (is_harmed(quality.lost_ppm)) return draw_end(draw(leaving, now), message_fate::lost);
+  if (is_harmed(quality.lost_ppm))
+    return sim::record_fate(world_, draw(leaving, now), message_fate::lost);
   if (is_harmed(quality.reordered_ppm)) delay <<= chance.between(1, 6);
   sim::sim_time at = now + delay;
   if (leaving.kind != packet_kind::datagram && !links_.is_worsened(from, to)) {
@@ -141,8 +142,9 @@ void guest_network::post(const packet& leaving, sim::sim_time at, message_fate f
 void guest_network::arrive(const packet& arrived, std::uint64_t arrow, message_fate fate) {
   const sim::host_id from = host_of(arrived.from);
   const sim::host_id to = host_of(arrived.to);
-  if (!links_.passes(to, to)) return draw_end(arrow, message_fate::swallowed);  // it has no power
-  draw_end(arrow, fate);
+  if (!links_.passes(to, to))
+    return sim::record_fate(world_, arrow, message_fate::swallowed);  // it has no power
+  sim::record_fate(world_, arrow, fate);
   if (arrived.kind != packet_kind::data || arrived.end() > arrived.offset) {
     world_.note(sim::trace_kind::frames, {}, crc32c(arrived.bytes), [&] {
       const std::string bytes =
@@ -176,10 +178,6 @@ std::uint64_t guest_network::draw(const packet& leaving, sim::sim_time at) {
   if (words.empty()) return no_arrow;
   return record->sent_packet(
       host_of(leaving.from), host_of(leaving.to), at, std::move(words), leaving.bytes);
-}
-
-void guest_network::draw_end(std::uint64_t arrow, message_fate fate) {
-  if (sim::recorder* const record = world_.recording()) record->met(arrow, fate);
 }
 
 }  // namespace atomix::guest

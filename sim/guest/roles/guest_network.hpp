@@ -52,9 +52,8 @@ class guest_network {
   void arrive(const packet& arrived, std::uint64_t arrow, sim::message_fate fate);
   void tick();
   [[nodiscard]] std::size_t open_half(sim::host_id host, std::uint64_t which);
-  /// These add to the record of the run, if there is one.
+  /// Adds to the record of the run, if there is one.
   [[nodiscard]] std::uint64_t draw(const packet& leaving, sim::sim_time at);
-  void draw_end(std::uint64_t arrow, sim::message_fate fate);
 
   sim::world& world_;
   sim::network& network_;

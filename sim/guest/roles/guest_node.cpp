@@ -43,8 +43,8 @@ struct lives_of_nodes {
 
 class guest_node {
  public:
-  guest_node(context& node, const role_settings& role, const role_faults& how, promise<void> ended)
-      : node_(node), role_(role), how_(how), ended_(std::move(ended)) {
+  guest_node(context& node, const role_settings& role, promise<void> ended)
+      : node_(node), role_(role), ended_(std::move(ended)) {
     link_.disk.before_end(std::bind_front(&guest_node::before_end, this));
     stack_.begin_life([this] { wake(); });
     if (!network_.has_only_guests()) gateway_.emplace(node_, network_, link_.node);
@@ -164,7 +164,8 @@ class guest_node {
   }
 
   void on_crash(const std::string& text) {
-    const bool is_excused = kernel_->has_disk_failed() || (caller_ && !how_.faults);
+    const bool is_excused =
+        kernel_->has_disk_failed() || (caller_ && !link_.stage.nodes()[link_.node].has_faults);
     is_excused ? node_.log(text.substr(0, text.find('\n'))) : fail("guests do not crash", text);
   }
 
@@ -198,18 +199,18 @@ class guest_node {
     const bool is_missing =
         WIFEXITED(status)
         && (WEXITSTATUS(status) == cannot_execute || WEXITSTATUS(status) == not_found);
-    if (is_missing && (link_.parts.world.now() < sim::second || how_.after_faults)) {
+    if (is_missing && (link_.parts.world.now() < sim::second || link_.program.after_faults)) {
       fail(sim::guest_start_check, words_of_status(status) + ": its command was not found, or is no program. Guests see no path of the host below /tmp or /data, unless the key show names it.");
     }
     node_.log(words_of_status(status));
-    if (!node_.stopping() && !how_.after_faults && !kernel_->has_disk_failed()) {
+    if (!node_.stopping() && !link_.program.after_faults && !kernel_->has_disk_failed()) {
       link_.parts.system.on_warning(
           absl::Substitute(
               "$0 $1 by itself. The trace shows its output",
               node_.name(),
               words_of_status(status)));
     }
-    if (node_.stopping() || (status == 0 && how_.after_faults)) {
+    if (node_.stopping() || (status == 0 && link_.program.after_faults)) {
       finish(absl::OkStatus());
     } else if (status != 0) {
       constexpr int starts_max = 10;
@@ -319,7 +320,6 @@ class guest_node {
 
   context& node_;
   const role_settings& role_;
-  const role_faults how_;
   sim::process_environment& clocks_ =
       dynamic_cast<sim::process_environment&>(*sim::running_environment());
   const sim::guest_link link_ = clocks_.link().value();
@@ -341,9 +341,8 @@ class guest_node {
 };
 
 // The frame of a coroutine cannot hold a type of this file.
-std::shared_ptr<void> start_node(
-    context& node, const role_settings& role, const role_faults& how, promise<void> ended) {
-  return std::make_shared<guest_node>(node, role, how, std::move(ended));
+std::shared_ptr<void> start_node(context& node, const role_settings& role, promise<void> ended) {
+  return std::make_shared<guest_node>(node, role, std::move(ended));
 }
 
 }  // namespace
@@ -352,9 +351,9 @@ std::string why_guests_are_unsupported() {
   return {};
 }
 
-task<absl::Status> run_guest(context& node, const role_settings& role, role_faults how) {
+task<absl::Status> run_guest(context& node, const role_settings& role) {
   const promise<void> ended;
-  const std::shared_ptr<void> running = start_node(node, role, how, ended);
+  const std::shared_ptr<void> running = start_node(node, role, ended);
   co_return co_await ended.get_future();
 }
 

@@ -11,19 +11,12 @@
 
 namespace atomix::guest {
 
-/// See `testing::node_options`.
-struct role_faults {
-  bool faults = true;
-  bool after_faults = false;
-};
-
 /// Empty if this build can run guests.
 [[nodiscard]] std::string why_guests_are_unsupported();
 /// See `testing::guest_role::prepare`.
 [[nodiscard]] absl::Status prepare_data(
     const role_settings& role, const std::vector<sim::user_node>& nodes, std::size_t node);
 /// One life of a node. `role` outlives it.
-[[nodiscard]] task<absl::Status> run_guest(
-    context& node, const role_settings& role, role_faults how);
+[[nodiscard]] task<absl::Status> run_guest(context& node, const role_settings& role);
 
 }  // namespace atomix::guest

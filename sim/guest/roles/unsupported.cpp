@@ -19,8 +19,7 @@ absl::Status prepare_data(
   return absl::UnimplementedError(why_guests_are_unsupported());
 }
 
-task<absl::Status> run_guest(
-    context& /*node*/, const role_settings& /*role*/, role_faults /*how*/) {
+task<absl::Status> run_guest(context& /*node*/, const role_settings& /*role*/) {
   co_return absl::UnimplementedError(why_guests_are_unsupported());
 }
 

@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <deque>
-#include <string>
 #include <utility>
 
 namespace atomix::guest {

@@ -5,7 +5,6 @@
 #include "sim/guest/ip/tcp_stream.hpp"
 
 #include <map>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>

@@ -29,10 +29,6 @@ std::vector<std::uint64_t> knob_values(const cluster_options& o) {
   return values;
 }
 
-std::size_t count_of_knobs() {
-  return knob_values(cluster_options{}).size();
-}
-
 bool are_sound(const cluster_options& o) {
   return o.grain > 0 && o.timing.heartbeat_ticks > 0
          && 2 * o.timing.heartbeat_ticks <= o.timing.election_ticks

@@ -85,7 +85,6 @@ void each_knob(Options& o, Visit visit) {
 }
 
 [[nodiscard]] std::vector<std::uint64_t> knob_values(const cluster_options& o);
-[[nodiscard]] std::size_t count_of_knobs();
 /// Whether the timeouts of `o` are consistent, and no number is large enough to overflow.
 [[nodiscard]] bool are_sound(const cluster_options& o);
 /// Resets knob number `which`, in the order of `each_knob`, to its default.

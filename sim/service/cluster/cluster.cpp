@@ -2,7 +2,6 @@
 #include "sim/service/cluster/cluster.hpp"
 
 #include "actors/rules/features.hpp"
-#include "actors/rules/peer_hello.hpp"
 #include "sim/service/damage/snapshot_check.hpp"
 #include "sim/world/engine/time_of_day.hpp"
 #include "sim/world/recording/recorder.hpp"

@@ -17,7 +17,7 @@ void cluster_faults::on_hosts_hit(const fault& f, const host_pairs& pairs) {
     if (cluster_.is_running(host) || !std::ranges::all_of(pairs, has_host)) continue;
     world_.after(f.duration, process_id{}, [this, f, host, restarts = cluster_.restarts()] {
       if (!cluster_.is_running(host) && cluster_.restarts() == restarts)
-        note_idle(f, host, "was down");
+        idle().add(f, hosts().name_of(host), "was down");
     });
   }
 }

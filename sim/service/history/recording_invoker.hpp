@@ -9,7 +9,6 @@
 #include "resources/handle/forwarding_invoker.hpp"
 
 #include <cstddef>
-#include <cstdint>
 #include <map>
 #include <memory>
 #include <optional>

@@ -5,7 +5,6 @@
 #include <absl/strings/substitute.h>
 
 #include <algorithm>
-#include <cstdint>
 #include <string>
 #include <utility>
 

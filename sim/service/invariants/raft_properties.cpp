@@ -223,8 +223,7 @@ void raft_properties::saw_vote(node_id voter, node_id candidate, term_t term) {
 
 void raft_properties::saw_leader(node_id id, term_t term) {
   node_facts& node = nodes_[id];
-  const auto [leader, fresh] = leaders_.emplace(term, id);
-  if (fresh) ++elections_;
+  const auto leader = leaders_.emplace(term, id).first;
   if (leader->second == id) return;
   add("election safety",
       absl::StrCat(nodes_[leader->second].name, " led term ", term.value(), " as well"),

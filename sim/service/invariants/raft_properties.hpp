@@ -104,7 +104,7 @@ class raft_properties final : public actors::core_observer {
   void saw_saved(node_id id, index_t first, term_t before, const std::vector<raft::entry>& saved);
   void saw_committed(node_id id, term_t term, const std::vector<raft::entry>& committed);
 
-  [[nodiscard]] std::uint64_t elections() const { return elections_; }
+  [[nodiscard]] std::uint64_t elections() const { return leaders_.size(); }
   [[nodiscard]] index_t committed() const { return index_t{golden_.size()}; }
   /// The last committed entry that any node knows of.
   [[nodiscard]] raft::entry_id last_committed() const {
@@ -184,7 +184,6 @@ class raft_properties final : public actors::core_observer {
   std::vector<std::vector<known_entry>> known_;  // by index - 1: every entry ever saved there
   equal_states states_;
   recorder_log recorded_log_;
-  std::uint64_t elections_ = 0;
 };
 
 }  // namespace atomix::sim

@@ -4,8 +4,6 @@
 
 #include "sim/checker/history/history.hpp"
 
-#include <cstdint>
-#include <string>
 #include <string_view>
 
 namespace atomix::sim {

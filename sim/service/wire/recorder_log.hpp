@@ -5,7 +5,7 @@
 
 #include "sim/service/resources/operation_words.hpp"
 #include "sim/world/record/record.hpp"
-#include "sim/world/recording/newest.hpp"
+#include "sim/world/recording/recorder.hpp"
 
 #include "raft/base/ids.hpp"
 #include "raft/core/entry.hpp"

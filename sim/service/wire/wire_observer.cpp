@@ -7,14 +7,10 @@
 
 namespace atomix::sim {
 
-wire_observer::heard& wire_observer::notes_of(const connection_end& end) {
-  if (heard_.size() <= end.id.value()) heard_.resize(end.id.value() + 1);
-  return heard_[end.id.value()];
-}
-
 const wire_observer::heard& wire_observer::heard_at(const connection_end& end) const {
   static const heard nothing;
-  return end.id.value() < heard_.size() ? heard_[end.id.value()] : nothing;
+  const auto found = heard_.find(end.id);
+  return found == heard_.end() ? nothing : found->second;
 }
 
 bool wire_observer::are_linked(host_id one, host_id other, sim_time then, node_id meant) const {
@@ -41,7 +37,7 @@ void wire_observer::on_gap(const connection_end& sender, const connection_end& r
 void wire_observer::on_frame(
     const connection_end& sender, const connection_end& receiver, const net::frame& f) {
   if (f.type == net::frame_type::relay_request || f.type == net::frame_type::relayed_client)
-    notes_of(receiver).is_relayed = true;
+    heard_[receiver.id].is_relayed = true;
   if (f.type == net::frame_type::refusal && !heard_at(sender).is_relayed)
     check_refusal(sender, receiver, f);
   if (f.type == net::frame_type::server_hello) {
@@ -49,9 +45,9 @@ void wire_observer::on_frame(
     if (on_server_hello_) on_server_hello_(receiver.host, f);
   }
   if (f.type > net::frame_type::client_hello) return;
-  if (f.type == net::frame_type::peer_hello) note_greeting(notes_of(receiver), f);
+  if (f.type == net::frame_type::peer_hello) note_greeting(heard_[receiver.id], f);
   if (f.type == net::frame_type::peer_hello || f.type == net::frame_type::client_hello)
-    notes_of(receiver).hello = f;
+    heard_[receiver.id].hello = f;
   const auto kept = kept_from_.find(receiver.process);
   if (kept != kept_from_.end() && kept->second.contains(sender.host) && accepts_any_cluster(f))
     network_.deafen(receiver);

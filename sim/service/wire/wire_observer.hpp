@@ -9,7 +9,6 @@
 
 #include "raft/base/ids.hpp"
 
-#include <deque>
 #include <functional>
 #include <map>
 #include <optional>
@@ -64,12 +63,11 @@ class wire_observer final : private traffic_observer {
   void note_greeting(heard& at, const net::frame& hello) const;
   void check_refusal(
       const connection_end& refusing, const connection_end& refused, const net::frame& refusal);
-  [[nodiscard]] heard& notes_of(const connection_end& end);
   [[nodiscard]] const heard& heard_at(const connection_end& end) const;
 
   network& network_;
   findings& findings_;
-  std::deque<heard> heard_;  // by the id of the end
+  std::map<net::connection_id, heard> heard_;
   std::set<host_id> gaps_;
   refusal_check refusals_;
   std::map<process_id, std::set<host_id>> kept_from_;

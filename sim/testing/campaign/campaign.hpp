@@ -13,7 +13,6 @@
 
 #include <absl/status/status.h>
 
-#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>

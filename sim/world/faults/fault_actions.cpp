@@ -10,7 +10,6 @@
 #include <utility>
 
 namespace atomix::sim {
-namespace {
 
 condition has_changed_on(links& paths, const host_pairs& pairs, std::uint64_t link_counts::* what) {
   const auto sum = [&paths, pairs, what] {
@@ -23,8 +22,6 @@ condition has_changed_on(links& paths, const host_pairs& pairs, std::uint64_t li
     return sum() != before;
   };
 }
-
-}  // namespace
 
 condition has_worked(const disk& media) {
   return [&now = media.counts(), before = media.counts().writes + media.counts().syncs] {
@@ -62,7 +59,7 @@ void fault_actions::describe(std::string_view kind, sim_duration lasts, told_fau
 }
 
 void fault_actions::skip(const fault& f, host_id host, const char* why) {
-  if (note_idle(f, host, why))
+  if (idle_.add(f, hosts_.name_of(host), why))
     describe(f.with_duration(0), host, absl::StrCat(why, ", so the step does nothing"));
 }
 

@@ -17,6 +17,9 @@ namespace atomix::sim {
 inline constexpr sim_duration permanently = 3'600 * second;
 
 [[nodiscard]] const char* ending_words(ending how);
+/// Whether that count of these links has changed since this call.
+[[nodiscard]] condition has_changed_on(
+    links& paths, const host_pairs& pairs, std::uint64_t link_counts::* what);
 /// Whether the disk has written or synced since this call.
 [[nodiscard]] condition has_worked(const disk& media);
 
@@ -55,17 +58,11 @@ class fault_actions {
   }
   /// Records that the fault does nothing to this host. `why` follows its name.
   void skip(const fault& f, host_id host, const char* why = "was down");
-  [[nodiscard]] const idle_steps& idle() const { return idle_; }
+  [[nodiscard]] idle_steps& idle() { return idle_; }
 
   /// Ends the faults of the network. Nothing that was scheduled happens any more.
   virtual void heal();
   [[nodiscard]] bool is_healed() const { return is_healed_; }
-
- protected:
-  /// Returns false if `f` is no step of a plan.
-  bool note_idle(const fault& f, host_id host, const char* why) {
-    return idle_.add(f, hosts_.name_of(host), why);
-  }
 
  private:
   /// Called when a fault of links or disks begins. A disk is the pair of its host with itself.

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/base/world.hpp"
+#include "sim/world/disk/disk.hpp"
 #include "sim/world/hosts/fault_target.hpp"
 #include "sim/world/network/network.hpp"
 
@@ -11,6 +12,19 @@
 #include <string>
 
 namespace atomix::sim {
+
+/// The clocks and disks that the computers of a run have.
+struct hardware_options {
+  /// The most by which a clock runs slow or fast. Units: parts per million.
+  std::uint64_t drift_ppm = 1'000;
+  disk_model disks = disk_model::posix_with_durable_folders;
+  /// Changes what power cuts leave on the disks, and nothing else.
+  std::uint64_t disk_noise = 0;
+
+  [[nodiscard]] prng disk_chance(prng drawn) const {
+    return disk_noise == 0 ? drawn : prng{drawn.next() ^ disk_noise};
+  }
+};
 
 /// Writes the log of a process into the trace. `prefix` does not enter the hash.
 [[nodiscard]] actors::log_sink log_to_trace(world& w, process_id who, std::string prefix = {});

@@ -75,7 +75,7 @@ void datagram_network::send(place from, const net::address& remote, std::string_
   if (to.first == links_.hosts()) return;
   link_counts& counts = links_.counts(from.first, to.first);
   const auto drop = [&](message_fate fate) {
-    draw_end(draw(from, to, world_.now(), bytes), fate);
+    record_fate(world_, draw(from, to, world_.now(), bytes), fate);
   };
   if (!links_.passes(from.first, to.first)) {
     ++counts.swallowed;
@@ -110,7 +110,7 @@ void datagram_network::post(
   const process_id reader = found == ports_.end() ? process_id{} : found->second->process();
   world_.at(at, reader, [this, from, to, content = std::string{bytes}, arrow, fate]() mutable {
     if (!ports_.contains(to) || is_private(ports_.at(to)->local(), from.first, to.first)) return;
-    draw_end(arrow, fate);
+    record_fate(world_, arrow, fate);
     arrive(from, to, std::move(content));
   });
 }
@@ -127,10 +127,6 @@ void datagram_network::arrive(place from, place to, std::string bytes) {
 std::uint64_t datagram_network::draw(place from, place to, sim_time at, std::string_view bytes) {
   recorder* const record = world_.recording();
   return record == nullptr ? 0 : record->sent_datagram(from.first, to.first, at, bytes);
-}
-
-void datagram_network::draw_end(std::uint64_t arrow, message_fate fate) {
-  if (recorder* const record = world_.recording()) record->met(arrow, fate);
 }
 
 }  // namespace atomix::sim

@@ -52,9 +52,8 @@ class datagram_network {
   void send(place from, const net::address& remote, std::string_view bytes);
   void post(place from, place to, sim_duration delay, std::string_view bytes, message_fate fate);
   void arrive(place from, place to, std::string bytes);
-  /// These add to the record of the run, if there is one.
+  /// Adds to the record of the run, if there is one.
   std::uint64_t draw(place from, place to, sim_time at, std::string_view bytes);
-  void draw_end(std::uint64_t arrow, message_fate fate);
 
   world& world_;
   links& links_;

@@ -48,7 +48,6 @@ struct network_counts {
   std::uint64_t frames_corrupted = 0;
   std::uint64_t writes_swallowed = 0;  ///< by partitions and hosts without power
   std::uint64_t connections = 0;
-  std::uint64_t connections_broken = 0;
   std::uint64_t deliveries = 0;
   std::uint64_t half_open_met = 0;  ///< something was sent to an end that `open_half` had lost
   std::uint64_t dials_misled = 0;   ///< dials that the DNS led to the wrong host
@@ -172,7 +171,6 @@ class network {
   // These add to the record of the run, if there is one.
   std::uint64_t draw(end_ref to, sim_time at, std::string_view bytes);
   void draw_dropped(end_ref to, std::string_view bytes, message_fate fate);
-  void draw_end(std::uint64_t arrow, message_fate fate);
   void hand_over(end_ref to, std::string_view bytes);
   void watch_for_break(end_ref from);
 

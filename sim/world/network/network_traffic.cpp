@@ -235,12 +235,8 @@ std::uint64_t network::draw(end_ref to, sim_time at, std::string_view bytes) {
   return record->sent(find(to.other())->host, find(to)->host, at, bytes);
 }
 
-void network::draw_end(std::uint64_t arrow, message_fate fate) {
-  if (recorder* const record = world_.recording()) record->met(arrow, fate);
-}
-
 void network::draw_dropped(end_ref to, std::string_view bytes, message_fate fate) {
-  if (world_.recording() != nullptr) draw_end(draw(to, world_.now(), bytes), fate);
+  if (world_.recording() != nullptr) record_fate(world_, draw(to, world_.now(), bytes), fate);
 }
 
 void network::post_delivery(end_ref to, sim_time at, std::string bytes, message_fate fate) {
@@ -263,7 +259,7 @@ void network::arrive(end_ref to, std::string bytes, std::uint64_t arrow, message
     ++counts_.writes_swallowed;
     ++links_.counts(sender.host, receiver->host).swallowed;
     receiver->misses = true;
-    draw_end(arrow, message_fate::swallowed);
+    record_fate(world_, arrow, message_fate::swallowed);
     return;
   }
   if (receiver->owner == nullptr) {
@@ -273,7 +269,7 @@ void network::arrive(end_ref to, std::string bytes, std::uint64_t arrow, message
   }
   ++counts_.deliveries;
   if (receiver->misses && observer_ != nullptr) observer_->on_gap(sender, *receiver);
-  draw_end(arrow, fate);
+  record_fate(world_, arrow, fate);
   world_.note(trace_kind::frames, receiver->process, crc32c(bytes), [&] {
     return absl::StrCat(
         bytes.size(), " bytes from host ", sender.host, " on connection ", to.id().value());
@@ -308,7 +304,6 @@ void network::hand_over(end_ref to, std::string_view bytes) {
         absl::StrCat("unaltered bytes could not be parsed: ", parsed.message()),
         world_.name_of(receiver.process));
   }
-  ++counts_.connections_broken;
   receiver.owner = nullptr;
   end_other(to, absl::UnavailableError("The other side did not understand."), 0);
   forget_if_over(to.connection);
@@ -329,7 +324,6 @@ void network::watch_for_break(end_ref from) {
     waiting->breaking = false;
     // In half of the cases the kernel waits longer than the product does, and the connection stays.
     if (links_.passes(waiting->host, to) || patient) return;
-    ++counts_.connections_broken;
     tell_closed(from, 0, absl::UnavailableError("The other side does not answer any more."));
   });
 }

@@ -73,6 +73,7 @@ class guest_stage {
 /// What a guest needs of its run, beyond its `context`.
 struct guest_link {
   process_parts parts;
+  const process_program& program;
   guest_stage& stage;
   node_disk& disk;
   process_id process;

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "sim/world/disk/disk_worker.hpp"
-#include "sim/world/hosts/hardware.hpp"
+#include "sim/world/hosts/computer.hpp"
 #include "sim/world/nodes/watched_files.hpp"
 #include "sim/world/plans/fault_plan.hpp"
 

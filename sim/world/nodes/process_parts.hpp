@@ -4,8 +4,7 @@
 
 #include "actors/program/context.hpp"
 #include "sim/world/engine/violations.hpp"
-#include "sim/world/hosts/hardware.hpp"
-#include "sim/world/network/network.hpp"
+#include "sim/world/hosts/computer.hpp"
 
 #include <cstdint>
 #include <map>

@@ -93,7 +93,8 @@ void user_process::launch() {
       running(),
       clock_.local(w.now()) + day_ahead_,
       std::bind_front(&user_process::on_tag, this));
-  if (place_.node) life_->environment->set_link({parts_, shared_.guests, disk_, id, *place_.node});
+  if (place_.node)
+    life_->environment->set_link({parts_, program_, shared_.guests, disk_, id, *place_.node});
   if (is_healed_) life_->environment->heal();
   w.set_environment(id, *life_->environment);
   actors::world outside{

@@ -23,25 +23,19 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 8> kinds_of_
 }};
 
 // The kind `cut` needs the hosts that only a plan can name.
-absl::StatusOr<fault_kind> find_kind(const std::string& name) {
+absl::StatusOr<std::set<fault_kind>> kinds_called(
+    const std::string& name, const std::set<fault_kind>& all) {
+  if (name == "all") return all;
+  if (name == "none") return std::set<fault_kind>{};
   const std::string wanted = as_kind_name(name);
   std::string known = "all, none";
   for (const fault_kind kind : known_fault_kinds()) {
     if (kind == fault_kind::cut) continue;
-    if (to_string(kind) == wanted) return kind;
+    if (to_string(kind) == wanted) return std::set{kind};
     known.append(", ").append(to_string(kind));
   }
   return absl::InvalidArgumentError(
       absl::StrFormat("No fault is called \"%s\"; there are: %s.", name, known));
-}
-
-absl::StatusOr<std::set<fault_kind>> kinds_of_word(
-    const std::string& word, const std::set<fault_kind>& all) {
-  if (word == "all") return all;
-  if (word == "none") return std::set<fault_kind>{};
-  const absl::StatusOr<fault_kind> kind = find_kind(word);
-  if (!kind.ok()) return kind.status();
-  return std::set{*kind};
 }
 
 }  // namespace
@@ -62,7 +56,7 @@ absl::StatusOr<std::set<fault_kind>> parse_fault_list(
   for (const auto part : absl::StrSplit(absl::string_view{text.data(), text.size()}, ',')) {
     const std::string word{absl::StripAsciiWhitespace(part)};
     const bool is_left_out = word.starts_with('-');
-    const auto named = kinds_of_word(word.substr(is_left_out ? 1 : 0), all);
+    const auto named = kinds_called(word.substr(is_left_out ? 1 : 0), all);
     if (!named.ok()) return named.status();
     if (is_left_out && chosen.empty()) {
       return absl::InvalidArgumentError(

@@ -11,7 +11,6 @@
 #include "sim/world/plans/fault_plan.hpp"
 #include "sim/world/plans/run_hosts.hpp"
 
-#include <optional>
 #include <vector>
 
 namespace atomix::sim {

@@ -5,7 +5,6 @@
 #include "sim/world/plans/fault_plan.hpp"
 #include "sim/world/plans/run_hosts.hpp"
 
-#include <cstddef>
 #include <optional>
 #include <utility>
 #include <vector>

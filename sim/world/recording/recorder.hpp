@@ -7,11 +7,10 @@
 #include "sim/world/engine/local_clock.hpp"
 #include "sim/world/engine/world.hpp"
 #include "sim/world/record/record.hpp"
-#include "sim/world/recording/newest.hpp"
 #include "sim/world/recording/user_messages.hpp"
 
 #include <cstdint>
-#include <functional>
+#include <deque>
 #include <map>
 #include <optional>
 #include <string>
@@ -20,6 +19,35 @@
 #include <vector>
 
 namespace atomix::sim {
+
+/// Keeps only the newest items. Their numbers count from 0, and never change.
+template <class T>
+class newest {
+ public:
+  explicit newest(std::size_t most) : most_(most) {}
+
+  std::uint64_t add(T item) {
+    if (items_.size() == most_) {
+      items_.pop_front();
+      ++dropped_;
+    }
+    items_.push_back(std::move(item));
+    return dropped_ + items_.size() - 1;
+  }
+  /// Returns the item, or null if it was dropped.
+  [[nodiscard]] T* find(std::uint64_t number) {
+    const bool known = number >= dropped_ && number - dropped_ < items_.size();
+    return known ? &items_[static_cast<std::size_t>(number - dropped_)] : nullptr;
+  }
+  [[nodiscard]] std::uint64_t end() const { return dropped_ + items_.size(); }
+  [[nodiscard]] std::uint64_t dropped() const { return dropped_; }
+  [[nodiscard]] std::deque<T>& items() { return items_; }
+
+ private:
+  std::size_t most_;
+  std::uint64_t dropped_ = 0;
+  std::deque<T> items_;
+};
 
 /// How many of the most frequent items are kept. The newest are kept, because a run ends soon after
 /// a violation.
@@ -112,5 +140,10 @@ class recorder {
   message_describer write_words_;
   message_describer user_words_;
 };
+
+/// Calls `recorder::met`, if the run is recorded.
+inline void record_fate(const world& w, std::uint64_t message, message_fate fate) {
+  if (recorder* const record = w.recording()) record->met(message, fate);
+}
 
 }  // namespace atomix::sim

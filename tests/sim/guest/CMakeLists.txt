@@ -20,11 +20,11 @@ set_tests_properties(guest.servers PROPERTIES LABELS "e2e;sim" TIMEOUT 900 ENVIR
 add_test(NAME guest.server_campaigns COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/servers_test.py" CONFIGURATIONS Full)
 set_tests_properties(guest.server_campaigns PROPERTIES LABELS "e2e;scripts" TIMEOUT 3600 ENVIRONMENT "${servers};GUEST_FULL=1")
 
-atomix_test(guest_test SOURCES command_test.cpp DEPENDS atomix_systems LABELS sim)
+atomix_test(guest_test SOURCES command_test.cpp DEPENDS atomix_testing LABELS sim)
 
 # A benchmark: see docs/use/guests.md.
 add_executable(guest_stop_cost stop_cost.cpp)
-target_link_libraries(guest_stop_cost PRIVATE atomix_systems atomix_options)
+target_link_libraries(guest_stop_cost PRIVATE atomix_testing atomix_options)
 atomix_compile_as(guest_stop_cost test)
 
 add_subdirectory(own_server)

@@ -54,7 +54,7 @@ TEST(knobs, each_is_usual_in_many_runs_and_turned_in_many_others) {
       if (value != usual.at(name)) ++turned[name];
     }
   }
-  ASSERT_EQ(usual.size(), count_of_knobs());
+  ASSERT_EQ(usual.size(), knob_values({}).size());
   for (const auto& [name, value] : usual) {
     // The default, no mending, is for stored scenarios. Real servers always mend.
     EXPECT_TRUE(as_usual[name] > 40 || name == "scrub_ms") << name;

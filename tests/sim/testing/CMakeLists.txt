@@ -34,7 +34,7 @@ atomix_test(
           task_test.cpp
           upgrade_test.cpp
           verdict_test.cpp
-  DEPENDS atomix_etcd atomix_systems atomix_testing atomix::caf example_bank_protos
+  DEPENDS atomix_etcd atomix_testing atomix::caf example_bank_protos
   TIMEOUT 300
   LABELS sim)
 # As users include: <atomix/machine.hpp>.

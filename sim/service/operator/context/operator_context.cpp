@@ -103,6 +103,11 @@ void operator_context::announce(const fault& f, told_fault what, condition matte
   faults.describe(to_string(f.kind), f.duration, std::move(what));
 }
 
+condition operator_context::has_sent_to(std::size_t replica) {
+  const host_pairs link{{host(), cluster.host_of_replica(replica)}};
+  return has_changed_on(network.paths(), link, &link_counts::carried);
+}
+
 void operator_context::report(
     const char* check, std::string sentence, const std::string& who) const {
   if (!world.halted()) violations.add(check, std::move(sentence), who);

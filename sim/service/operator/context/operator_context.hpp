@@ -50,6 +50,8 @@ class operator_context : public operator_parts {
   [[nodiscard]] std::unique_ptr<disk> new_disk();
   /// Counts and describes a fault that has begun. `mattered` is asked later.
   void announce(const fault& f, told_fault what, condition mattered) const;
+  /// Whether the operator's host has sent something to the replica since this call.
+  [[nodiscard]] condition has_sent_to(std::size_t replica);
   /// Reports a violation, unless the run has ended.
   void report(const char* check, std::string sentence, const std::string& who) const;
   /// Sets the time of a log sync on all replicas. 0: the usual time.

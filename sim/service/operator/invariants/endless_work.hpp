@@ -7,8 +7,6 @@
 #include "sim/service/operator/context/operator_context.hpp"
 #include "sim/service/wire/exchange.hpp"
 
-#include <string>
-
 namespace atomix::sim {
 
 /// Elections, hellos and the installation of snapshots are the work of recovery: it must end when

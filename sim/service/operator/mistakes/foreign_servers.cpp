@@ -16,15 +16,6 @@ namespace {
 constexpr const char* foreign_name = "x1";
 constexpr sim_duration time_to_notice = 200 * millisecond;
 
-condition has_sent_to(operator_context& context, std::size_t replica) {
-  const auto sent = [&context, to = context.cluster.host_of_replica(replica)] {
-    return context.network.paths().counts(context.host(), to).carried;
-  };
-  return [sent, before = sent()] {
-    return sent() != before;
-  };
-}
-
 }  // namespace
 
 /// Whether the configuration is on the replica's disk, so that it knows its cluster after a power
@@ -72,7 +63,7 @@ void foreign_servers::found_second_cluster(const fault& f, std::size_t replica) 
   context_.announce(
       f,
       {{c.host_of_replica(replica)}, "is dialled by a second cluster"},
-      has_sent_to(context_, replica));
+      context_.has_sent_to(replica));
   second_ = std::make_unique<extra_server>(context_, setup, std::move(media));
   second_->start_or_report();
   start_foreign_client(setup.cluster, replica);
@@ -144,7 +135,7 @@ void foreign_servers::join_with_older_program(const fault& f, const std::string&
   c.properties().add_node(id, setup.name, context_.host());
   c.properties().gone(id);
   context_.announce(
-      f, {{}, absl::StrCat("a server without '", lacks, "' joins")}, has_sent_to(context_, 0));
+      f, {{}, absl::StrCat("a server without '", lacks, "' joins")}, context_.has_sent_to(0));
   older_->start_or_report();
   const auto is_admitted = [&c, id] {
     return c.properties().committed_under().members.contains(id);

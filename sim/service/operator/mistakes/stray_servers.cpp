@@ -26,13 +26,10 @@ void stray_servers::join(const fault& f) {
   c.properties().add_node(newcomer_id_, name, context_.host());
   c.properties().gone(newcomer_id_);
   c.reserve_members(true);
-  const auto sent = [this, first = c.host_of_replica(0)] {
-    return context_.network.paths().counts(context_.host(), first).carried;
-  };
   context_.announce(
       f,
       {{}, absl::StrCat("a server joins as ", name, " at ", setup.address)},
-      [sent, before = sent()] { return sent() != before; });
+      context_.has_sent_to(0));
   newcomer_->start_or_report();
   context_.world.at(f.start + f.duration, process_id{}, [this, id = newcomer_id_] {
     if (id == newcomer_id_) end_newcomer();

@@ -2,7 +2,7 @@
 #include "sim/testing/command.hpp"
 
 #include "actors/config/quantities.hpp"
-#include "sim/testing/systems/command_role.hpp"
+#include "sim/testing/guest_role.hpp"
 
 #include <absl/strings/str_cat.h>
 
@@ -21,13 +21,12 @@ program_function command(std::string line, command_options how) {
   if (const std::string moment = variable("ATOMIX_CORES_AT"); !moment.empty()) {
     const auto at = parse_seconds(moment);
     if (!at.ok()) {
-      return guest::program_of_role(
+      return guest_role(
           absl::InvalidArgumentError(absl::StrCat("ATOMIX_CORES_AT: ", at.status().message())));
     }
     debug.cores_at = *at;
   }
-  return guest::program_of_role(
-      guest::check_settings({std::move(line), std::move(how), std::move(debug)}));
+  return guest_role(guest::check_settings({std::move(line), std::move(how), std::move(debug)}));
 }
 
 }  // namespace atomix::testing

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/testing/systems/system_file.hpp"
+#include "sim/testing/system_file.hpp"
 
 #include "actors/base/toml_text.hpp"
 #include "actors/config/quantities.hpp"
 #include "sim/checker/formats/text_stream.hpp"
 #include "sim/testing/campaign/chosen_faults.hpp"
-#include "sim/testing/systems/command_role.hpp"
+#include "sim/testing/guest_role.hpp"
 #include "sim/testing/user_subject.hpp"
 
 #include "raft/base/visible_text.hpp"
@@ -145,7 +145,7 @@ void add_role(
     const toml::node* const key = keys.all().get(wrong.substr(0, wrong.find(':')));
     refuse_at(key == nullptr ? table : *key, wrong);
   }
-  to.nodes(name, count, program_of_role(std::move(checked)), how);
+  to.nodes(name, count, testing::guest_role(std::move(checked)), how);
   if (const std::string wrong = to.mistake(); !wrong.empty()) refuse_at(table, wrong);
 }
 
