@@ -28,7 +28,7 @@ options adapted_to(const environment& chosen, options how) {
   return how;
 }
 
-void play_file(campaign& one, const environment& chosen) {
+void play_file(campaign& one, const options& how, const environment& chosen) {
   one.write_trace(chosen);
   const auto what = one.read(*chosen.repro);
   if (!what) return;
@@ -40,7 +40,9 @@ void play_file(campaign& one, const environment& chosen) {
             + chosen.disk + ". Unset one of them."));
   }
   const std::string path = path_from_start(chosen.replay);
-  one.play(*what, absl::StrCat(path, ", seed ", what->seed), command_again("ATOMIX_REPLAY", path));
+  const std::string command = command_again("ATOMIX_REPLAY", path);
+  one.play(*what, absl::StrCat(path, ", seed ", what->seed), command);
+  if (chosen.insists_on_repro) one.shrink_failure(how, command);
   one.judge(extent::part);
 }
 
@@ -86,10 +88,11 @@ result simulate(const experiment_maker& what, const options& how, environment ch
   isolation where{how.jobs};
   if (chosen.hang_ms) where.hang_limit = std::chrono::milliseconds{*chosen.hang_ms};
   campaign all{what, where};
-  const bool ignores_file = chosen.repro && all.is_for_another(*chosen.repro);
+  const bool ignores_file =
+      chosen.repro && !chosen.insists_on_repro && all.is_for_another(*chosen.repro);
   if (ignores_file) chosen.repro.reset();
   if (chosen.repro) {
-    play_file(all, chosen);
+    play_file(all, how, chosen);
   } else if (chosen.seed) {
     play_chosen_seed(all, how, chosen);
   } else {

@@ -59,6 +59,7 @@ absl::StatusOr<testing::environment> choices_of(
   if (!text.ok()) return text.status();
   chosen.repro = *text;
   chosen.replay = flags.replay;
+  chosen.insists_on_repro = true;
   chosen.seed.reset();
   return chosen;
 }

@@ -45,6 +45,11 @@ finding finding_of_difference(const run_outcome& played) {
   return {determinism_claim, std::move(sentence), "the experiment", {}};
 }
 
+bool may_be_shrunk(const run_outcome& played) {
+  const std::string& check = played.found.property;
+  return !played.ok() && check != sim::guest_start_check && check != sim::guest_tracing_check;
+}
+
 bool is_found_by_parent(const sim::violation& v) {
   return v.property == crash_check || v.property == hang_check || v.property == expectation_check;
 }
@@ -158,10 +163,8 @@ void campaign::play_seeds(const options& how, const environment& chosen, bool co
     result_.sums.warnings.insert("this shard has no seeds: there are fewer runs than shards");
   if (result_.runs == 0) return;
   last_.what = runs_.draw(result_.seed);
-  if (last_.played.ok()) return;
-  const std::string& check = last_.played.found.property;
-  if (check == sim::guest_start_check || check == sim::guest_tracing_check) return;
-  on_failure(how);
+  if (!may_be_shrunk(last_.played)) return;
+  shrink_failure(how, command_of_seed(result_.seed));
   // Further plays would add to the trace.
   if (!last_.played.difference.empty() || runs_.is_traced()) return;
   watch_seed("tried a disk like ext4 for", result_.seed);
@@ -196,8 +199,9 @@ void campaign::add(std::uint64_t seed, run_outcome played) {
   last_.played = std::move(played);
 }
 
-void campaign::on_failure(const options& how) {
+void campaign::shrink_failure(const options& how, const std::string& command) {
   run_outcome& played = last_.played;
+  if (!may_be_shrunk(played)) return;
   const std::uint64_t seed = result_.seed;
   if (played.died_in_step && !dies_again(runs_, last_, where_)) {
     played.difference = "NOT DETERMINISTIC: the second play did not end in the same way\n";
@@ -210,7 +214,7 @@ void campaign::on_failure(const options& how) {
           seed,
           played.found.property,
           how.shrink_runs,
-          lines_to_play_again(command_of_seed(seed))));
+          lines_to_play_again(command)));
   watch_seed("shrank the failure of", seed);
   smallest_ = shrink(runs_, last_, how, where_);
   const sim::violation& shown = smallest_->played.found;
@@ -253,13 +257,13 @@ void campaign::write_repro(const std::string& directory) {
 
 void campaign::tell_again(const environment& chosen) {
   if (result_.runs == 0) return;
-  if (chosen.repro) return tell("the same file", "ATOMIX_REPLAY", path_from_start(chosen.replay));
   // Of the seeds that pass, only the first is played twice. With this number of runs it is the last
   // one too.
   if (last_.played.ok() && !last_.played.difference.empty())
     return tell("that seed, twice", "ATOMIX_RUNS", absl::StrCat(chosen.part.position_of(0) + 1));
   if (!result_.repro_file.empty())
     tell("what it was shrunk to", "ATOMIX_REPLAY", path_from_start(result_.repro_file));
+  if (chosen.repro) return tell("the same file", "ATOMIX_REPLAY", path_from_start(chosen.replay));
   tell("all of it", "ATOMIX_SEED", absl::StrCat(result_.seed));
 }
 

@@ -42,6 +42,8 @@ class campaign {
   /// Plays the seeds of the chosen shard until one fails. That one is played again, and shrunk.
   /// With `compares_first`, the first seed is played twice in any case.
   void play_seeds(const options& how, const environment& chosen, bool compares_first);
+  /// Shrinks the last run, if it has failed and `how` asks for that. `command` repeats it.
+  void shrink_failure(const options& how, const std::string& command);
 
   /// Fails or warns if the runs covered too little.
   void judge(extent played) { judge_coverage(result_, played); }
@@ -65,7 +67,6 @@ class campaign {
   [[nodiscard]] run_outcome play_seed(std::uint64_t seed, bool compares);
   void add(std::uint64_t seed, run_outcome played);
   void compare_host_files();
-  void on_failure(const options& how);
   void write_repro(const std::string& directory);
   [[nodiscard]] sim::run_record record_of(const failure& shown) const;
   [[nodiscard]] std::string write_pages(const std::string& directory, bool adds_whole_run) const;

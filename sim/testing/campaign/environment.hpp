@@ -42,7 +42,8 @@ struct environment {
   // Only `atomix sim --system` sets the rest.
   std::function<void(const std::string& line)> on_trace;  ///< takes the place of `trace`
   std::function<void(std::uint64_t runs)> on_progress;
-  bool plays_twice = false;  ///< each seed, and not only the first one
+  bool plays_twice = false;       ///< each seed, and not only the first one
+  bool insists_on_repro = false;  ///< never plays seeds in its place, and shrinks it if asked to
 };
 
 /// Errors: invalid_argument, with the variable and what it should be.

@@ -37,6 +37,17 @@ class System(SystemTest):
         (self.folder / "run.sh").write_text(f"exec {STORE} register\n")
         self.assertIn("this file has changed: run.sh", self.play("--replay", scenario))
 
+    def test_a_scenario_file_is_shrunk_further_or_refused_but_never_passed_over(self):
+        self.write("[ -f /data/f ] && echo again; touch /data/f; sync; exec sleep 1000", 'never = "again"', 'time = "5s"\n')
+        (self.folder / "plan.toml").write_text('[[step]]\npause = "db"\nfor = "100ms"\n[[step]]\nat = "4s"\nkill = "db"\n')
+        self.play("--plan", "plan.toml", "--shrink", "--shrink-tries", 1, code=INVALID)
+        scenario = next(self.folder.glob("db_seed_*.json"))
+        self.assertEqual(scenario.read_text().count('"kind"'), 2)
+        self.play("--replay", scenario, "--shrink", "--shrink-tries", 60, "--out", "less", code=INVALID)
+        self.assertEqual(next((self.folder / "less").glob("*.json")).read_text().count('"kind"'), 1)
+        scenario.write_text(scenario.read_text().replace('"killed"', '"kiled"'))
+        self.assertIn('"kiled"', self.play("--replay", scenario, code=254))
+
     def test_one_seed_gets_reports_of_the_shrunk_run_and_of_the_whole_one(self):
         self.write("[ -f /data/f ] && echo again; touch /data/f; sync; exec sleep 1000", 'never = "again"', 'time = "5s"\n')
         (self.folder / "plan.toml").write_text('[[step]]\npause = "db"\nfor = "100ms"\nevery = "300ms"\ntimes = 3\n'
