@@ -209,8 +209,8 @@ void draw_access_rules(prng chance, scenario& drawn) {
 /// Runs with a fault-free window get no focus: its faults would fill the window.
 run_focus focus_of(const world& w, const scenario_limits& limits, bool is_quiet) {
   if (limits.focus) return *limits.focus;
-  const bool has_all_kinds = limits.kinds.size() == all_fault_kinds().size();
-  return has_all_kinds && !is_quiet ? draw_focus(w.chance_for("focus")) : run_focus::none;
+  const bool has_most_kinds = limits.kinds.size() > all_fault_kinds().size() / 2;
+  return has_most_kinds && !is_quiet ? draw_focus(w.chance_for("focus")) : run_focus::none;
 }
 
 /// Draws the values that the limits leave open.

@@ -51,7 +51,7 @@ std::string as_kind_name(std::string_view name) {
 absl::StatusOr<std::set<fault_kind>> parse_fault_list(
     std::string_view text,
     const std::set<fault_kind>& all,
-    absl::FunctionRef<absl::Status(fault_kind)> may_name) {
+    const std::function<absl::Status(fault_kind)>& may_name) {
   std::set<fault_kind> chosen;
   for (const auto part : absl::StrSplit(absl::string_view{text.data(), text.size()}, ',')) {
     const std::string word{absl::StripAsciiWhitespace(part)};
@@ -66,7 +66,7 @@ absl::StatusOr<std::set<fault_kind>> parse_fault_list(
       std::erase_if(chosen, [&named](fault_kind kind) { return named->contains(kind); });
       continue;
     }
-    if (word != "all" && !named->empty()) {
+    if (may_name && word != "all" && !named->empty()) {
       if (absl::Status allowed = may_name(*named->begin()); !allowed.ok()) return allowed;
     }
     chosen.insert(named->begin(), named->end());
@@ -75,10 +75,7 @@ absl::StatusOr<std::set<fault_kind>> parse_fault_list(
 }
 
 absl::StatusOr<std::set<fault_kind>> parse_fault_kinds(std::string_view text) {
-  return parse_fault_list(
-      text, {all_fault_kinds().begin(), all_fault_kinds().end()}, [](fault_kind) {
-        return absl::OkStatus();
-      });
+  return parse_fault_list(text, {all_fault_kinds().begin(), all_fault_kinds().end()});
 }
 
 }  // namespace atomix::sim

@@ -4,10 +4,10 @@
 
 #include "sim/world/plans/fault_plan.hpp"
 
-#include <absl/functional/function_ref.h>
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
 
+#include <functional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -24,8 +24,8 @@ namespace atomix::sim {
 [[nodiscard]] absl::StatusOr<std::set<fault_kind>> parse_fault_list(
     std::string_view text,
     const std::set<fault_kind>& all,
-    absl::FunctionRef<absl::Status(fault_kind)> may_name);
-/// The same, where "all" stands for `all_fault_kinds`, and any kind may be named.
+    const std::function<absl::Status(fault_kind)>& may_name = nullptr);
+/// The same, where "all" stands for `all_fault_kinds`.
 [[nodiscard]] absl::StatusOr<std::set<fault_kind>> parse_fault_kinds(std::string_view text);
 
 }  // namespace atomix::sim

@@ -140,7 +140,9 @@ void read_action(const toml::node& value, plan_step& step) {
       step.lists.push_back(read_targets(*each));
       continue;
     }
-    const auto kinds = parse_fault_kinds(spelled(each->value_or("")));
+    std::set all(all_fault_kinds().begin(), all_fault_kinds().end());
+    std::erase_if(all, shapes_whole_run);
+    const auto kinds = parse_fault_list(spelled(each->value_or("")), all);
     if (!kinds.ok()) refuse_node(*each, std::string{kinds.status().message()});
     if (kinds->empty()) refuse_node(*each, "'random' needs at least one kind of fault");
     step.kinds.insert(kinds->begin(), kinds->end());

@@ -77,6 +77,10 @@ struct plan_file {
   std::vector<plan_step> steps;
 };
 
+[[nodiscard]] inline bool shapes_whole_run(fault_kind kind) {
+  return needs_operator(kind) || costs_replicas(kind) || kind == fault_kind::hunted_newcomer;
+}
+
 /// Normalizes a name or a tag for comparison: lower case, with '-' for '_'.
 [[nodiscard]] std::string spelled(std::string_view word);
 

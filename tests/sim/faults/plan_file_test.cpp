@@ -41,6 +41,14 @@ TEST(plan_file, a_step_may_name_the_kind_of_its_fault) {
   }
 }
 
+TEST(plan_file, a_random_step_takes_exceptions) {
+  const auto plan = parse_plan("[[step]]\nrandom = 'all,-power-cut'", "plan.toml");
+  ASSERT_TRUE(plan.ok()) << plan.status();
+  EXPECT_TRUE(plan->steps.at(0).kinds.contains(fault_kind::killed));
+  EXPECT_FALSE(plan->steps.at(0).kinds.contains(fault_kind::power_loss));
+  EXPECT_TRUE(fitted("random = 'all,-power-cut'").ok());
+}
+
 TEST(plan_file, a_server_stays_down_until_its_last_outage_ends) {
   const auto plan = fitted("kill = 'n1'\n[[step]]\nkill = 'n1'\nat = '3s'\nfor = '5s'");
   const fault first = plan.value()->faults(prng{1}).faults.at(0);
