@@ -5,6 +5,7 @@
 
 #include "resources/election/election.hpp"
 #include "resources/election/machine.hpp"
+#include "resources/handle/grant_deadline.hpp"
 #include "resources/handle/retry_when_full.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -137,9 +138,12 @@ class contended_election final : public election_calls {
     if (!resigning_ && !by().is_leaving()) grant_.granted(epoch);
     believe_in(epoch, 0);
   }
-  // If the session ends before `elected` could begin, the handle reports only the loss.
+  // If the session ends before `elected` could begin, the handle reports only the loss. A session
+  // ends its grants before it delivers its last replies and reports its new state.
   void lost(index_t epoch) {
-    const bool was_unheard = run_ != 0 && epoch > last_won_ && by().is_without_session();
+    const auto until = monitor()->deadline();
+    const bool has_ended = by().is_without_session() || (until != nullptr && !until->holds());
+    const bool was_unheard = run_ != 0 && epoch > last_won_ && has_ended;
     if (!was_unheard) return grant_.told_lost(epoch);
     entered_ = enters_again_ = false;
   }
