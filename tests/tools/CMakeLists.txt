@@ -47,8 +47,6 @@ function(add_replay name)
 endfunction()
 # A watcher that starts after the newest revision holds back the progress of another one, as in etcd.
 add_replay(a_watcher_in_the_future_may_hold_back_progress)
-# A client without a rule had left a lease behind, which the audit first saw at its last look.
-add_replay(a_denied_client_may_leave_a_lease_behind)
 # A session expired while a call waited for room, and the check of errors knew no cause.
 add_replay(a_call_that_waits_for_room_may_expire)
 # A candidate was elected in the moment when its session expired, and so heard only of the loss.

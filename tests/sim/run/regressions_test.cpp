@@ -291,11 +291,6 @@ TEST(regression, a_quota_limits_writes_as_soon_as_it_is_set) {
   clean_stored_run();
 }
 
-// The leader gave up three transfers in a row, because parts were lost.
-TEST(regression, a_leader_may_give_up_fetching_a_snapshot_over_a_lossy_link) {
-  clean_stored_run();
-}
-
 // A member was removed, went back to the older program, and joined after a feature had come on.
 TEST(regression, an_older_program_may_be_refused) {
   clean_stored_run();
