@@ -229,10 +229,7 @@ void add_sim_command(CLI::App& app, int& exit_code) {
       ->capture_default_str();
   command->add_option("--clients", flags->clients, "Clients; 0: random, 1 to 6")
       ->capture_default_str();
-  command
-      ->add_option(
-          "--faults", flags->faults, "all, none, or kinds with commas; all,-KIND leaves one out")
-      ->capture_default_str();
+  command->add_option("--faults", flags->faults, faults_help)->capture_default_str();
   command
       ->add_option(
           "--focus",

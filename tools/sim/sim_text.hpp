@@ -15,6 +15,8 @@
 
 namespace atomix::tools {
 
+constexpr const char* faults_help = "all, none, or kinds with commas; all,-KIND leaves one out";
+
 /// The flags of `atomix sim`, which also determine the command that repeats a run.
 struct sim_flags {
   std::uint64_t seed = 1;

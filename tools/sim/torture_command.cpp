@@ -253,10 +253,7 @@ void add_torture_command(CLI::App& app, int& exit_code) {
   command->add_option("--clients", o.clients, "1 to 16")
       ->check(in_range(1, 16))
       ->capture_default_str();
-  command
-      ->add_option(
-          "--faults", flags->faults, "all, none, or kinds with commas; all,-KIND leaves one out")
-      ->capture_default_str();
+  command->add_option("--faults", flags->faults, faults_help)->capture_default_str();
   command->add_option(
       "--dir", o.directory, "Directory for data and logs; default: a temporary one here");
   command->add_option("--plan", flags->plan, "Play the faults of this TOML file")

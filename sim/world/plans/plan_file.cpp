@@ -7,7 +7,6 @@
 
 #include "raft/base/visible_text.hpp"
 
-#include <absl/strings/numbers.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
 #include <absl/strings/str_replace.h>

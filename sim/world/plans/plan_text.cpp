@@ -3,7 +3,6 @@
 
 #include "sim/world/plans/fault_details.hpp"
 #include "sim/world/plans/fault_words.hpp"
-#include "sim/world/plans/node_fault_plan.hpp"
 
 #include "raft/base/visible_text.hpp"
 
