@@ -17,8 +17,7 @@
 namespace atomix::sim {
 namespace {
 
-/// The longest wait for a call without faults. A client that has lost an answer asks again after 2
-/// s.
+/// The longest wait for a call without faults. A client asks for a lost answer again after 2 s.
 constexpr sim_duration promptness = 1'500 * millisecond;
 /// A close waits for the calls in progress first.
 constexpr sim_duration time_for_closing = 2 * promptness;

@@ -63,7 +63,8 @@ absl::StatusOr<std::set<fault_kind>> parse_fault_list(
           absl::StrFormat("'%s' leaves out nothing: write \"all,%s\"", word, word));
     }
     if (is_left_out) {
-      std::erase_if(chosen, [&named](fault_kind kind) { return named->contains(kind); });
+      for (const fault_kind kind : *named)
+        chosen.erase(kind);
       continue;
     }
     if (may_name && word != "all" && !named->empty()) {
