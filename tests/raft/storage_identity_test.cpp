@@ -2,6 +2,8 @@
 // What a data directory records about itself, so that no part of it is lost unnoticed.
 #include "raft/storage/directory/identity.hpp"
 
+#include <absl/strings/match.h>
+#include <absl/strings/str_cat.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -47,6 +49,23 @@ TEST(logs, of_format_1_notice_the_loss_of_their_last_segment_after_a_cut) {
                 return file.first.ends_with(".log");
               })->first);
   EXPECT_TRUE(absl::IsDataLoss(open_log(*disk_with(files), options).writer.status()));
+}
+
+// The error named the first segment, which the cut had removed on purpose.
+TEST(logs, that_were_cut_name_their_missing_identity) {
+  sim::disk d(prng(1));
+  {
+    const opened o = open_log(d);
+    for (std::uint64_t i = 1; i <= 40; ++i)
+      ASSERT_TRUE(append_one(**o.writer, entries_of(1, i, i, 600)).ok());
+    ASSERT_TRUE(take(d, start_at(30), {"state"}).ok());
+    ASSERT_TRUE((*o.writer)->cut(start_at(20).id, start_at(30).id).ok());
+  }
+  ASSERT_GT(read_identity(d, directory).value().value().first, 1U);
+  ASSERT_TRUE(d.remove(absl::StrCat(directory, "/identity")).ok());
+  const absl::Status refusal = open_log(d).writer.status();
+  EXPECT_TRUE(absl::IsDataLoss(refusal)) << refusal;
+  EXPECT_TRUE(absl::StrContains(refusal.message(), "/identity is missing")) << refusal;
 }
 
 TEST(logs, make_the_name_of_a_new_directory_durable) {

@@ -178,7 +178,9 @@ absl::Status check_log_options(const log_options& o) {
 absl::StatusOr<std::uint64_t> check_segments_unused(
     file_system& files, const std::string& directory, const std::vector<std::string>& names) {
   auto last = last_segment(directory, names);
-  if (!last.ok()) return last;
+  // Only the identity says where a log begins that was cut.
+  if (!last.ok())
+    return damaged(directory + "/identity is missing, although the directory has been in use.");
   for (std::uint64_t sequence = *last; sequence >= 1; --sequence) {
     const std::string path = absl::StrCat(directory, "/", segment_name(sequence));
     auto opened = files.open(path, open_mode::existing);
