@@ -165,7 +165,14 @@
   X(damage_mended, "a running replica has replaced a damaged file") \
   X(damaged_member_admitted, "a replica sets its damaged files aside") \
   X(unsealed_damage_excused, "damage of a batch without an intact seal is undone") \
-  X(element_returned_during_close, "an element goes back to its queue while a close waits")
+  X(element_returned_during_close, "an element goes back to its queue while a close waits") \
+  X(client_relayed, "a leader accepts a client that a member relays") \
+  X(entry_keeps_its_place, "a client goes on waiting for a handshake with its entry, and does not dial again") \
+  X(write_under_fence, "a fenced command is sent while its grant is held") \
+  X(write_fenced_off, "a fenced command is refused because its grant has ended") \
+  X(keys_imported, "a store imports a part of another one") \
+  X(command_withdrawn, "a withdrawn command is replaced by a no-op") \
+  X(shard_comes_back, "a shard comes back to a member while its function still ends")
 // clang-format on
 
 namespace atomix {

@@ -4,6 +4,7 @@
 #include "net/varint.hpp"
 #include "net/wire.pb.h"
 
+#include "instrumentation/constant.hpp"
 #include "raft/base/check.hpp"
 
 #include <algorithm>
@@ -43,12 +44,13 @@ paced_connection::paced_connection(
     std::size_t frame_bytes_limit)
     : network_(&network),
       connection_(connection),
-      window_min_(std::max<std::uint64_t>(usual_bytes_max / 256, 128)),
+      window_min_(
+          drawn(constant::paced_window_bytes, std::max<std::uint64_t>(usual_bytes_max / 256, 128))),
       window_(first_window_units * window_min_),
       parser_(frame_bytes_limit, frame_bytes_limit) {}
 
 void paced_connection::send(std::string frames, shared_bytes tail, std::uint64_t now) {
-  if (waiting_.empty() && now > last_sent_ms_ + idle_ms)
+  if (waiting_.empty() && now > last_sent_ms_ + drawn(constant::paced_idle_ms, idle_ms))
     window_ = std::min(window_, first_window_units * window_min_);
   last_sent_ms_ = now;
   const std::size_t size = frames.size() + tail.size();

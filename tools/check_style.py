@@ -37,8 +37,9 @@ WINGS = {
     "sim/guest/": ((*INTERFACES, "sim/world/", "sim/checker/"), ("",)),
     "sim/service/": (
         (*PRODUCT, "sim/world/", "sim/checker/"),
-        ("resources/", "wire/", "damage/", "history/", "invariants/", "cluster/", "faults/", "operator/context/", "operator/requests/",
-         "operator/mistakes/", "operator/invariants/", "operator/disaster/", "operator/access/", "operator/", "epilogues/", "workload/"),
+        ("counts/", "resources/", "wire/", "damage/", "history/", "invariants/", "cluster/", "faults/", "operator/context/",
+         "operator/requests/", "operator/mistakes/", "operator/invariants/", "operator/disaster/", "operator/access/", "operator/", "epilogues/",
+         "workload/"),
     ),
     "sim/": (
         (*PRODUCT, "sim/world/", "sim/checker/", "sim/guest/", "sim/service/"), ("report/", "run/scenario/", "run/", "real/", "testing/"),

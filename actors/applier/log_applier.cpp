@@ -8,6 +8,7 @@
 #include "resources/handle/deletion_notice.hpp"
 #include "resources/session.pb.h"
 
+#include "instrumentation/constant.hpp"
 #include "instrumentation/planted.hpp"
 #include "instrumentation/probe.hpp"
 #include "raft/base/check.hpp"
@@ -58,7 +59,7 @@ log_applier::log_applier(
 void log_applier::plan_run() {
   ATOMIX_CHECK(has_backlog() && applied_ == reached_.id.index, "one run follows the other");
   // A long replay is cut into runs, so that each reuses the memory of the last.
-  constexpr std::size_t run_max = 16'384;
+  const std::size_t run_max = drawn(constant::applied_run_max, 16'384);
   const std::size_t count = std::min(run_max, backlog_.size());
   if (count > 1) sometimes(probe::entries_applied_together);
   const log_time last_time = backlog_[count - 1].time;

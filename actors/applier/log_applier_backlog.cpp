@@ -2,6 +2,7 @@
 // The committed entries that wait for their run.
 #include "actors/applier/log_applier.hpp"
 
+#include "instrumentation/constant.hpp"
 #include "instrumentation/probe.hpp"
 #include "raft/core/log_view.hpp"
 
@@ -16,7 +17,8 @@ void log_applier::add(std::vector<raft::entry> committed) {
 }
 
 absl::Status log_applier::check_backlog(const raft::mapped_entries& mapped) {
-  constexpr std::size_t bytes_max = 256U << 10U;  // the copy stays in the processor's cache
+  // The copy stays in the processor's cache.
+  const std::size_t bytes_max = drawn(constant::checked_backlog_bytes, 256U << 10U);
   const index_t next = backlog_.front().id.index;
   if (!mapped.reaches(next)) checked_.reset();
   if (!mapped.reaches(next) || checked_.value_or(index_t{}) >= next) return absl::OkStatus();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/gateway/keep_alive_batch.hpp"
 
+#include "instrumentation/constant.hpp"
 #include "instrumentation/probe.hpp"
 #include "raft/base/check.hpp"
 
@@ -13,7 +14,7 @@ std::optional<keep_alive_batch::time_point> keep_alive_batch::add(
     const log::KeepAlive& k, std::uint64_t timeout_ms, time_point now) {
   constexpr std::uint64_t wait_ms_max = 1000;
   // A large batch is sent at once: many clients need the time to reconnect after a leader change.
-  constexpr std::size_t batch_max = 100;
+  const std::size_t batch_max = drawn(constant::keep_alive_batch_max, 100);
   ATOMIX_CHECK(timeout_ms > 0, "a keep-alive waits only if the timeout of its session is known");
   const bool was_empty = newest_.empty();
   progress& p = newest_[k.session()];

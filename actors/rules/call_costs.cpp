@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/rules/call_costs.hpp"
 
+#include "instrumentation/constant.hpp"
+
 #include <algorithm>
 
 namespace atomix::actors {
@@ -27,7 +29,8 @@ std::optional<std::chrono::nanoseconds> call_costs::of(call_kind kind, std::uint
 }
 
 void call_costs::record(call_cost cost, std::uint64_t now_ms) {
-  constexpr std::size_t kinds_max = 4096;  // clients can name any type
+  // Clients can name any type.
+  const std::size_t kinds_max = drawn(constant::call_kinds_max, 4096);
   if (by_kind_.size() >= kinds_max) by_kind_.clear();
   // One fast call among slow ones, as on a smaller resource, must not admit many more.
   const auto before = of(cost.kind, now_ms).value_or(std::chrono::nanoseconds{0});

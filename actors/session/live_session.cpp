@@ -6,6 +6,7 @@
 
 #include "resources/session.pb.h"
 
+#include "instrumentation/constant.hpp"
 #include "instrumentation/planted.hpp"
 #include "instrumentation/probe.hpp"
 
@@ -157,7 +158,8 @@ void live_session::deliver(std::uint64_t now, const std::function<void()>& on_ha
   order_.deliver(calls_, mailbox_);
   order_.mark_handled_after(callbacks);
   if (std::exchange(is_acknowledgement_awaited_, false)) run_on(callbacks, on_handled);
-  acknowledge_events(events_acknowledged_together, now);
+  acknowledge_events(
+      drawn(constant::events_acknowledged_together, events_acknowledged_together), now);
 }
 
 void live_session::acknowledge_events(std::uint64_t count_min, std::uint64_t now) {

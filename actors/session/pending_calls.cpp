@@ -85,6 +85,7 @@ void pending_calls::send_late(command& c, net::request_writer& out) {
   log::Entry entry;
   if (const withdrawal* const gone = as_withdrawn(c.done);
       gone != nullptr && entry.ParseFromString(c.entry)) {
+    sometimes(probe::command_withdrawn);
     entry.mutable_command()->set_operation(std::string{gone->substitute});
     bytes_ -= c.entry.size();
     c.entry = entry.SerializeAsString();

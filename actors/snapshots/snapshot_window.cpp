@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/snapshots/snapshot_window.hpp"
 
+#include "instrumentation/constant.hpp"
 #include "instrumentation/planted.hpp"
 
 #include <algorithm>
@@ -19,7 +20,11 @@ snapshot_window::snapshot_window(std::uint64_t file_bytes, std::uint64_t part_by
     : file_bytes_(file_bytes),
       part_bytes_(part_bytes),
       limit_bytes_(std::max(part_bytes, std::min(bytes_max, parts_max * part_bytes))),
-      window_bytes_(std::clamp(first_window_bytes, part_bytes, limit_bytes_)) {}
+      window_bytes_(
+          std::clamp(
+              drawn(constant::snapshot_window_bytes, first_window_bytes),
+              part_bytes,
+              limit_bytes_)) {}
 
 std::vector<std::uint64_t> snapshot_window::next_requests(time_point now) {
   std::vector<std::uint64_t> offsets;
@@ -86,7 +91,7 @@ void snapshot_window::note_probe_answered(std::uint64_t offset) {
 
 std::string snapshot_window::take() {
   // The log shares the disk, and must not wait for a long write.
-  constexpr std::size_t bytes_at_once = 1U << 20U;
+  const std::size_t bytes_at_once = drawn(constant::snapshot_write_bytes, 1U << 20U);
   std::string bytes;
   while (!arrived_.empty() && arrived_.begin()->first == taken_ && bytes.size() < bytes_at_once) {
     bytes += arrived_.begin()->second;

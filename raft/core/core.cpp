@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "raft/core/core.hpp"
 
+#include "instrumentation/constant.hpp"
 #include "instrumentation/planted.hpp"
 #include "instrumentation/probe.hpp"
 #include "raft/base/check.hpp"
@@ -185,7 +186,7 @@ void core::state::on(const raft::applied& in) {
     for (const auto& [id, p] : l->peers)
       if (!p.is_reserve) unneeded = std::min(unneeded, p.match());
   }
-  log.trim(unneeded, spare_bytes_max);
+  log.trim(unneeded, drawn(constant::spare_cache_bytes, spare_bytes_max));
 }
 
 void core::state::on(const snapshot_kept& in) {

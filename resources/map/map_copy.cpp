@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/map/map_copy.hpp"
 
+#include "instrumentation/constant.hpp"
 #include "instrumentation/planted.hpp"
 
 #include <algorithm>
@@ -62,7 +63,7 @@ void map_copy::begin(registration registered) {
     reading = ++reading_;
   }
   run_on(callbacks_, [last = std::move(old)] {});
-  read_on(reading, std::nullopt, entries_at_once);
+  read_on(reading, std::nullopt, drawn(constant::copied_entries_at_once, entries_at_once));
 }
 
 void map_copy::read_on(

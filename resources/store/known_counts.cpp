@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/store/known_counts.hpp"
 
+#include "instrumentation/constant.hpp"
+
 #include <algorithm>
 
 namespace atomix::resources::store {
@@ -21,7 +23,7 @@ const known_counts::by_first_key::value_type* known_counts::find(
 }
 
 void known_counts::add(const ranges& of, by_first_key counts) {
-  constexpr std::size_t ranges_max = 32;
+  const std::size_t ranges_max = drawn(constant::counted_ranges_max, 32);
   constexpr std::size_t counts_max = 4'096;
   constexpr std::size_t key_bytes_max = 512;
   std::erase_if(counts, [](const auto& each) { return each.first.size() > key_bytes_max; });

@@ -3,6 +3,7 @@
 
 #include "sim/run/check_calls.hpp"
 #include "sim/run/record_calls.hpp"
+#include "sim/service/counts/conditional_checks.hpp"
 
 #include <absl/strings/str_cat.h>
 
@@ -40,6 +41,7 @@ void ask_models(
   checker::search_limits limits;
   limits.configurations = configurations_max;
   static_cast<void>(check_calls(calls, limits));
+  count_checked(conditional::models);
   const auto wrong = std::ranges::find(calls, true, &call_bar::impossible);
   if (wrong == calls.end()) return;
   found.add(

@@ -2,6 +2,7 @@
 #include "sim/run/run.hpp"
 
 #include "sim/run/callback_check.hpp"
+#include "sim/run/circumstances.hpp"
 #include "sim/run/invariant_check.hpp"
 #include "sim/run/judge_calls.hpp"
 #include "sim/run/run_record.hpp"
@@ -87,7 +88,9 @@ class simulation {
   simulation& operator=(const simulation&) = delete;
 
   run_report carry_out() {
-    static_cast<void>(take_probes());  // discard this thread's earlier probes
+    // Discard this thread's earlier counts.
+    static_cast<void>(take_probes());
+    static_cast<void>(take_check_counts());
     network_.paths().set_normal(scenario_.network);
     network_.paths().set_calm(scenario_.calm_noise);
     run_report report;
@@ -97,7 +100,7 @@ class simulation {
     if (has_guests) until_broken([this] { start_guests(); });
     schedule_.play(scenario_.faults);
     if (options_.about == nullptr) operator_.monitor(quiet_);
-    workload_.trust_clocks(!scenario_.faults.bends_clocks());
+    workload_.expect_calm(quiet_, scenario_.cluster.session_timeout_ms * millisecond);
     until_broken([this, has_guests] { go_through(has_guests); });
     if (options_.calm_end) {
       judge_histories();
@@ -135,6 +138,7 @@ class simulation {
 
   void on_fault(const fault& f) {
     node_faults_.on_cluster_fault(f);
+    if (bends_clock(f.kind)) workload_.trust_clocks(false);
     if (f.kind != fault_kind::client_stalled) return;
     const sim_duration timeout = scenario_.cluster.session_timeout_ms * millisecond;
     workload_.on_stall(f.target % cluster_.clients(), timeout);
@@ -167,23 +171,8 @@ class simulation {
     return record;
   }
 
-  [[nodiscard]] circumstances around() const {
-    bool kept = scenario_.keeps_frames_in_order();
-    for (std::size_t i = 0; i < cluster_.clients(); ++i)
-      kept = kept && !cluster_.traffic().has_gaps(cluster_.host_of_client(i));
-    fault_free_window quiet = scenario_.fault_free_window_until(world_.now());
-    if (const sim_time transferred = operator_.last_long_transfer(); transferred != 0)
-      quiet.begin = std::max(quiet.begin, transferred + time_to_find_back);
-    return {
-        .now = world_.now(),
-        .frames = kept ? frame_order::kept : frame_order::may_break,
-        .clocks_trusted = !scenario_.faults.bends_clocks(),
-        .stood_still = [this](
-                           std::size_t client,
-                           sim_time at) { return faults_.was_client_paused(client, at); },
-        .quiet = quiet,
-        .drift_ppm = std::max<std::uint64_t>(10'000, scenario_.cluster.drift_ppm),
-        .distant = scenario_.distant_window_until(world_.now())};
+  [[nodiscard]] circumstances around() {
+    return circumstances_of(scenario_, operator_.context(), about_.embeds_replicas);
   }
 
   void start_replicas() {
@@ -227,6 +216,7 @@ class simulation {
     const raft_properties& seen = cluster_.properties();
     const replicas_seen replicas{cluster_.machines(), &seen.states()};
     const judgement all = judge_and_place(book_, seen.log(), around(), replicas);
+    count_windows(around());
     add_violations(book_, all, findings_);
     note_places(all.places, seen.log(), !about_.has_versions, book_);
     if (options_.models && findings_.empty())
@@ -249,6 +239,7 @@ class simulation {
                             && quiet_.holds_at(world_.now() - time_to_miss_others)
                             && quiet_.holds_at(world_.now());
     if (!long_quiet) return;
+    count_checked(conditional::peers_reconnect);
     const std::string apart = cluster_.disconnected_pair();
     if (apart.empty()) return;
     findings_.add(
@@ -269,6 +260,7 @@ class simulation {
     };
     while (!world_.halted() && !is_at_rest() && world_.now() < limit_from(begin))
       run_checked(std::min(limit_from(begin), world_.now() + 100 * millisecond));
+    count_case(conditional::catching_up, world_.now() > begin + options_.calm_limit);
     if (world_.halted() || is_at_rest()) return;
     findings_.add(
         "liveness",
@@ -321,6 +313,7 @@ class simulation {
     };
     while (!world_.halted() && !behind().empty() && world_.now() < limit_from(begin))
       run_checked(world_.now() + 100 * millisecond);
+    count_case(conditional::catching_up, world_.now() > begin + options_.calm_limit);
     if (world_.halted() || behind().empty()) return;
     findings_.add(
         "liveness",
@@ -341,6 +334,7 @@ class simulation {
     report.effective = faults_.effects().effective();
     report.points = injector_.points();
     report.probed = take_probes();
+    report.checks = take_check_counts();
     report.clients = workload_.counts();
     report.crashes = processes_.crashes();
     report.network = network_.counts();
@@ -362,6 +356,7 @@ class simulation {
   scenario scenario_;  // its times move when the guests are ready
   fault_free_window quiet_ = scenario_.fault_free_window_until(scenario_.time);
   const system_description& about_;
+  const drawn_constants constants_{scenario_.cluster.constants};
   const bool could_block_ = allow_blocking(options_.about == nullptr);
   std::optional<muted_callbacks> muted_;  // no code of a user runs while the rest is destroyed
   world world_;

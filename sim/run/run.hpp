@@ -4,6 +4,7 @@
 #pragma once
 
 #include "sim/run/scenario/scenario.hpp"
+#include "sim/service/counts/conditional_checks.hpp"
 #include "sim/service/workload/system_under_test.hpp"
 #include "sim/service/workload/workload.hpp"
 #include "sim/world/engine/violations.hpp"
@@ -70,6 +71,7 @@ struct run_report {
   std::map<fault_kind, std::uint64_t> effective;  ///< see `fault_effects::effective`
   std::map<std::string, std::uint64_t> points;    ///< fault points, and how often they were reached
   probe_counts probed{};
+  check_counts checks{};
   workload_counts clients;
   network_counts network;
   crash_counts crashes;  ///< of users' programs

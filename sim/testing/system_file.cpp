@@ -135,6 +135,7 @@ void add_role(
   keys.read("prepare", options.prepare);
   keys.read("cpu_limit", options.cpu_limit);
   keys.read("faults", how.faults);
+  keys.read("fail_on_crash", role.fails_on_crash);
   keys.read("disk_damage", how.disk_damage);
   keys.read("after_faults", how.after_faults);
   read_tables_of_role(keys, options);

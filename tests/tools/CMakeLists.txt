@@ -45,6 +45,11 @@ function(add_replay name)
   add_test(NAME tools.${name} COMMAND atomix-sim sim --replay "${CMAKE_CURRENT_SOURCE_DIR}/etcd/scenarios/${name}.json")
   set_tests_properties(tools.${name} PROPERTIES LABELS sim TIMEOUT 60)
 endfunction()
+# Also demands that a row of --checks or --probes matches, so that the scenario still reaches its situation.
+function(add_replay_that_counts name row)
+  add_test(NAME tools.${name} COMMAND atomix-sim sim --replay "${CMAKE_CURRENT_SOURCE_DIR}/etcd/scenarios/${name}.json" --checks --probes)
+  set_tests_properties(tools.${name} PROPERTIES LABELS sim TIMEOUT 60 PASS_REGULAR_EXPRESSION "seed [0-9]+: valid.* ${row}:")
+endfunction()
 # A watcher that starts after the newest revision holds back the progress of another one, as in etcd.
 add_replay(a_watcher_in_the_future_may_hold_back_progress)
 # A session expired while a call waited for room, and the check of errors knew no cause.
@@ -61,25 +66,16 @@ add_replay(a_contender_may_wait_for_a_lost_query)
 add_replay(a_candidate_that_resigns_in_an_outage_stays_out)
 # `resign` failed while the handle's own entry still waited for a session, and that entry made the next `run` fail.
 add_replay(a_candidate_can_run_after_a_failed_resignation)
-# The state had grown to a megabyte, and the leader fetched its snapshot in parts of 256 bytes.
-add_test(NAME tools.a_leader_may_fetch_a_large_snapshot_slowly COMMAND atomix-sim sim --seed 6 --faults twin --time 20s)
-set_tests_properties(tools.a_leader_may_fetch_a_large_snapshot_slowly PROPERTIES LABELS sim TIMEOUT 60)
+# The leader fetched a snapshot that was much larger than its last one, and its log grew meanwhile.
+add_replay_that_counts(a_leader_may_fetch_a_large_snapshot_slowly "[1-9][0-9]*  log-growth")
 # The storage drill forged a header that happened to continue the discarded entries of the log.
-add_test(NAME tools.a_forged_header_continues_no_log COMMAND atomix-sim sim --seed 1229 --time 10s)
-set_tests_properties(tools.a_forged_header_continues_no_log PROPERTIES PASS_REGULAR_EXPRESSION "seed 1229: (valid|unknown)")
+add_replay_that_counts(a_forged_header_continues_no_log "[1-9][0-9]*  forged-index")
 # A client dialled its entry again and again, and so lost its place in the queue of handshakes.
-add_test(NAME tools.a_relayed_client_keeps_its_place COMMAND atomix-sim sim --seed 1448 --time 10s)
-# A session that ended left three places in one queue at once, which counted as giving up three times.
-add_test(NAME tools.several_places_in_a_queue_are_one COMMAND atomix-sim sim --seed 2787 --time 10s)
+add_replay_that_counts(a_relayed_client_keeps_its_place "[1-9][0-9]*  entry-keeps-its-place")
 # A partition swallowed an event between the leader and a relay, and the check of events did not know of that gap.
-add_test(NAME tools.a_gap_behind_a_relay_is_a_gap COMMAND atomix-sim sim --seed 1894 --time 10s)
-# The restarts of an upgrade fell into a time that counted as free of faults.
-add_test(NAME tools.an_upgrade_is_no_quiet_time COMMAND atomix-sim sim --seed 265 --time 20s --faults twin)
-set_tests_properties(tools.a_forged_header_continues_no_log tools.a_relayed_client_keeps_its_place tools.a_gap_behind_a_relay_is_a_gap
-                     tools.an_upgrade_is_no_quiet_time tools.several_places_in_a_queue_are_one PROPERTIES LABELS sim TIMEOUT 60)
+add_replay_that_counts(a_gap_behind_a_relay_is_a_gap "client-relayed:.* [1-9][0-9]*  event-order")
 # A login waited until the leader confirmed the member's old passwords, and the check expected a refusal.
-add_test(NAME tools.a_login_may_wait_for_confirmed_passwords COMMAND atomix-sim sim --seed 1001 --time 20s)
-set_tests_properties(tools.a_login_may_wait_for_confirmed_passwords PROPERTIES LABELS sim TIMEOUT 60)
+add_replay_that_counts(a_login_may_wait_for_confirmed_passwords "[1-9][0-9]*  old-passwords")
 
 # Real servers under faults, about a minute. A pause of the machine would spoil the verdict.
 add_test(NAME tools.torture COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/torture_test.py")

@@ -55,6 +55,19 @@ class Reports(SimTest):
         self.assertIn("atomix sim --seed 1 --time 2s --focus members", said)
         self.assertIn("one-type", self.atomix("sim", "--focus", "weather", code=254).stderr)
 
+    def test_a_campaign_counts_the_runs_of_each_conditional_check(self):
+        said = self.atomix("sim", "--seeds", "1..2", "--time", "1s", "--nodes", 3, "--clients", 2, "--faults", "none", code=0).stderr
+        self.assertRegex(said, r"checked runs event-order 2, .*; never: .*changed-state")
+
+    def test_a_named_fault_that_never_happens_gets_a_warning(self):
+        for seeds in (("--seed", 1), ("--seeds", "1..2")):
+            said = self.atomix("sim", *seeds, "--time", "4s", "--nodes", 1, "--clients", 1, "--faults", "lost-file", code=0).stdout
+            self.assertIn("these faults never happened: lost-file.", said)
+
+    def test_lost_files_bring_no_other_damage(self):
+        said = self.atomix("sim", "--seeds", "1..4", "--time", "6s", "--nodes", 3, "--clients", 1, "--faults", "lost-file", code=0).stdout
+        self.assertRegex(said, r"faults +\d+ lost-file \(\d+ mattered\)\n")
+
     def test_a_crash_names_its_seed(self):
         endless = [SIM, "sim", "--seed", "7", "--time", "240m", "--trace"]
         with subprocess.Popen(endless, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as run:

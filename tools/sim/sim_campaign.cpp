@@ -83,7 +83,11 @@ int campaign::carry_out() {
   stop_signals::let_next_one_kill();
   show_progress(true);
   std::cout << show_totals(sums_, watch_.seconds(), speeds_);
+  // Scripts know the lines of the standard output.
+  if (!flags_.checks) std::cerr << show_checks(sums_);
+  std::cout << show_absent_faults(flags_.faults, sums_);
   if (flags_.probes) std::cout << table_of_probes(sums_);
+  if (flags_.checks) std::cout << table_of_checks(sums_);
   if (is_interrupted_) {
     std::cout << "interrupted after " << sums_.runs << " of " << range_.size() << " seeds; "
               << (flags_.progress_file.empty()

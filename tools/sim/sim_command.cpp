@@ -72,7 +72,10 @@ int play_one(const sim_flags& flags, const sim::scenario& what, sim::run_options
   const stopwatch watch;
   const sim::run_report report = sim::run(what, options);
   std::cout << show_run(report, watch.seconds(), how_to_repeat(flags, what.seed));
+  if (flags.replay.empty() && report.ok())
+    std::cout << show_absent_faults(flags.faults, totals_of(report));
   if (flags.probes) std::cout << table_of_probes(totals_of(report));
+  if (flags.checks) std::cout << table_of_checks(totals_of(report));
   options.trace = nullptr;
   if (flags.twice) {
     if (const auto parted = sim::find_divergence(what, options, report)) {
@@ -234,7 +237,8 @@ void add_sim_command(CLI::App& app, int& exit_code) {
       ->add_option(
           "--focus",
           flags->focus,
-          "random, none, forming, members, transfers, snapshots, sessions, one-type or rules")
+          "random, none, forming, members, transfers, snapshots, sessions, one-type, rules or "
+          "repair")
       ->capture_default_str();
   command->add_option("--plan", flags->plan, "Play the faults of this TOML file")
       ->excludes("--faults", "--focus", "--replay");
@@ -263,6 +267,10 @@ void add_sim_command(CLI::App& app, int& exit_code) {
   command->add_option("--until", flags->until, "End after this many events and actor steps");
   command->add_option("--bug", flags->bug, "Run with this bug of --list-bugs, by name or id");
   command->add_flag("--probes", flags->probes, "Print how often each rare situation was reached");
+  command->add_flag(
+      "--checks",
+      flags->checks,
+      "Print how often each conditional check applied, and made an exemption");
   command->add_flag("--list-bugs", flags->list_bugs, "List the catalogue of bugs");
   command->add_flag("--lying-disks", flags->disks_lie, "Run with disks that lose synced data");
   add_system_options(*command, *flags);

@@ -38,6 +38,7 @@ struct sim_flags {
   std::string bug;
   bool list_bugs = false;
   bool probes = false;
+  bool checks = false;
   bool twice = false;
   bool trace = false;
   bool disks_lie = false;

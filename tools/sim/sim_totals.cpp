@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/sim/sim_totals.hpp"
 
+#include "sim/world/plans/fault_list.hpp"
+
+#include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
 #include <absl/strings/str_join.h>
@@ -59,6 +62,20 @@ std::vector<std::size_t> missing_probes(const testing::totals& all) {
   return never;
 }
 
+std::string show_absent_faults(const std::string& list, const testing::totals& all) {
+  const auto named = sim::parse_fault_kinds(list);
+  if (!named.ok() || absl::StartsWith(list, "all")) return {};
+  std::vector<std::string> absent;
+  for (const sim::fault_kind kind : *named) {
+    const std::string& name = sim::facts_of(kind).name;
+    if (count_of(all.fired, name) == 0) absent.push_back(name);
+  }
+  if (absent.empty()) return {};
+  const std::string sentence = "these faults never happened: " + absl::StrJoin(absent, ", ")
+                               + ". They may need more replicas, time or seeds";
+  return show_warnings({&sentence, 1});
+}
+
 std::string table_of_probes(const testing::totals& all) {
   std::string text = absl::StrFormat("%8s %10s  %s\n", "RUNS", "TIMES", "WHAT");
   for (std::size_t i = 0; i < probes; ++i) {
@@ -66,6 +83,34 @@ std::string table_of_probes(const testing::totals& all) {
     text +=
         absl::StrFormat("%8d %10d  ", count_of(all.probed_runs, name), count_of(all.probed, name));
     text += name + ": " + probe_description(i) + "\n";
+  }
+  return text;
+}
+
+std::string show_checks(const testing::totals& all) {
+  std::vector<std::string> counts;
+  std::string never;
+  for (std::size_t i = 0; i < sim::conditional_checks; ++i) {
+    const std::string name = sim::check_name(i);
+    const std::uint64_t runs = count_of(all.checked_runs, name);
+    if (runs != 0) counts.push_back(absl::StrCat(name, " ", runs));
+    if (runs == 0) absl::StrAppend(&never, never.empty() ? "; never: " : ", ", name);
+  }
+  return "  checked runs " + (counts.empty() ? "none" : absl::StrJoin(counts, ", ")) + never + "\n";
+}
+
+std::string table_of_checks(const testing::totals& all) {
+  std::string text = absl::StrFormat("%8s %10s %8s  %s\n", "RUNS", "CHECKED", "EXEMPT", "WHAT");
+  for (std::size_t i = 0; i < sim::conditional_checks; ++i) {
+    const std::string name = sim::check_name(i);
+    absl::StrAppendFormat(
+        &text,
+        "%8d %10d %8d  %s: %s\n",
+        count_of(all.checked_runs, name),
+        count_of(all.checked, name),
+        count_of(all.exempt, name),
+        name,
+        sim::check_description(i));
   }
   return text;
 }

@@ -12,7 +12,12 @@ namespace atomix::tools {
 /// Returns the totals of one run of the catalog.
 [[nodiscard]] testing::totals totals_of(const sim::run_report& run);
 [[nodiscard]] std::vector<std::size_t> missing_probes(const testing::totals& all);
+/// Returns a warning if a kind that this list of `--faults` names has never happened.
+[[nodiscard]] std::string show_absent_faults(const std::string& list, const testing::totals& all);
 [[nodiscard]] std::string table_of_probes(const testing::totals& all);
+/// Says in how many runs each conditional check applied.
+[[nodiscard]] std::string show_checks(const testing::totals& all);
+[[nodiscard]] std::string table_of_checks(const testing::totals& all);
 /// `seconds` is the wall time of this process. `speeds` has, for each of its runs, the simulated
 /// seconds per real second.
 [[nodiscard]] std::string show_totals(

@@ -77,6 +77,13 @@ int tell_result(const testing::result& r, bool is_one_run, double seconds) {
           : sim::verdict_of({r.runs, r.ok() ? 0U : 1U, r.inconclusive}, sim::tolerance::half);
   if (r.ok()) std::cout << verdict_name(answer) << "\n";
   std::cout << r.text();
+  if (answer == checker::verdict::valid && r.inconclusive > r.runs / 10) {
+    std::cout << absl::StrFormat(
+        "  warning: the verdict rests on only %d of %d runs. Play an inconclusive seed with "
+        "--seed and --trace to see why\n",
+        r.runs - r.inconclusive,
+        r.runs);
+  }
   if (is_one_run) std::cout << absl::StrFormat("  trace hash: %016x\n", r.trace_hash);
   std::cout << absl::StrFormat("  real time: %.1f s\n", seconds);
   return verdict_code(answer);
@@ -121,6 +128,7 @@ int run_system(const sim_flags& flags, const CLI::App& command, std::optional<se
         "--until",
         "--bug",
         "--probes",
+        "--checks",
         "--list-bugs",
         "--lying-disks"}) {
     if (command.count(flag) != 0) return refuse_sim(absl::StrCat(flag, " is not for --system"));

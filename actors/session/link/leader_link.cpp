@@ -4,6 +4,7 @@
 #include "actors/base/escaped_text.hpp"
 #include "actors/base/parse.hpp"
 
+#include "instrumentation/constant.hpp"
 #include "raft/base/check.hpp"
 
 #include <absl/strings/match.h>
@@ -40,7 +41,8 @@ leader_link::leader_link(
       options_(mailbox.options()),
       search_(options_.servers, random),
       ends_if_rejected_(options_.ends_if_rejected),
-      spares_(network, random) {}
+      spares_(network, random),
+      relay_(drawn(constant::direct_period_ms, relay_choice::usual_direct_period_ms)) {}
 
 void leader_link::enter(link_phase next, std::uint64_t now) {
   if (next != link_phase::attached) relay_.on_detached();

@@ -19,7 +19,8 @@ class chunk_reader {
  public:
   static constexpr std::size_t chunk_bytes = 1U << 20U;
 
-  explicit chunk_reader(file& source) : source_(source) {}
+  explicit chunk_reader(file& source, std::size_t read_ahead_bytes = chunk_bytes)
+      : source_(source), read_ahead_bytes_(read_ahead_bytes) {}
 
   /// The `size` bytes at `offset`; fewer only at the end of the file. Valid until the next call.
   [[nodiscard]] absl::StatusOr<std::string_view> look_at(std::uint64_t offset, std::size_t size) {
@@ -47,7 +48,7 @@ class chunk_reader {
   }
 
   [[nodiscard]] absl::Status load(std::uint64_t offset, std::size_t size) {
-    const std::size_t wanted = reads_ahead_ ? std::max(size, chunk_bytes) : size;
+    const std::size_t wanted = reads_ahead_ ? std::max(size, read_ahead_bytes_) : size;
     auto bytes = source_.read_shared(offset, wanted);
     // The bytes before a bad sector are still of use.
     if (!bytes.ok() && std::exchange(reads_ahead_, false)) return load(offset, size);
@@ -59,6 +60,7 @@ class chunk_reader {
   }
 
   file& source_;
+  std::size_t read_ahead_bytes_;
   shared_bytes chunk_;
   std::uint64_t start_ = 0;
   bool at_end_ = false;  // nothing follows the chunk

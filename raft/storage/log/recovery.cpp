@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "raft/storage/log/recovery.hpp"
 
+#include "instrumentation/constant.hpp"
 #include "instrumentation/planted.hpp"
 #include "instrumentation/probe.hpp"
 #include "raft/base/zeros.hpp"
@@ -81,7 +82,7 @@ class log_scanner {
   absl::StatusOr<bool> scan_segment(std::uint64_t sequence) {
     auto opened = files_.open(path_of(sequence), open_mode::existing);
     if (!opened.ok()) return opened.status();
-    chunk_reader reader(**opened);
+    chunk_reader reader(**opened, drawn(constant::recovery_chunk_bytes, chunk_reader::chunk_bytes));
     auto head = reader.look_at(0, segment_header_bytes);
     if (!head.ok()) return head.status();
     // The first segment is preallocated before the directory has an identity.

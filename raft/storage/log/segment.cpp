@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "raft/storage/log/segment.hpp"
 
+#include "instrumentation/constant.hpp"
 #include "raft/base/check.hpp"
 #include "raft/base/crc32c.hpp"
 #include "raft/storage/files/little_endian.hpp"
@@ -88,7 +89,8 @@ absl::Status segment_file::fill(std::uint64_t end, bool durable) {
   std::uint64_t written = filled;
   if (written >= end) return absl::OkStatus();
   while (written < end) {
-    const std::uint64_t size = std::min(zero_chunk_bytes, end - written);
+    const std::uint64_t size =
+        std::min(drawn(constant::zero_chunk_bytes, zero_chunk_bytes), end - written);
     auto status = filler->write(written, zero_chunk().substr(0, static_cast<std::size_t>(size)));
     if (!status.ok()) return status;
     written += size;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reads entries back, while others are written.
+#include "instrumentation/constant.hpp"
 #include "raft/storage/log/record.hpp"
 #include "raft/storage/log/segmented_log.hpp"
 
@@ -39,7 +40,8 @@ absl::StatusOr<segmented_log::read_plan> segmented_log::plan_read(
 }
 
 absl::StatusOr<file*> segmented_log::reader_of(std::uint64_t sequence) {
-  if (readers_.size() >= readers_max) readers_.clear();  // a slow follower reads few segments
+  // A slow follower reads few segments.
+  if (readers_.size() >= drawn(constant::log_readers_max, readers_max)) readers_.clear();
   auto& reader = readers_[sequence];
   if (reader == nullptr) {
     const std::string path = absl::StrCat(options_.directory, "/", segment_name(sequence));

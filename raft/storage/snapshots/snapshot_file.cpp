@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "raft/storage/snapshots/snapshot_file.hpp"
 
+#include "instrumentation/constant.hpp"
 #include "raft/base/crc32c.hpp"
 #include "raft/core/configuration.hpp"
 #include "raft/storage/files/little_endian.hpp"
@@ -119,7 +120,9 @@ absl::Status snapshot_writer::begin_part(std::uint64_t size) {
 
 absl::Status snapshot_writer::append(std::string_view piece) {
   while (!piece.empty()) {
-    const std::size_t room = block_header_bytes + block_data_bytes - block_.size();
+    const std::size_t room = block_header_bytes
+                             + drawn(constant::snapshot_block_bytes, block_data_bytes)
+                             - block_.size();
     if (room == 0) {
       if (auto s = write_block(false); !s.ok()) return s;
       continue;

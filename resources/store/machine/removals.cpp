@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/store/machine/removals.hpp"
 
+#include "instrumentation/constant.hpp"
+
 #include <algorithm>
 #include <string_view>
 
@@ -24,7 +26,8 @@ void erased_removals::add(std::int64_t revision, const std::string& key) {
   span& last = spans_.back();
   if (start < last.lowest) last.lowest = start;
   if (start > last.highest) last.highest = start;
-  if (spans_.size() > spans_max) forget_before(spans_.front().revision + 1);
+  if (spans_.size() > drawn(constant::removal_spans_max, spans_max))
+    forget_before(spans_.front().revision + 1);
 }
 
 void erased_removals::forget_before(std::int64_t revision) {

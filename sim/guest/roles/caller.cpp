@@ -92,8 +92,8 @@ void caller::settle() {
   const workloads_of_run& all = link_.stage.shared<workloads_of_run>();
   if (all.changes >= enough_changes && !all.has_changed) {
     link_.parts.system.on_doubt(
-        "no call that writes has succeeded, so the reads prove nothing. The trace shows the output "
-        "of the guests");
+        "no call that writes has succeeded in a run, so its reads prove nothing. The trace shows "
+        "the output of the guests");
   }
 }
 

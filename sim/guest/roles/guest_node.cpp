@@ -164,8 +164,8 @@ class guest_node {
   }
 
   void on_crash(const std::string& text) {
-    const bool is_excused =
-        kernel_->has_disk_failed() || (caller_ && !link_.stage.nodes()[link_.node].has_faults);
+    const bool is_only_client = caller_ && !link_.stage.nodes()[link_.node].has_faults;
+    const bool is_excused = kernel_->has_disk_failed() || (is_only_client && !role_.fails_on_crash);
     is_excused ? node_.log(text.substr(0, text.find('\n'))) : fail("guests do not crash", text);
   }
 

@@ -11,7 +11,7 @@ void draw_steady_distance(prng chance, const std::set<fault_kind>& allowed, scen
   std::vector<fault_kind> kinds;
   std::ranges::copy_if(allowed, std::back_inserter(kinds), is_distance);
   if (kinds.empty() || drawn.time <= 3 * second || drawn.cluster.has_upgrade()) return;
-  if (!chance.chance(1, allowed.size() > 4 ? 8 : 2)) return;
+  if (!chance.chance(1, allowed.size() > 4 ? 4 : 2)) return;
   const plan_limits limits{drawn.time, drawn.cluster.replicas, drawn.cluster.clients, allowed};
   fault only =
       draw_fault(chance, kinds[chance.below(kinds.size())], chance.below(3 * second), limits);
@@ -23,10 +23,14 @@ void draw_steady_distance(prng chance, const std::set<fault_kind>& allowed, scen
 }
 
 void spare_clocks_of_majorities(scenario& drawn) {
+  const auto may_remove_voter = [](fault_kind kind) {
+    return kind == fault_kind::maintenance || kind == fault_kind::restored_backup
+           || kind == fault_kind::recovered_disk;
+  };
   const bool keeps_voters =
       drawn.cluster.replicas >= 3 && !drawn.cluster.has_upgrade()
       && drawn.cluster.balance_options == 0
-      && std::ranges::none_of(drawn.faults.faults, needs_operator, &fault::kind);
+      && std::ranges::none_of(drawn.faults.faults, may_remove_voter, &fault::kind);
   if (keeps_voters) return;
   std::erase_if(
       drawn.faults.faults, [](const fault& f) { return f.kind == fault_kind::wrong_clock; });

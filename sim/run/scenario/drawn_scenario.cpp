@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Draws a scenario from a seed.
+#include "sim/run/scenario/aimed_faults.hpp"
 #include "sim/run/scenario/combinations.hpp"
+#include "sim/run/scenario/drawn_calls.hpp"
 #include "sim/run/scenario/drawn_distance.hpp"
 #include "sim/run/scenario/knobs.hpp"
 #include "sim/run/scenario/mending.hpp"
@@ -13,6 +15,7 @@
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
+#include <functional>
 #include <optional>
 #include <set>
 #include <string>
@@ -21,8 +24,6 @@
 
 namespace atomix::sim {
 namespace {
-
-constexpr sim_duration pause_between_calls = 250 * millisecond;
 
 cluster_options draw_cluster(prng chance, const scenario_limits& limits) {
   cluster_options drawn;
@@ -68,81 +69,6 @@ std::uint64_t draw_untold(prng chance, const scenario& s) {
   const std::uint64_t one = std::uint64_t{1} << chance.below(s.cluster.replicas);
   const std::uint64_t untold = all & (chance.chance(1, 2) ? ~one : chance.next());
   return (s.core & all & ~untold) == 0 ? 0 : untold;
-}
-
-/// Draws the programs of a run. Each run omits some types of resource, and one in eight keeps only
-/// one.
-std::vector<std::size_t> draw_programs(prng chance, prng alone, std::size_t count) {
-  std::vector<std::size_t> drawn;
-  if (alone.chance(1, 8)) return {alone.below(count)};
-  for (std::size_t i = 0; i < count; ++i) {
-    // Pick about five programs. A run with more finds no more bugs, and takes longer.
-    if (chance.chance(5, std::max<std::uint64_t>(count, 8))) drawn.push_back(i);
-  }
-  if (drawn.empty()) drawn.push_back(chance.below(count));
-  return drawn;
-}
-
-/// Adds all calls until `end` for the client and program that `call` names.
-void add_calls(
-    std::vector<planned_call>& calls,
-    planned_call call,
-    prng chance,
-    sim_duration pause,
-    sim_time end) {
-  for (;;) {
-    call.at += pause / 4 + draw_exponential(chance, pause * 3 / 4);
-    if (call.at >= end) return;
-    call.word = chance.next();
-    calls.push_back(call);
-  }
-}
-
-std::vector<planned_call> draw_calls(
-    const world& w, const scenario_limits& limits, bool is_catalog) {
-  const std::size_t added_programs = is_catalog ? catalog_description().added : 0;
-  std::vector<planned_call> calls;
-  auto programs = draw_programs(w.chance_for("programs"), w.chance_for("alone"), limits.programs);
-  sim_duration pause = pause_between_calls;
-  // The last program has most of the calls of every type, and all listeners and caches.
-  const std::size_t various = limits.programs - 1;
-  if (limits.focus == run_focus::sessions && programs.back() != various)
-    programs.push_back(various);
-  if (limits.focus == run_focus::one_type) {
-    prng which = w.chance_for("one type");
-    programs = {which.chance(1, 2) ? various : which.below(limits.programs)};
-    pause /= 5;  // as many calls as five programs make
-  }
-  prng adds = w.chance_for("added programs");
-  for (std::size_t i = limits.programs; i < limits.programs + added_programs; ++i) {
-    if (adds.chance(1, 3) || catalog_description().programs[i] == limits.sure_program)
-      programs.push_back(i);
-  }
-  for (std::size_t client = 0; client < limits.clients; ++client) {
-    for (const std::size_t program : programs) {
-      const prng chance = w.chance_for(absl::StrCat("calls ", client, " ", program));
-      // Its calls are spread over all types, and some kinds of them would hardly be made.
-      const bool is_spread = is_catalog && program == various && pause == pause_between_calls;
-      add_calls(calls, {0, client, program, 0}, chance, is_spread ? pause / 3 : pause, limits.time);
-    }
-  }
-  std::sort(calls.begin(), calls.end(), [](const auto& a, const auto& b) {
-    return std::tie(a.at, a.client, a.program) < std::tie(b.at, b.client, b.program);
-  });
-  return calls;
-}
-
-/// Keeps only calls to the types of format 1; the others need all replicas to be upgraded. Returns
-/// false if there are no such calls.
-bool leave_first_types(std::vector<planned_call>& calls) {
-  const std::set<std::string> first{"value", "counter", "map", "lock", "election"};
-  const std::vector<std::string>& names = catalog_description().programs;
-  const auto is_later = [&](const planned_call& c) {
-    return !first.contains(names[c.program]);
-  };
-  if (std::all_of(calls.begin(), calls.end(), is_later)) return false;
-  std::erase_if(calls, is_later);
-  return true;
 }
 
 /// Adds a permanent fault of a minority, after the cluster has recovered from all others and with
@@ -264,12 +190,38 @@ fault_plan draw_faults(
   return drawn;
 }
 
+/// Whether no frame of the run is lost, repeated or overtaken within its connection. Together with
+/// the runs that draw no such fault, this holds for more than half of ours.
+bool has_only_tcp(const world& w, const scenario_limits& limits, bool own_programs) {
+  return !own_programs && !limits.plan && limits.kinds.size() > 4
+         && w.chance_for("tcp").chance(2, 5);
+}
+
+/// Users' experiments get the checks of members only with a fault that they have named.
+void fit_to_faults(prng chance, bool own_programs, scenario& drawn) {
+  using enum fault_kind;
+  const auto has = std::bind_front(&fault_plan::has, &drawn.faults);
+  if (!own_programs || has(lost_file) || has(lost_relay) || has(reused_address)
+      || has(changed_state))
+    drawn.cluster.member_checks = 1;
+  // This constant shapes the state, and a recovery replays the log on a thread that lacks it.
+  if (has(recovered_disk))
+    drawn.cluster.constants.at(static_cast<std::size_t>(constant::removal_spans_max)) = 0;
+  if (!has(changed_state)) return;
+  drawn.cluster.quiet_rounds = 1;
+  drawn.cluster.compare_ms = std::min<std::uint64_t>(drawn.cluster.compare_ms, 300);
+  drawn.cluster.compared_bytes = chance.between(1'000, 8'000);
+}
+
 /// Draws the network, and the knobs and past of the cluster.
 void draw_settings(
     const world& w, const scenario_limits& limits, bool own_programs, scenario& drawn) {
   drawn.cluster = draw_cluster(w.chance_for("cluster"), limits);
   drawn.network = draw_network(w.chance_for("network"));
+  if (has_only_tcp(w, limits, own_programs))
+    drawn.network = {drawn.network.base, drawn.network.tail};
   draw_knobs(w.chance_for("knobs"), drawn.network, drawn.cluster);
+  if (!own_programs) draw_constants(w.chance_for("constants"), drawn.network, drawn.cluster);
   // Clients allow for clocks that differ by a tenth (`session_lease`); these clocks differ by up to
   // half of that.
   if (w.chance_for("drift").chance(1, 6)) drawn.cluster.drift_ppm = 25'000;
@@ -330,9 +282,16 @@ scenario draw_scenario(scenario_limits limits) {
   draw_settings(w, limits, own_programs, drawn);
   const bool quiet = may_be_quiet && drawn.focus == run_focus::none;
   drawn.faults = draw_faults(w, limits, drawn.focus, quiet ? limits.time / 4 : limits.time);
-  if (!own_programs && !limits.plan && !limits.steps)
-    leave_gap(w.chance_for("gap"), limits.time, drawn.faults);
+  const bool is_free = !own_programs && !limits.plan && !limits.steps;
+  const plan_limits whole{limits.time, limits.nodes, limits.clients, limits.kinds};
+  if (has_only_tcp(w, limits, own_programs)) {
+    std::erase_if(drawn.faults.faults, [](const fault& f) {
+      return f.kind == fault_kind::lossy && !f.is_step;
+    });
+  }
+  if (is_free) leave_gap(w.chance_for("gap"), limits.time, drawn.faults);
   draw_mending(w.chance_for("mending"), limits, {own_programs, quiet}, drawn);
+  if (is_free && !quiet) add_aimed_faults(w.chance_for("aimed faults"), whole, drawn.faults);
   prng lasting = w.chance_for("lasting");
   const bool struck = quiet && lasting.chance(2, 3) && strike_minority(drawn, limits, lasting);
   if (drawn.faults.has(fault_kind::hunted_leader))
@@ -345,17 +304,13 @@ scenario draw_scenario(scenario_limits limits) {
   if (limits.plan || limits.steps || limits.embeds_replicas) drawn.core = ~std::uint64_t{0};
   draw_beginning(w, limits, !quiet && !own_programs && !limits.plan, drawn);
   if (!own_programs && !limits.plan) draw_access_rules(w.chance_for("access rules"), drawn);
-  if (!own_programs && !limits.plan && !limits.steps && !quiet) {
-    draw_combinations(
-        w.chance_for("combinations"),
-        {limits.time, limits.nodes, limits.clients, limits.kinds},
-        drawn);
-  }
+  if (is_free && !quiet) draw_combinations(w.chance_for("combinations"), whole, drawn);
   drawn.cluster.untold = draw_untold(w.chance_for("untold"), drawn);
-  if (!own_programs && !limits.plan && !limits.steps && !quiet && drawn.focus == run_focus::none)
+  if (is_free && !quiet && drawn.focus == run_focus::none)
     draw_steady_distance(w.chance_for("distance"), limits.kinds, drawn);
   spare_clocks_of_majorities(drawn);
-  if (limits.has_calls) drawn.calls = draw_calls(w, limits, !own_programs);
+  fit_to_faults(w.chance_for("fit"), own_programs, drawn);
+  if (limits.has_calls) drawn.calls = draw_calls(w, limits, drawn, !own_programs);
   if (drawn.cluster.format_1 != 0 && !own_programs && !leave_first_types(drawn.calls))
     drawn.cluster.format_1 = 0;
   // In half of the quiet runs, clients are silent too from the middle on. Only timers act then.

@@ -34,6 +34,35 @@ struct focus_recipe {
   fault_aim partner = fault_aim::target;  ///< the other replica that takes part in the work
 };
 
+focus_recipe repair_recipe() {
+  using enum fault_kind;
+  using enum probe;
+  focus_recipe recipe{.name = "repair", .share = 2, .partner = fault_aim::leader};
+  recipe.replicas = {3, 3, 3, 5};
+  recipe.clients = {1, 2, 3};
+  recipe.causes = {
+      {isolated, 3'000},
+      {isolated, 3'000},
+      {clogged, 3'000},
+      {killed, 1'500},
+      {damaged_file, 2'000, fault_aim::leader},
+      {lost_file, 2'000}};
+  recipe.moments = {
+      leader_timed_out,
+      leader_timed_out,
+      snapshot_taken,
+      snapshot_taken,
+      damage_mended,
+      damage_mended,
+      follower_needs_disk,
+      snapshot_loaded,
+      election_won,
+      log_cut};
+  recipe.strikes = {
+      damaged_file, damaged_file, damaged_file, lost_file, lost_file, transferred_leader, struck};
+  return recipe;
+}
+
 /// Returns the recipes, in the order of `run_focus`.
 const std::vector<focus_recipe>& focus_recipes() {
   using enum fault_kind;
@@ -97,31 +126,9 @@ const std::vector<focus_recipe>& focus_recipes() {
        .moments = {event_published, session_expired, session_reattaches, snapshot_taken,
                    snapshot_installed, election_won},
        .strikes = {client_cut, client_reset, isolated_leader, power_loss}},
+      repair_recipe(),
   };
   // clang-format on
-  return all;
-}
-
-const std::vector<fault_kind>& common_strikes() {
-  using enum fault_kind;
-  static const std::vector<fault_kind> all{
-      isolated,
-      one_way,
-      leader_sees_few,
-      partial,
-      clogged,
-      slow_link,
-      half_open,
-      killed,
-      power_loss,
-      blackout,
-      struck,
-      stopped,
-      paused,
-      slow_disk,
-      failed_sync,
-      failed_write,
-      full_disk};
   return all;
 }
 
@@ -206,6 +213,29 @@ void add_lossy_ending(
 
 }  // namespace
 
+const std::vector<fault_kind>& common_strikes() {
+  using enum fault_kind;
+  static const std::vector<fault_kind> all{
+      isolated,
+      one_way,
+      leader_sees_few,
+      partial,
+      clogged,
+      slow_link,
+      half_open,
+      killed,
+      power_loss,
+      blackout,
+      struck,
+      stopped,
+      paused,
+      slow_disk,
+      failed_sync,
+      failed_write,
+      full_disk};
+  return all;
+}
+
 std::string_view to_string(run_focus focus) {
   return recipe_of(focus).name;
 }
@@ -237,8 +267,10 @@ void draw_focus_size(prng chance, run_focus focus, std::size_t& replicas, std::s
 void draw_focus_knobs(prng chance, run_focus focus, cluster_options& drawn) {
   if (focus == run_focus::snapshots || focus == run_focus::one_type || focus == run_focus::rules)
     drawn.snapshot_bytes = std::uint64_t{256} << chance.below(5);
+  if (focus == run_focus::repair) drawn.snapshot_bytes = std::uint64_t{1'024} << chance.below(7);
   // The log is cut by whole segments.
-  if (focus == run_focus::snapshots) drawn.segment_bytes = segment_bytes_min;
+  if (focus == run_focus::snapshots || focus == run_focus::repair)
+    drawn.segment_bytes = segment_bytes_min;
   // Then a transfer is still under way when the next snapshots are taken.
   if (focus == run_focus::snapshots && prng{chance}.fork().chance(1, 2)) drawn.part_bytes = 256;
   if (focus == run_focus::sessions || focus == run_focus::one_type)

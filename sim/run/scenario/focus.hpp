@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <optional>
 #include <string_view>
+#include <vector>
 
 namespace atomix::sim {
 
@@ -25,12 +26,16 @@ enum class run_focus : std::uint8_t {
   sessions,   ///< sessions open, move and end
   one_type,   ///< many calls to one type of resource
   rules,      ///< access rules are revoked under waiting calls; only on request
+  repair,     ///< files are damaged or lost while members lag, restart and take snapshots
 };
 
 [[nodiscard]] std::string_view to_string(run_focus focus);
 /// Parses the name of a focus. For "random" the result is empty.
 /// Errors: invalid_argument, with the valid names.
 [[nodiscard]] absl::StatusOr<std::optional<run_focus>> parse_focus(std::string_view text);
+
+/// The short faults of one replica that suit any moment.
+[[nodiscard]] const std::vector<fault_kind>& common_strikes();
 
 [[nodiscard]] run_focus draw_focus(prng chance);
 

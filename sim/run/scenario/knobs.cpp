@@ -115,6 +115,20 @@ void draw_extremes(prng chance, cluster_options& drawn) {
   if (chance.chance(1, 3)) drawn.audit_rounds = 16;
 }
 
+void draw_constants(prng chance, const link_quality& network, cluster_options& drawn) {
+  if (chance.chance(1, 3)) return;
+  for (std::size_t i = 0; i < drawn.constants.size(); ++i) {
+    const constant_range& range = range_of_constant(i);
+    const std::uint64_t value = chance.between(range.least, range.most);
+    if (chance.chance(1, 2)) drawn.constants.at(i) = chance.chance(1, 3) ? range.least : value;
+  }
+  // Each part costs a round trip, and one that is overtaken breaks its connection.
+  if (network.harms_frames() || network.base > near_by || drawn.grain > fine_grain) {
+    for (const constant each : {constant::paced_window_bytes, constant::paced_idle_ms})
+      drawn.constants.at(static_cast<std::size_t>(each)) = 0;
+  }
+}
+
 void draw_slices(prng chance, cluster_options& drawn) {
   if (!chance.chance(1, 4)) return;
   drawn.slice_bytes = draw_step(chance, 4, 4, 3);

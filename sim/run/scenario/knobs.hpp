@@ -82,6 +82,9 @@ void each_knob(Options& o, Visit visit) {
   visit({"quiet_rounds", 0, 1}, o.quiet_rounds);
   visit({"balance_options", 0, all_replicas}, o.balance_options);
   visit({"storage_cuts", 0, 1}, o.storage_cuts);
+  visit({"member_checks", 0, 1}, o.member_checks);
+  for (std::size_t i = 0; i < o.constants.size(); ++i)
+    visit({range_of_constant(i).name, 0, range_of_constant(i).most}, o.constants.at(i));
 }
 
 [[nodiscard]] std::vector<std::uint64_t> knob_values(const cluster_options& o);
@@ -105,6 +108,8 @@ void draw_session_limits(prng chance, cluster_options& drawn);
 /// many slices and parts, large containers, resource limits, sessions that end at any delay, and
 /// the drills.
 void draw_extremes(prng chance, cluster_options& drawn);
+/// Draws small values for the constants of the product, again by swarm testing.
+void draw_constants(prng chance, const link_quality& network, cluster_options& drawn);
 /// Draws settings that split snapshots into many slices. Users' machines get no other extremes.
 void draw_slices(prng chance, cluster_options& drawn);
 /// Draws how often replicas compare their states, the size of the slices, and whether there are

@@ -2,13 +2,20 @@
 #include "sim/run/scenario/mending.hpp"
 
 #include <algorithm>
+#include <iterator>
+#include <vector>
 
 namespace atomix::sim {
 namespace {
 
-void draw_file_damage(prng chance, const plan_limits& limits, fault_plan& plan) {
+void draw_file_damage(
+    prng chance,
+    const std::vector<fault_kind>& kinds,
+    const plan_limits& limits,
+    fault_plan& plan) {
   for (sim_time at = chance.between(500, 3'000) * millisecond; at < limits.duration;) {
-    plan.faults.push_back(draw_fault(chance, fault_kind::damaged_file, at, limits));
+    const fault_kind kind = kinds.size() == 1 ? kinds.front() : kinds[chance.below(kinds.size())];
+    plan.faults.push_back(draw_fault(chance, kind, at, limits));
     at += chance.between(500, 4'000) * millisecond;
   }
   std::ranges::stable_sort(plan.faults, {}, &fault::start);
@@ -20,11 +27,15 @@ void draw_mending(prng chance, const scenario_limits& limits, kind_of_run run, s
   if (!drawn.faults.end()) return;
   const bool is_own = !run.has_users_programs && !limits.plan && !limits.steps;
   const bool is_chosen = limits.kinds.size() <= 4;
-  if (limits.kinds.contains(fault_kind::damaged_file) && !run.is_quiet
-      && (is_chosen || (is_own && chance.chance(1, 4))))
-    draw_file_damage(chance.fork(), {limits.time, limits.nodes, limits.clients, {}}, drawn.faults);
-  if (!is_own && !drawn.faults.has(fault_kind::damaged_file)) return;
-  drawn.cluster.scrub_ms = std::uint64_t{400} << (2 * chance.below(3));
+  std::vector<fault_kind> kinds;
+  std::ranges::copy_if(limits.kinds, std::back_inserter(kinds), damages_file);
+  if (!kinds.empty() && !run.is_quiet && (is_chosen || (is_own && chance.chance(1, 4)))) {
+    draw_file_damage(
+        chance.fork(), kinds, {limits.time, limits.nodes, limits.clients, {}}, drawn.faults);
+  }
+  if (!is_own && std::ranges::none_of(drawn.faults.faults, damages_file, &fault::kind)) return;
+  const std::uint64_t shortest_ms = drawn.focus == run_focus::repair ? 100 : 400;
+  drawn.cluster.scrub_ms = shortest_ms << (2 * chance.below(3));
 }
 
 }  // namespace atomix::sim

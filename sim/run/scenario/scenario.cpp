@@ -31,12 +31,6 @@ std::string scenario::size_text() const {
       counted_noun(calls.size(), "call"));
 }
 
-bool scenario::keeps_frames_in_order() const {
-  // A frame with a flipped bit ends its connection; one that is lost or overtaken does not.
-  const bool harmed = (network.lost_ppm | network.repeated_ppm | network.reordered_ppm) != 0;
-  return !harmed && !faults.has(fault_kind::lossy);
-}
-
 fault_free_window scenario::fault_free_window_until(sim_time now) const {
   const std::optional<sim_time> over = faults.end();
   if (!over || network.lost_ppm != 0 || network.corrupt_ppm != 0) return {};

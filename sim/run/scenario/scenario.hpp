@@ -46,9 +46,6 @@ struct scenario {
   [[nodiscard]] std::string faults_text() const { return plan_text(faults, hosts()); }
   /// Returns a text such as "5 replicas, 1 client, 3 faults, 40 calls".
   [[nodiscard]] std::string size_text() const;
-  /// Whether every connection is like a TCP connection: complete and in order until it ends, unless
-  /// a partition drops a part of it (`wire_observer::has_gaps`).
-  [[nodiscard]] bool keeps_frames_in_order() const;
   /// Returns the time without faults between the last fault and the calm end, or `now` if that is
   /// earlier. It may contain a permanent fault that spares a majority. The window is empty on a
   /// network that loses or corrupts frames.

@@ -85,7 +85,7 @@ ordered_json json_of(const fault& f) {
   if (!f.tags.of_group.empty()) j["group_tag"] = f.tags.of_group;
   if (!f.tags.of_others.empty()) j["others_tag"] = f.tags.of_others;
   if (!f.trigger) return j;
-  if (f.tags.awaited.empty()) j["probe"] = probe_name(static_cast<std::size_t>(f.trigger->at));
+  if (f.tags.awaited.empty()) j["probe"] = f.trigger->name();
   if (!f.tags.awaited.empty()) j["when"] = f.tags.awaited;
   j["skip"] = f.trigger->skip;
   j["after_ns"] = f.trigger->delay;
@@ -118,17 +118,18 @@ fault_aim read_aim(scenario_fields& fields) {
   return static_cast<fault_aim>(found - names.begin());
 }
 
-probe read_probe(scenario_fields& fields) {
+fault_trigger read_probe(scenario_fields& fields) {
   const std::string name = fields.text("probe");
+  for (const trigger_event event : {trigger_event::rare_probe, trigger_event::strike})
+    if (const fault_trigger any{.awaits = event}; any.name() == name) return any;
   std::size_t index = 0;
   while (index < probes && probe_name(index) != name)
     ++index;
   if (index == probes) fields.refuse("probe", name, "a name that atomix sim --probes prints");
-  return static_cast<probe>(index);
+  return {.at = static_cast<probe>(index)};
 }
 
-fault_trigger read_trigger(scenario_fields& fields, probe at) {
-  fault_trigger trigger{.at = at};
+fault_trigger read_trigger(scenario_fields& fields, fault_trigger trigger) {
   fields.read("skip", trigger.skip);
   fields.read("after_ns", trigger.delay);
   fields.read("length_ns", trigger.length);
@@ -287,6 +288,8 @@ std::string to_json(const repro& r, const system_description& about) {
   head["bug"] = r.bug;
   if (!r.what.nodes.empty()) head["nodes"] = names_of_nodes(r.what.nodes);
   each_number(r.what, [&](const char* name, const auto& number) { head[name] = number; });
+  for (std::size_t i = 0; i < r.what.cluster.constants.size(); ++i)
+    if (r.what.cluster.constants.at(i) == 0) head.erase(range_of_constant(i).name);
   std::string text = head.dump(2, ' ', false, ordered_json::error_handler_t::replace);
   text.resize(text.rfind('\n'));
   const auto fault_line = [](const fault& f) {

@@ -33,7 +33,7 @@ void client_pool::start(world& w, network& n, wire_observer& traffic) {
 void client_pool::check_one_cluster(host_id to, const net::frame& hello) {
   if (to < servers_.size() || to >= servers_.size() + clients_.size()) return;
   const auto said = actors::parse<wire::ServerHello>(hello);
-  if (!said || said->cluster_uuid().empty()) return;
+  if (!said || said->cluster_uuid().empty() || strangers_.contains(said->cluster_uuid())) return;
   if (cluster_uuid_.empty()) cluster_uuid_ = said->cluster_uuid();
   if (said->cluster_uuid() == cluster_uuid_) return;
   findings_.add(

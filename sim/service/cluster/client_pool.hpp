@@ -10,6 +10,7 @@
 #include "sim/world/hosts/computer.hpp"
 
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -31,6 +32,8 @@ class client_pool final : public client_computers {
   /// Whether a client knows only some replicas, this one among them, and has not met the cluster
   /// yet. If the replica moved or were lost, nothing could tell that client where the cluster is.
   [[nodiscard]] bool depends_on(std::size_t replica) const;
+  /// Allows hellos of this other cluster to reach the clients, which must ignore them.
+  void expect_stranger(const std::string& uuid) { strangers_.insert(uuid); }
   /// Whether client `i` is waiting for its session to open.
   [[nodiscard]] bool is_connecting(std::size_t i) const;
 
@@ -67,6 +70,7 @@ class client_pool final : public client_computers {
   const cluster_options& options_;
   const std::vector<actors::member>& servers_;
   std::vector<std::unique_ptr<client_state>> clients_;
+  std::set<std::string> strangers_;
   std::string cluster_uuid_;  // the first UUID that any client was told
 };
 

@@ -143,8 +143,10 @@ actors::replica_setup cluster::setup_of(std::size_t replica) {
     if (upgrade_if_too_old(replica, why)) return;
     if (absl::IsFailedPrecondition(why) && replicas_[replica]->leaves_cluster)
       return on_removed(replica);
-    const replica_state& m = *replicas_[replica];
-    const bool harmed = (m.harm.current() || m.had_rot) && absl::IsDataLoss(why);
+    replica_state& m = *replicas_[replica];
+    const bool is_outvoted = m.observer->has_changed_state() && absl::IsFailedPrecondition(why);
+    m.lost = m.lost || is_outvoted;
+    const bool harmed = is_outvoted || ((m.harm.current() || m.had_rot) && absl::IsDataLoss(why));
     // A broken invariant arrives as an exception, and is among the findings already.
     if (!harmed && !blames_device(why) && findings_.empty())
       findings_.add("log", absl::StrCat("fails: ", why.ToString()), computer_of(replica).name());
@@ -188,7 +190,7 @@ void cluster::start(std::size_t replica) {
       m.media.get(),
       m.worker.get(),
       m.box.chance().next(),
-      log_to_trace(world_, m.box.id()),
+      checked_log_of(m),
       m.observer.get(),
   };
   m.actor_world.time_of_day_ms = [&m, usual = time_of_day_of(world_, m.actor_world.seed)] {
@@ -206,6 +208,7 @@ void cluster::start(std::size_t replica) {
   if (!m.manner.lies) m.media->complete_syncs();
   if (started.ok()) {
     m.actors = *std::move(started);
+    if (!m.actors->view().damage->is_mending()) note_intact(replica);
     if (is_doomed(replica))
       findings_.add("recovery", "starts although " + m.harm.current()->words(), m.box.name());
     return;

@@ -8,6 +8,7 @@
 #include "sim/service/cluster/replica_observer.hpp"
 #include "sim/service/cluster/server_programs.hpp"
 #include "sim/service/damage/disk_damage.hpp"
+#include "sim/service/damage/file_loss.hpp"
 #include "sim/service/damage/file_rot.hpp"
 #include "sim/service/invariants/durability_check.hpp"
 #include "sim/service/invariants/raft_properties.hpp"
@@ -110,6 +111,9 @@ class cluster {
   [[nodiscard]] bool can_rejoin(std::size_t replica) const;
   /// See `sim::rot_file`.
   [[nodiscard]] std::string rot_file(std::size_t replica, rot_place where, prng& chance);
+  /// See `sim::lose_file`. The disk is exempt from the check of durability until `note_intact`.
+  [[nodiscard]] std::optional<file_loss> lose_file(std::size_t replica, prng& chance);
+  void note_intact(std::size_t replica);
   /// Whether the replica has damage, or is no full member yet after it.
   [[nodiscard]] bool is_mending(std::size_t replica) const;
   /// While damage is about to happen, `can_spare_one` is false.
@@ -184,6 +188,9 @@ class cluster {
   }
   /// The running leader with the highest term.
   [[nodiscard]] std::optional<std::size_t> leader() const;
+  [[nodiscard]] replica_observer& observer_of(std::size_t replica) {
+    return *replicas_[replica]->observer;
+  }
   [[nodiscard]] raft_properties& properties() { return properties_; }
   [[nodiscard]] wire_observer& traffic() { return traffic_; }
   [[nodiscard]] const wire_observer& traffic() const { return traffic_; }
@@ -205,6 +212,8 @@ class cluster {
     disk_damage harm = {};
     std::int64_t clock_error_ms = 0;
     bool had_rot = false;
+    bool lacks_file = false;
+    std::set<std::string> lost_files = {};
     bool has_closed_log = false;  // its last process stopped in order, and its disk did not fail
     bool lost = false;
     bool leaves_cluster = false;   // the leader was asked to remove it
@@ -241,6 +250,7 @@ class cluster {
   void check_snapshots(const replica_state& m);
 
   void excuse_unsealed_rot(replica_state& m);
+  [[nodiscard]] actors::log_sink checked_log_of(const replica_state& m);
   void on_restart(std::size_t replica);
   void on_applicant(replica_state& m);
 

@@ -104,7 +104,7 @@ void cluster::undo_put_back(std::size_t replica) {
 /// The checks treat the replica as a new member, as after an emptied disk.
 void cluster::on_renumbered(std::size_t replica, node_id number) {
   replica_state& m = *replicas_[replica];
-  if (m.real_media == nullptr && m.had_rot && has_harmful_rot(*m.media)) {
+  if (m.real_media == nullptr && (m.lacks_file || (m.had_rot && has_harmful_rot(*m.media)))) {
     on_applicant(m);
   } else if (m.real_media == nullptr) {
     findings_.add(
@@ -116,6 +116,7 @@ void cluster::on_renumbered(std::size_t replica, node_id number) {
   }
   properties_.gone(m.number);
   register_node(m, number);
+  durability_.set_lacks_file(number, m.lacks_file);
   properties_.restarted(number);
 }
 

@@ -9,6 +9,7 @@
 
 #include "resources/host/session_table.hpp"
 
+#include "instrumentation/constant.hpp"
 #include "raft/core/core.hpp"
 
 #include <cstddef>
@@ -89,6 +90,9 @@ struct cluster_options : hardware_options {
   /// Replicas (bits) that have options for balancing. Not 0: the operator also sets goals.
   std::uint64_t balance_options = 0;
   std::uint64_t storage_cuts = 0;  ///< 1: the storage drill cuts its log at any moment
+  /// 1: the members' logged errors, seals and passes of the scrubber are checked.
+  std::uint64_t member_checks = 0;
+  constant_values constants{};
 
   [[nodiscard]] bool mends() const { return scrub_ms != 0; }
   /// Whether the cluster may begin without some features.

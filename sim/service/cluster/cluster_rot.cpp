@@ -2,6 +2,9 @@
 // Replicas with damaged files, which must mend themselves.
 #include "actors/rules/cluster_note.hpp"
 #include "sim/service/cluster/cluster.hpp"
+#include "sim/service/counts/conditional_checks.hpp"
+#include "sim/service/damage/log_damage.hpp"
+#include "sim/service/invariants/logged_errors.hpp"
 
 #include "instrumentation/probe.hpp"
 #include "raft/storage/directory/identity.hpp"
@@ -25,9 +28,41 @@ std::string cluster::rot_file(std::size_t replica, rot_place where, prng& chance
   return words;
 }
 
+std::optional<file_loss> cluster::lose_file(std::size_t replica, prng& chance) {
+  replica_state& m = *replicas_[replica];
+  auto loss = sim::lose_file(*m.media, m.has_closed_log, chance);
+  if (!loss) return std::nullopt;
+  m.had_rot = m.lacks_file = true;
+  m.lost_files.insert(loss->path);
+  durability_.set_lacks_file(m.number, true);
+  return loss;
+}
+
+void cluster::note_intact(std::size_t replica) {
+  replica_state& m = *replicas_[replica];
+  if (!std::exchange(m.lacks_file, false)) return;
+  durability_.set_lacks_file(m.number, false);
+  check_disks_soon();
+}
+
+actors::log_sink cluster::checked_log_of(const replica_state& m) {
+  actors::log_sink to_trace = log_to_trace(world_, m.box.id());
+  if (options_.member_checks == 0) return to_trace;
+  return [this, &m, to_trace, failed = m.media->counts().failed_writes](
+             actors::severity level, const std::string& text) {
+    to_trace(level, text);
+    if (level != actors::severity::error || !findings_.empty()) return;
+    count_checked(conditional::logged_error);
+    const bool has_damage = m.lacks_file || m.harm.current() || has_harmful_rot(*m.media);
+    if (!is_explained(
+            text, {*m.media, m.lost_files, has_damage, m.media->counts().failed_writes != failed}))
+      findings_.add("logged errors have causes", "logs: " + text, m.box.name());
+  };
+}
+
 bool cluster::is_mending(std::size_t replica) const {
   const replica_state& m = *replicas_[replica];
-  return (m.had_rot && has_harmful_rot(*m.media))
+  return m.lacks_file || (m.had_rot && has_harmful_rot(*m.media))
          || (m.actors != nullptr && m.actors->view().damage->is_mending());
 }
 
@@ -47,6 +82,8 @@ void cluster::excuse_unsealed_rot(replica_state& m) {
 void cluster::on_restart(std::size_t replica) {
   replica_state& m = *replicas_[replica];
   excuse_unsealed_rot(m);
+  if (m.lacks_file && damage_in_cache(*m.media).empty() && recover_copy(*m.media, nullptr).ok())
+    note_intact(replica);
   properties_.restarted(m.number);
 }
 
@@ -54,6 +91,7 @@ void cluster::on_restart(std::size_t replica) {
 void cluster::on_applicant(replica_state& m) {
   emptied_.push_back(m.media->copy_of_media());
   durability_.add_node(m.number, m.box.name(), *emptied_.back());
+  durability_.set_lacks_file(m.number, m.lacks_file);
   m.format = raft::format_with_members;
 }
 

@@ -8,6 +8,7 @@
 #include "sim/world/disk/disk.hpp"
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <utility>
 #include <variant>
@@ -33,6 +34,15 @@ class replica_observer final : public actors::core_observer {
   /// with the first cluster's, and clients must not see it.
   void mute_if_founding(std::function<void()> then) { on_founding_ = std::move(then); }
 
+  /// `change` gets the resources after each applied entry, until it returns that it has changed
+  /// one. The checks do not see the replica's state from then on.
+  void change_state(std::function<bool(const std::vector<actors::applied_resource>&)> change) {
+    change_ = std::move(change);
+  }
+  [[nodiscard]] bool has_changed_state() const { return has_changed_state_; }
+  /// From now on, reports of differences are counted, and are no violation.
+  void expect_differences() { differences_ = 0; }
+  [[nodiscard]] std::uint64_t differences() const { return differences_.value_or(0); }
   /// `then` is told how many queries and tasks the machines have run.
   void on_work(std::function<void(std::size_t queries, std::size_t tasks)> then) {
     on_work_ = std::move(then);
@@ -62,13 +72,15 @@ class replica_observer final : public actors::core_observer {
     checks_.stepped(after, in, without_rot(out));
   }
   void applied(node_id /*node*/, const actors::applied_state& now) override {
-    if (!is_muted_) checks_.applied(number_, now);
+    if (!is_muted_ && !has_changed_state_) checks_.applied(number_, now);
   }
   void applied_to(
       node_id /*node*/,
       const actors::applied_state& now,
       const std::vector<actors::applied_resource>& all) override {
+    if (has_changed_state_) return;
     if (!is_muted_) checks_.applied_to(number_, now, all);
+    has_changed_state_ = change_ && change_(all);
   }
   void answered_query() override {
     if (on_work_) on_work_(1, 0);
@@ -83,7 +95,8 @@ class replica_observer final : public actors::core_observer {
     checks_.machine_threw(number_, index, text);
   }
   void found_difference(node_id /*node*/, const std::string& text) override {
-    checks_.found_difference(number_, text);
+    if (!differences_) return checks_.found_difference(number_, text);
+    ++*differences_;
   }
 
  private:
@@ -105,6 +118,9 @@ class replica_observer final : public actors::core_observer {
   node_id number_;
   bool is_muted_ = false;
   std::function<void()> on_founding_;
+  std::function<bool(const std::vector<actors::applied_resource>&)> change_;
+  bool has_changed_state_ = false;
+  std::optional<std::uint64_t> differences_;
   std::function<void(std::size_t, std::size_t)> on_work_;
 };
 

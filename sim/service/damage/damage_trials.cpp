@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/service/damage/damage_trials.hpp"
 
+#include "sim/service/counts/conditional_checks.hpp"
 #include "sim/service/damage/log_damage.hpp"
 #include "sim/service/damage/whole_files.hpp"
 
@@ -106,6 +107,7 @@ class damage_trial {
     const bool may_restart = header->first_index.previous() <= model_.newest_snapshot().id.index;
     const index_t next = std::max(header->first_index, model_.last().index.next());
     if (which == 4) header->first_index = index_t{next.value() + (may_restart ? 1'000'000 : 1)};
+    if (which == 4) count_case(conditional::forged_index, may_restart);
     if (which == 5) ++header->first_batch;
     std::string encoded;
     raft::encode_segment_header(encoded, *header);

@@ -12,6 +12,7 @@
 #include "raft/storage/log/end_mark.hpp"
 #include "raft/storage/log/record.hpp"
 #include "raft/storage/log/segment.hpp"
+#include "raft/storage/snapshots/snapshot_file.hpp"
 
 #include <absl/strings/str_cat.h>
 
@@ -28,19 +29,12 @@ struct byte_span {
   std::uint64_t end = 0;
 };
 
-std::optional<raft::scanned_log> scan_cache(const disk& media, disk::with_rot keeps) {
-  const uncounted audit;
-  const auto copy = media.copy_of_cache(keeps);
-  const auto owner = raft::read_identity(*copy, data_directory).value_or(std::nullopt);
-  if (!owner) return std::nullopt;
-  auto found = raft::scan_directory(*copy, data_directory, *owner, data_files(*copy));
-  if (!found.ok()) return std::nullopt;
-  return std::move(found->log);
-}
-
-std::optional<byte_span> any_file(const disk& media, prng& chance) {
+std::optional<byte_span> place_in_file(const disk& media, rot_place where, prng& chance) {
   const auto intact = media.copy_of_cache(disk::with_rot::no);
-  const std::vector<std::string> names = data_files(*intact);
+  std::vector<std::string> names = data_files(*intact);
+  const std::vector<index_t> snapshots = raft::snapshots_among(names);
+  if (where == rot_place::newest_snapshot && !snapshots.empty())
+    names = {raft::snapshot_name(snapshots.front())};
   if (names.empty()) return std::nullopt;
   const std::string& name = names[chance.below(names.size())];
   const std::string bytes = read_data_file(*intact, name);
@@ -62,9 +56,32 @@ std::optional<byte_span> place_in_log(const disk& media, rot_place where, prng& 
 
 }  // namespace
 
+std::optional<raft::scanned_log> scan_cache(const disk& media, disk::with_rot keeps) {
+  const uncounted audit;
+  const auto copy = media.copy_of_cache(keeps);
+  const auto owner = raft::read_identity(*copy, data_directory).value_or(std::nullopt);
+  if (!owner) return std::nullopt;
+  auto found = raft::scan_directory(*copy, data_directory, *owner, data_files(*copy));
+  if (!found.ok()) return std::nullopt;
+  return std::move(found->log);
+}
+
+std::string damage_in_cache(const disk& media) {
+  if (has_harmful_rot(media))
+    return "a byte of " + media.rotten_files().begin()->first + " is wrong";
+  const uncounted audit;
+  const auto copy = media.copy_of_cache(disk::with_rot::no);
+  const auto owner = raft::read_identity(*copy, data_directory).value_or(std::nullopt);
+  if (!owner) return "the identity cannot be read";
+  const auto found = raft::scan_directory(*copy, data_directory, *owner, data_files(*copy));
+  if (!found.ok()) return std::string{found.status().message()};
+  return found->snapshots.damaged.empty() ? "" : found->snapshots.damaged.front();
+}
+
 std::string rot_file(disk& media, rot_place where, prng& chance) {
+  const bool is_in_log = where == rot_place::recovered_entry || where == rot_place::last_record;
   const auto span =
-      where == rot_place::any_file ? any_file(media, chance) : place_in_log(media, where, chance);
+      is_in_log ? place_in_log(media, where, chance) : place_in_file(media, where, chance);
   if (!span || span->begin == span->end) return {};
   const std::uint64_t at = chance.between(span->begin, span->end - 1);
   const std::string path = data_path(span->name);

@@ -5,8 +5,10 @@
 #include "sim/world/disk/disk.hpp"
 
 #include "raft/base/prng.hpp"
+#include "raft/storage/log/recovery.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 namespace atomix::sim {
@@ -15,7 +17,13 @@ enum class rot_place : std::uint8_t {
   any_file,
   recovered_entry,  ///< the data of an entry that no snapshot covers
   last_record,      ///< the last batch that is no seal
+  newest_snapshot,
 };
+
+/// Reads the log as the running replica sees it. Returns nothing if that fails.
+[[nodiscard]] std::optional<raft::scanned_log> scan_cache(const disk& media, disk::with_rot keeps);
+/// Describes a file that the replica needs, and that is damaged or missing. Empty: there is none.
+[[nodiscard]] std::string damage_in_cache(const disk& media);
 
 /// Flips a bit, or garbles a sector. Returns a description; empty if there is no such place.
 [[nodiscard]] std::string rot_file(disk& media, rot_place where, prng& chance);

@@ -4,6 +4,7 @@
 #include "sim/service/damage/log_damage.hpp"
 #include "sim/service/damage/whole_files.hpp"
 
+#include "instrumentation/constant.hpp"
 #include "raft/base/crc32c.hpp"
 #include "raft/storage/directory/restored_directory.hpp"
 #include "raft/storage/files/little_endian.hpp"
@@ -119,7 +120,10 @@ std::string try_snapshot_file(prng chance, bool is_large) {
     if (bytes != intact && (!absl::IsDataLoss(check(bytes)) || passes_stream_check(bytes, chance)))
       return "a snapshot is not refused as damaged, although it has " + how;
   }
-  if (is_large || absl::IsFailedPrecondition(check(of_newer_program(intact, chance)))) return {};
+  const bool has_one_block =
+      intact.size() < drawn(constant::snapshot_block_bytes, layout::block_data_bytes);
+  if (!has_one_block || absl::IsFailedPrecondition(check(of_newer_program(intact, chance))))
+    return {};
   return "a snapshot of a newer program is not refused as such";
 }
 

@@ -99,6 +99,7 @@ void cluster_faults::harm_replica(const fault& f, fault_kind effect) {
     if (is_error && !box.is_running()) return skip(f, replica);
     return harm_disk(f, effect, replica, cluster_.disk_of(replica), cluster_.manner_of(replica));
   }
+  clocks_bent_at_ = std::min(clocks_bent_at_, world_.now());
   // The clock of a leader drives the log time, and that of a candidate its elections.
   change_clock(f, box, [=, this, leads = cluster_.leader() == replica, since = world_.now()] {
     return leads || (effect == fault_kind::clock_rate && active_[replica] > since);

@@ -35,6 +35,8 @@ class cluster_faults final : public fault_actions {
   /// Does `effect` to the replica that `f` names: a pause, or a fault of its clock or disk.
   void harm_replica(const fault& f, fault_kind effect);
 
+  /// When a fault first changed the monotonic clock of a replica; the largest time if none has.
+  [[nodiscard]] sim_time clocks_bent_at() const { return clocks_bent_at_; }
   /// Ends the replica now. The fault counts as having mattered if the replica led, or lost writes.
   void end_replica(fault_kind kind, std::size_t replica, ending how);
   /// Restarts the replica later. After `heal`, only replicas of the core are started.
@@ -58,6 +60,7 @@ class cluster_faults final : public fault_actions {
   void thin_links(const fault& f);
   void lengthen_links(const fault& f);
   void hide_leader(const fault& f);
+  void change_relay(const fault& f);
   void slow_processors(const fault& f);
   void set_wrong_clock(const fault& f);
   void slow_handshakes(const fault& f);
@@ -73,6 +76,7 @@ class cluster_faults final : public fault_actions {
   std::map<std::size_t, sim_time> active_;  // when each replica last led or asked for votes
   std::vector<fault> client_pauses_;        // as they were carried out
   std::uint64_t core_ = 0;
+  sim_time clocks_bent_at_ = ~sim_time{0};
 };
 
 }  // namespace atomix::sim

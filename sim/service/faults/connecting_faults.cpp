@@ -18,6 +18,7 @@ void cluster_faults::hinder_connecting(const fault& f) {
   if (f.kind == fault_kind::dns_outage) silence_dns(f);
   if (f.kind == fault_kind::long_link) lengthen_links(f);
   if (f.kind == fault_kind::followers_only) hide_leader(f);
+  if (f.kind == fault_kind::lost_relay) change_relay(f);
   if (f.kind == fault_kind::slow_processors) slow_processors(f);
   if (f.kind == fault_kind::wrong_clock) set_wrong_clock(f);
 }
@@ -41,6 +42,14 @@ void cluster_faults::hide_leader(const fault& f) {
     cut.emplace_back(cluster_.host_of_replica(i), host_of_client(f));
   }
   partition(f, cut);
+}
+
+void cluster_faults::change_relay(const fault& f) {
+  const fault first = f.with_duration(f.duration / 2);
+  hide_leader(first);
+  fault next = first;
+  ++next.detail;
+  schedule(first.duration, [this, next] { hide_leader(next); });
 }
 
 void cluster_faults::slow_processors(const fault& f) {

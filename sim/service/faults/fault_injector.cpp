@@ -38,10 +38,21 @@ std::optional<host_id> fault_injector::running_host() const {
 }
 
 void fault_injector::reached(probe what) {
+  constexpr std::uint64_t rare_times_max = 2;
+  const bool is_rare = ++times_reached_.at(static_cast<std::size_t>(what)) <= rare_times_max;
+  const auto is_awaited = [what, is_rare](const fault_trigger& t) {
+    if (t.awaits == trigger_event::named_probe) return t.at == what;
+    return is_rare && t.awaits == trigger_event::rare_probe;
+  };
+  if (std::ranges::none_of(waiting_, is_awaited, &waiting_fault::second)) return;
+  if (const auto source = running_host()) fire_if_due(is_awaited, *source);
+}
+
+void fault_injector::fire_if_due(
+    absl::FunctionRef<bool(const fault_trigger&)> is_awaited, host_id source) {
   for (auto each = waiting_.begin(); each != waiting_.end();) {
-    const auto source = each->second.at == what ? running_host() : std::nullopt;
-    const bool is_due = source && each->second.skip-- == 0;
-    if (is_due) fire(each->first, each->second, *source);
+    const bool is_due = is_awaited(each->second) && each->second.skip-- == 0;
+    if (is_due) fire(each->first, each->second, source);
     each = is_due ? waiting_.erase(each) : each + 1;
   }
 }
@@ -54,6 +65,7 @@ void fault_injector::fire(const fault& planned, const fault_trigger& trigger, ho
     fault due = planned.with_duration(std::min(length, end - world_.now()));
     due.start = world_.now();
     start(due, source);
+    fire_if_due([](const fault_trigger& t) { return t.awaits == trigger_event::strike; }, source);
   };
   if (trigger.delay == 0) return world_.after_actor_steps(1, begin);
   world_.after(trigger.delay, process_id{}, begin);
@@ -63,7 +75,7 @@ void fault_injector::start(const fault& planned, std::optional<host_id> source) 
   if (actions_.is_healed()) return;
   const fault f = aimed(planned, source);
   world_.note(trace_kind::fault, process_id{}, static_cast<std::uint64_t>(f.kind), [&] {
-    const auto at = f.trigger ? " at " + probe_name(static_cast<std::size_t>(f.trigger->at)) : "";
+    const auto at = f.trigger ? " at " + f.trigger->name() : "";
     return absl::StrFormat("%s target=%d group=%d%s", facts_of(f.kind).name, f.target, f.group, at);
   });
   if (share_) share_(f);

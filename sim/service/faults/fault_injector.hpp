@@ -9,6 +9,8 @@
 #include "instrumentation/fault_point.hpp"
 #include "instrumentation/probe.hpp"
 
+#include <absl/functional/function_ref.h>
+
 #include <cstdint>
 #include <list>
 #include <map>
@@ -47,6 +49,7 @@ class fault_injector final : public fault_point_listener,
   [[nodiscard]] std::map<std::string, std::uint64_t> points() const;
 
  private:
+  using waiting_fault = std::pair<fault, fault_trigger>;
   struct passed_point {
     std::string_view name;  // a literal
     std::uint64_t times = 0;
@@ -63,6 +66,7 @@ class fault_injector final : public fault_point_listener,
   [[nodiscard]] fault aimed(fault f, std::optional<host_id> source) const;
   /// Returns nothing unless the running process is a replica or a client.
   [[nodiscard]] std::optional<host_id> running_host() const;
+  void fire_if_due(absl::FunctionRef<bool(const fault_trigger&)> is_awaited, host_id source);
   void fire(const fault& planned, const fault_trigger& trigger, host_id source);
   void begin(const fault& f);
   void crash_group(const fault& f, std::uint64_t group, ending how);
@@ -76,8 +80,9 @@ class fault_injector final : public fault_point_listener,
   member_faults members_{world_, cluster_, actions_};
   std::list<leader_hunt> hunts_;
   exchange_hunt exchanges_;
-  std::vector<std::pair<fault, fault_trigger>> waiting_;  // for a probe; `skip` counts down
-  node_id successor_;                                     // see `fault_aim`
+  probe_counts times_reached_{};
+  std::vector<waiting_fault> waiting_;  // for a probe; `skip` counts down
+  node_id successor_;                   // see `fault_aim`
   node_id learner_;
   std::function<void(const fault&)> share_;
   fault_point_listener* listener_before_;

@@ -33,6 +33,8 @@ struct recorded_call {
   consistency level = consistency::atomic;  ///< of a query
   resource_name resource;
   std::string operation;
+  /// Set once the caller has withdrawn the command. The log may then have either operation.
+  std::optional<std::string> substitute;
   sim_time called = 0;
   std::uint64_t call_order = 0;  ///< calls, returns and events are numbered together
   index_t floor;                 ///< highest index that any client had been told before the call
@@ -115,7 +117,13 @@ class client_history {
   void session_changed(std::size_t session, session_id id, session_state state);
   void session_left(std::size_t session);
   void disturb(std::size_t session) { sessions_[session].is_disturbed = true; }
-  /// These two add what the committed log shows.
+  void note_withdrawn(std::size_t call, std::string_view substitute) {
+    calls_[call].substitute = substitute;
+  }
+  /// These three add what the committed log shows.
+  void note_substituted(std::size_t call) {
+    calls_[call].operation = calls_[call].substitute.value_or("");
+  }
   void note_applied(std::size_t call) { calls_[call].was_applied = true; }
   void note_end(std::size_t session, sim_time committed) {
     sessions_[session].end_committed = committed;

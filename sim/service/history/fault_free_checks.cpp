@@ -29,14 +29,16 @@ constexpr std::uint64_t far_ms = 3'600'000;  // beyond the end of any history
 /// How long the leader keeps a query of a store that waits for a change.
 constexpr sim_duration wait_for_change = resources::wait_table::wait_ms_max * millisecond;
 
-// Reordered frames may break a connection even without a fault. The query is then sent again.
-bool may_wait_anew(const recorded_call& call, const recorded_session& session, sim_time until) {
+// Reordered frames may break a connection even without a fault. The query is then sent again. So is
+// one that went to a member which is silent since `blow`.
+bool may_wait_anew(
+    const recorded_call& call, const recorded_session& session, sim_time blow, sim_time until) {
   const auto interrupts = [&](const std::pair<sim_time, session_state>& change) {
     return change.second == session_state::suspended && change.first > call.called
            && change.first < until;
   };
   return call.is_query && call.resource.type == resources::store::operations::type_name
-         && std::ranges::any_of(session.states, interrupts);
+         && (blow < until || std::ranges::any_of(session.states, interrupts));
 }
 
 history_violation violation_by_replicas(const char* check, const std::string& sentence) {
@@ -126,7 +128,7 @@ void fault_free_checks::check_calls() {
     const recorded_call& call = book_.calls()[i];
     if (call.called < quiet_.begin || book_.sessions()[call.session].is_disturbed) continue;
     const sim_time until = call.returned ? call.returned_at : book_.now();
-    const bool waits_anew = may_wait_anew(call, book_.sessions()[call.session], until);
+    const bool waits_anew = may_wait_anew(call, book_.sessions()[call.session], quiet_.blow, until);
     const sim_duration limit = promptness + quiet_.added_delay + (waits_anew ? wait_for_change : 0);
     if (!quiet_.is_too_long(call.called, until, limit)) continue;
     found_.push_back(violation_by_call(

@@ -3,6 +3,7 @@
 
 #include "actors/rules/peer_hello.hpp"
 #include "actors/rules/refused_command.hpp"
+#include "sim/service/counts/conditional_checks.hpp"
 #include "sim/service/history/fault_free_checks.hpp"
 #include "sim/service/history/log_time.hpp"
 #include "sim/service/history/needed_features.hpp"
@@ -55,9 +56,11 @@ class log_order_check {
       // A session that its client never heard of did nothing.
       if (found == replayed_.sessions().end()) continue;
       check_commands(s, found->second);
-      if (s.is_disturbed) continue;
-      for (history_violation& o :
-           judge_session_calls(book_, s, found->second, places_, around_.frames))
+      if (s.is_disturbed) {
+        count_exempt(conditional::event_order);
+        continue;
+      }
+      for (history_violation& o : judge_session_calls(book_, s, found->second, places_, around_))
         add(std::move(o));
       for (history_violation& o : judge_events(book_, s, found->second, log_, around_))
         add(std::move(o));
@@ -117,9 +120,11 @@ class log_order_check {
   }
 
   void check_time(std::size_t i) {
+    const bool is_trusted = around_.trusts_clocks_at(log_[i].at);
+    if (!is_trusted) time_.distrust_clocks();
     auto wrong = time_.follow(log_[i].entry, log_[i].at);
     if (wrong && !std::exchange(wrong_time_, true)) add(*std::move(wrong));
-    if (i > 0 && around_.clocks_trusted) quiet_.follow_time(log_[i - 1], log_[i]);
+    if (i > 0 && is_trusted) quiet_.follow_time(log_[i - 1], log_[i]);
   }
 
   void check_state() {
@@ -195,6 +200,7 @@ class log_order_check {
       ++next;
       if (c != nullptr) own = c->index;
       if (same) places_.calls[position] = c->index;
+      if (same && c->operation != call.operation) places_.substituted.push_back(position);
       if (call.ok()) {
         check_command(position, same ? c : nullptr);
       } else if (c != nullptr && !same) {
@@ -219,7 +225,7 @@ class log_order_check {
   // A gateway that refuses a command writes its reason instead of the resource. The reason must be
   // a feature that the call needs.
   [[nodiscard]] bool is_entry_of(const recorded_call& call, const reference_command& c) const {
-    if (c.operation != call.operation) return false;
+    if (c.operation != call.operation && c.operation != call.substitute) return false;
     if (!actors::is_refused_type(c.type))
       return c.resource == call.resource.name && c.type == call.resource.type;
     const auto is_named = [&c](const std::string& feature) {

@@ -16,6 +16,7 @@
 #include "sim/service/history/fault_free_window.hpp"
 #include "sim/service/history/history_violation.hpp"
 #include "sim/service/history/reference_replay.hpp"
+#include "sim/service/wire/connection_gaps.hpp"
 #include "sim/world/engine/time.hpp"
 
 #include "raft/core/entry.hpp"
@@ -32,14 +33,11 @@ struct committed_entry {
   sim_time at = 0;  ///< when the first node committed it
 };
 
-/// Whether what travels over one connection keeps its order and is whole, as with TCP; or whether
-/// frames may get lost, or overtake each other, within one.
-enum class frame_order : std::uint8_t { kept, may_break };
-
 /// The assumptions under which a history is judged.
 struct circumstances {
   sim_time now = 0;  ///< the end of the history
-  frame_order frames = frame_order::kept;
+  /// See `connection_gaps::has_gap`. Null: all connections were like those of TCP.
+  std::function<bool(std::size_t client, const gap_question&)> gaps = {};
   /// True if clocks kept to the speed that sessions rely on. A client then knows that its session
   /// is over before the cluster ends it, as it gives up after nine tenths of the timeout.
   bool clocks_trusted = false;
@@ -53,6 +51,15 @@ struct circumstances {
   std::uint64_t drift_ppm = 10'000;
   /// In this window the only fault is distance. Sessions stay alive, and calls are answered.
   fault_free_window distant = {};
+  /// When a fault first changed a clock. Clocks are not trusted from then on.
+  sim_time clocks_bent_at = ~sim_time{0};
+
+  [[nodiscard]] bool trusts_clocks_at(sim_time at) const {
+    return clocks_trusted && at < clocks_bent_at;
+  }
+  [[nodiscard]] bool has_gap(std::size_t client, const gap_question& asked) const {
+    return gaps && gaps(client, asked);
+  }
 };
 
 /// The states that replicas had after some of the entries.
@@ -78,6 +85,7 @@ struct replicas_seen {
 struct call_places {
   std::vector<index_t> calls;  ///< the index of each call, by position in `client_history::calls`
   std::map<session_id, index_t> ended;
+  std::vector<std::size_t> substituted = {};  ///< the calls whose substitute the log has
 };
 
 struct judgement {
@@ -92,8 +100,9 @@ struct judgement {
     const circumstances& around,
     const replicas_seen& replicas = {});
 
-/// Tells `book` when its sessions ended. With `with_commands`, also which commands were applied.
-/// That is wrong for types with versions, whose hosts refuse commands too.
+/// Tells `book` when its sessions ended, and which calls were withdrawn. With `with_commands`, also
+/// which commands were applied. That is wrong for types with versions, whose hosts refuse commands
+/// too.
 void note_places(
     const call_places& places,
     const std::vector<committed_entry>& log,

@@ -27,6 +27,7 @@ class passing_time {
   explicit passing_time(bool clocks_trusted, std::uint64_t drift_ppm = 10'000)
       : clocks_trusted_(clocks_trusted), drift_ppm_(drift_ppm) {}
 
+  void distrust_clocks() { clocks_trusted_ = false; }
   /// Checks the next entry, which was committed at `at`. Requires: entries come in order.
   [[nodiscard]] std::optional<history_violation> follow(const raft::entry& e, sim_time at);
 

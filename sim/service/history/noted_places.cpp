@@ -9,6 +9,8 @@ void note_places(
     const std::vector<committed_entry>& log,
     bool with_commands,
     client_history& book) {
+  for (const std::size_t call : places.substituted)
+    book.note_substituted(call);
   for (std::size_t i = 0; with_commands && i < places.calls.size(); ++i)
     if (!book.calls()[i].is_query && !places.calls[i].is_none()) book.note_applied(i);
   for (std::size_t i = 0; i < book.sessions().size(); ++i) {

@@ -49,13 +49,13 @@ recording_invoker::recording_invoker(
       });
 }
 
-// A withdrawal is ignored: the history could not tell whether the command or its substitute counts.
 void recording_invoker::withdrawable_command(
     const resource_name& resource, std::string operation, completion done, const withdrawal& how) {
   if (book_life_.expired()) return done(run_has_ended());
   recorded_call call;
   call.resource = resource;
   completion told = record(std::move(call), operation, std::move(done));
+  const withdrawal noted = record_withdrawal(how, book_.calls().size() - 1);
   const std::shared_ptr<listener_set> to = audiences_.at(resource.name);
   to->asked_for = tells_who_asked(resource.type);
   ++to->under_way;
@@ -70,7 +70,17 @@ void recording_invoker::withdrawable_command(
         if (answer.ok()) to->told = std::max(to->told, answer->index);
         told(std::move(answer));
       },
-      {nullptr, {}, how.condition});
+      noted);
+}
+
+withdrawal recording_invoker::record_withdrawal(withdrawal how, std::size_t call) const {
+  if (!how.is_withdrawn) return how;
+  how.is_withdrawn = [&to = book_, call, asked = how.is_withdrawn, substitute = how.substitute] {
+    const bool is_withdrawn = asked();
+    if (is_withdrawn) to.note_withdrawn(call, substitute);
+    return is_withdrawn;
+  };
+  return how;
 }
 
 void recording_invoker::query(

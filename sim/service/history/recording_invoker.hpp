@@ -70,6 +70,7 @@ class recording_invoker final : public resources::forwarding_invoker {
   [[nodiscard]] std::size_t number_for_call();
   [[nodiscard]] completion record(
       recorded_call call, const std::string& operation, completion done);
+  [[nodiscard]] withdrawal record_withdrawal(withdrawal how, std::size_t call) const;
   [[nodiscard]] completion record_barrier(completion done);
   const std::shared_ptr<listener_set>& hear(const std::string& resource);
 

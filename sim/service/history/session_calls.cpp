@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/service/history/session_calls.hpp"
 
+#include "sim/service/counts/conditional_checks.hpp"
+
 #include "resources/queue/machine.hpp"
 
 #include "instrumentation/probe.hpp"
@@ -99,9 +101,10 @@ class calls_of_session {
     }
   }
 
-  /// `is_complete`: the close is in the log, and has not overtaken a lost frame.
-  void check_close(const call_places& places, bool is_complete) {
+  /// `is_closed`: the close is in the log.
+  void check_close(const call_places& places, bool is_closed, const circumstances& around) {
     if (!s_.left) return;
+    bool is_exempt = false;
     std::multiset<queue_element> removed = removed_before_close(book_, s_);
     for (const std::size_t position : s_.calls) {
       const recorded_call& call = book_.calls()[position];
@@ -110,9 +113,13 @@ class calls_of_session {
       if (is_later && is_in_log && !gives_back_one_of(removed, call))
         return object("closing keeps order", position, "is carried out after the close");
       const bool is_cut_short = call.code == absl::StatusCode::kAborted && !call.is_query;
-      if (is_complete && !is_later && is_cut_short && !is_in_log)
+      if (!is_closed || is_later || !is_cut_short || is_in_log) continue;
+      is_exempt = true;
+      if (!around.has_gap(
+              s_.client, {direction::from_client, call.called, call.called, around.now}))
         return object("closing keeps order", position, "is overtaken by the close of its session");
     }
+    count_case(conditional::close_order, is_exempt);
   }
 
   [[nodiscard]] std::vector<history_violation> take_violations() { return std::move(found_); }
@@ -150,13 +157,13 @@ std::vector<history_violation> judge_session_calls(
     const recorded_session& s,
     const reference_session& log,
     const call_places& places,
-    frame_order frames) {
+    const circumstances& around) {
   calls_of_session calls{book, s};
   calls.check_states();
   calls.check_order_of_answers();
   calls.check_errors(places);
   const bool is_closed = !log.ended.is_none() && !log.expired && !log.let_go;
-  calls.check_close(places, is_closed && frames == frame_order::kept);
+  calls.check_close(places, is_closed, around);
   return calls.take_violations();
 }
 

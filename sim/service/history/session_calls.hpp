@@ -18,6 +18,6 @@ namespace atomix::sim {
     const recorded_session& s,
     const reference_session& log,
     const call_places& places,
-    frame_order frames);
+    const circumstances& around);
 
 }  // namespace atomix::sim

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/service/history/session_end.hpp"
 
+#include "sim/service/counts/conditional_checks.hpp"
+
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
 
@@ -33,16 +35,28 @@ class end_of_session {
     check_closing();
     check_wish();
     check_patience();
-    if (log_.expired && around_.clocks_trusted) {
-      const sim_time over = entries_[log_.ended.value() - 1].at;
-      check_answers(over);
-      check_belief(over);
-      check_events(over);
-    }
+    if (log_.expired) check_expiry(entries_[log_.ended.value() - 1].at);
     return std::move(found_);
   }
 
  private:
+  void check_expiry(sim_time over) {
+    count_case(conditional::session_expiry, !around_.trusts_clocks_at(over));
+    if (!around_.trusts_clocks_at(over)) return;
+    check_answers(over);
+    check_belief(over);
+    check_events(over);
+  }
+
+  // A close waits for a removal from a queue. If that takes too long, the session expires instead.
+  [[nodiscard]] bool waits_for_queue() const {
+    return std::ranges::any_of(s_.calls, [this](std::size_t position) {
+      const recorded_call& call = book_.calls()[position];
+      return call.resource.type == "queue" && !call.is_query
+             && (!call.returned || call.return_order > s_.left_order);
+    });
+  }
+
   // A client that closes its session must repeat the close at every server that it attaches to,
   // right after the keep-alive, because others wait for what the session holds.
   void check_closing() {
@@ -52,7 +66,10 @@ class end_of_session {
     const bool went_on = std::ranges::any_of(entries_, [&](const auto& c) {
       return c.entry.id.term == word.id.term && c.entry.time > later(word.time, time_to_close_ms);
     });
-    if (!went_on || around_.frames != frame_order::kept) return;
+    if (!went_on) return;
+    if (waits_for_queue()
+        || around_.has_gap(s_.client, {direction::from_client, *s_.left, *s_.left, around_.now}))
+      return count_exempt(conditional::close_order);
     object(
         "closed sessions end",
         absl::StrFormat(

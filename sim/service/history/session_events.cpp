@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/service/history/session_events.hpp"
 
+#include "sim/service/counts/conditional_checks.hpp"
+
 #include <absl/strings/str_format.h>
 #include <absl/strings/substitute.h>
 
@@ -87,9 +89,10 @@ class events_of_session {
 
   // A client that gets an answer at some index must have received all events of earlier indexes,
   // and none of later ones. Replies do not count the events before them; only the order within the
-  // connection ensures this. If that breaks, an early event may come late, but it still comes: see
-  // `check_missing`.
+  // connection ensures this. An event that falls into a gap of the connection may come late, but it
+  // still comes: see `check_missing`.
   void check_order() {
+    bool is_exempt = false;
     for (const std::size_t position : heard_.calls) {
       const recorded_call& call = book_.calls()[position];
       if (!call.ok() || came_at_the_end(heard_, call)) continue;
@@ -102,9 +105,11 @@ class events_of_session {
           std::ranges::lower_bound(heard_.events, call.return_order, {}, &recorded_event::order);
       const auto count_due = due - due_.events.begin();
       const auto count_came = came - heard_.events.begin();
-      const bool all_came = count_came >= count_due || around_.frames == frame_order::may_break;
-      const bool none_of_later = count_came <= count_due || call.is_query;
-      if (none_of_later && all_came) continue;
+      if (count_came == count_due || (count_came > count_due && call.is_query)) continue;
+      if (count_came < count_due && may_be_in_gap(*(due_.events.begin() + count_came), call)) {
+        is_exempt = true;
+        continue;
+      }
       found_.push_back(violation_by_call(
           book_,
           "events",
@@ -117,6 +122,18 @@ class events_of_session {
               count_came <= count_due ? " events" : "")));
       return;
     }
+    count_case(conditional::event_order, is_exempt);
+  }
+
+  [[nodiscard]] bool may_be_in_gap(const reference_event& late, const recorded_call& call) const {
+    const sim_time committed = log_[late.index.value() - 1].at;
+    if (around_.has_gap(
+            heard_.client, {direction::to_client, committed, call.called, call.returned_at}))
+      return true;
+    // A query may have overtaken the request to attach its session.
+    return call.is_query
+           && around_.has_gap(
+               heard_.client, {direction::from_client, 0, call.called, call.returned_at});
   }
 
   // Checks that every event had a listener. Otherwise the cluster keeps and sends events for

@@ -47,6 +47,7 @@ void durability_check::check_promises(node_id id, const raft::recovered_state& k
 }
 
 void durability_check::look_at(node_id id) {
+  if (nodes_.at(id).lacks_file) return;
   if (const auto* const kept = recover(nodes_.at(id))) check_promises(id, *kept);
 }
 
@@ -54,6 +55,10 @@ void durability_check::check(const raft::entry_id& last, const raft::configurati
   std::set<node_id> holding;
   std::string without;
   for (auto& [id, n] : nodes_) {
+    if (n.lacks_file) {
+      holding.insert(id);
+      continue;
+    }
     const auto* const kept = recover(n);
     if (kept == nullptr) return;
     check_promises(id, *kept);
@@ -70,14 +75,14 @@ void durability_check::check_contents(
     const std::vector<committed_entry>& log, const raft::configuration& members) {
   std::vector<std::set<node_id>> holding(log.size());
   for (auto& [id, n] : nodes_) {
-    const auto* const found = recover(n);
+    const auto* const found = n.lacks_file ? &n.kept : recover(n);
     if (found == nullptr) return;
     for (std::size_t i = 0; i < log.size(); ++i) {
       const index_t index = log[i].entry.id.index;
       const raft::entry* const kept = found->find(index);
       // The content of snapshots is compared elsewhere, whenever a node starts from one.
       const bool is_in_snapshot = index <= found->start.id.index;
-      if (is_in_snapshot || (kept != nullptr && is_same_entry(*kept, log[i].entry)))
+      if (n.lacks_file || is_in_snapshot || (kept != nullptr && is_same_entry(*kept, log[i].entry)))
         holding[i].insert(id);
     }
   }

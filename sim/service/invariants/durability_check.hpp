@@ -32,6 +32,9 @@ class durability_check {
     nodes_[id].read_version.reset();
   }
 
+  /// While a node lacks a file, its disk is not read, and counts as one that has all entries.
+  void set_lacks_file(node_id id, bool lacks_file) { nodes_[id].lacks_file = lacks_file; }
+
   /// Checks every node's promises, and that a majority of the disks of `members`, including nodes
   /// that are down, hold the log up to `last`.
   void check(const raft::entry_id& last, const raft::configuration& members);
@@ -49,6 +52,7 @@ class durability_check {
     // The version of the media from which `kept` was read.
     std::optional<std::uint64_t> read_version = {};
     raft::recovered_state kept = {};
+    bool lacks_file = false;
   };
 
   /// Recovers the node's disk. If that fails, it adds a finding and returns null. Reads the media

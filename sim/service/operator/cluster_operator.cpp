@@ -3,6 +3,7 @@
 
 #include "sim/service/operator/access/rule_administrator.hpp"
 #include "sim/service/operator/disaster/disaster.hpp"
+#include "sim/service/operator/mistakes/changed_state.hpp"
 #include "sim/service/operator/mistakes/older_snapshot.hpp"
 #include "sim/service/operator/requests/final_failures.hpp"
 #include "sim/service/operator/requests/greedy_client.hpp"
@@ -60,7 +61,13 @@ void cluster_operator::begin(const fault& f) {
       late_damage_ = f;
       return;
     case fault_kind::damaged_file:
+    case fault_kind::lost_file:
       return damage_.begin(f);
+    case fault_kind::reused_address:
+      return reused_.begin(f);
+    case fault_kind::changed_state:
+      changed_state_ = f;
+      return;
     case fault_kind::older_snapshot:
       return restart_from_older_snapshot(context_, f);
     case fault_kind::second_cluster:
@@ -142,8 +149,9 @@ void cluster_operator::after_judgement(void (*epilogue)(operator_context&)) {
   goals_.check_at_rest();
   check_overdue_sessions();
   if (disaster_ && !context_.world.halted()) play_disaster();
+  if (changed_state_ && !disaster_) change_state_in_memory(context_, *changed_state_);
   epilogue(context_);
-  if (!disaster_) damage_.damage_all();
+  if (!disaster_ && !changed_state_) damage_.damage_all();
 }
 
 void cluster_operator::play_disaster() {

@@ -6,12 +6,14 @@
 #include "sim/service/faults/fault_injector.hpp"
 #include "sim/service/operator/disaster/backup_download.hpp"
 #include "sim/service/operator/invariants/disk_bounds.hpp"
+#include "sim/service/operator/invariants/disk_upkeep.hpp"
 #include "sim/service/operator/invariants/endless_work.hpp"
 #include "sim/service/operator/invariants/memory_bounds.hpp"
 #include "sim/service/operator/invariants/transfer_progress.hpp"
 #include "sim/service/operator/mistakes/damaged_files.hpp"
 #include "sim/service/operator/mistakes/disk_mistakes.hpp"
 #include "sim/service/operator/mistakes/foreign_servers.hpp"
+#include "sim/service/operator/mistakes/reused_address.hpp"
 #include "sim/service/operator/mistakes/stray_servers.hpp"
 #include "sim/service/operator/requests/goal_commands.hpp"
 #include "sim/service/operator/requests/member_changes.hpp"
@@ -70,10 +72,12 @@ class cluster_operator final : public fault_operator {
   memory_bounds memory_use_{context_};
   endless_work recovery_{context_};
   transfer_progress transfers_{context_};
+  disk_upkeep upkeep_{context_};
   disk_mistakes disks_{context_};
   damaged_files damage_{context_};
   stray_servers strays_{context_, admin_};
   foreign_servers foreigners_{context_};
+  reused_address reused_{context_};
   operator_client client_{context_};
   goal_commands goals_{context_};
   std::list<overdue_sessions> overdue_;
@@ -84,6 +88,7 @@ class cluster_operator final : public fault_operator {
   std::optional<fault> greedy_client_;
   std::optional<fault> inspection_;
   std::optional<fault> late_damage_;
+  std::optional<fault> changed_state_;
   bool has_slowed_disks_ = false;
   std::optional<fault> disaster_;  // only the first such fault counts
   std::unique_ptr<backup_download> backup_;

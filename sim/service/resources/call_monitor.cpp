@@ -41,6 +41,7 @@ void call_monitor::withdrawable_command(
   if (captured_) done = capture({resource, std::nullopt, operation}, std::move(done));
   if (auto reply = std::exchange(prepared_, std::nullopt)) return done(*std::move(reply));
   if (!captured_ && on_reply_) done = show_reply(operation, std::move(done));
+  if (on_any_reply_) done = show_any_reply(operation, std::move(done));
   if (is_own) done = track(std::move(step), std::move(done));
   if (is_own && refuses()) return done(busy_client());
   inner()->withdrawable_command(resource, std::move(operation), std::move(done), how);
@@ -87,6 +88,15 @@ completion call_monitor::show_reply(const std::string& operation, completion don
         const auto self = weak.lock();
         const auto event = self && reply.ok() ? self->on_reply_(operation, reply->result) : nullptr;
         if (event != nullptr) self->show_first(reply->index, *event);
+        done(std::move(reply));
+      };
+}
+
+completion call_monitor::show_any_reply(const std::string& operation, completion done) {
+  return
+      [weak = weak_from_this(), operation, done = std::move(done)](absl::StatusOr<outcome> reply) {
+        if (const auto self = weak.lock(); self && reply.ok())
+          self->on_any_reply_(operation, *reply);
         done(std::move(reply));
       };
 }

@@ -82,6 +82,10 @@ class call_monitor final : public resources::forwarding_invoker,
     on_answer_ = std::move(observer);
   }
 
+  /// `observer` gets each command that succeeds, and its reply, before the handle does.
+  void observe_replies(std::function<void(std::string_view, const outcome&)> observer) {
+    on_any_reply_ = std::move(observer);
+  }
   /// For waiting calls that end with the reply to a command that the handle makes by itself.
   /// `observe_first` shows what `decode` makes of that command and its reply, unless it is null.
   using reply_decoder = std::function<std::unique_ptr<any_message>(
@@ -106,6 +110,7 @@ class call_monitor final : public resources::forwarding_invoker,
   [[nodiscard]] completion capture(captured_call call, completion done);
   [[nodiscard]] completion show_answer(completion done);
   [[nodiscard]] completion show_reply(const std::string& operation, completion done);
+  [[nodiscard]] completion show_any_reply(const std::string& operation, completion done);
   [[nodiscard]] completion track(registration_step step, completion done);
   [[nodiscard]] bool refuses() { return is_busy_ && noise_.chance(1, 3); }
   void on_event(index_t at, std::string_view event);
@@ -122,6 +127,7 @@ class call_monitor final : public resources::forwarding_invoker,
   std::vector<std::weak_ptr<event_observer>> first_observers_;
   std::function<void(const outcome&)> on_answer_;
   reply_decoder on_reply_;
+  std::function<void(std::string_view, const outcome&)> on_any_reply_;
   registrations registered_;
   std::uint64_t calls_ = 0;
   std::uint64_t barrier_ = 0;

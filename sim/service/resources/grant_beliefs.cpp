@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/service/resources/grant_beliefs.hpp"
 
+#include "sim/service/counts/conditional_checks.hpp"
+
 #include "resources/handle/consistency.hpp"
 #include "resources/handle/fenced_grant.hpp"
 
@@ -31,6 +33,7 @@ std::shared_ptr<belief> grant_beliefs::add(belief granted) {
   auto kept = std::make_shared<belief>(std::move(granted));
   std::erase_if(beliefs_, [](const auto& each) { return each.expired(); });
   beliefs_.push_back(kept);
+  count_case(conditional::believed_grants, !trust_.clocks_trusted);
   check_total(*kept);
   return kept;
 }

@@ -49,7 +49,7 @@ struct belief {
 
 /// When clients can be blamed for what they believe.
 struct client_trust {
-  bool clocks_trusted = true;  ///< true if no clock jumps or runs at another speed
+  bool clocks_trusted = true;  ///< until a clock jumps or runs at another speed
   /// Whether a client is paused or stalled, so that its session may have ended without its
   /// knowledge.
   std::function<bool(const std::string& client)> may_err;

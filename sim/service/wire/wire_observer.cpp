@@ -1,11 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/service/wire/wire_observer.hpp"
 
+#include "actors/base/parse.hpp"
+#include "sim/service/counts/conditional_checks.hpp"
+
 #include "net/wire.pb.h"
 
 #include <string>
 
 namespace atomix::sim {
+namespace {
+
+bool is_denial(const net::frame& refusal) {
+  const auto said = actors::parse<wire::Refusal>(refusal);
+  return said && static_cast<absl::StatusCode>(said->code()) == absl::StatusCode::kPermissionDenied;
+}
+
+}  // namespace
 
 const wire_observer::heard& wire_observer::heard_at(const connection_end& end) const {
   static const heard nothing;
@@ -26,18 +37,39 @@ bool wire_observer::is_greeting_lost(host_id one, host_id other, node_id meant) 
   });
 }
 
-void wire_observer::on_gap(const connection_end& sender, const connection_end& receiver) {
-  gaps_.insert({sender.host, receiver.host});
-  // A relay passes its gap on to a client, which may be on any host.
-  const bool is_passed_on = heard_at(receiver).is_relayed || heard_at(sender).is_relayed;
-  for (host_id host = 0; is_passed_on && host < network_.paths().hosts(); ++host)
-    gaps_.insert(host);
+// A member dials the leader in the event in which it gets the request for a relay.
+void wire_observer::on_dial(const connection_end& dialling) {
+  const bool is_for_request = last_request_ && last_request_->relay.process == dialling.process
+                              && event_of_request_ == findings_.where().events();
+  if (is_for_request) relayed_[dialling.id] = *last_request_;
+  last_request_.reset();
+}
+
+const wire_observer::relayed_client* wire_observer::relayed_on(
+    const connection_end& dialling) const {
+  const auto found = relayed_.find(dialling.id);
+  return found == relayed_.end() ? nullptr : &found->second;
+}
+
+void wire_observer::on_disturbance(const connection_end& sender, const connection_end& receiver) {
+  const connection_end& dialling = sender.has_dialled() ? sender : receiver;
+  const relayed_client* const relayed = relayed_on(dialling);
+  gaps_.add(
+      receiver, relayed == nullptr ? dialling.host : relayed->client.host, findings_.where().now());
+}
+
+void wire_observer::on_disturbed_traffic(const connection_end& receiver) {
+  gaps_.note_traffic(receiver, findings_.where().now());
 }
 
 void wire_observer::on_frame(
     const connection_end& sender, const connection_end& receiver, const net::frame& f) {
-  if (f.type == net::frame_type::relay_request || f.type == net::frame_type::relayed_client)
+  if (f.type == net::frame_type::relay_request) {
     heard_[receiver.id].is_relayed = true;
+    last_request_ = {sender, receiver};
+    event_of_request_ = findings_.where().events();
+  }
+  // What a relay passes on was judged when the leader sent it. Its own refusals are temporary.
   if (f.type == net::frame_type::refusal && !heard_at(sender).is_relayed)
     check_refusal(sender, receiver, f);
   if (f.type == net::frame_type::server_hello) {
@@ -66,14 +98,20 @@ void wire_observer::note_greeting(heard& at, const net::frame& hello) const {
 /// A server may refuse what has not arrived as it was sent, or was meant for another host.
 void wire_observer::check_refusal(
     const connection_end& refusing, const connection_end& refused, const net::frame& refusal) {
-  if (refusing.is_disturbed() || refused.is_misled) return;
+  const relayed_client* const relayed = relayed_on(refused);
+  // A relay that has left the cluster is refused before it passes on a hello. Its client tries
+  // again.
+  const bool is_for_relay = relayed != nullptr && !heard_at(refusing).hello && is_denial(refusal);
+  const bool is_exempt = refusing.is_disturbed() || refused.is_misled || is_for_relay
+                         || (relayed != nullptr && gaps_.is_disturbed(relayed->relay.id));
+  count_case(relayed == nullptr ? conditional::refusal : conditional::relayed_refusal, is_exempt);
+  if (is_exempt) return;
+  const process_id caller = relayed == nullptr ? refused.process : relayed->client.process;
   const auto wrong =
-      refusals_.wrong_reason(refusing.process, refused.process, heard_at(refusing).hello, refusal);
+      refusals_.wrong_reason(refusing.process, caller, heard_at(refusing).hello, refusal);
   if (!wrong) return;
   findings_.add(
-      "valid requests are served",
-      "is refused: " + *wrong,
-      findings_.where().name_of(refused.process));
+      "valid requests are served", "is refused: " + *wrong, findings_.where().name_of(caller));
 }
 
 }  // namespace atomix::sim

@@ -3,6 +3,7 @@
 /// are justified. It passes the members' frames on to checks and faults.
 #pragma once
 
+#include "sim/service/wire/connection_gaps.hpp"
 #include "sim/service/wire/frame_watcher.hpp"
 #include "sim/service/wire/refusal_check.hpp"
 #include "sim/world/network/network.hpp"
@@ -24,8 +25,8 @@ class wire_observer final : private traffic_observer {
   wire_observer(network& n, findings& f) : network_(n), findings_(f) { n.set_observer(this); }
   ~wire_observer() override { network_.set_observer(nullptr); }
 
-  /// Whether a connection of `host` outlived a partition that swallowed some of its data.
-  [[nodiscard]] bool has_gaps(host_id host) const { return gaps_.contains(host); }
+  /// A gap behind a relay counts for the client that is relayed.
+  [[nodiscard]] const connection_gaps& gaps() const { return gaps_; }
   /// Whether `one` has had, since `then` at the latest, a connection that is intact at both ends
   /// and on which it greeted `other` as the node `meant`.
   [[nodiscard]] bool are_linked(host_id one, host_id other, sim_time then, node_id meant) const;
@@ -50,16 +51,26 @@ class wire_observer final : private traffic_observer {
  private:
   /// What has arrived at one end of a connection.
   struct heard {
-    bool is_relayed = false;          // faults of another connection may cause a refusal
+    bool is_relayed = false;          // this end passes the frames on
     std::optional<net::frame> hello;  // the last hello
     std::optional<sim_time> greeted;  // when the other side said which node it is
     // The node that the greeting addressed; a host may also be dialled for its old id.
     node_id meant;
   };
 
+  /// A client's connection to a member that relays it.
+  struct relayed_client {
+    connection_end client;
+    connection_end relay;
+  };
+
   void on_frame(
       const connection_end& sender, const connection_end& receiver, const net::frame& f) override;
-  void on_gap(const connection_end& sender, const connection_end& receiver) override;
+  void on_dial(const connection_end& dialling) override;
+  void on_disturbance(const connection_end& sender, const connection_end& receiver) override;
+  void on_disturbed_traffic(const connection_end& receiver) override;
+  /// Null unless a relay has dialled this connection.
+  [[nodiscard]] const relayed_client* relayed_on(const connection_end& dialling) const;
   void note_greeting(heard& at, const net::frame& hello) const;
   void check_refusal(
       const connection_end& refusing, const connection_end& refused, const net::frame& refusal);
@@ -68,7 +79,10 @@ class wire_observer final : private traffic_observer {
   network& network_;
   findings& findings_;
   std::map<net::connection_id, heard> heard_;
-  std::set<host_id> gaps_;
+  connection_gaps gaps_;
+  std::optional<relayed_client> last_request_;  // for a relay
+  std::uint64_t event_of_request_ = 0;
+  std::map<net::connection_id, relayed_client> relayed_;  // by the end that the relay has dialled
   refusal_check refusals_;
   std::map<process_id, std::set<host_id>> kept_from_;
   std::function<void(host_id, const net::frame&)> on_server_hello_;

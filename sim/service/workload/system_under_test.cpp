@@ -5,6 +5,7 @@
 #include "sim/service/history/call_book.hpp"
 #include "sim/service/history/workload_verdict.hpp"
 #include "sim/service/resources/resource_type.hpp"
+#include "sim/service/workload/library_programs.hpp"
 #include "sim/service/workload/resource_program.hpp"
 
 #include "raft/base/check.hpp"
@@ -81,6 +82,11 @@ system_description& catalog() {
     for (const resource_type& each : resource_types())
       made.programs.emplace_back(each.name);
     made.programs.emplace_back("various");
+    for (const library_entry& each : library_programs()) {
+      made.programs.emplace_back(each.name);
+      added_programs().emplace_back(each.make);
+      ++made.added;
+    }
     made.replaced.emplace("solo", "various");
     made.begin = [](findings& f) {
       return std::make_unique<catalog_system>(f);

@@ -61,7 +61,7 @@ struct system_description {
   std::vector<user_node> nodes = {};
   std::string steps = {};   ///< TOML: the steps of a plan that the test's code adds to every run
   bool has_guests = false;  ///< some nodes run unmodified programs
-  std::size_t added = 0;    ///< number of trailing `programs` that `add_to_catalog` added
+  std::size_t added = 0;    ///< number of trailing `programs` that only some runs have
 };
 
 /// Returns the description of the catalog. It has a program for each type, and one for all of them.

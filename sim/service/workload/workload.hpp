@@ -6,6 +6,7 @@
 #include "actors/history/observed.hpp"
 #include "sim/service/cluster/client_computers.hpp"
 #include "sim/service/history/client_history.hpp"
+#include "sim/service/history/fault_free_window.hpp"
 #include "sim/service/resources/call_generator.hpp"
 #include "sim/service/resources/grant_beliefs.hpp"
 #include "sim/world/engine/violations.hpp"
@@ -165,11 +166,22 @@ class client_holdings : public client_trust {
   /// See `grant_beliefs::on_stall`.
   void on_stall(const std::string& client, process_id who, sim_duration session_timeout);
   [[nodiscard]] client_notes& notes_of(const std::string& resource) { return notes_[resource]; }
+  /// What the programs of one kind share. Requires: each `name` has one type.
+  template <class Shared>
+  [[nodiscard]] Shared& shared(const std::string& name) {
+    std::shared_ptr<void>& found = shared_[name];
+    if (found == nullptr) found = std::make_shared<Shared>();
+    return *static_cast<Shared*>(found.get());
+  }
+
+  fault_free_window calm;
+  sim_duration timeout_of_sessions = 0;
 
  private:
   findings& findings_;
   std::map<std::string, grant_beliefs> beliefs_;
   std::map<std::string, client_notes> notes_;
+  std::map<std::string, std::shared_ptr<void>> shared_;
 };
 
 /// All clients of a run.
@@ -191,6 +203,11 @@ class workload {
   void stop();
   /// Sets whether clocks keep to the speed that sessions rely on; see `grant_beliefs`.
   void trust_clocks(bool trusted) { holdings_.clocks_trusted = trusted; }
+  /// Tells the programs in which window they may demand progress.
+  void expect_calm(const fault_free_window& window, sim_duration session_timeout) {
+    holdings_.calm = window;
+    holdings_.timeout_of_sessions = session_timeout;
+  }
   /// Call this when the event loop of client `number` stalls.
   void on_stall(std::size_t number, sim_duration session_timeout);
   /// Starts the final reads. `at_rest` becomes true again once they have succeeded.

@@ -191,6 +191,8 @@ void campaign::add(std::uint64_t seed, run_outcome played) {
   sums_.add(played.sums);
   if (played.survived != nullptr)
     sums_.warnings.insert(absl::StrCat("the run of seed ", seed, " ", played.survived));
+  if (played.sums.inconclusive != 0 && sums_.inconclusive == 1 && !played.sums.guests.empty())
+    sums_.warnings.insert(absl::StrCat("the first inconclusive run has the seed ", seed));
   result_.sums = static_cast<const tally&>(sums_);
   result_.runs = sums_.runs;
   result_.inconclusive = sums_.inconclusive;

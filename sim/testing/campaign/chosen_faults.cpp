@@ -32,7 +32,8 @@ absl::Status check_can_hit(sim::fault_kind kind, const sim::system_description& 
       absl::StrCat(
           name,
           " hits nobody: ",
-          is_for_nodes ? "no role allows it in its node_options" : "it is a fault of a cluster"));
+          is_for_nodes ? "no role allows it, by node_options in C++ or by its keys in a system file"
+                       : "it is a fault of a cluster"));
 }
 
 // Returns the kinds that "all" means in a list of faults.

@@ -49,6 +49,9 @@ void for_each_sum(Act act, Totals&... all) {
   act("focus", all.runs_by_focus...);
   act("probed_runs", all.probed_runs...);
   act("probed", all.probed...);
+  act("checked_runs", all.checked_runs...);
+  act("checked", all.checked...);
+  act("exempt", all.exempt...);
 }
 
 void add_sum(std::uint64_t& total, std::uint64_t more) {
@@ -119,6 +122,13 @@ totals totals_of(const sim::run_report& run, tally counted) {
     if (run.probed[i] == 0) continue;
     one.probed[probe_name(i)] = run.probed[i];
     one.probed_runs[probe_name(i)] = 1;
+  }
+  for (std::size_t i = 0; i < sim::conditional_checks; ++i) {
+    const auto [checked, exempt] = run.checks.at(i);
+    if (exempt != 0) one.exempt[sim::check_name(i)] = exempt;
+    if (checked == 0) continue;
+    one.checked[sim::check_name(i)] = checked;
+    one.checked_runs[sim::check_name(i)] = 1;
   }
   return one;
 }

@@ -27,7 +27,8 @@ struct totals : tally, sim::run_counts {
   std::uint64_t transactions = 0;       ///< see `sim::workload_counts`
   std::uint64_t port_transactions = 0;
   named_counts fired, mattered, points, runs_by_focus;
-  named_counts probed_runs, probed;  ///< by probe: runs, and times
+  named_counts probed_runs, probed;            ///< by probe: runs, and times
+  named_counts checked_runs, checked, exempt;  ///< by conditional check: runs, and cases
 
   void add(const totals& more);
 };

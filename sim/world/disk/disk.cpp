@@ -149,7 +149,8 @@ std::string disk::media_of(const std::string& path, std::uint64_t offset, std::s
 }
 
 void disk::overwrite(const std::string& path, std::uint64_t offset, std::string_view bytes) {
-  was_altered_ = was_overwritten_ = true;
+  note_alteration(path);
+  was_overwritten_ = true;
   ++media_version_;
   inode& file = *find(root_, path, disk_parts::on_media);
   file.media.write(offset, bytes);
@@ -160,7 +161,7 @@ void disk::overwrite(const std::string& path, std::uint64_t offset, std::string_
 }
 
 void disk::rot(const std::string& path, std::uint64_t offset, std::string_view masks) {
-  was_altered_ = true;
+  note_alteration(path);
   const inode_ref file = find(root_, path, disk_parts::in_cache);
   for (const char mask : masks) {
     if (mask != 0) file->rot[offset] = mask;

@@ -129,8 +129,11 @@ class disk final : public raft::file_system {
   /// Corrupts bytes, on the media and in the cache.
   /// Requires: the file's name is durable, and no write to these bytes is in flight.
   void overwrite(const std::string& path, std::uint64_t offset, std::string_view bytes);
-  /// Whether `overwrite` or `rot` was called on this disk, or on the one that it is a copy of.
-  [[nodiscard]] bool was_altered() const { return was_altered_; }
+  /// Records that a fault has changed this file. `overwrite` and `rot` call it.
+  void note_alteration(const std::string& path) { altered_.push_back(path); }
+  /// The path of each such change, on this disk or on the one that it is a copy of.
+  [[nodiscard]] const std::vector<std::string>& alterations() const { return altered_; }
+  [[nodiscard]] bool was_altered() const { return !altered_.empty(); }
   [[nodiscard]] bool was_overwritten() const { return was_overwritten_; }
 
   // Rot. Unlike `overwrite`, it leaves the intact bytes to the checks.
@@ -208,7 +211,7 @@ class disk final : public raft::file_system {
   prng chance_;   // decides how much of a failing write is written
   prng crashes_;  // seeds a generator for each crash
   disk_counts counts_;
-  bool was_altered_ = false;
+  std::vector<std::string> altered_;
   bool was_overwritten_ = false;
   bool has_mappings_ = false;
   bool has_lock_files_ = false;

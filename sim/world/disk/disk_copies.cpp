@@ -17,7 +17,7 @@ std::unique_ptr<disk> disk::another_with(inode_ref root) const {
 
 std::unique_ptr<disk> disk::copy_of_media() const {
   auto copy = another_with(durable_copy(root_, disk_parts::on_media, false));
-  copy->was_altered_ = was_altered_;
+  copy->altered_ = altered_;
   return copy;
 }
 
@@ -27,7 +27,7 @@ std::unique_ptr<disk> disk::copy_of_cache(with_rot keeps) const {
 
 std::unique_ptr<disk> disk::clone(prng chance) const {
   auto copy = std::make_unique<disk>(chance, changes_->model());
-  copy->was_altered_ = was_altered_;
+  copy->altered_ = altered_;
   copy->root_ = root_;
   copy->named_bytes_ = named_bytes_;
   *copy->changes_ = *changes_;

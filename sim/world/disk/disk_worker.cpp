@@ -75,6 +75,10 @@ void disk_worker::start_next(actors::disk_lane lane) {
   });
   const sim_duration latency = worked + draw_latency(lane, disk_.counts().bytes - before.bytes)
                                + (is_stalled ? stall.until - world_.now() : 0);
+  if (lane == actors::disk_lane::log) {
+    manner_.log_idle_since = world_.now() + latency;
+    manner_.log_latency = std::max(latency, manner_.log_latency / 2);
+  }
   if (world_.trace().is_read()) tell_work(before, operations, latency);
   // The device works on while the process is paused; only a power cut, or the end of the process,
   // stops it.

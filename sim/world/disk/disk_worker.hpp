@@ -37,6 +37,8 @@ struct disk_manner {
   std::function<std::string()> take_calls = nullptr;
   disk_stall stall = {};
   std::uint64_t stalled_jobs = 0;
+  sim_time log_idle_since = 0;   ///< the end of the last job of the log
+  sim_duration log_latency = 0;  ///< of the last such jobs; an earlier one counts half
 };
 
 /// Shows in the trace and the report what the last power cut has done to the disk of that computer.

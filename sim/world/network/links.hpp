@@ -44,6 +44,7 @@ struct link_counts {
   std::uint64_t carried = 0;
   std::uint64_t swallowed = 0;
   std::uint64_t harmed = 0;  ///< lost, repeated, overtaken, altered
+  std::uint64_t lost = 0;
 };
 
 /// Every ordered pair of hosts. Faults may overlap: a pair is open when no fault blocks it any

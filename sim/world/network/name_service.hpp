@@ -12,6 +12,7 @@ class name_service {
  public:
   /// Makes `name` resolve to the host called `other`, as a stale DNS record does.
   void mislead(const std::string& name, const std::string& other) { stale_[name] = other; }
+  void update(const std::string& name) { stale_.erase(name); }
   void update_all() { stale_.clear(); }
   /// Makes look-ups of these names fail.
   void set_outage(std::set<std::string> names) { unanswered_ = std::move(names); }

@@ -107,6 +107,7 @@ net::connection_id network::dial(
   made->ends[0].is_dialling = true;
   connections_.push_back(std::move(made));
   ++counts_.connections;
+  if (observer_ != nullptr) observer_->on_dial(*find(dialled));
 
   // Like the TCP transport, a process falls back on the last answer of the DNS.
   const name_service no_faults;

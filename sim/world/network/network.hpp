@@ -161,6 +161,8 @@ class network {
   void arrive_queue(listener& at);
   void flush(end_ref from);
   void flush_after_step(end_ref from);
+  void swallow(const side& sender, side& receiver);
+  void disorder(const side& sender, side& receiver);
   void transmit(end_ref from, std::string bytes);
   void send_slowly(end_ref from, std::string_view bytes);
   void send_frames_apart(end_ref from, std::string_view bytes);

@@ -101,13 +101,25 @@ void network::flush(end_ref from) {
   transmit(from, std::exchange(sender->outgoing, {}));
 }
 
+void network::swallow(const side& sender, side& receiver) {
+  ++counts_.writes_swallowed;
+  ++links_.counts(sender.host, receiver.host).swallowed;
+  receiver.misses = true;
+  if (observer_ != nullptr) observer_->on_disturbance(sender, receiver);
+}
+
+void network::disorder(const side& sender, side& receiver) {
+  receiver.disordered = true;
+  if (observer_ == nullptr) return;
+  observer_->on_disturbance(sender, receiver);
+  observer_->on_disturbed_traffic(receiver);
+}
+
 void network::transmit(end_ref from, std::string bytes) {
   side& sender = *find(from);
   side& receiver = *find(from.other());
   if (!links_.passes(sender.host, receiver.host)) {
-    ++counts_.writes_swallowed;
-    ++links_.counts(sender.host, receiver.host).swallowed;
-    receiver.misses = true;
+    swallow(sender, receiver);
     draw_dropped(from.other(), bytes, message_fate::swallowed);
     watch_for_break(from);
     return;
@@ -192,8 +204,9 @@ void network::send_frames_apart(end_ref from, std::string_view bytes) {
     if (corrupt < quality.corrupt_ppm || repeated < quality.repeated_ppm || lost < quality.lost_ppm
         || reordered < quality.reordered_ppm)
       ++links_.counts(sender.host, receiver.host).harmed;
-    receiver.disordered = receiver.disordered || repeated < quality.repeated_ppm
-                          || lost < quality.lost_ppm || reordered < quality.reordered_ppm;
+    if (repeated < quality.repeated_ppm || lost < quality.lost_ppm
+        || reordered < quality.reordered_ppm)
+      disorder(sender, receiver);
     if (corrupt < quality.corrupt_ppm) {
       ++counts_.frames_corrupted;
       draw_dropped(from.other(), frame, message_fate::corrupted);
@@ -208,6 +221,7 @@ void network::send_frames_apart(end_ref from, std::string_view bytes) {
     }
     if (lost < quality.lost_ppm) {
       ++counts_.frames_lost;
+      ++links_.counts(sender.host, receiver.host).lost;
       draw_dropped(from.other(), frame, message_fate::lost);
       continue;
     }
@@ -256,9 +270,7 @@ void network::arrive(end_ref to, std::string bytes, std::uint64_t arrow, message
   side& sender = *find(to.other());
   if (sender.is_channel) sender.in_flight -= bytes.size();
   if (!sender.is_channel && !links_.passes(sender.host, receiver->host)) {
-    ++counts_.writes_swallowed;
-    ++links_.counts(sender.host, receiver->host).swallowed;
-    receiver->misses = true;
+    swallow(sender, *receiver);
     record_fate(world_, arrow, message_fate::swallowed);
     return;
   }
@@ -268,7 +280,7 @@ void network::arrive(end_ref to, std::string bytes, std::uint64_t arrow, message
     return;
   }
   ++counts_.deliveries;
-  if (receiver->misses && observer_ != nullptr) observer_->on_gap(sender, *receiver);
+  if (receiver->is_disturbed() && observer_ != nullptr) observer_->on_disturbed_traffic(*receiver);
   record_fate(world_, arrow, fate);
   world_.note(trace_kind::frames, receiver->process, crc32c(bytes), [&] {
     return absl::StrCat(

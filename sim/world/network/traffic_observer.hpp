@@ -18,6 +18,7 @@ struct connection_end {
   bool altered = false;     ///< a bit flipped on its way to this end
   bool disordered = false;  ///< a frame to this end was lost, repeated or overtaken
 
+  [[nodiscard]] bool has_dialled() const { return id.value() % 2 == 0; }
   [[nodiscard]] bool is_disturbed() const { return misses || altered || disordered; }
 };
 
@@ -32,8 +33,12 @@ class traffic_observer {
   /// Called before the receiver gets the frame. Intact channels of users are not reported.
   virtual void on_frame(
       const connection_end& sender, const connection_end& receiver, const net::frame& f) = 0;
-  /// Called when bytes arrive although a partition has swallowed earlier ones.
-  virtual void on_gap(const connection_end& sender, const connection_end& receiver) = 0;
+  /// Called when a process dials, before anything is sent.
+  virtual void on_dial(const connection_end& dialling) = 0;
+  /// Called when a partition swallows bytes, or a frame is lost, repeated or reordered.
+  virtual void on_disturbance(const connection_end& sender, const connection_end& receiver) = 0;
+  /// Called when a disturbed connection goes on: bytes arrive, or a lossy link drops only a frame.
+  virtual void on_disturbed_traffic(const connection_end& receiver) = 0;
 };
 
 }  // namespace atomix::sim

@@ -84,5 +84,9 @@
   X(long_link, 1'000, 12'000, of_connecting, "the round trip of a client takes up to a second") \
   X(followers_only, 1'000, 12'000, of_connecting, "a client reaches only one member, which does not lead") \
   X(slow_processors, 1'000, 12'000, of_connecting, "all computers need longer for each step") \
-  X(wrong_clock, 1'000, 20'000, of_connecting, "the time of day of one member is wrong by up to a month")
+  X(wrong_clock, 1'000, 20'000, of_connecting, "the time of day of one member is wrong by up to a month") \
+  X(lost_relay, 4'000, 12'000, of_connecting | by_operator, "a client reaches only one follower, and later only another one") \
+  X(lost_file, 1'000, 4'000, changes_members | by_operator, "a file of a member is deleted or truncated, and the member must mend itself") \
+  X(reused_address, 1'000, 4'000, changes_members | by_operator, "the address of the leader leads to a member of another cluster") \
+  X(changed_state, 1, 1, changes_members | by_operator, "the state of a resource changes in the memory of one member")
 // clang-format on

@@ -53,12 +53,14 @@ absl::StatusOr<std::set<fault_kind>> parse_fault_list(
     const std::set<fault_kind>& all,
     const std::function<absl::Status(fault_kind)>& may_name) {
   std::set<fault_kind> chosen;
+  bool has_all = false;  // which may be no kind at all
   for (const auto part : absl::StrSplit(absl::string_view{text.data(), text.size()}, ',')) {
     const std::string word{absl::StripAsciiWhitespace(part)};
     const bool is_left_out = word.starts_with('-');
     const auto named = kinds_called(word.substr(is_left_out ? 1 : 0), all);
     if (!named.ok()) return named.status();
-    if (is_left_out && chosen.empty()) {
+    has_all = has_all || word == "all";
+    if (is_left_out && chosen.empty() && !has_all) {
       return absl::InvalidArgumentError(
           absl::StrFormat("'%s' leaves out nothing: write \"all,%s\"", word, word));
     }

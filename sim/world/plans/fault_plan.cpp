@@ -110,7 +110,7 @@ void draw_operator(prng chance, const plan_limits& limits, fault_plan& plan) {
   std::set<fault_kind> allowed = limits.kinds;
   const bool loses_replicas = !plan.end();
   std::erase_if(allowed, [&](fault_kind kind) {
-    return !needs_operator(kind) || kind == fault_kind::damaged_file
+    return !needs_operator(kind) || damages_file(kind) || is_of_connecting(kind)
            || (loses_replicas && changes_members(kind));
   });
   if (allowed.empty() || limits.duration == 0) return;
@@ -132,15 +132,13 @@ const std::vector<std::string>& fault_aim_names() {
   return all;
 }
 
-bool fault_plan::has(fault_kind kind) const {
-  return std::ranges::find(faults, kind, &fault::kind) != faults.end();
+std::string fault_trigger::name() const {
+  if (awaits == trigger_event::named_probe) return probe_name(static_cast<std::size_t>(at));
+  return awaits == trigger_event::rare_probe ? "rare" : "strike";
 }
 
-bool fault_plan::bends_clocks() const {
-  return std::ranges::any_of(faults, [](const fault& f) {
-    return f.aim != fault_aim::hosts
-           && (f.kind == fault_kind::clock_jump || f.kind == fault_kind::clock_rate);
-  });
+bool fault_plan::has(fault_kind kind) const {
+  return std::ranges::find(faults, kind, &fault::kind) != faults.end();
 }
 
 std::optional<sim_time> fault_plan::end() const {

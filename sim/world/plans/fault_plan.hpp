@@ -63,7 +63,14 @@ inline constexpr auto aims_at_client = has_trait<kind_facts::of_client | kind_fa
 /// Whether the kind is a steady condition, under which sessions must stay and calls be answered.
 [[nodiscard]] constexpr bool is_distance(fault_kind kind) {
   return kind == fault_kind::long_link || kind == fault_kind::followers_only
-         || kind == fault_kind::slow_processors;
+         || kind == fault_kind::slow_processors || kind == fault_kind::lost_relay;
+}
+[[nodiscard]] constexpr bool damages_file(fault_kind kind) {
+  return kind == fault_kind::damaged_file || kind == fault_kind::lost_file;
+}
+/// Whether the kind makes a monotonic clock jump, or run at another speed.
+[[nodiscard]] constexpr bool bends_clock(fault_kind kind) {
+  return kind == fault_kind::clock_jump || kind == fault_kind::clock_rate;
 }
 /// Whether `fault::group` holds the replicas that it hits. For other kinds it is one side of a
 /// partition, or unused.
@@ -89,12 +96,22 @@ inline constexpr sim_duration wait_for_leader = 5 * second;
 /// In the order of `fault_aim`.
 [[nodiscard]] const std::vector<std::string>& fault_aim_names();
 
+enum class trigger_event : std::uint8_t {
+  named_probe,  ///< `fault_trigger::at`
+  rare_probe,   ///< any probe that the run has hardly reached so far
+  strike,       ///< the start of another fault that has waited for a probe
+};
+
 /// The moment that a fault waits for.
 struct fault_trigger {
   probe at = {};
   std::uint64_t skip = 0;   ///< how often the probe is reached before that moment
   sim_duration delay = 0;   ///< from that moment to the fault
   sim_duration length = 0;  ///< the longest duration of the fault
+  trigger_event awaits = trigger_event::named_probe;
+
+  /// The name of the probe, "rare" or "strike".
+  [[nodiscard]] std::string name() const;
   friend bool operator==(const fault_trigger&, const fault_trigger&) = default;
 };
 
@@ -145,8 +162,6 @@ struct fault {
 struct fault_plan {
   std::vector<fault> faults;  ///< by start
   [[nodiscard]] bool has(fault_kind kind) const;
-  /// Whether some replica's clock jumps or runs at another speed.
-  [[nodiscard]] bool bends_clocks() const;
   /// When the last temporary fault ends; none if a fault destroys a replica.
   [[nodiscard]] std::optional<sim_time> end() const;
 };

@@ -127,8 +127,10 @@ std::string mistake_in_step(const plan_step& step, const plan_world& w) {
     if (std::string wrong = lack_of_kind(kind, name, w); !wrong.empty()) return wrong;
     if (fault_pools{w.hosts(), w.has_processes}.can_hit(kind) && !w.has_cluster) continue;
     if (!w.has_cluster) return name + " hits nobody: it is a fault of a cluster";
-    if (shapes_whole_run(kind))
-      return name + " shapes a whole run and cannot be a step; name it in --faults instead";
+    if (shapes_whole_run(kind)) {
+      return name
+             + " shapes a whole run and cannot be a step; name it in --faults instead of a plan";
+    }
   }
   if (last_start(step, w) >= w.time) {
     return absl::Substitute(

@@ -82,7 +82,7 @@ std::string text_of_trigger(const fault& f) {
       ", for %s, %s after %s (number %d)",
       show_time(f.trigger->length),
       show_time(f.trigger->delay),
-      f.tags.awaited.empty() ? "the probe " + probe_name(static_cast<std::size_t>(f.trigger->at))
+      f.tags.awaited.empty() ? "the probe " + f.trigger->name()
                              : "a node gets the tag '" + visible(f.tags.awaited) + "'",
       f.trigger->skip + 1);
 }

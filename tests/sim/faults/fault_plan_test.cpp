@@ -32,7 +32,8 @@ TEST(fault_plan, every_kind_comes_up_within_two_hundred_seeds) {
   // Damaged files are drawn with the scenario, because the cluster must be set to mend them.
   for (std::uint64_t seed = 0; seed < 200; ++seed) {
     const scenario drawn = draw_scenario({seed, 5 * second, 3, 1, all_kinds().kinds, false});
-    if (drawn.faults.has(fault_kind::damaged_file)) ++seen[fault_kind::damaged_file];
+    for (const fault& f : drawn.faults.faults)
+      if (damages_file(f.kind)) ++seen[f.kind];
   }
   for (const fault_kind kind : all_fault_kinds())
     EXPECT_GT(seen[kind], 20) << to_string(kind);
@@ -90,6 +91,7 @@ TEST(fault_plan, a_list_takes_exceptions_and_the_verbs_of_plans) {
       parse_fault_kinds("kill,power-cut,process-power-cut").value(),
       (std::set{killed, power_loss, process_power_loss}));
   EXPECT_FALSE(parse_fault_kinds("-killed").ok());
+  EXPECT_TRUE(parse_fault_list("all,-killed", {}).value().empty()) << "no kind may apply";
 }
 
 TEST(fault_plan, an_unknown_name_is_refused_with_the_known_ones) {

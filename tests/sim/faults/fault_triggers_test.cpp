@@ -70,12 +70,42 @@ TEST(fault_triggers, a_client_that_is_paused_at_a_probe_may_notice_its_expiry_la
   }
 }
 
+/// A pause waits for a rare probe, and a kill waits for that pause.
+scenario strikes_at_rare_probe() {
+  scenario s = transfer_with(fault_kind::paused, fault_aim::source);
+  fault first = s.faults.faults.front();
+  first.start = 1'900 * millisecond;
+  first.trigger = fault_trigger{.length = second, .awaits = trigger_event::rare_probe};
+  fault next = first;
+  next.kind = fault_kind::killed;
+  next.trigger = fault_trigger{.length = second, .awaits = trigger_event::strike};
+  s.faults.faults = {first, next, s.faults.faults.back()};
+  return s;
+}
+
+TEST(fault_triggers, a_fault_strikes_at_a_rare_probe_and_a_second_one_follows) {
+  const run_report report = clean_run(strikes_at_rare_probe());
+  EXPECT_EQ(report.fired.at(fault_kind::paused), 1U);
+  EXPECT_EQ(report.fired.at(fault_kind::killed), 1U);
+}
+
+TEST(fault_triggers, no_probe_is_rare_in_an_idle_cluster) {
+  scenario s = strikes_at_rare_probe();
+  s.faults.faults.pop_back();
+  for (fault& each : s.faults.faults)
+    each.start = 20 * second;
+  s.time = 23 * second;
+  EXPECT_TRUE(clean_run(s).fired.empty());
+}
+
 TEST(fault_triggers, a_file_plays_the_same) {
-  const scenario s = transfer_with(fault_kind::killed, fault_aim::successor);
-  const auto read = parse_repro(to_json({s, "", "", ""}));
-  ASSERT_TRUE(read.ok()) << read.status();
-  EXPECT_EQ(read->what.faults.faults, s.faults.faults);
-  EXPECT_EQ(clean_run(read->what).trace_hash, clean_run(s).trace_hash);
+  for (const scenario& s :
+       {transfer_with(fault_kind::killed, fault_aim::successor), strikes_at_rare_probe()}) {
+    const auto read = parse_repro(to_json({s, "", "", ""}));
+    ASSERT_TRUE(read.ok()) << read.status();
+    EXPECT_EQ(read->what.faults.faults, s.faults.faults);
+    EXPECT_EQ(clean_run(read->what).trace_hash, clean_run(s).trace_hash);
+  }
 }
 
 }  // namespace

@@ -76,6 +76,21 @@ class System(SystemTest):
                 self.write(command, more)
                 self.assertRegex(self.play(code=INVALID), expected)
 
+    def test_the_crash_of_a_client_fails_the_run_only_on_request(self):
+        command = f"{PROGRAM} abort; exec {STORE} register"
+        role = 'calls = "register"\nfaults = false\n'
+        self.write(command, role, 'time = "4s"\nfaults = "none"\n')
+        self.play()
+        self.write(command, role + "fail_on_crash = true", 'time = "4s"\nfaults = "none"\n')
+        self.assertRegex(self.play(code=INVALID), r"do not crash(.|\n)*SIGABRT")
+
+    def test_a_campaign_with_many_inconclusive_runs_warns(self):
+        self.write("[ $(od -An -N1 -tu1 /dev/urandom) -lt 170 ] && echo leads; echo up; sleep 1000",
+                   'ready = "up"\ntags.primary = {on = "leads"}', 'time = "1s"\n')
+        (self.folder / "plan.toml").write_text('[[step]]\nat = "100ms"\npause = "primary"\nfor = "100ms"\n')
+        said = self.play("--seeds", "1..30", "--plan", "plan.toml", conclusive=False)
+        self.assertRegex(said, r"first inconclusive run has the seed \d+(.|\n)*rests on only \d+ of 30 runs")
+
     def test_a_thread_that_spins_makes_the_run_unknown(self):
         for loop in ("spin", "count"):
             self.write(f"{PROGRAM} {loop}", 'cpu_limit = "300ms"')

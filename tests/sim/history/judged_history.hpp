@@ -10,6 +10,7 @@
 
 #include <gtest/gtest.h>
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -79,10 +80,14 @@ class judged_history : public testing::Test {
     current.set_value(value);
     book.add_return(call, outcome{at, current.SerializeAsString()});
   }
-  std::vector<std::string> history_violations(frame_order frames = frame_order::kept) {
+  /// `gap`: the client's connection has lost frames in that direction.
+  std::vector<std::string> history_violations(std::optional<direction> gap = {}) {
+    const auto has_gap = [gap](std::size_t, const gap_question& asked) {
+      return asked.way == gap;
+    };
     std::vector<std::string> checks;
     for (const history_violation& o :
-         judge(book, committed_, {now_, frames, true, {}, quiet}, {machines, &states}))
+         judge(book, committed_, {now_, has_gap, true, {}, quiet}, {machines, &states}))
       checks.push_back(o.check);
     return checks;
   }

@@ -224,7 +224,7 @@ TEST_F(judged_history, a_session_that_is_taken_up_again_must_be_closed_again) {
   EXPECT_TRUE(history_violations().empty()) << "the next may follow";
   commit_time(1'000);
   EXPECT_EQ(history_violations(), std::vector<std::string>{"closed sessions end"});
-  EXPECT_TRUE(history_violations(frame_order::may_break).empty());
+  EXPECT_TRUE(history_violations(direction::from_client).empty());
   commit_closing();
   EXPECT_TRUE(history_violations().empty());
 }

@@ -34,7 +34,8 @@ TEST_F(session_calls, a_close_overtakes_a_command_only_if_frames_get_lost) {
   end_session();
   abort(call);
   EXPECT_EQ(history_violations(), checks{"closing keeps order"});
-  EXPECT_EQ(history_violations(frame_order::may_break), checks{});
+  EXPECT_EQ(history_violations(direction::to_client), checks{"closing keeps order"});
+  EXPECT_EQ(history_violations(direction::from_client), checks{});
 }
 
 TEST_F(session_calls, no_command_is_carried_out_after_the_close) {
@@ -56,7 +57,7 @@ class queue_at_close : public session_calls {
     carry_out(command, {});
   }
   [[nodiscard]] bool keeps_order() const {
-    return judge_session_calls(book, book.sessions()[0], {}, places_, frame_order::kept).empty();
+    return judge_session_calls(book, book.sessions()[0], {}, places_, {}).empty();
   }
 
  private:

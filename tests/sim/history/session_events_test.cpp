@@ -49,9 +49,10 @@ TEST_F(ordered_history, a_query_that_shows_what_its_session_was_not_told_is_foun
   EXPECT_EQ(history_violations(), std::vector<std::string>{"events"});
 }
 
-TEST_F(ordered_history, reordered_frames_excuse_an_early_answer) {
+TEST_F(ordered_history, only_a_gap_on_the_way_to_the_client_excuses_an_early_answer) {
   tell(false);
-  EXPECT_TRUE(history_violations(frame_order::may_break).empty());
+  EXPECT_TRUE(history_violations(direction::to_client).empty());
+  EXPECT_EQ(history_violations(direction::from_client), std::vector<std::string>{"events"});
 }
 
 TEST_F(judged_history, an_event_that_comes_after_its_session_has_expired_is_found) {

@@ -94,6 +94,23 @@ TEST_F(network_test, simultaneous_frames_arrive_whole_and_in_order) {
   EXPECT_LT(hears_b.reads, 60U) << "frames of one moment come in one read";
 }
 
+// A session that ends leaves all its places at once.
+TEST_F(network_test, several_places_in_a_queue_of_handshakes_are_given_up_as_one) {
+  ASSERT_TRUE(end_b->listen({"b", 1}, hears_b).ok());
+  wires.greetings().set_cost(b, 10 * second);
+  for (int round = 0; round < 3; ++round) {
+    EXPECT_TRUE(found.empty());
+    std::vector<net::connection_id> places(3);
+    for (net::connection_id& place : places)
+      place = end_a->dial({"b", 1}, hears_a);
+    run(100 * millisecond);
+    for (const net::connection_id place : places)
+      end_a->close(place);
+  }
+  ASSERT_FALSE(found.empty());
+  EXPECT_EQ(found.all().front().property, "a crowd gets in");
+}
+
 TEST_F(network_test, a_dial_waits_for_a_paused_listener) {
   ASSERT_TRUE(end_b->listen({"b", 1}, hears_b).ok());
   end_b->pause_accepting();

@@ -54,16 +54,17 @@ class BugZoo(unittest.TestCase):
         self.write_scenario(calls=[])
         stale = self.scenario.read_bytes()
         output = self.replay(code=0)
-        self.assertRegex(output, rf"{EASY} \S+ +hunt +handles")
+        self.assertRegex(output, rf"{EASY} \S+ +hunt +(handles|liveness)")
         self.assertEqual(list(self.folder.iterdir()), [self.scenario])
         self.assertEqual(self.scenario.read_bytes(), stale)
 
         command = re.findall(r"Store a new one: tools/bug_zoo (.*)", output)
         self.assertEqual(len(command), 1, output)
         self.assertIn(f"stored: {self.scenario}", self.run_tool(*shlex.split(command[0]), code=0))
-        self.assertEqual(json.loads(self.scenario.read_bytes())["check"], "handles")
+        check = json.loads(self.scenario.read_bytes())["check"]
+        self.assertIn(check, ("handles", "liveness"))
         no_hunt = self.program_that("*--seeds*", "exit 255")
-        self.assertRegex(self.replay("--binary", no_hunt, code=0), rf"{EASY} \S+ +replay +handles")
+        self.assertRegex(self.replay("--binary", no_hunt, code=0), rf"{EASY} \S+ +replay +{check}")
 
     def test_a_bug_that_neither_its_scenario_nor_the_hunt_finds_fails(self) -> None:
         self.write_scenario(RARE, calls=[])

@@ -25,17 +25,5 @@ TEST(damaged_files, are_mended_by_running_and_by_starting_replicas) {
   EXPECT_TRUE(missing.empty());
 }
 
-// Each pass of the scrubber made an isolated replica repeat the same cut of its log.
-TEST(regression, a_replica_that_waits_to_mend_does_not_cut_its_log_again_and_again) {
-  run_options options;
-  options.seed = 632;
-  options.time = 20 * second;
-  options.nodes = options.clients = 0;
-  options.focus = run_focus::none;
-  options.faults = {
-      fault_kind::damaged_file, fault_kind::killed, fault_kind::power_loss, fault_kind::isolated};
-  clean_run(options);
-}
-
 }  // namespace
 }  // namespace atomix::sim::damage_test

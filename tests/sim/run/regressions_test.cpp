@@ -46,49 +46,10 @@ std::string with_usual_fields(const char* fields) {
 }
 
 // An event was swallowed, its connection went on, and the next answer came without it. That is no
-// fault of the cluster: connections that outlive a partition are not whole: see `has_gaps`.
-// This one is a complete file, as an earlier version wrote it.
-constexpr const char* scenario_a_connection_that_outlives_a_cut_has_a_gap = R"json({
-  "format": 1,
-  "check": "events",
-  "sentence": "a command to counter, called at 15.002197s, told index 34 at 15.004259s: came after 0 events of its session; the log has before it 1",
-  "bug": "",
-  "seed": 450,
-  "time_ns": 15312500000,
-  "replicas": 1,
-  "clients": 2,
-  "election_ticks": 40,
-  "heartbeat_ticks": 8,
-  "append_bytes_max": 1048576,
-  "inflight_bytes_max": 8388608,
-  "cache_bytes_max": 67108864,
-  "session_timeout_ms": 5000,
-  "segment_bytes": 65536,
-  "replies_max": 65536,
-  "events_max": 100000,
-  "drift_ppm": 0,
-  "disks_lie": false,
-  "delay_ns": 1000000,
-  "delay_tail_ns": 0,
-  "lost_ppm": 0,
-  "repeated_ppm": 0,
-  "reordered_ppm": 0,
-  "corrupt_ppm": 0,
-  "calm_noise": true,
-  "core": 18446744073709551615,
-  "faults": [
-    {"kind":"clients-cut","start_ns":14519615000,"duration_ns":324000000,"target":9,"group":0,"detail":19}
-  ],
-  "calls": [
-    {"at_ns":14266231362,"client":0,"program":"lock","word":2356064425258417221},
-    {"at_ns":14499599111,"client":1,"program":"lock","word":1716884121717264810},
-    {"at_ns":15002197546,"client":1,"program":"counter","word":2356064425258417221}
-  ]
-}
-)json";
-
+// fault of the cluster: connections that outlive a partition have a gap.
 TEST(regression, a_connection_that_outlives_a_cut_has_a_gap) {
-  expect_clean(scenario_a_connection_that_outlives_a_cut_has_a_gap);
+  const run_report report = clean_stored_run();
+  EXPECT_GT(report.checks[static_cast<std::size_t>(conditional::event_order)].exempt, 0U);
 }
 
 // Two heartbeats are counted of a stop, and one before: more than a timeout of two and a half. That
@@ -305,6 +266,49 @@ TEST(regression, an_element_goes_back_while_a_close_waits) {
 // The session expired while its close waited for a poll, and reported its grants as lost.
 TEST(regression, a_close_that_waits_reports_no_loss) {
   clean_stored_run();
+}
+
+// A client of the operator had been given the address that another cluster took, and used it.
+TEST(regression, only_a_redirected_client_must_avoid_a_reused_address) {
+  EXPECT_EQ(clean_run(stored_scenario()).mattered.at(fault_kind::reused_address), 1U);
+}
+
+// A crash interrupted a cut. The repair of the newest snapshot then asked for that cut again.
+TEST(regression, a_cut_before_the_snapshot_of_the_start_is_skipped) {
+  EXPECT_GT(clean_stored_run().probed[static_cast<std::size_t>(probe::damage_mended)], 0U);
+}
+
+// A full disk stopped the repair. The checks had taken the disk for intact, and forbade another.
+TEST(regression, a_truncated_file_counts_as_lost_before_it_is_synced) {
+  const run_report report = clean_stored_run();
+  EXPECT_GT(report.probed[static_cast<std::size_t>(probe::damaged_member_admitted)], 0U);
+  EXPECT_EQ(report.mattered.at(fault_kind::full_disk), 1U);
+}
+
+// A query that waits for a change went to a silent member first, and then waited at the leader.
+TEST(regression, a_query_waits_anew_after_a_silent_member) {
+  EXPECT_GT(
+      clean_stored_run().checks[static_cast<std::size_t>(conditional::fault_free_window)].checked,
+      0U);
+}
+
+// A member that had just been removed still tried to relay a client.
+TEST(regression, a_former_member_may_be_refused_as_a_relay) {
+  const run_report report = clean_run(stored_scenario());
+  EXPECT_GT(report.checks[static_cast<std::size_t>(conditional::relayed_refusal)].exempt, 0U);
+}
+
+// The restarts of an upgrade fell into a time that counted as free of faults.
+TEST(regression, an_upgrade_is_no_quiet_time) {
+  scenario s;
+  s.time = 20 * second;
+  s.cluster.upgrade_ms = 8'000;
+  EXPECT_TRUE(s.fault_free_window_until(s.time).holds_at(9 * second));
+  s.cluster.older_programs = 1;
+  EXPECT_FALSE(s.fault_free_window_until(s.time).holds_at(9 * second));
+  EXPECT_TRUE(s.fault_free_window_until(s.time).holds_at(19 * second));
+  s.cluster.rollbacks = 1;
+  EXPECT_FALSE(s.fault_free_window_until(s.time).holds_at(19 * second));
 }
 
 // The only server that a client was told of moved before the client had connected.

@@ -8,7 +8,9 @@
 #include <algorithm>
 #include <array>
 #include <cstdio>
+#include <map>
 #include <string>
+#include <vector>
 
 #include "tests/project_paths.hpp"
 
@@ -74,21 +76,63 @@ void expect_same_in_another_process(const std::string& hashes, const std::string
   EXPECT_EQ(output_of("MALLOC_PERTURB_=85 setarch -R", arguments), hashes);
 }
 
+/// A check that hardly ever applies proves nothing.
+void expect_floors_of_checks(const std::vector<check_counts>& runs) {
+  using enum conditional;
+  const std::map<conditional, std::ptrdiff_t> floors{
+      {event_order, 300},
+      {close_order, 60},
+      {session_expiry, 60},
+      {believed_grants, 200},
+      {fault_free_window, 10},
+      {refusal, 100},
+      {snapshot_transfer, 150},
+      {catching_up, 300},
+      {lease_deadline, 20},
+      {shards_run, 20},
+      {given_up_removal, 30},
+      {logged_error, 80},
+      {log_sealed, 100},
+      {scrubbed_disk, 20},
+      {log_growth, 150},
+      // These need longer runs, a wrong refusal, models or etcd's port, or are rare.
+      {peers_reconnect, 0},
+      {relayed_refusal, 0},
+      {models, 0},
+      {old_passwords, 0},
+      {forged_index, 0}};
+  for (std::size_t i = 0; i < conditional_checks; ++i) {
+    const auto floor = floors.find(static_cast<conditional>(i));
+    EXPECT_GE(
+        std::ranges::count_if(runs, [i](const check_counts& run) { return run[i].checked != 0; }),
+        floor == floors.end() ? 1 : floor->second)
+        << check_name(i);
+  }
+  check_count sessions;
+  for (const check_counts& run : runs) {
+    sessions.checked += run[static_cast<std::size_t>(event_order)].checked;
+    sessions.exempt += run[static_cast<std::size_t>(event_order)].exempt;
+  }
+  EXPECT_GE(sessions.checked, 9 * sessions.exempt);
+}
+
 TEST(campaign, seeds_are_clean_and_the_same_in_another_process) {
   run_report all;
   std::string hashes;
-  for (std::uint64_t seed = 1; seed <= 320; ++seed) {
+  std::vector<check_counts> checks;
+  for (std::uint64_t seed = 1; seed <= 400; ++seed) {
     run_options options;
     options.seed = seed;
     options.time = 12 * second;
-    options.nodes = options.clients = 0;    // drawn
-    if (seed > 250) options.focus.reset();  // drawn too, as in one_seed.cpp
+    options.nodes = options.clients = 0;                   // drawn
+    if (seed > 250 && seed <= 320) options.focus.reset();  // drawn too, as in one_seed.cpp
     const run_report report = run(options);
     ASSERT_TRUE(report.ok()) << "seed " << seed << "\n" << explain(report);
     // The test sim.all_traces of the full run compares all of them.
     if (seed > 230 && seed <= 260)
       absl::StrAppend(&hashes, seed, " ", absl::Hex(report.trace_hash, absl::kZeroPad16), "\n");
     all.clients.acknowledged += report.clients.acknowledged;
+    checks.push_back(report.checks);
     all.elections += report.elections;
     all.restarts += report.restarts;
     for (const auto& [kind, count] : report.fired)
@@ -99,6 +143,7 @@ TEST(campaign, seeds_are_clean_and_the_same_in_another_process) {
       all.probed[i] += report.probed[i];
   }
   expect_same_in_another_process(hashes, "231 260 12");
+  expect_floors_of_checks(checks);
   // The rarest situations take thousands of runs.
   EXPECT_LT(std::count(all.probed.begin(), all.probed.end(), 0U), 12);
   // Faults that never happen, and clients that never get anything done, prove nothing.

@@ -3,6 +3,7 @@
 #include "sim/run/scenario/focus.hpp"
 
 #include "sim/run/scenario/scenario_file.hpp"
+#include "sim/service/workload/system_under_test.hpp"
 
 #include "instrumentation/probe.hpp"
 
@@ -43,7 +44,7 @@ TEST(focus, each_is_drawn_and_its_name_draws_the_same_scenario) {
     ASSERT_TRUE(read.ok()) << seed << ": " << read.status();
     ASSERT_EQ(read->what.faults.faults, drawn.faults.faults) << seed;
   }
-  EXPECT_EQ(runs.size(), 7U);
+  EXPECT_EQ(runs.size(), 8U);
   EXPECT_GT(runs[run_focus::none], 60);
 }
 
@@ -62,9 +63,13 @@ TEST(focus, keeps_to_the_allowed_kinds_and_time) {
 
 TEST(focus, one_type_calls_one_program) {
   const scenario drawn = scenario_of(options_of(1, run_focus::one_type));
-  ASSERT_GT(drawn.calls.size(), 100U);
+  // Any run may get the added programs too.
+  const system_description& catalog = catalog_description();
+  std::map<std::size_t, int> calls;
   for (const planned_call& c : drawn.calls)
-    ASSERT_EQ(c.program, drawn.calls.front().program);
+    if (c.program < catalog.programs.size() - catalog.added) ++calls[c.program];
+  ASSERT_EQ(calls.size(), 1U);
+  EXPECT_GT(calls.begin()->second, 100);
 }
 
 TEST(focus, reaches_its_moment_in_many_runs) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/etcd/simulated/port_caller.hpp"
 
+#include "sim/service/counts/conditional_checks.hpp"
+
 #include <absl/strings/numbers.h>
 #include <absl/strings/str_format.h>
 
@@ -103,9 +105,12 @@ void port_caller::check_end(
   const absl::Status no_leader = absl::UnavailableError("etcdserver: no leader");
   absl::Status refusal = wanted.refusal;
   if (c.terms().requires_leader && !c.at_start.has_leader) refusal = no_leader;
-  if (wanted.finds_old_passwords
-      && (how == no_leader || !port_.cluster().has_confirmed_passwords_since(c.at_start)))
-    refusal = no_leader;
+  if (wanted.finds_old_passwords) {
+    const bool has_waited =
+        how != no_leader && port_.cluster().has_confirmed_passwords_since(c.at_start);
+    sim::count_case(sim::conditional::old_passwords, has_waited);
+    if (!has_waited) refusal = no_leader;
+  }
   if (has_run_out_of_time(how, c)) {
     for (const auto& each : c.exchanges == nullptr ? store_exchanges{} : *c.exchanges) {
       if (each->is_withdrawn && each == c.exchanges->front())

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // Leases: the store has those that clients hold. A lease renews itself, ends with its last copy,
 // and is lost only for a reason, which its error names.
+#include "sim/service/counts/conditional_checks.hpp"
 #include "sim/service/epilogues/audits/audit_subject.hpp"
 
 #include "resources/store/store.hpp"
 
 #include <algorithm>
 #include <list>
+#include <map>
 #include <set>
+#include <vector>
 
 namespace atomix::sim {
 namespace {
@@ -48,26 +51,33 @@ class lease_audit final : public audit_subject {
     for (const lease_info& each : scene().value_of(truth_.leases()))
       unknown.insert(each.id);
     // Without a rule, a client can neither renew a lease nor learn of its end.
-    leases_.remove_if([](const auto& each) { return each.by.has_lacked(access_level::write); });
-    bool may_be_left = std::ranges::any_of(scene().clients(), [](const audit_client* each) {
-      return each->has_lost_session() || each->has_outage()
-             || each->has_lacked(access_level::write);
+    leases_.remove_if([this](const kept_lease& each) {
+      const bool has_lacked = each.by.has_lacked(access_level::write);
+      if (has_lacked && each.call) without_id_.push_back(&each.by);
+      return has_lacked;
     });
+    std::set<lease_id> lost_in_outage;
     for (kept_lease& each : leases_) {
       if (!collect(each)) return "the grant of a lease goes on";
       each.has_had_outage = each.has_had_outage || each.by.has_outage();
       if (!each.lease.is_held()) {
         check_loss(each);
-        may_be_left = may_be_left || each.has_had_outage;
+        if (each.has_had_outage) lost_in_outage.insert(each.lease.id());
       } else if (unknown.erase(each.lease.id()) == 0 || each.by.is_closed()) {
         return each.by.name() + " holds a lease that has ended";
+      } else {
+        count_checked(conditional::leaked_lease);
       }
     }
-    if (unknown.empty()) return {};
-    if (!may_be_left) return "the store has a lease that no client holds";
-    // Revoke the leases that may be left over. They would only end with their time to live.
-    for (const lease_id id : unknown)
+    for (const lease_id id : unknown) {
+      if (!lost_in_outage.contains(id) && !may_be_left(id))
+        return "the store has a lease that no client holds";
+    }
+    // Revoke the leases that are left over. They would only end with their time to live.
+    for (const lease_id id : unknown) {
+      count_exempt(conditional::leaked_lease);
       static_cast<void>(truth_.revoke(id));
+    }
     return {};
   }
 
@@ -96,14 +106,26 @@ class lease_audit final : public audit_subject {
          ttl.count() == 0 ? mine.session_lease() : mine.keep_lease(ttl)});
   }
 
+  /// Whether the lease's own client may have failed to revoke it.
+  [[nodiscard]] bool may_be_left(lease_id id) const {
+    const auto is_hindered = [](const audit_client* by) {
+      return by->has_lost_session() || by->has_outage() || by->has_lacked(access_level::write);
+    };
+    const auto owner = owners_.find(id);
+    return owner == owners_.end() ? std::ranges::any_of(without_id_, is_hindered)
+                                  : is_hindered(owner->second);
+  }
+
   /// Takes the result of the grant call. Returns false if that is still in progress.
-  [[nodiscard]] bool collect(kept_lease& one) const {
+  [[nodiscard]] bool collect(kept_lease& one) {
     if (!one.call) return true;
     if (!one.call->is_ready()) return false;
     const absl::StatusOr<store_lease> got = one.call->get();
     one.call.reset();
     scene().check_error(one.by, "the grant of a lease", got.status());
     one.lease = got.value_or(store_lease{});
+    if (got.ok()) owners_[got->id()] = &one.by;
+    if (!got.ok()) without_id_.push_back(&one.by);
     return true;
   }
 
@@ -122,6 +144,8 @@ class lease_audit final : public audit_subject {
 
   const store<> truth_{auditor(), shared("leases")};
   std::list<kept_lease> leases_;
+  std::map<lease_id, const audit_client*> owners_;
+  std::vector<const audit_client*> without_id_;  // a client for each grant whose result is unknown
 };
 
 }  // namespace

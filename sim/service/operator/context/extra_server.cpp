@@ -82,4 +82,30 @@ void extra_server::end(ending how) {
   is_alive_.reset();
 }
 
+std::unique_ptr<extra_server> found_other_cluster(
+    operator_context& context,
+    actors::replica_setup setup,
+    const std::string& uuid,
+    const std::optional<actors::member>& learner) {
+  if (setup.uuid.empty()) setup.uuid = context.new_uuid();
+  const cluster_age::founder self{
+      actors::id_of(setup.uuid), {setup.uuid, setup.name, setup.listen.to_string()}};
+  auto members = cluster_age::first_configuration({self}, setup.registry, setup.sessions);
+  members.cluster = uuid;
+  if (learner) {
+    const std::string former = context.new_uuid();
+    members.learners = {actors::id_of(former)};
+    members.members[actors::id_of(former)] = {former, learner->name, learner->address.to_string()};
+  }
+  raft::log_options log;
+  log.directory = data_directory;
+  log.cluster = setup.cluster;
+  log.node = setup.name;
+  log.fresh_uuid = setup.uuid;
+  log.segment_bytes = setup.segment_bytes;
+  auto media = context.new_disk();
+  cluster_age{std::uint64_t{1} << 48U, 0}.leave_on(*media, log, members);
+  return std::make_unique<extra_server>(context, std::move(setup), std::move(media));
+}
+
 }  // namespace atomix::sim

@@ -7,6 +7,7 @@
 #include "sim/service/operator/context/operator_context.hpp"
 
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -71,5 +72,13 @@ class extra_server {
   std::unique_ptr<disk_worker> worker_;
   std::unique_ptr<actors::replica_actors> actors_;
 };
+
+/// Returns the only voter of the cluster with this UUID. It is not started yet. If there is a
+/// `learner`, that is a member too.
+[[nodiscard]] std::unique_ptr<extra_server> found_other_cluster(
+    operator_context& context,
+    actors::replica_setup setup,
+    const std::string& uuid,
+    const std::optional<actors::member>& learner = {});
 
 }  // namespace atomix::sim

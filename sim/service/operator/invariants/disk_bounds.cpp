@@ -3,6 +3,7 @@
 
 #include "actors/base/parse.hpp"
 #include "actors/rules/peer_hello.hpp"
+#include "sim/service/counts/conditional_checks.hpp"
 #include "sim/service/damage/whole_files.hpp"
 
 #include "net/wire.pb.h"
@@ -84,7 +85,9 @@ void disk_bounds::stepped(const core_step& step) {
   if (!kept->start.configured.is_none()) return;  // a snapshot to install, not a cut
   const std::size_t replica = context_.cluster.replica_of(step.now.self);
   check_progress(replica, cuts, upto);
-  // Storage skips a cut while its log does not reach the newest snapshot.
+  // Storage skips a cut that lies before the snapshot from which the replica has started, and any
+  // cut while its log does not reach the newest snapshot.
+  if (step.after.term_at(upto).is_none()) return;
   disk& media = context_.cluster.disk_of(replica);
   const index_t durable = std::min(step.after.durable(), step.now.commit);
   if (upto == cuts.highest && newest_snapshot_among(data_files(media)) <= durable)
@@ -138,25 +141,32 @@ std::string disk_bounds::excess_segments(std::size_t replica) {
 std::string disk_bounds::excess_entries(std::size_t replica, const file_names& names) {
   cluster& c = context_.cluster;
   const index_t newest = newest_snapshot_among(names);
-  // A leader may still be fetching a snapshot that is much larger than its last one.
-  std::uint64_t growth = c.options().snapshot_bytes;
-  for (std::size_t i = 0; i < c.replicas(); ++i) {
-    if (i != replica && c.leader() != replica) continue;
+  const index_t applied = c.properties().applied_by(c.number_of(replica));
+  const auto growth_of = [&c](std::size_t i) {
     const std::string name = raft::snapshot_name(newest_snapshot_among(data_files(c.disk_of(i))));
     const auto file = c.disk_of(i).open(data_path(name), raft::open_mode::existing);
-    growth = std::max(growth, file.ok() ? (*file)->size().value_or(0) : 0);
-  }
-  const index_t applied = c.properties().applied_by(c.number_of(replica));
-  const std::uint64_t uncovered = context_.log_bytes(newest, applied);
+    return std::max(c.options().snapshot_bytes, file.ok() ? (*file)->size().value_or(0) : 0);
+  };
   // An entry causes at most one attempt to get a snapshot, however large it is.
-  std::uint64_t counted = 0;
-  for (index_t before = newest; before < applied; before = before.next())
-    counted += std::min(growth / 2, context_.log_bytes(before, before.next()));
-  if (counted <= uncovered_growths_max * growth + uncovered_slack_bytes) return {};
-  if (!context_.committed_members().features.contains(actors::feature_snapshots)) return {};
+  const auto is_within = [&](std::uint64_t growth) {
+    std::uint64_t counted = 0;
+    for (index_t before = newest; before < applied; before = before.next())
+      counted += std::min(growth / 2, context_.log_bytes(before, before.next()));
+    return counted <= uncovered_growths_max * growth + uncovered_slack_bytes;
+  };
+  std::uint64_t growth = growth_of(replica);
+  const bool is_late = !is_within(growth);
+  if (is_late && !context_.committed_members().features.contains(actors::feature_snapshots))
+    return {};
+  count_case(conditional::log_growth, is_late);
+  if (!is_late) return {};
+  // A leader may still be fetching a snapshot that is much larger than its last one.
+  for (std::size_t i = 0; i < c.replicas() && c.leader() == replica; ++i)
+    growth = std::max(growth, growth_of(i));
+  if (is_within(growth)) return {};
   return absl::Substitute(
       "has applied $0 bytes since its last snapshot, although one is due after $1",
-      uncovered,
+      context_.log_bytes(newest, applied),
       growth);
 }
 

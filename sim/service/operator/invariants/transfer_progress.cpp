@@ -2,6 +2,7 @@
 #include "sim/service/operator/invariants/transfer_progress.hpp"
 
 #include "actors/base/parse.hpp"
+#include "sim/service/counts/conditional_checks.hpp"
 #include "sim/service/damage/whole_files.hpp"
 
 #include "net/wire.pb.h"
@@ -38,7 +39,9 @@ transfer_progress::~transfer_progress() {
 std::uint64_t transfer_progress::excuses_for(const transfer& one) const {
   std::uint64_t sum = term_.value();
   // A leader does not wait for lost parts. It asks the next member, and in the end takes its own.
-  if (context_.cluster.leader() == one.to) sum += context_.network.counts().frames_lost;
+  links& paths = context_.network.paths();
+  if (context_.cluster.leader() == one.to)
+    sum += paths.counts(one.from, one.to).lost + paths.counts(one.to, one.from).lost;
   for (const host_id host : {one.from, one.to}) {
     if (host >= context_.cluster.replicas()) continue;
     const disk_counts& counts = context_.cluster.disk_of(host).counts();
@@ -99,8 +102,9 @@ void transfer_progress::begin_next(
   const bool is_same = index_t{first.index()} == last.snapshot;
   const bool is_complete = last.arrived == last.bytes;
   if (is_same && !is_complete) return;  // the request was repeated
-  const bool is_wasted =
-      last.has_begun && (is_same || !is_complete) && !is_excused(frame.sender, last);
+  const bool is_in_vain = last.has_begun && (is_same || !is_complete);
+  const bool is_wasted = is_in_vain && !is_excused(frame.sender, last);
+  count_case(conditional::snapshot_transfer, is_in_vain && !is_wasted);
   const unsigned wasted = is_wasted ? last.wasted_before + 1 : 0;
   last = {frame.from, frame.to, index_t{first.index()}, first.size(), first.part_bytes()};
   last.excuses = excuses_for(last);

@@ -2,6 +2,7 @@
 #include "sim/service/operator/mistakes/damaged_files.hpp"
 
 #include "sim/world/plans/fault_details.hpp"
+#include "sim/world/plans/partition_shapes.hpp"
 
 namespace atomix::sim {
 namespace {
@@ -11,25 +12,89 @@ constexpr sim_duration time_to_shut_down = time_to_hand_over + 2 * time_to_stop;
 
 }  // namespace
 
+bool damaged_files::can_all_rejoin() const {
+  const cluster& c = context_.cluster;
+  for (std::size_t i = 0; i < c.replicas(); ++i)
+    if (!c.can_rejoin(i) || c.is_old(i)) return false;
+  return true;
+}
+
 void damaged_files::begin(const fault& f) {
   cluster& c = context_.cluster;
   if (!c.options().mends()) return;
   last_ = f;
-  const auto can_act = [this, &c] {
-    for (std::size_t i = 0; i < c.replicas(); ++i)
-      if (!c.can_rejoin(i) || c.is_old(i)) return false;
-    return context_.is_settled() && !context_.faults.is_healed();
+  changes_bytes_ = changes_bytes_ || f.kind == fault_kind::damaged_file;
+  const auto can_act = [this] {
+    return can_all_rejoin() && context_.is_settled() && !context_.faults.is_healed();
   };
   context_.when(can_act, f.start + f.duration / 2, [this, &c, f] {
     prng chance{f.start ^ (f.group << 16U) ^ f.detail};
     const std::size_t first = chance.chance(1, 3) ? c.leader().value_or(f.target) : f.target;
+    // Stored scenarios without the checks of members play as they did.
+    const bool is_apart = c.options().member_checks != 0 && chance.chance(1, 3);
+    if (is_apart) return damage_in_partition(first % c.replicas(), f, chance);
     const std::uint64_t count = chance.between(1, (c.replicas() - 1) / 2);
     for (std::size_t i = 0; i < count; ++i)
       damage((first + i) % c.replicas(), f, chance.fork());
   });
 }
 
+void damaged_files::damage_in_partition(std::size_t apart, const fault& f, prng chance) {
+  cluster& c = context_.cluster;
+  const fault cut = f.with_duration(f.duration / 2);
+  context_.faults.partition(cut, pairs_around(c.host_of_replica(apart), context_.faults.hosts()));
+  c.reserve_damage(true);
+  context_.world.after(cut.duration, process_id{}, [&c] { c.reserve_damage(false); });
+  if (chance.chance(1, 2))
+    return damage_after_each_repair(apart, f, context_.world.now() + cut.duration, chance);
+  context_.faults.schedule(cut.duration / 4, [this, &c, apart] {
+    for (std::size_t i = 0; i < c.replicas(); ++i) {
+      if (i == apart || !c.is_running(i)) continue;
+      c.end(i, ending::killed);
+      context_.faults.restart(i, 0);
+    }
+  });
+  context_.faults.schedule(cut.duration - millisecond, [=, this, &c] {
+    const std::optional<std::size_t> leader = c.leader();
+    if (!leader || *leader == apart) return;
+    // The replica lacks only a few of the entries, so many are damaged.
+    prng places = chance;
+    const bool is_loss = f.kind == fault_kind::lost_file;
+    for (std::uint64_t left = is_loss ? 1 : places.between(1, 24); left > 0; --left)
+      rot(*leader, f, rot_place::recovered_entry, places.fork());
+  });
+}
+
+void damaged_files::damage_after_each_repair(
+    std::size_t replica, const fault& f, sim_time end, prng chance) {
+  const cluster& c = context_.cluster;
+  if (context_.world.now() >= end || context_.faults.is_healed()) return;
+  if (c.is_running(replica) && !c.is_mending(replica)) {
+    rot(replica,
+        f,
+        chance.chance(1, 2) ? rot_place::any_file : rot_place::newest_snapshot,
+        chance.fork());
+  }
+  context_.faults.schedule(
+      50 * millisecond, [=, this] { damage_after_each_repair(replica, f, end, chance); });
+}
+
+// A replica without its identity takes its directory for deleted, and waits for the operator.
+void damaged_files::lose_file(std::size_t replica, const fault& f, prng chance) {
+  cluster& c = context_.cluster;
+  const auto loss = c.lose_file(replica, chance);
+  if (!loss) return;
+  context_.announce(f, {{c.host_of_replica(replica)}, loss->words}, [] { return true; });
+  if (!loss->path.ends_with("/identity")) return;
+  context_.world.after(f.duration / 2, process_id{}, [this, &c, replica] {
+    if (!c.is_running(replica)) return;
+    c.end(replica, ending::killed);
+    context_.faults.restart(replica, 0);
+  });
+}
+
 void damaged_files::rot(std::size_t replica, const fault& f, rot_place where, prng chance) {
+  if (f.kind == fault_kind::lost_file) return lose_file(replica, f, chance);
   cluster& c = context_.cluster;
   const std::string words = c.rot_file(replica, where, chance);
   if (words.empty()) return;
@@ -78,6 +143,20 @@ void damaged_files::damage(std::size_t replica, const fault& f, prng chance) {
 
 void damaged_files::await_mending() {
   if (!last_) return;
+  await_each_replica();
+  const cluster& c = context_.cluster;
+  if (c.options().member_checks == 0 || !changes_bytes_ || context_.world.halted()) return;
+  prng chance{last_->start + last_->detail};
+  const std::size_t replica = chance.below(c.replicas());
+  if (!can_all_rejoin() || !context_.is_settled() || !c.is_running(replica)) return;
+  fault at_rest = last_->with_duration(400 * millisecond);
+  at_rest.kind = fault_kind::damaged_file;
+  const rot_place where = chance.chance(1, 2) ? rot_place::any_file : rot_place::newest_snapshot;
+  rot(replica, at_rest, where, chance);
+  await_each_replica();
+}
+
+void damaged_files::await_each_replica() {
   cluster& c = context_.cluster;
   for (std::size_t i = 0; i < c.replicas(); ++i) {
     if (!context_.wait_until([&c, i] { return !c.is_mending(i); }, time_to_mend))
@@ -86,12 +165,14 @@ void damaged_files::await_mending() {
 }
 
 void damaged_files::damage_all() {
-  if (!last_ || !is_first_variant(*last_)) return;
+  if (!last_ || !changes_bytes_ || !is_first_variant(*last_)) return;
   cluster& c = context_.cluster;
   c.allow_stops_for_damage();
   prng chance{last_->start ^ last_->detail};
+  fault each = last_->with_duration(400 * millisecond);
+  each.kind = fault_kind::damaged_file;
   for (std::size_t round = 0; round < 2 * c.replicas() && !context_.world.halted(); ++round) {
-    damage(chance.below(c.replicas()), last_->with_duration(400 * millisecond), chance.fork());
+    damage(chance.below(c.replicas()), each, chance.fork());
     context_.open_session(500);
     context_.wait(chance.below(200) * millisecond);
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The fault `damaged-file`: any byte of any file changes, at any time. The operator only
-/// watches, because the cluster must heal by itself.
+/// \file The faults `damaged-file` and `lost-file`: any byte of any file changes, or a file is
+/// deleted or truncated, at any time. The cluster must heal by itself.
 #pragma once
 
 #include "sim/service/operator/context/operator_context.hpp"
@@ -15,18 +15,28 @@ class damaged_files {
 
   /// Damages a minority of the replicas, once no other one is damaged or still mending.
   void begin(const fault& f);
-  /// Waits until all damage is mended. Lets the world run.
+  /// Waits until all damage is mended. Then damages a file of the idle cluster, which only the
+  /// scrubber can find, and waits again. Lets the world run.
   void await_mending();
   /// Damages all replicas. They may stop then, but the checks of Raft and of the states go on. Lets
   /// the world run.
   void damage_all();
 
  private:
+  [[nodiscard]] bool can_all_rejoin() const;
+  void await_each_replica();
   void damage(std::size_t replica, const fault& f, prng chance);
+  /// Cuts one replica off. Either its own files are damaged again and again, or the others restart,
+  /// and their leader is damaged just before the replica needs its log.
+  void damage_in_partition(std::size_t apart, const fault& f, prng chance);
+  void damage_after_each_repair(std::size_t replica, const fault& f, sim_time end, prng chance);
+  /// Loses a file instead, if that is the kind of `f`.
   void rot(std::size_t replica, const fault& f, rot_place where, prng chance);
+  void lose_file(std::size_t replica, const fault& f, prng chance);
 
   operator_context& context_;
   std::optional<fault> last_;
+  bool changes_bytes_ = false;  // false if the run only loses files
 };
 
 }  // namespace atomix::sim

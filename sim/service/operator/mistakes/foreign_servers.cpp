@@ -43,28 +43,14 @@ void foreign_servers::found_second_cluster(const fault& f, std::size_t replica) 
   setup.uuid = context_.new_uuid();
   // A member whose log began in format 1 is not certain of its cluster right after a start.
   if (is_rare_variant(f) || c.options().format_1 != 0) setup.cluster = "second";
-  const cluster_age::founder self{
-      actors::id_of(setup.uuid), {setup.uuid, setup.name, setup.listen.to_string()}};
-  auto members = cluster_age::first_configuration({self}, setup.registry, setup.sessions);
-  members.cluster = context_.new_uuid();
-  const std::string former = context_.new_uuid();
-  members.learners = {actors::id_of(former)};
-  members.members[actors::id_of(former)] = {former, ours.name, ours.address.to_string()};
-  raft::log_options log;
-  log.directory = data_directory;
-  log.cluster = setup.cluster;
-  log.node = setup.name;
-  log.fresh_uuid = setup.uuid;
-  log.segment_bytes = setup.segment_bytes;
-  auto media = context_.new_disk();
-  cluster_age{std::uint64_t{1} << 48U, 0}.leave_on(*media, log, members);
+  auto other = found_other_cluster(context_, setup, context_.new_uuid(), ours);
   // A member with an empty disk would have no cluster to compare with.
   c.reserve_members(true);
   context_.announce(
       f,
       {{c.host_of_replica(replica)}, "is dialled by a second cluster"},
       context_.has_sent_to(replica));
-  second_ = std::make_unique<extra_server>(context_, setup, std::move(media));
+  second_ = std::move(other);
   second_->start_or_report();
   start_foreign_client(setup.cluster, replica);
   const auto is_heard = [&c, replica] {

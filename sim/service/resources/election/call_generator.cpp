@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "sim/service/counts/conditional_checks.hpp"
 #include "sim/service/resources/calls_of.hpp"
 #include "sim/service/resources/exclusive_grant.hpp"
 #include "sim/service/resources/resource_type.hpp"
@@ -82,6 +83,8 @@ class contended_election final : public election_calls {
   void bind(const std::shared_ptr<invoker>& session) override {
     calls_of::bind(session);
     listen_for_loss([this](index_t epoch) { lost(epoch); });
+    monitor()->observe_first(on_event_);
+    monitor()->observe_replies(std::bind_front(&contended_election::on_reply, this));
     enters_again_ = false;
     next_session();
   }
@@ -138,12 +141,24 @@ class contended_election final : public election_calls {
     if (!resigning_ && !by().is_leaving()) grant_.granted(epoch);
     believe_in(epoch, 0);
   }
+  // The history compares these two with the log.
+  void on_event(index_t /*at*/, const any_message& event) {
+    if (const auto* const e = message_as<election_proto::Elected>(event))
+      granted_ = index_t{e->epoch()};
+  }
+
+  void on_reply(std::string_view command, const outcome& reply) {
+    if (resources::decode_as<resources::election::machine::commands, election_proto::Run>(command))
+      granted_ = std::max(granted_, index_t{parsed<election_proto::Entered>(reply.result).epoch()});
+  }
+
   // If the session ends before `elected` could begin, the handle reports only the loss. A session
   // ends its grants before it delivers its last replies and reports its new state.
   void lost(index_t epoch) {
     const auto until = monitor()->deadline();
     const bool has_ended = by().is_without_session() || (until != nullptr && !until->holds());
-    const bool was_unheard = run_ != 0 && epoch > last_won_ && has_ended;
+    const bool was_unheard = run_ != 0 && epoch > last_won_ && epoch == granted_ && has_ended;
+    count_case(conditional::lost_leadership, was_unheard);
     if (!was_unheard) return grant_.told_lost(epoch);
     entered_ = enters_again_ = false;
   }
@@ -196,6 +211,9 @@ class contended_election final : public election_calls {
   bool resigned_ = false;          // the client has resigned, or tried to
   std::optional<index_t> former_;  // the last epoch that the client has resigned
   index_t last_won_;
+  index_t granted_;  // the last epoch that the cluster has sent to this client
+  std::shared_ptr<event_observer> on_event_ =
+      std::make_shared<event_observer>(std::bind_front(&contended_election::on_event, this));
   bool candidate_ = false;  // the client is a candidate, or about to become one
   bool entered_ = false;
   bool enters_again_ = false;  // the session expired while it waited; the handle runs again
