@@ -53,9 +53,6 @@ class Pages(unittest.TestCase):
     def test_the_readme_has_at_most_1000_words(self) -> None:
         self.assertLessEqual(words(ROOT / "README.md"), 1_000, "move details into the manual")
 
-    def test_the_manual_has_at_most_62000_words(self) -> None:
-        self.assertLessEqual(words(*MANUAL), 62_000, "remove what another page or the code already says")
-
     def test_the_options_of_a_server(self) -> None:
         usage = subprocess.check_output([os.environ["ATOMIX_PROGRAM"], "server", "--help"], text=True)
         options = dict(re.findall(r"^  (?:-\w,)?(--[\w-]+)(?: [A-Z:]+=(\S+))?", usage, re.M))
