@@ -126,8 +126,9 @@ class attachments {
     std::vector<session_reply> held;
   };
   removed remove(session_id session);
-  /// Drops the held replies of the connection: its client asks for them again.
-  void disconnect(net::connection_id connection);
+  /// Drops the held replies of the connection: its client asks for them again. Returns the sessions
+  /// that have something left to propose.
+  std::vector<session_id> disconnect(net::connection_id connection);
 
   [[nodiscard]] std::vector<queue_level> session_queues(const connection_limits& limits) const;
   [[nodiscard]] queue_level connection_queue() const;

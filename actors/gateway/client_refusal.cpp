@@ -2,6 +2,7 @@
 #include "actors/gateway/client_refusal.hpp"
 
 #include "actors/base/refusal.hpp"
+#include "actors/gateway/command_flow.hpp"
 
 #include <absl/strings/str_cat.h>
 
@@ -10,7 +11,9 @@ namespace {
 
 void forget_client(gateway_self self, net::connection_id connection) {
   auto& s = self->state;
-  s.sessions.disconnect(connection);
+  // A reply that was held will not come again to trigger the next proposal.
+  for (const session_id session : s.sessions.disconnect(connection))
+    propose_waiting(self, session, *s.sessions.find(session));
   s.openings.disconnect(connection);
   s.reads.disconnect(connection);
   s.responses.disconnect(connection);

@@ -182,7 +182,7 @@ gateway_actor::behavior_type gateway(
       [=](const read_granted& granted) { on_granted(self, granted); },
       [=](replica_refs& actors) { on_actors(self, actors); },
       [=](const connection_opened& c) { on_opened(self, c); },
-      [=](const connection_closed& c) { on_client_closed(self, c); },
+      [=](const connection_closed& c) { in_turn([&] { on_client_closed(self, c); }); },
       [=](const leadership& now) { in_turn([&] { on_leadership(self, now); }); },
       [=](const handed_over& h) { in_turn([&] { answer_transfer(self, h); }); },
       [=](const member_removed& r) { in_turn([&] { answer_removal(self, r); }); },

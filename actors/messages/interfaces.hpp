@@ -50,6 +50,7 @@ using snapshots_actor = caf::typed_actor<
     caf::reacts_to<asker_gone>,
     caf::reacts_to<snapshot_checked>,
     caf::reacts_to<deliveries_due>,
+    caf::reacts_to<download_due>,
     caf::reacts_to<states_compared>,
     caf::reacts_to<space_due>,
     caf::reacts_to<space_measured>,
@@ -162,6 +163,6 @@ struct replica_refs {
   X(balance_wanted) X(hashes_wanted) \
   X(absent_members) X(kind_change) X(kind_changed) X(lease_due) X(peer_said) X(retirement) \
   X(closing_order) X(damage_found) X(mend_due) X(mend_impossible) X(scrub_due) X(scrub_step) \
-  X(seal_due) X(segment_left)
+  X(seal_due) X(segment_left) X(download_due)
 // clang-format on
 ATOMIX_REPLICA_MESSAGES(ATOMIX_DECLARE_MESSAGE)

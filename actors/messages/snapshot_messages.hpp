@@ -148,6 +148,8 @@ struct space_measured {
 };
 /// Time to close files whose receivers have stopped asking.
 struct deliveries_due {};
+/// Time to check whether the download of a snapshot has stalled.
+struct download_due {};
 /// From the disk worker: a received part is stored.
 struct part_stored {
   std::uint64_t transfer = 0;

@@ -30,6 +30,8 @@ constexpr std::chrono::milliseconds first_answer_time{400};
 // The pause after a failed transfer grows by this much with each failure in a row.
 constexpr std::chrono::milliseconds failure_pause{250};
 constexpr unsigned failure_pauses_max = 8;
+constexpr std::chrono::seconds stall_time{30};
+constexpr std::chrono::seconds stall_check_interval{3};
 
 std::string request_frame(const wire::SnapshotRequest& request) {
   std::string frame;
@@ -92,6 +94,7 @@ void snapshot_fetcher::send(std::string frames) {
 void snapshot_fetcher::fetch(node_id from, index_t at_least, snapshot_use use) {
   const bool is_same = download_ && download_->from == from && download_->use >= use;
   if (is_same || (download_ && download_->is_storing)) {
+    download_->active_at = port_.now();
     if (!std::exchange(download_->has_progress, false) && !download_->is_storing) look_for_losses();
     return;
   }
@@ -169,6 +172,25 @@ void snapshot_fetcher::begin(const wire::SnapshotPart& first) {
   t.file->path = absl::StrCat(directory_.path, "/fetched.snapshot.new");
   t.is_storing = false;
   t.has_progress = true;
+  t.active_at = port_.now();
+  watch();
+}
+
+void snapshot_fetcher::watch() {
+  if (!std::exchange(is_watching_, true)) port_.set_stall_timer(stall_check_interval);
+}
+
+void snapshot_fetcher::abandon_if_stalled() {
+  is_watching_ = false;
+  if (!is_receiving()) return;
+  if (download_->is_storing || port_.now() < download_->active_at + stall_time) return watch();
+  port_.log(
+      severity::info,
+      absl::Substitute(
+          "gave up snapshot $0 from $1: the transfer has stalled.",
+          download_->index.value(),
+          sender_name()));
+  abandon();
 }
 
 void snapshot_fetcher::add(wire::SnapshotPart& part) {
@@ -216,6 +238,7 @@ void snapshot_fetcher::on_stored(const part_stored& done) {
   if (!done.result.ok()) return fail(done.result);
   download_->is_storing = false;
   download_->has_progress = true;
+  download_->active_at = port_.now();
   download_->window->note_stored();
   proceed();
 }

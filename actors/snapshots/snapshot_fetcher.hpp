@@ -30,6 +30,9 @@ class snapshot_fetcher {
   void on_stored(const part_stored& done);
   /// Returns true if the snapshot is in place.
   [[nodiscard]] bool on_fetched(const snapshot_fetched& done);
+  /// Ends a download that has had neither a call of `fetch` nor data for half a minute. Nobody says
+  /// when a snapshot is no longer wanted, for example because this member has stopped leading.
+  void abandon_if_stalled();
 
   /// Whether the download has made progress since the last call of `fetch`.
   [[nodiscard]] bool makes_progress() const {
@@ -52,6 +55,7 @@ class snapshot_fetcher {
     std::optional<snapshot_window> window;  // also set once the sender has named the snapshot
     std::shared_ptr<transferred_file> file;
     time_point ask_again_at;  // when to ask for the newest snapshot again
+    time_point active_at;     // when it was last wanted, or stored data
     bool is_storing = false;
     bool is_complete = false;  // it is being checked
     bool has_progress = true;
@@ -68,6 +72,7 @@ class snapshot_fetcher {
   void finish();
   void fail(const absl::Status& why);
   void abandon();
+  void watch();
   [[nodiscard]] std::string sender_name() const;
 
   transfer_port& port_;
@@ -77,6 +82,7 @@ class snapshot_fetcher {
   index_t installed_;      // the last snapshot that was fetched for `install`
   unsigned failures_ = 0;  // consecutive failures
   time_point retry_at_;
+  bool is_watching_ = false;  // the stall timer is set
   std::uint64_t unfit_bytes_ = 0;
   // The last snapshot that arrived damaged, until its sender has answered the report.
   node_id damaged_from_;

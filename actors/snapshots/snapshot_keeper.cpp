@@ -56,6 +56,9 @@ class keeper_port final : public transfer_port {
   void set_idle_timer(std::chrono::seconds delay) override {
     self_->delayed_send(snapshots_actor{self_}, delay, deliveries_due{});
   }
+  void set_stall_timer(std::chrono::seconds delay) override {
+    self_->delayed_send(snapshots_actor{self_}, delay, download_due{});
+  }
 
  private:
   snapshots_self self_;
@@ -312,6 +315,7 @@ snapshots_actor::behavior_type snapshot_keeper(
       [=](const mend_due&) { continue_mending(self); },
       [=](const segment_left& left) { on_segment_left(self, left); },
       [=](const deliveries_due&) { self->state.sender->close_idle_files(); },
+      [=](const download_due&) { self->state.fetcher->abandon_if_stalled(); },
       [=](const states_compared& now) { on_compared(self->state, now); },
       [=](const view_request&) { return view_of_snapshots(self); },
   };

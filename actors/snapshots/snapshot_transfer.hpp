@@ -55,6 +55,8 @@ class transfer_port {
   virtual void take_snapshot(index_t at_least) = 0;
   /// Calls `snapshot_sender::close_idle_files` after the delay.
   virtual void set_idle_timer(std::chrono::seconds delay) = 0;
+  /// Calls `snapshot_fetcher::abandon_if_stalled` after the delay.
+  virtual void set_stall_timer(std::chrono::seconds delay) = 0;
 };
 
 }  // namespace atomix::actors

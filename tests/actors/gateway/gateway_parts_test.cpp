@@ -32,6 +32,22 @@ TEST(attachments_test, a_gap_is_reported_once_and_a_reply_frees_the_bytes_of_its
   EXPECT_TRUE(a.check_command(10, ten_bytes).ok());
 }
 
+TEST(attachments_test, a_close_that_waits_for_a_held_reply_outlives_the_connection) {
+  attachments all;
+  wire::Attach request;
+  request.set_session(5);
+  request.set_next_sequence(4);
+  ASSERT_TRUE(all.attach(first_client, request).value());
+  attachment& a = *all.find(session_id{5}, first_client);
+  a.add_command(shared_bytes{std::string("command")});
+  a.add_closing(shared_bytes{std::string("close")});
+  session_reply reply;
+  reply.reply.sequence = 4;
+  ASSERT_FALSE(a.accept_reply(reply));
+  ASSERT_EQ(all.disconnect(first_client), std::vector{session_id{5}});
+  EXPECT_EQ(all.find(session_id{5})->take_closing().view(), "close");
+}
+
 TEST(session_openings_test, a_repeated_token_counts_for_the_last_connection_only) {
   session_openings openings;
   for (unsigned i = 0; i < openings_max; ++i)

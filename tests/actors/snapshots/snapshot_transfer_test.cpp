@@ -24,11 +24,12 @@ struct snapshot_transfer : testing::Test, transfer_port {
     EXPECT_TRUE(*snapshot_writing(media, source.path, state, true).write_next());
   }
 
-  [[nodiscard]] time_point now() const override { return {}; }
+  [[nodiscard]] time_point now() const override { return clock; }
   [[nodiscard]] std::string name_of(node_id, const char* name) const override { return name; }
   void log(severity, const std::string&) override {}
   void take_snapshot(index_t at_least) override { requested = at_least; }
   void set_idle_timer(std::chrono::seconds) override {}
+  void set_stall_timer(std::chrono::seconds delay) override { stall_timer = clock + delay; }
   void send(const snapshot_asker&, std::string bytes) override {
     std::vector<net::frame> frames;
     EXPECT_TRUE(net::frame_parser{}.push(bytes, frames).ok());
@@ -44,6 +45,7 @@ struct snapshot_transfer : testing::Test, transfer_port {
     });
   }
   void receive(const net::frame& f) {
+    if (is_cut) return;
     if (f.type == net::frame_type::snapshot_request)
       return sender.answer(wanted_by({peer, {}}, *parse<wire::SnapshotRequest>(f)));
     wire::SnapshotPart part = *parse<wire::SnapshotPart>(f);
@@ -53,6 +55,23 @@ struct snapshot_transfer : testing::Test, transfer_port {
     fetcher.fetch(peer, at_least, snapshot_use::keep);
     for (; !events.empty(); events.pop_front())
       events.front()();
+  }
+  /// Stores the first parts of the snapshot, and loses all later frames.
+  void fetch_first_parts() {
+    fetcher.fetch(peer, last.index, snapshot_use::keep);
+    for (; media.list(target.path)->empty(); events.pop_front())
+      events.front()();
+    is_cut = true;
+    for (; !events.empty(); events.pop_front())
+      events.front()();
+  }
+  void wait(std::chrono::seconds time) {
+    const time_point end = clock + time;
+    while (stall_timer && *stall_timer <= end) {
+      clock = *std::exchange(stall_timer, std::nullopt);
+      fetcher.abandon_if_stalled();
+    }
+    clock = end;
   }
 
   static constexpr node_id peer{2};
@@ -65,6 +84,9 @@ struct snapshot_transfer : testing::Test, transfer_port {
   std::deque<std::function<void()>> events;
   index_t requested;
   bool is_placed = false;
+  bool is_cut = false;
+  time_point clock;
+  std::optional<time_point> stall_timer;
 };
 
 TEST_F(snapshot_transfer, copies_the_file_and_keeps_the_log_after_it) {
@@ -72,6 +94,26 @@ TEST_F(snapshot_transfer, copies_the_file_and_keeps_the_log_after_it) {
   EXPECT_TRUE(is_placed);
   EXPECT_TRUE(raft::check_snapshot(media, target.path_of(last.index)).ok());
   EXPECT_EQ(sender.cut_point({term_t{1}, index_t{9}}), last);
+}
+
+TEST_F(snapshot_transfer, a_stalled_download_that_nobody_wants_is_removed) {
+  fetch_first_parts();
+  wait(std::chrono::seconds{25});
+  ASSERT_TRUE(fetcher.is_receiving());
+  wait(std::chrono::seconds{10});
+  EXPECT_FALSE(fetcher.is_receiving());
+  EXPECT_TRUE(media.list(target.path)->empty());
+  EXPECT_FALSE(stall_timer);
+}
+
+TEST_F(snapshot_transfer, a_stalled_download_stays_while_it_is_wanted) {
+  fetch_first_parts();
+  for (int reminders = 0; reminders < 4; ++reminders) {
+    wait(std::chrono::seconds{20});
+    fetch(last.index);
+  }
+  EXPECT_TRUE(fetcher.is_receiving());
+  EXPECT_FALSE(media.list(target.path)->empty());
 }
 
 TEST_F(snapshot_transfer, a_finished_transfer_keeps_the_log_for_one_more_snapshot_only) {
