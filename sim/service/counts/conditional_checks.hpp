@@ -18,6 +18,7 @@ namespace atomix::sim {
   X(session_expiry, "a client gives its session up before the cluster ends it") \
   X(believed_grants, "a new grant excludes no other that a client believes in") \
   X(fault_free_window, "calls and deadlines are prompt in a window without faults") \
+  X(prompt_query, "a store's query waits for a change once; twice if it was sent again") \
   X(distance_window, "sessions go on in a window whose only fault is distance") \
   X(peers_reconnect, "all members are connected after 15 s without faults") \
   X(models, "the checker's models explain the calls of a run") \
@@ -35,6 +36,7 @@ namespace atomix::sim {
   X(scrubbed_disk, "an altered disk is intact after two passes of the scrubber") \
   X(changed_state, "a member whose state has changed in memory is found") \
   X(log_growth, "a snapshot is taken when it is due; a leader may wait for a larger one") \
+  X(log_cut, "a cut removes the segments before it, unless the log begins later") \
   X(forged_index, "a start refuses a segment that skips one index; after a snapshot, many") \
   X(old_passwords, "etcd's port refuses old passwords, unless the leader confirms them")
 // clang-format on

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/service/history/fault_free_checks.hpp"
 
+#include "sim/service/counts/conditional_checks.hpp"
 #include "sim/world/engine/time_of_day.hpp"
 
 #include "resources/host/wait_table.hpp"
@@ -30,15 +31,19 @@ constexpr std::uint64_t far_ms = 3'600'000;  // beyond the end of any history
 constexpr sim_duration wait_for_change = resources::wait_table::wait_ms_max * millisecond;
 
 // Reordered frames may break a connection even without a fault. The query is then sent again. So is
-// one that went to a member which is silent since `blow`.
+// one that went to the client's own member, if that is silent since the blow.
 bool may_wait_anew(
-    const recorded_call& call, const recorded_session& session, sim_time blow, sim_time until) {
+    const recorded_call& call,
+    const recorded_session& session,
+    const fault_free_window& quiet,
+    sim_time until) {
   const auto interrupts = [&](const std::pair<sim_time, session_state>& change) {
     return change.second == session_state::suspended && change.first > call.called
            && change.first < until;
   };
-  return call.is_query && call.resource.type == resources::store::operations::type_name
-         && (blow < until || std::ranges::any_of(session.states, interrupts));
+  const bool reads_at_member =
+      session.client < 64 && ((quiet.member_readers >> session.client) & 1U) != 0;
+  return (reads_at_member && quiet.blow < until) || std::ranges::any_of(session.states, interrupts);
 }
 
 history_violation violation_by_replicas(const char* check, const std::string& sentence) {
@@ -128,9 +133,16 @@ void fault_free_checks::check_calls() {
     const recorded_call& call = book_.calls()[i];
     if (call.called < quiet_.begin || book_.sessions()[call.session].is_disturbed) continue;
     const sim_time until = call.returned ? call.returned_at : book_.now();
-    const bool waits_anew = may_wait_anew(call, book_.sessions()[call.session], quiet_.blow, until);
-    const sim_duration limit = promptness + quiet_.added_delay + (waits_anew ? wait_for_change : 0);
-    if (!quiet_.is_too_long(call.called, until, limit)) continue;
+    const sim_duration limit = promptness + quiet_.added_delay;
+    const bool is_late = quiet_.is_too_long(call.called, until, limit);
+    if (call.is_query && call.resource.type == resources::store::operations::type_name) {
+      const bool is_excused = is_late
+                              && may_wait_anew(call, book_.sessions()[call.session], quiet_, until)
+                              && !quiet_.is_too_long(call.called, until, limit + wait_for_change);
+      if (call.called < quiet_.end) count_case(conditional::prompt_query, is_excused);
+      if (is_excused) continue;
+    }
+    if (!is_late) continue;
     found_.push_back(violation_by_call(
         book_,
         "promptness",

@@ -275,7 +275,9 @@ TEST(regression, only_a_redirected_client_must_avoid_a_reused_address) {
 
 // A crash interrupted a cut. The repair of the newest snapshot then asked for that cut again.
 TEST(regression, a_cut_before_the_snapshot_of_the_start_is_skipped) {
-  EXPECT_GT(clean_stored_run().probed[static_cast<std::size_t>(probe::damage_mended)], 0U);
+  const run_report report = clean_stored_run();
+  EXPECT_GT(report.probed[static_cast<std::size_t>(probe::damage_mended)], 0U);
+  EXPECT_GT(report.checks[static_cast<std::size_t>(conditional::log_cut)].exempt, 0U);
 }
 
 // A full disk stopped the repair. The checks had taken the disk for intact, and forbade another.
@@ -288,14 +290,31 @@ TEST(regression, a_truncated_file_counts_as_lost_before_it_is_synced) {
 // A query that waits for a change went to a silent member first, and then waited at the leader.
 TEST(regression, a_query_waits_anew_after_a_silent_member) {
   EXPECT_GT(
-      clean_stored_run().checks[static_cast<std::size_t>(conditional::fault_free_window)].checked,
-      0U);
+      clean_stored_run().checks[static_cast<std::size_t>(conditional::prompt_query)].exempt, 0U);
 }
 
 // A member that had just been removed still tried to relay a client.
 TEST(regression, a_former_member_may_be_refused_as_a_relay) {
   const run_report report = clean_run(stored_scenario());
   EXPECT_GT(report.checks[static_cast<std::size_t>(conditional::relayed_refusal)].exempt, 0U);
+}
+
+// A leader stopped leading while it fetched a snapshot, and nothing drove that download any more.
+TEST(regression, a_stalled_download_is_given_up) {
+  int given_up = 0;
+  run_options options;
+  options.trace = [&given_up](const std::string& line) {
+    given_up += line.ends_with("the transfer has stalled.") ? 1 : 0;
+  };
+  const scenario stored = stored_scenario();
+  expect_no_violations(run(stored, options), stored.seed);
+  EXPECT_EQ(given_up, 1);
+}
+
+// A close waited behind commands at a leader without a majority. The leader forgot it when the
+// client left.
+TEST(regression, a_close_that_waits_outlives_its_connection) {
+  EXPECT_GT(clean_stored_run().probed[static_cast<std::size_t>(probe::session_close_begins)], 0U);
 }
 
 // The restarts of an upgrade fell into a time that counted as free of faults.

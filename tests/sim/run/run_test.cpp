@@ -95,6 +95,7 @@ void expect_floors_of_checks(const std::vector<check_counts>& runs) {
       {log_sealed, 100},
       {scrubbed_disk, 20},
       {log_growth, 150},
+      {log_cut, 150},
       // These need longer runs, a wrong refusal, models or etcd's port, or are rare.
       {peers_reconnect, 0},
       {relayed_refusal, 0},

@@ -29,6 +29,9 @@ constexpr unsigned repeats_max = 11;
 // snapshot need only cover half of the new entries.
 constexpr std::uint64_t uncovered_growths_max = 6;
 constexpr std::uint64_t uncovered_slack_bytes = 4U << 10U;
+constexpr const char* download_name = "fetched.snapshot.new";
+// A member abandons a stalled download after half a minute.
+constexpr sim_duration time_for_download = 40 * second;
 
 std::uint64_t errors_of(const disk& media) {
   const disk_counts& counts = media.counts();
@@ -87,11 +90,12 @@ void disk_bounds::stepped(const core_step& step) {
   check_progress(replica, cuts, upto);
   // Storage skips a cut that lies before the snapshot from which the replica has started, and any
   // cut while its log does not reach the newest snapshot.
-  if (step.after.term_at(upto).is_none()) return;
+  if (step.after.term_at(upto).is_none()) return count_exempt(conditional::log_cut);
   disk& media = context_.cluster.disk_of(replica);
   const index_t durable = std::min(step.after.durable(), step.now.commit);
-  if (upto == cuts.highest && newest_snapshot_among(data_files(media)) <= durable)
-    cuts.due = {upto, context_.world.running(), errors_of(media)};
+  const bool is_due = upto == cuts.highest && newest_snapshot_among(data_files(media)) <= durable;
+  count_case(conditional::log_cut, !is_due);
+  if (is_due) cuts.due = {upto, context_.world.running(), errors_of(media)};
 }
 
 void disk_bounds::check_progress(std::size_t replica, log_cuts& cuts, index_t upto) {
@@ -189,8 +193,24 @@ std::string disk_bounds::excess_of(std::size_t replica) {
   return excess;
 }
 
+// No writes are made meanwhile: they would drive a stalled download on.
+void disk_bounds::await_end_of_download(std::size_t replica) {
+  cluster& c = context_.cluster;
+  const auto has_ended = [&] {
+    if (!context_.faults.in_core(replica) || !c.is_running(replica)) return true;
+    const file_names names = data_files(c.disk_of(replica));
+    return std::ranges::find(names, download_name) == names.end();
+  };
+  if (context_.wait_until(has_ended, time_for_download)) return;
+  context_.report(
+      "disk use is bounded",
+      absl::StrCat("keeps ", download_name, ": it neither finishes nor abandons that download"),
+      c.computer_of(replica).name());
+}
+
 void disk_bounds::check_at_rest() {
   for (std::size_t replica = 0; replica < context_.cluster.replicas(); ++replica) {
+    await_end_of_download(replica);
     const sim_time end = context_.world.now() + 10 * second;
     std::string excess = excess_of(replica);
     // Disk work may be under way, and a snapshot that is due waits for the next entry.

@@ -47,6 +47,7 @@ class disk_bounds final : public frame_watcher {
   [[nodiscard]] node_id member_at(host_id host) const;
   [[nodiscard]] bool is_sending(host_id sender, index_t snapshot) const;
   void check_progress(std::size_t replica, log_cuts& cuts, index_t upto);
+  void await_end_of_download(std::size_t replica);
 
   // Each of these returns what is wrong, or an empty text.
   [[nodiscard]] std::string excess_of(std::size_t replica);
