@@ -49,8 +49,9 @@ class run_context final : public commit_context {
     return command_ == nullptr ? session_id{} : command_->session;
   }
   void reply(const google::protobuf::MessageLite& result) override {
-    if (result.ByteSizeLong() > answer_bytes_max) return fail(reply_too_large());
-    static_cast<void>(result.SerializeToString(&answer().result));
+    const std::size_t size = result.ByteSizeLong();
+    if (size > answer_bytes_max) return fail(reply_too_large());
+    append_message(result, size, answer().result);
   }
   void fail(const absl::Status& status) override {
     if (status.ok()) throw std::logic_error("fail() needs an error");
@@ -123,9 +124,11 @@ class ask_context final : public query_context {
   [[nodiscard]] log_time now() const override { return now_; }
   [[nodiscard]] session_id session() const override { return session_; }
   void reply(const google::protobuf::MessageLite& result) override {
-    if (result.ByteSizeLong() > answer_bytes_max) return fail(answer_too_large());
+    const std::size_t size = result.ByteSizeLong();
+    if (size > answer_bytes_max) return fail(answer_too_large());
     answered_ = true;
-    static_cast<void>(result.SerializeToString(&result_.result));
+    result_.result.clear();
+    append_message(result, size, result_.result);
   }
   void fail(const absl::Status& status) override {
     answered_ = true;

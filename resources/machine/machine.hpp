@@ -17,11 +17,14 @@
 #include "raft/base/ids.hpp"
 
 #include <absl/status/status.h>
+#include <google/protobuf/io/coded_stream.h>
+#include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 #include <google/protobuf/message_lite.h>
 
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
+#include <limits>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -51,13 +54,27 @@ struct op_position<op_list<Messages...>, Message> {
   static constexpr bool found = value < sizeof...(Messages);
 };
 
+/// Appends the encoding of `message`, with the entries of each `map` in the order of their keys, so
+/// that all replicas make the same bytes. Appends nothing above 2 GB, which Protobuf cannot encode.
+/// Requires: `size` is the result of the last `message.ByteSizeLong()`.
+inline void append_message(
+    const google::protobuf::MessageLite& message, std::size_t size, std::string& bytes) {
+  if (size == 0 || size > static_cast<std::size_t>(std::numeric_limits<int>::max())) return;
+  const std::size_t start = bytes.size();
+  bytes.resize(start + size);
+  google::protobuf::io::ArrayOutputStream array{&bytes[start], static_cast<int>(size)};
+  google::protobuf::io::CodedOutputStream out{&array};
+  out.SetSerializationDeterministic(true);
+  message.SerializeWithCachedSizes(&out);
+}
+
 /// Encodes `message` as the operation (event) at its position in `List`.
 template <class List, class Message>
 [[nodiscard]] std::string encode_op(const Message& message) {
   using position = op_position<List, Message>;
   static_assert(position::found, "this message is not in the machine's list");
   std::string bytes(1, static_cast<char>(position::value));
-  static_cast<void>(message.AppendToString(&bytes));  // fails only above 2 GB
+  append_message(message, message.ByteSizeLong(), bytes);
   return bytes;
 }
 
