@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/checker/check.hpp"
 
+#include "sim/checker/history/brief.hpp"
 #include "sim/checker/history/cat.hpp"
 #include "sim/checker/search/first_failure.hpp"
 #include "sim/checker/search/log_order.hpp"
@@ -44,7 +45,12 @@ std::string general_sentence(
         describe(failing),
         ", or a later one.");
   }
-  std::string text = cat("The ", describe(failing), " cannot be explained");
+  // `describe` leaves out a result that may only confirm the call, but a machine may judge it.
+  const bool hides_result = failing.known == certainty::ok && !failing.argument.is_nil()
+                            && (failing.result.is_nil() || failing.result == failing.argument);
+  const std::string result =
+      hides_result && m.has_sessions() ? " with its result " + brief(failing.result) : "";
+  std::string text = cat("The ", describe(failing), " cannot be explained", result);
   if (f.states.empty()) return text + " together with what returned before it.";
   const bool some_are_used =
       std::ranges::find_first_of(report.concurrent, report.order) != report.concurrent.end();

@@ -8,6 +8,7 @@
 #include <absl/strings/str_replace.h>
 
 #include <algorithm>
+#include <functional>
 #include <vector>
 
 namespace atomix::checker {
@@ -36,8 +37,9 @@ bool contains_nil(const value& v) {
 
 // Whether the strict and the lenient rules may differ on `op`. If no operation is like that, a
 // second check is not needed.
-bool may_be_read_otherwise(const operation& op) {
-  return op.known == certainty::failed || (op.known == certainty::ok && contains_nil(op.result));
+bool may_be_read_otherwise(const model& m, const operation& op) {
+  if (op.known != certainty::ok) return op.known == certainty::failed;
+  return contains_nil(op.result) || (m.has_sessions() && op.result == op.argument);
 }
 
 std::string sentence_about(const value& initial) {
@@ -77,7 +79,8 @@ std::optional<other_reading> verdict_of_other_reading(
   const bool strict = answer == verdict::valid;
   const nil_result nil = strict ? nil_result::observed : nil_result::unobserved;
   if (h.nil == nil && h.failed_cas_observes == strict) return std::nullopt;
-  if (std::ranges::none_of(h.operations, may_be_read_otherwise)) return std::nullopt;
+  if (std::ranges::none_of(h.operations, std::bind_front(may_be_read_otherwise, std::cref(m))))
+    return std::nullopt;
   h.nil = nil;
   h.failed_cas_observes = strict;
   const auto again = check(h, m, limits);

@@ -5,6 +5,7 @@
 #include "sim/checker/history/cat.hpp"
 #include "sim/checker/models/models.hpp"
 #include "sim/checker/transactions/isolation_check.hpp"
+#include "sim/checker/workloads/register_calls.hpp"
 #include "sim/checker/workloads/workloads.hpp"
 
 #include <absl/strings/str_split.h>
@@ -22,30 +23,6 @@ std::pair<std::string_view, std::string_view> model_and_level(std::string_view n
   const bool has_level = model == "list-append" || model == "rw-register";
   if (!has_level || colon == std::string_view::npos) return {name, {}};
   return {model, name.substr(colon + 1)};
-}
-
-// Returns a call of a register as a transaction.
-absl::StatusOr<operation> as_transaction(operation op) {
-  const value key = std::exchange(op.key, std::nullopt).value_or(value{});
-  const auto step = [&key](const char* f, const value& v) {
-    return value::of({value::word(f), key, v});
-  };
-  const auto* const pair = op.argument.items();
-  if (op.f == "read" || op.f == "write") {
-    op.result = value::of({op.f == "read" ? step("r", op.result) : step("w", op.argument)});
-  } else if (op.f != "cas") {
-    return unknown_operation(op, "sequential register", "read, write and cas");
-  } else if (pair == nullptr || pair->size() != 2) {
-    return wrong_argument(op, "[from to]");
-  } else {
-    const bool fits = op.result.as<bool>() != nullptr || only_confirms(op);
-    if (absl::Status s = check_result(op, fits, "true or false"); !s.ok()) return s;
-    if (op.result == value{false}) op.known = certainty::failed;
-    op.result = value::of({step("r", pair->front()), step("w", pair->back())});
-  }
-  // A call that failed may be repeated with the same value.
-  op.argument = op.known == certainty::failed ? value{} : op.result;
-  return op;
 }
 
 absl::StatusOr<anomaly_report> from_source(
@@ -107,7 +84,7 @@ transaction_history workload::empty_history() const {
 }
 
 absl::StatusOr<anomaly_report> workload::judge(const transaction_history& h) const {
-  auto report = check_isolation(h, level_);
+  auto report = check_isolation(h, level_, may_go_on_);
   if (!report.ok()) return report;
   if (joins_keys()) report->strongest.reset();
   if (is_repeatable_read_) {
@@ -126,8 +103,10 @@ absl::StatusOr<anomaly_report> workload::judge(const transaction_history& h) con
 
 absl::StatusOr<anomaly_report> workload::check_transactions(const history& h) const {
   transaction_history all = empty_history();
+  const std::optional<register_calls> calls =
+      joins_keys() ? std::optional{register_calls{h}} : std::nullopt;
   for (const operation& op : h.operations) {
-    const auto one = joins_keys() ? as_transaction(op) : op;
+    const auto one = calls ? calls->as_transaction(op) : op;
     const absl::Status added = one.ok() ? all.add(h.number_of(op), *one) : one.status();
     if (!added.ok()) return at_operation(op, added);
   }
@@ -137,6 +116,7 @@ absl::StatusOr<anomaly_report> workload::check_transactions(const history& h) co
     return op.f == "cas" && op.known == certainty::ok && op.result == value{false};
   });
   if (report.ok() && joins_keys() && mismatches != 0) {
+    report->may_miss = true;
     report->notes.push_back(
         cat("Not judged: ",
             mismatches,

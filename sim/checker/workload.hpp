@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The models that are not checked for linearizability: transactions, sequential consistency,
-/// and Jepsen's tests of sets, banks and ids. Each check is deterministic, and about linear.
+/// and Jepsen's tests of sets, banks and ids. Each check is about linear, and deterministic unless
+/// its search is extended.
 ///
 ///     const auto w = *checker::workload::make("list-append", "snapshot-isolation");
 ///     const auto report = w.check(h);
@@ -10,9 +11,11 @@
 #include "sim/checker/history/anomaly.hpp"
 #include "sim/checker/transactions/isolation.hpp"
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace atomix::checker {
@@ -38,6 +41,10 @@ class workload {
   /// own.
   [[nodiscard]] bool joins_keys() const { return model_ == "sequential"; }
 
+  /// Lets the search for an order of blind writes go on beyond its usual number of steps, for as
+  /// long as `may_go_on` returns true.
+  void extend_search(std::function<bool()> may_go_on) { may_go_on_ = std::move(may_go_on); }
+
   /// Errors: invalid_argument – an operation does not fit, or the level needs an order that the
   ///         history lacks.
   [[nodiscard]] absl::StatusOr<anomaly_report> check(const history& h) const;
@@ -58,6 +65,7 @@ class workload {
   isolation level_;
   bool is_repeatable_read_ = false;
   std::optional<value> initial_;
+  std::function<bool()> may_go_on_;
 };
 
 }  // namespace atomix::checker

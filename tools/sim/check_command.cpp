@@ -48,7 +48,7 @@ class file_check {
 
   /// `page_path` is empty without --report.
   int run(const std::string& page_path) {
-    const auto named = workload::make(flags_.model, flags_.isolation, initial_);
+    const auto named = make_workload(flags_.model, flags_.isolation, initial_);
     checker::read_options reading = reading_options();
     reading.has_transactions = named.ok() && named->has_transactions();
     if (named.ok() && page_path.empty()) {
@@ -77,8 +77,20 @@ class file_check {
   }
 
  private:
-  [[nodiscard]] checker::read_options reading_options() const {
+  [[nodiscard]] absl::StatusOr<workload> make_workload(
+      std::string_view model, std::string_view level, std::optional<checker::value> initial) const {
+    auto made = workload::make(model, level, std::move(initial));
+    if (made.ok() && flags_.has_time_limit)
+      made->extend_search([this] { return watch_.seconds() < flags_.seconds; });
+    return made;
+  }
+
+  [[nodiscard]] checker::read_options reading_options() {
     checker::read_options reading;
+    reading.warn = [this](const std::string& sentence) {
+      std::cerr << "atomix check: warning: " << sentence << "\n";
+      flags_.warnings.push_back(sentence);
+    };
     reading.independent = flags_.independent;
     if (flags_.nil == "observed") reading.nil = checker::nil_result::observed;
     if (flags_.nil == "unobserved") reading.nil = checker::nil_result::unobserved;
@@ -97,6 +109,8 @@ class file_check {
         {"--failed-cas", flags_.failed_cas}};
     for (const auto& [flag, value] : given)
       if (!value.empty()) absl::StrAppend(&text, " ", flag, " ", sim::shell_word(value));
+    if (flags_.has_time_limit)
+      absl::StrAppend(&text, " --time-limit ", sim::shell_word(flags_.time_limit));
     return text;
   }
 
@@ -112,7 +126,7 @@ class file_check {
       return check_for_linearizability(flags_, std::move(part), has_success_, page_.get());
     const bool has_level = checker::contains(part.model, "list-append")
                            || checker::contains(part.model, "rw-register");
-    const auto model = workload::make(part.model, has_level ? flags_.isolation : "", part.initial);
+    const auto model = make_workload(part.model, has_level ? flags_.isolation : "", part.initial);
     if (!model.ok()) return refuse_check(model.status());
     const stopwatch watch;
     const auto report = model->check(part.operations);
@@ -280,7 +294,9 @@ void add_check_command(CLI::App& app, int& exit_code) {
       ->add_option(
           "--time-limit",
           flags->time_limit,
-          "Limit for each file; beyond it the verdict is unknown")
+          "Limit for each file; beyond it the verdict is unknown. For rw-register and sequential, "
+          "it extends the search for an order of blind writes, beyond which the verdict is 'no "
+          "anomaly found'")
       ->type_name("DURATION")
       ->capture_default_str();
   command->add_option("-o,--output", flags->output, "text, or json: one object a file")
@@ -301,7 +317,10 @@ void add_check_command(CLI::App& app, int& exit_code) {
           flags->report,
           "Draw each history into a page in this directory, or one into FILE.html")
       ->type_name("PATH");
-  command->callback([flags, &exit_code] { exit_code = check_files(*flags); });
+  command->callback([flags, command, &exit_code] {
+    flags->has_time_limit = command->count("--time-limit") != 0;
+    exit_code = check_files(*flags);
+  });
 }
 
 }  // namespace atomix::tools

@@ -22,13 +22,15 @@ struct check_flags {
   std::string failed_cas;
   bool independent = false;
   std::string time_limit = "60s";
-  double seconds = 60;  // `time_limit` in seconds
+  double seconds = 60;          // `time_limit` in seconds
+  bool has_time_limit = false;  // the user has given it
   std::string output = "text";
   bool order = false;
   std::string isolation;
   std::string memory_limit;  // empty: most of what is free
   std::string report;
-  std::size_t unchecked = 0;  // operations of the present file that name no model
+  std::size_t unchecked = 0;          // operations of the present file that name no model
+  std::vector<std::string> warnings;  // about the present file
 
   [[nodiscard]] bool wants_json() const { return output == "json"; }
 };
@@ -45,6 +47,7 @@ inline int refuse_check(const absl::Status& why) {
 /// Prints one object per line. Names in histories need not be UTF-8, but JSON must be.
 inline void print_json(const check_flags& flags, nlohmann::ordered_json j) {
   if (flags.unchecked != 0) j["operations_without_model"] = flags.unchecked;
+  if (!flags.warnings.empty()) j["warnings"] = flags.warnings;
   std::cout << j.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) << "\n";
 }
 

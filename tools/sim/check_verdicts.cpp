@@ -160,7 +160,8 @@ int tell_of_anomalies(
   for (const checker::anomaly& found : report.anomalies)
     std::cout << "  " << sim::text_of_anomaly(found, "    ") << "\n";
   if (const auto& levels = report.strongest) {
-    std::cout << "  Strongest levels " << (report.may_miss ? "without an anomaly: " : "that hold: ")
+    std::cout << "  Strongest levels "
+              << (report.may_miss_levels ? "without an anomaly: " : "that hold: ")
               << (levels->empty() ? "none" : absl::StrJoin(*levels, ", ")) << "\n";
   }
   for (const std::string& note : report.notes)

@@ -39,7 +39,7 @@ unsigned depth_of_first_tuple(std::string_view text) {
 struct event_fields {
   const value *process = nullptr, *type = nullptr, *f = nullptr, *content = nullptr;
   const value *time = nullptr, *key = nullptr, *index = nullptr, *model = nullptr;
-  const value *error = nullptr, *initial = nullptr, *strict = nullptr;
+  const value *error = nullptr, *initial = nullptr, *strict = nullptr, *number = nullptr;
 
   explicit event_fields(const dictionary& map) {
     using field = std::pair<std::string_view, const value * event_fields::*>;
@@ -49,6 +49,7 @@ struct event_fields {
         {"f", &event_fields::f},
         {"value", &event_fields::content},
         {"time", &event_fields::time},
+        {"index", &event_fields::number},
         {"key", &event_fields::key},
         {"log-index", &event_fields::index},
         {"model", &event_fields::model},
@@ -124,6 +125,7 @@ class event_reader {
     e.model = name_of(given.model);
     if (given.initial != nullptr && !e.model.empty()) e.initial = *given.initial;
     if (const auto* time = number_in(given.time)) e.time_ns = *time;
+    if (const auto* number = number_in(given.number)) e.number = *number;
     if (const auto* index = number_in(given.index); index != nullptr && *index > 0)
       e.index = static_cast<std::uint64_t>(*index);
     is_strict_ = is_strict_ || (given.strict != nullptr && *given.strict == value{true});

@@ -24,6 +24,11 @@ std::optional<event_kind> kind_of(std::string_view word) {
 absl::Status event_pairing::add(event e) {
   notes_.has_line_for_each_event = notes_.has_line_for_each_event && e.line > line_;
   line_ = e.line;
+  if (e.kind != event_kind::info) {
+    if (e.time_ns != operation::no_time)
+      times_.add(e.time_ns, e.kind == event_kind::invoke, e.line);
+    if (e.number) numbers_.add(*e.number, e.kind == event_kind::invoke, e.line);
+  }
   const auto found = open_.find(e.process);
   if (e.kind == event_kind::invoke) {
     if (found != open_.end()) {
@@ -53,6 +58,11 @@ absl::Status event_pairing::add(event e) {
 
 void event_pairing::add_fault(event e) {
   notes_.faults.push_back({std::move(e.f), std::move(e.content), position_, e.time_ns});
+}
+
+const operation* event_pairing::call_of(const value& process) const {
+  const auto found = open_.find(process);
+  return found == open_.end() ? nullptr : &found->second.op;
 }
 
 event_pairing::open_call event_pairing::begin(event& e) {
@@ -108,6 +118,8 @@ absl::StatusOr<history_notes> event_pairing::finish() {
     if (const absl::Status s = sink_(call.number, std::move(call.op), read_); !s.ok())
       return absl::InvalidArgumentError(cat("line ", line, ": ", std::string{s.message()}));
   }
+  for (const auto& warning : {times_.warning(":time"), numbers_.warning(":index")})
+    if (warning) notes_.warnings.push_back(*warning);
   return std::move(notes_);
 }
 

@@ -2,6 +2,7 @@
 /// \file Turns a sequence of calls and returns by processes into operations. For the readers.
 #pragma once
 
+#include "sim/checker/formats/line_order.hpp"
 #include "sim/checker/formats/read_history.hpp"
 
 #include <absl/status/status.h>
@@ -26,7 +27,8 @@ struct event {
   std::optional<value> key;
   value content;
   std::int64_t time_ns = operation::no_time;
-  std::uint64_t index = 0;
+  std::uint64_t index = 0;             ///< in the replicated log
+  std::optional<std::int64_t> number;  ///< its `:index` in the history
   std::string model;
   std::optional<value> initial;  ///< the initial value of the object with this key
   std::size_t line = 0;
@@ -44,6 +46,9 @@ class event_pairing {
   ///         operation; those of the sink.
   [[nodiscard]] absl::Status add(event e);
   void add_fault(event e);
+  void add_warning(std::string sentence) { notes_.warnings.push_back(std::move(sentence)); }
+  /// Returns the open call of a process; null if it has none.
+  [[nodiscard]] const operation* call_of(const value& process) const;
   /// Reports how many bytes of the text have been parsed.
   void note_progress(std::size_t read) { read_ = read; }
   /// Passes on the calls that never returned. Errors: those of the sink.
@@ -66,6 +71,8 @@ class event_pairing {
   std::size_t position_ = 0;         // counts calls and returns together
   std::size_t line_ = 0;             // of the last event
   std::map<value, open_call> open_;  // by process
+  line_order times_;
+  line_order numbers_;
 };
 
 /// Moves the key out of the event's value, if that is tagged as a tuple, or is any pair and

@@ -21,7 +21,8 @@ history_format format_of(std::string_view text, const read_options& options) {
   while (text.starts_with(',') || first_space(text) != 0)
     text.remove_prefix(std::max<std::size_t>(1, first_space(text)));
   if (text.empty()) return history_format::edn;
-  if (!contains("{[(#;^", text.substr(0, 1))) return history_format::console_log;
+  if (!contains("{[(#;^", text.substr(0, 1)) || text.starts_with("# "))
+    return history_format::console_log;
   if (is_flat_history(text)) return history_format::flat;
   const std::size_t name = std::min(text.find("\"process\""), text.find("\"type\""));
   if (name < std::min(text.find(":process"), text.find(":type"))) return history_format::json;
@@ -77,7 +78,10 @@ absl::StatusOr<history_notes> read_operations(
   const history_format format = format_of(text.window(), options);
   if (format != history_format::flat) {
     auto notes = read_events(text, format, options, {sink, options.has_transactions});
-    return notes.ok() ? std::move(notes) : at("", notes.status());
+    if (!notes.ok()) return at("", notes.status());
+    for (const std::string& warning : notes->warnings)
+      if (options.warn) options.warn(cat(source, ": ", warning));
+    return notes;
   }
   auto whole = read_flat_history(text.rest(), source, options);
   if (!whole.ok()) return whole.status();

@@ -33,6 +33,8 @@ struct read_options {
   std::optional<bool> failed_cas_observes = std::nullopt;
   /// Takes what Elle takes: events need no `:f` and no `:process`, and a return needs no call.
   bool has_transactions = false;
+  /// Gets a sentence for each kind of thing in the text that is suspect, but no error.
+  std::function<void(const std::string&)> warn = {};
 };
 
 /// Gets an operation with its number in the order of the calls, and how many bytes of the text have
@@ -46,6 +48,7 @@ struct history_notes {
   bool has_line_for_each_event = true;  ///< otherwise the numbers of lines are ambiguous
   std::map<value, value> initial_values = {};
   std::vector<fault_event> faults = {};
+  std::vector<std::string> warnings = {};
 };
 
 /// `source` names the text in messages. See `dialects.hpp` for how events are interpreted. UTF-16

@@ -37,6 +37,7 @@ struct anomaly_report {
   std::optional<std::vector<std::string>> strongest = {};
   /// Says what the check could not judge. If the answer is unknown, the first note says why.
   std::vector<std::string> notes = {};
+  bool may_miss_levels = false;  ///< as `may_miss`, for one of the levels in `strongest`
 
   /// Counts an anomaly, and makes the history invalid. `describe` returns the anomaly, and is
   /// called only for the first one of its name.

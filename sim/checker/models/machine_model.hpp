@@ -136,7 +136,7 @@ class machine_model final : public model {
   [[nodiscard]] std::optional<value> step(const value& state, const operation& op) override {
     const auto from = static_cast<std::size_t>(*state.as<std::int64_t>());
     const auto as_told = attempt(from, op, states_[from].known);
-    const bool tells = op.known == certainty::ok && !is_silent(op);
+    const bool tells = op.known == certainty::ok && !may_only_confirm(op);
     if (as_told && (tells || changed(from, *as_told))) return value{*as_told};
     // The operation may name a log index that no result has shown yet, because the client learned
     // it from an event.
@@ -247,10 +247,18 @@ class machine_model final : public model {
     return number(std::move(after), std::move(known));
   }
 
-  // Whether the recorded result carries no information: it is missing, or a command's result only
-  // repeats its argument.
-  [[nodiscard]] bool is_silent(const operation& op) const {
+  // Whether the recorded result is missing, or repeats the argument of a command.
+  [[nodiscard]] bool may_only_confirm(const operation& op) const {
     return observes(op) ? unobserved(op.result) : op.result.is_nil() || op.result == op.argument;
+  }
+
+  // Such a result counts if the history is strict, and the reply could have been just that. The
+  // results `true` and `:ok` of a command count whenever it could.
+  [[nodiscard]] bool is_silent(const operation& op, const model_answer& answer) const {
+    if (may_only_confirm(op) && unobserved({})) return true;
+    const bool says_ok = op.result == value{true} || op.result.is_word("ok") || op.result == "ok";
+    return (may_only_confirm(op) || (says_ok && !observes(op)))
+           && !can_be_reply(op.result, answer.reply_type);
   }
 
   // Whether the recorded result matches the machine's answer. A result that is not a map is
@@ -258,9 +266,12 @@ class machine_model final : public model {
   [[nodiscard]] bool fits(const operation& op, const model_answer& answer, stand_ins& known) const {
     if (op.known != certainty::ok) return op.known == certainty::unknown || answer.failed;
     if (answer.failed) return false;
-    if (is_silent(op)) return true;
-    const bool whole = op.result.as<dictionary>() != nullptr || op.result == answer.result;
-    return shows(op.result, whole ? answer.result : answer.first, known);
+    if (is_silent(op, answer)) return true;
+    const value& told = without_field_name(op.result, answer.reply_type);
+    const bool names_fields =
+        told.as<dictionary>() != nullptr && can_be_reply(told, answer.reply_type);
+    const bool whole = names_fields || told == answer.result;
+    return shows(told, whole ? answer.result : answer.first, known);
   }
 
   std::int64_t number(M machine, stand_ins known) {

@@ -14,6 +14,7 @@
 namespace atomix::checker {
 namespace {
 
+using google::protobuf::Descriptor;
 using google::protobuf::FieldDescriptor;
 using google::protobuf::Message;
 
@@ -28,18 +29,38 @@ value unsigned_value(std::uint64_t n) {
   return n <= most ? value{static_cast<std::int64_t>(n)} : value{std::to_string(n)};
 }
 
-value list_of(const Message& m, const FieldDescriptor& field) {
-  std::vector<value> items;
-  for (int i = 0; i < m.GetReflection()->FieldSize(m, &field); ++i) {
-    // Lists in replies hold only messages and strings; other lists are shown by their size.
-    if (field.cpp_type() == FieldDescriptor::CPPTYPE_MESSAGE) {
-      items.push_back(value_of(m.GetReflection()->GetRepeatedMessage(m, &field, i)));
-    } else if (field.cpp_type() == FieldDescriptor::CPPTYPE_STRING) {
-      items.emplace_back(m.GetReflection()->GetRepeatedString(m, &field, i));
-    } else {
-      items.emplace_back(i);
-    }
+value item_of(const Message& m, const FieldDescriptor& field, int i) {
+  const auto& r = *m.GetReflection();
+  switch (field.cpp_type()) {
+    case FieldDescriptor::CPPTYPE_INT32:
+      return std::int64_t{r.GetRepeatedInt32(m, &field, i)};
+    case FieldDescriptor::CPPTYPE_INT64:
+      return r.GetRepeatedInt64(m, &field, i);
+    case FieldDescriptor::CPPTYPE_UINT32:
+      return unsigned_value(r.GetRepeatedUInt32(m, &field, i));
+    case FieldDescriptor::CPPTYPE_UINT64:
+      return unsigned_value(r.GetRepeatedUInt64(m, &field, i));
+    case FieldDescriptor::CPPTYPE_DOUBLE:
+      return value::data{r.GetRepeatedDouble(m, &field, i)};
+    case FieldDescriptor::CPPTYPE_FLOAT:
+      return value::data{double{r.GetRepeatedFloat(m, &field, i)}};
+    case FieldDescriptor::CPPTYPE_BOOL:
+      return r.GetRepeatedBool(m, &field, i);
+    case FieldDescriptor::CPPTYPE_ENUM:
+      return value::word(with_dashes(r.GetRepeatedEnum(m, &field, i)->name()));
+    case FieldDescriptor::CPPTYPE_STRING:
+      return r.GetRepeatedString(m, &field, i);
+    case FieldDescriptor::CPPTYPE_MESSAGE:
+      return value_of(r.GetRepeatedMessage(m, &field, i));
   }
+  return {};
+}
+
+value list_of(const Message& m, const FieldDescriptor& field) {
+  std::vector<value> items(static_cast<std::size_t>(m.GetReflection()->FieldSize(m, &field)));
+  for (std::size_t i = 0; i < items.size(); ++i)
+    items[i] = item_of(m, field, static_cast<int>(i));
+  if (field.is_map()) std::ranges::sort(items);  // `:key` sorts before `:value`
   return value::of(std::move(items));
 }
 
@@ -125,7 +146,8 @@ bool assign_field(Message& m, const FieldDescriptor& field, const value& v) {
   }
   if (const auto* word = v.as<keyword>()) return set_word(m, field, word->name);
   const auto* text = v.as<std::string>();
-  if (text == nullptr || field.cpp_type() != FieldDescriptor::CPPTYPE_STRING) return false;
+  if (text == nullptr) return false;
+  if (field.cpp_type() != FieldDescriptor::CPPTYPE_STRING) return set_word(m, field, *text);
   m.GetReflection()->SetString(&m, &field, *text);
   return true;
 }
@@ -135,14 +157,26 @@ absl::Status wrong_field_value(const Message& m, std::string_view field, const v
       cat("'", word_of(m), "' cannot take ", brief(v), " as its '", field, "'."));
 }
 
+const FieldDescriptor* field_named(const Descriptor& type, const value& name) {
+  for (int i = 0; i < type.field_count(); ++i)
+    if (name.is_word(with_dashes(type.field(i)->name()))) return type.field(i);
+  return nullptr;
+}
+
+// Whether the field can have a value of this kind.
+bool can_hold(const FieldDescriptor& field, const value& v) {
+  if (field.is_repeated()) return v.items() != nullptr;
+  if (v.is_nil()) return field.has_presence();
+  if (field.cpp_type() == FieldDescriptor::CPPTYPE_MESSAGE) return false;
+  if (field.cpp_type() == FieldDescriptor::CPPTYPE_BOOL) return v.as<bool>() != nullptr;
+  if (field.cpp_type() == FieldDescriptor::CPPTYPE_ENUM) return v.as<keyword>() != nullptr;
+  if (v.as<std::string>() != nullptr) return field.cpp_type() == FieldDescriptor::CPPTYPE_STRING;
+  return v.as<std::int64_t>() != nullptr || v.as<double>() != nullptr;
+}
+
 absl::Status fill_named(Message& m, const dictionary& named) {
   for (const auto& [key, v] : named.entries) {
-    const auto* name = key.as<keyword>();
-    const FieldDescriptor* found = nullptr;
-    for (int i = 0; name != nullptr && i < m.GetDescriptor()->field_count(); ++i) {
-      if (with_dashes(m.GetDescriptor()->field(i)->name()) == name->name)
-        found = m.GetDescriptor()->field(i);
-    }
+    const FieldDescriptor* const found = field_named(*m.GetDescriptor(), key);
     if (found == nullptr || !assign_field(m, *found, v)) return wrong_field_value(m, brief(key), v);
   }
   return absl::OkStatus();
@@ -183,6 +217,25 @@ value value_of(const Message& reply) {
 value first_of(const Message& reply) {
   const auto& fields = *reply.GetDescriptor();
   return fields.field_count() == 0 ? value{} : field_of(reply, *fields.field(0));
+}
+
+bool can_be_reply(const value& result, const Descriptor* type) {
+  if (type == nullptr || type->field_count() == 0) return false;
+  const auto* const named = result.as<dictionary>();
+  if (named == nullptr) return can_hold(*type->field(0), result);
+  return std::ranges::all_of(named->entries, [type](const auto& entry) {
+    return field_named(*type, entry.first) != nullptr;
+  });
+}
+
+const value& without_field_name(const value& result, const Descriptor* type) {
+  const auto* const named = result.as<dictionary>();
+  if (type == nullptr || type->field_count() != 1 || named == nullptr || named->entries.size() != 1)
+    return result;
+  const auto& [name, content] = named->entries.front();
+  const Descriptor* const inner = type->field(0)->message_type();
+  const bool is_ambiguous = inner != nullptr && field_named(*inner, name) != nullptr;
+  return field_named(*type, name) != nullptr && !is_ambiguous ? content : result;
 }
 
 absl::Status fill(Message& operation, const value& argument) {

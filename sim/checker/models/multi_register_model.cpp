@@ -29,7 +29,7 @@ bool completes(const value& asked, const value& told) {
   if (!is_micro(told)) return false;
   const std::vector<value>& before = *asked.items();
   const std::vector<value>& after = *told.items();
-  if (after.size() != 3 || is_read(before) != is_read(after) || before[1] != after[1]) return false;
+  if (is_read(before) != is_read(after) || before[1] != after[1]) return false;
   return is_read(before) || before[2].is_nil() || before[2] == after[2];
 }
 
@@ -76,11 +76,11 @@ class multi_register_model final : public model {
       const value* held = next.find(micro[1]);
       if (!is_read(micro)) {
         write(next, micro[1], micro[2]);
-      } else if (
-          ok && micro.size() == 3 && !unobserved(micro[2])
-          && micro[2] != (held == nullptr ? others_ : *held)) {
-        return std::nullopt;
+        continue;
       }
+      const value seen = micro.size() == 3 ? micro[2] : value{};  // Elle may leave out nil
+      if (ok && !unobserved(seen) && seen != (held == nullptr ? others_ : *held))
+        return std::nullopt;
     }
     return next;
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/checker/models/stand_ins.hpp"
 
+#include "sim/checker/history/brief.hpp"
 #include "sim/checker/history/cat.hpp"
 
 #include <algorithm>
@@ -87,6 +88,26 @@ std::string stand_ins::text(const std::vector<std::uint64_t>& live) const {
   return all;
 }
 
+namespace {
+
+// Compares a recorded map with the entries of a Protobuf `map`. JSON has turned keys into keywords.
+// NOLINTNEXTLINE(misc-no-recursion): the nesting of the reply bounds it.
+bool shows_entries(const dictionary& told, const std::vector<value>& own, stand_ins& known) {
+  std::map<std::string, const value*> left;
+  for (const auto& [key, content] : told.entries)
+    left.emplace(plain_text_of(key), &content);
+  for (const value& entry : own) {
+    const value* const key = entry.find(value::word("key"));
+    const value* const content = entry.find(value::word("value"));
+    if (key == nullptr || content == nullptr) return false;
+    const auto same = left.extract(plain_text_of(*key));
+    if (!same || !shows(*same.mapped(), *content, known)) return false;
+  }
+  return told.entries.size() == own.size();
+}
+
+}  // namespace
+
 bool shows(const value& told, const value& own, stand_ins& known) {
   if (const auto* number = own.as<std::int64_t>()) {
     const auto stand_in = static_cast<std::uint64_t>(*number);
@@ -103,7 +124,11 @@ bool shows(const value& told, const value& own, stand_ins& known) {
            });
   }
   if (const auto* number = told.as<std::int64_t>()) return own == value{std::to_string(*number)};
+  if (const auto* text = told.as<std::string>(); text != nullptr && own.is_word(*text))
+    return true;  // JSON has no keywords
   const auto* items = own.items();
+  const auto* const map = told.as<dictionary>();
+  if (items != nullptr && map != nullptr && !map->is_set) return shows_entries(*map, *items, known);
   const auto* seen = told.items();
   if (items == nullptr || seen == nullptr) return told == own;
   return std::equal(

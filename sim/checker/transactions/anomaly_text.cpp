@@ -21,7 +21,7 @@ std::string place_of(const transaction& t) {
     return absl::StrFormat("%.6f s", static_cast<double>(time_ns) / 1e9);
   };
   std::string call = moment(t.call_line, t.call_time_ns, t.call);
-  if (t.known == certainty::unknown) return call + ", outcome unknown";
+  if (t.ret == operation::never) return call + ", outcome unknown";
   if (t.has_call) append(call, " to ", moment(t.return_line, t.return_time_ns, t.ret));
   return t.has_committed() ? call : call + ", failed";
 }

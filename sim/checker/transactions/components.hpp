@@ -23,6 +23,9 @@ class level_graph {
   [[nodiscard]] std::size_t states() const { return all_.groups() << shift_; }
   [[nodiscard]] vertex vertex_of(graph_state s) const { return s >> shift_; }
   [[nodiscard]] unsigned copy_of(graph_state s) const { return s & shift_; }
+  /// The two copies of a transaction. They are the same unless the level has snapshots.
+  [[nodiscard]] graph_state start_of(vertex v) const { return v << shift_; }
+  [[nodiscard]] graph_state commit_of(vertex v) const { return start_of(v) + shift_; }
   [[nodiscard]] std::span<const dependency> edges_from(graph_state s) const {
     return all_[vertex_of(s)];
   }

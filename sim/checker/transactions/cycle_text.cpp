@@ -2,7 +2,6 @@
 #include "sim/checker/transactions/cycle_text.hpp"
 
 #include "sim/checker/history/cat.hpp"
-#include "sim/checker/transactions/anomaly_text.hpp"
 #include "sim/checker/transactions/evidence.hpp"
 
 #include "raft/base/check.hpp"
@@ -28,7 +27,7 @@ const char* label_of(const dependency& edge) {
   return labels.at(static_cast<std::size_t>(edge.kind));
 }
 
-std::string name_of_cycle(const std::vector<dependency>& cycle) {
+cycle_kind kind_of_cycle(const std::vector<dependency>& cycle) {
   const auto overwrites = std::ranges::count_if(cycle, is_rw);
   const auto are_both = [](const dependency& a, const dependency& b) {
     return is_rw(a) && is_rw(b);
@@ -36,12 +35,19 @@ std::string name_of_cycle(const std::vector<dependency>& cycle) {
   const bool are_adjacent = are_both(cycle.back(), cycle.front())
                             || std::ranges::adjacent_find(cycle, are_both) != cycle.end();
   const bool has_read = std::ranges::count(cycle, dependency_kind::wr, &dependency::kind) != 0;
-  const char* name = has_read ? "G1c" : "G0";
-  if (overwrites == 1) name = "G-single";
-  if (overwrites > 1) name = are_adjacent ? "G2-item" : "G-nonadjacent";
+  using enum cycle_shape;
+  cycle_shape shape = has_read ? g1c : g0;
+  if (overwrites == 1) shape = g_single;
+  if (overwrites > 1) shape = are_adjacent ? g2_item : g_nonadjacent;
+  return {shape, std::ranges::max(cycle, {}, &dependency::basis).basis};
+}
+
+std::string name_of_kind(const cycle_kind& kind) {
+  constexpr std::array shapes{"G0", "G1c", "G-single", "G-nonadjacent", "G2-item"};
   constexpr std::array suffixes{"", "-process", "-realtime"};
-  const order_basis basis = std::ranges::max(cycle, {}, &dependency::basis).basis;
-  return cat(name, suffixes.at(static_cast<std::size_t>(basis)));
+  return cat(
+      shapes.at(static_cast<std::size_t>(kind.shape)),
+      suffixes.at(static_cast<std::size_t>(kind.basis)));
 }
 
 // Begins at a reader that missed a write, and joins the edges of time that follow each other.
@@ -84,6 +90,8 @@ class edge_explainer {
     }
     const std::string first =
         cat(from, " ", is_rw(edge) ? "read " + in_key : text_.write(edge.earlier));
+    if (edge.origin == edge_origin::supposed)
+      return cat(first, ", and ", to, " would overwrite it with ", later, ".");
     const std::string second =
         has_lists ? cat(" appended ", later, " after it") : cat(" overwrote it with ", later);
     return cat(first, ", and ", to, second, reason(edge, shown.value_or(evidence{})), ".");
@@ -91,6 +99,10 @@ class edge_explainer {
 
  private:
   std::string reason(const dependency& edge, const evidence& shown) {
+    if (edge.origin == edge_origin::inferred) {
+      const std::string writer = text_.name(history_.versions()[edge.earlier].writer);
+      return cat(": ", writer, " comes before ", text_.name(edge.to));
+    }
     const std::string earlier = text_.content(edge.earlier);
     if (shown.first == no_number) {
       if (history_.is_initial(edge.earlier)) return cat(": ", earlier, " is the initial value");
@@ -125,29 +137,44 @@ class edge_explainer {
 
 }  // namespace
 
-anomaly explain_cycle(const transaction_history& h, std::vector<dependency> cycle) {
+described_cycle describe_cycle(
+    const transaction_history& h, std::vector<dependency> cycle, anomaly_text& text) {
   cycle = readable(std::move(cycle));
   const std::span<const dependency> shown =
       std::span{cycle}.first(std::min(cycle.size(), edges_shown));
-  anomaly_text text{h};
-  std::string path = text.name(shown.front().from);
+  const std::string first = text.name(shown.front().from);
+  described_cycle described{kind_of_cycle(cycle), first, {}, {}, shown.size() == cycle.size()};
+  for (const dependency& edge : shown) {
+    described.labels.emplace_back(label_of(edge));
+    append(described.path, " -", label_of(edge), "-> ", text.name(edge.to));
+  }
+  if (!described.is_whole)
+    append(described.path, ", and ", cycle.size() - shown.size(), " more edges back to ", first);
   for (const dependency& edge : shown)
-    append(path, " -", label_of(edge), "-> ", text.name(edge.to));
-  const std::size_t more = cycle.size() - shown.size();
-  if (more != 0) append(path, ", and ", more, " more edges back to T1");
-  std::vector<std::string> sentences{
-      "Each of these transactions must come before the next: " + path + "."};
-  for (const dependency& edge : shown)
-    sentences.push_back(edge_explainer{h, text}.sentence(edge));
+    described.sentences.push_back(edge_explainer{h, text}.sentence(edge));
+  return described;
+}
+
+anomaly anomaly_of(
+    const described_cycle& cycle, const anomaly_text& text, std::vector<std::string> sentences) {
   anomaly found = text.finish(std::move(sentences));
-  found.name = name_of_cycle(cycle);
-  found.is_cycle = more == 0;
-  found.calls.resize(shown.size() + (found.is_cycle ? 0 : 1));
-  for (std::size_t i = 0; i < shown.size(); ++i) {
-    found.calls[i].edge = label_of(shown[i]);
-    found.calls[i].sentence = found.sentences[i + 1];
+  found.name = name_of_kind(cycle.kind);
+  found.is_cycle = cycle.is_whole;
+  found.calls.resize(cycle.labels.size() + (cycle.is_whole ? 0 : 1));
+  for (std::size_t i = 0; i < cycle.labels.size(); ++i) {
+    found.calls[i].edge = cycle.labels[i];
+    found.calls[i].sentence = cycle.sentences[i];
   }
   return found;
+}
+
+anomaly explain_cycle(const transaction_history& h, std::vector<dependency> cycle) {
+  anomaly_text text{h};
+  const described_cycle described = describe_cycle(h, std::move(cycle), text);
+  std::vector<std::string> sentences{
+      "Each of these transactions must come before the next: " + described.path + "."};
+  sentences.insert(sentences.end(), described.sentences.begin(), described.sentences.end());
+  return anomaly_of(described, text, std::move(sentences));
 }
 
 }  // namespace atomix::checker

@@ -78,7 +78,7 @@ class dependency_finder {
       if (!found_.took_effect[t] || all_[t].session == no_number) continue;
       txn_number& before = last[all_[t].session];
       if (before != no_number) graph_.add({before, t, process, order_basis::process});
-      if (all_[t].has_committed()) before = t;
+      if (all_[t].has_returned()) before = t;
     }
   }
 

@@ -25,6 +25,13 @@ enum class dependency_kind : std::uint8_t {
   onward,     ///< leaves a helper, and continues the edge that entered it
 };
 
+/// Where the order of an edge's two versions comes from.
+enum class edge_origin : std::uint8_t {
+  history,   ///< the history shows it
+  inferred,  ///< the other order of their writers would close a cycle
+  supposed,  ///< a proof supposes it, to show that it closes a cycle
+};
+
 struct dependency {
   vertex from = 0;
   vertex to = 0;
@@ -33,6 +40,7 @@ struct dependency {
   bool rests_on_read = false;               ///< only the time of a read puts `later` second
   version_number earlier = no_number;
   version_number later = no_number;
+  edge_origin origin = edge_origin::history;
 };
 
 /// The edges by the vertex that they leave.

@@ -39,6 +39,10 @@ std::optional<evidence> order_in_list(const transaction_history& h, const depend
 }
 
 std::optional<evidence> order_in_register(const transaction_history& h, const dependency& edge) {
+  if (edge.origin != edge_origin::history) {
+    const bool is_one_key = h.versions()[edge.earlier].key == h.versions()[edge.later].key;
+    return is_one_key ? std::optional{evidence{}} : std::nullopt;
+  }
   if (edge.basis == order_basis::values) {
     const bool holds = h.is_initial(edge.earlier) || has_read(h, edge.to, edge.earlier);
     return holds ? std::optional{evidence{}} : std::nullopt;
@@ -50,7 +54,7 @@ std::optional<evidence> order_in_register(const transaction_history& h, const de
   const bool is_by_process = edge.basis == order_basis::process;
   std::map<std::uint32_t, txn_number> firsts;  // to return with the earlier version, by session
   for (txn_number t = 0; t < all.size(); ++t) {
-    if (!has(t, edge.earlier) || !(is_by_process ? all[t].has_committed() : all[t].has_real_time()))
+    if (!has(t, edge.earlier) || !(is_by_process ? all[t].has_returned() : all[t].has_real_time()))
       continue;
     txn_number& first = firsts.try_emplace(is_by_process ? all[t].session : 0, t).first->second;
     if (all[t].ret < all[first].ret) first = t;

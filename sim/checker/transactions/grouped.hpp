@@ -13,6 +13,7 @@ namespace atomix::checker {
 template <class Item>
 class grouped {
  public:
+  grouped() = default;
   /// Items keep their order within a group. Requires: `group_of` gives numbers below `groups`.
   template <class Items, class GroupOf>
   grouped(const Items& items, std::size_t groups, GroupOf group_of)
@@ -31,7 +32,7 @@ class grouped {
   }
 
  private:
-  std::vector<std::uint32_t> starts_;  // by group, in `items_`
+  std::vector<std::uint32_t> starts_{0, 0};  // by group, in `items_`
   std::vector<Item> items_;
 };
 

@@ -2,12 +2,14 @@
 #include "sim/checker/transactions/isolation_check.hpp"
 
 #include "sim/checker/history/cat.hpp"
+#include "sim/checker/transactions/blind_writes/level_search.hpp"
 #include "sim/checker/transactions/cycle_text.hpp"
 #include "sim/checker/transactions/cycles.hpp"
 #include "sim/checker/transactions/dependencies.hpp"
 #include "sim/checker/transactions/version_order.hpp"
 
 #include <algorithm>
+#include <optional>
 
 namespace atomix::checker {
 namespace {
@@ -32,17 +34,35 @@ absl::Status lack_of_order(const isolation& level) {
 
 class isolation_checker {
  public:
-  explicit isolation_checker(const transaction_history& h)
-      : history_(h), found_(check_reads(h)), graph_(cyclic_part(dependencies_of(h, found_))) {
+  explicit isolation_checker(const transaction_history& h) : history_(h), found_(check_reads(h)) {
+    dependency_graph known = dependencies_of(h, found_);
+    graph_ = cyclic_part(known);
     for (const isolation& level : isolation_levels)
       if (has_weaker_cycle(level) || has_cycle(graph_, level)) cyclic_.push_back(level);
+    if (h.kind() == data_kind::lists) return;
+    std::vector<isolation> levels;
+    std::ranges::copy_if(isolation_levels, std::back_inserter(levels), [this](const auto& level) {
+      return needs_search(level);
+    });
+    if (!levels.empty()) search_.emplace(h, found_, std::move(known), levels);
+  }
+
+  void extend_search(const isolation& wanted, const std::function<bool()>& may_go_on) {
+    if (search_ && needs_search(wanted)) search_->extend(wanted, may_go_on);
   }
 
   [[nodiscard]] anomaly_report report_on(const isolation& wanted) const {
     anomaly_report report;
-    report.may_miss = history_.kind() == data_kind::registers || has_unordered_appends();
+    const bool hides_order = history_.kind() == data_kind::lists && has_unordered_appends();
+    report.may_miss = hides_order || is_undecided(wanted);
+    report.may_miss_levels =
+        hides_order || std::ranges::any_of(isolation_levels, [this](const isolation& level) {
+          return is_undecided(level);
+        });
     for (const isolation& level : isolation_levels)
       if (wanted.implies(level)) add_anomalies(level, report.anomalies);
+    if (search_ && result_of_search(wanted) == search_result::refuted)
+      report.anomalies.push_back(search_->explain(wanted));
     if (!report.anomalies.empty()) report.answer = verdict::invalid;
     add_notes(wanted, report.notes);
     if (found_.reads.empty() && report.answer == verdict::valid) {
@@ -73,12 +93,31 @@ class isolation_checker {
         cyclic_, [&](const isolation& c) { return c != level && level.implies(c); });
   }
 
-  [[nodiscard]] bool holds(const isolation& level) const {
+  // Whether the level forbids nothing that the history shows by itself.
+  [[nodiscard]] bool fits_graph(const isolation& level) const {
     for (std::size_t i = 0; i < found_.by_family.size(); ++i) {
       if (i <= static_cast<std::size_t>(level.family) && !found_.by_family.at(i).anomalies.empty())
         return false;
     }
     return has_order(history_, level.order) && std::ranges::count(cyclic_, level) == 0;
+  }
+
+  // Below snapshot isolation, any order that follows the edges will do for the blind writes.
+  [[nodiscard]] bool needs_search(const isolation& level) const {
+    return level.family >= isolation_family::snapshot && fits_graph(level);
+  }
+
+  [[nodiscard]] std::optional<search_result> result_of_search(const isolation& level) const {
+    if (!search_ || !needs_search(level)) return std::nullopt;
+    return search_->result_at(level);
+  }
+
+  [[nodiscard]] bool is_undecided(const isolation& level) const {
+    return result_of_search(level) == search_result::undecided;
+  }
+
+  [[nodiscard]] bool holds(const isolation& level) const {
+    return fits_graph(level) && result_of_search(level) != search_result::refuted;
   }
 
   [[nodiscard]] std::vector<std::string> strongest() const {
@@ -121,14 +160,11 @@ class isolation_checker {
           unread,
           writes,
           " appends were never read, so their order is unknown. A last read of each key shows it.");
-    } else {
-      const auto updates = static_cast<std::size_t>(
-          std::ranges::count(found_.reads, true, &external_read::writes_key));
-      note(
-          writes - std::min(writes, updates),
-          writes,
-          " writes are blind: their transactions did not read the key first. That can hide "
-          "anomalies.");
+    } else if (search_ && is_undecided(wanted)) {
+      notes.push_back(
+          cat("The search for an order of the blind writes reached its limit, with ",
+              search_->open_choices_at(wanted),
+              " choices still open. That can hide anomalies. Allow it more with --time-limit."));
     }
     const auto& all = history_.transactions();
     if (wanted.order == order_basis::real_time) {
@@ -146,21 +182,24 @@ class isolation_checker {
 
   const transaction_history& history_;
   const checked_reads found_;
-  const dependency_graph graph_;
-  std::vector<isolation> cyclic_;  // the levels whose graph has a cycle
+  dependency_graph graph_;              // only the edges that are on cycles
+  std::vector<isolation> cyclic_;       // the levels whose graph has a cycle
+  std::optional<level_search> search_;  // for registers, if a level needs it
 };
 
 }  // namespace
 
 absl::StatusOr<anomaly_report> check_isolation(
-    const transaction_history& h, const isolation& level) {
+    const transaction_history& h, const isolation& level, const std::function<bool()>& may_go_on) {
   anomaly_report report;
   if (std::ranges::none_of(h.transactions(), &transaction::has_committed)) {
     report.doubt("No operation succeeded, so there is nothing to judge.");
   } else if (!has_order(h, level.order)) {
     return lack_of_order(level);
   } else {
-    report = isolation_checker{h}.report_on(level);
+    isolation_checker checker{h};
+    checker.extend_search(level, may_go_on);
+    report = checker.report_on(level);
   }
   report.operations = h.transactions().size();
   return report;

@@ -34,7 +34,7 @@ bool completes_step(const value& asked, const value& told) {
   if (kind == step_kind::malformed || kind != kind_of_step(told)) return false;
   const std::vector<value>& before = *asked.items();
   const std::vector<value>& after = *told.items();
-  return after.size() == 3 && before[1] == after[1]
+  return before[1] == after[1]
          && (kind == step_kind::read || before[2].is_nil() || before[2] == after[2]);
 }
 
@@ -75,6 +75,27 @@ absl::Status check_steps(const operation& op, data_kind kind) {
           ". Repeat its steps, each read with its result."));
 }
 
+// A call without a return and a return without a call that write the same value are most likely
+// one transaction.
+absl::Status check_halves(const transaction_history& h, txn_number one, txn_number other) {
+  if (!h.transactions()[one].has_call) std::swap(one, other);
+  const transaction& called = h.transactions()[one];
+  const transaction& returned = h.transactions()[other];
+  if (!called.has_call || called.return_line != 0 || returned.has_call) return absl::OkStatus();
+  if (called.known != certainty::unknown) return absl::OkStatus();
+  const auto process_of = [&h](const transaction& t) {
+    return t.session == no_number ? "no process" : "the process " + brief(h.processes()[t.session]);
+  };
+  return absl::InvalidArgumentError(
+      cat("a call has ",
+          process_of(called),
+          ", but its return in line ",
+          returned.return_line,
+          " has ",
+          process_of(returned),
+          ". Write the same :process at the call and at the return."));
+}
+
 }  // namespace
 
 std::size_t transaction_history::pair_hash::operator()(const std::pair<value, value>& both) const {
@@ -107,11 +128,13 @@ absl::Status transaction_history::add(std::size_t number, const operation& op) {
   const std::vector<value>* const steps = (added.has_committed() ? op.result : op.argument).items();
   if (steps == nullptr) return absl::OkStatus();
   const auto t = static_cast<txn_number>(number);
+  const value nothing;
   for (const value& step : *steps) {
     const bool is_read = kind_of_step(step) == step_kind::read;
     if (is_read && !added.has_committed()) continue;
     const key_number key = key_named(object, (*step.items())[1]);
-    const value& content = step.items()->back();
+    // Elle may leave out the result nil.
+    const value& content = step.items()->size() == 3 ? step.items()->back() : nothing;
     if (absl::Status s = is_read ? add_read(t, key, content) : add_write(t, key, content); !s.ok())
       return s;
     ++added.step_count;
@@ -145,6 +168,9 @@ version_number transaction_history::version_of(key_number key, const value& cont
 absl::Status transaction_history::add_write(txn_number t, key_number key, const value& content) {
   const version_number written = version_of(key, content);
   key_version& fresh = versions_[written];
+  if (fresh.writer != no_number) {
+    if (absl::Status s = check_halves(*this, fresh.writer, t); !s.ok()) return s;
+  }
   if (fresh.writer != no_number || is_initial(written)) {
     const std::size_t line = is_initial(written) ? 0 : transactions_[fresh.writer].call_line;
     return absl::InvalidArgumentError(

@@ -68,7 +68,9 @@ struct transaction {
   std::int64_t return_time_ns = operation::no_time;
 
   [[nodiscard]] bool has_committed() const { return known == certainty::ok; }
-  [[nodiscard]] bool has_real_time() const { return has_call && has_committed(); }
+  /// A transaction may be known to have committed although it never returned.
+  [[nodiscard]] bool has_returned() const { return has_committed() && ret != operation::never; }
+  [[nodiscard]] bool has_real_time() const { return has_call && has_returned(); }
 };
 
 class transaction_history {

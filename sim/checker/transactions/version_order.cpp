@@ -93,7 +93,7 @@ class register_order {
       const auto last = last_uses.find({by.session, key_of(use)});
       if (last != last_uses.end() && last->second.by != use.by)
         add(last->second.version, use, order_basis::process);
-      if (by.has_committed()) last_uses[{by.session, key_of(use)}] = use;
+      if (by.has_returned()) last_uses[{by.session, key_of(use)}] = use;
     }
   }
 

@@ -83,7 +83,9 @@ void judge_read(
       return anomaly{{}, {cat("The ", describe(p.at(i)), " ", what(), ".")}, {{p.numbers[i]}}};
     });
   };
-  if (seen.accounts != due.accounts) {
+  if (seen.accounts.empty() && due.accounts.empty()) {
+    add("wrong-accounts", [] { return "shows no account, although the bank had some"; });
+  } else if (seen.accounts != due.accounts) {
     add("wrong-accounts", [&] {
       return "does not show the accounts " + brief_text(absl::StrJoin(due.accounts, ", "));
     });
@@ -111,6 +113,10 @@ bool is_start_of_bank(const value& initial) {
 absl::Status check_bank(const part& p, const bank_rules& rules, anomaly_report& report) {
   tally<std::set<std::string>> accounts;
   tally<absl::int128> totals;
+  const value initial = rules.initial.value_or(value{});
+  const std::optional<bank_state> start = bank_in(initial);
+  bool has_accounts = start ? !start->accounts.empty() : !initial.is_nil() && initial != value{0};
+  bool has_read = false;
   for (std::size_t i = 0; i < p.size(); ++i) {
     const operation& op = p.at(i);
     if (op.f != "read" && op.f != "transfer")
@@ -118,22 +124,24 @@ absl::Status check_bank(const part& p, const bank_rules& rules, anomaly_report& 
     const bool confirms = op.f == "read" || only_confirms(op) || op.result == value{true};
     if (absl::Status s = check_result(op, confirms, "its argument, or nil"); !s.ok())
       return at_operation(op, s);
+    has_accounts = has_accounts || (op.f == "transfer" && op.known == certainty::ok);
     if (!is_read_of_bank(op)) continue;
     std::optional<bank_state> seen = bank_in(op.result);
     if (!seen)
       return at_operation(op, check_result(op, false, "a map from accounts to whole numbers"));
+    has_read = true;
+    if (seen->accounts.empty()) continue;
+    has_accounts = true;
     totals.add(seen->total);
     accounts.add(seen->accounts);
   }
-  if (accounts.most_common().empty()) {
-    report.doubt("No read succeeded, or most show no account. So there is nothing to judge.");
+  if (!has_read || !has_accounts) {
+    report.doubt("No read succeeded, or no call shows an account. So there is nothing to judge.");
     return absl::OkStatus();
   }
-  const value initial = rules.initial.value_or(value{});
-  bank_state due =
-      bank_in(initial).value_or(bank_state{accounts.most_common(), totals.most_common(), {}, {}});
+  bank_state due = start.value_or(bank_state{accounts.most_common(), totals.most_common(), {}, {}});
   if (const auto* total = initial.as<std::int64_t>()) due.total = *total;
-  if (!rules.initial) {
+  if (!rules.initial && !due.accounts.empty()) {
     report.notes.push_back(
         cat("No initial total was given. Most reads show ", text_of_total(due.total), "."));
   }

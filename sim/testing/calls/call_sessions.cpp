@@ -42,7 +42,8 @@ bool was_open(const sim::recorded_session& s, sim::sim_time at) {
 // Whether the call was one command, which reached its machine and was refused there.
 bool was_refused_by_machine(const sim::call_bar& own, const handle_calls& all) {
   const auto first = std::ranges::lower_bound(all, own.began(), {}, &sim::recorded_call::called);
-  const auto end = std::ranges::upper_bound(all, own.ended(), {}, &sim::recorded_call::called);
+  // The client may make its next call at the very time at which this one ends.
+  const auto end = std::ranges::lower_bound(all, own.ended(), {}, &sim::recorded_call::called);
   return end - first == 1 && (*first)->was_applied && (*first)->outcome == certainty::not_done
          && (*first)->returned_at <= own.ended();
 }

@@ -3,18 +3,22 @@ atomix_test(
   checker_test
   SOURCES formats/bad_input_test.cpp
           brute_force.cpp
+          changed_result_test.cpp
           formats/dialects_test.cpp
           formats/edn_test.cpp
           explanation_test.cpp
+          history_text.cpp
           long_history_test.cpp
           models/machine_history_test.cpp
           models/model_test.cpp
+          plain_objects.cpp
           properties_test.cpp
           random_history.cpp
           formats/read_history_test.cpp
           formats/streaming_test.cpp
           transactions/all_orders_test.cpp
           transactions/anomalies_test.cpp
+          transactions/blind_writes_test.cpp
           workloads_test.cpp
   DEPENDS atomix_checker rapidcheck_gtest
   LABELS sim)

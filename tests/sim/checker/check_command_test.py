@@ -171,7 +171,50 @@ class Check(unittest.TestCase):
         code, said = check(history, "rw-register", "--isolation", "snapshot-isolation", "-o", "json")
         self.assertEqual((code, json.loads(said)["anomalies"][0]["name"]), (INVALID, "G-nonadjacent"))
         code, said = check(history, "rw-register", "--isolation", "READ COMMITTED")
-        self.assertEqual((code, "no anomaly found" in said), (VALID, True), said)
+        self.assertEqual((code, "valid (4 transactions" in said), (VALID, True), said)
+
+    def test_times_and_indexes_that_contradict_the_lines_get_a_warning(self):
+        for field in ("time", "index"):
+            lines = (WRITE + call(1, "read", "nil", 1)).splitlines()
+            numbered = lambda numbers: "".join(f"{line[:-1]}, :{field} {n}}}\n" for line, n in zip(lines, numbers))
+            code, said = check(numbered((1, 2, 3, 4)), "register")
+            self.assertEqual((code, "warning" in said), (VALID, False), said)
+            code, said = check(numbered((3, 4, 1, 2)), "register", "-o", "json")
+            self.assertEqual(code, VALID, said)
+            self.assertIn(f"line 3: the :{field} is lower than that of an event before it, in line 2", json.loads(said.splitlines()[0])["warnings"][0])
+
+    def test_a_console_log_loses_no_event(self):
+        log = "INFO a b - {0}\t:invoke\t:write\t1\nINFO a b - {0}\t{1}\t1\n1\t:invoke\t:read\tnil\n1\t:ok\t:read\tnil\n"
+        for process in ("0", ":p1", "worker-3", '"c1"'):
+            self.assertEqual(check(log.format(process, ":ok\t:write") + "WARN expected :ok :read\n", "register")[0], INVALID, process)
+        for mistake in (":okay\t:write", ":OK\t:write", "ok\t:write", ":ok\twrite"):
+            code, said = check(log.format(0, mistake), "register")
+            self.assertEqual((code, "line 2: process 0 has" in said), (BAD_ARGUMENTS, True), said)
+
+    def test_noise_in_a_console_log_changes_no_verdict(self):
+        lines = [f"0 :{kind} :write {n}" for n in (1, 2) for kind in ("invoke", "ok")] + ["1 :invoke :read nil", "1 :ok :read 1"]
+        code, said = check("\n".join(["INFO app.client :invoke :write 1", *lines]), "register")
+        self.assertEqual((code, "line 1: this line was skipped" in said), (INVALID, True), said)
+        coloured = "".join(f"\x1b[1;32m{line}\x1b[0m\n" for line in lines[2:4] + ["1 :invoke :read nil", "1 :ok :read 2"])
+        self.assertEqual(check(coloured, "register")[0], VALID)
+        code, said = check("c0 :invoke :write 1\nc0 :ok :write 1\nc0 :invok :read nil\nc0 :ok :read 2\n", "register")
+        self.assertEqual((code, "line 4: process c0 returns" in said), (BAD_ARGUMENTS, True), said)
+
+    def test_a_comment_above_json_is_named(self):
+        for comment in ("// of a test", "# of a test", "/* of a test */"):
+            code, said = check(comment + '\n{"process": 0, "type": "invoke", "f": "read", "value": null}\n', "register")
+            self.assertEqual((code, "line 1" in said and "JSON has no comments" in said), (BAD_ARGUMENTS, True), said)
+
+    def test_a_command_of_a_machine_is_judged_by_nil_and_by_its_argument(self):
+        offered, written = call(0, "offer", '"a"', '"a"'), call(0, "set", '"a"', ":ok")
+        for model, start, f, argument, wrong in (("machine:queue", offered, "poll", "nil", "nil"), ("machine:value", written, "get-and-set", '"b"', '"b"')):
+            for right in ('"a"', '{:value "a"}'):
+                self.assertEqual(check(start + call(0, f, argument, right), model, *STRICT)[0], VALID, right)
+            code, said = check(start + call(0, f, argument, wrong), model, *STRICT)
+            self.assertEqual(code, INVALID, said)
+            self.assertRegex(said, f"(returned|with its result) {wrong}")
+            code, said = check(start + call(0, f, argument, wrong), model)
+            self.assertEqual((code, "It is invalid with --nil observed" in said), (VALID, True), said)
 
     def test_a_level_is_only_for_transactions(self):
         self.assertEqual(check(WRITE, "register", "--isolation", "serializable")[0], BAD_ARGUMENTS)

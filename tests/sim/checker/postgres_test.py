@@ -25,6 +25,7 @@ AS_USER = ["setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"] 
 SEED, CLIENTS, TRANSACTIONS = 1, 8, 2000
 KEYS_IN_USE, TRANSACTIONS_PER_KEY = 8, 10
 APPEND = "INSERT INTO lists VALUES (%s, %s) ON CONFLICT (key) DO UPDATE SET elements = lists.elements || excluded.elements"
+WRITE = "INSERT INTO registers VALUES (%s, %s) ON CONFLICT (key) DO UPDATE SET content = excluded.content"
 
 
 class Postgres(unittest.TestCase):
@@ -54,16 +55,24 @@ class Postgres(unittest.TestCase):
         try:
             with connection, connection.cursor() as sql:
                 for f, key, element in steps:
-                    if f == "append":
-                        sql.execute(APPEND, (key, [element]))
+                    if f == "r":
+                        sql.execute(self.read, (key,))
                     else:
-                        sql.execute("SELECT elements FROM lists WHERE key = %s", (key,))
-                    results.append([f, key, element if f == "append" else (sql.fetchone() or [[]])[0]])
+                        sql.execute(*((APPEND, (key, [element])) if f == "append" else (WRITE, (key, element))))
+                    results.append([f, key, (sql.fetchone() or [None])[0] if f == "r" else element])
                     yield True
         except (psycopg2.extensions.TransactionRollbackError, psycopg2.errors.LockNotAvailable):
             self.events.append({"process": process, "type": "fail", "value": steps})
         else:
             self.events.append({"process": process, "type": "ok", "value": results})
+
+    def draw_steps(self, chance, key, fresh):
+        """Half of the writes of registers are blind."""
+        if chance.random() >= 0.5:
+            return [["r", key, None]]
+        if self.model == "list-append":
+            return [["append", key, fresh]]
+        return [["w", key, fresh]] if chance.random() < 0.5 else [["r", key, None], ["w", key, fresh]]
 
     def client(self, level, process, numbers):
         chance = random.Random(process)
@@ -71,15 +80,17 @@ class Postgres(unittest.TestCase):
             while (number := next(numbers)) < TRANSACTIONS:
                 keys = chance.choices(range(KEYS_IN_USE), k=chance.randint(2, 4))
                 keys = [key + number // TRANSACTIONS_PER_KEY for key in keys]
-                steps = [["append", key, 10 * number + i] if chance.random() < 0.5 else ["r", key, None] for i, key in enumerate(keys)]
+                steps = [step for i, key in enumerate(keys) for step in self.draw_steps(chance, key, 10 * number + i)]
                 yield from self.transact(connection, process, steps)
                 yield True
 
-    def record(self, level):
-        self.events = []
+    def record(self, level, model="list-append"):
+        self.events, self.model = [], model
+        self.read = "SELECT elements FROM lists WHERE key = %s" if model == "list-append" else "SELECT content FROM registers WHERE key = %s"
         with self.connect(level) as connection:
             with connection, connection.cursor() as sql:
                 sql.execute("DROP TABLE IF EXISTS lists; CREATE TABLE lists (key int PRIMARY KEY, elements int[])")
+                sql.execute("DROP TABLE IF EXISTS registers; CREATE TABLE registers (key int PRIMARY KEY, content int)")
             numbers, chance = itertools.count(), random.Random(SEED)
             clients = [self.client(level, process, numbers) for process in range(CLIENTS)]
             while clients:
@@ -90,10 +101,12 @@ class Postgres(unittest.TestCase):
         self.assertGreater(sum(event["type"] == "ok" for event in self.events), TRANSACTIONS // 10)
 
     def anomalies(self, isolation):
-        done = subprocess.run([PROGRAM, "check", "-", "--model", "list-append", "--isolation", isolation, "-o", "json"],
+        done = subprocess.run([PROGRAM, "check", "-", "--model", self.model, "--isolation", isolation, "-o", "json"],
                               input=json.dumps(self.events), capture_output=True, text=True, check=False, timeout=60)
         self.assertIn(done.returncode, (0, 1), done.stdout + done.stderr)
-        return {anomaly["name"] for anomaly in json.loads(done.stdout)["anomalies"]}
+        report = json.loads(done.stdout)
+        self.assertTrue(report["exact"], done.stdout)
+        return {anomaly["name"] for anomaly in report["anomalies"]}
 
     def test_read_committed(self):
         self.record("READ COMMITTED")
@@ -103,6 +116,11 @@ class Postgres(unittest.TestCase):
     def test_repeatable_read(self):
         self.record("REPEATABLE READ")
         self.assertEqual(self.anomalies("snapshot-isolation"), set())
+        self.assertEqual(self.anomalies("serializable"), {"G2-item"})
+
+    def test_registers_with_blind_writes(self):
+        self.record("REPEATABLE READ", "rw-register")
+        self.assertEqual(self.anomalies("strong-snapshot-isolation"), set())
         self.assertEqual(self.anomalies("serializable"), {"G2-item"})
 
     def test_serializable(self):

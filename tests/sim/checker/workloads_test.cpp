@@ -30,6 +30,14 @@ TEST(sequential, processes_may_lag_but_never_go_back) {
       finding_of("sequential", writes + change(1, "write", "1")), HasSubstr("a second time"));
 }
 
+TEST(sequential, a_lost_cas_whose_value_was_seen_has_read_what_it_expected) {
+  const std::string first = change(0, "cas", "[0 1]");
+  const std::string lost = change(1, "cas", "[0 2]", "info") + change(2, "cas", "[2 3]", "info");
+  EXPECT_EQ(finding_of("sequential", first + lost, "0"), "valid");
+  EXPECT_EQ(finding_of("sequential", lost + read(1, "0") + read(1, "3"), "0"), "valid");
+  EXPECT_THAT(finding_of("sequential", first + lost + read(3, "3"), "0"), HasSubstr("lost-update"));
+}
+
 TEST(sequential, keys_are_judged_together) {
   const auto of_key = [](int process, const char* f, const char* key, const char* content) {
     std::string text;
@@ -82,6 +90,14 @@ TEST(bank, each_read_shows_all_accounts_and_the_total) {
   EXPECT_EQ(finding_of("bank:overdraft", start + read(1, "{0 -1, 1 11}")), "valid");
   EXPECT_THAT(finding_of("bank", start + read(1, R"({0 "3", 1 "7"})")), HasSubstr("whole numbers"));
   EXPECT_EQ(finding_of("bank", change(0, "transfer", "{:from 0 :to 1 :amount 2}")), "unknown");
+}
+
+TEST(bank, may_not_lose_all_accounts) {
+  const std::string empty = read(1, "{}") + read(1, "{}");
+  EXPECT_EQ(finding_of("bank", read(0, "{0 5, 1 5}") + empty), "wrong-accounts");
+  EXPECT_EQ(finding_of("bank", change(0, "transfer", "[0 1 2]") + empty), "wrong-accounts");
+  EXPECT_EQ(finding_of("bank", empty, "10"), "wrong-accounts");
+  EXPECT_EQ(finding_of("bank", empty, "{0 5, 1 5}"), "wrong-accounts");
 }
 
 TEST(unique_ids, an_id_is_given_once) {

@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "tests/sim/testing/failures.hpp"
+#include <google/protobuf/struct.pb.h>
 
 namespace bank::specified_by_test {
 namespace {
@@ -120,6 +121,40 @@ TEST(specified_by, a_specification_without_its_machine_is_refused) {
   EXPECT_THAT(r.text(), HasSubstr("has no machine"));
 }
 
+/// Its replies and events have a Protobuf `map`, whose entries have no order in memory.
+class price_list {
+ public:
+  static constexpr std::string_view type_name = machine::type_name;
+  using commands = op_list<proto::Deposit>;
+  using queries = op_list<proto::Total>;
+  using events = op_list<google::protobuf::Struct>;
+
+  void apply(commit_context& c, const proto::Deposit& /*op*/) {
+    ++price_;
+    c.publish(c.session(), encode_op<events>(prices()));
+    c.reply(prices());
+  }
+  void query(query_context& c, const proto::Total& /*op*/) const { c.reply(prices()); }
+  auto state() { return std::tie(price_); }
+
+ private:
+  [[nodiscard]] google::protobuf::Struct prices() const {
+    google::protobuf::Struct all;
+    for (int day = 1; day <= 7; ++day)
+      (*all.mutable_fields())[std::to_string(day)].set_string_value(std::to_string(price_));
+    return all;
+  }
+
+  std::uint64_t price_ = 0;
+};
+
+TEST(specified_by, replies_and_events_may_have_maps) {
+  const auto r = simulated::check(
+      simulated::linearizability_of<price_list>(simulated::specified_by<price_list>{}),
+      without_shrinking());
+  EXPECT_TRUE(r.ok()) << r;
+}
+
 TEST(linearizability_of, a_handle_that_drops_a_field_is_found) {
   const auto drops = [](handle& h, const proto::Deposit& op) {
     return h.deposit(op.account(), 0);
@@ -150,6 +185,25 @@ simulated::result with_model() {
             .template linearizable_as<desk<mistake::none>>("desk/*");
       },
       without_shrinking());
+}
+
+simulated::task<> take_and_call_again(simulated::client& c) {
+  const std::string name = "desk/" + std::to_string(c.chance().next());
+  auto call =
+      c.call(name, "deposit", atomix::checker::parse_value(R"({:account "a" :cents 1})").value());
+  call.ended((co_await c.get<handle>(name).deposit("a", 1)).status(), 0);
+  static_cast<void>(co_await c.get<handle>(name).total());
+}
+
+TEST(linearizable_as, sees_a_refusal_that_the_next_call_follows_at_once) {
+  const auto desks = [] {
+    return simulated::experiment{}
+        .machine<desk<mistake::refuses_as_invalid>>()
+        .program("take", take_and_call_again)
+        .linearizable_as<desk<mistake::none>>("desk/*");
+  };
+  EXPECT_THAT(
+      simulated::check(desks, without_shrinking()).text(), HasSubstr("linearizability of desk"));
 }
 
 TEST(linearizable_as, sees_the_ends_of_sessions_and_refusals) {

@@ -4,6 +4,7 @@
 #include "sim/checker/check.hpp"
 #include "sim/checker/formats/edn.hpp"
 #include "sim/checker/models/machine_words.hpp"
+#include "sim/checker/models/stand_ins.hpp"
 
 #include "resources/election/machine.hpp"
 #include "resources/lock/machine.hpp"
@@ -20,6 +21,8 @@
 #include <vector>
 
 #include "tests/sim/checker/brute_force.hpp"
+#include <google/protobuf/descriptor.pb.h>
+#include <google/protobuf/struct.pb.h>
 
 namespace atomix::checker::machine_history_test {
 namespace {
@@ -228,6 +231,28 @@ RC_GTEST_PROP(MachineHistory, AgreesWithTryingAllOrdersIfAnAnswerIsWrong, ()) {
   RC_TAG(std::string(expected ? "valid" : "invalid"));
   if ((report->answer == verdict::valid) != expected)
     RC_FAIL(name + ": " + report->explanation() + "\n" + text_of(h));
+}
+
+bool is_shown_by(const char* recorded, const value& reply) {
+  stand_ins known;
+  return shows(parse_value(recorded).value(), reply, known);
+}
+
+TEST(machine_words, show_the_numbers_of_a_list) {
+  google::protobuf::SourceCodeInfo::Location reply;
+  reply.add_path(7);
+  reply.add_path(5);
+  EXPECT_TRUE(is_shown_by("[7 5]", first_of(reply)));
+  EXPECT_FALSE(is_shown_by("[0 1]", first_of(reply)));
+}
+
+TEST(machine_words, show_all_entries_of_a_map) {
+  google::protobuf::Struct reply;
+  (*reply.mutable_fields())["a"].set_bool_value(true);
+  (*reply.mutable_fields())["b"].set_bool_value(false);
+  EXPECT_TRUE(is_shown_by(R"({"a" {:bool-value true}, "b" {:bool-value false}})", value_of(reply)));
+  EXPECT_FALSE(is_shown_by(R"({"a" {:bool-value true}, "b" {:bool-value true}})", value_of(reply)));
+  EXPECT_FALSE(is_shown_by(R"({"a" {:bool-value true}})", value_of(reply)));
 }
 
 TEST(machine_words, name_the_choices_of_an_operation) {

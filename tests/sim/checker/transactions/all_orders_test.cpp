@@ -76,6 +76,8 @@ class careless_database {
       operation& op = all[order[place]];
       if (op.known == certainty::ok) op.result = results_in(seen, op, has_lists_);
     }
+    // Lists need a last read for an exact verdict. For registers, it is one more case.
+    if (!has_lists_ && below(2) == 0) return calls_.take();
     const std::size_t last = begin(99, {step("r", 0, {}), step("r", 1, {})});
     calls_.end(last, certainty::ok, results_in(states.back(), all[last], has_lists_));
     return calls_.take();
@@ -109,7 +111,7 @@ class careless_database {
   void draw_calls() {
     std::array<std::size_t, 3> processes{0, 1, 2};
     std::map<std::size_t, std::size_t> open;  // by client
-    for (std::size_t left = 2 + below(4); left > 0 || !open.empty();) {
+    for (std::size_t left = 2 + below(has_lists_ ? 4 : 5); left > 0 || !open.empty();) {
       const std::size_t client = below(processes.size());
       if (const auto call = open.extract(client)) {
         const std::size_t fate = below(10);
@@ -128,7 +130,7 @@ class careless_database {
   std::size_t written_ = 0;
 };
 
-/// The definitions of serializability and of snapshot isolation, tried on every order of commits.
+/// The definitions of the levels, tried on every order of commits.
 class all_orders {
  public:
   all_orders(const history& h, bool has_lists, isolation level)
@@ -166,7 +168,22 @@ class all_orders {
     return false;
   }
 
+  // Each read of a register sees its own write, or else any state that was committed before.
+  [[nodiscard]] bool reads_committed(const operation& next) const {
+    std::vector<std::vector<value>> views;
+    for (const database& state : states_)
+      views.push_back(*results_in(state, next, has_lists_).items());
+    for (std::size_t i = 0; i < views.front().size(); ++i) {
+      const value& told = next.result.items()->at(i);
+      if (std::ranges::none_of(views, [&](const auto& view) { return view[i] == told; }))
+        return false;
+    }
+    return true;
+  }
+
   [[nodiscard]] bool can_commit(const operation& next) const {
+    if (level_.family == isolation_family::read_committed)
+      return next.known != certainty::ok || reads_committed(next);
     for (const operation& other : all_)
       if (must_see(next, other) && std::ranges::count(order_, &other) == 0) return false;
     for (std::size_t snapshot = order_.size();; --snapshot) {
@@ -197,29 +214,39 @@ std::string text_of(const history& h) {
 }
 
 struct outcomes {
-  std::size_t wrong = 0;  // the pairs of a history and a level that have no order
-  std::size_t found = 0;
+  std::size_t wrong = 0;     // the pairs of a history and a level that have no order
+  std::size_t inferred = 0;  // those of them that only the search for an order of writes finds
   std::size_t right = 0;
   std::map<std::string, std::size_t> anomalies;
 };
+
+bool is_inferred(const anomaly& found) {
+  return std::ranges::any_of(found.sentences, [](const std::string& sentence) {
+    return sentence.find("would overwrite") != std::string::npos;
+  });
+}
 
 void compare(bool has_lists, outcomes& sums) {
   for (unsigned seed = 0; seed < 10'000; ++seed) {
     const history h = careless_database{seed, has_lists}.draw();
     for (const isolation& level : isolation_levels) {
-      if (level.family < isolation_family::snapshot) continue;
+      using enum isolation_family;
+      if (level.family < (has_lists ? snapshot : read_committed)) continue;
       const auto report =
           workload::make(has_lists ? "list-append" : "rw-register", level.name())->check(h);
+      if (std::ranges::count(h.operations, certainty::ok, &operation::known) == 0) continue;
       ASSERT_TRUE(report.ok()) << report.status();
+      ASSERT_TRUE(has_lists || !report->may_miss) << text_of(h);
       const bool has_order = all_orders{h, has_lists, level}.can_go_on();
       const bool is_found = report->answer == verdict::invalid;
-      ASSERT_TRUE(has_order ? !is_found : is_found || !has_lists)
+      ASSERT_NE(has_order, is_found)
           << "seed " << seed << " is " << (has_order ? "" : "not ") << level.name() << "\n"
           << text_of(h);
       ++(has_order ? sums.right : sums.wrong);
-      sums.found += is_found ? 1 : 0;
-      for (const anomaly& each : report->anomalies)
+      for (const anomaly& each : report->anomalies) {
         ++sums.anomalies[each.name];
+        sums.inferred += is_inferred(each) ? 1U : 0U;
+      }
     }
   }
 }
@@ -234,11 +261,12 @@ TEST(all_orders, lists_with_a_last_read_get_the_same_verdicts) {
     EXPECT_GT(sums.anomalies[name], 0U) << name;
 }
 
-TEST(all_orders, registers_raise_no_false_alarm_and_most_anomalies_are_found) {
+TEST(all_orders, registers_get_the_same_verdicts) {
   outcomes sums;
   compare(false, sums);
   EXPECT_GT(sums.right, 10'000U);
-  EXPECT_GT(sums.found, sums.wrong / 10 * 9);
+  EXPECT_GT(sums.wrong, 10'000U);
+  EXPECT_GT(sums.inferred, 500U);
 }
 
 }  // namespace

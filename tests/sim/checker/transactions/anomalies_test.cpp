@@ -130,9 +130,22 @@ TEST(anomalies, writes_of_a_register_are_ordered_by_sessions_and_by_time) {
       finding_of("rw-register:strong-session-serializable", overwritten(0)), "G-single-process");
   EXPECT_EQ(finding_of("rw-register:strong-session-serializable", overwritten(1)), "valid");
   EXPECT_EQ(finding_of("rw-register", overwritten(1)), "G-single-realtime");
+  EXPECT_FALSE(report_of("rw-register", overwritten(1))->may_miss);
+}
+
+TEST(anomalies, a_read_without_a_result_has_seen_nothing) {
+  const std::string skew = txn(0, "[:r :x] [:append :y 1]") + txn(1, "[:r :y] [:append :x 2]");
+  EXPECT_EQ(finding_of("list-append:serializable", skew), "G2-item");
+  const std::string stale = txn(0, "[:w :x 1]") + txn(1, "[:r :x]");
+  EXPECT_EQ(finding_of("rw-register:serializable", stale), "valid");
+  EXPECT_EQ(finding_of("rw-register", stale), "G-single-realtime");
+}
+
+TEST(anomalies, a_return_without_the_process_of_its_call_is_named) {
+  const std::string call = event_line(0, "invoke", "txn", "[[:append :x 1]]");
   EXPECT_THAT(
-      report_of("rw-register", overwritten(1))->notes,
-      ElementsAre(HasSubstr("2 of 2 writes are blind")));
+      finding_of("list-append", call + "{:process nil :type :ok :value [[:append :x 1]]}"),
+      HasSubstr("a call has the process 0, but its return in line 2 has no process"));
 }
 
 TEST(anomalies, an_initial_value_is_no_lost_update) {
