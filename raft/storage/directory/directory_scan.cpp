@@ -31,6 +31,13 @@ absl::Status take_newest(absl::StatusOr<snapshot_facts> facts, found_snapshots& 
   return absl::OkStatus();
 }
 
+/// The mark is now the only sign of the loss. If a power cut took it back, the next start would use
+/// the rest of the log, with an old vote. Errors are ignored: the caller reports the damage anyway.
+void keep_end_mark(file_system& files, const std::string& directory) {
+  const auto mark = files.open(absl::StrCat(directory, "/", end_mark_name), open_mode::existing);
+  if (mark.ok() && (*mark)->sync().ok()) files.sync_directory(directory).IgnoreError();
+}
+
 absl::Status end_is_lost(
     const std::string& directory, const scanned_log& log, std::uint64_t written) {
   return damaged(
@@ -80,7 +87,10 @@ absl::StatusOr<scanned_directory> scan_directory(
   const std::uint64_t written = has_mark ? read_end_mark(files, directory, owner.uuid) : 0;
   auto log = scan_log(
       files, directory, owner.uuid, {owner.first, *last, snapshots->newest, snapshots->older.id});
-  if (log.ok() && log->next_batch <= written) log = end_is_lost(directory, *log, written);
+  if (log.ok() && log->next_batch <= written) {
+    keep_end_mark(files, directory);
+    log = end_is_lost(directory, *log, written);
+  }
   if (!log.ok()) {
     // Also report damaged snapshots, which may be why the log is unusable.
     snapshots->damaged.emplace_back(log.status().message());

@@ -2,8 +2,8 @@
 /// \file The file `written` says how far the log has come. Without it, a log that has lost its end
 /// together with the seal would look like one that ended there.
 ///
-/// The file is overwritten in place and never synced. It names only durable batches, so an old or
-/// unreadable mark only proves less.
+/// The file is overwritten in place, and synced only when it shows a loss. It names only durable
+/// batches, so an old or unreadable mark only proves less.
 #pragma once
 
 #include "raft/storage/file_system.hpp"

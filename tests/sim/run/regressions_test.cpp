@@ -317,6 +317,13 @@ TEST(regression, a_close_that_waits_outlives_its_connection) {
   EXPECT_GT(clean_stored_run().probed[static_cast<std::size_t>(probe::session_close_begins)], 0U);
 }
 
+// A start had found the log truncated. A power cut then took back the mark that showed it.
+TEST(regression, a_lost_end_of_the_log_stays_known_after_a_power_cut) {
+  const run_report report = clean_run(stored_scenario());
+  EXPECT_EQ(report.mattered.at(fault_kind::lost_file), 1U);
+  EXPECT_GT(report.probed[static_cast<std::size_t>(probe::damaged_member_admitted)], 0U);
+}
+
 // The restarts of an upgrade fell into a time that counted as free of faults.
 TEST(regression, an_upgrade_is_no_quiet_time) {
   scenario s;
