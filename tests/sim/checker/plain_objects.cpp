@@ -86,7 +86,7 @@ result of_queue(plain_state& s, const operation& op) {
   if (s.items.empty()) return value{};
   auto place = std::ranges::find(s.items, op.result);
   if (IsOrdered || place == s.items.end()) place = s.items.begin();
-  const value taken = *place;
+  value taken = *place;
   s.items.erase(place);
   return taken;
 }

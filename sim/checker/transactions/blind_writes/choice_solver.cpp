@@ -119,31 +119,33 @@ choice_solver::clause_number choice_solver::propagate(literal falsified) {
 // Replaces the literals of the last level with their reasons, until only one is left. That one
 // comes first in the result.
 choice_solver::clause choice_solver::analyse(clause_number conflict) {
-  clause learnt{{0}, {}};
-  std::vector<literal> seen;
-  std::size_t open = 0;  // seen literals of the last level that are not replaced yet
+  analysis found;
   auto last = trail_.rbegin();
   for (clause_number next = conflict;; next = choice_of(*last++).reason) {
-    learnt.premises.push_back(next);
-    for (const literal l : clauses_[next].literals) {
-      choice& one = choice_of(l);
-      if (std::exchange(one.is_seen, true)) continue;
-      seen.push_back(l);
-      if (one.level == 0) {
-        learnt.premises.push_back(one.reason);
-      } else if (one.level == decisions_.size()) {
-        ++open;
-      } else {
-        learnt.literals.push_back(l);
-      }
-    }
+    resolve(found, next);
     last = std::find_if(last, trail_.rend(), [this](literal l) { return choice_of(l).is_seen; });
-    if (--open == 0) break;
+    if (--found.open == 0) break;
   }
-  learnt.literals[0] = *last ^ 1U;
-  for (const literal l : seen)
+  found.learnt.literals[0] = *last ^ 1U;
+  for (const literal l : found.seen)
     choice_of(l).is_seen = false;
-  return learnt;
+  return std::move(found.learnt);
+}
+
+void choice_solver::resolve(analysis& found, clause_number with) {
+  found.learnt.premises.push_back(with);
+  for (const literal l : clauses_[with].literals) {
+    choice& one = choice_of(l);
+    if (std::exchange(one.is_seen, true)) continue;
+    found.seen.push_back(l);
+    if (one.level == 0) {
+      found.learnt.premises.push_back(one.reason);
+    } else if (one.level == decisions_.size()) {
+      ++found.open;
+    } else {
+      found.learnt.literals.push_back(l);
+    }
+  }
 }
 
 void choice_solver::learn(clause learnt) {

@@ -58,6 +58,11 @@ class choice_solver {
     clause_number reason = no_clause;  // none: it was decided. At level 0: a clause of one literal
     bool is_seen = false;              // by the analysis of the present conflict
   };
+  struct analysis {
+    clause learnt{{0}, {}};  // its first literal is set last
+    std::vector<literal> seen;
+    std::size_t open = 0;  // seen literals of the last level that are not replaced yet
+  };
 
   [[nodiscard]] choice& choice_of(literal l) { return choices_[l / 2]; }
   [[nodiscard]] bool is_true(literal l) const { return choices_[l / 2].chosen == l; }
@@ -69,6 +74,7 @@ class choice_solver {
   [[nodiscard]] clause_number follow(literal chosen);
   [[nodiscard]] clause_number propagate(literal falsified);
   [[nodiscard]] clause analyse(clause_number conflict);
+  void resolve(analysis& found, clause_number with);
   void learn(clause learnt);
   void go_back_to(std::size_t level);
 

@@ -171,6 +171,7 @@ class all_orders {
   // Each read of a register sees its own write, or else any state that was committed before.
   [[nodiscard]] bool reads_committed(const operation& next) const {
     std::vector<std::vector<value>> views;
+    views.reserve(states_.size());
     for (const database& state : states_)
       views.push_back(*results_in(state, next, has_lists_).items());
     for (std::size_t i = 0; i < views.front().size(); ++i) {
@@ -226,28 +227,30 @@ bool is_inferred(const anomaly& found) {
   });
 }
 
+void compare_at(const isolation& level, const history& h, bool has_lists, outcomes& sums) {
+  const auto report =
+      workload::make(has_lists ? "list-append" : "rw-register", level.name())->check(h);
+  ASSERT_TRUE(report.ok()) << report.status();
+  ASSERT_TRUE(has_lists || !report->may_miss) << text_of(h);
+  const bool has_order = all_orders{h, has_lists, level}.can_go_on();
+  ASSERT_NE(has_order, report->answer == verdict::invalid)
+      << "this is " << (has_order ? "" : "not ") << level.name() << "\n"
+      << text_of(h);
+  ++(has_order ? sums.right : sums.wrong);
+  for (const anomaly& each : report->anomalies) {
+    ++sums.anomalies[each.name];
+    sums.inferred += is_inferred(each) ? 1U : 0U;
+  }
+}
+
 void compare(bool has_lists, outcomes& sums) {
-  for (unsigned seed = 0; seed < 10'000; ++seed) {
+  const auto weakest = has_lists ? isolation_family::snapshot : isolation_family::read_committed;
+  for (unsigned seed = 0, left = 10'000; left > 0 && !testing::Test::HasFailure(); ++seed) {
     const history h = careless_database{seed, has_lists}.draw();
-    for (const isolation& level : isolation_levels) {
-      using enum isolation_family;
-      if (level.family < (has_lists ? snapshot : read_committed)) continue;
-      const auto report =
-          workload::make(has_lists ? "list-append" : "rw-register", level.name())->check(h);
-      if (std::ranges::count(h.operations, certainty::ok, &operation::known) == 0) continue;
-      ASSERT_TRUE(report.ok()) << report.status();
-      ASSERT_TRUE(has_lists || !report->may_miss) << text_of(h);
-      const bool has_order = all_orders{h, has_lists, level}.can_go_on();
-      const bool is_found = report->answer == verdict::invalid;
-      ASSERT_NE(has_order, is_found)
-          << "seed " << seed << " is " << (has_order ? "" : "not ") << level.name() << "\n"
-          << text_of(h);
-      ++(has_order ? sums.right : sums.wrong);
-      for (const anomaly& each : report->anomalies) {
-        ++sums.anomalies[each.name];
-        sums.inferred += is_inferred(each) ? 1U : 0U;
-      }
-    }
+    if (std::ranges::count(h.operations, certainty::ok, &operation::known) == 0) continue;
+    --left;
+    for (const isolation& level : isolation_levels)
+      if (level.family >= weakest) compare_at(level, h, has_lists, sums);
   }
 }
 

@@ -9,6 +9,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <functional>
 #include <numeric>
 
 #include "tests/sim/checker/report_of.hpp"
@@ -160,14 +161,15 @@ class forbidden_combinations final : public choice_rules {
   std::vector<literal> assumed_;
 };
 
+// Bit `n` of `sides` is the side of choice `n`.
+bool all_hold(unsigned sides, const std::vector<literal>& literals) {
+  return std::ranges::all_of(
+      literals, [sides](literal l) { return (sides >> (l / 2)) % 2 == l % 2; });
+}
+
 bool can_avoid(const std::vector<std::vector<literal>>& forbidden) {
-  for (unsigned sides = 0; sides < 1U << forbidden_combinations::choices; ++sides) {
-    const auto holds = [sides](const std::vector<literal>& one) {
-      return std::ranges::all_of(
-          one, [sides](literal l) { return (sides >> (l / 2)) % 2 == l % 2; });
-    };
-    if (std::ranges::none_of(forbidden, holds)) return true;
-  }
+  for (unsigned sides = 0; sides < 1U << forbidden_combinations::choices; ++sides)
+    if (std::ranges::none_of(forbidden, std::bind_front(all_hold, sides))) return true;
   return false;
 }
 
