@@ -46,6 +46,13 @@ bool may_wait_anew(
   return (reads_at_member && quiet.blow < until) || std::ranges::any_of(session.states, interrupts);
 }
 
+// Returns 0 if the session never opened.
+sim_time opened_at(const recorded_session& session) {
+  const auto first = std::ranges::find(
+      session.states, session_state::connected, &std::pair<sim_time, session_state>::second);
+  return first == session.states.end() ? 0 : first->first;
+}
+
 history_violation violation_by_replicas(const char* check, const std::string& sentence) {
   return {check, sentence, "replicas", {}};
 }
@@ -143,6 +150,14 @@ void fault_free_checks::check_calls() {
       if (is_excused) continue;
     }
     if (!is_late) continue;
+    // Over a long link, a new session takes some round trips. It and the call each get the limit.
+    const sim_time opened = opened_at(book_.sessions()[call.session]);
+    if (quiet_.added_delay != 0 && opened > call.called
+        && !quiet_.is_too_long(call.called, opened, limit)
+        && !quiet_.is_too_long(opened, until, limit)) {
+      count_exempt(conditional::distance_window);
+      continue;
+    }
     found_.push_back(violation_by_call(
         book_,
         "promptness",

@@ -8,12 +8,15 @@
 
 #include "raft/storage/files/memory_file_system.hpp"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <deque>
 
 namespace atomix::actors {
 namespace {
+
+using testing::HasSubstr;
 
 struct snapshot_transfer : testing::Test, transfer_port {
   snapshot_transfer() {
@@ -26,7 +29,7 @@ struct snapshot_transfer : testing::Test, transfer_port {
 
   [[nodiscard]] time_point now() const override { return clock; }
   [[nodiscard]] std::string name_of(node_id, const char* name) const override { return name; }
-  void log(severity, const std::string&) override {}
+  void log(severity, const std::string& sentence) override { logged += sentence; }
   void take_snapshot(index_t at_least) override { requested = at_least; }
   void set_idle_timer(std::chrono::seconds) override {}
   void set_stall_timer(std::chrono::seconds delay) override { stall_timer = clock + delay; }
@@ -46,15 +49,30 @@ struct snapshot_transfer : testing::Test, transfer_port {
   }
   void receive(const net::frame& f) {
     if (is_cut) return;
+    if (f.type == net::frame_type::responses)
+      return answers.push_back(*parse<wire::ResponseBatch>(f));
     if (f.type == net::frame_type::snapshot_request)
       return sender.answer(wanted_by({peer, {}}, *parse<wire::SnapshotRequest>(f)));
     wire::SnapshotPart part = *parse<wire::SnapshotPart>(f);
+    errors += part.error();
     fetcher.receive(peer, part);
   }
   void fetch(index_t at_least) {
     fetcher.fetch(peer, at_least, snapshot_use::keep);
+    finish_events();
+  }
+  void finish_events() {
     for (; !events.empty(); events.pop_front())
       events.front()();
+  }
+  /// Asks for a part as a member does.
+  void ask(std::uint64_t offset, std::size_t bytes_max = 100) {
+    part_wanted part;
+    part.by.member = peer;
+    part.snapshot = offset == 0 ? index_t{} : last.index;
+    part.offset = offset;
+    part.bytes_max = bytes_max;
+    sender.answer(part);
   }
   /// Stores the first parts of the snapshot, and loses all later frames.
   void fetch_first_parts() {
@@ -62,8 +80,7 @@ struct snapshot_transfer : testing::Test, transfer_port {
     for (; media.list(target.path)->empty(); events.pop_front())
       events.front()();
     is_cut = true;
-    for (; !events.empty(); events.pop_front())
-      events.front()();
+    finish_events();
   }
   void wait(std::chrono::seconds time) {
     const time_point end = clock + time;
@@ -85,6 +102,9 @@ struct snapshot_transfer : testing::Test, transfer_port {
   index_t requested;
   bool is_placed = false;
   bool is_cut = false;
+  std::string logged;
+  std::string errors;                        // of the parts for members
+  std::vector<wire::ResponseBatch> answers;  // for clients
   time_point clock;
   std::optional<time_point> stall_timer;
 };
@@ -200,6 +220,63 @@ TEST_F(snapshot_transfer, a_copy_in_memory_is_for_backups_and_ends_with_them) {
   static_cast<void>(sender.forget_client(net::connection_id{2}));
   EXPECT_TRUE(memory.expired());
   EXPECT_TRUE(sender.wants_copy());
+}
+
+TEST_F(snapshot_transfer, a_file_that_is_cut_off_ends_its_transfer) {
+  ask(0);
+  finish_events();
+  const auto file = media.open(source.path_of(last.index), raft::open_mode::existing);
+  ASSERT_TRUE((*file)->truncate(150).ok());
+  ask(100);
+  finish_events();
+  EXPECT_THAT(logged, HasSubstr("is cut off"));
+  errors.clear();
+  ask(200);
+  finish_events();
+  EXPECT_THAT(errors, HasSubstr("is damaged or gone"));
+}
+
+TEST_F(snapshot_transfer, damage_on_the_way_is_blamed_on_the_receiver) {
+  ask(0);
+  finish_events();
+  part_wanted report;
+  report.by.member = peer;
+  report.damaged = last.index;
+  report.bytes_max = 100;
+  sender.answer(report);
+  finish_events();
+  EXPECT_THAT(logged, HasSubstr("the file here is intact"));
+  EXPECT_FALSE(sender.is_newest_damaged());
+}
+
+TEST_F(snapshot_transfer, the_sender_checks_its_file_for_an_older_receiver) {
+  const auto file = media.open(source.path_of(last.index), raft::open_mode::existing);
+  ASSERT_TRUE((*file)->write(500, "damage").ok());
+  for (std::uint64_t offset = 0; offset < *(*file)->size(); offset += 100) {
+    ask(offset, 0);
+    finish_events();
+  }
+  EXPECT_TRUE(sender.is_newest_damaged());
+}
+
+TEST_F(snapshot_transfer, too_many_requests_at_once_are_refused) {
+  ask(0);
+  for (int reads = 1; reads <= 1024; ++reads)
+    ask(100);
+  finish_events();
+  EXPECT_EQ(errors, "too many parts were requested at once");
+}
+
+TEST_F(snapshot_transfer, too_many_backups_at_once_are_refused) {
+  part_wanted backup;
+  backup.at_least = index_t{9};
+  for (std::uint64_t client = 1; client <= 101; ++client) {
+    backup.by = {node_id{client}, net::connection_id{client}};
+    sender.answer(backup);
+  }
+  finish_events();
+  ASSERT_EQ(answers.size(), 1U);
+  EXPECT_THAT(answers[0].DebugString(), HasSubstr("too many clients save a snapshot"));
 }
 
 TEST_F(snapshot_transfer, a_damaged_file_is_discarded_reported_and_replaced) {
