@@ -118,6 +118,13 @@ void forward_at_member(gateway_self self, query_order&& order, bool is_atomic) {
   send_to_applier(self, std::move(order), false);
 }
 
+// A client may send a query before it learns that the leadership has changed. The answer would
+// overtake the events that the client has missed. It sends the query again when it has attached.
+bool is_ahead_of_attach(gateway_state& s, const query_order& order) {
+  return s.leads() && !order.reader && !order.session.is_none()
+         && s.sessions.find(order.session, order.connection) == nullptr;
+}
+
 }  // namespace
 
 absl::Status handle_query(
@@ -141,6 +148,7 @@ absl::Status handle_query(
     refuse_query(self, order, verdict);
     return absl::OkStatus();
   }
+  if (is_ahead_of_attach(s, order)) return absl::OkStatus();
   const absl::StatusOr<bool> is_new = s.reads.admit(order, r.query.size(), s.setup.connection);
   if (!is_new.ok()) return is_new.status();
   if (!*is_new) {

@@ -78,6 +78,8 @@ add_replay_that_counts(a_gap_behind_a_relay_is_a_gap "client-relayed:.* [1-9][0-
 add_replay_that_counts(a_login_may_wait_for_confirmed_passwords "[1-9][0-9]*  old-passwords")
 # A session expired when its link became long, and a query waited for the next one and then for a change.
 add_replay_that_counts(a_call_may_wait_for_a_session_on_a_long_link "[1-9][0-9]*  distance-window")
+# A stalled client sent a query before it read of a new term, and the answer overtook an event.
+add_replay(a_query_waits_until_its_session_has_attached)
 
 # Real servers under faults, about a minute. A pause of the machine would spoil the verdict.
 add_test(NAME tools.torture COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/torture_test.py")
