@@ -6,6 +6,7 @@
 #include "resources/access/rules.hpp"
 #include "resources/host/machine_registry.hpp"
 
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <vector>
@@ -42,7 +43,24 @@ struct state_change {
   sim_duration pass = 0;
   bool is_due = false;
   std::string resource;
+  std::uint64_t empty_hash = 0;
+  bool is_empty_everywhere = false;
 };
+
+/// The end of a session or a timer can empty the resource on the other members too. Then no
+/// difference is left to find.
+void watch_other_members(
+    cluster& c, std::size_t victim, const std::shared_ptr<state_change>& change) {
+  for (std::size_t i = 0; i < c.replicas(); ++i) {
+    if (i == victim) continue;
+    c.observer_of(i).change_state([change](const applied_resources& all) {
+      const auto found = std::ranges::find(all, change->resource, &actors::applied_resource::name);
+      change->is_empty_everywhere =
+          found == all.end() || found->host->state_hash() == change->empty_hash;
+      return false;
+    });
+  }
+}
 
 }  // namespace
 
@@ -57,7 +75,9 @@ void change_state_in_memory(operator_context& context, const fault& f) {
     if (change->pass == 0) change->pass = time_of_pass(all, c.options());
     for (std::size_t i = 0; change->is_due && i < all.size() && change->resource.empty(); ++i) {
       const actors::applied_resource& each = all[(first + i) % all.size()];
-      if (empty_resource(*each.host, c.machines())) change->resource = each.name;
+      if (!empty_resource(*each.host, c.machines())) continue;
+      change->resource = each.name;
+      change->empty_hash = each.host->state_hash();
     }
     return !change->resource.empty();
   });
@@ -75,9 +95,12 @@ void change_state_in_memory(operator_context& context, const fault& f) {
   if (!has_changed) return;
   context.announce(
       f, {{replica}, "forgets what '" + change->resource + "' holds"}, [] { return true; });
-  count_checked(conditional::changed_state);
-  if (!context.wait_until(
-          [&victim] { return victim.differences() != 0; }, 3 * change->pass + 3 * second)) {
+  watch_other_members(c, replica, change);
+  const bool is_found = context.wait_until(
+      [&victim] { return victim.differences() != 0; }, 3 * change->pass + 3 * second);
+  const bool is_exempt = !is_found && change->is_empty_everywhere;
+  count_case(conditional::changed_state, is_exempt);
+  if (!is_found && !is_exempt) {
     context.report(
         "differences are found",
         "goes on with a changed state of '" + change->resource + "'",
