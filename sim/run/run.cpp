@@ -16,6 +16,7 @@
 #include "sim/service/workload/placed_programs.hpp"
 #include "sim/world/engine/numbered_names.hpp"
 #include "sim/world/faults/fault_schedule.hpp"
+#include "sim/world/nodes/fault_history.hpp"
 #include "sim/world/nodes/node_faults.hpp"
 #include "sim/world/recording/recorder.hpp"
 
@@ -191,6 +192,7 @@ class simulation {
     scenario_ = delayed(std::move(scenario_), world_.now());
     quiet_ = scenario_.fault_free_window_until(scenario_.time);
     processes_.guests().begin(scenario_.calls);
+    processes_.guests().shared<fault_history>().set_plan(scenario_.faults);
   }
 
   void go_through(bool has_started) {

@@ -7,6 +7,7 @@
 #include "sim/testing/campaign/chosen_faults.hpp"
 #include "sim/testing/guest_role.hpp"
 #include "sim/testing/user_subject.hpp"
+#include "sim/world/plans/node_fault_plan.hpp"
 
 #include "raft/base/visible_text.hpp"
 
@@ -33,6 +34,7 @@ constexpr const char* usual_faults = "killed,stopped,paused,power-loss,blackout,
 constexpr const char* network_faults =
     ",halves,isolated,isolated-leader,one-way,bridge,ring,chain,star,leader-sees-few,partial,"
     "half-open,clogged,lossy,corrupting,slow-link,hunted-leader";
+constexpr const char* damage_faults = ",bit-rot,stray-write,bad-sector,emptied-disk,lost-disk";
 
 [[noreturn]] void refuse_at(const toml::node& place, const std::string& what) {
   throw toml::parse_error{what.c_str(), place.source()};
@@ -135,7 +137,7 @@ void add_role(
   keys.read("prepare", options.prepare);
   keys.read("cpu_limit", options.cpu_limit);
   keys.read("faults", how.faults);
-  keys.read("fail_on_crash", role.fails_on_crash);
+  keys.read("strict", options.strict);
   keys.read("disk_damage", how.disk_damage);
   keys.read("after_faults", how.after_faults);
   read_tables_of_role(keys, options);
@@ -163,6 +165,27 @@ testing::experiment read_roles(const toml::node& table, const role_settings& com
   return all;
 }
 
+// Requires: `read_roles` has accepted the table.
+std::vector<std::string> idle_settings(const toml::table& roles, bool has_damage_faults) {
+  std::vector<std::string> found;
+  for (const auto& [name, node] : roles) {
+    const toml::table& role = *node.as_table();
+    const auto warn = [&found, &role](const char* key, const char* why) {
+      found.push_back(absl::Substitute(
+          "line $0: $1 has no effect, because $2", role.get(key)->source().begin.line, key, why));
+    };
+    for (const char* key : {"timeout", "rate", "keys"})
+      if (role.contains(key) && !role.contains("calls")) warn(key, "the role has no calls");
+    if (!role["disk_damage"].value_or(false)) continue;
+    if (!role["faults"].value_or(true)) {
+      warn("disk_damage", "the role has no faults");
+    } else if (!has_damage_faults) {
+      warn("disk_damage", "the file's faults damage no disk: add bit-rot, for example");
+    }
+  }
+  return found;
+}
+
 system_file read_system(const toml::table& table, role_settings common) {
   table_reader keys{table, ""};
   system_file read{{}, {.time = std::chrono::seconds{10}, .faults = usual_faults, .disk = "ext4"}};
@@ -186,13 +209,21 @@ system_file read_system(const toml::table& table, role_settings common) {
   };
   const auto about = testing::describe_system(read.experiment, std::make_shared<testing::tally>());
   if (!table.contains("faults") && about->nodes.size() > 1) read.options.faults += network_faults;
+  const auto takes_damage = [](const sim::user_node& node) {
+    return node.has_faults && node.has_disk_damage;
+  };
+  if (!table.contains("faults") && std::ranges::any_of(about->nodes, takes_damage))
+    read.options.faults += damage_faults;
   if (!table.contains("faults") && std::ranges::none_of(about->nodes, &sim::user_node::has_faults))
     read.options.faults = "none";
-  if (const auto faults = testing::choose_faults(*about, read.options, false); !faults.ok()) {
+  const auto faults = testing::choose_faults(*about, read.options, false);
+  if (!faults.ok()) {
     refuse_at(
         table.contains("faults") ? *table.get("faults") : table,
         absl::StrCat("faults: ", faults.status().message()));
   }
+  read.warnings =
+      idle_settings(*roles->as_table(), std::ranges::any_of(faults->kinds, sim::damages_disk));
   return read;
 }
 
@@ -215,13 +246,12 @@ absl::StatusOr<system_file> read_system_file(const std::string& path, const debu
   try {
     return read_system(parse_toml(checker::text_stream{text}.rest()), std::move(common));
   } catch (const toml::parse_error& wrong) {
-    return absl::InvalidArgumentError(
-        absl::StrCat(
-            visible(path),
-            ", line ",
-            std::max(1U, wrong.source().begin.line),
-            ": ",
-            std::string{wrong.description()}));
+    return absl::InvalidArgumentError(absl::StrCat(
+        visible(path),
+        ", line ",
+        std::max(1U, wrong.source().begin.line),
+        ": ",
+        std::string{wrong.description()}));
   }
 }
 

@@ -6,12 +6,14 @@
 #include "sim/testing/testing.hpp"
 
 #include <string>
+#include <vector>
 
 namespace atomix::guest {
 
 struct system_file {
   testing::experiment_maker experiment;
-  testing::options options;  ///< its time, faults and disk
+  testing::options options;                ///< its time, faults and disk
+  std::vector<std::string> warnings = {};  ///< of settings that have no effect
 };
 
 /// Errors: invalid_argument, with the path and the line.

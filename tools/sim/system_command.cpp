@@ -7,6 +7,8 @@
 #include "sim/world/nodes/guest_stage.hpp"
 #include "sim/world/record/escape.hpp"
 
+#include "raft/base/visible_text.hpp"
+
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
 
@@ -15,6 +17,7 @@
 #include <functional>
 #include <iostream>
 #include <string>
+#include <vector>
 
 #include "tools/cli/verdict_codes.hpp"
 #include "tools/os/stopwatch.hpp"
@@ -141,6 +144,10 @@ int run_system(const sim_flags& flags, const CLI::App& command, std::optional<se
                           : read_duration("--cores-at", flags.cores_at, debug.cores_at.emplace());
   auto file = guest::read_system_file(flags.system, debug);
   if (!file.ok()) return refuse_sim(file.status());
+  // These options replace the faults of the file, which some of the warnings are about.
+  const bool has_other_faults = command.count("--faults") + command.count("--plan") != 0;
+  for (const std::string& warning : has_other_faults ? std::vector<std::string>{} : file->warnings)
+    std::cerr << "warning: " << visible(flags.system) << ", " << warning << "\n";
   testing::options& how = file->options;
   if (command.count("--time") != 0) fits.Update(read_duration("--time", flags.time, how.time));
   if (command.count("--faults") != 0) how.faults = flags.faults;

@@ -2,18 +2,20 @@
 #include "sim/guest/files/host_volume.hpp"
 
 #include "sim/guest/base/real_file.hpp"
+#include "sim/guest/settings/pattern.hpp"
 
 #include "raft/base/crc32c.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
+#include <elf.h>
 
 #include <algorithm>
 #include <array>
 #include <cstdint>
 #include <filesystem>
+#include <fstream>
 #include <mutex>
-#include <string_view>
 
 namespace atomix::guest {
 
@@ -43,7 +45,7 @@ std::uint32_t checksum_of(host_file& file) {
   constexpr word piece = 16 * page_bytes;
   static std::mutex guard;
   static std::map<std::string, std::uint32_t> known;
-  struct stat real{};
+  struct stat real {};
   ::fstat(file.descriptor(), &real);
   const std::string key =
       absl::StrCat(file.path(), " ", real.st_ctim.tv_sec, " ", real.st_ctim.tv_nsec);
@@ -56,15 +58,21 @@ std::uint32_t checksum_of(host_file& file) {
 
 bool is_output_stream(const struct stat& file) {
   return std::ranges::any_of(std::array{STDOUT_FILENO, STDERR_FILENO}, [&file](int stream) {
-    struct stat ours{};
+    struct stat ours {};
     return ::fstat(stream, &ours) == 0 && ours.st_dev == file.st_dev && ours.st_ino == file.st_ino;
   });
 }
 
-bool is_scenario_or_core(std::string_view path) {
-  const std::string_view name = path.substr(path.rfind('/') + 1);
-  return name.ends_with(".core")
-         || (name.find("_seed_") != name.npos && name.find(".json") != name.npos);
+// The name finds the candidates, and the content tells the simulator's files from the user's. A
+// scenario file is empty for a moment, and has a temporary twin.
+bool is_scenario_or_core(const std::string& path, const struct stat& file) {
+  static const pattern scenario = *pattern::of(R"(_seed_[0-9]+(_[0-9]+)?\.json(\.[0-9]+)?$)");
+  static const pattern core = *pattern::of(R"([0-9]-[0-9]+\.core$)");
+  if (!S_ISREG(file.st_mode) || !(scenario.is_in(path) || core.is_in(path))) return false;
+  std::string head(16, '\0');
+  std::ifstream{path, std::ios::binary}.read(head.data(), std::ssize(head));
+  if (file.st_size == 0 || head.starts_with(ELFMAG)) return true;
+  return head.starts_with("{\n  \"test\": ") || head.starts_with("{\n  \"format\": ");
 }
 
 }  // namespace
@@ -77,13 +85,13 @@ std::optional<file_status> host_volume::status(const std::string& path) {
 
 // A file of a package has the same time everywhere, and Python's compiled files depend on it.
 std::optional<file_status> host_volume::look_up(const std::string& path) const {
-  struct stat real{};
+  struct stat real {};
   const bool is_own = is_within(path, view_.folder);
   if (std::ranges::count(view_.hidden, path) != 0 || ::lstat(path.c_str(), &real) != 0)
     return std::nullopt;
   if (!S_ISREG(real.st_mode) && !S_ISDIR(real.st_mode) && !S_ISLNK(real.st_mode))
     return std::nullopt;
-  if (is_own && (is_scenario_or_core(path) || is_output_stream(real))) return std::nullopt;
+  if (is_own && (is_scenario_or_core(path, real) || is_output_stream(real))) return std::nullopt;
   file_status found{
       real.st_mode, 1, number_of_path(path), S_ISDIR(real.st_mode) ? page_bytes : real.st_size};
   found.owner = 0;
@@ -111,9 +119,8 @@ std::vector<std::string> host_volume::list(const std::string& folder) {
 std::shared_ptr<open_file> host_volume::open(const std::string& path, int flags) {
   auto file = std::make_shared<host_file>(path, flags, status(path).value_or(file_status{}));
   const bool is_own = is_within(path, view_.folder) && view_.folder != "/";
-  opened_.insert(
-      absl::StrFormat(
-          "%08x %s", checksum_of(*file), is_own ? path.substr(view_.folder.size() + 1) : path));
+  opened_.insert(absl::StrFormat(
+      "%08x %s", checksum_of(*file), is_own ? path.substr(view_.folder.size() + 1) : path));
   return file;
 }
 

@@ -45,6 +45,7 @@ struct kernel_setup {
   std::function<void(const std::string& call)> show_call;  ///< may be empty
   /// A process has died of a signal that means a bug. The text has its stack.
   std::function<void(const std::string& text)> on_crash;
+  std::function<void(int code)> on_exit;  ///< of any process; may be empty
 };
 
 }  // namespace atomix::guest

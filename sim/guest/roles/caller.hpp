@@ -30,12 +30,15 @@ class caller {
   void on_end();
   /// The line of the call that has no answer yet; empty if there is none.
   [[nodiscard]] std::string open_line() const { return open_ ? open_->line : ""; }
+  /// When that call was sent. Requires: there is one.
+  [[nodiscard]] sim::sim_time open_since() const { return open_.value().since; }
 
  private:
   struct open_call {
     guest_call call;
     std::string line;
     observed record;
+    sim::sim_time since = 0;
     bool is_last = false;
     std::chrono::nanoseconds waited{0};
   };

@@ -2,11 +2,14 @@
 // One life of a node that runs a guest: gives the kernel its turns, and judges what it does.
 #include "sim/guest/roles/assertions.hpp"
 #include "sim/guest/roles/caller.hpp"
+#include "sim/guest/roles/crash_reports.hpp"
+#include "sim/guest/roles/first_starts.hpp"
 #include "sim/guest/roles/guest_log.hpp"
 #include "sim/guest/roles/guests.hpp"
 #include "sim/guest/roles/node_setup.hpp"
 #include "sim/guest/roles/program_gateway.hpp"
 #include "sim/guest/scheduler/kernel.hpp"
+#include "sim/world/nodes/fault_history.hpp"
 #include "sim/world/nodes/process_environment.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -31,6 +34,8 @@ namespace {
 using sim::guest_phase;
 
 constexpr const char* recovery_check = "guests recover";
+constexpr const char* crash_check = "guests do not crash";
+constexpr const char* answer_check = "guests answer their calls";
 constexpr sim::sim_duration time_to_start = 60 * sim::second;
 constexpr sim::sim_duration time_to_recover = 25 * sim::second;
 constexpr moment time_to_stop = 9'900 * millisecond;  // a node has 10 s to return
@@ -38,6 +43,7 @@ constexpr moment longest_sleep = 100 * millisecond;   // so soon it notices what
 
 struct lives_of_nodes {
   std::map<std::size_t, int> failed_starts;  // after the faults
+  first_starts first;
   std::set<std::size_t> with_cores;
 };
 
@@ -68,12 +74,7 @@ class guest_node {
       if (kernel_ == nullptr && now() >= starts_at_ && !node_.stopping()) start();
       if (kernel_ != nullptr) next = advance();
     } catch (const spinning_guest& where) {
-      link_.parts.system.on_doubt(
-          absl::Substitute(
-              "a thread of $0 runs on and on without a system call: $1",
-              node_.name(),
-              where.what()));
-      link_.parts.world.halt();
+      on_spin(where.what());
     } catch (const tracing_error& cause) {
       link_.parts.findings.add(sim::guest_tracing_check, cause.what(), node_.name());
     }
@@ -118,6 +119,10 @@ class guest_node {
     };
     setup.on_line = std::bind_front(&guest_node::on_line, this);
     setup.on_crash = std::bind_front(&guest_node::on_crash, this);
+    setup.on_exit = [this](int code) {
+      if (const std::optional<std::string> panic = panics_.on_exit(code))
+        on_crash("a panic has ended a process: " + visible(*panic));
+    };
     if (role_.debug.shows_calls && link_.parts.world.trace().is_read())
       setup.show_call = std::bind_front(&guest_node::show, this);
     log_.on_start();
@@ -153,20 +158,40 @@ class guest_node {
       const absl::Status fits = caller_->on_answer(line);
       if (!fits.ok()) {
         fail(
-            absl::IsDataLoss(fits) ? "acknowledged appends survive" : "guests answer their calls",
+            absl::IsDataLoss(fits) ? "acknowledged appends survive" : answer_check,
             std::string{fits.message()});
       }
       return;
     }
     log_.on_line(line);
+    panics_.on_line(line);
+    if (is_report_of_sanitizer(line)) fail(crash_check, "a sanitizer reports: " + visible(line));
     if (role_.never.is_in(line))
       fail("output that must never come", "has printed a line that matches its pattern never");
   }
 
+  // A program may refuse to go on with a disk that has failed, or with a damaged file.
+  [[nodiscard]] bool may_give_up() const {
+    return kernel_->has_disk_failed() || faults_.is_damaged(link_.disk);
+  }
+
   void on_crash(const std::string& text) {
     const bool is_only_client = caller_ && !link_.stage.nodes()[link_.node].has_faults;
-    const bool is_excused = kernel_->has_disk_failed() || (is_only_client && !role_.fails_on_crash);
-    is_excused ? node_.log(text.substr(0, text.find('\n'))) : fail("guests do not crash", text);
+    const bool is_excused = may_give_up() || (is_only_client && !role_.options.strict);
+    is_excused ? node_.log(text.substr(0, text.find('\n'))) : fail(crash_check, text);
+  }
+
+  // In the final stop, all that the verdict rests on has happened.
+  void on_spin(const std::string& stack) {
+    const std::string spins =
+        absl::StrCat("a thread of ", node_.name(), " runs on and on without a system call");
+    if (node_.stopping() && link_.stage.have_all_reached(guest_phase::settled)
+        && link_.stage.calm_since()) {
+      link_.parts.system.on_warning(absl::StrCat("in the final stop, ", spins, ": ", stack));
+      return finish(absl::OkStatus());
+    }
+    link_.parts.system.on_doubt(absl::StrCat(spins, ": ", stack));
+    link_.parts.world.halt();
   }
 
   // A server may well wait like this for a signal. Only one that owes something has failed.
@@ -174,17 +199,28 @@ class guest_node {
     if (!log_.is_ready() || (caller_ && !caller_->open_line().empty()))
       return fail("guests do not deadlock", "all threads wait for each other:" + kernel_->stacks());
     if (!std::exchange(has_told_deadlock_, true)) {
-      link_.parts.system.on_warning(
-          absl::StrCat(
-              "all threads of ", node_.name(), " wait for each other:", kernel_->stacks()));
+      link_.parts.system.on_warning(absl::StrCat(
+          "all threads of ", node_.name(), " wait for each other:", kernel_->stacks()));
     }
   }
 
   moment on_timeout() {
-    if (link_.stage.calm_since()) {
-      link_.parts.system.on_warning(
+    const bool is_explained = faults_.explains_wait(caller_->open_since(), link_.parts.world.now());
+    if (!is_explained && role_.options.strict) {
+      fail(
+          answer_check,
           absl::StrCat(
-              "after the faults, a call to ", node_.name(), " has timed out:", kernel_->stacks()));
+              "has not answered ",
+              caller_->open_line(),
+              " in time, although no fault explains it:",
+              kernel_->stacks()));
+    } else if (!is_explained || link_.stage.calm_since()) {
+      link_.parts.system.on_warning(absl::StrCat(
+          link_.stage.calm_since() ? "after the faults" : "without a fault to explain it",
+          ", a call to ",
+          node_.name(),
+          " has timed out:",
+          kernel_->stacks()));
     }
     log_.tail().add(
         "(the simulator ends it, because it has not answered " + caller_->open_line()
@@ -203,26 +239,45 @@ class guest_node {
       fail(sim::guest_start_check, words_of_status(status) + ": its command was not found, or is no program. Guests see no path of the host below /tmp or /data, unless the key show names it.");
     }
     node_.log(words_of_status(status));
-    if (!node_.stopping() && !link_.program.after_faults && !kernel_->has_disk_failed()) {
-      link_.parts.system.on_warning(
-          absl::Substitute(
-              "$0 $1 by itself. The trace shows its output",
-              node_.name(),
-              words_of_status(status)));
-    }
+    if (!node_.stopping() && !link_.program.after_faults && !may_give_up()) on_own_exit(status);
     if (node_.stopping() || (status == 0 && link_.program.after_faults)) {
       finish(absl::OkStatus());
     } else if (status != 0) {
-      constexpr int starts_max = 10;
-      if (link_.stage.calm_since() && ++lives_.failed_starts[link_.node] == starts_max) {
-        fail(recovery_check, "after the faults, it " + words_of_status(status) + " at each start.");
-      }
-      finish(absl::UnavailableError(words_of_status(status)));
+      on_failed_life(status);
     } else {
       end_guest();
       starts_at_ = now() + second;
     }
     return starts_at_;
+  }
+
+  void on_own_exit(int status) {
+    if (status != 0 && role_.options.strict)
+      return fail(crash_check, "it " + words_of_status(status) + " by itself.");
+    link_.parts.system.on_warning(absl::Substitute(
+        "$0 $1 by itself. The trace shows its output", node_.name(), words_of_status(status)));
+  }
+
+  void on_failed_life(int status) {
+    constexpr int starts_max = 10;
+    sim::guest_stage& stage = link_.stage;
+    const std::string words = words_of_status(status);
+    const bool was_never_ready =
+        !log_.is_ready() && stage.phase_of(link_.node) == guest_phase::starting;
+    if (was_never_ready && lives_.first.on_failure(stage, link_.node, status))
+      fail(sim::guest_start_check, "it " + words + " at each start, before any fault.");
+    if (stage.calm_since() && ++lives_.failed_starts[link_.node] == starts_max) {
+      if (faults_.is_damaged(link_.disk)) return stay_down();
+      fail(recovery_check, "after the faults, it " + words + " at each start.");
+    }
+    finish(absl::UnavailableError(words));
+  }
+
+  void stay_down() {
+    link_.parts.system.on_warning(node_.name() + " refuses to start with its damaged disk");
+    link_.stage.reach(link_.node, guest_phase::settled);
+    end_guest();
+    starts_at_ = never;
   }
 
   void check_progress() {
@@ -260,9 +315,8 @@ class guest_node {
         || !lives_.with_cores.insert(link_.node).second)
       return;
     for (const std::string& command : kernel_->write_cores(node_.name())) {
-      link_.parts.system.on_warning(
-          absl::StrCat(
-              command, " # shows ", node_.name(), " at ", sim::show_time(link_.parts.world.now())));
+      link_.parts.system.on_warning(absl::StrCat(
+          command, " # shows ", node_.name(), " at ", sim::show_time(link_.parts.world.now())));
     }
   }
 
@@ -324,6 +378,8 @@ class guest_node {
       dynamic_cast<sim::process_environment&>(*sim::running_environment());
   const sim::guest_link link_ = clocks_.link().value();
   lives_of_nodes& lives_ = link_.stage.shared<lives_of_nodes>();
+  const sim::fault_history& faults_ = link_.stage.shared<sim::fault_history>();
+  panic_watch panics_;
   guest_log log_{node_, role_, link_};
   guest_network& network_ = guest_network::of(link_);
   ip_stack& stack_ = network_.stack_of(link_.node);

@@ -39,6 +39,9 @@ struct command_options {
   std::optional<std::chrono::sys_days> date = {};
   /// A thread that computes so long without a system call makes the run unknown. At most a minute.
   std::chrono::milliseconds cpu_limit{10'000};
+  /// Also fails the run if the program exits with an error, if a call times out although no fault
+  /// explains it, and if a mere client crashes.
+  bool strict = false;
 };
 
 }  // namespace atomix::testing

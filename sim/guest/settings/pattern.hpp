@@ -3,6 +3,9 @@
 #pragma once
 
 #include <absl/status/statusor.h>
+#include <absl/strings/str_join.h>
+#include <absl/strings/str_replace.h>
+#include <absl/strings/str_split.h>
 #include <regex.h>
 
 #include <array>
@@ -18,11 +21,12 @@ class pattern {
   /// An empty text matches nothing. Errors: invalid_argument.
   [[nodiscard]] static absl::StatusOr<pattern> of(const std::string& text) {
     pattern made;
-    if (text.empty()) return made;
+    const std::string expression = as_expression(text);
+    if (expression.empty()) return made;
     if (text.find("\\d") != std::string::npos)
       return absl::InvalidArgumentError("write [0-9] for \\d");
     auto compiled = std::make_unique<regex_t>();
-    if (const int error = ::regcomp(compiled.get(), text.c_str(), REG_EXTENDED | REG_NOSUB)) {
+    if (const int error = ::regcomp(compiled.get(), expression.c_str(), REG_EXTENDED | REG_NOSUB)) {
       std::array<char, 100> cause{};
       ::regerror(error, compiled.get(), cause.data(), cause.size());
       return absl::InvalidArgumentError(std::string{"no regular expression: "} + cause.data());
@@ -39,6 +43,13 @@ class pattern {
   }
 
  private:
+  // In the double quotes of TOML and C++, \b is a backspace, but the user means the edge of a word.
+  // Lines are alternatives, as for grep.
+  [[nodiscard]] static std::string as_expression(const std::string& text) {
+    const std::string with_edges = absl::StrReplaceAll(text, {{"\b", "\\b"}});
+    return absl::StrJoin(absl::StrSplit(with_edges, '\n', absl::SkipEmpty{}), "|");
+  }
+
   std::shared_ptr<regex_t> compiled_;
 };
 

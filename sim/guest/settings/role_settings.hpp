@@ -33,7 +33,6 @@ struct role_settings {
   pattern ready = {};
   pattern never = {};
   std::vector<tag> tags = {};
-  bool fails_on_crash = false;  ///< also if the role is only a client of the system under test
 };
 
 /// Errors: invalid_argument. The message begins with the name of the option, and a colon.

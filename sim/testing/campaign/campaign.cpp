@@ -14,6 +14,7 @@
 #include <absl/strings/str_format.h>
 #include <absl/strings/str_replace.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <memory>
 #include <utility>
@@ -52,6 +53,15 @@ bool may_be_shrunk(const run_outcome& played) {
 
 bool is_found_by_parent(const sim::violation& v) {
   return v.property == crash_check || v.property == hang_check || v.property == expectation_check;
+}
+
+// A run of guests can take minutes, so users interrupt their campaigns. Warnings may be too long
+// for the note that is printed then.
+std::string summary_so_far(const result& r) {
+  if (r.sums.guests.empty()) return {};
+  const std::string text = r.text();
+  return ", after these runs:\n"
+         + text.substr(0, std::min(text.find("\n  warning: "), text.size() - 1));
 }
 
 // One step of a guest may take its whole `cpu_limit`, and has a check of its own.
@@ -147,7 +157,7 @@ void campaign::play_seeds(const options& how, const environment& chosen, bool co
     return children.start(i, {std::bind_front(answer, i), where_.hang_limit});
   };
   all.wait = [&](std::uint64_t first) -> std::pair<std::uint64_t, run_outcome> {
-    watch_seed("played", seed_of(first));
+    watch_seed("played", seed_of(first), summary_so_far(result_));
     if (where_.jobs == 0) return {first, play(first)};
     const auto [i, end] = children.wait();
     return {i, outcome_of(end)};
@@ -210,13 +220,12 @@ void campaign::shrink_failure(const options& how, const std::string& command) {
     result_.found = finding_of_difference(played);
   }
   if (!played.difference.empty() || how.shrink_runs == 0) return;
-  print_at_once(
-      absl::StrFormat(
-          "atomix: seed %d violates \"%s\". Shrinking it takes at most %d runs\n%s",
-          seed,
-          played.found.property,
-          how.shrink_runs,
-          lines_to_play_again(command)));
+  print_at_once(absl::StrFormat(
+      "atomix: seed %d violates \"%s\". Shrinking it takes at most %d runs\n%s",
+      seed,
+      played.found.property,
+      how.shrink_runs,
+      lines_to_play_again(command)));
   watch_seed("shrank the failure of", seed);
   smallest_ = shrink(runs_, last_, how, where_);
   const sim::violation& shown = smallest_->played.found;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/world/nodes/node_faults.hpp"
 
+#include "sim/world/nodes/fault_history.hpp"
+
 #include <utility>
 
 namespace atomix::sim {
@@ -46,7 +48,7 @@ void node_faults::hit(user_process& one, fault_kind effect, const fault& f) {
     case fault_kind::clock_rate:
       return actions_.change_clock(f, one, [] { return true; });
     default:
-      if (costs_replicas(effect) || effect == fault_kind::emptied_disk) damage_disk(one, f);
+      if (damages_disk(effect)) damage_disk(one, f);
   }
 }
 
@@ -111,13 +113,16 @@ void node_faults::damage_disk(user_process& one, const fault& f) {
   if (f.kind == fault_kind::lost_disk) return lose(one, f);
   hold_down(one, f);
   one.crash(ending::power_loss);
+  auto& history = processes_.guests().shared<fault_history>();
   if (f.kind == fault_kind::emptied_disk) {
     one.storage().replace();
+    history.note_damage(one.storage());
     return count(one, f, "comes back with an empty disk");
   }
   const std::string words = one.storage().damage(f.kind);
   if (words.empty())
     return actions_.describe(f, one.host(), "loses power, and has no data to damage");
+  history.note_damage(one.storage());
   count(one, f, "loses power, and " + words);
 }
 

@@ -45,7 +45,7 @@ fault crash_in_start(prng& chance, fault f, sim_time at, const plan_limits& limi
 }  // namespace
 
 bool fault_pools::pool::takes(fault_kind kind) const {
-  if (costs_replicas(kind) || kind == fault_kind::emptied_disk) return has_disk_damage;
+  if (damages_disk(kind)) return has_disk_damage;
   return has_trait<kind_facts::hits_computers>(kind)
          || (are_nodes && has_trait<kind_facts::hits_nodes>(kind));
 }
@@ -136,6 +136,25 @@ void fault_pools::add_faults(prng chance, plan_limits limits, fault_plan& plan) 
     }
   }
   std::ranges::stable_sort(plan.faults, {}, &fault::start);
+  limit_damage_to_minorities(plan.faults);
+}
+
+// No system survives damage to all of its copies. Further damage hits a node that has some already.
+void fault_pools::limit_damage_to_minorities(std::vector<fault>& faults) const {
+  for (const pool& role : pools_) {
+    const int minority = (std::popcount(role.hosts) - 1) / 2;
+    if (minority == 0) continue;
+    std::uint64_t damaged = 0;
+    std::uint64_t last = 0;
+    for (fault& f : faults) {
+      if (f.aim != fault_aim::hosts || f.is_step || !damages_disk(f.kind)
+          || (f.group & role.hosts) == 0)
+        continue;
+      if (std::popcount(damaged | f.group) > minority) f.group = last;
+      last = f.group;
+      damaged |= last;
+    }
+  }
 }
 
 void aim_at_file_calls(prng chance, const plan_limits& limits, fault_plan& plan) {

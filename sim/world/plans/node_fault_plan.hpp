@@ -15,6 +15,11 @@
 
 namespace atomix::sim {
 
+/// Whether the kind destroys what a node has synced.
+[[nodiscard]] inline bool damages_disk(fault_kind kind) {
+  return costs_replicas(kind) || kind == fault_kind::emptied_disk;
+}
+
 /// Groups of users' computers that faults treat alike: the nodes of a role, or all clients with
 /// processes.
 class fault_pools {
@@ -37,6 +42,8 @@ class fault_pools {
 
     [[nodiscard]] bool takes(fault_kind kind) const;
   };
+
+  void limit_damage_to_minorities(std::vector<fault>& faults) const;
 
   std::vector<pool> pools_;
   std::size_t hosts_;

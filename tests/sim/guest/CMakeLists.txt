@@ -6,7 +6,7 @@ target_compile_features(guest_program PRIVATE cxx_std_20)
 target_compile_options(guest_program PRIVATE -fno-sanitize=all -Wall -Wextra -Werror -Wno-unused-result)
 target_link_options(guest_program PRIVATE -fno-sanitize=all -static)
 
-foreach(theme kernel system network examples)
+foreach(theme kernel system verdicts network examples)
   add_test(NAME guest.${theme} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${theme}_test.py")
   set_tests_properties(guest.${theme} PROPERTIES LABELS "e2e;sim" TIMEOUT 600
                                                  ENVIRONMENT "ATOMIX_SIM=$<TARGET_FILE:atomix-sim>;GUEST_PROGRAM=$<TARGET_FILE:guest_program>")

@@ -81,7 +81,7 @@ class System(SystemTest):
         role = 'calls = "register"\nfaults = false\n'
         self.write(command, role, 'time = "4s"\nfaults = "none"\n')
         self.play()
-        self.write(command, role + "fail_on_crash = true", 'time = "4s"\nfaults = "none"\n')
+        self.write(command, role + "strict = true", 'time = "4s"\nfaults = "none"\n')
         self.assertRegex(self.play(code=INVALID), r"do not crash(.|\n)*SIGABRT")
 
     def test_a_campaign_with_many_inconclusive_runs_warns(self):

@@ -7,6 +7,7 @@
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
+#include <bit>
 #include <set>
 #include <span>
 #include <utility>
@@ -33,6 +34,18 @@ bool changes_size(const inode& file) {
     return change.kind == operation_kind::truncate
            || change.offset + change.data.size() > file.media.size();
   });
+}
+
+/// Linux writes old changes back by itself. The model does so only for a file that is overwritten
+/// again and again, so that memory follows the size of the files. Rare sums keep the cost linear.
+void write_back_old_changes(inode& file) {
+  constexpr std::size_t spare_bytes = 32U << 20U;
+  const std::size_t count = file.unsynced.size();
+  if (!std::has_single_bit(count)) return;
+  std::size_t bytes = 0;
+  for (const operation& change : file.unsynced)
+    bytes += change.data.size();
+  if (bytes > spare_bytes + 2 * file.cache.size()) file.synced = std::max(file.synced, count / 2);
 }
 
 }  // namespace
@@ -128,6 +141,7 @@ void write_back::carry_out(std::size_t count, bool all_of_it) {
         if (!all_of_it) apply_data(file->settled, done);
         file->unsynced.push_back(std::move(done));
         file->unsynced.back().target = nullptr;  // a reference to its own file would never be freed
+        write_back_old_changes(*file);
         break;
       case operation_kind::sync:
         // As fdatasync does, an overwrite leaves other files' changes in the journal.
