@@ -171,8 +171,12 @@ std::vector<std::string> idle_settings(const toml::table& roles, bool has_damage
   for (const auto& [name, node] : roles) {
     const toml::table& role = *node.as_table();
     const auto warn = [&found, &role](const char* key, const char* why) {
-      found.push_back(absl::Substitute(
-          "line $0: $1 has no effect, because $2", role.get(key)->source().begin.line, key, why));
+      found.push_back(
+          absl::Substitute(
+              "line $0: $1 has no effect, because $2",
+              role.get(key)->source().begin.line,
+              key,
+              why));
     };
     for (const char* key : {"timeout", "rate", "keys"})
       if (role.contains(key) && !role.contains("calls")) warn(key, "the role has no calls");
@@ -246,12 +250,13 @@ absl::StatusOr<system_file> read_system_file(const std::string& path, const debu
   try {
     return read_system(parse_toml(checker::text_stream{text}.rest()), std::move(common));
   } catch (const toml::parse_error& wrong) {
-    return absl::InvalidArgumentError(absl::StrCat(
-        visible(path),
-        ", line ",
-        std::max(1U, wrong.source().begin.line),
-        ": ",
-        std::string{wrong.description()}));
+    return absl::InvalidArgumentError(
+        absl::StrCat(
+            visible(path),
+            ", line ",
+            std::max(1U, wrong.source().begin.line),
+            ": ",
+            std::string{wrong.description()}));
   }
 }
 

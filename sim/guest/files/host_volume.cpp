@@ -45,7 +45,7 @@ std::uint32_t checksum_of(host_file& file) {
   constexpr word piece = 16 * page_bytes;
   static std::mutex guard;
   static std::map<std::string, std::uint32_t> known;
-  struct stat real {};
+  struct stat real{};
   ::fstat(file.descriptor(), &real);
   const std::string key =
       absl::StrCat(file.path(), " ", real.st_ctim.tv_sec, " ", real.st_ctim.tv_nsec);
@@ -58,7 +58,7 @@ std::uint32_t checksum_of(host_file& file) {
 
 bool is_output_stream(const struct stat& file) {
   return std::ranges::any_of(std::array{STDOUT_FILENO, STDERR_FILENO}, [&file](int stream) {
-    struct stat ours {};
+    struct stat ours{};
     return ::fstat(stream, &ours) == 0 && ours.st_dev == file.st_dev && ours.st_ino == file.st_ino;
   });
 }
@@ -85,7 +85,7 @@ std::optional<file_status> host_volume::status(const std::string& path) {
 
 // A file of a package has the same time everywhere, and Python's compiled files depend on it.
 std::optional<file_status> host_volume::look_up(const std::string& path) const {
-  struct stat real {};
+  struct stat real{};
   const bool is_own = is_within(path, view_.folder);
   if (std::ranges::count(view_.hidden, path) != 0 || ::lstat(path.c_str(), &real) != 0)
     return std::nullopt;
@@ -119,8 +119,9 @@ std::vector<std::string> host_volume::list(const std::string& folder) {
 std::shared_ptr<open_file> host_volume::open(const std::string& path, int flags) {
   auto file = std::make_shared<host_file>(path, flags, status(path).value_or(file_status{}));
   const bool is_own = is_within(path, view_.folder) && view_.folder != "/";
-  opened_.insert(absl::StrFormat(
-      "%08x %s", checksum_of(*file), is_own ? path.substr(view_.folder.size() + 1) : path));
+  opened_.insert(
+      absl::StrFormat(
+          "%08x %s", checksum_of(*file), is_own ? path.substr(view_.folder.size() + 1) : path));
   return file;
 }
 

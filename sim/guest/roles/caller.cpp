@@ -103,12 +103,13 @@ std::optional<std::string> caller::next_line() {
   const std::string key = call->key.empty() ? "" : absl::StrCat(R"("key": ")", call->key, "\", ");
   std::string line =
       absl::StrCat(R"({"f": ")", call->f, "\", ", key, "\"value\": ", json_of(call->argument), "}");
-  open_.emplace(open_call{
-      *call,
-      line,
-      node_.call(object_of(*call), call->f, call->argument),
-      link_.parts.world.now(),
-      link_.stage.calm_since().has_value()});
+  open_.emplace(
+      open_call{
+          *call,
+          line,
+          node_.call(object_of(*call), call->f, call->argument),
+          link_.parts.world.now(),
+          link_.stage.calm_since().has_value()});
   link_.stage.shared<workloads_of_run>().changes += is_change(*call) ? 1U : 0U;
   last_turn_ = node_.now();
   return line + "\n";
@@ -153,8 +154,9 @@ absl::Status caller::on_answer(const std::string& line) {
         R"(An answer is one line of JSON, whose "type" is "ok", "fail" or "info".)");
   }
   if (!absl::IsInvalidArgument(fits)) return fits;
-  return absl::InvalidArgumentError(absl::StrCat(
-      "answers ", said, " to ", checker::brief_text(ended.line), ". ", fits.message()));
+  return absl::InvalidArgumentError(
+      absl::StrCat(
+          "answers ", said, " to ", checker::brief_text(ended.line), ". ", fits.message()));
 }
 
 absl::Status caller::on_ok(open_call& ended, const value& told) {

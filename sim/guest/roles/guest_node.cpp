@@ -199,8 +199,9 @@ class guest_node {
     if (!log_.is_ready() || (caller_ && !caller_->open_line().empty()))
       return fail("guests do not deadlock", "all threads wait for each other:" + kernel_->stacks());
     if (!std::exchange(has_told_deadlock_, true)) {
-      link_.parts.system.on_warning(absl::StrCat(
-          "all threads of ", node_.name(), " wait for each other:", kernel_->stacks()));
+      link_.parts.system.on_warning(
+          absl::StrCat(
+              "all threads of ", node_.name(), " wait for each other:", kernel_->stacks()));
     }
   }
 
@@ -215,12 +216,13 @@ class guest_node {
               " in time, although no fault explains it:",
               kernel_->stacks()));
     } else if (!is_explained || link_.stage.calm_since()) {
-      link_.parts.system.on_warning(absl::StrCat(
-          link_.stage.calm_since() ? "after the faults" : "without a fault to explain it",
-          ", a call to ",
-          node_.name(),
-          " has timed out:",
-          kernel_->stacks()));
+      link_.parts.system.on_warning(
+          absl::StrCat(
+              link_.stage.calm_since() ? "after the faults" : "without a fault to explain it",
+              ", a call to ",
+              node_.name(),
+              " has timed out:",
+              kernel_->stacks()));
     }
     log_.tail().add(
         "(the simulator ends it, because it has not answered " + caller_->open_line()
@@ -254,8 +256,9 @@ class guest_node {
   void on_own_exit(int status) {
     if (status != 0 && role_.options.strict)
       return fail(crash_check, "it " + words_of_status(status) + " by itself.");
-    link_.parts.system.on_warning(absl::Substitute(
-        "$0 $1 by itself. The trace shows its output", node_.name(), words_of_status(status)));
+    link_.parts.system.on_warning(
+        absl::Substitute(
+            "$0 $1 by itself. The trace shows its output", node_.name(), words_of_status(status)));
   }
 
   void on_failed_life(int status) {
@@ -315,8 +318,9 @@ class guest_node {
         || !lives_.with_cores.insert(link_.node).second)
       return;
     for (const std::string& command : kernel_->write_cores(node_.name())) {
-      link_.parts.system.on_warning(absl::StrCat(
-          command, " # shows ", node_.name(), " at ", sim::show_time(link_.parts.world.now())));
+      link_.parts.system.on_warning(
+          absl::StrCat(
+              command, " # shows ", node_.name(), " at ", sim::show_time(link_.parts.world.now())));
     }
   }
 

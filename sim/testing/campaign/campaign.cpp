@@ -220,12 +220,13 @@ void campaign::shrink_failure(const options& how, const std::string& command) {
     result_.found = finding_of_difference(played);
   }
   if (!played.difference.empty() || how.shrink_runs == 0) return;
-  print_at_once(absl::StrFormat(
-      "atomix: seed %d violates \"%s\". Shrinking it takes at most %d runs\n%s",
-      seed,
-      played.found.property,
-      how.shrink_runs,
-      lines_to_play_again(command)));
+  print_at_once(
+      absl::StrFormat(
+          "atomix: seed %d violates \"%s\". Shrinking it takes at most %d runs\n%s",
+          seed,
+          played.found.property,
+          how.shrink_runs,
+          lines_to_play_again(command)));
   watch_seed("shrank the failure of", seed);
   smallest_ = shrink(runs_, last_, how, where_);
   const sim::violation& shown = smallest_->played.found;
