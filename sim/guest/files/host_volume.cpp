@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/files/host_volume.hpp"
 
+#include "sim/guest/base/pattern.hpp"
 #include "sim/guest/base/real_file.hpp"
-#include "sim/guest/settings/pattern.hpp"
 
 #include "raft/base/crc32c.hpp"
 

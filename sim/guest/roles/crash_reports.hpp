@@ -2,7 +2,7 @@
 /// \file Recognizes the crashes that end a program with an exit code, in place of a signal.
 #pragma once
 
-#include "sim/guest/settings/pattern.hpp"
+#include "sim/guest/base/pattern.hpp"
 
 #include <absl/strings/match.h>
 

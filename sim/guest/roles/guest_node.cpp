@@ -1,25 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-// One life of a node that runs a guest: gives the kernel its turns, and judges what it does.
+// One life of a node that runs a guest: gives the kernel its turns, and has its events judged.
 #include "sim/guest/roles/assertions.hpp"
 #include "sim/guest/roles/caller.hpp"
-#include "sim/guest/roles/crash_reports.hpp"
-#include "sim/guest/roles/first_starts.hpp"
+#include "sim/guest/roles/guest_judge.hpp"
 #include "sim/guest/roles/guest_log.hpp"
 #include "sim/guest/roles/guests.hpp"
 #include "sim/guest/roles/node_setup.hpp"
 #include "sim/guest/roles/program_gateway.hpp"
 #include "sim/guest/scheduler/kernel.hpp"
-#include "sim/world/nodes/fault_history.hpp"
 #include "sim/world/nodes/process_environment.hpp"
 
 #include <absl/strings/str_cat.h>
-#include <absl/strings/substitute.h>
-#include <sys/wait.h>
 
 #include <algorithm>
 #include <chrono>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -31,20 +26,11 @@ namespace atomix::guest {
 
 namespace {
 
-using sim::guest_phase;
-
-constexpr const char* recovery_check = "guests recover";
-constexpr const char* crash_check = "guests do not crash";
-constexpr const char* answer_check = "guests answer their calls";
-constexpr sim::sim_duration time_to_start = 60 * sim::second;
-constexpr sim::sim_duration time_to_recover = 25 * sim::second;
 constexpr moment time_to_stop = 9'900 * millisecond;  // a node has 10 s to return
 constexpr moment longest_sleep = 100 * millisecond;   // so soon it notices what other nodes do
 
-struct lives_of_nodes {
-  std::map<std::size_t, int> failed_starts;  // after the faults
-  first_starts first;
-  std::set<std::size_t> with_cores;
+struct written_cores {
+  std::set<std::size_t> nodes;
 };
 
 class guest_node {
@@ -60,7 +46,7 @@ class guest_node {
   guest_node& operator=(const guest_node&) = delete;
   ~guest_node() {  // NOLINT(bugprone-exception-escape): only for lack of memory
     link_.disk.before_end(nullptr);
-    if (!is_over_) stack_.end_life(true);
+    if (!judge_.is_closed()) stack_.end_life(true);
     drop_kernel();
   }
 
@@ -74,14 +60,14 @@ class guest_node {
       if (kernel_ == nullptr && now() >= starts_at_ && !node_.stopping()) start();
       if (kernel_ != nullptr) next = advance();
     } catch (const spinning_guest& where) {
-      on_spin(where.what());
+      if (judge_.on_spin(where.what())) finish(absl::OkStatus());
     } catch (const tracing_error& cause) {
       link_.parts.findings.add(sim::guest_tracing_check, cause.what(), node_.name());
     }
     if (!result_ && kernel_ == nullptr && node_.stopping()) finish(absl::OkStatus());
     if (result_) return ended_.set(*result_);  // may destroy this node
     if (link_.parts.world.halted()) return;
-    check_progress();
+    judge_.check_progress();
     if (gateway_) gateway_->follow_guest();
     plan_turn(std::min(next, now() + longest_sleep));
   }
@@ -118,11 +104,8 @@ class guest_node {
       return static_cast<moment>(clocks_.time_of_day_ns()) - now() + shift;
     };
     setup.on_line = std::bind_front(&guest_node::on_line, this);
-    setup.on_crash = std::bind_front(&guest_node::on_crash, this);
-    setup.on_exit = [this](int code) {
-      if (const std::optional<std::string> panic = panics_.on_exit(code))
-        on_crash("a panic has ended a process: " + visible(*panic));
-    };
+    setup.on_crash = std::bind_front(&guest_judge::on_crash, &judge_);
+    setup.on_exit = std::bind_front(&guest_judge::on_exit_of_process, &judge_);
     if (role_.debug.shows_calls && link_.parts.world.trace().is_read())
       setup.show_call = std::bind_front(&guest_node::show, this);
     log_.on_start();
@@ -141,7 +124,7 @@ class guest_node {
     link_.parts.world.mix(sim::trace_kind::log, link_.process, kernel_->fingerprint());
     if (const std::optional<int> status = kernel_->status()) return on_exit(*status);
     write_cores_if_due();
-    if (next == never && kernel_->is_deadlocked()) on_deadlock();
+    if (next == never && kernel_->is_deadlocked()) judge_.on_deadlock();
     if (!log_.is_ready() || !caller_ || node_.stopping()) return std::min(next, kill_at_);
     if (caller_->has_timed_out()) return on_timeout();
     const std::optional<std::string> line = caller_->next_line();
@@ -151,79 +134,25 @@ class guest_node {
 
   void on_line(output stream, const std::string& line) {
     if (stream == output::assertions) {
-      if (const auto failed = judge_assertion(line, node_)) fail(failed->first, failed->second);
+      if (const auto failed = judge_assertion(line, node_))
+        judge_.fail(failed->first, failed->second);
       return;
     }
     if (caller_ && stream == output::standard && line.starts_with('{')) {
       const absl::Status fits = caller_->on_answer(line);
       if (!fits.ok()) {
-        fail(
+        judge_.fail(
             absl::IsDataLoss(fits) ? "acknowledged appends survive" : answer_check,
             std::string{fits.message()});
       }
       return;
     }
     log_.on_line(line);
-    panics_.on_line(line);
-    if (is_report_of_sanitizer(line)) fail(crash_check, "a sanitizer reports: " + visible(line));
-    if (role_.never.is_in(line))
-      fail("output that must never come", "has printed a line that matches its pattern never");
-  }
-
-  // A program may refuse to go on with a disk that has failed, or with a damaged file.
-  [[nodiscard]] bool may_give_up() const {
-    return kernel_->has_disk_failed() || faults_.is_damaged(link_.disk);
-  }
-
-  void on_crash(const std::string& text) {
-    const bool is_only_client = caller_ && !link_.stage.nodes()[link_.node].has_faults;
-    const bool is_excused = may_give_up() || (is_only_client && !role_.options.strict);
-    is_excused ? node_.log(text.substr(0, text.find('\n'))) : fail(crash_check, text);
-  }
-
-  // In the final stop, all that the verdict rests on has happened.
-  void on_spin(const std::string& stack) {
-    const std::string spins =
-        absl::StrCat("a thread of ", node_.name(), " runs on and on without a system call");
-    if (node_.stopping() && link_.stage.have_all_reached(guest_phase::settled)
-        && link_.stage.calm_since()) {
-      link_.parts.system.on_warning(absl::StrCat("in the final stop, ", spins, ": ", stack));
-      return finish(absl::OkStatus());
-    }
-    link_.parts.system.on_doubt(absl::StrCat(spins, ": ", stack));
-    link_.parts.world.halt();
-  }
-
-  // A server may well wait like this for a signal. Only one that owes something has failed.
-  void on_deadlock() {
-    if (!log_.is_ready() || (caller_ && !caller_->open_line().empty()))
-      return fail("guests do not deadlock", "all threads wait for each other:" + kernel_->stacks());
-    if (!std::exchange(has_told_deadlock_, true)) {
-      link_.parts.system.on_warning(
-          absl::StrCat(
-              "all threads of ", node_.name(), " wait for each other:", kernel_->stacks()));
-    }
+    judge_.on_log_line(line);
   }
 
   moment on_timeout() {
-    const bool is_explained = faults_.explains_wait(caller_->open_since(), link_.parts.world.now());
-    if (!is_explained && role_.options.strict) {
-      fail(
-          answer_check,
-          absl::StrCat(
-              "has not answered ",
-              caller_->open_line(),
-              " in time, although no fault explains it:",
-              kernel_->stacks()));
-    } else if (!is_explained || link_.stage.calm_since()) {
-      link_.parts.system.on_warning(
-          absl::StrCat(
-              link_.stage.calm_since() ? "after the faults" : "without a fault to explain it",
-              ", a call to ",
-              node_.name(),
-              " has timed out:",
-              kernel_->stacks()));
-    }
+    judge_.on_timeout();
     log_.tail().add(
         "(the simulator ends it, because it has not answered " + caller_->open_line()
         + " in time)");
@@ -232,90 +161,23 @@ class guest_node {
   }
 
   moment on_exit(int status) {
-    constexpr int cannot_execute = 126;
-    constexpr int not_found = 127;
-    const bool is_missing =
-        WIFEXITED(status)
-        && (WEXITSTATUS(status) == cannot_execute || WEXITSTATUS(status) == not_found);
-    if (is_missing && (link_.parts.world.now() < sim::second || link_.program.after_faults)) {
-      fail(sim::guest_start_check, words_of_status(status) + ": its command was not found, or is no program. Guests see no path of the host below /tmp or /data, unless the key show names it.");
-    }
+    judge_.on_exit(status);
     node_.log(words_of_status(status));
-    if (!node_.stopping() && !link_.program.after_faults && !may_give_up()) on_own_exit(status);
     if (node_.stopping() || (status == 0 && link_.program.after_faults)) {
       finish(absl::OkStatus());
-    } else if (status != 0) {
-      on_failed_life(status);
+    } else if (status != 0 && judge_.on_failure(status)) {
+      finish(absl::UnavailableError(words_of_status(status)));
     } else {
       end_guest();
-      starts_at_ = now() + second;
+      starts_at_ = status == 0 ? now() + second : never;
     }
     return starts_at_;
-  }
-
-  void on_own_exit(int status) {
-    if (status != 0 && role_.options.strict)
-      return fail(crash_check, "it " + words_of_status(status) + " by itself.");
-    link_.parts.system.on_warning(
-        absl::Substitute(
-            "$0 $1 by itself. The trace shows its output", node_.name(), words_of_status(status)));
-  }
-
-  void on_failed_life(int status) {
-    constexpr int starts_max = 10;
-    sim::guest_stage& stage = link_.stage;
-    const std::string words = words_of_status(status);
-    const bool was_never_ready =
-        !log_.is_ready() && stage.phase_of(link_.node) == guest_phase::starting;
-    if (was_never_ready && lives_.first.on_failure(stage, link_.node, status))
-      fail(sim::guest_start_check, "it " + words + " at each start, before any fault.");
-    if (stage.calm_since() && ++lives_.failed_starts[link_.node] == starts_max) {
-      if (faults_.is_damaged(link_.disk)) return stay_down();
-      fail(recovery_check, "after the faults, it " + words + " at each start.");
-    }
-    finish(absl::UnavailableError(words));
-  }
-
-  void stay_down() {
-    link_.parts.system.on_warning(node_.name() + " refuses to start with its damaged disk");
-    link_.stage.reach(link_.node, guest_phase::settled);
-    end_guest();
-    starts_at_ = never;
-  }
-
-  void check_progress() {
-    sim::guest_stage& stage = link_.stage;
-    const sim::sim_time at = link_.parts.world.now();
-    const std::optional<sim::sim_time> calm = stage.calm_since();
-    if (log_.is_ready())
-      stage.reach(link_.node, calm && !caller_ ? guest_phase::settled : guest_phase::ready);
-    const guest_phase phase = stage.phase_of(link_.node);
-    const bool waits_for_others =
-        phase == guest_phase::has_called && !stage.have_all_reached(phase);
-    const auto stacks = [this] {
-      return kernel_ == nullptr ? "" : kernel_->stacks();
-    };
-    if (phase == guest_phase::starting && at > time_to_start) {
-      fail(
-          sim::guest_start_check,
-          absl::StrCat(
-              "has not printed '", visible(role_.options.ready), "' within 60 s.", stacks()));
-    } else if (
-        calm && at > *calm + time_to_recover && phase != guest_phase::settled
-        && !waits_for_others) {
-      fail(
-          recovery_check,
-          absl::StrCat(
-              "25 s after the faults, it ",
-              log_.is_ready() ? "has not answered its last calls with ok." : "is not ready.",
-              stacks()));
-    }
   }
 
   void write_cores_if_due() {
     const std::optional<std::chrono::nanoseconds> at = role_.debug.cores_at;
     if (!at || std::cmp_less(link_.parts.world.now(), at->count())
-        || !lives_.with_cores.insert(link_.node).second)
+        || !link_.stage.shared<written_cores>().nodes.insert(link_.node).second)
       return;
     for (const std::string& command : kernel_->write_cores(node_.name())) {
       link_.parts.system.on_warning(
@@ -330,20 +192,9 @@ class guest_node {
     });
   }
 
-  void fail(const std::string& claim, const std::string& sentence) {
-    if (is_over_ || !link_.parts.findings.empty()) return;
-    const bool may_blame_others = claim == recovery_check || claim == sim::guest_start_check;
-    output_tail tail = log_.tail();
-    if (kernel_ != nullptr) tail.add(kernel_->unfinished_output());
-    link_.parts.findings.add(
-        claim,
-        sentence + tail.text() + (may_blame_others ? log_.text_of_servers() : ""),
-        node_.name());
-  }
-
   // After a crash in a file call, the guest runs on until the end of its turn, without any effect.
   void before_end(bool has_power) {
-    is_over_ = true;
+    judge_.close();
     stack_.end_life(has_power);
     if (kernel_ != nullptr) kernel_->save_dirty_pages();
     if (caller_ && kernel_ != nullptr && !link_.stage.calm_since() && !link_.parts.world.halted())
@@ -371,7 +222,7 @@ class guest_node {
   }
 
   void finish(const absl::Status& how) {
-    check_progress();
+    judge_.check_progress();
     end_guest();
     result_ = how;
   }
@@ -381,9 +232,6 @@ class guest_node {
   sim::process_environment& clocks_ =
       dynamic_cast<sim::process_environment&>(*sim::running_environment());
   const sim::guest_link link_ = clocks_.link().value();
-  lives_of_nodes& lives_ = link_.stage.shared<lives_of_nodes>();
-  const sim::fault_history& faults_ = link_.stage.shared<sim::fault_history>();
-  panic_watch panics_;
   guest_log log_{node_, role_, link_};
   guest_network& network_ = guest_network::of(link_);
   ip_stack& stack_ = network_.stack_of(link_.node);
@@ -391,12 +239,11 @@ class guest_node {
   promise<void> ended_;
   std::optional<caller> caller_;
   std::unique_ptr<kernel> kernel_;
+  guest_judge judge_{{node_, role_, link_, log_, kernel_, caller_}};
   callback_handle next_turn_;
   moment next_turn_at_ = 0;  // 0 during a turn
   moment starts_at_ = 0;     // after the guest has ended without an error
   moment kill_at_ = never;
-  bool has_told_deadlock_ = false;
-  bool is_over_ = false;                // a crash has come
   std::optional<absl::Status> result_;  // the turn that sets it is the last
 };
 

@@ -2,8 +2,8 @@
 /// \file All that is known of a role with a command, once it has been checked.
 #pragma once
 
+#include "sim/guest/base/pattern.hpp"
 #include "sim/guest/settings/command_options.hpp"
-#include "sim/guest/settings/pattern.hpp"
 
 #include <chrono>
 #include <optional>

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Decides which crashes, exits and hangs of a guest fail the run, and which give a warning.
+#pragma once
+
+#include "sim/guest/roles/caller.hpp"
+#include "sim/guest/roles/crash_reports.hpp"
+#include "sim/guest/roles/guest_log.hpp"
+#include "sim/guest/scheduler/kernel.hpp"
+#include "sim/world/nodes/fault_history.hpp"
+
+#include <memory>
+#include <optional>
+#include <string>
+
+namespace atomix::guest {
+
+inline constexpr const char* answer_check = "guests answer their calls";
+
+/// Lives as long as one life of a node. The functions that begin with `on_` need a running guest.
+class guest_judge {
+ public:
+  /// The parts of the node that it looks at. They outlive it.
+  struct subject {
+    context& node;
+    const role_settings& role;
+    const sim::guest_link& link;
+    guest_log& log;
+    const std::unique_ptr<kernel>& guest;  ///< null while no guest runs
+    const std::optional<caller>& calls;    ///< empty if the role has no calls
+  };
+
+  explicit guest_judge(const subject& of) : of_(of) {}
+
+  /// Fails the run, and shows the last output of the guest. Only the first failure counts.
+  void fail(const std::string& claim, const std::string& sentence);
+  /// A fault has ended the node, so nothing that the guest does from now on is a failure.
+  void close() { is_closed_ = true; }
+  [[nodiscard]] bool is_closed() const { return is_closed_; }
+
+  void on_log_line(const std::string& line);
+  void on_crash(const std::string& text);
+  void on_exit_of_process(int code);
+  void on_deadlock();
+  void on_timeout();
+  /// Returns true if the run goes on without this guest. Otherwise it has ended as unknown.
+  [[nodiscard]] bool on_spin(const std::string& stack);
+  /// The command has ended, with this status of `wait`.
+  void on_exit(int status);
+  /// It has failed, and was not asked to stop. Returns false if it is not to be started again.
+  [[nodiscard]] bool on_failure(int status);
+  /// Notes the phase that the node has reached, and fails the run if that is overdue.
+  void check_progress();
+
+ private:
+  [[nodiscard]] bool may_give_up() const;
+  [[nodiscard]] std::string stacks() const;
+  void warn(const std::string& sentence) const { of_.link.parts.system.on_warning(sentence); }
+
+  subject of_;
+  const sim::fault_history& faults_ = of_.link.stage.shared<sim::fault_history>();
+  panic_watch panics_;
+  bool has_told_deadlock_ = false;
+  bool is_closed_ = false;
+};
+
+}  // namespace atomix::guest
