@@ -80,6 +80,8 @@ add_replay_that_counts(a_login_may_wait_for_confirmed_passwords "[1-9][0-9]*  ol
 add_replay_that_counts(a_call_may_wait_for_a_session_on_a_long_link "[1-9][0-9]*  distance-window")
 # A stalled client sent a query before it read of a new term, and the answer overtook an event.
 add_replay(a_query_waits_until_its_session_has_attached)
+# A member forgot what a session held, and the end of that session made all states equal again.
+add_replay_that_counts(a_changed_state_may_become_right_again "[1-9][0-9]*  changed-state")
 
 # Real servers under faults, about a minute. A pause of the machine would spoil the verdict.
 add_test(NAME tools.torture COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/torture_test.py")

@@ -68,6 +68,8 @@ class leading_program final : public library_program {
 
   void read_outcome() override {
     if (!has_called_) return finish_at_once();
+    if (!expiries_in_last_reads_) expiries_in_last_reads_ = 0;
+    ask_for_fewer_events(*expiries_in_last_reads_);
     if (const std::string idle = idle_role(0); !idle.empty())
       return finish_at_once(absl::UnavailableError("no function runs for " + idle));
     if (member_) count_checked(conditional::shards_run);
@@ -80,6 +82,7 @@ class leading_program final : public library_program {
   // The cluster may keep a session that has ended, and what it holds, for a whole timeout.
   void session_changed(session_state state) override {
     ++state_changes_;
+    if (state == session_state::expired && expiries_in_last_reads_) ++*expiries_in_last_reads_;
     const bool is_over = state == session_state::expired || state == session_state::closed;
     if (is_over && has_called_) unsettle(holdings().timeout_of_sessions);
   }
@@ -152,6 +155,17 @@ class leading_program final : public library_program {
     const auto alive = of.lock();
     if (alive == nullptr || session() == nullptr) return ready_future<void>(absl::OkStatus());
     return turns_.begin(alive, role, stop, grant);
+  }
+
+  // When the cluster releases what an expired session held, the next session gets an event for each
+  // role and shard. A tiny `events_max` then ends that session too, and so on for ever.
+  void ask_for_fewer_events(unsigned expiries) {
+    if (expiries >= 1 && member_) {
+      count_case(conditional::shards_run, true);
+      leave_shards();
+    }
+    for (std::size_t role = 1; expiries >= 2 && role < candidates_.size(); ++role)
+      if (candidates_.at(role)) toggle_role(role);
   }
 
   void stop_all() {
@@ -276,6 +290,7 @@ class leading_program final : public library_program {
   std::uint64_t joins_ = 0;
   std::uint64_t candidacies_ = 0;
   std::uint64_t state_changes_ = 0;
+  std::optional<unsigned> expiries_in_last_reads_;  // none: those have not begun
   situation idle_in_;
   sim_time idle_since_ = 0;
   unsigned sightings_ = 0;

@@ -324,6 +324,12 @@ TEST(regression, a_lost_end_of_the_log_stays_known_after_a_power_cut) {
   EXPECT_GT(report.probed[static_cast<std::size_t>(probe::damaged_member_admitted)], 0U);
 }
 
+// With room for four events, what each expired session released ended the next one.
+TEST(regression, a_client_with_little_room_for_events_gives_up_roles) {
+  const run_report report = clean_stored_run();
+  EXPECT_GT(report.checks[static_cast<std::size_t>(conditional::shards_run)].exempt, 0U);
+}
+
 // The restarts of an upgrade fell into a time that counted as free of faults.
 TEST(regression, an_upgrade_is_no_quiet_time) {
   scenario s;
