@@ -80,6 +80,10 @@ add_replay_that_counts(a_login_may_wait_for_confirmed_passwords "[1-9][0-9]*  ol
 add_replay_that_counts(a_call_may_wait_for_a_session_on_a_long_link "[1-9][0-9]*  distance-window")
 # A stalled client sent a query before it read of a new term, and the answer overtook an event.
 add_replay(a_query_waits_until_its_session_has_attached)
+# A member was paused as it won, so its gateway said that it did not lead.
+add_replay(a_gateway_may_not_yet_know_that_it_leads)
+# A restarted leader applied a close before it had repeated the first replies.
+add_replay(a_close_may_leave_earlier_commands_unknown)
 # A member forgot what a session held, and the end of that session made all states equal again.
 add_replay_that_counts(a_changed_state_may_become_right_again "[1-9][0-9]*  changed-state")
 

@@ -82,7 +82,9 @@ class orderly_close {
     std::int64_t answered = 0;
     std::int64_t unknown = 0;
     for (const future<std::int64_t>& call : calls_) {
-      if (call.get().ok() && *call.get() != ++answered) report("changes the order of commands");
+      // The close may take effect before a lost reply is repeated, so an unknown call counts too.
+      if (call.get().ok() && *call.get() != ++answered + unknown)
+        report("changes the order of commands");
       if (certainty_of(call.get().status()) == certainty::unknown) ++unknown;
     }
     const auto all = static_cast<std::int64_t>(calls_.size());

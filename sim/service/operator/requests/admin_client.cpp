@@ -72,6 +72,12 @@ void admin_client::ask(std::size_t replica, const admin_request& request, listen
   open.request = request;
   open.done = std::move(done);
   note_state(open);
+  // The gateway answers, and the news of the election may still be on its way there.
+  if (views_[open.node].has_just_won) {
+    server_state before = open.states.front();
+    before.leads = false;
+    open.states.insert(open.states.begin(), std::move(before));
+  }
   open.connection = context_.connect(replica);
   // A connection must not be destroyed while it delivers an answer.
   const auto on_answer = [this, number, verb = request.verb](const auto& response) {
@@ -90,6 +96,8 @@ void admin_client::ask(std::size_t replica, const admin_request& request, listen
 
 void admin_client::stepped(const core_step& step) {
   node_view& view = views_[step.now.self];
+  view.has_just_won =
+      step.now.role == raft::role_name::leader && view.status.role != raft::role_name::leader;
   view.status = step.now;
   const raft::entry_id by = step.after.configured_by();
   if (std::exchange(view.configured_by, by) != by) view.members = step.after.members();

@@ -41,6 +41,7 @@ class admin_client {
     raft::status status;
     raft::entry_id configured_by;
     raft::configuration members;
+    bool has_just_won = false;  // its last step has made it the leader
   };
   struct open_request {
     std::size_t replica = 0;
