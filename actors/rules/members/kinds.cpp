@@ -31,7 +31,8 @@ std::set<node_id> unfit_to_vote(const connected_members& peers, const raft::conf
 /// Returns the highest fitness that a member can have, judged by how it accepts entries.
 fitness fitness_by_entries(const stalled_members& stalled, node_id id, member_kind kind) {
   // Reserves are only compared with each other: one that has stalled is the last choice.
-  if (kind == member_kind::reserve || !stalled.is_stalled_too_long(id))
+  // One that has just become passive is judged by the entries that it gets from now on.
+  if (kind == member_kind::reserve || stalled.was_reserve(id) || !stalled.is_stalled_too_long(id))
     return stalled.is_stalled(id) ? fitness::running : fitness::caught_up;
   // A passive member may be fetching a large snapshot. Its successor would need as long.
   return kind == member_kind::active ? fitness::gone : fitness::silent;

@@ -19,6 +19,7 @@ std::vector<node_id> stalled_members::look(const sample& now, const raft::config
   for (const auto& [id, follower] : now.followers) {
     record& r = members_[id];
     const bool is_reserve = c.kind_of(id) == member_kind::reserve;
+    r.was_reserve = is_reserve;
     const bool waits = !is_reserve && follower.match < leader.commit;
     const bool has_advanced = std::exchange(r.match, follower.match) != follower.match;
     const bool has_rested = std::exchange(r.was_waiting, waits) && waits && !has_advanced;

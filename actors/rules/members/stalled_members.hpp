@@ -38,12 +38,18 @@ class stalled_members {
   [[nodiscard]] bool is_stalled_too_long(node_id member) const {
     return is_stalled(member) && stalled_ms(member) >= too_long_ms_;
   }
+  /// Whether the member was a reserve at the last `look`. Then it has had no entries to take.
+  [[nodiscard]] bool was_reserve(node_id member) const {
+    const auto found = members_.find(member);
+    return found != members_.end() && found->second.was_reserve;
+  }
 
  private:
   struct record {
     index_t match;
     std::uint64_t stalled_ms = 0;
     bool was_waiting = false;  // it lacked a committed entry at the last `look`
+    bool was_reserve = false;
   };
 
   [[nodiscard]] std::uint64_t stalled_ms(node_id member) const;

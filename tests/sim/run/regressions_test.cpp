@@ -324,6 +324,16 @@ TEST(regression, a_lost_end_of_the_log_stays_known_after_a_power_cut) {
   EXPECT_GT(report.probed[static_cast<std::size_t>(probe::damaged_member_admitted)], 0U);
 }
 
+// The second relay was offered while the session still waited to try the lost one again.
+TEST(regression, a_session_tries_a_new_relay_at_once) {
+  EXPECT_EQ(clean_stored_run().mattered.at(fault_kind::lost_relay), 2U);
+}
+
+// Both spares had stalled as voters. Until the next heartbeat, that counted against them.
+TEST(regression, a_removal_waits_for_a_spare_that_has_just_become_passive) {
+  EXPECT_TRUE(clean_stored_run().judged);
+}
+
 // With room for four events, what each expired session released ended the next one.
 TEST(regression, a_client_with_little_room_for_events_gives_up_roles) {
   const run_report report = clean_stored_run();
