@@ -233,6 +233,10 @@ void disk::crash() {
   last_loss_ = before.describe_changes(root_);
 }
 
+std::uint64_t disk::last_change() const {
+  return changes_->last_change();
+}
+
 std::size_t disk::operations_in_flight() const {
   return changes_->operations_in_flight();
 }
@@ -258,6 +262,10 @@ absl::Status disk::write(const inode_ref& target, std::uint64_t offset, std::str
           "The simulated disk is full. Free some space, then start again.");
     }
   }
+  if (!error.ok() && cuts_at_pages_) {
+    const std::uint64_t border = (offset + data.size()) / pages::page_bytes * pages::page_bytes;
+    data = data.substr(0, static_cast<std::size_t>(border > offset ? border - offset : 0));
+  }
   ++(error.ok() ? counts_.writes : counts_.failed_writes);
   counts_.bytes += data.size();
   if (!data.empty()) {
@@ -279,17 +287,20 @@ absl::Status disk::sync(const inode_ref& target) {
   absl::Status error = sync_fault_.due();
   ++(error.ok() ? counts_.syncs : counts_.failed_syncs);
   changes_->add(
-      {.kind = error.ok() ? operation_kind::sync : operation_kind::failed_sync, .target = target});
+      {.kind = error.ok() ? operation_kind::sync : operation_kind::failed_sync,
+       .target = target,
+       .scope = std::exchange(next_sync_, {})});
   return error;
 }
 
 absl::Status disk::sync_directory(const std::string& directory) {
+  const sync_scope scope = std::exchange(next_sync_, {});
   const auto at = locate_folder(root_, "sync the directory", directory);
   if (!at.ok()) return at.status();
   absl::Status error = sync_fault_.due();
   ++(error.ok() ? counts_.syncs : counts_.failed_syncs);
   if (!error.ok()) return error;
-  changes_->add({.kind = operation_kind::sync_directory, .target = at->found});
+  changes_->add({.kind = operation_kind::sync_directory, .target = at->found, .scope = scope});
   return absl::OkStatus();
 }
 
@@ -310,6 +321,7 @@ absl::StatusOr<std::unique_ptr<raft::directory_lock>> disk::lock(const std::stri
 
 void disk::end_process() {
   ++life_;
+  next_sync_ = {};
   removed_.clear();
   locks_ = std::make_shared<std::set<std::string>>();
 }

@@ -3,6 +3,8 @@
 /// processes that use it, and forgets in a power cut what was not synced.
 #pragma once
 
+#include "sim/world/disk/sync_scope.hpp"
+
 #include "raft/base/prng.hpp"
 #include "raft/storage/file_system.hpp"
 
@@ -98,6 +100,13 @@ class disk final : public raft::file_system {
   /// Describes the last `count` operations in flight, as in "write /data/1.log, sync /data/1.log".
   [[nodiscard]] std::string describe_work(std::size_t count) const;
   [[nodiscard]] std::size_t operations_in_flight() const;
+
+  /// A number that grows with each change.
+  [[nodiscard]] std::uint64_t last_change() const;
+  /// Limits what the next sync covers, for a caller that began it earlier or syncs only a range.
+  void limit_next_sync(const sync_scope& scope) { next_sync_ = scope; }
+  /// From now on a write that fails stops at the border of a page, as on Linux.
+  void cut_writes_at_pages() { cuts_at_pages_ = true; }
 
   /// Lets `after` syncs (of files or directories) pass, then fails one with `error`.
   void fail_next_sync(absl::Status error, std::size_t after = 0);
@@ -215,6 +224,8 @@ class disk final : public raft::file_system {
   bool was_overwritten_ = false;
   bool has_mappings_ = false;
   bool has_lock_files_ = false;
+  bool cuts_at_pages_ = false;
+  sync_scope next_sync_;
   std::uint64_t media_version_ = 0;
   std::uint64_t life_ = 0;  // identifies the process that may use open files
   std::uint64_t space_bytes_ = ~std::uint64_t{0};

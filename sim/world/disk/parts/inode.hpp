@@ -3,6 +3,7 @@
 #pragma once
 
 #include "sim/world/disk/pages.hpp"
+#include "sim/world/disk/sync_scope.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -58,6 +59,7 @@ struct operation {
   bool abandoned = false;  // its sync failed, so it looks clean but is not durable
   bool replaces = false;   // a rename that takes the name of another file
   std::uint64_t sequence = 0;
+  sync_scope scope = {};  // of a sync
 
   [[nodiscard]] bool moves_folder() const;
 };

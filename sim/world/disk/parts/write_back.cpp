@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/world/disk/parts/write_back.hpp"
 
+#include "sim/world/disk/parts/covered_changes.hpp"
 #include "sim/world/disk/parts/inode_tree.hpp"
 #include "sim/world/disk/parts/power_cut.hpp"
 
@@ -23,9 +24,10 @@ void apply_data(pages& to, const operation& change) {
   }
 }
 
-/// Marks all writes that no earlier sync covers as clean, although they never reached the media.
-void abandon_unsynced(inode& file) {
-  for (std::size_t i = file.synced; i < file.unsynced.size(); ++i)
+/// Marks the writes up to `end` that no earlier sync covers as clean, although they never reached
+/// the media.
+void abandon_unsynced(inode& file, std::size_t end) {
+  for (std::size_t i = file.synced; i < end; ++i)
     file.unsynced[i].abandoned = true;
 }
 
@@ -133,6 +135,7 @@ void write_back::carry_out(std::size_t count, bool all_of_it) {
   for (std::size_t i = 0; i < count; ++i) {
     operation& done = in_flight_[i];
     inode* file = done.target.get();
+    const std::uint64_t last_covered = std::min(done.sequence, done.scope.last_change);
     switch (done.kind) {
       case operation_kind::write:
       case operation_kind::truncate:
@@ -145,12 +148,12 @@ void write_back::carry_out(std::size_t count, bool all_of_it) {
         break;
       case operation_kind::sync:
         // As fdatasync does, an overwrite leaves other files' changes in the journal.
-        if (has_journal) commit_journal_up_to(changes_size(*file) ? done.sequence : file->named_at);
-        file->synced = file->unsynced.size();
+        if (has_journal) commit_journal_up_to(changes_size(*file) ? last_covered : file->named_at);
+        file->synced = gather_covered(*file, done.scope, has_journal);
         touch(done.target);
         break;
       case operation_kind::failed_sync:
-        abandon_unsynced(*file);
+        abandon_unsynced(*file, gather_covered(*file, done.scope, has_journal));
         break;
       case operation_kind::create:
       case operation_kind::rename:
@@ -159,7 +162,7 @@ void write_back::carry_out(std::size_t count, bool all_of_it) {
         unsynced_names_.push_back(std::move(done));
         break;
       case operation_kind::sync_directory:
-        has_journal ? commit_journal_up_to(done.sequence) : settle_names(done.target);
+        has_journal ? commit_journal_up_to(last_covered) : settle_names(done.target, last_covered);
         break;
     }
   }
@@ -190,12 +193,13 @@ void write_back::settle_files(bool all_of_it) {
 
 // A rename is atomic, so the sync of either folder settles all of it. That needs the earlier
 // changes of its two names too. Folders move in order, or one could end up inside itself.
-void write_back::settle_names(const inode_ref& folder) {
+void write_back::settle_names(const inode_ref& folder, std::uint64_t last_covered) {
   std::set<std::pair<const inode*, std::string_view>> needed;  // only looked up
   bool moves_folder = false;
   std::vector<bool> is_due(unsynced_names_.size());
   for (std::size_t i = is_due.size(); i-- > 0;) {
     const operation& change = unsynced_names_[i];
+    if (change.sequence > last_covered) continue;
     const auto is_needed = [&](const place& at) {
       return at.folder == folder || needed.contains({at.folder.get(), at.name()});
     };

@@ -25,6 +25,7 @@ class write_back {
   const operation& add(operation done);
   /// Requires: the last operation in flight changes names.
   void make_last_durable();
+  [[nodiscard]] std::uint64_t last_change() const { return sequence_; }
   [[nodiscard]] std::size_t operations_in_flight() const { return in_flight_.size(); }
   [[nodiscard]] std::string describe_work(std::size_t count) const;
 
@@ -46,7 +47,7 @@ class write_back {
  private:
   void carry_out(std::size_t count, bool all_of_it);
   void settle_files(bool all_of_it);
-  void settle_names(const inode_ref& folder);
+  void settle_names(const inode_ref& folder, std::uint64_t last_covered);
   void commit_journal_up_to(std::uint64_t sequence);
   void touch(const inode_ref& file);
   void note_move(const inode_ref& folder);
