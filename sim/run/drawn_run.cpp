@@ -3,6 +3,8 @@
 #include "sim/run/run.hpp"
 #include "sim/run/scenario/guest_scenario.hpp"
 
+#include <utility>
+
 namespace atomix::sim {
 
 scenario scenario_of(const run_options& options) {
@@ -27,7 +29,10 @@ scenario scenario_of(const run_options& options) {
     limits.has_calls = about->has_calls;
     limits.user_nodes = about->nodes;
   }
-  return with_calls_of_guests(draw_scenario(limits));
+  scenario drawn = with_calls_of_guests(draw_scenario(limits));
+  if (options.about != nullptr && options.about->has_guests)
+    drawn.cluster.guest_kernel = newest_guest_kernel;
+  return options.plan ? drawn : with_crash_in_first_start(std::move(drawn), options.faults);
 }
 
 run_report run(const run_options& options) {

@@ -184,9 +184,11 @@ class simulation {
   // A guest that is not ready in time ends the run.
   void start_guests() {
     start_replicas();
+    node_faults_.begin_first_starts(scenario_.faults);
     processes_.start();
     while (!world_.halted() && !processes_.guests().have_all_reached(guest_phase::ready))
       run_checked(world_.now() + second);
+    node_faults_.end_first_starts(scenario_.faults);
     world_.remark(
         trace_kind::fault, "the guests are ready: the times of faults and calls count from here");
     scenario_ = delayed(std::move(scenario_), world_.now());
@@ -251,8 +253,9 @@ class simulation {
   }
 
   // A snapshot takes as long as its size needs. The operator checks that none is sent in vain.
-  [[nodiscard]] sim_time limit_from(sim_time begin) const {
-    return std::max(begin, operator_.last_long_transfer()) + options_.calm_limit;
+  [[nodiscard]] sim_time limit_from(sim_time begin) {
+    const sim_time unhindered = processes_.guests().shared<fault_history>().after_held_ports(begin);
+    return std::max(unhindered, operator_.last_long_transfer()) + options_.calm_limit;
   }
 
   void run_to_rest(const char* what) {

@@ -23,6 +23,9 @@ class guest_role {
   /// Adds the model of its calls.
   void declare(experiment& in) const;
   [[nodiscard]] std::uint64_t calls_a_second() const;
+  [[nodiscard]] bool is_strict() const {
+    return settings_->ok() && settings_->value().options.strict;
+  }
   /// Makes the first data of one of the `nodes`. Later runs and child processes reuse them.
   [[nodiscard]] absl::Status prepare(
       const std::vector<sim::user_node>& nodes, std::size_t node) const;

@@ -45,7 +45,8 @@ std::vector<sim::user_node> nodes_of(const experiment& what) {
            how.faults && !how.after_faults,
            how.disk_damage,
            guest != nullptr,
-           guest == nullptr ? 0 : guest->calls_a_second()});
+           guest == nullptr ? 0 : guest->calls_a_second(),
+           guest != nullptr && guest->is_strict()});
     }
   }
   return all;

@@ -32,7 +32,8 @@ const call_table& call_table::of_linux() {
           add_identity_calls,
           add_futex_calls,
           add_signal_calls,
-          add_time_calls})
+          add_time_calls,
+          add_pidfd_calls})
       add(table);
     return table;
   }();
@@ -48,8 +49,15 @@ std::string call_table::name_of(word number) {
 }
 
 void call_table::add_constant(std::initializer_list<long> numbers, word result) {
+  const support level = result < 0 ? support::refused : support::modelled;
   for (const long number : numbers)
-    models_[number] = {[result](thread&) { return result; }};
+    models_[number] = {[result](thread&) { return result; }, nullptr, level};
+}
+
+void call_table::add_ignored(std::initializer_list<long> numbers) {
+  add_constant(numbers, 0);
+  for (const long number : numbers)
+    models_[number].level = support::ignored;
 }
 
 std::string call_table::text_of_arguments(

@@ -25,9 +25,14 @@ inline constexpr word call_passes = -5'001;
 /// The call has replaced the registers, or ended the thread.
 inline constexpr word call_does_not_return = -5'002;
 
+/// The manual lists the calls of each level but the first.
+enum class support : std::uint8_t { modelled, ignored, refused, missing };
+
 struct call_model {
   std::function<word(thread&)> handle;
   std::string (*show_arguments)(const thread&) = nullptr;
+  support level = support::modelled;
+  bool is_later = false;  ///< see `kernel_rules::has_later_calls`
 };
 
 class call_table {
@@ -44,13 +49,22 @@ class call_table {
         },
         [](const thread& t) { return text_of_arguments(t, {kind_of<Arguments>()...}); }};
   }
-  /// For calls that concern nothing in a simulated node, and always have this result.
+  /// Adds a call that only kernels with `has_later_calls` know.
+  template <class... Arguments>
+  void add_later(long number, word (*handler)(thread&, Arguments...)) {
+    add(number, handler);
+    models_[number].is_later = true;
+  }
+  /// For calls that always have this result in a simulated node, as they would on Linux.
   void add_constant(std::initializer_list<long> numbers, word result);
+  /// For calls that succeed, but do not have their effect.
+  void add_ignored(std::initializer_list<long> numbers);
 
   /// Returns null for a call that is not modelled.
-  [[nodiscard]] const call_model* find(word number) const {
+  [[nodiscard]] const call_model* find(word number, const kernel_rules& rules) const {
     const auto found = models_.find(number);
-    return found == models_.end() ? nullptr : &found->second;
+    if (found == models_.end()) return nullptr;
+    return found->second.is_later && !rules.has_later_calls ? nullptr : &found->second;
   }
 
  private:
@@ -108,9 +122,12 @@ void add_identity_calls(call_table& table);
 void add_futex_calls(call_table& table);
 void add_signal_calls(call_table& table);
 void add_time_calls(call_table& table);
+void add_pidfd_calls(call_table& table);
 
 /// The part of `fcntl` that concerns locks.
 [[nodiscard]] word control_lock(thread& t, int descriptor, int command, address range);
+/// The part of `ioctl` that concerns pseudoterminals.
+[[nodiscard]] word control_terminal(thread& t, terminal_end& end, unsigned request, word argument);
 /// The part of `ioctl` that concerns sockets.
 [[nodiscard]] word control_socket(thread& t, int descriptor, unsigned request, address argument);
 

@@ -117,6 +117,8 @@ word control_device(thread& t, int descriptor, unsigned request, address argumen
     if (t.real->get<int>(argument) != 0) ask_for_sigio(t);
   } else if (S_ISSOCK(file.status().mode)) {
     return control_socket(t, descriptor, request, argument);
+  } else if (auto* const end = dynamic_cast<terminal_end*>(&file)) {
+    return control_terminal(t, *end, request, argument);
   } else if (request == TCSETS || request == TCSETSW || request == TCSETSF) {
     require(file.is_terminal(), ENOTTY);
   } else {

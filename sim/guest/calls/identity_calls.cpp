@@ -125,7 +125,7 @@ word tell_capabilities(thread& t, address header, address sets) {
 
 void add_identity_calls(call_table& table) {
   table.add(SYS_capget, tell_capabilities);
-  table.add_constant({SYS_capset}, 0);
+  table.add_ignored({SYS_capset});
   table.add_constant({SYS_getuid, SYS_geteuid, SYS_getgid, SYS_getegid}, guest_user);
   table.add(SYS_getresuid, tell_ids);
   table.add(SYS_getresgid, tell_ids);
@@ -160,16 +160,17 @@ void add_identity_calls(call_table& table) {
   table.add_constant({SYS_getpriority}, 20);
   table.add_constant(
       {SYS_getgroups,
-       SYS_setpriority,
-       SYS_sched_setaffinity,
        SYS_sched_getscheduler,
-       SYS_sched_setscheduler,
-       SYS_sched_setparam,
        SYS_sched_get_priority_min,
        SYS_sched_get_priority_max,
-       SYS_ioprio_set,
        SYS_ioprio_get},
       0);
+  table.add_ignored(
+      {SYS_setpriority,
+       SYS_sched_setaffinity,
+       SYS_sched_setscheduler,
+       SYS_sched_setparam,
+       SYS_ioprio_set});
   // The C library asks at each start, and needs no restartable sequences.
   table.add_constant({SYS_rseq}, -ENOSYS);
 }

@@ -2,6 +2,8 @@
 // The system calls that map memory. The filter lets brk, madvise and plain allocations pass.
 #include "sim/guest/calls/call_table.hpp"
 #include "sim/guest/calls/shared_memory.hpp"
+#include "sim/guest/files/memory_file.hpp"
+#include "sim/guest/kernel/lifecycle.hpp"
 #include "sim/guest/tracing/processor.hpp"
 
 #include <sys/mman.h>
@@ -27,9 +29,11 @@ word map_memory(thread& t, address hint, word size, int protection, int flags) {
   const std::shared_ptr<open_file> file =
       has_file ? t.file(static_cast<int>(t.argument(4))) : nullptr;
   require(!has_file || file->may_read(), EACCES);
+  const bool is_zeros =
+      !has_file || (file->path() == "/dev/zero" && t.node.setup.rules.has_later_calls);
   const std::shared_ptr<memory_object> object =
-      has_file ? file->memory() : std::make_shared<shared_memory>(whole_pages(size));
-  const word offset = has_file ? t.argument(5) : 0;
+      is_zeros ? std::make_shared<shared_memory>(whole_pages(size)) : file->memory();
+  const word offset = is_zeros ? 0 : t.argument(5);
   const bool may_write = is_shared && (!has_file || file->may_write());
   const address begin = t.real->map(
       object->descriptor(), may_write, {hint, size, protection, flags & ~MAP_ANONYMOUS, 0, offset});
@@ -81,17 +85,30 @@ word tell_residence(thread& t, address begin, word size, address to) {
   return 0;
 }
 
+word open_memory_file(thread& t, path_argument name, unsigned flags) {
+  constexpr std::size_t longest_name = 249;
+  require((flags & ~unsigned{MFD_CLOEXEC | MFD_ALLOW_SEALING}) == 0, EINVAL);
+  require(name.size() <= longest_name, EINVAL);
+  return add_descriptor(
+      *t.owner,
+      std::make_shared<memory_file>(name, ++t.node.last_number),
+      (flags & MFD_CLOEXEC) == 0 ? 0 : O_CLOEXEC);
+}
+
 }  // namespace
 
 void add_memory_calls(call_table& table) {
+  for (const long unfiltered : {SYS_brk, SYS_madvise, SYS_arch_prctl})
+    table.add(unfiltered, +[](thread&) { return call_passes; });
   table.add(SYS_mmap, map_memory);
   table.add(SYS_munmap, unmap_memory);
   table.add(SYS_mprotect, protect_memory);
   table.add(SYS_mremap, remap_memory);
   table.add(SYS_msync, sync_memory);
   table.add(SYS_mincore, tell_residence);
-  table.add_constant(
-      {SYS_mlock, SYS_mlock2, SYS_munlock, SYS_mlockall, SYS_munlockall, SYS_membarrier}, 0);
+  table.add_later(SYS_memfd_create, open_memory_file);
+  table.add_ignored(
+      {SYS_mlock, SYS_mlock2, SYS_munlock, SYS_mlockall, SYS_munlockall, SYS_membarrier});
 }
 
 }  // namespace atomix::guest

@@ -4,6 +4,7 @@
 #include "sim/guest/kernel/lifecycle.hpp"
 
 #include <cstdio>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -15,17 +16,41 @@ mode_t after_umask(const thread& t, mode_t mode) {
   return mode & ALLPERMS & ~t.owner->umask;
 }
 
+word open_named_pipe(thread& t, const std::string& path, const file_status& file, int flags) {
+  const int access = flags & O_ACCMODE;
+  t.node.tree.check_access(path, (access == O_WRONLY ? 0 : R_OK) | (access == O_RDONLY ? 0 : W_OK));
+  const auto attempt = [&t, flags, pipe = t.node.pipes.open(path, file, flags)] {
+    return pipe.is_done() ? std::optional<word>{add_descriptor(*t.owner, pipe.end, flags)}
+                          : std::nullopt;
+  };
+  return wait_for(
+      t, {.attempt = attempt, .restarts = true, .awaits = waiting_call::cause::other_thread});
+}
+
 word open_at(thread& t, int folder, path_argument name, int flags, mode_t mode) {
   if ((flags & O_TMPFILE) == O_TMPFILE) refuse_variant(t, "open with O_TMPFILE", EOPNOTSUPP);
   const bool is_exclusive = (flags & (O_CREAT | O_EXCL)) == (O_CREAT | O_EXCL);
   const std::string resolved =
       resolve_at(t, folder, name, (flags & O_NOFOLLOW) == 0 && !is_exclusive);
   require((flags & O_CREAT) == 0 || !name.ends_with('/'), EISDIR);
+  const bool may_be_named_pipe = t.node.tree.volume_of(resolved).is_writable() && !is_exclusive
+                                 && (flags & (O_PATH | O_DIRECTORY)) == 0;
+  const std::optional<file_status> found =
+      may_be_named_pipe ? t.node.tree.status(resolved) : std::nullopt;
+  if (found && S_ISFIFO(found->mode)) return open_named_pipe(t, resolved, *found, flags);
   return add_descriptor(*t.owner, t.node.tree.open(resolved, flags, after_umask(t, mode)), flags);
 }
 
 word make_folder_at(thread& t, int folder, path_argument name, mode_t mode) {
   t.node.tree.create(resolve_at(t, folder, name, false), S_IFDIR | after_umask(t, mode));
+  return 0;
+}
+
+// Only root may make devices.
+word make_node_at(thread& t, int folder, path_argument name, mode_t mode) {
+  const mode_t kind = (mode & S_IFMT) == 0 ? S_IFREG : mode & S_IFMT;
+  require(S_ISREG(kind) || S_ISFIFO(kind) || S_ISSOCK(kind), EPERM);
+  t.node.tree.create(resolve_at(t, folder, name, false), kind | after_umask(t, mode));
   return 0;
 }
 
@@ -109,6 +134,11 @@ void add_name_calls(call_table& table) {
   table.add(
       SYS_mkdir, +[](thread& t, path_argument name, mode_t mode) {
         return make_folder_at(t, AT_FDCWD, name, mode);
+      });
+  table.add_later(SYS_mknodat, make_node_at);
+  table.add_later(
+      SYS_mknod, +[](thread& t, path_argument name, mode_t mode) {
+        return make_node_at(t, AT_FDCWD, name, mode);
       });
   table.add(SYS_symlinkat, make_symlink_at);
   table.add(

@@ -2,6 +2,7 @@
 // The system calls that start and end threads and processes, and wait for them.
 #include "sim/guest/calls/call_table.hpp"
 #include "sim/guest/kernel/lifecycle.hpp"
+#include "sim/guest/kernel/process_file.hpp"
 #include "sim/guest/kernel/program_start.hpp"
 
 #include <absl/strings/str_format.h>
@@ -11,6 +12,7 @@
 #include <algorithm>
 #include <array>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -26,6 +28,7 @@ struct clone_order {
   address id_for_parent = 0;
   address id_for_child = 0;
   address thread_storage = 0;
+  address pidfd = 0;
 };
 
 word clone_as_ordered(thread& t, const clone_order& order) {
@@ -36,7 +39,8 @@ word clone_as_ordered(thread& t, const clone_order& order) {
   const auto has = [&order](word flags) {
     return (order.flags & flags) != 0;
   };
-  if (has(~modelled) || (has(of_threads) && (order.flags & of_threads) != of_threads))
+  const word later = t.node.setup.rules.has_later_calls && !has(CLONE_THREAD) ? CLONE_PIDFD : 0;
+  if (has(~(modelled | later)) || (has(of_threads) && (order.flags & of_threads) != of_threads))
     refuse_variant(t, absl::StrFormat("clone with flags %#x", order.flags), EINVAL);
   thread& child = clone_thread(t, has(CLONE_THREAD), has(CLONE_VM));
   user_regs_struct& registers = child.real->registers();
@@ -46,6 +50,11 @@ word clone_as_ordered(thread& t, const clone_order& order) {
   if (has(CLONE_PARENT_SETTID)) t.real->put(order.id_for_parent, child.id);
   if (has(CLONE_CHILD_SETTID)) child.real->put(order.id_for_child, child.id);
   if (has(CLONE_CHILD_CLEARTID)) child.id_to_clear = order.id_for_child;
+  if (has(CLONE_PIDFD)) {
+    t.real->put(
+        order.pidfd,
+        add_descriptor(*t.owner, std::make_shared<process_file>(child.owner, 0), O_CLOEXEC));
+  }
   if (!has(CLONE_VFORK)) return child.id;
   child.owner->own.holds_parent = true;
   t.mask_after_call = std::exchange(t.mask, blockable);
@@ -58,7 +67,8 @@ word clone_as_ordered(thread& t, const clone_order& order) {
 word clone_with_struct(thread& t, address arguments) {
   const auto [flags, descriptor, for_child, for_parent, signal, stack, stack_size, storage] =
       t.real->get<std::array<word, 8>>(arguments);
-  return clone_as_ordered(t, {flags, stack + stack_size, for_parent, for_child, storage});
+  return clone_as_ordered(
+      t, {flags, stack + stack_size, for_parent, for_child, storage, descriptor});
 }
 
 std::vector<std::string> texts_at(const thread& t, address list) {
@@ -132,6 +142,10 @@ word wait_with_status(thread& t, pid_t which, address to, int options, address u
 }
 
 word wait_with_info(thread& t, int kind, pid_t id, address to, int options) {
+  if (kind == P_PIDFD && t.node.setup.rules.has_later_calls) {
+    kind = P_PID;
+    id = process_file::id_at(t, id);
+  }
   require(kind == P_ALL || kind == P_PID || kind == P_PGID, EINVAL);
   return wait_for_child(
       t,
@@ -177,7 +191,8 @@ word begin_session(thread& t) {
 void add_process_calls(call_table& table) {
   table.add(
       SYS_clone, +[](thread& t, word flags, address stack, address for_parent, address for_child) {
-        return clone_as_ordered(t, {flags, stack, for_parent, for_child, t.argument(4)});
+        return clone_as_ordered(
+            t, {flags, stack, for_parent, for_child, t.argument(4), for_parent});
       });
   table.add(SYS_clone3, clone_with_struct);
   table.add(SYS_fork, +[](thread& t) { return clone_as_ordered(t, {}); });

@@ -51,7 +51,14 @@ std::shared_ptr<socket_file> make_socket(thread& t, int family, int type, int pr
   kind.protocol = type == SOCK_STREAM ? IPPROTO_TCP : IPPROTO_UDP;
   if ((type != SOCK_STREAM && type != SOCK_DGRAM) || (protocol != 0 && protocol != kind.protocol))
     refuse_variant(t, absl::StrCat("socket of protocol ", protocol), EPROTONOSUPPORT);
-  return (type == SOCK_STREAM ? make_tcp_socket : make_udp_socket)(kind, stack);
+  if (type == SOCK_DGRAM) return make_udp_socket(kind, stack);
+  std::shared_ptr<socket_file> made = make_tcp_socket(kind, stack);
+  if (const kernel_rules& rules = t.node.setup.rules; rules.send_buffer_bytes != 0) {
+    socket_options all = made->options();
+    all.set_buffers(rules.send_buffer_bytes, rules.receive_buffer_bytes);
+    made->set_options(all);
+  }
+  return made;
 }
 
 word open_socket(thread& t, int family, int type, int protocol) {
@@ -130,7 +137,8 @@ word tell_peer_name(thread& t, int descriptor, address to, address size) {
 // --- Options
 
 void require_known(thread& t, int level, int name) {
-  if (!socket_options::is_known(level, name)) {
+  const bool is_later = level == IPPROTO_TCP && name == TCP_CONGESTION;
+  if (!socket_options::is_known(level, name) || (is_later && !t.node.setup.rules.has_later_calls)) {
     refuse_variant(
         t, absl::StrCat("socket option (level ", level, ", number ", name, ")"), ENOPROTOOPT);
   }

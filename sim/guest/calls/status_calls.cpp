@@ -109,6 +109,10 @@ word change_owner_at(thread& t, int folder, path_argument name, uid_t user, gid_
   return change_at(t, folder, name, AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW, {});
 }
 
+word change_owner(thread& t, path_argument name, uid_t user, gid_t group) {
+  return change_owner_at(t, AT_FDCWD, name, user, group);
+}
+
 word change_times_at(thread& t, int folder, address name, address times, int flags) {
   const timespec given =
       times == 0 ? timespec{0, UTIME_NOW} : t.real->get<std::array<timespec, 2>>(times)[1];
@@ -164,10 +168,8 @@ void add_status_calls(call_table& table) {
       SYS_fchown, +[](thread& t, int file, uid_t user, gid_t group) {
         return change_owner_at(t, file, "", user, group);
       });
-  table.add(
-      SYS_chown, +[](thread& t, path_argument name, uid_t user, gid_t group) {
-        return change_owner_at(t, AT_FDCWD, name, user, group);
-      });
+  table.add(SYS_chown, change_owner);
+  table.add_later(SYS_lchown, change_owner);
   table.add(SYS_utimensat, change_times_at);
   // The disks have no extended attributes.
   table.add_constant(

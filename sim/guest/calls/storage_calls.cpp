@@ -42,8 +42,8 @@ word allocate(thread& t, int descriptor, int mode, word offset, word size) {
   const word end = std::min(offset + size, file->status().size);
   const int flags = file->flags();
   file->set_flags(flags & ~O_APPEND);
-  for (word at = offset; (mode & ~FALLOC_FL_KEEP_SIZE) != 0 && at < end; at += piece)
-    file->write_at(at, std::string(to_size(std::min(piece, end - at)), '\0'));
+  for (word at = offset; (mode & ~FALLOC_FL_KEEP_SIZE) != 0 && at < end;)
+    at += file->write_at(at, std::string(to_size(std::min(piece, end - at)), '\0'));
   file->set_flags(flags);
   if ((mode & FALLOC_FL_KEEP_SIZE) != 0 || end == offset + size) return 0;
   require(
@@ -55,9 +55,13 @@ word allocate(thread& t, int descriptor, int mode, word offset, word size) {
 
 word take_lock(
     thread& t, const std::shared_ptr<open_file>& file, const file_lock& wanted, bool waits) {
-  const auto attempt = [&locks = t.node.locks, file, wanted, waits]() -> std::optional<word> {
-    if (locks.conflict(*file, wanted)) return waits ? std::nullopt : std::optional<word>{-EAGAIN};
-    locks.set(*file, wanted);
+  lock_table& locks = t.node.locks;
+  const auto wish = std::make_shared<const lock_wish>(lock_wish{file, wanted});
+  if (waits && t.node.setup.rules.finds_lock_cycles) require(locks.begin_wait(wish), EDEADLK);
+  const auto attempt = [&locks, wish, waits]() -> std::optional<word> {
+    if (locks.conflict(*wish->file, wish->lock))
+      return waits ? std::nullopt : std::optional<word>{-EAGAIN};
+    locks.set(*wish->file, wish->lock);
     return 0;
   };
   return wait_for(
@@ -135,7 +139,7 @@ void add_storage_calls(call_table& table) {
   table.add(SYS_fallocate, allocate);
   table.add(SYS_flock, lock_whole_file);
   // These are hints. In particular, sync_file_range makes nothing durable.
-  table.add_constant({SYS_fadvise64, SYS_readahead, SYS_sync_file_range}, 0);
+  table.add_ignored({SYS_fadvise64, SYS_readahead, SYS_sync_file_range});
 }
 
 }  // namespace atomix::guest

@@ -44,8 +44,7 @@ word write_bytes(thread& t, int descriptor, std::string bytes, word offset) {
   if (offset == at_position)
     return write_all(t, *file, std::move(bytes), 0, std::bind_front(&open_file::write, file));
   t.node.mix(crc32c(bytes));
-  file->write_at(offset, bytes);
-  return std::ssize(bytes);
+  return file->write_at(offset, bytes);
 }
 
 word write_from(thread& t, int descriptor, const buffers& all, word offset) {
@@ -103,8 +102,7 @@ word transfer_with_flags(thread& t, int descriptor, address list, int count, wor
       descriptor,
       buffers_at(t, list, count),
       offset == at_position ? offset : offset_of(offset));
-  if (!reads && (flags & ~RWF_HIPRI) != 0 && S_ISREG(t.file(descriptor)->status().mode))
-    t.file(descriptor)->sync();
+  if (!reads && (flags & ~RWF_HIPRI) != 0) t.file(descriptor)->sync_last_write();
   return result;
 }
 

@@ -84,9 +84,9 @@ word write_all(thread& t, const open_file& file, std::string bytes, int flags, b
           return std::optional{*done};
         }
         *done += more.value_or(0);
-        const bool is_whole = more && *done == std::ssize(bytes);
-        return is_whole || (*done != 0 && t.node.clock.now() >= deadline) ? std::optional{*done}
-                                                                          : std::nullopt;
+        const bool is_last = more && (*done == std::ssize(bytes) || S_ISREG(file.status().mode));
+        return is_last || (*done != 0 && t.node.clock.now() >= deadline) ? std::optional{*done}
+                                                                         : std::nullopt;
       };
   call.interrupt = [done] {
     return *done == 0 ? -EINTR : *done;

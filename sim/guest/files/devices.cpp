@@ -21,7 +21,7 @@ class device final : public open_file {
   std::optional<std::string> read(word size) override { return content_(size); }
   std::string read_at(word /*offset*/, word size) override { return content_(size); }
   std::optional<word> write(std::string_view bytes) override { return std::ssize(bytes); }
-  void write_at(word /*offset*/, std::string_view /*bytes*/) override {}
+  word write_at(word /*offset*/, std::string_view bytes) override { return std::ssize(bytes); }
   word seek(word /*offset*/, int /*whence*/) override { return 0; }
 
  private:

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/files/file_tree.hpp"
 
+#include "raft/base/prng.hpp"
+
 #include <dirent.h>
 
 #include <algorithm>
@@ -166,7 +168,7 @@ void file_tree::sync_all(const std::string& folder) {
     if (S_ISDIR(mode)) sync_all(path);
     if (S_ISREG(mode)) content.open(path, O_RDONLY)->sync();
   }
-  content.sync_folder(folder);
+  content.sync_folder(hold_folder(folder));
 }
 
 word open_folder::seek(word offset, int whence) {
@@ -177,14 +179,18 @@ word open_folder::seek(word offset, int whence) {
 
 void open_folder::sync() {
   require(may_read(), EBADF);
-  if (volume& content = tree_.volume_of(*path_); content.status(*path_))
-    content.sync_folder(*path_);
+  if (volume& content = tree_.volume_of(*path_); content.status(*path_)) content.sync_folder(path_);
 }
 
 std::string open_folder::read_entries(word size) {
   require(may_read(), EBADF);
   if (position_ == 0 || names_.empty()) {
     names_ = tree_.list(*path_);
+    if (const std::uint64_t order = tree_.volume_of(*path_).order_of_names()) {
+      std::ranges::stable_sort(names_, {}, [order](const std::string& name) {
+        return prng{number_of_path(name) ^ order}.next();
+      });
+    }
     names_.insert(names_.begin(), {".", ".."});
   }
   std::string records;

@@ -3,6 +3,7 @@
 
 #include "sim/guest/base/pattern.hpp"
 #include "sim/guest/base/real_file.hpp"
+#include "sim/guest/files/folder_alias.hpp"
 
 #include "raft/base/crc32c.hpp"
 
@@ -16,6 +17,7 @@
 #include <filesystem>
 #include <fstream>
 #include <mutex>
+#include <utility>
 
 namespace atomix::guest {
 
@@ -25,8 +27,8 @@ class host_file final : public regular_file,
                         public memory_object,
                         public std::enable_shared_from_this<host_file> {
  public:
-  host_file(const std::string& path, int flags, const file_status& status)
-      : regular_file(flags, path), real_(real_file::for_reading(path)), status_(status) {}
+  host_file(const std::string& path, real_file real, int flags, const file_status& status)
+      : regular_file(flags, path), real_(std::move(real)), status_(status) {}
 
   [[nodiscard]] file_status status() const override { return status_; }
   std::string read_at(word offset, word size) override {
@@ -41,14 +43,14 @@ class host_file final : public regular_file,
 };
 
 // Each process of the simulator reads a file once.
-std::uint32_t checksum_of(host_file& file) {
+std::uint32_t checksum_of(host_file& file, const std::string& real_path) {
   constexpr word piece = 16 * page_bytes;
   static std::mutex guard;
   static std::map<std::string, std::uint32_t> known;
   struct stat real{};
   ::fstat(file.descriptor(), &real);
   const std::string key =
-      absl::StrCat(file.path(), " ", real.st_ctim.tv_sec, " ", real.st_ctim.tv_nsec);
+      absl::StrCat(real_path, " ", real.st_ctim.tv_sec, " ", real.st_ctim.tv_nsec);
   const std::lock_guard lock{guard};
   const auto [found, is_new] = known.try_emplace(key, 0);
   for (word offset = 0; is_new && offset < real.st_size; offset += piece)
@@ -77,6 +79,24 @@ bool is_scenario_or_core(const std::string& path, const struct stat& file) {
 
 }  // namespace
 
+bool host_volume::is_in_alias(const std::string& path) const {
+  return view_.has_alias && is_within(path, top_of_alias);
+}
+
+bool host_volume::leads_to_root(const std::string& path) const {
+  return is_in_alias(path) && !is_within(alias_of_folder, path)
+         && real_path_of(parent_of(path)) == "/";
+}
+
+std::string host_volume::real_path_of(const std::string& path) const {
+  return is_in_alias(path) ? path_behind_alias(path, view_.folder) : path;
+}
+
+std::string host_volume::guest_path_of(const std::string& real) const {
+  const auto found = aliases_.find(real);
+  return found == aliases_.end() ? real : found->second;
+}
+
 std::optional<file_status> host_volume::status(const std::string& path) {
   const auto [found, is_new] = known_.try_emplace(path);
   if (is_new) found->second = look_up(path);
@@ -86,12 +106,15 @@ std::optional<file_status> host_volume::status(const std::string& path) {
 // A file of a package has the same time everywhere, and Python's compiled files depend on it.
 std::optional<file_status> host_volume::look_up(const std::string& path) const {
   struct stat real{};
-  const bool is_own = is_within(path, view_.folder);
-  if (std::ranges::count(view_.hidden, path) != 0 || ::lstat(path.c_str(), &real) != 0)
+  const std::string real_path = real_path_of(path);
+  const bool is_own = is_in_alias(path) || is_within(path, view_.folder);
+  if (std::ranges::count(view_.hidden, real_path) != 0 || ::lstat(real_path.c_str(), &real) != 0)
     return std::nullopt;
+  if (leads_to_root(path)) real.st_mode = S_IFLNK | ACCESSPERMS;
   if (!S_ISREG(real.st_mode) && !S_ISDIR(real.st_mode) && !S_ISLNK(real.st_mode))
     return std::nullopt;
-  if (is_own && (is_scenario_or_core(path, real) || is_output_stream(real))) return std::nullopt;
+  if (is_own && (is_scenario_or_core(real_path, real) || is_output_stream(real)))
+    return std::nullopt;
   file_status found{
       real.st_mode, 1, number_of_path(path), S_ISDIR(real.st_mode) ? page_bytes : real.st_size};
   found.owner = 0;
@@ -100,8 +123,9 @@ std::optional<file_status> host_volume::look_up(const std::string& path) const {
 }
 
 std::string host_volume::link_target(const std::string& path) {
+  if (leads_to_root(path)) return real_path_of(path);
   std::error_code error;
-  std::string target = std::filesystem::read_symlink(path, error);
+  std::string target = std::filesystem::read_symlink(real_path_of(path), error);
   require(!error, error.value());
   return target;
 }
@@ -109,7 +133,7 @@ std::string host_volume::link_target(const std::string& path) {
 std::vector<std::string> host_volume::list(const std::string& folder) {
   std::error_code error;
   std::vector<std::string> names;
-  for (std::filesystem::directory_iterator each{folder, error}, end; each != end;
+  for (std::filesystem::directory_iterator each{real_path_of(folder), error}, end; each != end;
        each.increment(error))
     names.push_back(each->path().filename());
   require(!error, error.value());
@@ -117,11 +141,14 @@ std::vector<std::string> host_volume::list(const std::string& folder) {
 }
 
 std::shared_ptr<open_file> host_volume::open(const std::string& path, int flags) {
-  auto file = std::make_shared<host_file>(path, flags, status(path).value_or(file_status{}));
-  const bool is_own = is_within(path, view_.folder) && view_.folder != "/";
-  opened_.insert(
-      absl::StrFormat(
-          "%08x %s", checksum_of(*file), is_own ? path.substr(view_.folder.size() + 1) : path));
+  const std::string real_path = real_path_of(path);
+  auto file = std::make_shared<host_file>(
+      path, real_file::for_reading(real_path), flags, status(path).value_or(file_status{}));
+  if (is_in_alias(path)) aliases_[real_path] = path;
+  const bool is_own = is_in_alias(path) || (is_within(path, view_.folder) && view_.folder != "/");
+  const std::string name =
+      is_own ? std::filesystem::path{real_path}.lexically_relative(view_.folder).string() : path;
+  opened_.insert(absl::StrFormat("%08x %s", checksum_of(*file, real_path), name));
   return file;
 }
 

@@ -17,6 +17,7 @@ namespace atomix::guest {
 struct host_view {
   std::string folder;               ///< the user's own files, whose times are fixed
   std::vector<std::string> hidden;  ///< the output of the simulator
+  bool has_alias = false;           ///< see folder_alias.hpp
 };
 
 class host_volume final : public volume {
@@ -28,16 +29,25 @@ class host_volume final : public volume {
   std::vector<std::string> list(const std::string& folder) override;
   std::shared_ptr<open_file> open(const std::string& path, int flags) override;
 
-  /// Returns "CHECKSUM PATH" for each file that was opened. Paths in the user's folder are
-  /// relative.
+  /// Returns the path on the host for one that guests use.
+  [[nodiscard]] std::string real_path_of(const std::string& path) const;
+  /// Returns the path by which guests have opened the file at that path of the host.
+  [[nodiscard]] std::string guest_path_of(const std::string& real) const;
+  /// Returns "CHECKSUM PATH" for each file that was opened. Paths in the user's folder and its
+  /// alias are relative.
   [[nodiscard]] const std::set<std::string>& opened() const { return opened_; }
 
  private:
+  [[nodiscard]] bool is_in_alias(const std::string& path) const;
+  /// The alias reaches the host's root directory in a short path. Its entries are links to the
+  /// guests' own root, so that the host's /proc and /tmp stay hidden.
+  [[nodiscard]] bool leads_to_root(const std::string& path) const;
   [[nodiscard]] std::optional<file_status> look_up(const std::string& path) const;
 
   host_view view_;
   std::map<std::string, std::optional<file_status>> known_;
   std::set<std::string> opened_;
+  std::map<std::string, std::string> aliases_;  // of opened files, by their real paths
 };
 
 }  // namespace atomix::guest

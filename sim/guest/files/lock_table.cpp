@@ -30,6 +30,30 @@ std::optional<file_lock> lock_table::conflict(
   return std::nullopt;
 }
 
+pid_t lock_table::blocker_of(pid_t waiter) const {
+  for (const std::weak_ptr<const lock_wish>& each : waits_) {
+    const std::shared_ptr<const lock_wish> wish = each.lock();
+    if (wish == nullptr || wish->lock.process != waiter) continue;
+    if (const std::optional<file_lock> held = conflict(*wish->file, wish->lock))
+      return held->process;
+  }
+  return 0;
+}
+
+bool lock_table::begin_wait(const std::shared_ptr<const lock_wish>& wish) {
+  constexpr int longest_cycle = 10;  // as on Linux
+  const std::optional<file_lock> held = conflict(*wish->file, wish->lock);
+  if (wish->lock.process == 0 || !held) return true;
+  pid_t holder = held->process;
+  for (int length = 0; holder != 0 && length <= longest_cycle; ++length) {
+    holder = blocker_of(holder);
+    if (holder == wish->lock.process) return false;
+  }
+  std::erase_if(waits_, [](const auto& each) { return each.expired(); });
+  waits_.push_back(wish);
+  return true;
+}
+
 void lock_table::set(const open_file& file, const file_lock& wanted) {
   const file_id id = id_of(file);
   std::vector<file_lock> kept;

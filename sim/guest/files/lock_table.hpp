@@ -30,6 +30,11 @@ struct file_lock {
   }
 };
 
+struct lock_wish {
+  std::shared_ptr<open_file> file;
+  file_lock lock;
+};
+
 class lock_table {
  public:
   /// Returns a lock that stands in the way of `wanted`.
@@ -37,6 +42,9 @@ class lock_table {
       const open_file& file, const file_lock& wanted) const;
   /// Takes, changes or releases a range. Requires: there is no conflict.
   void set(const open_file& file, const file_lock& wanted);
+  /// Notes that its process waits for as long as `wish` exists. Returns false if the wait would
+  /// close a cycle. As on Linux, only POSIX locks count.
+  [[nodiscard]] bool begin_wait(const std::shared_ptr<const lock_wish>& wish);
   /// A process loses its POSIX locks on a file when it closes any descriptor of it.
   void on_close(const open_file& file, pid_t process) {
     if (!locks_.empty()) set(file, {process});
@@ -45,8 +53,11 @@ class lock_table {
  private:
   using file_id = std::pair<std::uint64_t, std::uint64_t>;
   [[nodiscard]] static file_id id_of(const open_file& file);
+  /// Returns the process whose lock the process `waiter` waits for; 0 if there is none.
+  [[nodiscard]] pid_t blocker_of(pid_t waiter) const;
 
   std::map<file_id, std::vector<file_lock>> locks_;
+  std::vector<std::weak_ptr<const lock_wish>> waits_;
 };
 
 }  // namespace atomix::guest

@@ -94,9 +94,14 @@ class open_file {
   [[nodiscard]] virtual std::string read_at(word /*offset*/, word /*size*/) {
     throw call_error{ESPIPE};
   }
-  virtual void write_at(word /*offset*/, std::string_view /*bytes*/) { throw call_error{ESPIPE}; }
+  /// Returns how many bytes it has taken.
+  [[nodiscard]] virtual word write_at(word /*offset*/, std::string_view /*bytes*/) {
+    throw call_error{ESPIPE};
+  }
   virtual void truncate(word /*size*/) { throw call_error{EINVAL}; }
   virtual void sync() { throw call_error{EINVAL}; }
+  /// Syncs what `O_DSYNC` would have.
+  virtual void sync_last_write() {}
   virtual void change(const status_change& /*what*/) { throw call_error{EROFS}; }
   [[nodiscard]] virtual std::shared_ptr<memory_object> memory() { throw call_error{ENODEV}; }
 
@@ -117,9 +122,9 @@ class regular_file : public open_file {
   }
   std::optional<word> write(std::string_view bytes) final {
     if ((flags() & O_APPEND) != 0) position_ = status().size;
-    write_at(position_, bytes);
-    position_ += std::ssize(bytes);
-    return std::ssize(bytes);
+    const word count = write_at(position_, bytes);
+    position_ += count;
+    return count;
   }
   [[nodiscard]] word bytes_to_read() const final { return status().size - position_; }
   void sync() override {}

@@ -2,6 +2,7 @@
 #include "sim/guest/files/stored_file.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace atomix::guest {
 
@@ -25,10 +26,25 @@ void disk_access::check(const absl::Status& result) {
   throw call_error{absl::IsResourceExhausted(result) ? ENOSPC : EIO};
 }
 
+void disk_access::begin_sync(word begin, word end, std::function<absl::Status()> call) {
+  if (begun == nullptr) return check(call());
+  const sim::sync_scope scope{
+      direct.last_change(),
+      to_size(begin),
+      end == never ? sim::sync_scope::no_limit : to_size(end)};
+  begun->emplace_back([this, scope, call = std::move(call)] {
+    direct.limit_next_sync(scope);
+    const absl::Status result = call();
+    direct.limit_next_sync({});
+    check(result);
+  });
+}
+
 file_status status_of(const sim::file_facts& facts, std::uint64_t device) {
   const sim::file_attributes& more = *facts.attributes;
   const mode_t usual = facts.is_folder ? S_IFDIR : more.target.empty() ? S_IFREG : S_IFLNK;
-  const mode_t kind = S_ISSOCK(more.rights.value_or(0)) ? S_IFSOCK : usual;
+  const mode_t special = more.rights.value_or(0) & S_IFMT;
+  const mode_t kind = special != 0 ? special : usual;
   const auto size =
       facts.is_folder ? page_bytes : static_cast<word>(facts.size + more.target.size());
   return {
@@ -72,14 +88,23 @@ std::string stored_file::read(word offset, word size) {
 }
 
 // The image comes first. Otherwise a crash in the call would take its old bytes for newer ones.
-void stored_file::write(word offset, std::string_view bytes) {
-  if (bytes.empty()) return;
+word stored_file::write(word offset, std::string_view bytes) {
+  if (bytes.empty()) return 0;
+  const absl::Status earlier = std::exchange(error_of_rest_, absl::OkStatus());
+  if (offset == rest_at_) disk_.check(earlier);
   const std::size_t start = to_size(offset);
+  const std::uint64_t bytes_before = disk_.direct.counts().bytes;
   if (image_) image_->write(offset, bytes);
   attributes_->modified_ns = disk_.clock.time_of_day();
   const absl::Status written = calls_->write(start, bytes);
-  if (!written.ok() && image_) load_image(offset, offset + std::ssize(bytes));
-  disk_.check(written);
+  if (written.ok()) return std::ssize(bytes);
+  if (image_) load_image(offset, offset + std::ssize(bytes));
+  const auto count = static_cast<word>(disk_.direct.counts().bytes - bytes_before);
+  if (count == 0 || !disk_.rules.has_short_writes) disk_.check(written);
+  disk_.has_failed = true;
+  if (count < std::ssize(bytes)) error_of_rest_ = written;
+  rest_at_ = offset + count;
+  return count;
 }
 
 void stored_file::truncate(word size) {
@@ -88,10 +113,20 @@ void stored_file::truncate(word size) {
   if (image_) image_->resize(size);
 }
 
-// The disk syncs all that `write` has given it, but no other page of the image.
 void stored_file::sync_range(word begin, word end) {
+  sync_for(std::make_shared<std::uint64_t>(failed_syncs_), begin, end);
+}
+
+void stored_file::sync_for(const std::shared_ptr<std::uint64_t>& told, word begin, word end) {
   disk_.check(write_back(*calls_, begin, end));
-  disk_.check(calls_->sync());
+  disk_.begin_sync(begin, end, [file = shared_from_this(), told] {
+    absl::Status result = file->calls_->sync();
+    if (!result.ok()) ++file->failed_syncs_;
+    const bool has_news = std::exchange(*told, file->failed_syncs_) != file->failed_syncs_;
+    if (result.ok() && has_news && file->disk_.rules.has_exact_syncs)
+      return absl::InternalError("An earlier sync of the file has failed.");
+    return result;
+  });
 }
 
 int stored_file::descriptor() {

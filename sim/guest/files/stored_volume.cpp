@@ -2,6 +2,7 @@
 #include "sim/guest/files/stored_volume.hpp"
 
 #include <string_view>
+#include <utility>
 
 namespace atomix::guest {
 
@@ -9,22 +10,34 @@ namespace {
 
 class open_stored_file final : public regular_file {
  public:
-  open_stored_file(std::shared_ptr<stored_file> file, const std::string& path, int flags)
-      : regular_file(flags, path), file_(std::move(file)) {}
+  open_stored_file(
+      std::shared_ptr<stored_file> file, const std::string& path, int flags, bool has_exact_syncs)
+      : regular_file(flags, path), file_(std::move(file)), has_exact_syncs_(has_exact_syncs) {}
 
   [[nodiscard]] file_status status() const override { return file_->status(); }
   std::string read_at(word offset, word size) override { return file_->read(offset, size); }
-  void write_at(word offset, std::string_view bytes) override {
-    file_->write((flags() & O_APPEND) != 0 ? status().size : offset, bytes);
-    if ((flags() & O_DSYNC) != 0) file_->sync_range(0, 0);
+  word write_at(word offset, std::string_view bytes) override {
+    if ((flags() & O_APPEND) != 0) offset = status().size;
+    const word count = file_->write(offset, bytes);
+    pages_of_last_write_ = {offset / page_bytes * page_bytes, whole_pages(offset + count)};
+    if ((flags() & O_DSYNC) != 0) has_exact_syncs_ ? sync_last_write() : file_->sync_range(0, 0);
+    return count;
   }
   void truncate(word size) override { file_->truncate(size); }
-  void sync() override { file_->sync_range(0, never); }
+  void sync() override { file_->sync_for(told_failures_, 0, never); }
+  void sync_last_write() override {
+    const auto [begin, end] = pages_of_last_write_;
+    has_exact_syncs_ ? file_->sync_for(told_failures_, begin, end) : sync();
+  }
   void change(const status_change& what) override { file_->change(what); }
   std::shared_ptr<memory_object> memory() override { return file_; }
 
  private:
   std::shared_ptr<stored_file> file_;
+  bool has_exact_syncs_;
+  std::shared_ptr<std::uint64_t> told_failures_ =
+      std::make_shared<std::uint64_t>(file_->failed_syncs());
+  std::pair<word, word> pages_of_last_write_;
 };
 
 }  // namespace
@@ -60,7 +73,8 @@ std::shared_ptr<open_file> stored_volume::open(const std::string& path, int flag
     std::erase_if(in_use_, [](const auto& each) { return each.second.expired(); });
     in_use_[facts.attributes->number] = file;
   }
-  return std::make_shared<open_stored_file>(std::move(file), path, flags);
+  return std::make_shared<open_stored_file>(
+      std::move(file), path, flags, disk_.rules.has_exact_syncs);
 }
 
 void stored_volume::before_change(const std::string& path, int more_links) {
@@ -74,7 +88,10 @@ void stored_volume::before_change(const std::string& path, int more_links) {
 void stored_volume::create(const std::string& path, mode_t mode, const std::string& target) {
   before_change(path, 0);
   disk_.direct.set_next_attributes(
-      {0, S_ISSOCK(mode) ? mode : mode & ALLPERMS, disk_.clock.time_of_day(), target});
+      {0,
+       S_ISSOCK(mode) || S_ISFIFO(mode) ? mode : mode & ALLPERMS,
+       disk_.clock.time_of_day(),
+       target});
   disk_.check(
       S_ISDIR(mode) ? disk_.calls.make_directory(path)
                     : disk_.calls.open(path, raft::open_mode::create).status());
@@ -100,6 +117,13 @@ void stored_volume::link(const std::string& existing, const std::string& added) 
 
 void stored_volume::change(const std::string& path, const status_change& what) {
   change_attributes(*facts_of(path).attributes, what);
+}
+
+void stored_volume::sync_folder(const std::shared_ptr<const std::string>& folder) {
+  disk_.begin_sync(0, never, [this, folder] {
+    const std::optional<sim::file_facts> found = disk_.direct.facts_of(*folder);
+    return found && found->is_folder ? disk_.calls.sync_directory(*folder) : absl::OkStatus();
+  });
 }
 
 void stored_volume::save_dirty_pages() {

@@ -30,9 +30,8 @@ class stored_volume final : public volume {
   void rename(const std::string& from, const std::string& to) override;
   void link(const std::string& existing, const std::string& added) override;
   void change(const std::string& path, const status_change& what) override;
-  void sync_folder(const std::string& folder) override {
-    disk_.check(disk_.calls.sync_directory(folder));
-  }
+  void sync_folder(const std::shared_ptr<const std::string>& folder) override;
+  [[nodiscard]] std::uint64_t order_of_names() const override { return disk_.rules.order_of_names; }
 
   /// See `stored_file::save_dirty_pages`.
   void save_dirty_pages();

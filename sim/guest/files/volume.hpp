@@ -29,9 +29,11 @@ class volume {
   [[nodiscard]] virtual std::vector<std::string> list(const std::string& folder) = 0;
   /// Requires: it is neither a folder nor a link.
   [[nodiscard]] virtual std::shared_ptr<open_file> open(const std::string& path, int flags) = 0;
+  /// Seeds the order in which guests get the names of a folder; 0: sorted.
+  [[nodiscard]] virtual std::uint64_t order_of_names() const { return 0; }
 
   [[nodiscard]] virtual bool is_writable() const { return false; }
-  /// Makes a file, a folder, a socket, or a symbolic link to `target`.
+  /// Makes a file, a folder, a socket, a named pipe, or a symbolic link to `target`.
   virtual void create(const std::string& /*path*/, mode_t /*mode*/, const std::string& /*target*/) {
   }
   virtual void remove(const std::string& /*path*/) {}
@@ -40,7 +42,8 @@ class volume {
   virtual void change(const std::string& /*path*/, const status_change& /*what*/) {
     throw call_error{EROFS};
   }
-  virtual void sync_folder(const std::string& /*folder*/) {}
+  /// The path follows the folder if that is renamed during the sync.
+  virtual void sync_folder(const std::shared_ptr<const std::string>& /*folder*/) {}
 };
 
 [[nodiscard]] inline std::string parent_of(const std::string& path) {

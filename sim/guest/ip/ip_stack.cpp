@@ -27,16 +27,32 @@ bool ip_stack::is_free(const port_binding& wanted, const port_binding* own) cons
   });
 }
 
+// A port is shared only if both sockets allow that.
+void ip_stack::require_no_connection_at(const port_binding& wanted) {
+  for (const auto& [key, stream] : streams_) {
+    const tcp_options& other = stream->options();
+    const bool is_shared = (other.reuses_address && wanted.reuses_address)
+                           || (other.reuses_port && wanted.reuses_port);
+    if (is_shared || !stream->holds_port() || stream->local().port != wanted.at.port
+        || !wanted.covers(stream->local().ip))
+      continue;
+    if (stream->is_closed()) held_port_ = wanted.at.port;
+    throw call_error{EADDRINUSE};
+  }
+}
+
 std::shared_ptr<const port_binding> ip_stack::bind(port_binding wanted) {
   constexpr std::uint64_t first_port = 32'768;
   constexpr std::uint64_t ports = 28'232;
   require(wanted.at.ip.is_any() || is_own(wanted.at.ip), EADDRNOTAVAIL);
+  const bool is_chosen = wanted.at.port != 0;
   for (std::uint64_t tries = 0; wanted.at.port == 0; ++tries) {
     require(tries < ports, EADDRINUSE);
     const auto port = static_cast<std::uint16_t>(first_port + ports_picked_++ % ports);
     if (bindings_at(wanted.is_tcp, port).empty()) wanted.at.port = port;
   }
   require(is_free(wanted, nullptr), EADDRINUSE);
+  if (is_chosen && wanted.is_tcp && do_connections_hold_ports_) require_no_connection_at(wanted);
   auto held = std::make_shared<port_binding>(std::move(wanted));
   if (is_alive_) bindings_.emplace(held->at.port, held);
   return held;
@@ -83,6 +99,15 @@ std::vector<listed_socket> ip_stack::tcp_sockets() const {
   for (const auto& [key, stream] : streams_) {
     if (stream->has_opened() && !stream->is_over())
       all.push_back({stream->local(), stream->remote()});
+  }
+  return all;
+}
+
+std::vector<listed_socket> ip_stack::udp_sockets() const {
+  std::vector<listed_socket> all;
+  for (const auto& [port, each] : bindings_) {
+    const std::shared_ptr<port_binding> held = each.lock();
+    if (held != nullptr && !held->is_tcp) all.push_back({held->at, held->only_from, held->inode});
   }
   return all;
 }
@@ -140,10 +165,13 @@ bool ip_stack::receive(const packet& arrived) {
 
 void ip_stack::pass_time(moment elapsed) {
   std::erase_if(bindings_, [](const auto& each) { return each.second.expired(); });
-  std::erase_if(streams_, [](const auto& each) { return each.second->is_over(); });
+  std::erase_if(streams_, [this](const auto& each) {
+    return do_connections_hold_ports_ ? !each.second->holds_port() : each.second->is_over();
+  });
   for (const auto& [key, stream] : streams_) {
+    const bool is_in_time_wait = do_connections_hold_ports_ && stream->is_over();
     stream->pass_time(elapsed);
-    if (stream->is_over()) tell_change();
+    if (stream->is_over() && !is_in_time_wait) tell_change();
   }
 }
 

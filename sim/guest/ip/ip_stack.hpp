@@ -12,6 +12,7 @@
 #include <memory>
 #include <optional>
 #include <tuple>
+#include <utility>
 #include <vector>
 
 namespace atomix::guest {
@@ -64,6 +65,13 @@ class ip_stack {
   [[nodiscard]] std::size_t host() const { return host_; }
   /// Returns the sockets that listen, and then the open connections.
   [[nodiscard]] std::vector<listed_socket> tcp_sockets() const;
+  [[nodiscard]] std::vector<listed_socket> udp_sockets() const;
+  /// From now on connections keep others from binding their port, also in TIME_WAIT.
+  void let_connections_hold_ports() { do_connections_hold_ports_ = true; }
+  /// Returns a port that `bind` has refused since the last call, because of a closed connection.
+  [[nodiscard]] std::optional<std::uint16_t> take_held_port() {
+    return std::exchange(held_port_, std::nullopt);
+  }
 
   // For the network.
   /// Returns false if the packet belongs to a connection that is gone.
@@ -87,6 +95,7 @@ class ip_stack {
   [[nodiscard]] std::vector<std::shared_ptr<port_binding>> bindings_at(
       bool is_tcp, std::uint16_t port) const;
   [[nodiscard]] bool is_free(const port_binding& wanted, const port_binding* own) const;
+  void require_no_connection_at(const port_binding& wanted);
   [[nodiscard]] std::shared_ptr<port_binding> receiver_of(const packet& arrived) const;
   [[nodiscard]] std::shared_ptr<tcp_stream> open(const packet& header, const tcp_options& options);
   void tell_change() const;
@@ -96,6 +105,8 @@ class ip_stack {
   packet_sink to_others_;
   std::function<void()> on_change_;
   bool is_alive_ = true;
+  bool do_connections_hold_ports_ = false;
+  std::optional<std::uint16_t> held_port_;
   std::multimap<std::uint16_t, std::weak_ptr<port_binding>> bindings_;
   std::map<stream_key, std::shared_ptr<tcp_stream>> streams_;
   std::uint64_t ports_picked_ = 0;

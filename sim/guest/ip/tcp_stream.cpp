@@ -18,6 +18,7 @@ constexpr moment longest_timeout = 3 * second;
 constexpr moment patience_of_opening = 127 * second;
 constexpr moment patience_of_sending = 925 * second;
 constexpr moment patience_of_closing = 60 * second;
+constexpr moment time_wait = 60 * second;
 
 }  // namespace
 
@@ -89,7 +90,10 @@ void tcp_stream::receive(const packet& arrived) {
   const bool has_content = arrived.end() > arrived.offset;
   if (has_content) on_bytes(arrived);
   if (is_over()) return;
-  if (has_last_byte_ && acknowledged_ > written_) drop(0);
+  if (has_last_byte_ && acknowledged_ > written_) {
+    drop(0);
+    if (has_ended_first_) time_wait_left_ = time_wait;
+  }
   if (has_content || arrived.is_probe || arrived.kind == accept) transmit(data);
   send_more();
 }
@@ -127,6 +131,7 @@ void tcp_stream::on_bytes(const packet& arrived) {
 // --- Time
 
 void tcp_stream::pass_time(moment elapsed) {
+  time_wait_left_ -= std::min(time_wait_left_, elapsed);
   if (is_over()) return;
   silence_ += elapsed;
   if (!is_opening() && acknowledged_ == end_of_output()) return keep_alive();
@@ -185,6 +190,7 @@ void tcp_stream::end_reading() {
 
 void tcp_stream::end_writing() {
   is_writing_ended_ = true;
+  has_ended_first_ = has_ended_first_ || !has_last_byte_;
   ++edges_;
   send_more();
 }
@@ -204,6 +210,7 @@ void tcp_stream::abort() {
 void tcp_stream::drop(int error) {
   phase_ = phase::over;
   error_ = error;
+  time_wait_left_ = 0;
   ++edges_;
 }
 

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file One end of a TCP connection: windows, retransmission, keep-alive, half-close and resets.
+/// \file One end of a TCP connection: windows, retransmission, keep-alive, half-close, resets and
+/// TIME_WAIT.
 ///
-/// It has no congestion control, no delayed acknowledgements and no TIME_WAIT. Errors and events
-/// are those of Linux.
+/// It has no congestion control and no delayed acknowledgements. Errors and events are those of
+/// Linux.
 #pragma once
 
 #include "sim/guest/base/byte_queue.hpp"
@@ -25,6 +26,8 @@ struct tcp_options {
   moment between_probes = 0;
   int probes_max = 0;
   moment user_timeout = 0;  ///< 0: the system's
+  bool reuses_address = false;
+  bool reuses_port = false;
 };
 
 /// The sink may call `receive` of either end before it returns.
@@ -58,6 +61,10 @@ class tcp_stream {
   [[nodiscard]] bool is_opening() const { return phase_ == phase::opening; }
   [[nodiscard]] bool has_opened() const { return has_opened_; }
   [[nodiscard]] bool is_over() const { return phase_ == phase::over; }
+  /// Whether its owner has closed it.
+  [[nodiscard]] bool is_closed() const { return is_closed_; }
+  [[nodiscard]] bool holds_port() const { return !is_over() || time_wait_left_ > 0; }
+  [[nodiscard]] const tcp_options& options() const { return options_; }
   [[nodiscard]] word unread() const { return incoming_.size(); }
   [[nodiscard]] word unacknowledged() const { return outgoing_.size(); }
   /// As `open_file` has them.
@@ -95,6 +102,8 @@ class tcp_stream {
   word limit_ = 0;
   word lost_before_ = 0;  // `sent_` at the last timeout
   bool is_writing_ended_ = false;
+  bool has_ended_first_ = false;  // before the other end did, so it gets the TIME_WAIT
+  moment time_wait_left_ = 0;
 
   byte_queue incoming_;
   std::multimap<word, packet> early_;  // by offset

@@ -1,40 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/kernel/invented_volume.hpp"
 
+#include "sim/guest/kernel/invented_file.hpp"
 #include "sim/guest/sockets/interfaces.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
-#include <absl/strings/str_join.h>
-#include <netinet/tcp.h>
 
-#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace atomix::guest {
 
 namespace {
-
-struct invented_file {
-  mode_t mode = S_IFREG | 0444;
-  std::string text = {};  // or the target of a link
-  std::function<std::shared_ptr<open_file>(int flags)> open = {};
-};
-using invented_files = std::map<std::string, invented_file>;
-
-invented_file text(std::string content) {
-  return {S_IFREG | 0444, std::move(content)};
-}
-
-invented_file link_to(std::string target) {
-  return {S_IFLNK | 0777, std::move(target)};
-}
 
 // A plain name has only IPv4, so that a server which listens at 0.0.0.0 gets all its clients.
 std::string text_of_hosts(const std::vector<std::string>& names) {
@@ -46,34 +28,9 @@ std::string text_of_hosts(const std::vector<std::string>& names) {
   return lines;
 }
 
-// Linux prints an address as words of 32 bits, in the byte order of the processor.
-std::string text_of_place(const ip_port& place) {
-  std::string digits;
-  for (std::string_view rest = place.ip.bytes(); !rest.empty(); rest.remove_prefix(4))
-    absl::StrAppendFormat(&digits, "%08X", plain_from<std::uint32_t>(rest));
-  return absl::StrFormat("%s:%04X", digits, place.port);
-}
-
-std::string text_of_sockets(const ip_stack& network, bool is_v6) {
-  std::string lines =
-      "sl local_address rem_address st tx_queue rx_queue tr tm->when retrnsmt uid timeout inode\n";
-  int position = 0;
-  for (const listed_socket& each : network.tcp_sockets()) {
-    if (each.local.ip.is_v6() != is_v6) continue;
-    absl::StrAppendFormat(
-        &lines,
-        "%4d: %s %s %02X 00000000:00000000 00:00000000 00000000 %5d 0 %d 1 0\n",
-        position++,
-        text_of_place(each.local),
-        text_of_place(each.remote.value_or(ip_port{ip_address::any(is_v6)})),
-        each.remote ? TCP_ESTABLISHED : TCP_LISTEN,
-        guest_user,
-        each.inode);
-  }
-  return lines;
-}
-
 invented_files files_of_system(const kernel_setup& setup) {
+  constexpr auto text = invented_file::with_text;
+  constexpr auto link_to = invented_file::link_to;
   constexpr word kilobytes = memory_of_node / 1024;
   const std::string processor =
       "vendor_id\t: AuthenticAMD\nmodel name\t: Simulated\ncpu MHz\t\t: 1000.000\nflags\t\t: fpu "
@@ -118,7 +75,7 @@ std::string text_of_mappings(const thread& of) {
         each.end,
         each.rights,
         each.offset,
-        is_shown ? each.path : "");
+        is_shown ? of.node.host->guest_path_of(each.path) : "");
   }
   return lines;
 }
@@ -134,18 +91,11 @@ class invented_volume final : public volume {
     add_device("/dev/random", random);
     add_device("/dev/urandom", random);
     fixed_[path_of_assertions] = {S_IFCHR | 0666, {}, [&node](int) { return node.assertions; }};
-    for (const std::string path : {"/proc/net/tcp", "/proc/net/tcp6"}) {
-      fixed_[path].open = [&node, path](int) {
-        return make_text_file(path, text_of_sockets(*node.setup.network, path.ends_with('6')));
-      };
-    }
-    fixed_["/proc/sys/kernel/random/uuid"].open = [&node](int) {
-      prng& chance = node.setup.chance;
-      std::string id;
-      for (const char c : std::string_view{"xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx\n"})
-        id += c == 'x' ? "0123456789abcdef"[chance.below(16)] : c;
-      return make_text_file("/proc/sys/kernel/random/uuid", id);
-    };
+    add_socket_lists(node, fixed_);
+    add_statistics(node, fixed_);
+    if (!node.setup.rules.has_later_calls) return;
+    fixed_["/dev/ptmx"] = {
+        S_IFCHR | 0666, {}, std::bind_front(terminal_end::open_master, std::ref(node.terminals))};
   }
 
   [[nodiscard]] const invented_files& fixed_files() const { return fixed_; }
@@ -189,15 +139,31 @@ class invented_volume final : public volume {
 
   // Returns at least the file at `path`, or all that is inside it.
   [[nodiscard]] invented_files files_near(const std::string& path) const {
-    invented_files all = fixed_;
+    invented_files all;
+    for (auto each = fixed_.lower_bound(path);
+         each != fixed_.end() && each->first.starts_with(path);
+         ++each)
+      all.insert(*each);
+    if (is_within(path, "/dev")) add_terminals(all);
     if (!is_within(path, "/proc")) return all;
     if (node_.serving != nullptr)
-      all["/proc/self"] = link_to(std::to_string(node_.serving->owner->id));
+      all["/proc/self"] = invented_file::link_to(std::to_string(node_.serving->owner->id));
     for (const std::shared_ptr<thread>& each : node_.threads) {
       const std::string folder = absl::StrCat("/proc/", each->owner->id);
       if (path == "/proc" || is_within(path, folder)) add_process(*each, folder, all);
     }
     return all;
+  }
+
+  void add_terminals(invented_files& all) const {
+    for (const auto& [number, each] : node_.terminals) {
+      const std::shared_ptr<terminal> shared = each.lock();
+      if (shared == nullptr || !shared->has_master) continue;
+      all[terminal_end::path_of_slave(number)] = {S_IFCHR | 0666, {}, [shared](int flags) {
+                                                    return std::make_shared<terminal_end>(
+                                                        shared, false, flags);
+                                                  }};
+    }
   }
 
   static std::string with_terminators(const std::vector<std::string>& texts) {
@@ -209,33 +175,17 @@ class invented_volume final : public volume {
 
   static void add_process(const thread& one, const std::string& folder, invented_files& all) {
     const process& p = *one.owner;
-    all[absl::StrCat(folder, "/task/", one.id, "/comm")] = text(one.name + "\n");
-    if (!all.try_emplace(folder + "/comm", text(one.name + "\n")).second) return;
-    all[folder + "/exe"] = link_to(p.program);
-    all[folder + "/cwd"] = link_to(*p.folder);
-    all[folder + "/cmdline"] = text(with_terminators(p.arguments));
-    all[folder + "/environ"] = text(with_terminators(p.environment));
-    all[folder + "/stat"] = text(
-        absl::StrCat(
-            p.id,
-            " (",
-            one.name,
-            ") S ",
-            p.parent,
-            " ",
-            p.group,
-            " ",
-            p.session,
-            " ",
-            absl::StrJoin(std::vector<int>(46), " "),
-            "\n"));
-    all[folder + "/statm"] = text("1024 1024 0 0 0 0 0\n");
-    all[folder + "/status"] = text(
-        absl::StrCat(
-            "Name:\t", one.name, "\nPid:\t", p.id, "\nPPid:\t", p.parent, "\nTracerPid:\t0\n"));
-    all[folder + "/maps"].open = [&one, folder](int) {
-      return make_text_file(folder + "/maps", text_of_mappings(one));
-    };
+    all[absl::StrCat(folder, "/task/", one.id, "/comm")] =
+        invented_file::with_text(one.name + "\n");
+    if (!all.try_emplace(folder + "/comm", invented_file::with_text(one.name + "\n")).second)
+      return;
+    all[folder + "/exe"] = invented_file::link_to(p.program);
+    all[folder + "/cwd"] = invented_file::link_to(*p.folder);
+    all[folder + "/cmdline"] = invented_file::with_text(with_terminators(p.arguments));
+    all[folder + "/environ"] = invented_file::with_text(with_terminators(p.environment));
+    add_statistics_of_process(one, folder, all);
+    all[folder + "/maps"] =
+        invented_file::made_by(folder + "/maps", [&one] { return text_of_mappings(one); });
     for (const auto& [number, entry] : p.files.all()) {
       const std::shared_ptr<open_file>& file = entry.file;
       // The status of an open folder would come from this volume, if the folder is in it.
@@ -243,7 +193,7 @@ class invented_volume final : public volume {
       const mode_t mode = is_folder ? S_IFDIR : file->status().mode;
       const bool has_name = is_folder || (S_ISREG(mode) && file->status().links != 0);
       all[absl::StrCat(folder, "/fd/", number)] =
-          has_name ? link_to(file->path())
+          has_name ? invented_file::link_to(file->path())
                    : invented_file{mode, file->path(), [file](int) { return file; }};
     }
   }

@@ -2,6 +2,7 @@
 /// \file What the kernel of one life of a node gets from outside.
 #pragma once
 
+#include "sim/guest/base/kernel_rules.hpp"
 #include "sim/guest/files/host_volume.hpp"
 #include "sim/guest/ip/ip_stack.hpp"
 #include "sim/world/disk/disk.hpp"
@@ -24,6 +25,8 @@ inline constexpr const char* path_of_assertions = "/dev/assertions";
 inline constexpr const char* data_folder = "/data";
 
 struct kernel_setup {
+  kernel_rules rules;
+  pid_t last_id = 1;  ///< that a process has had before this life
   std::string host_name;
   std::vector<std::string> hosts;  ///< the names of all computers, in the order of their addresses
   std::string command;             ///< for `sh`
@@ -40,6 +43,9 @@ struct kernel_setup {
   prng chance{0};
   std::function<moment()> monotonic;
   std::function<moment()> day_ahead;  ///< the time of day minus `monotonic`
+  /// Draws how long a thread waits for a sync. If it is empty, `disk_calls` lets the time pass.
+  std::function<moment()> draw_sync_time;
+  std::function<void(moment waited)> before_sync;  ///< after that wait
 
   std::function<void(output, const std::string& line)> on_line;
   std::function<void(const std::string& call)> show_call;  ///< may be empty

@@ -87,7 +87,7 @@ void end_process(node_state& node, process& which, int status) {
   which.memory.reset();
   which.own = {};
   which.own.has_ended = true;
-  if (which.id == init_process + 1) node.status_of_command = status;
+  if (which.id == node.setup.last_id + 1) node.status_of_command = status;
   if (WIFEXITED(status) && node.setup.on_exit) node.setup.on_exit(WEXITSTATUS(status));
   give_children_away(node, which);
   tell_parent(node, which, status);
@@ -123,7 +123,13 @@ std::string describe_with_stack(const thread& which) {
       which.id == owner.id ? ""
                            : absl::StrCat("thread ", which.id, " (", visible(which.name), ") of ");
   return absl::StrCat(
-      own, "process ", owner.id, " (", visible(owner.program), ")", call_stack_of(*which.real));
+      own,
+      "process ",
+      owner.id,
+      " (",
+      visible(which.node.host->real_path_of(owner.program)),
+      ")",
+      call_stack_of(*which.real));
 }
 
 }  // namespace atomix::guest

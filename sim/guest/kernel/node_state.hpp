@@ -5,7 +5,9 @@
 #include "sim/guest/files/devices.hpp"
 #include "sim/guest/files/file_tree.hpp"
 #include "sim/guest/files/lock_table.hpp"
+#include "sim/guest/files/pipe.hpp"
 #include "sim/guest/files/stored_volume.hpp"
+#include "sim/guest/files/terminal.hpp"
 #include "sim/guest/kernel/kernel_setup.hpp"
 #include "sim/guest/kernel/process.hpp"
 #include "sim/guest/sockets/unix_socket.hpp"
@@ -48,14 +50,18 @@ struct node_state {
   guest_clock clock;
   shared_pages pages;
   file_tree tree;
+  std::shared_ptr<host_volume> host;
+  begun_syncs syncs_of_call;  ///< those that the present call has begun
   std::shared_ptr<line_output> assertions;
   lock_table locks;
   unix_names socket_names;
+  named_pipes pipes;
+  terminal_table terminals;
   std::map<int, shared_segment> segments;               ///< of System V
   std::map<pid_t, std::shared_ptr<process>> processes;  ///< also those that nobody has waited for
   std::vector<std::shared_ptr<thread>> threads;
   thread* serving = nullptr;  ///< the thread whose call is being tried
-  pid_t last_id = init_process;
+  pid_t last_id = setup.last_id;
   std::uint64_t last_number = 0;  ///< of pipes, sockets, segments and tickets of futexes
   std::optional<int> status_of_command;
   std::uint64_t fingerprint = 0;

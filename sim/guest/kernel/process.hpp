@@ -88,6 +88,13 @@ struct busy_wait {
   bool is_parked = false;
 };
 
+/// A system call has had its effect, and its thread does not run yet. No signal ends that.
+struct late_return {
+  moment since = 0;
+  moment until = 0;
+  std::vector<std::function<void()>> syncs = {};  ///< they end then
+};
+
 struct thread {
   node_state& node;
   std::shared_ptr<process> owner;
@@ -98,6 +105,8 @@ struct thread {
   bool is_at_call = false;
   bool has_ended = false;
   std::optional<waiting_call> waiting = {};
+  std::optional<late_return> late = {};
+  std::uint64_t preempted_until = 0;     ///< other threads go first up to that stop of the node
   std::optional<futex_wait> futex = {};  ///< a wake-up resets it
   busy_wait spin = {};
   address id_to_clear = 0;

@@ -103,6 +103,17 @@ void guest_judge::on_timeout() {
   }
 }
 
+void guest_judge::on_held_port(std::uint16_t port) {
+  has_met_held_port_ = true;
+  faults_.note_held_port(of_.link.parts.world.now());
+  warn(
+      absl::Substitute(
+          "$0 cannot bind port $1 for up to two minutes, because a closed connection holds it "
+          "(TIME_WAIT). A server avoids that with SO_REUSEADDR",
+          of_.node.name(),
+          port));
+}
+
 // In the final stop, all that the verdict rests on has happened.
 bool guest_judge::on_spin(const std::string& stack) {
   const sim::guest_stage& stage = of_.link.stage;
@@ -133,6 +144,12 @@ void guest_judge::on_exit(int status) {
   warn(absl::Substitute("$0 $1 by itself. The trace shows its output", of_.node.name(), words));
 }
 
+void guest_judge::fail_to_start(const std::string& cause) {
+  faults_.has_crash_in_first_start()
+      ? fail(recovery_check, "after a crash in a first start, it " + cause)
+      : fail(sim::guest_start_check, "before any fault, it " + cause);
+}
+
 bool guest_judge::on_failure(int status) {
   constexpr int starts_max = 10;
   sim::guest_stage& stage = of_.link.stage;
@@ -140,7 +157,7 @@ bool guest_judge::on_failure(int status) {
   const std::string words = words_of_status(status);
   const bool was_never_ready = !of_.log.is_ready() && stage.phase_of(node) == guest_phase::starting;
   if (was_never_ready && stage.shared<first_starts>().on_failure(stage, node, status))
-    fail(sim::guest_start_check, "it " + words + " at each start, before any fault.");
+    fail_to_start(words + " at each start.");
   if (!stage.calm_since() || ++stage.shared<starts_after_faults>().failures[node] != starts_max)
     return true;
   if (!faults_.is_damaged(of_.link.disk)) {
@@ -160,10 +177,9 @@ void guest_judge::check_progress() {
     stage.reach(of_.link.node, calm && !of_.calls ? guest_phase::settled : guest_phase::ready);
   const guest_phase phase = stage.phase_of(of_.link.node);
   const bool waits_for_others = phase == guest_phase::has_called && !stage.have_all_reached(phase);
-  const bool is_recovery_due = calm && at > *calm + time_to_recover;
-  if (phase == guest_phase::starting && at > time_to_start) {
-    fail(
-        sim::guest_start_check,
+  const bool is_recovery_due = calm && at > faults_.after_held_ports(*calm) + time_to_recover;
+  if (phase == guest_phase::starting && at > faults_.after_held_ports(0) + time_to_start) {
+    fail_to_start(
         absl::StrCat(
             "has not printed '", visible(of_.role.options.ready), "' within 60 s.", stacks()));
   } else if (is_recovery_due && phase != guest_phase::settled && !waits_for_others) {

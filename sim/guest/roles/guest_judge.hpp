@@ -8,9 +8,11 @@
 #include "sim/guest/scheduler/kernel.hpp"
 #include "sim/world/nodes/fault_history.hpp"
 
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
 namespace atomix::guest {
 
@@ -42,10 +44,15 @@ class guest_judge {
   void on_exit_of_process(int code);
   void on_deadlock();
   void on_timeout();
+  /// The guest could not bind this port, because a closed connection still holds it.
+  void on_held_port(std::uint16_t port);
   /// Returns true if the run goes on without this guest. Otherwise it has ended as unknown.
   [[nodiscard]] bool on_spin(const std::string& stack);
   /// The command has ended, with this status of `wait`.
   void on_exit(int status);
+  /// Whether it has met a held port since the last call. That excuses its failure, for a time that
+  /// `check_progress` limits.
+  [[nodiscard]] bool take_excuse() { return std::exchange(has_met_held_port_, false); }
   /// It has failed, and was not asked to stop. Returns false if it is not to be started again.
   [[nodiscard]] bool on_failure(int status);
   /// Notes the phase that the node has reached, and fails the run if that is overdue.
@@ -54,12 +61,15 @@ class guest_judge {
  private:
   [[nodiscard]] bool may_give_up() const;
   [[nodiscard]] std::string stacks() const;
+  /// Fails the run because the node has never been ready. `cause` is part of a sentence.
+  void fail_to_start(const std::string& cause);
   void warn(const std::string& sentence) const { of_.link.parts.system.on_warning(sentence); }
 
   subject of_;
-  const sim::fault_history& faults_ = of_.link.stage.shared<sim::fault_history>();
+  sim::fault_history& faults_ = of_.link.stage.shared<sim::fault_history>();
   panic_watch panics_;
   bool has_told_deadlock_ = false;
+  bool has_met_held_port_ = false;
   bool is_closed_ = false;
 };
 

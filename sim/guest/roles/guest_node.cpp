@@ -8,6 +8,7 @@
 #include "sim/guest/roles/node_setup.hpp"
 #include "sim/guest/roles/program_gateway.hpp"
 #include "sim/guest/scheduler/kernel.hpp"
+#include "sim/world/engine/random_delay.hpp"
 #include "sim/world/nodes/process_environment.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -15,6 +16,7 @@
 #include <algorithm>
 #include <chrono>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -33,11 +35,18 @@ struct written_cores {
   std::set<std::size_t> nodes;
 };
 
+/// What the kernel of a node keeps from one command to the next.
+struct used_ids {
+  std::weak_ptr<sim::disk> scratch;  // a power cut ends it, and so the count
+  pid_t last = init_process;
+};
+
 class guest_node {
  public:
   guest_node(context& node, const role_settings& role, promise<void> ended)
       : node_(node), role_(role), ended_(std::move(ended)) {
     link_.disk.before_end(std::bind_front(&guest_node::before_end, this));
+    if (rules_.has_time_wait) stack_.let_connections_hold_ports();
     stack_.begin_life([this] { wake(); });
     if (!network_.has_only_guests()) gateway_.emplace(node_, network_, link_.node);
     turn();
@@ -87,15 +96,21 @@ class guest_node {
     const std::vector<sim::user_node>& nodes = link_.stage.nodes();
     sim::disk& disk = link_.disk.media();
     if (!disk.facts_of(data_folder)) {
-      if (const absl::Status s = install_data(role_, nodes, link_.node, disk); !s.ok())
+      if (const absl::Status s = install_data(role_, nodes, link_.node, version_, disk); !s.ok())
         throw tracing_error{std::string{s.message()}};
     }
-    kernel_setup setup = setup_of(role_, nodes, link_.node);
+    kernel_setup setup = setup_of(role_, nodes, link_.node, rules_);
     setup.hosts = network_.names();
     setup.network = &stack_;
     setup.disk = &disk;
     setup.disk_calls = &node_.files();
     setup.scratch = link_.disk.scratch();
+    if (ids_.scratch.expired() || !rules_.continues_ids) ids_ = {setup.scratch};
+    setup.last_id = ids_.last;
+    if (rules_.has_exact_syncs) {
+      setup.draw_sync_time = std::bind_front(&guest_node::draw_sync_time, this);
+      setup.before_sync = std::bind_front(&sim::node_disk::excuse_next_sync, &link_.disk);
+    }
     setup.chance = node_.random().fork();
     setup.monotonic = [this] {
       return now();
@@ -113,6 +128,13 @@ class guest_node {
     kernel_ = std::make_unique<kernel>(std::move(setup));
   }
 
+  // Syncs are fast until the guest is ready, because some programs make hundreds at their start.
+  moment draw_sync_time() {
+    const auto mean = static_cast<sim::sim_duration>(log_.is_ready() ? rules_.mean_sync_time : 0);
+    return static_cast<moment>(
+        link_.disk.draw_sync_time() + sim::draw_exponential(node_.random(), mean));
+  }
+
   // Returns the moment of the next turn.
   moment advance() {
     if (node_.stopping() && kill_at_ == never) {
@@ -122,6 +144,8 @@ class guest_node {
     if (now() >= kill_at_) kernel_->signal_all(SIGKILL);
     const moment next = kernel_->run();
     link_.parts.world.mix(sim::trace_kind::log, link_.process, kernel_->fingerprint());
+    if (const std::optional<std::uint16_t> port = stack_.take_held_port())
+      judge_.on_held_port(*port);
     if (const std::optional<int> status = kernel_->status()) return on_exit(*status);
     write_cores_if_due();
     if (next == never && kernel_->is_deadlocked()) judge_.on_deadlock();
@@ -163,13 +187,14 @@ class guest_node {
   moment on_exit(int status) {
     judge_.on_exit(status);
     node_.log(words_of_status(status));
+    const bool is_excused = judge_.take_excuse() || status == 0;
     if (node_.stopping() || (status == 0 && link_.program.after_faults)) {
       finish(absl::OkStatus());
-    } else if (status != 0 && judge_.on_failure(status)) {
+    } else if (!is_excused && judge_.on_failure(status)) {
       finish(absl::UnavailableError(words_of_status(status)));
     } else {
       end_guest();
-      starts_at_ = status == 0 ? now() + second : never;
+      starts_at_ = is_excused ? now() + second : never;
     }
     return starts_at_;
   }
@@ -218,6 +243,7 @@ class guest_node {
           {"stops for the clock", counts.stops_for_clock}},
          kernel_->missing_calls(),
          kernel_->host_files()});
+    ids_.last = kernel_->last_id();
     kernel_.reset();
   }
 
@@ -232,6 +258,10 @@ class guest_node {
   sim::process_environment& clocks_ =
       dynamic_cast<sim::process_environment&>(*sim::running_environment());
   const sim::guest_link link_ = clocks_.link().value();
+  const std::uint64_t version_ = link_.parts.hardware.guest_kernel;
+  const kernel_rules rules_ =
+      kernel_rules::drawn(version_, link_.parts.world.chance_for("kernel of guests"));
+  used_ids& ids_ = link_.stage.shared<std::map<std::size_t, used_ids>>()[link_.node];
   guest_log log_{node_, role_, link_};
   guest_network& network_ = guest_network::of(link_);
   ip_stack& stack_ = network_.stack_of(link_.node);

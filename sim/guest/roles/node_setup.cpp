@@ -5,6 +5,7 @@
 #include "sim/guest/roles/output_tail.hpp"
 #include "sim/guest/scheduler/kernel.hpp"
 #include "sim/world/engine/time_of_day.hpp"
+#include "sim/world/hosts/computer.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
@@ -151,9 +152,13 @@ absl::StatusOr<std::unique_ptr<sim::disk>> make_data(
 }  // namespace
 
 kernel_setup setup_of(
-    const role_settings& role, const std::vector<sim::user_node>& nodes, std::size_t node) {
+    const role_settings& role,
+    const std::vector<sim::user_node>& nodes,
+    std::size_t node,
+    const kernel_rules& rules) {
   const testing::command_options& options = role.options;
   kernel_setup setup;
+  setup.rules = rules;
   setup.host_name = nodes[node].name;
   std::map<std::string, std::string> variables{
       {"PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"},
@@ -177,7 +182,7 @@ kernel_setup setup_of(
   for (const auto& [name, text] : variables)
     setup.environment.push_back(absl::StrCat(name, "=", text));
   setup.command = role.command;
-  setup.view = {options.folder, role.debug.outputs};
+  setup.view = {options.folder, role.debug.outputs, rules.has_fixed_folder};
   setup.shown = options.show;
   setup.has_input = !options.calls.empty();
   setup.cpu_limit = options.cpu_limit;
@@ -194,16 +199,17 @@ absl::Status install_data(
     const role_settings& role,
     const std::vector<sim::user_node>& nodes,
     std::size_t node,
+    std::uint64_t kernel_version,
     sim::disk& disk) {
   static std::mutex guard;
   static std::map<std::string, std::unique_ptr<sim::disk>> prepared;
-  kernel_setup setup = setup_of(role, nodes, node);
+  kernel_setup setup = setup_of(role, nodes, node, kernel_rules::of_version(kernel_version));
   const testing::command_options& options = role.options;
   const std::string key = absl::StrJoin(
       {options.prepare,
        options.data,
        options.folder,
-       absl::StrCat(shift_of_date(role)),
+       absl::StrCat(shift_of_date(role), " ", kernel_version),
        absl::StrJoin(setup.environment, "\n")},
       "\n");
   const std::lock_guard lock{guard};
@@ -221,7 +227,7 @@ absl::Status install_data(
 absl::Status prepare_data(
     const role_settings& role, const std::vector<sim::user_node>& nodes, std::size_t node) {
   sim::disk unused{prng{0}};
-  return install_data(role, nodes, node, unused);
+  return install_data(role, nodes, node, sim::newest_guest_kernel, unused);
 }
 
 std::string words_of_status(int status) {

@@ -6,6 +6,7 @@
 #include "sim/guest/settings/role_settings.hpp"
 #include "sim/world/plans/run_hosts.hpp"
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -13,7 +14,10 @@ namespace atomix::guest {
 
 /// Returns the setup for the node's command, without its disks, network, clocks and callbacks.
 [[nodiscard]] kernel_setup setup_of(
-    const role_settings& role, const std::vector<sim::user_node>& nodes, std::size_t node);
+    const role_settings& role,
+    const std::vector<sim::user_node>& nodes,
+    std::size_t node,
+    const kernel_rules& rules);
 /// Returns what the role's `date` adds to the time of day.
 [[nodiscard]] moment shift_of_date(const role_settings& role);
 /// Gives `disk` the folder /data, with the prepared files. They are durable.
@@ -22,6 +26,7 @@ namespace atomix::guest {
     const role_settings& role,
     const std::vector<sim::user_node>& nodes,
     std::size_t node,
+    std::uint64_t kernel_version,
     sim::disk& disk);
 /// Returns a text such as "exits with code 1", for a status of `wait`.
 [[nodiscard]] std::string words_of_status(int status);

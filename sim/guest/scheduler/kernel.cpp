@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/scheduler/kernel.hpp"
 
+#include "sim/guest/files/folder_alias.hpp"
 #include "sim/guest/files/pipe.hpp"
 #include "sim/guest/kernel/invented_volume.hpp"
 #include "sim/guest/kernel/lifecycle.hpp"
@@ -23,7 +24,8 @@ kernel::kernel(kernel_setup setup) : node_(std::move(setup)) {
   const pid_t id = ++node_.last_id;
   const auto first = node_.processes[id] =
       std::make_shared<process>(process{id, init_process, id, init_process});
-  first->folder = node_.tree.hold_folder(node_.setup.view.folder);
+  const host_view& view = node_.setup.view;
+  first->folder = node_.tree.hold_folder(view.has_alias ? alias_of_folder : view.folder);
   first->limits.fill({RLIM_INFINITY, RLIM_INFINITY});
   first->limits[RLIMIT_NOFILE] = {1'024, 65'536};
   first->limits[RLIMIT_STACK].rlim_cur = 8U << 20U;
@@ -48,21 +50,24 @@ std::shared_ptr<line_output> kernel::output_for(output stream, const char* path)
 
 void kernel::mount_volumes() {
   const kernel_setup& setup = node_.setup;
-  host_ = std::make_shared<host_volume>(setup.view);
-  data_ =
-      std::make_shared<stored_volume>(disk_access{*setup.disk, *setup.disk_calls, node_.clock, 2});
-  const auto scratch =
-      std::make_shared<stored_volume>(disk_access{*setup.scratch, *setup.scratch, node_.clock, 3});
-  node_.tree.mount("/", host_);
+  node_.host = std::make_shared<host_volume>(setup.view);
+  if (setup.rules.has_short_writes) setup.disk->cut_writes_at_pages();
+  begun_syncs* const begun = setup.draw_sync_time ? &node_.syncs_of_call : nullptr;
+  data_ = std::make_shared<stored_volume>(
+      disk_access{*setup.disk, *setup.disk_calls, node_.clock, setup.rules, 2, begun});
+  const auto scratch = std::make_shared<stored_volume>(
+      disk_access{*setup.scratch, *setup.scratch, node_.clock, setup.rules, 3});
+  node_.tree.mount("/", node_.host);
+  if (setup.view.has_alias) node_.tree.mount(alias_of_folder, node_.host);
   node_.tree.mount(data_folder, data_);
   for (const char* folder : {"/tmp", "/var/tmp", "/dev/shm"}) {
     setup.scratch->make_directory(folder).IgnoreError();
     node_.tree.mount(folder, scratch);
   }
   mount_invented_files(node_);
-  node_.tree.mount(setup.view.folder, host_);
+  node_.tree.mount(setup.view.folder, node_.host);
   for (const std::string& path : setup.shown)
-    node_.tree.mount(path, host_);
+    node_.tree.mount(path, node_.host);
 }
 
 void kernel::pass_input() {
@@ -73,7 +78,7 @@ void kernel::pass_input() {
 
 moment kernel::run() {
   constexpr int steps_max = 100;
-  constexpr moment longest_turn = 50 * microsecond;  // a sync takes longer, and so ends the turn
+  constexpr moment longest_turn = 50 * microsecond;  // of file calls that block the whole node
   const moment began = node_.setup.monotonic();
   bool is_busy = true;
   for (int steps = 0;
@@ -123,9 +128,8 @@ std::vector<std::string> kernel::write_cores(const std::string& prefix) const {
   for (const auto& [id, threads] : all) {
     const std::string path = absl::StrCat(prefix, "-", id, ".core");
     write_core_file(path, threads);
-    commands.push_back(
-        absl::StrCat(
-            "gdb ", sim::shell_word(node_.processes.at(id)->program), " ", sim::shell_word(path)));
+    const std::string program = node_.host->real_path_of(node_.processes.at(id)->program);
+    commands.push_back(absl::StrCat("gdb ", sim::shell_word(program), " ", sim::shell_word(path)));
   }
   return commands;
 }

@@ -44,6 +44,7 @@ class kernel {
   /// Whether each thread waits for another one, without a time limit.
   [[nodiscard]] bool is_deadlocked() const;
   [[nodiscard]] bool has_disk_failed() const { return data_->has_failed(); }
+  [[nodiscard]] pid_t last_id() const { return node_.last_id; }
   [[nodiscard]] std::string stacks() const;
   /// Returns what the guests have printed after their last line breaks.
   [[nodiscard]] std::string unfinished_output() const {
@@ -58,7 +59,7 @@ class kernel {
   [[nodiscard]] const std::map<std::string, std::uint64_t>& missing_calls() const {
     return node_.missing_calls;
   }
-  [[nodiscard]] const std::set<std::string>& host_files() const { return host_->opened(); }
+  [[nodiscard]] const std::set<std::string>& host_files() const { return node_.host->opened(); }
 
  private:
   void mount_volumes();
@@ -68,7 +69,6 @@ class kernel {
   std::shared_ptr<own_processor> processor_ = own_processor::of_this_thread();
   node_state node_;
   scheduler scheduler_{node_};
-  std::shared_ptr<host_volume> host_;
   std::shared_ptr<stored_volume> data_;
   std::shared_ptr<line_output> output_ = output_for(output::standard, "/dev/pts/0");
   std::shared_ptr<line_output> errors_ = output_for(output::errors, "/dev/pts/1");

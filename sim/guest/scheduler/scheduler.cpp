@@ -9,6 +9,8 @@
 #include <absl/strings/str_format.h>
 
 #include <algorithm>
+#include <array>
+#include <functional>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -41,6 +43,20 @@ bool is_hashed(word number) {
          && number != SYS_getdents64;
 }
 
+// Returns as how many yields a call counts that has found nothing to do.
+int yields_of_idle_call(word number, word result) {
+  constexpr std::array polls{
+      SYS_poll,
+      SYS_ppoll,
+      SYS_select,
+      SYS_pselect6,
+      SYS_epoll_wait,
+      SYS_epoll_pwait,
+      SYS_epoll_pwait2};
+  if (result == -EAGAIN || (result == 0 && number == SYS_wait4)) return 1;
+  return result == 0 && std::ranges::count(polls, number) != 0 ? yields_per_poll : 0;
+}
+
 std::string text_of_result(word result) {
   if (result <= call_waits) return "?";
   if (result < 0) return absl::StrCat("-1 ", ::strerrorname_np(static_cast<int>(-result)));
@@ -67,6 +83,8 @@ bool scheduler::step() {
     last_ = next.id;
     return true;
   }
+  for (const std::shared_ptr<thread>& each : all)
+    each->preempted_until = 0;
   // An attempt that failed may still have moved bytes through a pipe.
   return std::ranges::any_of(all, [this](const auto& each) { return try_step(*each); })
          || unpark_threads();
@@ -88,7 +106,10 @@ bool scheduler::unpark_threads() {
 void scheduler::park(thread& t) {
   constexpr int rounds_max = 100;
   if (t.spin.rounds == rounds_max) throw spinning_guest{describe_with_stack(t)};
-  t.spin = {t.spin.rounds + 1, counts_.stops - ++counts_.busy_waits, true};
+  // It may well spin for as long as another thread is late.
+  const bool counts =
+      std::ranges::none_of(node_.threads, [](const auto& each) { return each->late.has_value(); });
+  t.spin = {t.spin.rounds + (counts ? 1 : 0), counts_.stops - ++counts_.busy_waits, true};
 }
 
 bool scheduler::try_step(thread& t) {
@@ -97,7 +118,10 @@ bool scheduler::try_step(thread& t) {
   if (t.spin.is_parked
       && counts_.stops - counts_.busy_waits < t.spin.other_stops + stops_while_parked)
     return false;
+  if (counts_.stops < t.preempted_until) return false;
+  if (t.late && node_.clock.now() < t.late->until) return false;
   node_.serving = &t;
+  if (t.late) end_delay(t);
   std::optional<siginfo_t> signal;
   if (t.is_at_call) {
     const bool has_waited = t.waiting.has_value();
@@ -109,6 +133,7 @@ bool scheduler::try_step(thread& t) {
       return true;
     }
     if (!signal && t.mask_after_call) t.mask = *std::exchange(t.mask_after_call, std::nullopt);
+    if (!signal && delays_return(t)) return true;
   }
   if (!signal) signal = take_signal_to_handle(t);
   if (signal) enter_handler(t, *signal);
@@ -118,10 +143,11 @@ bool scheduler::try_step(thread& t) {
 
 word scheduler::begin_call(thread& t) {
   const word number = number_of_call(t);
-  const call_model* const model = call_table::of_linux().find(number);
+  const call_model* const model = call_table::of_linux().find(number, node_.setup.rules);
   const bool reads_clock =
       number == SYS_clock_gettime || number == SYS_gettimeofday || number == SYS_time;
   counts_.stops_for_clock += reads_clock ? 1 : 0;
+  const int yields_before = t.yields;
   charge(t, reads_clock ? yields_per_poll : number == SYS_sched_yield ? 1 : 0);
   node_.mix(to_size(t.id) << 32U ^ static_cast<std::uint64_t>(number));
   const pid_t id = t.id;
@@ -134,8 +160,13 @@ word scheduler::begin_call(thread& t) {
   const word result = model == nullptr ? -ENOSYS : result_of([&] { return model->handle(t); });
   if (is_hashed(number)) node_.mix(static_cast<std::uint64_t>(result));
   if (node_.setup.show_call) {
-    node_.setup.show_call(
-        shown_[id] + (result == call_waits ? " waits" : " = " + text_of_result(result)));
+    const bool waits = result == call_waits || !node_.syncs_of_call.empty();
+    node_.setup.show_call(shown_[id] + (waits ? " waits" : " = " + text_of_result(result)));
+  }
+  const int yields = node_.setup.rules.charges_idle_calls ? yields_of_idle_call(number, result) : 0;
+  if (yields != 0) {
+    t.yields = yields_before;
+    charge(t, yields);
   }
   if (result != call_waits) finish_call(t, result);
   return result;
@@ -167,6 +198,42 @@ void scheduler::finish_call(thread& t, word result) {
   t.futex.reset();
   if (!t.has_ended && result > call_waits)
     t.real->registers().rax = static_cast<std::uint64_t>(result);
+}
+
+// Both delays are drawn on a logarithmic scale: 16 µs to 32 ms, or 1 to 64 calls of other threads.
+bool scheduler::delays_return(thread& t) {
+  kernel_setup& setup = node_.setup;
+  const auto happens = [&setup](std::uint64_t one_in) {
+    return one_in != 0 && setup.chance.chance(1, one_in);
+  };
+  const moment now = node_.clock.now();
+  if (!node_.syncs_of_call.empty()) {
+    t.late = {now, now + setup.draw_sync_time(), std::exchange(node_.syncs_of_call, {})};
+  } else if (happens(setup.rules.late_one_in)) {
+    const moment by = 16 << setup.chance.below(12);
+    t.late = {now, now + by * microsecond};
+    if (setup.show_call) setup.show_call(absl::StrCat("[", t.id, "] is late by ", by, " µs"));
+  } else if (node_.threads.size() > 1 && happens(setup.rules.preempted_one_in)) {
+    t.preempted_until = counts_.stops + (std::uint64_t{1} << setup.chance.below(7));
+  } else {
+    return false;
+  }
+  return true;
+}
+
+void scheduler::end_delay(thread& t) {
+  const late_return ended = std::exchange(t.late, std::nullopt).value();
+  if (ended.syncs.empty()) return;
+  const word result = result_of([&] {
+    for (const std::function<void()>& end_sync : ended.syncs) {
+      node_.setup.before_sync(ended.until - ended.since);
+      end_sync();
+    }
+    return static_cast<word>(t.real->registers().rax);
+  });
+  node_.mix(static_cast<std::uint64_t>(result));
+  if (node_.setup.show_call) node_.setup.show_call(shown_[t.id] + " = " + text_of_result(result));
+  finish_call(t, result);
 }
 
 // Calls cost virtual time, so that polling ends. A thread that only polls pays more and more.
@@ -210,8 +277,9 @@ moment scheduler::deadline_of(const waiting_call& call) const {
 moment scheduler::next_deadline() const {
   moment first = node_.clock.next_expiry();
   for (const std::shared_ptr<thread>& each : node_.threads) {
-    if (each->waiting && !each->owner->own.is_stopped)
-      first = std::min(first, deadline_of(*each->waiting));
+    if (each->owner->own.is_stopped) continue;
+    if (each->waiting) first = std::min(first, deadline_of(*each->waiting));
+    if (each->late) first = std::min(first, each->late->until);
   }
   return first;
 }

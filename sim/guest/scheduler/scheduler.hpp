@@ -43,6 +43,9 @@ class scheduler {
   [[nodiscard]] word begin_call(thread& t);
   [[nodiscard]] word continue_call(thread& t, std::optional<siginfo_t>& signal);
   void finish_call(thread& t, word result);
+  /// Returns true if another thread may run before this one returns from its call.
+  [[nodiscard]] bool delays_return(thread& t);
+  void end_delay(thread& t);
   void run(thread& t, bool passes_call);
   void charge(thread& t, int yields);
   [[nodiscard]] moment deadline_of(const waiting_call& call) const;

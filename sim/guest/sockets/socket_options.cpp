@@ -15,6 +15,8 @@ namespace {
 // Linux begins with less, and grows the buffers of TCP to several MiB.
 constexpr int buffer_bytes = 1 << 20;
 
+constexpr std::size_t longest_algorithm = 16;  // the name of one for congestion control
+
 struct known_option {
   int level = 0;
   int name = 0;
@@ -43,6 +45,7 @@ constexpr known_option known_options[] = {
     {SOL_SOCKET, SO_INCOMING_NAPI_ID},
     {IPPROTO_TCP, TCP_NODELAY},
     {IPPROTO_TCP, TCP_CORK},
+    {IPPROTO_TCP, TCP_CONGESTION, 0, longest_algorithm},
     {IPPROTO_TCP, TCP_QUICKACK, 1},
     {IPPROTO_TCP, TCP_DEFER_ACCEPT},
     {IPPROTO_TCP, TCP_FASTOPEN},
@@ -83,6 +86,7 @@ void socket_options::check_level(int level) const {
 void socket_options::set(int level, int name, std::string_view bytes) {
   constexpr int least_buffer = 2'304;
   check_level(level);
+  if (level == IPPROTO_TCP && name == TCP_CONGESTION) return set_algorithm(bytes);
   const std::size_t size = find_option(level, name)->size;
   require(bytes.size() >= size, EINVAL);
   const int given = plain_from<int>(bytes);
@@ -91,6 +95,19 @@ void socket_options::set(int level, int name, std::string_view bytes) {
   std::string& kept = changed_[{level, name}] = bytes.substr(0, size);
   if (level == SOL_SOCKET && (name == SO_SNDBUF || name == SO_RCVBUF))
     kept = bytes_of(2 * std::clamp(given, least_buffer, 4 * buffer_bytes));
+}
+
+void socket_options::set_algorithm(std::string_view bytes) {
+  require(!bytes.empty(), EINVAL);
+  std::string name{bytes.substr(0, bytes.find('\0'))};
+  require(name == "reno" || name == "cubic", ENOENT);
+  name.resize(longest_algorithm);
+  changed_[{IPPROTO_TCP, TCP_CONGESTION}] = std::move(name);
+}
+
+void socket_options::set_buffers(int send_bytes, int receive_bytes) {
+  changed_[{SOL_SOCKET, SO_SNDBUF}] = bytes_of(send_bytes);
+  changed_[{SOL_SOCKET, SO_RCVBUF}] = bytes_of(receive_bytes);
 }
 
 std::string socket_options::get(int level, int name) const {
@@ -102,7 +119,8 @@ std::string socket_options::value(int level, int name) const {
   if (const auto found = changed_.find({level, name}); found != changed_.end())
     return found->second;
   const known_option& known = *find_option(level, name);
-  std::string bytes{bytes_of(known.initial)};
+  const bool is_algorithm = level == IPPROTO_TCP && name == TCP_CONGESTION;
+  std::string bytes{is_algorithm ? "cubic" : bytes_of(known.initial)};
   bytes.resize(known.size);
   return bytes;
 }
@@ -127,7 +145,9 @@ tcp_options socket_options::of_tcp() const {
       number(SOL_SOCKET, SO_KEEPALIVE) == 0 ? never : number(IPPROTO_TCP, TCP_KEEPIDLE) * second,
       number(IPPROTO_TCP, TCP_KEEPINTVL) * second,
       number(IPPROTO_TCP, TCP_KEEPCNT),
-      number(IPPROTO_TCP, TCP_USER_TIMEOUT) * millisecond};
+      number(IPPROTO_TCP, TCP_USER_TIMEOUT) * millisecond,
+      number(SOL_SOCKET, SO_REUSEADDR) != 0,
+      number(SOL_SOCKET, SO_REUSEPORT) != 0};
 }
 
 }  // namespace atomix::guest

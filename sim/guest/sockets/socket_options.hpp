@@ -20,6 +20,7 @@ class socket_options {
   /// These two throw `call_error` if the option is one of another protocol.
   void set(int level, int name, std::string_view bytes);
   [[nodiscard]] std::string get(int level, int name) const;
+  void set_buffers(int send_bytes, int receive_bytes);
 
   [[nodiscard]] int number(int level, int name) const {
     return plain_from<int>(value(level, name));
@@ -31,6 +32,7 @@ class socket_options {
  private:
   [[nodiscard]] std::string value(int level, int name) const;
   void check_level(int level) const;
+  void set_algorithm(std::string_view bytes);
 
   int family_;
   int type_;

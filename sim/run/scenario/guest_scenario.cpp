@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <vector>
 
 namespace atomix::sim {
 
@@ -21,6 +22,29 @@ scenario with_calls_of_guests(scenario drawn) {
       drawn.calls.push_back({at, node, planned_call::of_node, chance.next()});
     std::ranges::stable_sort(drawn.calls, {}, &planned_call::at);
   }
+  return drawn;
+}
+
+// A first start makes from a few to thousands of file calls, so the scale is logarithmic.
+scenario with_crash_in_first_start(scenario drawn, const std::set<fault_kind>& kinds) {
+  using enum fault_kind;
+  std::vector<fault_kind> crashes{killed, power_loss, struck};
+  std::erase_if(crashes, [&kinds](fault_kind kind) { return !kinds.contains(kind); });
+  std::vector<host_id> victims;
+  for (std::size_t node = 0; node < drawn.nodes.size(); ++node) {
+    if (drawn.nodes[node].is_strict && drawn.nodes[node].has_faults)
+      victims.push_back(drawn.hosts().first_node() + node);
+  }
+  prng chance = world{drawn.seed}.chance_for("first start");
+  if (crashes.empty() || victims.empty() || !chance.chance(1, 4)) return drawn;
+  fault crash{.kind = crashes[chance.below(crashes.size())]};
+  crash.duration = chance.between(50, 500) * millisecond;
+  crash.aim = fault_aim::hosts;
+  crash.group = bit_of(victims[chance.below(victims.size())]);
+  const std::uint64_t most_work = std::uint64_t{32} << chance.below(7);
+  crash.file_work = chance.between(1, most_work);
+  crash.in_first_start = true;
+  drawn.faults.faults.insert(drawn.faults.faults.begin(), crash);
   return drawn;
 }
 

@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What guests add to a scenario: their calls, and a time to start.
+/// \file What guests add to a scenario: their kernel, their calls, and a time to start.
 #pragma once
 
 #include "sim/run/scenario/scenario.hpp"
+
+#include <set>
 
 namespace atomix::sim {
 
 /// Adds the calls of the nodes that take some. They come at random times, and often in bursts.
 [[nodiscard]] scenario with_calls_of_guests(scenario drawn);
+/// In some runs, adds a crash of one of the `kinds` in the first start of a strict guest.
+[[nodiscard]] scenario with_crash_in_first_start(scenario drawn, const std::set<fault_kind>& kinds);
 /// Returns the scenario with all its faults and calls so much later.
 [[nodiscard]] scenario delayed(scenario planned, sim_duration by);
 

@@ -35,6 +35,7 @@ constexpr number_field number_fields[] = {
     {"clients", 1, computers_max, needed},
     {"disk_model", 0, static_cast<std::uint64_t>(disk_model::ext4), may_be_absent},
     {"disk_noise", 0, no_limit, may_be_absent},
+    {"guest_kernel", 0, newest_guest_kernel, may_be_absent},
     // Clients allow for clocks that differ by a tenth (`session_lease`).
     {"drift_ppm", 0, ppm_max / 20, needed},
     {"delay_ns", 0, 10 * millisecond, needed},

@@ -44,6 +44,7 @@ void each_number(Scenario& s, Visit visit) {
   visit("drift_ppm", s.cluster.drift_ppm);
   visit("disk_model", s.cluster.disks);
   visit("disk_noise", s.cluster.disk_noise);
+  visit("guest_kernel", s.cluster.guest_kernel);
   visit("disks_lie", s.cluster.disks_lie);
   visit("delay_ns", s.network.base);
   visit("delay_tail_ns", s.network.tail);
@@ -81,6 +82,7 @@ ordered_json json_of(const fault& f) {
   if (f.sessions != 0) j["sessions"] = f.sessions;
   if (f.lasting) j["lasting"] = true;
   if (f.is_step) j["step"] = true;
+  if (f.in_first_start) j["in_first_start"] = true;
   if (f.aim != fault_aim::target) j["aim"] = fault_aim_names()[static_cast<std::size_t>(f.aim)];
   if (!f.tags.of_group.empty()) j["group_tag"] = f.tags.of_group;
   if (!f.tags.of_others.empty()) j["others_tag"] = f.tags.of_others;
@@ -166,6 +168,7 @@ fault read_fault(const json& j, std::string place, const host_counts& hosts) {
   fields.read("detail", f.detail);
   fields.read("lasting", f.lasting, presence::optional);
   fields.read("step", f.is_step, presence::optional);
+  fields.read("in_first_start", f.in_first_start, presence::optional);
   fields.read("others", f.others);
   fields.read("file_work", f.file_work);
   fields.read("stall", f.stall);
@@ -290,6 +293,7 @@ std::string to_json(const repro& r, const system_description& about) {
   each_number(r.what, [&](const char* name, const auto& number) { head[name] = number; });
   for (std::size_t i = 0; i < r.what.cluster.constants.size(); ++i)
     if (r.what.cluster.constants.at(i) == 0) head.erase(range_of_constant(i).name);
+  if (r.what.cluster.guest_kernel == 0) head.erase("guest_kernel");
   std::string text = head.dump(2, ' ', false, ordered_json::error_handler_t::replace);
   text.resize(text.rfind('\n'));
   const auto fault_line = [](const fault& f) {

@@ -27,8 +27,10 @@ fault_schedule::fault_schedule(node_tags& tags, hooks outside)
 }
 
 void fault_schedule::play(const fault_plan& plan) {
-  for (const fault& f : plan.faults)
-    hooks_.after(f.start - std::min(f.start, hooks_.now()), [this, f] { start(f); });
+  for (const fault& f : plan.faults) {
+    if (!f.in_first_start)
+      hooks_.after(f.start - std::min(f.start, hooks_.now()), [this, f] { start(f); });
+  }
 }
 
 std::string fault_schedule::missed_step() const {

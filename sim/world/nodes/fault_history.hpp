@@ -16,21 +16,35 @@ class fault_history {
  public:
   void set_plan(const fault_plan& plan) { faults_ = plan.faults; }
   void note_damage(const node_disk& disk) { damaged_.insert(&disk); }
+  void note_crash_in_first_start() { has_crash_in_first_start_ = true; }
+  /// A guest could not bind a port, because a closed connection still holds it.
+  void note_held_port(sim_time now) { port_held_at_ = now; }
 
+  [[nodiscard]] bool has_crash_in_first_start() const { return has_crash_in_first_start_; }
+  /// Returns when a wait for the guests that began at `begin` starts to count: at the last held
+  /// port. A connection ends within a minute, and its TIME_WAIT within another.
+  [[nodiscard]] sim_time after_held_ports(sim_time begin) const {
+    constexpr sim_duration longest_hold = 125 * second;
+    return std::clamp(port_held_at_, begin, begin + longest_hold);
+  }
   /// Whether a fault has destroyed data that was synced to this disk.
   [[nodiscard]] bool is_damaged(const node_disk& disk) const { return damaged_.contains(&disk); }
   /// Whether a fault on any computer may have delayed a call that has waited from `since` to `now`.
   [[nodiscard]] bool explains_wait(sim_time since, sim_time now) const {
     constexpr sim_duration time_to_recover = 25 * second;
-    return std::ranges::any_of(faults_, [since, now](const fault& f) {
+    return std::ranges::any_of(faults_, [this, since, now](const fault& f) {
+      if (f.in_first_start && !has_crash_in_first_start_) return false;
       const bool has_no_end = f.lasting || damages_disk(f.kind);
-      return f.start <= now && (has_no_end || since <= f.start + f.duration + time_to_recover);
+      const sim_time end = after_held_ports(f.start + f.duration);
+      return f.start <= now && (has_no_end || since <= end + time_to_recover);
     });
   }
 
  private:
   std::vector<fault> faults_;
   std::set<const node_disk*> damaged_;  // only looked up
+  bool has_crash_in_first_start_ = false;
+  sim_time port_held_at_ = 0;
 };
 
 }  // namespace atomix::sim

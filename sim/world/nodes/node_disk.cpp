@@ -15,6 +15,12 @@
 
 namespace atomix::sim {
 
+namespace {
+
+constexpr sim_duration longest_call = 5 * second;
+
+}  // namespace
+
 node_disk::node_disk(
     world& w, std::string lane, const std::string& name, const hardware_options& options)
     : world_(w),
@@ -83,10 +89,15 @@ void node_disk::count_down(std::uint64_t work, bool is_in_call) {
   if (at_call_ && work_left_ == 0) std::exchange(at_call_, nullptr)(is_in_call);
 }
 
+sim_duration node_disk::draw_sync_time() {
+  const sim_duration usual = 50 * microsecond + draw_exponential(chance_, 100 * microsecond);
+  return std::min(usual * manner_.slower, longest_call);
+}
+
 // The call is still in flight, so a power cut now may lose or tear it.
 void node_disk::on_call(
     const file_call& call, thread of, const std::function<void(std::string)>& show) {
-  constexpr sim_duration longest_call = 5 * second;
+  const std::optional<sim_duration> waited = std::exchange(waited_for_sync_, std::nullopt);
   if (at_crash_ != nullptr) return;
   is_used_ = true;
   if (world_.trace().is_read()) show(call.words());
@@ -101,11 +112,11 @@ void node_disk::on_call(
     return;
   }
   const bool is_sync = call.does == file_call::effect::sync;
-  const sim_time began = world_.now_for_actor();
-  if (at_crash_ == nullptr) {
-    const sim_duration usual =
-        is_sync ? 50 * microsecond + draw_exponential(chance_, 100 * microsecond) : 2 * microsecond;
-    world_.block_for(std::min(usual * manner_.slower, longest_call));
+  const sim_time now = world_.now_for_actor();
+  const sim_time began = now - std::min(now, waited.value_or(0));
+  if (at_crash_ == nullptr && !waited) {
+    world_.block_for(
+        is_sync ? draw_sync_time() : std::min(2 * microsecond * manner_.slower, longest_call));
   }
   if (faults_end_ != 0 && world_.now_for_actor() >= faults_end_) {
     faults_end_ = 0;

@@ -10,6 +10,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -44,6 +45,11 @@ class node_disk {
   /// thread block it. If the trace is read, `show` gets each call as text.
   [[nodiscard]] std::unique_ptr<raft::file_system> files(
       thread of, std::function<void(std::string)> show);
+
+  /// Draws how long a sync of the program's own thread takes now.
+  [[nodiscard]] sim_duration draw_sync_time();
+  /// The next sync blocks nobody, because a thread of a guest has already `waited` for it.
+  void excuse_next_sync(sim_duration waited) { waited_for_sync_ = waited; }
 
   /// Calls `then` once, in the call that the crash `f` waits for. Its argument is false at the
   /// start of a job of the helper thread, which only faults without `file_work` wait for.
@@ -92,6 +98,7 @@ class node_disk {
   std::uint64_t life_ = 0;
   bool is_used_ = false;
   file_call::effect last_call_ = file_call::effect::none;
+  std::optional<sim_duration> waited_for_sync_;
   std::string job_calls_;  // of the helper thread
   sim_time waits_since_ = 0;
   std::uint64_t work_left_ = 0;  // until `at_call_`

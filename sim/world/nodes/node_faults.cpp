@@ -18,6 +18,21 @@ void node_faults::begin(const fault& f) {
     hit(*one, f.kind, f);
 }
 
+void node_faults::begin_first_starts(const fault_plan& plan) {
+  for (const fault& f : plan.faults) {
+    const ending how = f.kind == fault_kind::killed ? ending::killed : ending::power_loss;
+    for (user_process* one : processes_.on(f.in_first_start ? f.group : 0))
+      await_file_call(*one, how, f);
+  }
+}
+
+void node_faults::end_first_starts(const fault_plan& plan) {
+  for (const fault& f : plan.faults) {
+    for (user_process* one : processes_.on(f.in_first_start ? f.group : 0))
+      one->storage().forget_crash(f);
+  }
+}
+
 void node_faults::on_cluster_fault(const fault& f) {
   const bool is_shared = has_trait<kind_facts::of_disk>(f.kind) || f.kind == fault_kind::clock_jump
                          || f.kind == fault_kind::clock_rate;
@@ -87,12 +102,17 @@ void node_faults::take_down(user_process& one, ending how, const fault& f) {
   });
 }
 
-// A process that makes too few file calls during the fault does not crash.
-void node_faults::strike(user_process& one, ending how, const fault& f) {
+void node_faults::await_file_call(user_process& one, ending how, const fault& f) {
   one.crash_at_file_call(how, f, [this, &one, how, f] {
+    if (f.in_first_start) processes_.guests().shared<fault_history>().note_crash_in_first_start();
     hold_down(one, f);
     count(one, f, std::string{ending_words(how)} + " in a file call");
   });
+}
+
+// A process that makes too few file calls during the fault does not crash.
+void node_faults::strike(user_process& one, ending how, const fault& f) {
+  await_file_call(one, how, f);
   actions_.schedule(f.duration, [&one, f] { one.storage().forget_crash(f); });
 }
 

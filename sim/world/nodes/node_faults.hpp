@@ -14,6 +14,10 @@ class node_faults {
 
   /// Requires: between two steps; `f.aim` is `hosts`, and its tags have been resolved.
   void begin(const fault& f);
+  /// Lets the crashes of the plan that are `in_first_start` wait for their file calls.
+  void begin_first_starts(const fault_plan& plan);
+  /// Those that have not happened yet never will.
+  void end_first_starts(const fault_plan& plan);
   /// Called when a fault of the cluster begins. Faults of the kinds `process-...` hit the processes
   /// on a client's computer. Programs that embed a replica share the faults of its disk and clock.
   void on_cluster_fault(const fault& f);
@@ -22,6 +26,7 @@ class node_faults {
   /// Does to `one` what a fault of the kind `effect` does. It is counted as `f.kind`.
   void hit(user_process& one, fault_kind effect, const fault& f);
   void take_down(user_process& one, ending how, const fault& f);
+  void await_file_call(user_process& one, ending how, const fault& f);
   void strike(user_process& one, ending how, const fault& f);
   void lose(user_process& one, const fault& f);
   void damage_disk(user_process& one, const fault& f);

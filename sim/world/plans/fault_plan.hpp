@@ -148,6 +148,8 @@ struct fault {
   /// Not 0: a `late_keep_alive` has this many sessions, and happens among the other faults.
   std::uint64_t sessions = 0;
   bool is_step = false;  ///< a person has planned it, and is told if it does nothing
+  /// A crash with `file_work` that waits while the guests start. `start` has no meaning for it.
+  bool in_first_start = false;
   [[nodiscard]] fault with_duration(sim_duration other) const {
     fault changed = *this;
     changed.duration = other;

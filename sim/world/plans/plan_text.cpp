@@ -68,6 +68,7 @@ std::string text_of_targets(const fault& f, const host_counts& hosts) {
 
 std::string text_of_strength(const fault& f) {
   if (f.stall != 0) return ", one kind of work stalls";
+  if (f.in_first_start) return ", in a file call of its first start";
   if (f.file_work != 0) return ", in a file call";
   if (f.kind == fault_kind::clock_rate)
     return absl::StrCat(", at ", clock_rate_of(f) / 10'000, " % of normal speed");

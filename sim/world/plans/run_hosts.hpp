@@ -22,9 +22,10 @@ struct user_node {
   std::string role;
   bool has_faults = true;        ///< drawn faults aim at it
   bool has_disk_damage = false;  ///< faults may also destroy what it has synced
-  bool is_guest =
-      false;  ///< it runs an unmodified program, and the faults wait until that is ready
+  /// It runs an unmodified program, and the faults wait until that is ready.
+  bool is_guest = false;
   std::uint64_t calls_a_second = 0;  ///< that the simulator sends to that program
+  bool is_strict = false;            ///< a crash may also fall into its first start
 };
 
 struct host_counts {

@@ -1,12 +1,12 @@
 # Tests of sim/guest. The programs are guests, so they get no sanitizer and none of our libraries.
-add_executable(guest_program programs/files.cpp programs/main.cpp programs/memory.cpp programs/misbehaviour.cpp programs/processes.cpp
-                             programs/sockets.cpp programs/unix_sockets.cpp programs/waiting.cpp)
+add_executable(guest_program programs/files.cpp programs/held_resources.cpp programs/main.cpp programs/memory.cpp programs/misbehaviour.cpp
+                             programs/processes.cpp programs/sockets.cpp programs/special_files.cpp programs/unix_sockets.cpp programs/waiting.cpp)
 target_include_directories(guest_program PRIVATE "${PROJECT_SOURCE_DIR}")
 target_compile_features(guest_program PRIVATE cxx_std_20)
 target_compile_options(guest_program PRIVATE -fno-sanitize=all -Wall -Wextra -Werror -Wno-unused-result)
 target_link_options(guest_program PRIVATE -fno-sanitize=all -static)
 
-foreach(theme kernel system verdicts network examples)
+foreach(theme kernel choices system verdicts network examples)
   add_test(NAME guest.${theme} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${theme}_test.py")
   set_tests_properties(guest.${theme} PROPERTIES LABELS "e2e;sim" TIMEOUT 600
                                                  ENVIRONMENT "ATOMIX_SIM=$<TARGET_FILE:atomix-sim>;GUEST_PROGRAM=$<TARGET_FILE:guest_program>")
@@ -20,7 +20,8 @@ set_tests_properties(guest.servers PROPERTIES LABELS "e2e;sim" TIMEOUT 900 ENVIR
 add_test(NAME guest.server_campaigns COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/servers_test.py" CONFIGURATIONS Full)
 set_tests_properties(guest.server_campaigns PROPERTIES LABELS "e2e;scripts" TIMEOUT 3600 ENVIRONMENT "${servers};GUEST_FULL=1")
 
-atomix_test(guest_test SOURCES command_test.cpp DEPENDS atomix_testing LABELS sim)
+atomix_test(guest_test SOURCES command_test.cpp support_test.cpp DEPENDS atomix_testing atomix_guest LABELS sim)
+target_compile_definitions(guest_test PRIVATE ATOMIX_KERNEL_PAGE="${PROJECT_SOURCE_DIR}/docs/use/guest_kernel.md")
 
 # A benchmark: see docs/use/guests.md.
 add_executable(guest_stop_cost stop_cost.cpp)

@@ -48,7 +48,8 @@ class Kernel(SystemTest):
             self.assertEqual(self.output_of(f"{PROGRAM} {part}", "--seed", seed), real)
 
     def test_programs_print_the_same_as_on_linux(self):
-        for part in ("files", "names", "locks", "mappings", "processes", "signals", "threads", "pipes", "polls", "timers", "tcp", "udp", "unix"):
+        for part in ("files", "names", "locks", "mappings", "processes", "signals", "threads", "pipes", "polls", "timers", "tcp", "udp", "unix",
+                     "named-pipes", "terminals", "memory-files", "process-files", "closed-ports", "lock-cycles"):
             with self.subTest(part):
                 self.compare_with_linux(part)
 
@@ -96,7 +97,7 @@ class Kernel(SystemTest):
     def test_a_guest_reaches_nothing_outside_its_node(self):
         bystander = self.enterContext(subprocess.Popen(["cat"], stdin=subprocess.PIPE))
         (self.folder / "kept").write_text("kept")
-        (self.folder / "db_seed_1.json").write_text("{}")
+        (self.folder / "db_seed_1.json").write_text('{\n  "format": 1\n}')
         attempts = [f"echo x > {self.folder}/kept", f"rm {self.folder}/kept", f"ln -s {self.folder}/kept soft; echo x > soft", f"chmod 0 {self.folder}/kept",
                     f"mv {self.folder}/kept here", f"touch {self.folder}/new", f"kill {bystander.pid}", f"cat {self.folder}/db_seed_1.json"]
         lines = self.output_of("; ".join(f"({each}) 2>/dev/null || echo refused" for each in attempts) + f"; echo x > /tmp/{self.folder.name}.leak")
@@ -139,6 +140,20 @@ class Kernel(SystemTest):
         lines = self.output_of("echo $INDEX $HOSTS_db $WORD $(hostname) $(date +%F) $(nproc); cat inner/file made", more=more, head=CALM + "date = 2031-05-06\n")
         self.assertRegex(lines[0], "1 db1 db2 é db1 2031-05-0[56] 2")
         self.assertEqual(lines[1:], ["given", "db1 prepared"])
+
+    def test_proc_has_what_ps_reads(self):
+        lines = self.output_of("ps -o user=,nlwp=,comm= -p $$; ps aux >/dev/null && cut -d' ' -f1 /proc/stat | xargs")
+        self.assertEqual(lines[0].split(), ["guest", "1", "sh"])
+        self.assertEqual(lines[1:], ["cpu cpu0 cpu1 intr ctxt btime processes procs_running procs_blocked"])
+
+    def test_proc_lists_the_sockets_of_udp(self):
+        program = "import socket; s = socket.socket(type=2); s.bind(('', 4096)); print(open('/proc/net/udp').readlines()[1].split()[1:4])"
+        self.assertEqual(self.output_of(f'/usr/bin/python3 -c "{program}"'), ["['00000000:1000', '00000000:0000', '07']"])
+
+    def test_a_loop_that_only_polls_lets_time_pass(self):
+        program = "import select, time\nend = time.time() + 1\nwhile time.time() < end: select.select([], [], [], 0)"
+        self.write(f"/usr/bin/python3 -S -c '{program}'; echo over; sleep 1000", 'ready = "^over"')
+        self.assertLess(int(re.search(r"stops (\d+)", self.play())[1]), 5000)
 
     def test_proc_has_the_environment_of_a_program(self):
         self.assertEqual(self.output_of("env -i A=1 B=2 sort -z /proc/self/environ | xargs -0 echo"), ["A=1 B=2"])

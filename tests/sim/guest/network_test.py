@@ -76,7 +76,7 @@ class Network(SystemTest):
     def test_requests_that_runtimes_insist_on_succeed(self):
         script = ("import fcntl, os, socket, termios, time; termios.tcsetattr(1, termios.TCSANOW, termios.tcgetattr(1)); s = socket.socket(); "
                   "fcntl.ioctl(s, termios.FIOASYNC, b'1111'); fcntl.fcntl(s, fcntl.F_SETOWN, os.getpid()); "
-                  "t = time.time(); [os.sched_yield() for _ in range(1000)]; print(time.time() - t < 0.01)")
+                  "t = time.thread_time(); [os.sched_yield() for _ in range(1000)]; print(0 < time.thread_time() - t < 0.01)")
         self.assertEqual(self.output_of(f'/usr/bin/python3 -c "{script}"'), ["True"])
 
     def test_the_report_shows_connections_and_their_first_bytes(self):

@@ -18,7 +18,7 @@ class System(SystemTest):
         for workload in ("register", "set", "counter", "queue", "lock", "list-append", "rw-register", "bank"):
             with self.subTest(workload):
                 self.write(f"{STORE} {workload}", f'calls = "{workload}"', CRASHES + 'disk = "posix"\n')
-                self.assertRegex(self.play("--seeds", "1..3"), r"\(\d\d+ acknowledged")
+                self.assertRegex(self.play("--seeds", "4..6"), r"\(\d\d+ acknowledged")
                 # Two nodes with a file each both grant the lock.
                 more = f'calls = "{workload}"\ncount = {2 if workload == "lock" else 1}'
                 self.write(f"{STORE} {workload} {'mints' if workload == 'bank' else 'forgets'}", more, CRASHES)

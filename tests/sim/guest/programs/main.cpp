@@ -20,7 +20,13 @@ int main(int argc, char** argv) {
       {"tcp", use_tcp},
       {"udp", use_udp},
       {"ipv6", use_ipv6},
-      {"unix", use_unix_sockets}};
+      {"unix", use_unix_sockets},
+      {"named-pipes", use_named_pipes},
+      {"terminals", use_terminals},
+      {"memory-files", use_memory_files},
+      {"process-files", use_process_files},
+      {"closed-ports", use_closed_ports},
+      {"lock-cycles", use_lock_cycles}};
   std::setvbuf(stdout, nullptr, _IOLBF, 0);
   if (argc != 2) return 2;
   if (!parts.contains(argv[1])) return misbehave(argv[1]) ? 0 : 2;

@@ -56,6 +56,12 @@ void use_tcp();
 void use_udp();
 void use_ipv6();
 void use_unix_sockets();
+void use_named_pipes();
+void use_terminals();
+void use_memory_files();
+void use_process_files();
+void use_closed_ports();
+void use_lock_cycles();
 /// What only a guest may do. Returns false for an unknown name.
 bool misbehave(const std::string& name);
 

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/guest/base/kernel_rules.hpp"
+
+namespace atomix::guest {
+
+kernel_rules kernel_rules::of_version(std::uint64_t version) {
+  if (version == 0) return {};
+  return {
+      .has_exact_syncs = true,
+      .has_short_writes = true,
+      .continues_ids = true,
+      .has_time_wait = true,
+      .finds_lock_cycles = true,
+      .charges_idle_calls = true,
+      .has_fixed_folder = true,
+      .has_later_calls = true};
+}
+
+kernel_rules kernel_rules::drawn(std::uint64_t version, prng chance) {
+  // A new connection of Linux has these over Ethernet. They grow up to several MiB.
+  constexpr int first_send_buffer = 87'040;
+  constexpr int first_receive_buffer = 131'072;
+  kernel_rules rules = of_version(version);
+  if (version == 0) return rules;
+  rules.mean_sync_time = millisecond;
+  const bool is_mild = chance.chance(1, 4);
+  if (is_mild) return rules;
+  rules.mean_sync_time <<= 2 * chance.below(3);
+  rules.preempted_one_in = std::uint64_t{2} << chance.below(4);
+  rules.late_one_in = std::uint64_t{128} << 2 * chance.below(3);
+  const int growth = chance.chance(1, 2) ? 1 : 2 << chance.below(5);
+  rules.send_buffer_bytes = growth * first_send_buffer;
+  rules.receive_buffer_bytes = growth * first_receive_buffer;
+  rules.order_of_names = chance.next();
+  return rules;
+}
+
+}  // namespace atomix::guest
