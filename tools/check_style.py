@@ -95,7 +95,7 @@ SUBFOLDERS: dict[str, dict[str, tuple[str, ...]]] = {
         "base": (), "tracing": ("base",), "files": ("base",), "ip": ("base",), "sockets": ("base", "files", "ip"),
         "kernel": ("base", "tracing", "files", "ip", "sockets"), "calls": ("base", "tracing", "files", "kernel", "sockets"),
         "scheduler": ("base", "tracing", "files", "kernel", "calls"),
-        "workloads": (), "settings": ("workloads",), "roles": ("ip", "kernel", "scheduler", "workloads", "settings"),
+        "workloads": (), "settings": ("base", "workloads"), "roles": ("base", "ip", "kernel", "scheduler", "workloads", "settings"),
     },
     "sim/checker/": {
         "history": (), "formats": ("history",), "models": ("history",), "search": ("history", "models"),
@@ -156,7 +156,7 @@ BANS = [
 ]
 # The functions of the Python tests that may sleep: the one that polls, those whose job is to delay, and that of a guest.
 MAY_SLEEP = {"tests/tools/cluster.py": "wait_until", "tests/tools/slow_link.py": "_write", "tests/tools/linked_cluster.py": "_write",
-             "tests/tools/distance_test.py": "throttle", "tests/sim/guest/peers.py": "pass_time"}
+             "tests/tools/distance_test.py": "throttle", "tests/sim/guest/peers.py": "pass_time", "tests/sim/guest/twins.py": "pass_time"}
 
 # Lines: (warn, fail) by kind of file; functions separately; documents only warn.
 SIZES = {".cpp": (300, 400), ".hpp": (200, 300)}

@@ -5,6 +5,7 @@
 #include "sim/run/circumstances.hpp"
 #include "sim/run/invariant_check.hpp"
 #include "sim/run/judge_calls.hpp"
+#include "sim/run/link_check.hpp"
 #include "sim/run/run_record.hpp"
 #include "sim/run/scenario/guest_scenario.hpp"
 #include "sim/service/cluster/cluster.hpp"
@@ -29,10 +30,6 @@
 
 namespace atomix::sim {
 namespace {
-
-/// The time that replicas may need to notice a dead connection. If it is idle, only the other
-/// kernel's keep-alive finds out. Only runs of half a minute and more are quiet for so long.
-constexpr sim_duration time_to_miss_others = 15 * second;
 
 /// Users' nodes go on without faults for this long, so that their last calls show what was lost.
 constexpr sim_duration calm_time_of_nodes = 3 * second;
@@ -189,8 +186,9 @@ class simulation {
     while (!world_.halted() && !processes_.guests().have_all_reached(guest_phase::ready))
       run_checked(world_.now() + second);
     node_faults_.end_first_starts(scenario_.faults);
-    world_.remark(
-        trace_kind::fault, "the guests are ready: the times of faults and calls count from here");
+    constexpr const char* ready =
+        "the guests are ready: the times of faults and calls count from here";
+    if (!world_.halted()) world_.remark(trace_kind::fault, ready);
     scenario_ = delayed(std::move(scenario_), world_.now());
     quiet_ = scenario_.fault_free_window_until(scenario_.time);
     processes_.guests().begin(scenario_.calls);
@@ -234,22 +232,8 @@ class simulation {
       world_.run_until(std::min(end, world_.now() + slice));
       if (world_.stuck())
         findings_.add("progress", "Actors run endlessly while no time passes.", "world");
-      check_links();
+      check_links(cluster_, quiet_, findings_);
     }
-  }
-
-  void check_links() {
-    const bool long_quiet = world_.now() > time_to_miss_others
-                            && quiet_.holds_at(world_.now() - time_to_miss_others)
-                            && quiet_.holds_at(world_.now());
-    if (!long_quiet) return;
-    count_checked(conditional::peers_reconnect);
-    const std::string apart = cluster_.disconnected_pair();
-    if (apart.empty()) return;
-    findings_.add(
-        "peers reconnect",
-        absl::StrCat(apart, " are not connected, although no fault separates them"),
-        "replicas");
   }
 
   // A snapshot takes as long as its size needs. The operator checks that none is sent in vain.

@@ -228,6 +228,17 @@ system_file read_system(const toml::table& table, role_settings common) {
   }
   read.warnings =
       idle_settings(*roles->as_table(), std::ranges::any_of(faults->kinds, sim::damages_disk));
+  const auto cuts_power = [](sim::fault_kind kind) {
+    using enum sim::fault_kind;
+    return kind == power_loss || kind == blackout || kind == struck || kind == hunted_leader
+           || sim::damages_disk(kind);
+  };
+  if (table.contains("disk") && std::ranges::none_of(faults->kinds, cuts_power)) {
+    read.warnings.push_back(
+        absl::Substitute(
+            "line $0: disk has no effect, because the file's faults cut no power",
+            table.get("disk")->source().begin.line));
+  }
   return read;
 }
 

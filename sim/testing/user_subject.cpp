@@ -46,7 +46,8 @@ std::vector<sim::user_node> nodes_of(const experiment& what) {
            how.disk_damage,
            guest != nullptr,
            guest == nullptr ? 0 : guest->calls_a_second(),
-           guest != nullptr && guest->is_strict()});
+           guest != nullptr && guest->is_strict(),
+           guest_in(main) != nullptr});
     }
   }
   return all;

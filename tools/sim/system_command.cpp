@@ -136,6 +136,10 @@ int run_system(const sim_flags& flags, const CLI::App& command, std::optional<se
         "--lying-disks"}) {
     if (command.count(flag) != 0) return refuse_sim(absl::StrCat(flag, " is not for --system"));
   }
+  for (const char* flag : {"--shrink-time", "--shrink-tries", "--out"}) {
+    if (command.count(flag) != 0 && !flags.shrink)
+      std::cerr << "atomix sim: " << flag << " is ignored without --shrink.\n";
+  }
   guest::debugging debug{flags.trace_calls};
   for (const std::string& output : {flags.report, flags.out})
     if (!output.empty()) debug.outputs.push_back(output);
@@ -168,6 +172,12 @@ int run_system(const sim_flags& flags, const CLI::App& command, std::optional<se
       "--trace shows their output."};
   const stopwatch watch;
   const testing::result r = testing::simulate(file->experiment, how, *chosen);
+  const auto opens_core = [](const std::string& warning) {
+    return warning.starts_with("gdb ");
+  };
+  if (debug.cores_at && std::ranges::none_of(r.sums.warnings, opens_core))
+    std::cerr
+        << "atomix sim: no core file was written, because no guest ran at or after --cores-at.\n";
   return tell_result(r, !seeds, watch.seconds());
 }
 

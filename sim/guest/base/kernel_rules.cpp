@@ -12,6 +12,7 @@ kernel_rules kernel_rules::of_version(std::uint64_t version) {
       .has_time_wait = true,
       .finds_lock_cycles = true,
       .charges_idle_calls = true,
+      .longest_idle_call = 32 * microsecond,
       .has_fixed_folder = true,
       .has_later_calls = true};
 }

@@ -25,7 +25,9 @@ struct kernel_rules {
   bool has_time_wait = false;
   bool finds_lock_cycles = false;
   bool charges_idle_calls = false;  ///< a loop of calls that find nothing lets time pass
-  bool has_fixed_folder = false;    ///< the working directory has the same path everywhere
+  /// The most that a yield or such a call costs. A loop may also work between two of them.
+  moment longest_idle_call = 1'024 * microsecond;
+  bool has_fixed_folder = false;  ///< the working directory has the same path everywhere
   /// Named pipes, terminals, pidfd, memfd, `TCP_CONGESTION`, and the statistics in /proc.
   bool has_later_calls = false;
 

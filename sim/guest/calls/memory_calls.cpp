@@ -91,7 +91,10 @@ word open_memory_file(thread& t, path_argument name, unsigned flags) {
   require(name.size() <= longest_name, EINVAL);
   return add_descriptor(
       *t.owner,
-      std::make_shared<memory_file>(name, ++t.node.last_number),
+      std::make_shared<memory_file>(
+          std::make_shared<memory_file::content>(++t.node.last_number),
+          "/memfd:" + name + " (deleted)",
+          O_RDWR),
       (flags & MFD_CLOEXEC) == 0 ? 0 : O_CLOEXEC);
 }
 

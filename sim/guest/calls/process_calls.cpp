@@ -85,9 +85,11 @@ word execute(thread& t, path_argument name, address arguments, address environme
 }
 
 word execute_at(thread& t, int folder, path_argument name, address arguments, address environment) {
+  if (!name.empty()) return execute(t, resolve_at(t, folder, name, true), arguments, environment);
+  const bool has_name = t.file(folder)->status().links != 0 || !t.node.setup.rules.has_later_calls;
   return execute(
       t,
-      name.empty() ? t.file(folder)->path() : resolve_at(t, folder, name, true),
+      has_name ? t.file(folder)->path() : "/proc/self/fd/" + std::to_string(folder),
       arguments,
       environment);
 }

@@ -20,6 +20,11 @@ word control_terminal(thread& t, terminal_end& end, unsigned request, word argum
     case TCSETSF:
       shared.modes = t.real->get<terminal_modes>(argument);
       if (request == TCSETSF) shared.input.clear();
+      if ((shared.modes.local & ICANON) == 0 && shared.modes.characters[VTIME] != 0)
+        ++t.node.missing_calls["the VTIME of a terminal"];
+      return 0;
+    case TCFLSH:
+      if (argument != TCOFLUSH) end.is_master() ? shared.output.clear() : shared.input.clear();
       return 0;
     case TIOCGWINSZ:
       t.real->put(argument, shared.window);
@@ -37,6 +42,7 @@ word control_terminal(thread& t, terminal_end& end, unsigned request, word argum
       return add_descriptor(
           *t.owner, std::make_shared<terminal_end>(end.shared(), false, flags), flags);
     }
+    case TCSBRK:
     case TIOCSPTLCK:
     case TIOCSCTTY:
       return 0;

@@ -41,6 +41,8 @@ word read_into(thread& t, int descriptor, const buffers& all, word offset) {
 word write_bytes(thread& t, int descriptor, std::string bytes, word offset) {
   const std::shared_ptr<open_file> file = t.file(descriptor);
   require(file->may_write(), EBADF);
+  if (descriptor == STDERR_FILENO && dynamic_cast<line_output*>(file.get()) == nullptr)
+    static_cast<void>(t.node.redirected_errors->write(bytes));
   if (offset == at_position)
     return write_all(t, *file, std::move(bytes), 0, std::bind_front(&open_file::write, file));
   t.node.mix(crc32c(bytes));

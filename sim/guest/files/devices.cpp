@@ -30,18 +30,20 @@ class device final : public open_file {
 
 class text_file final : public regular_file {
  public:
-  text_file(const std::string& path, std::string text)
-      : regular_file(O_RDONLY, path), text_(std::move(text)) {}
+  text_file(const std::string& path, std::string text, std::function<std::string()> make)
+      : regular_file(O_RDONLY, path), text_(std::move(text)), make_(std::move(make)) {}
 
   [[nodiscard]] file_status status() const override {
     return {S_IFREG | 0444, 5, number_of_path(path()), std::ssize(text_)};
   }
   std::string read_at(word offset, word size) override {
+    if (offset == 0 && make_) text_ = make_();
     return text_.substr(std::min(to_size(offset), text_.size()), to_size(size));
   }
 
  private:
   std::string text_;
+  std::function<std::string()> make_;
 };
 
 }  // namespace
@@ -52,7 +54,12 @@ std::shared_ptr<open_file> make_device(
 }
 
 std::shared_ptr<open_file> make_text_file(const std::string& path, std::string text) {
-  return std::make_shared<text_file>(path, std::move(text));
+  return std::make_shared<text_file>(path, std::move(text), nullptr);
+}
+
+std::shared_ptr<open_file> make_live_file(
+    const std::string& path, const std::function<std::string()>& make) {
+  return std::make_shared<text_file>(path, make(), make);
 }
 
 std::optional<word> line_output::write(std::string_view bytes) {

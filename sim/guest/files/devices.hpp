@@ -18,6 +18,9 @@ namespace atomix::guest {
     const std::string& path, int flags, std::function<std::string(word)> content);
 
 [[nodiscard]] std::shared_ptr<open_file> make_text_file(const std::string& path, std::string text);
+/// Its text is made again whenever it is read from its start.
+[[nodiscard]] std::shared_ptr<open_file> make_live_file(
+    const std::string& path, const std::function<std::string()>& make);
 
 /// Looks like a terminal, so that programs do not buffer what they write. It passes on whole lines.
 class line_output final : public open_file {

@@ -83,9 +83,14 @@ bool host_volume::is_in_alias(const std::string& path) const {
   return view_.has_alias && is_within(path, top_of_alias);
 }
 
-bool host_volume::leads_to_root(const std::string& path) const {
-  return is_in_alias(path) && !is_within(alias_of_folder, path)
-         && real_path_of(parent_of(path)) == "/";
+// The real name of a level leads to that level, so that each file has one path. The entries of the
+// host's root lead to the guests' own root, so that the host's /proc and /tmp stay hidden.
+std::optional<std::string> host_volume::link_in_alias(const std::string& path) const {
+  if (!is_in_alias(path) || is_within(alias_of_folder, path)) return std::nullopt;
+  const std::string real = real_path_of(path);
+  for (std::string level = alias_of_folder; level != "/"; level = parent_of(level))
+    if (real_path_of(level) == real) return level;
+  return parent_of(real) == "/" ? std::optional{real} : std::nullopt;
 }
 
 std::string host_volume::real_path_of(const std::string& path) const {
@@ -110,7 +115,10 @@ std::optional<file_status> host_volume::look_up(const std::string& path) const {
   const bool is_own = is_in_alias(path) || is_within(path, view_.folder);
   if (std::ranges::count(view_.hidden, real_path) != 0 || ::lstat(real_path.c_str(), &real) != 0)
     return std::nullopt;
-  if (leads_to_root(path)) real.st_mode = S_IFLNK | ACCESSPERMS;
+  if (const std::optional<std::string> target = link_in_alias(path)) {
+    real.st_mode = S_IFLNK | ACCESSPERMS;
+    real.st_size = std::ssize(*target);
+  }
   if (!S_ISREG(real.st_mode) && !S_ISDIR(real.st_mode) && !S_ISLNK(real.st_mode))
     return std::nullopt;
   if (is_own && (is_scenario_or_core(real_path, real) || is_output_stream(real)))
@@ -118,12 +126,14 @@ std::optional<file_status> host_volume::look_up(const std::string& path) const {
   file_status found{
       real.st_mode, 1, number_of_path(path), S_ISDIR(real.st_mode) ? page_bytes : real.st_size};
   found.owner = 0;
+  if (view_.has_alias && is_within(path, view_.folder) && !is_in_alias(path))
+    found.number = number_of_path(alias_of_folder + path.substr(view_.folder.size()));
   if (S_ISREG(real.st_mode) && !is_own) found.modified = real.st_mtim.tv_sec * second;
   return found;
 }
 
 std::string host_volume::link_target(const std::string& path) {
-  if (leads_to_root(path)) return real_path_of(path);
+  if (std::optional<std::string> target = link_in_alias(path)) return *std::move(target);
   std::error_code error;
   std::string target = std::filesystem::read_symlink(real_path_of(path), error);
   require(!error, error.value());

@@ -39,9 +39,8 @@ class host_volume final : public volume {
 
  private:
   [[nodiscard]] bool is_in_alias(const std::string& path) const;
-  /// The alias reaches the host's root directory in a short path. Its entries are links to the
-  /// guests' own root, so that the host's /proc and /tmp stay hidden.
-  [[nodiscard]] bool leads_to_root(const std::string& path) const;
+  /// Returns the target, if guests see this path in the alias as a link that the host lacks.
+  [[nodiscard]] std::optional<std::string> link_in_alias(const std::string& path) const;
   [[nodiscard]] std::optional<file_status> look_up(const std::string& path) const;
 
   host_view view_;

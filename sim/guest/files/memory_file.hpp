@@ -10,42 +10,49 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace atomix::guest {
 
-class memory_file final : public regular_file,
-                          public memory_object,
-                          public std::enable_shared_from_this<memory_file> {
+class memory_file final : public regular_file {
  public:
-  memory_file(const std::string& name, std::uint64_t number)
-      : regular_file(O_RDWR, "/memfd:" + name + " (deleted)"),
-        status_{S_IFREG | ACCESSPERMS, 4, number, 0, 0} {}
+  struct content final : memory_object {
+    explicit content(std::uint64_t number) : status{S_IFREG | ACCESSPERMS, 4, number, 0, 0} {}
+    int descriptor() override { return bytes.descriptor(); }
 
-  [[nodiscard]] file_status status() const override { return status_; }
+    real_file bytes = real_file::in_memory();
+    file_status status;
+  };
+
+  memory_file(std::shared_ptr<content> of, const std::string& path, int flags)
+      : regular_file(flags, path), content_(std::move(of)) {}
+
+  [[nodiscard]] file_status status() const override { return content_->status; }
   std::string read_at(word offset, word size) override {
-    return real_.read(offset, std::clamp<word>(status_.size - offset, 0, size));
+    return content_->bytes.read(offset, std::clamp<word>(status().size - offset, 0, size));
   }
   word write_at(word offset, std::string_view bytes) override {
     if (bytes.empty()) return 0;
-    if (offset + std::ssize(bytes) > status_.size) truncate(offset + std::ssize(bytes));
-    real_.write(offset, bytes);
+    if (offset + std::ssize(bytes) > status().size) truncate(offset + std::ssize(bytes));
+    content_->bytes.write(offset, bytes);
     return std::ssize(bytes);
   }
   void truncate(word size) override {
     require(size < never, EFBIG);
-    real_.resize(size);
-    status_.size = size;
+    content_->bytes.resize(size);
+    content_->status.size = size;
   }
   void change(const status_change& what) override {
-    if (what.rights) status_.mode = S_IFREG | *what.rights;
-    status_.modified = what.modified.value_or(status_.modified);
+    if (what.rights) content_->status.mode = S_IFREG | *what.rights;
+    content_->status.modified = what.modified.value_or(status().modified);
   }
-  std::shared_ptr<memory_object> memory() override { return shared_from_this(); }
-  int descriptor() override { return real_.descriptor(); }
+  std::shared_ptr<memory_object> memory() override { return content_; }
+  std::shared_ptr<open_file> reopen(int flags) override {
+    return std::make_shared<memory_file>(content_, path(), flags);
+  }
 
  private:
-  real_file real_ = real_file::in_memory();
-  file_status status_;
+  std::shared_ptr<content> content_;
 };
 
 }  // namespace atomix::guest

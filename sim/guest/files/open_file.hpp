@@ -104,6 +104,8 @@ class open_file {
   virtual void sync_last_write() {}
   virtual void change(const status_change& /*what*/) { throw call_error{EROFS}; }
   [[nodiscard]] virtual std::shared_ptr<memory_object> memory() { throw call_error{ENODEV}; }
+  /// Opens a file without a name again, as /proc/self/fd does. Null: this object is shared instead.
+  [[nodiscard]] virtual std::shared_ptr<open_file> reopen(int /*flags*/) { return nullptr; }
 
  private:
   int flags_;

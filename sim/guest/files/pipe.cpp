@@ -57,6 +57,7 @@ class pipe_end final : public open_file {
     return (may_read() ? of_reader : 0) | (may_write() ? of_writer : 0);
   }
 
+  void change(const status_change& /*what*/) override {}
   std::optional<std::string> read(word size) override {
     if (pipe_->bytes.empty() && pipe_->writers.ends != 0 && size != 0) return std::nullopt;
     std::string bytes = pipe_->bytes.substr(0, to_size(size));

@@ -31,6 +31,9 @@ class open_stored_file final : public regular_file {
   }
   void change(const status_change& what) override { file_->change(what); }
   std::shared_ptr<memory_object> memory() override { return file_; }
+  std::shared_ptr<open_file> reopen(int flags) override {
+    return std::make_shared<open_stored_file>(file_, path(), flags, has_exact_syncs_);
+  }
 
  private:
   std::shared_ptr<stored_file> file_;

@@ -51,7 +51,8 @@ bool terminal_end::has_room() const {
 
 int terminal_end::events() const {
   const bool is_readable = is_master_ ? !shared_->output.empty() : !shared_->input.empty();
-  return (is_readable ? POLLIN : 0) | (has_room() ? POLLOUT : 0) | (is_hung_up() ? POLLHUP : 0);
+  const int of_hangup = is_master_ ? POLLHUP : POLLHUP | POLLIN | POLLERR;
+  return (is_readable ? POLLIN : 0) | (has_room() ? POLLOUT : 0) | (is_hung_up() ? of_hangup : 0);
 }
 
 word terminal_end::bytes_to_read() const {
@@ -63,9 +64,12 @@ word terminal_end::bytes_to_read() const {
 }
 
 std::optional<std::string> terminal_end::read(word size) {
-  if ((events() & POLLIN) == 0) {
+  if (is_master_ ? shared_->output.empty() : shared_->input.empty()) {
     require(!is_master_ || !is_hung_up(), EIO);
-    return is_hung_up() ? std::optional{std::string{}} : std::nullopt;
+    const terminal_modes& modes = shared_->modes;
+    const bool never_waits =
+        !is_master_ && (modes.local & ICANON) == 0 && modes.characters[VMIN] == 0;
+    return is_hung_up() || never_waits ? std::optional{std::string{}} : std::nullopt;
   }
   std::string& source = is_master_ ? shared_->output : shared_->input.front();
   std::string bytes = source.substr(0, to_size(size));

@@ -63,6 +63,7 @@ class terminal_end final : public open_file {
   [[nodiscard]] word bytes_to_read() const override;
   std::optional<std::string> read(word size) override;
   std::optional<word> write(std::string_view bytes) override;
+  void change(const status_change& /*what*/) override {}
 
  private:
   [[nodiscard]] bool is_hung_up() const;

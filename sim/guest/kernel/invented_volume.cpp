@@ -192,9 +192,12 @@ class invented_volume final : public volume {
       const bool is_folder = dynamic_cast<const open_folder*>(file.get()) != nullptr;
       const mode_t mode = is_folder ? S_IFDIR : file->status().mode;
       const bool has_name = is_folder || (S_ISREG(mode) && file->status().links != 0);
+      const auto open = [file, reopens = one.node.setup.rules.has_later_calls](int flags) {
+        const std::shared_ptr<open_file> again = reopens ? file->reopen(flags) : nullptr;
+        return again == nullptr ? file : again;
+      };
       all[absl::StrCat(folder, "/fd/", number)] =
-          has_name ? invented_file::link_to(file->path())
-                   : invented_file{mode, file->path(), [file](int) { return file; }};
+          has_name ? invented_file::link_to(file->path()) : invented_file{mode, file->path(), open};
     }
   }
 

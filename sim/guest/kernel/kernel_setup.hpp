@@ -18,7 +18,12 @@
 
 namespace atomix::guest {
 
-enum class output : std::uint8_t { standard, errors, assertions };
+enum class output : std::uint8_t {
+  standard,
+  errors,
+  assertions,
+  redirected_errors,  ///< a copy of what goes through descriptor 2 to a file, a pipe or a socket
+};
 
 /// Where the SDKs of Antithesis write their assertions.
 inline constexpr const char* path_of_assertions = "/dev/assertions";

@@ -47,6 +47,7 @@ struct process {
     std::map<int, std::shared_ptr<timer>> timers;
     std::map<int, clockid_t> clocks_of_timers;
     int signal_at_parents_end = 0;
+    moment started_at = 0;
     moment cpu_time = 0;
     bool is_stopped = false;
     bool holds_parent = false;  ///< after `vfork`, until it ends or runs another program

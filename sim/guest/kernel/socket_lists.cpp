@@ -31,13 +31,14 @@ std::string text_of_sockets(const ip_stack& network, bool is_tcp, bool is_v6) {
     if (each.local.ip.is_v6() != is_v6) continue;
     absl::StrAppendFormat(
         &lines,
-        "%4d: %s %s %02X 00000000:00000000 00:00000000 00000000 %5d 0 %d 1 0\n",
+        "%4d: %s %s %02X 00000000:00000000 00:00000000 00000000 %5d 0 %d 1 0%s\n",
         position++,
         text_of_place(each.local),
         text_of_place(each.remote.value_or(ip_port{ip_address::any(is_v6)})),
         each.remote ? int{TCP_ESTABLISHED} : without_peer,
         guest_user,
-        each.inode);
+        each.inode,
+        is_tcp ? "" : " 0");
   }
   return lines;
 }

@@ -12,7 +12,6 @@
 #include <functional>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 namespace atomix::guest {
@@ -58,6 +57,13 @@ word threads_in(const thread& first) {
   return std::ranges::count(first.node.threads, first.owner, &thread::owner);
 }
 
+std::string state_of(const thread& first) {
+  const node_state& node = first.node;
+  if (node.setup.rules.has_later_calls && first.owner->own.is_stopped) return "T (stopped)";
+  const bool runs = node.serving != nullptr && node.serving->owner == first.owner;
+  return node.setup.rules.has_later_calls && runs ? "R (running)" : "S (sleeping)";
+}
+
 // proc(5) numbers the fields from 1.
 std::string text_of_stat(const thread& first) {
   constexpr std::size_t first_number = 4;
@@ -73,10 +79,18 @@ std::string text_of_stat(const thread& first) {
   if (first.node.setup.rules.has_later_calls) {
     field(14) = of.own.cpu_time / tick;
     field(20) = threads_in(first);
+    field(22) = of.own.started_at / tick;
     field(23) = pages_of_process * page_bytes;
     field(24) = pages_of_process;
   }
-  return absl::StrCat(of.id, " (", first.name, ") S ", absl::StrJoin(numbers, " "), "\n");
+  return absl::StrCat(
+      of.id,
+      " (",
+      first.name,
+      ") ",
+      state_of(first).substr(0, 2),
+      absl::StrJoin(numbers, " "),
+      "\n");
 }
 
 std::string text_of_status(const thread& first) {
@@ -86,24 +100,28 @@ std::string text_of_status(const thread& first) {
   if (!first.node.setup.rules.has_later_calls) return lines;
   absl::StrAppendFormat(
       &lines,
-      "State:\tS "
-      "(sleeping)\nTgid:\t%1$d\nUid:\t%2$d\t%2$d\t%2$d\t%2$d\nGid:\t%2$d\t%2$d\t%2$d\t%2$d\n"
+      "State:\t%5$s"
+      "\nTgid:\t%1$d\nUid:\t%2$d\t%2$d\t%2$d\t%2$d\nGid:\t%2$d\t%2$d\t%2$d\t%2$d\n"
       "VmSize:\t%3$d kB\nVmHWM:\t%3$d kB\nVmRSS:\t%3$d kB\nThreads:\t%4$d\n",
       of.id,
       guest_user,
       pages_of_process * page_bytes / 1024,
-      threads_in(first));
+      threads_in(first),
+      state_of(first));
   return lines;
 }
 
 }  // namespace
 
 void add_statistics(node_state& node, invented_files& all) {
-  const auto add = [&all](const std::string& path, std::function<std::string()> make) {
-    all[path] = invented_file::made_by(path, std::move(make));
-  };
-  add("/proc/sys/kernel/random/uuid", [&node] { return random_uuid(node.setup.chance); });
+  constexpr const char* uuid = "/proc/sys/kernel/random/uuid";
+  all[uuid] = invented_file::made_by(uuid, [&node] { return random_uuid(node.setup.chance); });
   if (!node.setup.rules.has_later_calls) return;
+  const auto add = [&all](const std::string& path, const std::function<std::string()>& make) {
+    all[path].open = [path, make](int) {
+      return make_live_file(path, make);
+    };
+  };
   add("/proc/stat", [&node] { return text_of_processors(node); });
   add("/proc/uptime", [&node] { return text_of_uptime(node); });
   add("/proc/loadavg", [&node] { return text_of_load(node); });

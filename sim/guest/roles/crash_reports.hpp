@@ -6,11 +6,22 @@
 
 #include <absl/strings/match.h>
 
+#include <algorithm>
+#include <cstddef>
 #include <map>
 #include <optional>
 #include <string>
 
 namespace atomix::guest {
+
+/// Removes the sequences by which a program colours its output on a terminal.
+[[nodiscard]] inline std::string without_colours(std::string line) {
+  for (std::size_t at = 0; (at = line.find("\x1b[", at)) != std::string::npos;) {
+    const std::size_t end = std::min(line.find_first_not_of("0123456789;", at + 2), line.size());
+    line.erase(at, end + 1 - at);
+  }
+  return line;
+}
 
 [[nodiscard]] inline bool is_report_of_sanitizer(const std::string& line) {
   if (line.starts_with("SUMMARY: ")) return absl::StrContains(line, "Sanitizer: ");

@@ -10,6 +10,7 @@
 
 #include <cstddef>
 #include <map>
+#include <set>
 #include <utility>
 
 namespace atomix::guest {
@@ -25,6 +26,10 @@ constexpr sim::sim_duration time_to_recover = 25 * sim::second;
 
 struct starts_after_faults {
   std::map<std::size_t, int> failures;  // by node
+};
+
+struct timeouts_after_faults {
+  std::set<std::size_t> nodes;
 };
 
 bool is_missing_command(int status) {
@@ -56,9 +61,14 @@ std::string guest_judge::stacks() const {
   return of_.guest == nullptr ? "" : of_.guest->stacks();
 }
 
+void guest_judge::look_for_crash(const std::string& line) {
+  const std::string plain = without_colours(line);
+  panics_.on_line(plain);
+  if (is_report_of_sanitizer(plain)) fail(crash_check, "a sanitizer reports: " + visible(plain));
+}
+
 void guest_judge::on_log_line(const std::string& line) {
-  panics_.on_line(line);
-  if (is_report_of_sanitizer(line)) fail(crash_check, "a sanitizer reports: " + visible(line));
+  look_for_crash(line);
   if (of_.role.never.is_in(line))
     fail("output that must never come", "has printed a line that matches its pattern never");
 }
@@ -86,6 +96,7 @@ void guest_judge::on_timeout() {
   const caller& calls = of_.calls.value();
   const bool is_explained = faults_.explains_wait(calls.open_since(), of_.link.parts.world.now());
   const bool is_calm = of_.link.stage.calm_since().has_value();
+  if (is_calm) of_.link.stage.shared<timeouts_after_faults>().nodes.insert(of_.link.node);
   if (!is_explained && of_.role.options.strict) {
     fail(
         answer_check,
@@ -183,11 +194,13 @@ void guest_judge::check_progress() {
         absl::StrCat(
             "has not printed '", visible(of_.role.options.ready), "' within 60 s.", stacks()));
   } else if (is_recovery_due && phase != guest_phase::settled && !waits_for_others) {
+    const bool was_ready =
+        of_.log.is_ready() || stage.shared<timeouts_after_faults>().nodes.contains(of_.link.node);
     fail(
         recovery_check,
         absl::StrCat(
             "25 s after the faults, it ",
-            of_.log.is_ready() ? "has not answered its last calls with ok." : "is not ready.",
+            was_ready ? "has not answered its last calls with ok." : "is not ready.",
             stacks()));
   }
 }

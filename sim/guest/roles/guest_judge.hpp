@@ -39,6 +39,8 @@ class guest_judge {
   void close() { is_closed_ = true; }
   [[nodiscard]] bool is_closed() const { return is_closed_; }
 
+  /// For a line that the guest has sent to a file or a pipe, as its standard error.
+  void look_for_crash(const std::string& line);
   void on_log_line(const std::string& line);
   void on_crash(const std::string& text);
   void on_exit_of_process(int code);

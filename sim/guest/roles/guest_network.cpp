@@ -58,7 +58,7 @@ guest_network::guest_network(
   for (const sim::host_id each : hosts_)
     names_.push_back(links_.name_of(each));
   for (std::size_t i = 0; i < nodes.size(); ++i) {
-    if (nodes[i].is_guest)
+    if (nodes[i].has_command)
       guests_.try_emplace(i, i, names_.size(), std::bind_front(&guest_network::send, this, i));
   }
   network_.open_half_also(std::bind_front(&guest_network::open_half, this));

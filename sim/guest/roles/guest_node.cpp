@@ -157,6 +157,7 @@ class guest_node {
   }
 
   void on_line(output stream, const std::string& line) {
+    if (stream == output::redirected_errors) return judge_.look_for_crash(line);
     if (stream == output::assertions) {
       if (const auto failed = judge_assertion(line, node_))
         judge_.fail(failed->first, failed->second);

@@ -107,8 +107,8 @@ std::string run_preparation(kernel_setup setup, sim::disk& disk, moment day_ahea
   setup.day_ahead = [day_ahead] {
     return day_ahead;
   };
-  setup.on_line = [&tail](output, const std::string& line) {
-    tail.add(line);
+  setup.on_line = [&tail](output stream, const std::string& line) {
+    if (stream != output::redirected_errors) tail.add(line);
   };
   setup.on_crash = [&tail](const std::string& text) {
     tail.add(text.substr(0, text.find('\n')));

@@ -20,10 +20,12 @@ namespace atomix::guest {
 
 kernel::kernel(kernel_setup setup) : node_(std::move(setup)) {
   node_.assertions = output_for(output::assertions, path_of_assertions);
+  node_.redirected_errors = output_for(output::redirected_errors, "");
   mount_volumes();
   const pid_t id = ++node_.last_id;
   const auto first = node_.processes[id] =
       std::make_shared<process>(process{id, init_process, id, init_process});
+  first->own.started_at = node_.setup.monotonic();
   const host_view& view = node_.setup.view;
   first->folder = node_.tree.hold_folder(view.has_alias ? alias_of_folder : view.folder);
   first->limits.fill({RLIM_INFINITY, RLIM_INFINITY});

@@ -22,6 +22,9 @@ namespace {
 // Runtimes such as Erlang's yield some hundred times before they sleep.
 constexpr int yields_per_poll = 128;
 
+// If no other thread wakes up within this time, a busy wait counts as endless.
+constexpr moment longest_busy_wait = 20 * second;
+
 constexpr std::int64_t free_clock_reads = 200;
 
 word number_of_call(thread& t) {
@@ -97,7 +100,7 @@ bool scheduler::unpark_threads() {
     if (!each->spin.is_parked) continue;
     each->spin.is_parked = each->spin.other_stops == counts_.stops - counts_.busy_waits;
     has_unparked = has_unparked || !each->spin.is_parked;
-    if (each->spin.is_parked && next_deadline() > node_.clock.after(second))
+    if (each->spin.is_parked && next_deadline() > node_.clock.after(longest_busy_wait))
       throw spinning_guest{describe_with_stack(*each)};
   }
   return has_unparked;
@@ -148,7 +151,8 @@ word scheduler::begin_call(thread& t) {
       number == SYS_clock_gettime || number == SYS_gettimeofday || number == SYS_time;
   counts_.stops_for_clock += reads_clock ? 1 : 0;
   const int yields_before = t.yields;
-  charge(t, reads_clock ? yields_per_poll : number == SYS_sched_yield ? 1 : 0);
+  const moment most = reads_clock ? never : node_.setup.rules.longest_idle_call;
+  charge(t, reads_clock ? yields_per_poll : number == SYS_sched_yield ? 1 : 0, most);
   node_.mix(to_size(t.id) << 32U ^ static_cast<std::uint64_t>(number));
   const pid_t id = t.id;
   if (node_.setup.show_call) {
@@ -166,7 +170,7 @@ word scheduler::begin_call(thread& t) {
   const int yields = node_.setup.rules.charges_idle_calls ? yields_of_idle_call(number, result) : 0;
   if (yields != 0) {
     t.yields = yields_before;
-    charge(t, yields);
+    charge(t, yields, most);
   }
   if (result != call_waits) finish_call(t, result);
   return result;
@@ -237,12 +241,13 @@ void scheduler::end_delay(thread& t) {
 }
 
 // Calls cost virtual time, so that polling ends. A thread that only polls pays more and more.
-void scheduler::charge(thread& t, int yields) {
+void scheduler::charge(thread& t, int yields, moment most) {
   constexpr int free_polls = 8;
   constexpr int doublings_max = 10;
   t.yields =
       yields == 0 ? 0 : std::min(t.yields + yields, (free_polls + doublings_max) * yields_per_poll);
-  const moment cost = microsecond << std::max(0, t.yields / yields_per_poll - free_polls);
+  const moment cost =
+      std::min(most, microsecond << std::max(0, t.yields / yields_per_poll - free_polls));
   t.cpu_time += cost;
   t.owner->own.cpu_time += cost;
   node_.clock.advance_to(node_.clock.now() + cost);
@@ -265,7 +270,7 @@ void scheduler::run(thread& t, bool passes_call) {
   if (t.is_at_call) return;
   const emulated instruction = emulate_instruction(*t.real, node_.clock.now(), node_.setup.chance);
   counts_.stops_for_clock += instruction == emulated::clock ? 1 : 0;
-  charge(t, instruction == emulated::clock);
+  charge(t, instruction == emulated::clock, never);
   if (instruction == emulated::nothing && !t.has_ended)
     deliver_fault(t, siginfo_t{t.real->fault()});
 }

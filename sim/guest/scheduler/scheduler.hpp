@@ -47,7 +47,7 @@ class scheduler {
   [[nodiscard]] bool delays_return(thread& t);
   void end_delay(thread& t);
   void run(thread& t, bool passes_call);
-  void charge(thread& t, int yields);
+  void charge(thread& t, int yields, moment most);
   [[nodiscard]] moment deadline_of(const waiting_call& call) const;
 
   node_state& node_;

@@ -255,7 +255,9 @@ absl::Status disk::write(const inode_ref& target, std::uint64_t offset, std::str
     data = data.substr(0, static_cast<std::size_t>(chance_.below(data.size() + 1)));
   } else if (const std::uint64_t size = target->cache.size(); offset + data.size() > size) {
     const std::uint64_t used = used_bytes();
-    const std::uint64_t room = size + (space_bytes_ > used ? space_bytes_ - used : 0);
+    const std::uint64_t rest_of_page = cuts_at_pages_ ? (0 - size) % pages::page_bytes : 0;
+    const std::uint64_t room =
+        size + std::max(rest_of_page, space_bytes_ > used ? space_bytes_ - used : 0);
     if (offset + data.size() > room) {
       data = data.substr(0, static_cast<std::size_t>(room > offset ? room - offset : 0));
       error = absl::ResourceExhaustedError(

@@ -105,7 +105,8 @@ class disk final : public raft::file_system {
   [[nodiscard]] std::uint64_t last_change() const;
   /// Limits what the next sync covers, for a caller that began it earlier or syncs only a range.
   void limit_next_sync(const sync_scope& scope) { next_sync_ = scope; }
-  /// From now on a write that fails stops at the border of a page, as on Linux.
+  /// From now on a write that fails stops at the border of a page, and the last page of a file
+  /// can be filled also on a full disk, as on Linux.
   void cut_writes_at_pages() { cuts_at_pages_ = true; }
 
   /// Lets `after` syncs (of files or directories) pass, then fails one with `error`.

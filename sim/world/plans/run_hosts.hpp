@@ -26,6 +26,7 @@ struct user_node {
   bool is_guest = false;
   std::uint64_t calls_a_second = 0;  ///< that the simulator sends to that program
   bool is_strict = false;            ///< a crash may also fall into its first start
+  bool has_command = false;          ///< as `is_guest`, but also if it runs only after the faults
 };
 
 struct host_counts {

@@ -31,7 +31,8 @@ class Twins(SystemTest):
         self.compare("synced_header", POWER_CUTS)
 
     def test_a_write_may_be_short(self):
-        self.compare("short_write", 'time = "5s"\nfaults = "full-disk,failed-write"\n')
+        for fault in ("full-disk", "failed-write"):
+            self.compare("short_write", f'time = "5s"\nfaults = "{fault}"\n', seeds=10)
 
     def test_a_send_may_be_short(self):
         self.compare("short_send")
@@ -92,6 +93,10 @@ class Folders(SystemTest):
         one, other = (self.play("--trace", system=self.checkout(path, command)) for path in ("a", "some/longer/path"))
         self.assertRegex(one, r"log +shared\n")
         self.assertEqual(*(re.search("trace hash: .*", said)[0] for said in (one, other)))
+
+    def test_a_file_has_one_identity_by_all_its_paths(self):
+        command = f"[ . -ef ../tests ] && [ . -ef {self.folder}/a/tests ] && [ $(realpath ../tests) = $(pwd) ] || echo failed; sleep 1000"
+        self.play(system=self.checkout("a", command))
 
     def test_two_dots_lead_to_no_file_of_the_real_kernel(self):
         up = "../" * (len(self.folder.parts) + 1)

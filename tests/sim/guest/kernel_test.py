@@ -153,7 +153,7 @@ class Kernel(SystemTest):
     def test_a_loop_that_only_polls_lets_time_pass(self):
         program = "import select, time\nend = time.time() + 1\nwhile time.time() < end: select.select([], [], [], 0)"
         self.write(f"/usr/bin/python3 -S -c '{program}'; echo over; sleep 1000", 'ready = "^over"')
-        self.assertLess(int(re.search(r"stops (\d+)", self.play())[1]), 5000)
+        self.assertLess(int(re.search(r"stops (\d+)", self.play())[1]), 40_000)
 
     def test_proc_has_the_environment_of_a_program(self):
         self.assertEqual(self.output_of("env -i A=1 B=2 sort -z /proc/self/environ | xargs -0 echo"), ["A=1 B=2"])

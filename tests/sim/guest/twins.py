@@ -14,6 +14,10 @@ import time
 IS_WRONG = sys.argv[2] == "wrong"
 
 
+def pass_time(seconds: float) -> None:
+    time.sleep(seconds)
+
+
 def number_at(file: int, offset: int) -> int:
     return int.from_bytes(os.pread(file, 4, offset), "big")
 
@@ -28,7 +32,7 @@ def group_commit() -> None:
     def append() -> None:
         while True:
             os.write(log, b"x")
-            time.sleep(0.003)
+            pass_time(0.003)
 
     threading.Thread(target=append, daemon=True).start()
     while True:
@@ -36,7 +40,7 @@ def group_commit() -> None:
         os.fdatasync(log)
         durable = os.fstat(log).st_size if IS_WRONG else before
         os.pwrite(promise, durable.to_bytes(4, "big"), 0)
-        time.sleep(0.1)
+        pass_time(0.1)
 
 
 def synced_header() -> None:
@@ -51,14 +55,14 @@ def synced_header() -> None:
         if not IS_WRONG:
             os.fdatasync(data)
         os.pwrite(header, commit.to_bytes(4, "big"), 0)
-        time.sleep(0.1)
+        pass_time(0.1)
 
 
 def short_write() -> None:
     """Ignores the count that a write returns."""
     log, record, size = os.open("/data/log", os.O_WRONLY | os.O_APPEND), bytes(3000), 0
     while os.fstat(log).st_size == size:
-        time.sleep(0.05)
+        pass_time(0.05)
         try:
             count = os.write(log, record)
         except OSError:
@@ -157,4 +161,4 @@ def closed_port() -> None:
 
 globals()[sys.argv[1]]()
 print("ready")
-time.sleep(1000)
+pass_time(1000)

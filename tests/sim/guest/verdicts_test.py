@@ -19,6 +19,12 @@ class Crashes(SystemTest):
             self.write(f"echo '{report}'; sleep 1000")
             self.assertRegex(self.play(code=INVALID), r"do not crash(.|\n)*a sanitizer reports")
 
+    def test_a_report_is_seen_in_colour_and_in_a_file(self):
+        self.write(r"printf '\033[1mdb.c:7:12:\033[1m\033[31m runtime error: \033[0msigned integer overflow\n'; sleep 1000")
+        self.assertIn("a sanitizer reports: db.c:7:12: runtime error", self.play(code=INVALID))
+        self.write("/usr/bin/python3 -c 'exit(\"SUMMARY: ThreadSanitizer: data race\")' 2>/data/log; sleep 1000")
+        self.assertIn("a sanitizer reports", self.play(code=INVALID))
+
     def test_a_panic_fails_the_run_only_if_it_ends_its_process(self):
         for panic, code in ((GO_PANIC, 2), (RUST_PANIC, 101)):
             self.write(f"({panic}; exit {code}); sleep 1000")
@@ -47,6 +53,10 @@ class Hangs(SystemTest):
         (self.folder / "plan.toml").write_text('[[step]]\nat = "10ms"\npause = "db"\nfor = "100ms"\n')
         self.assertNotIn("explain", self.play("--plan", "plan.toml"))
 
+    def test_a_loop_that_works_and_polls_is_not_slowed_to_a_halt(self):
+        program = "import select\nfor _ in range(10000): select.select([], [], [], 0)"
+        self.assertEqual(self.output_of(f"timeout 1 /usr/bin/python3 -S -c '{program}'; echo $?"), ["0"])
+
     def test_a_spin_in_the_final_stop_leaves_the_verdict(self):
         self.write(f"trap 'exec {PROGRAM} count' TERM; sleep 1000 & wait", 'cpu_limit = "300ms"')
         self.assertIn("in the final stop, a thread of db1 runs on and on", self.play())
@@ -56,6 +66,10 @@ class Starts(SystemTest):
     def test_a_wrong_command_is_shown_after_ten_starts(self):
         self.write("echo wrong option; exit 1", 'ready = "^ready"\ncount = 3')
         self.assertRegex(self.play(code=INVALID), r"guests start(.|\n)*at each start(.|\n)*wrong option(.|\n)*starts (2\d|30)\b")
+
+    def test_a_role_may_run_after_the_faults(self):
+        self.write("sleep 1000", '[role.check]\ncommand = "echo checked"\nafter_faults = true')
+        self.assertRegex(self.play("--trace"), r"check1 +log +checked")
 
     def test_a_client_may_fail_until_its_server_is_ready(self):
         self.write("[ $INDEX = 1 ] && sleep 20; [ $(date +%s) -ge 1577836820 ] || exit 1; echo ready; sleep 1000", 'ready = "^ready"\ncount = 2')

@@ -91,6 +91,9 @@ void use_memory_files() {
       static_cast<char*>(mmap(nullptr, page, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0));
   SHOW(status_of(start_child([shared] { shared[4] = 'e'; })));
   show_content(file);
+  const int again = open(("/proc/self/fd/" + std::to_string(file)).c_str(), O_RDONLY);
+  show_next(again, 2);
+  SHOW(write(again, "x", 1));
   for (const int sharing : {MAP_SHARED, MAP_PRIVATE}) {
     auto* const zeros = static_cast<char*>(
         mmap(nullptr, page, PROT_READ | PROT_WRITE, sharing, open("/dev/zero", O_RDWR), 0));
