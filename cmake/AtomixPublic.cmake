@@ -123,6 +123,7 @@ set(ATOMIX_PUBLIC_HEADERS
     sim/testing/plan.hpp
     sim/testing/rapidcheck.hpp
     sim/testing/result.hpp
+    sim/testing/search.hpp
     sim/testing/task.hpp
     sim/testing/testing.hpp)
 # Of each resource type its handle: lock/lock.hpp, map/map.hpp with map/map_base.hpp.
@@ -204,7 +205,7 @@ foreach(header actors/client actors/recovery actors/replica actors/base/version 
                resources/handle/consistency resources/handle/future resources/handle/handle resources/handle/reply
                resources/host/machine_registry resources/machine/listeners
                resources/state/large_map sim/testing/testing actors/program/context actors/program/task actors/run
-               raft/base/signals sim/testing/command resources/handle/callbacks/callback_scope
+               raft/base/signals sim/testing/command sim/testing/search resources/handle/callbacks/callback_scope
                resources/leadership/leadership resources/leadership/shards)
   cmake_path(GET header FILENAME name)
   atomix_umbrella(${name} ${header}.hpp)

@@ -19,6 +19,7 @@
 #include "sim/world/faults/fault_schedule.hpp"
 #include "sim/world/nodes/fault_history.hpp"
 #include "sim/world/nodes/node_faults.hpp"
+#include "sim/world/nodes/placed_faults.hpp"
 #include "sim/world/recording/recorder.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -193,6 +194,7 @@ class simulation {
     quiet_ = scenario_.fault_free_window_until(scenario_.time);
     processes_.guests().begin(scenario_.calls);
     processes_.guests().shared<fault_history>().set_plan(scenario_.faults);
+    placed_.begin(scenario_.placed, scenario_.time, options_.learning, options_.explains);
   }
 
   void go_through(bool has_started) {
@@ -326,6 +328,7 @@ class simulation {
     report.checks = take_check_counts();
     report.clients = workload_.counts();
     report.crashes = processes_.crashes();
+    report.places = processes_.guests().notes();
     report.network = network_.counts();
     report.trace_hash = world_.trace().hash();
     report.checkpoints = world_.trace().checkpoints();
@@ -363,6 +366,7 @@ class simulation {
   fault_injector injector_;
   user_processes processes_;
   node_faults node_faults_;
+  placed_faults placed_{world_, faults_, processes_, node_faults_};
   fault_schedule schedule_;
 };
 

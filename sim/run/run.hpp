@@ -11,6 +11,7 @@
 #include "sim/world/engine/world.hpp"
 #include "sim/world/network/network.hpp"
 #include "sim/world/nodes/node_disk.hpp"
+#include "sim/world/nodes/place_notes.hpp"
 #include "sim/world/plans/fault_plan.hpp"
 #include "sim/world/record/record.hpp"
 
@@ -61,6 +62,9 @@ struct run_options {
   std::shared_ptr<const fitted_plan> plan = nullptr;   ///< see `scenario_limits`
   std::shared_ptr<const fitted_plan> steps = nullptr;  ///< see `scenario_limits`
   disk_model disks = disk_model::posix;
+  bool crashes_first_starts = false;  ///< of all guests, and not only of strict ones
+  place_learning learning = place_learning::nothing;
+  bool explains = false;  ///< see `place_notes::events`
 };
 
 struct run_report {
@@ -89,6 +93,7 @@ struct run_report {
   bool judged = true;                   ///< false: `until_event` ended the run before it was judged
   std::string doubt;                    ///< why the run is inconclusive; empty if it is not
   std::vector<std::string> idle_steps;  ///< see idle_steps.hpp
+  place_notes places = {};
   [[nodiscard]] bool ok() const { return violations.empty(); }
 };
 

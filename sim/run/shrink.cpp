@@ -51,7 +51,8 @@ class shrinker {
     const sim_time before = best().time;
     cut_time();
     skip_time();
-    bool smaller = remove_clients();
+    bool smaller = remove_from([](scenario& s) -> auto& { return s.placed; });
+    smaller |= remove_clients();
     smaller |= remove_replicas();
     smaller |= thin_out_calls();
     smaller |= remove_from([](scenario& s) -> auto& { return s.faults.faults; });
@@ -89,7 +90,8 @@ class shrinker {
   }
 
   static std::size_t size_of(const scenario& s) {
-    return s.cluster.replicas + s.cluster.clients + s.faults.faults.size() + s.calls.size();
+    return s.cluster.replicas + s.cluster.clients + s.faults.faults.size() + s.placed.size()
+           + s.calls.size();
   }
 
   [[nodiscard]] std::uint64_t few_noises() const { return std::max(noises_, noises_max / 2); }

@@ -45,7 +45,7 @@ std::string plan::to_string() const {
       ", ",
       size_of(s),
       s.calm_noise ? ", calm network\n" : "\n");
-  if (!s.faults.faults.empty()) absl::StrAppend(&text, s.faults_text());
+  if (!s.faults.faults.empty() || !s.placed.empty()) absl::StrAppend(&text, s.faults_text());
   constexpr std::size_t calls_of_nodes_max = 20;
   if (std::ranges::any_of(s.nodes, &sim::user_node::is_guest)
       && s.calls.size() > calls_of_nodes_max)

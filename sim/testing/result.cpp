@@ -104,6 +104,7 @@ std::string result::text() const {
   } else if (found && (found->claim == unused_model_claim || found->claim == sometimes_claim)) {
     text = "the test shows too little: " + found->sentence + "\n";
   } else if (found) {
+    text = cause;
     absl::SubstituteAndAppend(
         &text,
         "\"$0\" is violated with seed $1:\n$2",

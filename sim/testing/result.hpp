@@ -86,6 +86,9 @@ struct result {
   /// Whether the failure also happens on a disk like ext4. Absent unless it happened on the disk
   /// "posix", after a power cut that changed files.
   std::optional<bool> happens_on_ext4 = {};
+  /// For a failure that a search has aimed at: which threads were held where, which nodes crashed
+  /// where, and which writes were lost.
+  std::string cause = {};
 
   /// True if the test passed: nothing was found.
   [[nodiscard]] bool ok() const { return !found.has_value(); }

@@ -4,6 +4,7 @@
 #include "actors/base/toml_text.hpp"
 #include "actors/config/quantities.hpp"
 #include "sim/checker/formats/text_stream.hpp"
+#include "sim/guest/base/pattern.hpp"
 #include "sim/testing/campaign/chosen_faults.hpp"
 #include "sim/testing/guest_role.hpp"
 #include "sim/testing/user_subject.hpp"
@@ -68,6 +69,14 @@ class table_reader {
       refuse_at(*table_->get(key), absl::StrCat(key, ": ", parsed.status().message()));
     into = *parsed;
   }
+  void read(const char* key, std::vector<std::string>& into, const char* items) {
+    const toml::node* const list = find(key);
+    if (list == nullptr) return;
+    if (!list->is_array() || !(list->as_array()->empty() || list->is_homogeneous<std::string>()))
+      refuse_at(*list, absl::StrCat(key, " must be a list of ", items, " in quotes"));
+    for (const toml::node& each : *list->as_array())
+      into.push_back(each.ref<std::string>());
+  }
   template <class Value>
   void read_exact(const char* key, Value& into, const char* expected) {
     const toml::node* const found = find(key);
@@ -110,12 +119,7 @@ void read_tables_of_role(table_reader& keys, testing::command_options& options) 
     for (const auto& [name, text] : variables.all())
       variables.read(std::string{name.str()}.c_str(), options.environment[std::string{name.str()}]);
   }
-  if (const toml::node* const paths = keys.find("show")) {
-    if (!paths->is_array() || !(paths->as_array()->empty() || paths->is_homogeneous<std::string>()))
-      refuse_at(*paths, "show must be a list of paths in quotes");
-    for (const toml::node& path : *paths->as_array())
-      options.show.push_back(path.ref<std::string>());
-  }
+  keys.read("show", options.show, "paths");
 }
 
 void add_role(
@@ -190,6 +194,16 @@ std::vector<std::string> idle_settings(const toml::table& roles, bool has_damage
   return found;
 }
 
+std::vector<std::string> read_known_failures(table_reader& keys) {
+  std::vector<std::string> known;
+  keys.read("known", known, "patterns");
+  for (const std::string& each : known) {
+    if (const auto made = pattern::of(each); !made.ok())
+      refuse_at(*keys.all().get("known"), absl::StrCat("known: ", made.status().message()));
+  }
+  return known;
+}
+
 system_file read_system(const toml::table& table, role_settings common) {
   table_reader keys{table, ""};
   system_file read{{}, {.time = std::chrono::seconds{10}, .faults = usual_faults, .disk = "ext4"}};
@@ -198,6 +212,7 @@ system_file read_system(const toml::table& table, role_settings common) {
   keys.read("faults", read.options.faults);
   keys.read("disk", read.options.disk);
   keys.read_exact("date", date, "a date without quotes, such as 2030-01-01");
+  read.known = read_known_failures(keys);
   const toml::node* const roles = keys.find("role");
   keys.expect_no_others();
   if (read.options.time.count() < 100 || read.options.time > std::chrono::hours{4})

@@ -14,6 +14,7 @@ struct system_file {
   testing::experiment_maker experiment;
   testing::options options;                ///< its time, faults and disk
   std::vector<std::string> warnings = {};  ///< of settings that have no effect
+  std::vector<std::string> known = {};     ///< see `testing::search_options`
 };
 
 /// Errors: invalid_argument, with the path and the line.

@@ -12,7 +12,7 @@ add_test(NAME style.types COMMAND mypy --strict --scripts-are-modules --cache-di
                                   tests/tools/cluster.py tests/tools/slow_link.py tools/fuzz tools/bug_zoo tests/examples/earlier_examples.py
                                   tools/release_builds.py tests/examples/precompiled.py tests/examples/earlier_tests/with_own_flags.py
                                   tests/examples/earlier_tests/with_repeated_deletion.py
-                                  tools/bench_checker tools/site tests/sim/guest/twins.py examples/systems --exclude "examples/systems/.*/client.py"
+                                  tools/bench_checker tools/bench_search tools/site tests/sim/guest/twins.py examples/systems --exclude "examples/systems/.*/client.py"
          WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}")
 add_test(NAME style.gate_types COMMAND mypy --strict --allow-untyped-calls --follow-imports=silent --cache-dir "${PROJECT_BINARY_DIR}/mypy-gate"
                                        gate/record.py gate/promise.py gate/public_names.py cluster.py

@@ -48,6 +48,10 @@ struct sim_flags {
   std::string shrink_time = "60s";
   std::string cores_at;
   bool trace_calls = false;
+  bool search = false;
+  std::string budget;
+  std::string json_file;
+  std::string junit_file;
 };
 
 /// These print why `atomix sim` cannot go on, and return its exit code.

@@ -21,6 +21,7 @@
 
 #include "tools/cli/verdict_codes.hpp"
 #include "tools/os/stopwatch.hpp"
+#include "tools/sim/search_command.hpp"
 
 namespace atomix::tools {
 
@@ -92,6 +93,24 @@ int tell_result(const testing::result& r, bool is_one_run, double seconds) {
   return verdict_code(answer);
 }
 
+// Returns null if the command has no flag that only the simulation of Atomix takes.
+const char* flag_of_service_in(const CLI::App& command) {
+  for (const char* flag :
+       {"--nodes",
+        "--clients",
+        "--focus",
+        "--progress",
+        "--reports-max",
+        "--until",
+        "--bug",
+        "--probes",
+        "--checks",
+        "--list-bugs",
+        "--lying-disks"})
+    if (command.count(flag) != 0) return flag;
+  return nullptr;
+}
+
 }  // namespace
 
 void add_system_options(CLI::App& command, sim_flags& flags) {
@@ -100,7 +119,7 @@ void add_system_options(CLI::App& command, sim_flags& flags) {
                                       "--system",
                                       flags.system,
                                       "Test the unmodified programs of this TOML file, in place of "
-                                      "Atomix. A campaign ends at its first failure")
+                                      "Atomix. Begin with --search")
                                   ->type_name("FILE");
   command
       .add_option(
@@ -119,29 +138,14 @@ void add_system_options(CLI::App& command, sim_flags& flags) {
       ->type_name("TIME")
       ->needs(system)
       ->excludes("--seeds");
+  add_search_options(command, flags);
 }
 
 int run_system(const sim_flags& flags, const CLI::App& command, std::optional<seed_range> seeds) {
-  for (const char* flag :
-       {"--nodes",
-        "--clients",
-        "--focus",
-        "--progress",
-        "--reports-max",
-        "--until",
-        "--bug",
-        "--probes",
-        "--checks",
-        "--list-bugs",
-        "--lying-disks"}) {
-    if (command.count(flag) != 0) return refuse_sim(absl::StrCat(flag, " is not for --system"));
-  }
-  for (const char* flag : {"--shrink-time", "--shrink-tries", "--out"}) {
-    if (command.count(flag) != 0 && !flags.shrink)
-      std::cerr << "atomix sim: " << flag << " is ignored without --shrink.\n";
-  }
+  if (const char* const flag = flag_of_service_in(command))
+    return refuse_sim(absl::StrCat(flag, " is not for --system"));
   guest::debugging debug{flags.trace_calls};
-  for (const std::string& output : {flags.report, flags.out})
+  for (const std::string& output : {flags.report, flags.out, flags.json_file, flags.junit_file})
     if (!output.empty()) debug.outputs.push_back(output);
   absl::Status fits = flags.cores_at.empty()
                           ? absl::OkStatus()
@@ -170,6 +174,11 @@ int run_system(const sim_flags& flags, const CLI::App& command, std::optional<se
       "with --trace: the trace; with --report DIR: a page; with --shrink: a smaller run",
       "disk = \"ext4\"",
       "--trace shows their output."};
+  if (asks_for_search(flags, *file)) return search_system(flags, *file, seeds);
+  for (const char* flag : {"--shrink-time", "--shrink-tries", "--out"}) {
+    if (command.count(flag) != 0 && !flags.shrink)
+      std::cerr << "atomix sim: " << flag << " is ignored without --shrink.\n";
+  }
   const stopwatch watch;
   const testing::result r = testing::simulate(file->experiment, how, *chosen);
   const auto opens_core = [](const std::string& warning) {

@@ -38,9 +38,11 @@ word map_memory(thread& t, address hint, word size, int protection, int flags) {
   const address begin = t.real->map(
       object->descriptor(), may_write, {hint, size, protection, flags & ~MAP_ANONYMOUS, 0, offset});
   memory.remove(begin, begin + whole_pages(size));
-  if (is_shared) memory.add({begin, begin + whole_pages(size), offset, object});
+  if (is_shared) memory.shared.add({begin, begin + whole_pages(size), offset, object});
   if (is_shared && (protection & PROT_WRITE) != 0) object->expect_writes();
-  if ((protection & PROT_EXEC) != 0) patch_code(*t.real, begin);
+  if ((protection & PROT_EXEC) == 0) return begin;
+  patch_code(*t.real, begin);
+  memory.has_new_code = true;
   return begin;
 }
 
@@ -51,27 +53,28 @@ word unmap_memory(thread& t, address begin, word size) {
 }
 
 word protect_memory(thread& t, address begin, word size, int protection) {
-  for (const shared_mapping& each : t.owner->memory->overlapping(begin, begin + size))
+  for (const shared_mapping& each : t.owner->memory->shared.overlapping(begin, begin + size))
     if ((protection & PROT_WRITE) != 0) each.object->expect_writes();
   return call_passes;
 }
 
 word remap_memory(thread& t, address begin, word size, word new_size, int flags) {
   address_space& memory = *t.owner->memory;
-  const std::vector<shared_mapping> old = memory.overlapping(begin, begin + 1);
+  const std::vector<shared_mapping> old = memory.shared.overlapping(begin, begin + 1);
   if (old.empty() && (flags & MREMAP_FIXED) == 0) return call_passes;
   const address moved = t.real->call(SYS_mremap, {begin, size, new_size, flags, t.argument(4)});
   memory.remove(begin, begin + whole_pages(size));
   memory.remove(moved, moved + whole_pages(new_size));
   for (const shared_mapping& was : old)
-    memory.add({moved, moved + whole_pages(new_size), was.offset + begin - was.begin, was.object});
+    memory.shared.add(
+        {moved, moved + whole_pages(new_size), was.offset + begin - was.begin, was.object});
   return moved;
 }
 
 word sync_memory(thread& t, address begin, word size, int flags) {
   require(begin % page_bytes == 0 && size >= 0 && size < never, EINVAL);
   const address end = (flags & MS_SYNC) == 0 ? 0 : begin + whole_pages(size);
-  for (const shared_mapping& each : t.owner->memory->overlapping(begin, end)) {
+  for (const shared_mapping& each : t.owner->memory->shared.overlapping(begin, end)) {
     const word shift = each.offset - each.begin;
     each.object->sync_range(std::max(begin, each.begin) + shift, std::min(end, each.end) + shift);
   }

@@ -21,7 +21,7 @@ std::uint64_t attachments_of(const node_state& node, const shared_segment& segme
     if (each->memory == nullptr) continue;
     count += to_size(
         std::ranges::count(
-            each->memory->overlapping(0, never), segment.memory, &shared_mapping::object));
+            each->memory->shared.overlapping(0, never), segment.memory, &shared_mapping::object));
   }
   return count;
 }
@@ -68,12 +68,12 @@ word attach_segment(thread& t, int id, address wanted, int flags) {
        size,
        PROT_READ | (may_write ? PROT_WRITE : 0),
        MAP_SHARED | (wanted == 0 ? 0 : MAP_FIXED_NOREPLACE)});
-  t.owner->memory->add({begin, begin + size, 0, segment.memory});
+  t.owner->memory->shared.add({begin, begin + size, 0, segment.memory});
   return begin;
 }
 
 word detach_segment(thread& t, address begin) {
-  const std::vector<shared_mapping> found = t.owner->memory->overlapping(begin, begin + 1);
+  const std::vector<shared_mapping> found = t.owner->memory->shared.overlapping(begin, begin + 1);
   require(!found.empty() && found.front().begin == begin, EINVAL);
   t.owner->memory->remove(begin, found.front().end);
   return t.real->call(SYS_munmap, {begin, found.front().end - begin});

@@ -1,43 +1,72 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The shared mappings of a process. The real kernel alone knows the private ones.
+/// \file The shared mappings of a process, and its code that may have breakpoints. The real kernel
+/// alone knows the other mappings.
 #pragma once
 
 #include "sim/guest/files/open_file.hpp"
+#include "sim/guest/tracing/code_file.hpp"
 
+#include <cstddef>
 #include <memory>
+#include <string>
 #include <vector>
 
 namespace atomix::guest {
 
-struct shared_mapping {
+template <class Object>
+struct mapping {
   address begin = 0;
   address end = 0;
   word offset = 0;
-  std::shared_ptr<memory_object> object;
+  std::shared_ptr<Object> object;
 };
 
-class address_space {
+template <class Object>
+class mapping_list {
  public:
-  void add(const shared_mapping& added) {
+  void add(const mapping<Object>& added) {
     remove(added.begin, added.end);
     all_.push_back(added);
   }
   void remove(address begin, address end) {
-    for (const shared_mapping& cut : overlapping(begin, end)) {
-      std::erase_if(all_, [&cut](const shared_mapping& each) { return each.begin == cut.begin; });
+    for (const mapping<Object>& cut : overlapping(begin, end)) {
+      std::erase_if(all_, [&cut](const mapping<Object>& each) { return each.begin == cut.begin; });
       if (cut.begin < begin) all_.push_back({cut.begin, begin, cut.offset, cut.object});
       if (cut.end > end) all_.push_back({end, cut.end, cut.offset + end - cut.begin, cut.object});
     }
   }
-  [[nodiscard]] std::vector<shared_mapping> overlapping(address begin, address end) const {
-    std::vector<shared_mapping> found;
-    for (const shared_mapping& each : all_)
+  [[nodiscard]] std::vector<mapping<Object>> overlapping(address begin, address end) const {
+    std::vector<mapping<Object>> found;
+    for (const mapping<Object>& each : all_)
       if (each.begin < end && begin < each.end) found.push_back(each);
     return found;
   }
+  [[nodiscard]] const std::vector<mapping<Object>>& all() const { return all_; }
 
  private:
-  std::vector<shared_mapping> all_;
+  std::vector<mapping<Object>> all_;
+};
+
+using shared_mapping = mapping<memory_object>;
+
+struct named_code {
+  std::string name;  ///< the path by which guests know it
+  std::shared_ptr<code_file> file;
+};
+
+/// A fork copies it, as it copies the breakpoints.
+struct address_space {
+  /// Nothing is mapped there any more.
+  void remove(address begin, address end) {
+    shared.remove(begin, end);
+    code.remove(begin, end);
+  }
+
+  mapping_list<memory_object> shared;
+  mapping_list<const named_code> code;
+  bool has_new_code = true;  ///< `code` may lack some
+  std::size_t armed_holds =
+      0;  ///< so many of `node_places::armed_instructions` have had a breakpoint
 };
 
 }  // namespace atomix::guest

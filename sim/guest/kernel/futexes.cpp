@@ -38,7 +38,7 @@ void abandon_mutexes(thread& owner) {
 futex_key key_of_futex(const thread& user, address place, bool is_private) {
   const address_space& memory = *user.owner->memory;
   const auto shared =
-      is_private ? std::vector<shared_mapping>{} : memory.overlapping(place, place + 1);
+      is_private ? std::vector<shared_mapping>{} : memory.shared.overlapping(place, place + 1);
   if (shared.empty()) return {&memory, place};
   return {shared.front().object.get(), shared.front().offset + place - shared.front().begin};
 }

@@ -11,6 +11,7 @@
 #include "sim/guest/kernel/kernel_setup.hpp"
 #include "sim/guest/kernel/process.hpp"
 #include "sim/guest/sockets/unix_socket.hpp"
+#include "sim/world/nodes/node_places.hpp"
 
 #include <sys/shm.h>
 
@@ -61,7 +62,8 @@ struct node_state {
   std::map<int, shared_segment> segments;               ///< of System V
   std::map<pid_t, std::shared_ptr<process>> processes;  ///< also those that nobody has waited for
   std::vector<std::shared_ptr<thread>> threads;
-  thread* serving = nullptr;  ///< the thread whose call is being tried
+  thread* serving = nullptr;           ///< the thread whose call is being tried
+  sim::node_places* places = nullptr;  ///< null unless the run follows them
   pid_t last_id = setup.last_id;
   std::uint64_t last_number = 0;  ///< of pipes, sockets, segments and tickets of futexes
   std::optional<int> status_of_command;

@@ -89,11 +89,13 @@ struct busy_wait {
   bool is_parked = false;
 };
 
-/// A system call has had its effect, and its thread does not run yet. No signal ends that.
+/// A thread is held, or its system call has had its effect and does not return yet. No signal ends
+/// that.
 struct late_return {
   moment since = 0;
   moment until = 0;
   std::vector<std::function<void()>> syncs = {};  ///< they end then
+  bool is_hold = false;                           ///< it may own a lock for which others spin
 };
 
 struct thread {

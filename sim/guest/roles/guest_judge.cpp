@@ -4,14 +4,19 @@
 #include "sim/guest/roles/first_starts.hpp"
 #include "sim/guest/roles/node_setup.hpp"
 
+#include <absl/strings/ascii.h>
+#include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_split.h>
 #include <absl/strings/substitute.h>
 #include <sys/wait.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <map>
 #include <set>
 #include <utility>
+#include <vector>
 
 namespace atomix::guest {
 
@@ -39,10 +44,24 @@ bool is_missing_command(int status) {
          && (WEXITSTATUS(status) == cannot_execute || WEXITSTATUS(status) == not_found);
 }
 
+// Returns the signal, and the first function of the stack that is not in the C or C++ library.
+std::string place_of_crash(const std::string& text) {
+  const std::vector<std::string> lines = absl::StrSplit(text, '\n');
+  if (lines.size() == 1) return text;
+  const auto own = std::find_if(lines.begin() + 1, lines.end() - 1, [](const std::string& frame) {
+    return !absl::StrContains(frame, "(libc.so") && !absl::StrContains(frame, "(libstdc++");
+  });
+  return absl::StrCat(text.substr(0, text.find(' ')), " in ", absl::StripAsciiWhitespace(*own));
+}
+
 }  // namespace
 
-void guest_judge::fail(const std::string& claim, const std::string& sentence) {
+void guest_judge::fail(
+    const std::string& claim, const std::string& sentence, const std::string& place) {
   if (is_closed_ || !of_.link.parts.findings.empty()) return;
+  const std::string& role = of_.link.stage.nodes()[of_.link.node].role;
+  of_.link.stage.notes().place_of_failure =
+      place.empty() ? role : role + ": " + sim::without_numbers(place);
   const bool may_blame_others = claim == recovery_check || claim == sim::guest_start_check;
   output_tail tail = of_.log.tail();
   if (of_.guest != nullptr) tail.add(of_.guest->unfinished_output());
@@ -64,19 +83,21 @@ std::string guest_judge::stacks() const {
 void guest_judge::look_for_crash(const std::string& line) {
   const std::string plain = without_colours(line);
   panics_.on_line(plain);
-  if (is_report_of_sanitizer(plain)) fail(crash_check, "a sanitizer reports: " + visible(plain));
+  if (is_report_of_sanitizer(plain))
+    fail(crash_check, "a sanitizer reports: " + visible(plain), plain);
 }
 
 void guest_judge::on_log_line(const std::string& line) {
   look_for_crash(line);
   if (of_.role.never.is_in(line))
-    fail("output that must never come", "has printed a line that matches its pattern never");
+    fail("output that must never come", "has printed a line that matches its pattern never", line);
 }
 
 void guest_judge::on_crash(const std::string& text) {
   const bool is_only_client = of_.calls && !of_.link.stage.nodes()[of_.link.node].has_faults;
   const bool is_excused = may_give_up() || (is_only_client && !of_.role.options.strict);
-  is_excused ? of_.node.log(text.substr(0, text.find('\n'))) : fail(crash_check, text);
+  is_excused ? of_.node.log(text.substr(0, text.find('\n')))
+             : fail(crash_check, text, place_of_crash(text));
 }
 
 void guest_judge::on_exit_of_process(int code) {
@@ -134,6 +155,7 @@ bool guest_judge::on_spin(const std::string& stack) {
     warn("in the final stop, " + spins);
     return true;
   }
+  of_.link.stage.notes().has_spun = true;
   of_.link.parts.system.on_doubt(spins);
   of_.link.parts.world.halt();
   return false;
@@ -151,13 +173,16 @@ void guest_judge::on_exit(int status) {
   }
   if (of_.node.stopping() || runs_once || may_give_up()) return;
   if (status != 0 && of_.role.options.strict)
-    return fail(crash_check, "it " + words + " by itself.");
+    return fail(crash_check, "it " + words + " by itself.", of_.log.tail().last_line());
   warn(absl::Substitute("$0 $1 by itself. The trace shows its output", of_.node.name(), words));
 }
 
 void guest_judge::fail_to_start(const std::string& cause) {
   faults_.has_crash_in_first_start()
-      ? fail(recovery_check, "after a crash in a first start, it " + cause)
+      ? fail(
+            recovery_check,
+            "after a crash in a first start, it " + cause,
+            "in a first start: " + of_.log.tail().last_line())
       : fail(sim::guest_start_check, "before any fault, it " + cause);
 }
 
@@ -172,7 +197,10 @@ bool guest_judge::on_failure(int status) {
   if (!stage.calm_since() || ++stage.shared<starts_after_faults>().failures[node] != starts_max)
     return true;
   if (!faults_.is_damaged(of_.link.disk)) {
-    fail(recovery_check, "after the faults, it " + words + " at each start.");
+    fail(
+        recovery_check,
+        "after the faults, it " + words + " at each start.",
+        of_.log.tail().last_line());
     return true;
   }
   warn(of_.node.name() + " refuses to start with its damaged disk");

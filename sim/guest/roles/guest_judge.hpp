@@ -34,7 +34,8 @@ class guest_judge {
   explicit guest_judge(const subject& of) : of_(of) {}
 
   /// Fails the run, and shows the last output of the guest. Only the first failure counts.
-  void fail(const std::string& claim, const std::string& sentence);
+  /// `place` tells apart the failures of one claim.
+  void fail(const std::string& claim, const std::string& sentence, const std::string& place = {});
   /// A fault has ended the node, so nothing that the guest does from now on is a failure.
   void close() { is_closed_ = true; }
   [[nodiscard]] bool is_closed() const { return is_closed_; }

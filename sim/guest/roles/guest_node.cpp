@@ -62,6 +62,9 @@ class guest_node {
  private:
   [[nodiscard]] moment now() const { return static_cast<moment>(clocks_.monotonic_ns()); }
 
+  /// Null until the guests are ready, and in a run without a search.
+  [[nodiscard]] sim::node_places* places() const { return link_.stage.places_of(link_.node); }
+
   void turn() {
     moment next = never;
     next_turn_at_ = 0;
@@ -124,6 +127,7 @@ class guest_node {
     if (role_.debug.shows_calls && link_.parts.world.trace().is_read())
       setup.show_call = std::bind_front(&guest_node::show, this);
     log_.on_start();
+    if (places() != nullptr) places()->on_start(log_.is_ready());
     if (!role_.options.calls.empty()) caller_.emplace(node_, role_, link_);
     kernel_ = std::make_unique<kernel>(std::move(setup));
   }
@@ -142,6 +146,7 @@ class guest_node {
       kernel_->signal_all(SIGTERM);
     }
     if (now() >= kill_at_) kernel_->signal_all(SIGKILL);
+    kernel_->follow(places());
     const moment next = kernel_->run();
     link_.parts.world.mix(sim::trace_kind::log, link_.process, kernel_->fingerprint());
     if (const std::optional<std::uint16_t> port = stack_.take_held_port())
@@ -174,6 +179,7 @@ class guest_node {
     }
     log_.on_line(line);
     judge_.on_log_line(line);
+    if (places() != nullptr) places()->on_line(line, log_.is_ready());
   }
 
   moment on_timeout() {
@@ -221,6 +227,7 @@ class guest_node {
   // After a crash in a file call, the guest runs on until the end of its turn, without any effect.
   void before_end(bool has_power) {
     judge_.close();
+    if (places() != nullptr) places()->on_crash(has_power);
     stack_.end_life(has_power);
     if (kernel_ != nullptr) kernel_->save_dirty_pages();
     if (caller_ && kernel_ != nullptr && !link_.stage.calm_since() && !link_.parts.world.halted())

@@ -38,6 +38,8 @@ class kernel {
   /// Requires: the setup has `has_input`.
   void send_input(std::string_view bytes) { input_ += bytes; }
   void signal_all(int signal);
+  /// From now on `places` hears what the threads reach, and may hold them. It may be null.
+  void follow(sim::node_places* places) { node_.places = places; }
   /// Puts what guests have written into mapped files into the disk's cache.
   void save_dirty_pages() { data_->save_dirty_pages(); }
 

@@ -113,6 +113,11 @@ void scheduler::park(thread& t) {
   const bool counts =
       std::ranges::none_of(node_.threads, [](const auto& each) { return each->late.has_value(); });
   t.spin = {t.spin.rounds + (counts ? 1 : 0), counts_.stops - ++counts_.busy_waits, true};
+  // Finding a busy wait is slow, so the thread waits for the end of the first hold.
+  moment release = never;
+  for (const std::shared_ptr<thread>& each : node_.threads)
+    if (each->late && each->late->is_hold) release = std::min(release, each->late->until);
+  if (release != never) t.late = {node_.clock.now(), release};
 }
 
 bool scheduler::try_step(thread& t) {
@@ -128,6 +133,7 @@ bool scheduler::try_step(thread& t) {
   std::optional<siginfo_t> signal;
   if (t.is_at_call) {
     const bool has_waited = t.waiting.has_value();
+    const word number = number_of_call(t);
     const word result = has_waited ? continue_call(t, signal) : begin_call(t);
     if (result == call_waits) return !has_waited || t.has_ended || t.owner->own.is_stopped;
     if (t.has_ended) return true;
@@ -136,7 +142,7 @@ bool scheduler::try_step(thread& t) {
       return true;
     }
     if (!signal && t.mask_after_call) t.mask = *std::exchange(t.mask_after_call, std::nullopt);
-    if (!signal && delays_return(t)) return true;
+    if (!signal && delays_return(t, number, result)) return true;
   }
   if (!signal) signal = take_signal_to_handle(t);
   if (signal) enter_handler(t, *signal);
@@ -205,7 +211,7 @@ void scheduler::finish_call(thread& t, word result) {
 }
 
 // Both delays are drawn on a logarithmic scale: 16 µs to 32 ms, or 1 to 64 calls of other threads.
-bool scheduler::delays_return(thread& t) {
+bool scheduler::delays_return(thread& t, word number, word result) {
   kernel_setup& setup = node_.setup;
   const auto happens = [&setup](std::uint64_t one_in) {
     return one_in != 0 && setup.chance.chance(1, one_in);
@@ -213,6 +219,8 @@ bool scheduler::delays_return(thread& t) {
   const moment now = node_.clock.now();
   if (!node_.syncs_of_call.empty()) {
     t.late = {now, now + setup.draw_sync_time(), std::exchange(node_.syncs_of_call, {})};
+  } else if (const std::optional<moment> held = holds_.after_call(t, number, result)) {
+    t.late = {now, now + *held, {}, true};
   } else if (happens(setup.rules.late_one_in)) {
     const moment by = 16 << setup.chance.below(12);
     t.late = {now, now + by * microsecond};
@@ -256,7 +264,11 @@ void scheduler::charge(thread& t, int yields, moment most) {
 void scheduler::run(thread& t, bool passes_call) {
   clock_page& page = node_.pages.clock();
   page = {node_.clock.now(), node_.clock.time_of_day() - node_.clock.now(), free_clock_reads};
-  const stop_kind stop = t.real->resume(passes_call, node_.setup.cpu_limit);
+  holds_.before_run(t);
+  stop_kind stop = t.real->resume(passes_call, node_.setup.cpu_limit);
+  thread_holds::trap trap;
+  while (stop == stop_kind::fault && (trap = holds_.on_fault(t)).is_breakpoint && !trap.held_for)
+    stop = t.real->resume(false, node_.setup.cpu_limit);
   const std::int64_t reads =
       free_clock_reads - std::clamp<std::int64_t>(page.reads_left, 0, free_clock_reads);
   ++counts_.stops;
@@ -267,7 +279,8 @@ void scheduler::run(thread& t, bool passes_call) {
   t.is_at_call = stop == stop_kind::call;
   if (stop == stop_kind::busy_wait) return park(t);
   t.spin = {};
-  if (t.is_at_call) return;
+  if (trap.held_for) t.late = {node_.clock.now(), node_.clock.after(*trap.held_for), {}, true};
+  if (t.is_at_call || trap.held_for) return;
   const emulated instruction = emulate_instruction(*t.real, node_.clock.now(), node_.setup.chance);
   counts_.stops_for_clock += instruction == emulated::clock ? 1 : 0;
   charge(t, instruction == emulated::clock, never);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "sim/guest/calls/call_table.hpp"
+#include "sim/guest/scheduler/thread_holds.hpp"
 
 #include <cstdint>
 #include <map>
@@ -44,13 +45,14 @@ class scheduler {
   [[nodiscard]] word continue_call(thread& t, std::optional<siginfo_t>& signal);
   void finish_call(thread& t, word result);
   /// Returns true if another thread may run before this one returns from its call.
-  [[nodiscard]] bool delays_return(thread& t);
+  [[nodiscard]] bool delays_return(thread& t, word number, word result);
   void end_delay(thread& t);
   void run(thread& t, bool passes_call);
   void charge(thread& t, int yields, moment most);
   [[nodiscard]] moment deadline_of(const waiting_call& call) const;
 
   node_state& node_;
+  thread_holds holds_{node_};
   std::uint64_t switches_one_in_;
   pid_t last_ = 0;
   std::map<pid_t, std::string> shown_;  // the calls that are under way, if they are shown

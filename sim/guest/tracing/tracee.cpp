@@ -91,6 +91,11 @@ bool tracee::step() {
   return signal == SIGTRAP;
 }
 
+void tracee::step_from_registers() {
+  load(registers_);
+  static_cast<void>(step());  // a fault comes again at `resume`
+}
+
 word tracee::call(long number, const std::array<word, 6>& arguments) {
   user_regs_struct set = registers_;
   std::tie(set.rdi, set.rsi, set.rdx, set.r10, set.r8, set.r9) =
@@ -195,9 +200,20 @@ void tracee::write(address to, std::string_view bytes) const {
 }
 
 void tracee::overwrite_code(address at, std::string_view code) const {
-  auto whole = get<long>(at);
-  std::memcpy(&whole, code.data(), code.size());
-  trace(PTRACE_POKETEXT, id_, at, whole);
+  // A word at the very end of a mapping would reach beyond it.
+  const word before = std::max<word>(0, at % page_bytes + word{sizeof(long)} - page_bytes);
+  std::string whole = read(at - before, sizeof(long));
+  whole.replace(to_size(before), code.size(), code);
+  trace(PTRACE_POKETEXT, id_, at - before, plain_from<long>(whole));
+}
+
+void tracee::overwrite_region(address at, std::string_view code) const {
+  const int memory = ::open(absl::StrCat("/proc/", id_, "/mem").c_str(), O_WRONLY | O_CLOEXEC);
+  const bool is_written = ::pwrite(memory, code.data(), code.size(), at) == std::ssize(code);
+  const int error = errno;
+  ::close(memory);
+  errno = error;
+  if (!is_written) give_up("set breakpoints in a guest", "Allow writes to /proc/PID/mem");
 }
 
 std::vector<region> tracee::regions() const {

@@ -63,6 +63,8 @@ class tracee {
   [[nodiscard]] stop_kind resume(bool passes_call, std::chrono::milliseconds cpu_limit);
   /// Runs one instruction, which is no system call. Returns false if that faults.
   [[nodiscard]] bool step();
+  /// Like `step`, after the registers have been changed.
+  void step_from_registers();
   /// Makes a real system call in the guest, and returns its result or throws its error.
   word call(long number, const std::array<word, 6>& arguments);
   /// `mmap` of an open file of the simulator. `arguments` are those of `mmap`.
@@ -92,8 +94,10 @@ class tracee {
   void put(address to, const Plain& object) const {
     if (to != 0) write(to, bytes_of(object));
   }
-  /// Writes also into read-only memory. Requires: at most 8 bytes.
+  /// Writes also into read-only memory. Requires: at most 8 bytes, within one page.
   void overwrite_code(address at, std::string_view code) const;
+  /// Like `overwrite_code`, for any number of bytes.
+  void overwrite_region(address at, std::string_view code) const;
   [[nodiscard]] std::vector<region> regions() const;
 
  private:

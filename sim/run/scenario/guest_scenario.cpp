@@ -26,13 +26,15 @@ scenario with_calls_of_guests(scenario drawn) {
 }
 
 // A first start makes from a few to thousands of file calls, so the scale is logarithmic.
-scenario with_crash_in_first_start(scenario drawn, const std::set<fault_kind>& kinds) {
+scenario with_crash_in_first_start(
+    scenario drawn, const std::set<fault_kind>& kinds, bool hits_all) {
   using enum fault_kind;
   std::vector<fault_kind> crashes{killed, power_loss, struck};
   std::erase_if(crashes, [&kinds](fault_kind kind) { return !kinds.contains(kind); });
   std::vector<host_id> victims;
   for (std::size_t node = 0; node < drawn.nodes.size(); ++node) {
-    if (drawn.nodes[node].is_strict && drawn.nodes[node].has_faults)
+    const user_node& each = drawn.nodes[node];
+    if (each.has_faults && (hits_all ? each.is_guest : each.is_strict))
       victims.push_back(drawn.hosts().first_node() + node);
   }
   prng chance = world{drawn.seed}.chance_for("first start");
@@ -51,6 +53,8 @@ scenario with_crash_in_first_start(scenario drawn, const std::set<fault_kind>& k
 scenario delayed(scenario planned, sim_duration by) {
   planned.time += by;
   for (fault& f : planned.faults.faults)
+    f.start += by;
+  for (placed_fault& f : planned.placed)
     f.start += by;
   for (planned_call& call : planned.calls)
     call.at += by;

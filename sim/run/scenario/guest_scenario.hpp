@@ -10,8 +10,10 @@ namespace atomix::sim {
 
 /// Adds the calls of the nodes that take some. They come at random times, and often in bursts.
 [[nodiscard]] scenario with_calls_of_guests(scenario drawn);
-/// In some runs, adds a crash of one of the `kinds` in the first start of a strict guest.
-[[nodiscard]] scenario with_crash_in_first_start(scenario drawn, const std::set<fault_kind>& kinds);
+/// In some runs, adds a crash of one of the `kinds` in the first start of a guest. Without
+/// `hits_all`, that is a strict one.
+[[nodiscard]] scenario with_crash_in_first_start(
+    scenario drawn, const std::set<fault_kind>& kinds, bool hits_all);
 /// Returns the scenario with all its faults and calls so much later.
 [[nodiscard]] scenario delayed(scenario planned, sim_duration by);
 

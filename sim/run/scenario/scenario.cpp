@@ -14,10 +14,15 @@ std::string counted_noun(std::size_t n, std::string_view one) {
 
 }  // namespace
 
+std::string scenario::faults_text() const {
+  const bool has_only_placed = faults.faults.empty() && !placed.empty();
+  return (has_only_placed ? "" : plan_text(faults, hosts())) + placed_text(placed, nodes);
+}
+
 std::string scenario::size_text() const {
   const std::string own = nodes.empty() ? "" : counted_noun(nodes.size(), "node") + ", ";
   if (!has_cluster()) {
-    return own + counted_noun(faults.faults.size(), "fault")
+    return own + counted_noun(faults.faults.size() + placed.size(), "fault")
            + (calls.empty() ? "" : ", " + counted_noun(calls.size(), "call"));
   }
   return absl::StrCat(
@@ -26,7 +31,7 @@ std::string scenario::size_text() const {
       ", ",
       counted_noun(cluster.clients, "client"),
       ", ",
-      counted_noun(faults.faults.size(), "fault"),
+      counted_noun(faults.faults.size() + placed.size(), "fault"),
       ", ",
       counted_noun(calls.size(), "call"));
 }

@@ -13,6 +13,7 @@
 #include "sim/world/nodes/planned_call.hpp"
 #include "sim/world/plans/fault_plan.hpp"
 #include "sim/world/plans/fitted_plan.hpp"
+#include "sim/world/plans/placed_fault.hpp"
 #include "sim/world/plans/plan_text.hpp"
 
 #include <cstdint>
@@ -38,12 +39,13 @@ struct scenario {
   std::vector<planned_call> calls;  ///< sorted by time
   /// The focus that the scenario was drawn with. Only summaries use it, and files omit it.
   run_focus focus = run_focus::none;
+  std::vector<placed_fault> placed = {};  ///< sorted by start
 
   /// Without a cluster there are neither replicas nor clients.
   [[nodiscard]] bool has_cluster() const { return cluster.replicas != 0; }
   [[nodiscard]] host_counts hosts() const { return {cluster.replicas, cluster.clients, nodes}; }
   /// Returns one line for each fault.
-  [[nodiscard]] std::string faults_text() const { return plan_text(faults, hosts()); }
+  [[nodiscard]] std::string faults_text() const;
   /// Returns a text such as "5 replicas, 1 client, 3 faults, 40 calls".
   [[nodiscard]] std::string size_text() const;
   /// Returns the time without faults between the last fault and the calm end, or `now` if that is

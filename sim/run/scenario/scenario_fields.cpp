@@ -59,6 +59,9 @@ constexpr number_field number_fields[] = {
     {"skip", 0, no_limit, needed},
     {"after_ns", 0, duration_max, needed},
     {"length_ns", 0, duration_max, needed},
+    // The further fields of a placed fault.
+    {"offset", 0, no_limit, may_be_absent},
+    {"code", 0, 0xffff'ffff, may_be_absent},
     // The fields of a call.
     {"at_ns", 0, duration_max, needed},
     {"client", 0, computers_max - 1, needed},

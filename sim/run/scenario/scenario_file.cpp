@@ -2,6 +2,7 @@
 #include "sim/run/scenario/scenario_file.hpp"
 
 #include "sim/run/scenario/knobs.hpp"
+#include "sim/run/scenario/placed_fault_file.hpp"
 #include "sim/run/scenario/scenario_fields.hpp"
 #include "sim/world/plans/fault_list.hpp"
 
@@ -232,6 +233,7 @@ json names_of_nodes(const std::vector<user_node>& nodes) {
 
 void read_fields_of_guests(scenario_fields& fields, repro& r) {
   if (fields.has("host_files")) fields.list("host_files").get_to(r.host_files);
+  r.what.placed = read_placed_faults(fields, r.what.nodes);
   if (!fields.has("node_calls")) return;
   for (const json& each : fields.list("node_calls")) {
     scenario_fields of_call{each, "node_calls[]."};
@@ -303,6 +305,8 @@ std::string to_json(const repro& r, const system_description& about) {
     return json_of(c, about);
   };
   absl::StrAppend(&text, ",\n", json_list("faults", r.what.faults.faults, fault_line));
+  if (!r.what.placed.empty())
+    absl::StrAppend(&text, ",\n", json_list("placed_faults", r.what.placed, json_of_placed));
   std::array<std::vector<planned_call>, 2> calls;
   for (const planned_call& c : r.what.calls)
     calls.at(c.program == planned_call::of_node ? 1 : 0).push_back(c);

@@ -55,6 +55,7 @@ std::uint64_t some_core(const scenario& s, prng& chance) {
 scenario ending_at(scenario s, sim_time end) {
   s.time = end;
   std::erase_if(s.faults.faults, [&](const fault& f) { return f.start >= end; });
+  std::erase_if(s.placed, [&](const placed_fault& f) { return f.start >= end; });
   std::erase_if(s.calls, [&](const planned_call& c) { return c.at >= end; });
   return s;
 }
@@ -71,6 +72,8 @@ scenario without_time(scenario s, sim_time begin, sim_time end) {
     f.start = moved(f.start);
     f.duration = over - f.start;
   }
+  for (placed_fault& f : s.placed)
+    f.start = moved(f.start);
   std::erase_if(s.calls, [&](const planned_call& c) { return c.at >= begin && c.at < end; });
   for (planned_call& c : s.calls)
     c.at = moved(c.at);
@@ -122,6 +125,8 @@ scenario begun_earlier(scenario s, sim_duration by) {
   s.time -= by;
   for (fault& f : s.faults.faults)
     f.start -= by;
+  for (placed_fault& f : s.placed)
+    f.start -= by;
   for (planned_call& c : s.calls)
     c.at -= by;
   return s;
@@ -131,9 +136,11 @@ sim_time first_start(const scenario& s) {
   sim_time first = s.time;
   for (const fault& f : s.faults.faults)
     first = std::min(first, f.start);
+  for (const placed_fault& f : s.placed)
+    first = std::min(first, f.start);
   for (const planned_call& c : s.calls)
     first = std::min(first, c.at);
-  return s.faults.faults.empty() && s.calls.empty() ? 0 : first;
+  return s.faults.faults.empty() && s.placed.empty() && s.calls.empty() ? 0 : first;
 }
 
 scenario without_client(scenario s, std::size_t client) {
@@ -220,8 +227,8 @@ scenario part_of(const scenario& s, prng& chance) {
 }
 
 bool has_few(const scenario& s) {
-  return s.cluster.replicas <= few_replicas && s.faults.faults.size() <= few_faults
-         && s.calls.size() <= few_calls;
+  return s.cluster.replicas <= few_replicas
+         && s.faults.faults.size() + s.placed.size() <= few_faults && s.calls.size() <= few_calls;
 }
 
 std::vector<scenario> smaller_ones(const scenario& s) {
@@ -235,6 +242,7 @@ std::vector<scenario> smaller_ones(const scenario& s) {
       smaller.push_back(without_time(s, window * quarter, window * (quarter + 1)));
   }
   remove_chunks(s, [](scenario& each) -> auto& { return each.faults.faults; }, smaller);
+  remove_chunks(s, [](scenario& each) -> auto& { return each.placed; }, smaller);
   remove_chunks(s, [](scenario& each) -> auto& { return each.calls; }, smaller);
   for (std::size_t i = s.cluster.clients; i-- > 0 && s.cluster.clients > 1;)
     smaller.push_back(without_client(s, i));

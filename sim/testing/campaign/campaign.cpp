@@ -4,6 +4,7 @@
 #include "sim/report/store.hpp"
 #include "sim/run/campaign_loop.hpp"
 #include "sim/run/scenario/scenario_file.hpp"
+#include "sim/testing/campaign/failure_views.hpp"
 #include "sim/testing/campaign/repro_file.hpp"
 #include "sim/testing/campaign/running_test.hpp"
 #include "sim/testing/real_run.hpp"
@@ -51,10 +52,6 @@ bool may_be_shrunk(const run_outcome& played) {
   return !played.ok() && check != sim::guest_start_check && check != sim::guest_tracing_check;
 }
 
-bool is_found_by_parent(const sim::violation& v) {
-  return v.property == crash_check || v.property == hang_check || v.property == expectation_check;
-}
-
 // A run of guests can take minutes, so users interrupt their campaigns. Warnings may be too long
 // for the note that is printed then.
 std::string summary_so_far(const result& r) {
@@ -62,13 +59,6 @@ std::string summary_so_far(const result& r) {
   const std::string text = r.text();
   return ", after these runs:\n"
          + text.substr(0, std::min(text.find("\n  warning: "), text.size() - 1));
-}
-
-// One step of a guest may take its whole `cpu_limit`, and has a check of its own.
-std::chrono::milliseconds hang_limit_of(
-    const isolation& where, const sim::system_description& about) {
-  return std::max<std::chrono::milliseconds>(
-      where.hang_limit, std::chrono::minutes{about.has_guests ? 5 : 0});
 }
 
 }  // namespace
@@ -118,7 +108,9 @@ void campaign::play(
   if (is_over()) return;
   watch_.begin("played " + name, command);
   last_.what = what;
+  runs_.follow_places(sim::place_learning::nothing, !what.placed.empty());
   add(what.seed, runs_.play(what));
+  result_.cause = cause_of(last_.played);
   compare_host_files();
 }
 
@@ -232,10 +224,7 @@ void campaign::shrink_failure(const options& how, const std::string& command) {
   const sim::violation& shown = smallest_->played.found;
   result_.smallest.emplace(std::make_shared<const sim::scenario>(smallest_->what));
   result_.shown = finding_of(shown);
-  sim::repro file{smallest_->what, "", shown.property, shown.sentence};
-  for (const auto& [line, lives] : played.sums.host_files)
-    file.host_files.push_back(line);
-  result_.repro = sim::to_json(file, runs_.about());
+  result_.repro = scenario_file_of(runs_, *smallest_, played);
   write_repro(how.directory);
 }
 
@@ -308,16 +297,8 @@ void campaign::write_report(const std::string& directory, bool adds_whole_run) {
   }
 }
 
-// A run that dies is recorded up to the step before.
 sim::run_record campaign::record_of(const failure& shown) const {
-  sim::run_options how = runs_.plain_options();
-  how.record = true;
-  if (shown.played.died_in_step.value_or(0) != 0) how.until_event = *shown.played.died_in_step - 1;
-  sim::run_record record = *sim::run(shown.what, how).record;
-  if (const sim::violation& v = shown.played.found; is_found_by_parent(v)) {
-    record.valid = false;
-    record.findings.insert(record.findings.begin(), {v.property, v.sentence, v.where, v.moment()});
-  }
+  sim::run_record record = testing::record_of(runs_, shown);
   record.command = command_;
   record.repro = result_.repro;
   return record;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/campaign/outcome.hpp"
 
+#include "sim/testing/campaign/place_notes_json.hpp"
 #include "sim/testing/campaign/running_test.hpp"
 
 #include <absl/strings/ascii.h>
@@ -28,6 +29,7 @@ void for_each_field(run_outcome& o, Visit visit) {
   visit(o.found.happened);
   visit(o.trace_hash);
   visit(o.sums);
+  visit(o.places);
 }
 
 using nlohmann::json;
@@ -120,6 +122,14 @@ run_outcome outcome_of(const child_end& end) {
     played.sums.runs = played.sums.found = 1;
   }
   return played;
+}
+
+run_outcome try_in_child(
+    const std::function<run_outcome()>& play,
+    std::chrono::milliseconds hang_limit,
+    const run_outcome& otherwise) {
+  const auto end = run_in_child({[&play] { return answer_of(play); }, hang_limit, true});
+  return end.ok() ? outcome_of(*end) : otherwise;
 }
 
 }  // namespace atomix::testing

@@ -5,6 +5,7 @@
 #include "sim/testing/campaign/child_pool.hpp"
 #include "sim/testing/campaign/totals.hpp"
 #include "sim/world/engine/violations.hpp"
+#include "sim/world/nodes/place_notes.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -25,13 +26,25 @@ struct run_outcome {
   std::string difference;  ///< how a second play differed; empty: it did not, or there was none
   std::optional<std::uint64_t> died_in_step;  ///< see `accident::step`
   const char* survived = nullptr;             ///< see `accident::what`: the child went on after it
+  sim::place_notes places;
 
   [[nodiscard]] bool ok() const { return found.property.empty(); }
+  /// Whether it violates the same claim at the same place. Requires: `other` has failed.
+  [[nodiscard]] bool fails_like(const run_outcome& other) const {
+    return found.property == other.found.property
+           && places.place_of_failure == other.places.place_of_failure;
+  }
 };
 
 /// Plays a run in a child, and serializes its outcome for the parent.
 [[nodiscard]] std::string answer_of(const std::function<run_outcome()>& play);
 /// Returns the outcome that a child has sent, or one that describes how the child died.
 [[nodiscard]] run_outcome outcome_of(const child_end& end);
+/// Plays one run in a child, and suppresses its standard error. Returns `otherwise` if no child can
+/// start.
+[[nodiscard]] run_outcome try_in_child(
+    const std::function<run_outcome()>& play,
+    std::chrono::milliseconds hang_limit,
+    const run_outcome& otherwise = {});
 
 }  // namespace atomix::testing

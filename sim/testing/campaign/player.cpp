@@ -7,6 +7,7 @@
 #include "sim/testing/user_subject.hpp"
 
 #include <fstream>
+#include <utility>
 
 namespace atomix::testing {
 
@@ -60,6 +61,7 @@ run_outcome player::play(const sim::scenario& what, bool calm_end) {
   if (!last_.ok()) played.found = last_.violations.front();
   played.trace_hash = last_.trace_hash;
   played.doubt = last_.doubt;
+  played.places = std::move(last_.places);
   played.sums = totals_of(last_, *sums_);
   return played;
 }

@@ -33,6 +33,13 @@ class player {
   /// Makes `play` write its trace to `path`. Errors: invalid_argument – the file cannot be written.
   [[nodiscard]] absl::Status write_trace(const std::string& path);
   void send_trace(std::function<void(const std::string&)> to) { options_.trace = std::move(to); }
+  /// Makes `play` note places, and with `explains` also what the placed faults have done.
+  void follow_places(sim::place_learning learning, bool explains) {
+    options_.learning = learning;
+    options_.explains = explains;
+  }
+  /// Makes `draw` aim some crashes at the first start of any guest.
+  void crash_first_starts() { options_.crashes_first_starts = true; }
 
   [[nodiscard]] bool is_traced() const { return options_.trace != nullptr; }
 

@@ -3,6 +3,7 @@
 
 #include "sim/run/shrink.hpp"
 #include "sim/testing/accidents/seed_note.hpp"
+#include "sim/testing/campaign/real_stopwatch.hpp"
 
 #include <absl/strings/str_format.h>
 
@@ -23,17 +24,14 @@ std::chrono::milliseconds limit_of_tries(const failure& failed, const isolation&
   return std::min(where.hang_limit, std::max(shortest, where.hang_limit / 25));
 }
 
-// Plays one run, and suppresses its standard error. A run whose child cannot start gives
-// `otherwise`.
-run_outcome try_in_child(
-    const std::function<run_outcome()>& play,
-    std::chrono::milliseconds limit,
-    const run_outcome& otherwise = {}) {
-  const auto end = run_in_child({[&play] { return answer_of(play); }, limit, true});
-  return end.ok() ? outcome_of(*end) : otherwise;
-}
-
 }  // namespace
+
+// One step of a guest may take its whole `cpu_limit`, and has a check of its own.
+std::chrono::milliseconds hang_limit_of(
+    const isolation& where, const sim::system_description& about) {
+  return std::max<std::chrono::milliseconds>(
+      where.hang_limit, std::chrono::minutes{about.has_guests ? 5 : 0});
+}
 
 bool dies_again(player& runs, const failure& failed, const isolation& where) {
   const auto again = try_in_child(
@@ -68,15 +66,16 @@ std::optional<bool> happens_on_ext4(player& runs, const failure& failed, const i
 failure shrink(player& runs, const failure& failed, const options& how, const isolation& where) {
   std::string size = failed.what.size_text();
   std::size_t tries = 0;
-  auto told = std::chrono::steady_clock::now();
+  const real_stopwatch watch;
+  std::chrono::milliseconds told{0};
   sim::shrink_limits limits;
   limits.tries_max = how.shrink_runs;
   const auto time = how.shrink_time.count() == 0 && runs.about().has_guests
                         ? std::chrono::minutes{1}
                         : how.shrink_time;
   if (time.count() != 0) {
-    limits.out_of_time = [end = told + time] {
-      return std::chrono::steady_clock::now() > end;
+    limits.out_of_time = [&watch, time] {
+      return watch.elapsed() > time;
     };
   }
   limits.progress = [&size](const sim::scenario& less, std::size_t) {
@@ -84,15 +83,16 @@ failure shrink(player& runs, const failure& failed, const options& how, const is
   };
   limits.play = [&](const sim::scenario& what, const sim::run_options& played) {
     ++tries;
-    if (const auto now = std::chrono::steady_clock::now(); now - told >= std::chrono::seconds{5}) {
-      told = now;
+    if (watch.elapsed() - told >= std::chrono::seconds{5}) {
+      told = watch.elapsed();
       constexpr char line[] = "atomix: shrinking seed %d: run %d of at most %d, %s\n";
       print_at_once(absl::StrFormat(line, failed.what.seed, tries, how.shrink_runs, size));
     }
     if (where.jobs == 0) return sim::run(what, played).violations;
     const run_outcome tried = try_in_child(
         [&] { return runs.play(what, played.calm_end); }, limit_of_tries(failed, where));
-    return tried.ok() ? std::vector<sim::violation>{} : std::vector{tried.found};
+    return tried.fails_like(failed.played) ? std::vector{tried.found}
+                                           : std::vector<sim::violation>{};
   };
   sim::shrunk small = sim::shrink(failed.what, failed.played.found, runs.plain_options(), limits);
   failure smallest{std::move(small.smallest), {}};

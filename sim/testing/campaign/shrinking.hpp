@@ -22,6 +22,9 @@ struct isolation {
   std::chrono::milliseconds hang_limit{5'000};
 };
 
+[[nodiscard]] std::chrono::milliseconds hang_limit_of(
+    const isolation& where, const sim::system_description& about);
+
 /// Whether another child dies in the same way. Requires: a child has died in `failed`.
 [[nodiscard]] bool dies_again(player& runs, const failure& failed, const isolation& where);
 

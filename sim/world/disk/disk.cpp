@@ -140,6 +140,11 @@ std::optional<raft::disk_space> disk::space(const std::string& /*directory*/) {
   return raft::disk_space{free_bytes(), size_};
 }
 
+bool disk::is_dirty(const std::string& path) const {
+  const inode_ref file = find(root_, path, disk_parts::in_cache);
+  return file != nullptr && (!file->unsynced.empty() || changes_->is_writing(file));
+}
+
 bool disk::has_durable(const std::string& path) const {
   return find(root_, path, disk_parts::on_media) != nullptr;
 }

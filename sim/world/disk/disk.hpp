@@ -131,6 +131,8 @@ class disk final : public raft::file_system {
   [[nodiscard]] std::unique_ptr<disk> clone(prng chance) const;
   /// Replaces all files by those of `other`, and ends the process. Faults and counts stay.
   void take_files_of(disk& other);
+  /// Whether the file has writes that no sync has covered. False if there is no such file.
+  [[nodiscard]] bool is_dirty(const std::string& path) const;
   /// Whether the media hold a file of that name.
   [[nodiscard]] bool has_durable(const std::string& path) const;
   /// Reads the durable bytes of a file. Requires: the file's name is durable.

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 #include <vector>
 
 namespace atomix::sim {
@@ -15,6 +16,9 @@ namespace atomix::sim {
 class fault_history {
  public:
   void set_plan(const fault_plan& plan) { faults_ = plan.faults; }
+  /// Adds a fault that has waited for a place.
+  void note_fault(const fault& f) { faults_.push_back(f); }
+  void note_hold(sim_time start, sim_duration length) { holds_.emplace_back(start, length); }
   void note_damage(const node_disk& disk) { damaged_.insert(&disk); }
   void note_crash_in_first_start() { has_crash_in_first_start_ = true; }
   /// A guest could not bind a port, because a closed connection still holds it.
@@ -32,6 +36,7 @@ class fault_history {
   /// Whether a fault on any computer may have delayed a call that has waited from `since` to `now`.
   [[nodiscard]] bool explains_wait(sim_time since, sim_time now) const {
     constexpr sim_duration time_to_recover = 25 * second;
+    if (do_holds_explain(since, now)) return true;
     return std::ranges::any_of(faults_, [this, since, now](const fault& f) {
       if (f.in_first_start && !has_crash_in_first_start_) return false;
       const bool has_no_end = f.lasting || damages_disk(f.kind);
@@ -41,6 +46,16 @@ class fault_history {
   }
 
  private:
+  // A long hold can start an election. A short one must not hide the deadlock that it has caused.
+  [[nodiscard]] bool do_holds_explain(sim_time since, sim_time now) const {
+    constexpr sim_duration aftermath = 5 * second;
+    sim_duration held = 0;
+    for (const auto& [start, length] : holds_)
+      held += start + length + aftermath >= since ? length : 0;
+    return held != 0 && 8 * held >= now - since;
+  }
+
+  std::vector<std::pair<sim_time, sim_duration>> holds_;
   std::vector<fault> faults_;
   std::set<const node_disk*> damaged_;  // only looked up
   bool has_crash_in_first_start_ = false;

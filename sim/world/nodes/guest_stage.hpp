@@ -5,6 +5,7 @@
 #pragma once
 
 #include "sim/world/nodes/node_disk.hpp"
+#include "sim/world/nodes/node_places.hpp"
 #include "sim/world/nodes/planned_call.hpp"
 #include "sim/world/nodes/process_parts.hpp"
 #include "sim/world/plans/run_hosts.hpp"
@@ -49,6 +50,16 @@ class guest_stage {
     for (const planned_call& each : calls)
       if (each.program == planned_call::of_node) calls_[each.client].push_back(each);
   }
+  /// From now on, the places of the node are followed.
+  node_places& follow(std::size_t node, const place_setup& setup) {
+    return places_.try_emplace(node, setup, node, nodes_[node]).first->second;
+  }
+  /// Returns null unless the places of the node are followed.
+  [[nodiscard]] node_places* places_of(std::size_t node) {
+    const auto found = places_.find(node);
+    return found == places_.end() ? nullptr : &found->second;
+  }
+  [[nodiscard]] place_notes& notes() { return notes_; }
   /// The calls that the node has not taken yet, by time.
   [[nodiscard]] std::deque<planned_call>& calls_of(std::size_t node) { return calls_[node]; }
   void end_faults(sim_time now) { calm_since_ = now; }
@@ -66,6 +77,8 @@ class guest_stage {
   std::vector<user_node> nodes_;
   std::vector<guest_phase> phases_;
   std::vector<std::deque<planned_call>> calls_;
+  place_notes notes_;
+  std::map<std::size_t, node_places> places_;
   std::optional<sim_time> calm_since_;
   std::map<std::type_index, std::shared_ptr<void>> shared_;
 };

@@ -101,6 +101,7 @@ void node_disk::on_call(
   if (at_crash_ != nullptr) return;
   is_used_ = true;
   if (world_.trace().is_read()) show(call.words());
+  if (watcher_) watcher_(call);
   const std::uint64_t weight = call.weight(std::exchange(last_call_, call.does));
   if (counts_weights_ || of == thread::own) count_down(counts_weights_ ? weight : 1, true);
   if (of == thread::helper) {  // the disk worker times and records its job
@@ -152,6 +153,7 @@ void node_disk::end_life(bool has_power) {
   scratch_.reset();
   media().crash();
   if (!media().last_loss().empty()) ++crashes_.lossy;
+  if (on_loss_) on_loss_(media().last_loss());
   report_power_cut(world_, lane_, media());
 }
 

@@ -39,6 +39,12 @@ class node_disk {
   [[nodiscard]] const std::shared_ptr<disk>& scratch();
   /// Calls `act` right before the present life ends, while its files can still be written.
   void before_end(std::function<void(bool has_power)> act) { before_end_ = std::move(act); }
+  /// `watcher` is told of each later call, before a crash can fall into it.
+  void watch_calls(std::function<void(const file_call&)> watcher) { watcher_ = std::move(watcher); }
+  /// `watcher` is told what each later power cut has lost.
+  void watch_losses(std::function<void(const std::vector<std::string>&)> watcher) {
+    on_loss_ = std::move(watcher);
+  }
   [[nodiscard]] disk_manner& manner() { return manner_; }
   [[nodiscard]] const crash_counts& crashes() const { return crashes_; }
   /// The files of one life. They refuse all calls once that has ended. Calls of the program's own
@@ -90,6 +96,8 @@ class node_disk {
   std::unique_ptr<disk> at_crash_;  // the files at `crash_in_step`
   std::shared_ptr<disk> scratch_;
   std::function<void(bool)> before_end_;
+  std::function<void(const file_call&)> watcher_;
+  std::function<void(const std::vector<std::string>&)> on_loss_;
   bool had_power_at_crash_ = true;
   disk_manner manner_;
   crash_counts crashes_;

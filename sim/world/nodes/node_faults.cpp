@@ -6,6 +6,13 @@
 #include <utility>
 
 namespace atomix::sim {
+namespace {
+
+ending ending_of_crash(const fault& f) {
+  return f.kind == fault_kind::killed ? ending::killed : ending::power_loss;
+}
+
+}  // namespace
 
 void node_faults::begin(const fault& f) {
   if (has_trait<kind_facts::worsens_links>(f.kind)) return actions_.worsen_links(f);
@@ -18,11 +25,16 @@ void node_faults::begin(const fault& f) {
     hit(*one, f.kind, f);
 }
 
+void node_faults::crash_in_present_call(fault f) {
+  f.file_work = 1;
+  for (user_process* one : processes_.on(f.group))
+    await_file_call(*one, ending_of_crash(f), f);
+}
+
 void node_faults::begin_first_starts(const fault_plan& plan) {
   for (const fault& f : plan.faults) {
-    const ending how = f.kind == fault_kind::killed ? ending::killed : ending::power_loss;
     for (user_process* one : processes_.on(f.in_first_start ? f.group : 0))
-      await_file_call(*one, how, f);
+      await_file_call(*one, ending_of_crash(f), f);
   }
 }
 

@@ -14,6 +14,8 @@ class node_faults {
 
   /// Requires: between two steps; `f.aim` is `hosts`, and its tags have been resolved.
   void begin(const fault& f);
+  /// Crashes the hosts of `f` in the file call that is being reported, or else in their next one.
+  void crash_in_present_call(fault f);
   /// Lets the crashes of the plan that are `in_first_start` wait for their file calls.
   void begin_first_starts(const fault_plan& plan);
   /// Those that have not happened yet never will.

@@ -1,15 +1,20 @@
 # Tests of sim/guest. The programs are guests, so they get no sanitizer and none of our libraries.
 add_executable(guest_program programs/files.cpp programs/held_resources.cpp programs/main.cpp programs/memory.cpp programs/misbehaviour.cpp
                              programs/processes.cpp programs/sockets.cpp programs/special_files.cpp programs/unix_sockets.cpp programs/waiting.cpp)
-target_include_directories(guest_program PRIVATE "${PROJECT_SOURCE_DIR}")
-target_compile_features(guest_program PRIVATE cxx_std_20)
-target_compile_options(guest_program PRIVATE -fno-sanitize=all -Wall -Wextra -Werror -Wno-unused-result)
-target_link_options(guest_program PRIVATE -fno-sanitize=all -static)
+target_link_options(guest_program PRIVATE -static)
+# The benchmark of the search: see tools/bench_search.
+add_executable(deep_bugs deep_bugs/crashes.cpp deep_bugs/main.cpp deep_bugs/partitions.cpp deep_bugs/races.cpp)
+foreach(program guest_program deep_bugs)
+  target_include_directories(${program} PRIVATE "${PROJECT_SOURCE_DIR}")
+  target_compile_features(${program} PRIVATE cxx_std_20)
+  target_compile_options(${program} PRIVATE -fno-sanitize=all -Wall -Wextra -Werror -Wno-unused-result)
+  target_link_options(${program} PRIVATE -fno-sanitize=all)
+endforeach()
 
-foreach(theme kernel choices system verdicts network examples)
+foreach(theme kernel choices system verdicts network examples search search_results)
   add_test(NAME guest.${theme} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${theme}_test.py")
   set_tests_properties(guest.${theme} PROPERTIES LABELS "e2e;sim" TIMEOUT 600
-                                                 ENVIRONMENT "ATOMIX_SIM=$<TARGET_FILE:atomix-sim>;GUEST_PROGRAM=$<TARGET_FILE:guest_program>")
+                                                 ENVIRONMENT "ATOMIX_SIM=$<TARGET_FILE:atomix-sim>;GUEST_PROGRAM=$<TARGET_FILE:guest_program>;DEEP_BUGS=$<TARGET_FILE:deep_bugs>")
 endforeach()
 add_test(NAME guest.campaigns COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/examples_test.py" CONFIGURATIONS Full)
 set_tests_properties(guest.campaigns PROPERTIES LABELS "e2e;scripts" TIMEOUT 3600 ENVIRONMENT "ATOMIX_SIM=$<TARGET_FILE:atomix-sim>;GUEST_SEEDS=400")

@@ -72,6 +72,12 @@ void write_back::make_last_durable() {
   in_flight_.pop_back();
 }
 
+bool write_back::is_writing(const inode_ref& file) const {
+  return std::any_of(in_flight_.rbegin(), in_flight_.rend(), [&file](const operation& each) {
+    return each.kind == operation_kind::write && each.target == file;
+  });
+}
+
 std::string write_back::describe_work(std::size_t count) const {
   constexpr const char* verbs[] = {
       "write", "truncate", "sync", "fail to sync", "create", "rename", "remove", "sync"};

@@ -27,6 +27,8 @@ class write_back {
   void make_last_durable();
   [[nodiscard]] std::uint64_t last_change() const { return sequence_; }
   [[nodiscard]] std::size_t operations_in_flight() const { return in_flight_.size(); }
+  /// Whether a write to the file is in flight.
+  [[nodiscard]] bool is_writing(const inode_ref& file) const;
   [[nodiscard]] std::string describe_work(std::size_t count) const;
 
   void complete_syncs();

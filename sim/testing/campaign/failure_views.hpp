@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The forms in which a failed run is shown: its cause, its scenario file and its record.
+#pragma once
+
+#include "sim/testing/campaign/shrinking.hpp"
+#include "sim/world/record/record.hpp"
+
+#include <string>
+
+namespace atomix::testing {
+
+/// Returns the last aimed faults before the failure, in plain words; empty if there are none.
+/// Requires: the run was asked to explain.
+[[nodiscard]] std::string cause_of(const run_outcome& played);
+
+/// `first` is the outcome before any shrinking: it knows the files of the host.
+[[nodiscard]] std::string scenario_file_of(
+    const player& runs, const failure& shown, const run_outcome& first);
+
+/// Plays the run again, in this process. A run that dies is recorded up to the step before.
+[[nodiscard]] sim::run_record record_of(const player& runs, const failure& shown);
+
+}  // namespace atomix::testing

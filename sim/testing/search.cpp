@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/testing/search.hpp"
+
+#include "sim/testing/campaign/environment.hpp"
+#include "sim/testing/search/result_files.hpp"
+#include "sim/testing/search/search_loop.hpp"
+
+#include <absl/strings/str_format.h>
+
+#include <algorithm>
+#include <ostream>
+
+namespace atomix::testing {
+
+bool search_result::ok() const {
+  return overall.ok() && std::ranges::all_of(groups, &failure_group::is_known);
+}
+
+std::string search_result::text() const {
+  std::string text;
+  for (const failure_group& each : groups)
+    text += each.is_known ? "" : text_of_group(each) + "\n";
+  for (const failure_group& each : groups)
+    absl::StrAppendFormat(
+        &text,
+        "%s in %d of %d runs: %s\n",
+        each.is_known ? "known failure" : "failure",
+        each.runs,
+        overall.runs,
+        each.title);
+  text += overall.text();
+  if (!progress.empty() && progress.back().known_places != 0) {
+    absl::StrAppendFormat(
+        &text,
+        "  places: %d known, %d hit by a fault\n",
+        progress.back().known_places,
+        progress.back().hit_places);
+  }
+  return text;
+}
+
+std::ostream& operator<<(std::ostream& out, const search_result& r) {
+  return out << r.text();
+}
+
+search_result search(
+    const experiment_maker& what, const options& how, const search_options& limits) {
+  const auto chosen = read_environment();
+  if (!chosen.ok() || chosen->repro) return {{}, check(what, how), {}};
+  options adapted = how;
+  adapted.jobs = static_cast<std::size_t>(chosen->jobs.value_or(how.jobs));
+  search_options adapted_limits = limits;
+  if (!chosen->report.empty()) adapted_limits.report = chosen->report;
+  return run_search(what, adapted, adapted_limits);
+}
+
+}  // namespace atomix::testing

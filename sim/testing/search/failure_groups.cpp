@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/testing/search/failure_groups.hpp"
+
+#include "sim/report/store.hpp"
+#include "sim/testing/accidents/seed_note.hpp"
+#include "sim/testing/campaign/failure_views.hpp"
+#include "sim/testing/campaign/real_stopwatch.hpp"
+#include "sim/testing/campaign/repro_file.hpp"
+#include "sim/testing/campaign/running_test.hpp"
+#include "sim/testing/real_run.hpp"
+#include "sim/testing/search/place_shrinking.hpp"
+
+#include "raft/base/visible_text.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/substitute.h>
+
+#include <algorithm>
+#include <cstdio>
+#include <memory>
+#include <utility>
+
+namespace atomix::testing {
+
+absl::Status failure_groups::prepare() {
+  for (const std::string& text : limits_.known) {
+    const auto made = guest::pattern::of(text);
+    if (!made.ok())
+      return absl::InvalidArgumentError(
+          absl::StrCat("known: '", visible(text), "': ", made.status().message()));
+    known_.push_back(*made);
+  }
+  return absl::OkStatus();
+}
+
+bool failure_groups::is_known(const std::string& title) const {
+  return std::ranges::any_of(
+      known_, [&title](const guest::pattern& each) { return each.is_in(title); });
+}
+
+failure_groups::entry* failure_groups::find(const std::string& title) {
+  const auto found =
+      std::ranges::find_if(all_, [&title](const entry& each) { return each.group.title == title; });
+  return found == all_.end() ? nullptr : &*found;
+}
+
+// A line with random words would begin a new group in each run.
+std::string failure_groups::title_of(const run_outcome& played) {
+  constexpr std::size_t groups_max = 20;
+  const finding found = finding_of(played.found);
+  const std::string& claim = found.check.empty() ? found.claim : found.check;
+  const std::string& place = played.places.place_of_failure;
+  std::string title = place.empty() ? claim : absl::StrCat(claim, ": ", place);
+  if (all_.size() < groups_max || find(title) != nullptr) return title;
+  const auto matching = std::ranges::find_if(all_, [&](const entry& each) {
+    return each.group.is_known && each.shown.played.found.property == played.found.property;
+  });
+  if (!is_known(title)) return claim + ": further places";
+  return matching == all_.end() ? title : matching->group.title;
+}
+
+run_outcome failure_groups::play(const sim::scenario& what, bool explains) const {
+  const auto in_child = [&] {
+    runs_.follow_places(sim::place_learning::nothing, explains);
+    return runs_.play(what);
+  };
+  return try_in_child(in_child, where_.hang_limit);
+}
+
+void failure_groups::add(failure failed, const search_progress& now) {
+  std::string title = title_of(failed.played);
+  bool is_accepted = is_known(title) && !title.ends_with(": further places");
+  if (find(title) == nullptr) {
+    run_outcome again = play(failed.what, true);
+    if (again.fails_like(failed.played) && again.trace_hash == failed.played.trace_hash) {
+      failed.played = std::move(again);
+    } else {
+      failed.played.difference = absl::Substitute(
+          "a run violated \"$0\", but its second play differed. A program depends on more than its "
+          "input, such as a file of the host that changes",
+          title);
+      title = "determinism";
+      is_accepted = is_known(title);
+    }
+  }
+  if (entry* const earlier = find(title)) {
+    ++earlier->group.runs;
+    return;
+  }
+  entry& added = all_.emplace_back(entry{{title, is_accepted, 1, now, {}}, std::move(failed)});
+  result& example = added.group.example;
+  const run_outcome& played = added.shown.played;
+  example.seed = added.shown.what.seed;
+  example.found = played.difference.empty() ? finding_of(played.found)
+                                            : finding{title, played.difference, "the experiment"};
+  describe(added, played);
+  print_at_once(
+      absl::StrCat(
+          "atomix: run ",
+          now.runs,
+          is_accepted ? " has a known failure: " : " has failed: ",
+          title,
+          "\n"));
+}
+
+// The file of the shrunk run replaces the first one, which was written in case the search is
+// killed.
+void failure_groups::describe(entry& one, const run_outcome& first) const {
+  result& example = one.group.example;
+  example.cause = cause_of(one.shown.played);
+  example.trace_hash = one.shown.played.trace_hash;
+  example.repro = scenario_file_of(runs_, one.shown, first);
+  if (how_.directory.empty()) return;
+  if (!example.repro_file.empty()) std::remove(std::exchange(example.repro_file, {}).c_str());
+  const auto path = write_repro_file(
+      {how_.directory, runs_.about().programs.front(), example.seed, example.repro});
+  if (!path.ok()) {
+    example.again = absl::StrCat("no file to replay it: ", path.status().message(), "\n");
+    return;
+  }
+  example.repro_file = *path;
+  example.again = absl::StrCat(
+      "see it again:\n  ", command_again("ATOMIX_REPLAY", path_from_start(*path)), "\n");
+}
+
+void failure_groups::shrink_example(entry& one, std::chrono::milliseconds time) const {
+  const real_stopwatch watch;
+  const run_outcome first = one.shown.played;
+  print_at_once(
+      absl::StrCat(
+          "atomix: shrinking for at most ",
+          (time.count() + 999) / 1'000,
+          " s: ",
+          one.group.title,
+          "\n"));
+  options rest = how_;
+  const auto limited = [&](const sim::scenario& what) -> std::optional<run_outcome> {
+    if (watch.elapsed() > time * 3 / 4 || rest.shrink_runs == 0) return std::nullopt;
+    --rest.shrink_runs;
+    return play(what, false);
+  };
+  failure small = shrink_places(one.shown, limited);
+  rest.shrink_time = std::max(time - watch.elapsed(), std::chrono::milliseconds{1});
+  small = shrink(runs_, small, rest, where_);
+  small.played = play(small.what, true);
+  if (!small.played.fails_like(first)) return;
+  one.shown = shrink_places(std::move(small), [](const sim::scenario&) { return std::nullopt; });
+  one.group.example.smallest.emplace(std::make_shared<const sim::scenario>(one.shown.what));
+  one.group.example.shown = finding_of(one.shown.played.found);
+  describe(one, first);
+}
+
+void failure_groups::write_page(entry& one) const {
+  result& example = one.group.example;
+  const auto write = [&]() -> std::string {
+    sim::run_record record = record_of(runs_, one.shown);
+    record.repro = example.repro;
+    if (!example.repro_file.empty())
+      record.command = command_again("ATOMIX_REPLAY", path_from_start(example.repro_file));
+    const sim::report_place place{
+        limits_.report,
+        file_name_of(runs_.about().programs.front()),
+        absl::StrCat("seed-", example.seed)};
+    const absl::Status written = sim::write_report(record, place);
+    return written.ok() ? place.path_of(record) + "/timeline.html" : std::string{written.message()};
+  };
+  const auto end = run_in_child({write, where_.hang_limit, true});
+  example.report = end.ok() ? end->answer.value_or("none: the run died while it was recorded")
+                            : std::string{end.status().message()};
+}
+
+void failure_groups::finish() {
+  const auto is_shrunk = [](const entry& each) {
+    return !each.group.is_known && each.shown.played.difference.empty();
+  };
+  const real_stopwatch watch;
+  const std::chrono::milliseconds time =
+      how_.shrink_time.count() == 0 ? std::chrono::minutes{1} : how_.shrink_time;
+  auto left = std::ranges::count_if(all_, is_shrunk);
+  for (entry& each : all_) {
+    if (limits_.is_interrupted && limits_.is_interrupted()) return;
+    if (is_shrunk(each) && how_.shrink_runs != 0 && watch.elapsed() < time)
+      shrink_example(each, (time - watch.elapsed()) / left--);
+    if (!limits_.report.empty()) write_page(each);
+  }
+}
+
+bool failure_groups::has_unknown() const {
+  return std::ranges::any_of(all_, [](const entry& each) { return !each.group.is_known; });
+}
+
+std::vector<failure_group> failure_groups::groups() const {
+  std::vector<failure_group> groups;
+  groups.reserve(all_.size());
+  for (const entry& each : all_)
+    groups.push_back(each.group);
+  return groups;
+}
+
+std::vector<std::string> failure_groups::idle_patterns() const {
+  std::vector<std::string> idle;
+  for (std::size_t i = 0; i < known_.size(); ++i) {
+    if (std::ranges::none_of(
+            all_, [&](const entry& each) { return known_[i].is_in(each.group.title); }))
+      idle.push_back(limits_.known[i]);
+  }
+  return idle;
+}
+
+}  // namespace atomix::testing

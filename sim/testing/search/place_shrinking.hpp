@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Shrinks a failure to the places that it needs. The ordinary shrinker is poor at that,
+/// because the removal of one hold moves all that follows.
+#pragma once
+
+#include "sim/testing/campaign/shrinking.hpp"
+
+#include <functional>
+#include <optional>
+
+namespace atomix::testing {
+
+/// Plays a scenario. Returns nothing once the time for shrinking is over.
+using limited_play = std::function<std::optional<run_outcome>(const sim::scenario&)>;
+
+/// Returns a scenario that fails in the same way. All its placed faults fire.
+[[nodiscard]] failure shrink_places(failure failed, const limited_play& play);
+
+}  // namespace atomix::testing

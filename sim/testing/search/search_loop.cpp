@@ -1,0 +1,218 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/testing/search/search_loop.hpp"
+
+#include "sim/run/campaign_loop.hpp"
+#include "sim/testing/accidents/seed_note.hpp"
+#include "sim/testing/campaign/real_stopwatch.hpp"
+#include "sim/testing/campaign/verdicts.hpp"
+#include "sim/testing/real_run.hpp"
+#include "sim/testing/search/aiming.hpp"
+#include "sim/testing/search/failure_groups.hpp"
+#include "sim/testing/search/result_files.hpp"
+#include "sim/testing/user_subject.hpp"
+#include "sim/world/nodes/guest_stage.hpp"
+
+#include "raft/base/visible_text.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
+
+#include <algorithm>
+#include <bit>
+#include <deque>
+#include <limits>
+#include <map>
+#include <utility>
+
+namespace atomix::testing {
+namespace {
+
+// A run is drawn from what this many earlier runs have learnt. The lag lets jobs overlap, and does
+// not depend on their number.
+std::uint64_t teachers_of(std::uint64_t run) {
+  constexpr std::uint64_t lag_max = 64;
+  return run - std::min(run / 2, lag_max);
+}
+
+// Surveys are slow, so only the runs 1, 4, 16 and so on are such.
+sim::place_learning learning_of(std::uint64_t run) {
+  const bool surveys = std::has_single_bit(run + 1) && std::countr_zero(run + 1) % 2 == 0;
+  return surveys ? sim::place_learning::survey : sim::place_learning::events;
+}
+
+class search_loop {
+ public:
+  search_loop(const experiment_maker& what, const options& how, const search_options& limits)
+      : how_(how), limits_(limits), runs_(what), where_{std::max<std::size_t>(how.jobs, 1)} {
+    where_.hang_limit = hang_limit_of(where_, runs_.about());
+    found_.overall.has_cluster = runs_.about().has_cluster;
+    if (limits.aims) runs_.crash_first_starts();
+    require(prepare(what()));
+  }
+
+  search_result take() && {
+    if (!found_.overall.ok()) return std::move(found_);
+    play_all();
+    note_progress();
+    groups_.finish();
+    found_.groups = groups_.groups();
+    judge();
+    require(write_result_files(found_, limits_));
+    return std::move(found_);
+  }
+
+ private:
+  [[nodiscard]] absl::Status prepare(const experiment& made) {
+    if (!made.mistake().empty()) return absl::InvalidArgumentError(made.mistake());
+    if (limits_.budget.count() <= 0 && limits_.runs == 0)
+      return absl::InvalidArgumentError("a search needs a budget or a number of runs");
+    absl::Status valid = runs_.prepare(how_);
+    if (valid.ok()) valid = groups_.prepare();
+    if (valid.ok()) valid = prepare_result_files(limits_);
+    return valid.ok() ? prepare_guests(made) : valid;
+  }
+
+  void require(const absl::Status& valid) {
+    if (!valid.ok())
+      found_.overall.found = finding{"options", std::string{valid.message()}, "the experiment"};
+  }
+
+  void play_all() {
+    child_pool children;
+    sim::campaign_loop<run_outcome> all{
+        limits_.runs == 0 ? std::numeric_limits<std::uint64_t>::max() : limits_.runs,
+        where_.jobs,
+        {},
+        {},
+        {}};
+    all.start = [&](std::uint64_t run) {
+      return start(run, children);
+    };
+    all.wait = [&children](std::uint64_t) {
+      const auto [run, end] = children.wait();
+      return std::pair<std::uint64_t, run_outcome>{run, outcome_of(end)};
+    };
+    all.take = std::bind_front(&search_loop::take_outcome, this);
+    require(all.play());
+    children.end_all();
+    learn_from(sums_.runs);
+  }
+
+  [[nodiscard]] absl::Status start(std::uint64_t run, child_pool& children) {
+    if (limits_.aims && sums_.runs < teachers_of(run))
+      return absl::UnavailableError("earlier runs have to end first");
+    learn_from(teachers_of(run));
+    sim::scenario& what = playing_[run] = runs_.draw(how_.seed + run);
+    if (limits_.aims)
+      what = with_aimed_faults(std::move(what), atlas_, {runs_.kinds(), runs_.has_plan()});
+    const auto play = [&] {
+      if (limits_.aims) runs_.follow_places(learning_of(run), false);
+      return runs_.play(what);
+    };
+    return children.start(run, {[&play] { return answer_of(play); }, where_.hang_limit});
+  }
+
+  void learn_from(std::uint64_t runs) {
+    for (; learnt_ < runs && !lessons_.empty(); ++learnt_) {
+      atlas_.learn(lessons_.front().first, lessons_.front().second);
+      lessons_.pop_front();
+    }
+  }
+
+  // The signal of a terminal also reaches the runs, so their outcomes no longer count after it.
+  bool take_outcome(std::uint64_t run, run_outcome played) {
+    if (limits_.is_interrupted && limits_.is_interrupted()) {
+      sums_.warnings.insert("the search was interrupted");
+      return false;
+    }
+    sim::scenario what = std::move(playing_.extract(run).mapped());
+    if (is_wrong_setup(played, run)) {
+      found_.overall.found = finding_of(played.found);
+      found_.overall.seed = what.seed;
+      return false;
+    }
+    sums_.add(played.sums);
+    if (!played.doubt.empty()) last_doubt_ = played.doubt;
+    for (const std::string& file : played.places.files_without_places)
+      sums_.warnings.insert(
+          "no thread is held in " + visible(file) + ", because it has no table of its functions");
+    if (!played.ok()) groups_.add({what, played}, progress());
+    lessons_.emplace_back(std::move(what), std::move(played.places));
+    show_progress();
+    const bool is_budget_used = limits_.budget.count() > 0 && watch_.elapsed() >= limits_.budget;
+    return !is_budget_used && !(limits_.stops_at_first && groups_.has_unknown());
+  }
+
+  [[nodiscard]] static bool is_wrong_setup(const run_outcome& played, std::uint64_t run) {
+    const std::string& check = played.found.property;
+    return check == sim::guest_tracing_check || (check == sim::guest_start_check && run == 0);
+  }
+
+  [[nodiscard]] search_progress progress() const {
+    return {
+        watch_.elapsed(), watch_.cpu_time(), sums_.runs, atlas_.known_count(), atlas_.hit_count()};
+  }
+
+  void note_progress() { found_.progress.push_back(progress()); }
+
+  void show_progress() {
+    // A moment after each of the first runs, and later one whenever the runs have grown by 3 %.
+    if (found_.progress.empty() || sums_.runs > found_.progress.back().runs * 33 / 32)
+      note_progress();
+    if (watch_.elapsed() - shown_at_ < std::chrono::seconds{10}) return;
+    shown_at_ = watch_.elapsed();
+    std::string line = absl::StrCat("atomix: ", shown_at_.count() / 1'000);
+    if (limits_.budget.count() > 0) absl::StrAppend(&line, " of ", limits_.budget.count() / 1'000);
+    absl::StrAppend(&line, " s, ", sums_.runs, " runs, ");
+    if (limits_.aims)
+      absl::StrAppendFormat(
+          &line, "%d places known, %d hit, ", atlas_.known_count(), atlas_.hit_count());
+    print_at_once(
+        absl::StrFormat("%s%d failed runs in %d groups\n", line, sums_.found, groups_.size()));
+  }
+
+  void judge() {
+    result& all = found_.overall;
+    all.sums = static_cast<const tally&>(sums_);
+    all.runs = sums_.runs;
+    all.inconclusive = sums_.inconclusive;
+    for (const std::string& text : groups_.idle_patterns())
+      all.sums.warnings.insert("no failure matches the known pattern '" + visible(text) + "'");
+    if (!found_.ok()) return;
+    if (limits_.aims && atlas_.known_count() == 0)
+      all.sums.warnings.insert(
+          "the search has found no place to aim at: it needs a role with a command, and with "
+          "faults");
+    if (sums_.inconclusive > sums_.runs / 2) {
+      all.found = finding{inconclusive_claim, last_doubt_, "the experiment"};
+    } else if (sums_.inconclusive + sums_.found == sums_.runs) {
+      all.found = finding{inconclusive_claim, "no run has passed", "the experiment"};
+    }
+    judge_coverage(all, extent::campaign);
+  }
+
+  const options& how_;
+  const search_options& limits_;
+  const real_stopwatch watch_;
+  const fork_turn turn_{true};
+  player runs_;
+  isolation where_;
+  failure_groups groups_{runs_, how_, limits_, where_};
+  atlas atlas_;
+  std::map<std::uint64_t, sim::scenario> playing_;
+  std::deque<std::pair<sim::scenario, sim::place_notes>> lessons_;  // of the runs from `learnt_` on
+  std::uint64_t learnt_ = 0;
+  totals sums_;
+  std::string last_doubt_;
+  std::chrono::milliseconds shown_at_{0};
+  search_result found_;
+};
+
+}  // namespace
+
+search_result run_search(
+    const experiment_maker& what, const options& how, const search_options& limits) {
+  return search_loop{what, how, limits}.take();
+}
+
+}  // namespace atomix::testing
