@@ -18,6 +18,9 @@ foreach(theme kernel choices system verdicts network examples search search_resu
 endforeach()
 add_test(NAME guest.campaigns COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/examples_test.py" CONFIGURATIONS Full)
 set_tests_properties(guest.campaigns PROPERTIES LABELS "e2e;scripts" TIMEOUT 3600 ENVIRONMENT "ATOMIX_SIM=$<TARGET_FILE:atomix-sim>;GUEST_SEEDS=400")
+add_test(NAME guest.sqlite_race COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/search_test.py" -k sqlite CONFIGURATIONS Full)
+set_tests_properties(guest.sqlite_race PROPERTIES LABELS "e2e;scripts" TIMEOUT 3600
+                                                  ENVIRONMENT "ATOMIX_SIM=$<TARGET_FILE:atomix-sim>;DEEP_BUGS=$<TARGET_FILE:deep_bugs>;GUEST_FULL=1")
 
 set(servers "ATOMIX_SIM=$<TARGET_FILE:atomix-sim>;GUEST_OWN_SERVER=$<TARGET_FILE_DIR:guest_client>")
 add_test(NAME guest.servers COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/servers_test.py")

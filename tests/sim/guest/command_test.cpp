@@ -2,6 +2,8 @@
 // Guests in an experiment, beside other nodes and a cluster, under all faults.
 #include "sim/testing/command.hpp"
 
+#include "sim/testing/search.hpp"
+
 #include "resources/counter/counter.hpp"
 
 #include <gtest/gtest.h>
@@ -131,6 +133,27 @@ TEST(command, talks_to_a_program_on_a_context) {
       lines,
       (std::set<std::string>{
           "got: from the guest", "DATAGRAM from guest1:9", "connect: 111", "is ended by SIGTERM"}));
+}
+
+TEST(command, a_search_aims_a_crash_between_two_renames) {
+  const auto make = [] {
+    const char* const script =
+        "cd /data; [ -e moved ] && echo BUG; echo ready; touch file; "
+        "while :; do sleep 2; mv file moved; mv moved file; done";
+    return experiment{}.without_cluster().nodes(
+        "db", 1, command(script, {.ready = "^ready", .never = "^BUG", .folder = "/"}));
+  };
+  options how = few_runs(1);
+  how.faults = "killed";
+  const search_result found = search(make, how, {.budget = {}, .runs = 40});
+  ASSERT_EQ(found.groups.size(), 1U) << found;
+  EXPECT_FALSE(found.ok());
+  EXPECT_EQ(found.groups.front().title, "output that must never come: db: BUG");
+  EXPECT_NE(found.text().find("db1 was killed"), std::string::npos) << found;
+
+  const search_result known = search(make, how, {.budget = {}, .runs = 40, .known = {"BUG"}});
+  EXPECT_TRUE(known.ok()) << known;
+  EXPECT_EQ(known.groups.front().runs, found.groups.front().runs);
 }
 
 TEST(command, a_mistake_is_reported) {

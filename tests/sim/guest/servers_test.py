@@ -67,7 +67,7 @@ class Servers(SystemTest):
         subprocess.run([sys.executable, "-B", ROOT / "tests/docs/run_readme.py", page, Path(SIM).with_name("atomix")], check=True, timeout=900)
         shutil.copy(EXAMPLES / "redis/client.py", self.folder)
         (self.folder / "system.toml").write_text((EXAMPLES / "redis/single.toml").read_text().replace("always", "no"))
-        self.assertRegex(self.play("--seeds", "1..20", code=INVALID), "appends survive|consistency of")
+        self.assertRegex(self.play("--search", "--budget", "20s", code=INVALID), "appends survive|consistency of")
 
 
 if __name__ == "__main__":

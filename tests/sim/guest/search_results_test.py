@@ -1,0 +1,106 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A campaign for CI goes on after a failure, groups failures, accepts known ones, and writes its results."""
+
+import json
+import os
+import signal
+import subprocess
+import sys
+import unittest
+from xml.etree import ElementTree
+
+from systems import BAD_ARGUMENTS, HERE, INVALID, SIM, VALID, SystemTest
+
+sys.path.insert(0, str(HERE.parent / "report"))
+from webdriver import Browser  # noqa: E402
+
+# A third of the runs fail in each of two ways. The lines have a number that varies, and markup.
+TWO_BUGS = r"""echo ready; sleep 0.01; echo working; n=$(od -An -N2 -tu2 /dev/urandom | tr -d ' ')
+case $((n % 3)) in 0) echo "BUG: shallow $n";; 1) printf 'BUG: <script>deep</script> & \001\377 %s\n' $n;; esac; sleep 1000"""
+HEAD = 'time = "100ms"\nfaults = "paused"\n'
+RUNS = ("--search", "--seeds", "1..30")
+
+
+class Results(SystemTest):
+    def write_bugs(self, known=None):
+        self.write(TWO_BUGS, 'ready = "^ready"\nnever = "^BUG"', HEAD + (f"known = {json.dumps(known)}\n" if known else ""))
+
+    def result(self):
+        return json.loads((self.folder / "found.json").read_text())
+
+    def test_it_goes_on_and_groups_by_claim_and_place(self):
+        self.write_bugs()
+        said = self.play(*RUNS, "--json", "found.json", code=INVALID)
+        found = self.result()
+        self.assertEqual((found["verdict"], found["runs"], len(found["groups"])), ("invalid", 30, 2))
+        self.assertIn("output that must never come: db: BUG: shallow #", [each["title"] for each in found["groups"]])
+        for group in found["groups"]:
+            self.assertGreater(group["runs"], 2)
+            self.assertIn(f"failure in {group['runs']} of 30 runs", said)
+            self.assertIn(group["sentence"], self.play("--replay", group["scenario_file"], code=INVALID))
+
+    def test_a_known_failure_is_counted_and_hides_no_other(self):
+        self.write_bugs(["shallow"])
+        self.play(*RUNS, "--stop-at-first", "--json", "found.json", code=INVALID)
+        self.assertIn("deep", self.result()["groups"][-1]["title"])
+        self.write_bugs(["shallow", "deep", "fixed long ago"])
+        said = self.play("--seeds", "1..30", code=VALID)
+        self.assertEqual(said.count("known failure in"), 2)
+        self.assertIn("no failure matches the known pattern 'fixed long ago'", said)
+
+    def test_a_campaign_of_only_known_failures_is_not_valid(self):
+        self.write("echo ready; sleep 0.01; echo BUG; sleep 1000", 'ready = "^ready"\nnever = "^BUG"', HEAD + 'known = ["BUG"]\n')
+        self.assertIn("no run has passed", self.play("--seeds", "1..3", code=2))
+
+    def test_junit_has_a_case_for_each_group(self):
+        self.write_bugs(["shallow"])
+        self.play(*RUNS, "--junit", "new folder/found.xml", code=INVALID)
+        suite = ElementTree.parse(self.folder / "new folder/found.xml").find("testsuite")
+        self.assertEqual([suite.get(each) for each in ("tests", "failures", "errors", "skipped")], ["3", "1", "0", "1"])
+        self.assertIn("<script>deep</script> &", suite.find("testcase[failure]").get("name"))
+        self.assertIn("--replay", suite.find("testcase/failure").text)
+
+    def test_the_page_lists_the_groups_and_leads_to_their_runs(self):
+        self.write_bugs(["shallow"])
+        self.play(*RUNS, "--report", "report", code=INVALID)
+        browser = Browser()
+        self.addCleanup(browser.close)
+        browser.open((self.folder / "report/index.html").as_uri())
+        self.assertEqual(browser.text("h1"), "system.toml: invalid")
+        self.assertRegex(browser.text("table"), r"<script>deep</script> .* new \d+")
+        self.assertRegex(browser.text("table"), r"shallow # known \d+")
+        self.assertEqual(browser.script("return [document.scripts.length, document.querySelectorAll('svg circle').length]"), [0, 2])
+        self.assertTrue(browser.shown("svg polyline"))
+        browser.size(400, 800)
+        self.assertLessEqual(browser.script("return document.documentElement.scrollWidth"), 400)
+        browser.click("a[href$='timeline.html']")
+        self.assertIn("output that must never come", browser.text("body"))
+        self.assertEqual(browser.complaints(), [])
+
+    def test_the_budget_ends_a_campaign(self):
+        self.write("sleep 1000")
+        self.play("--budget", "200ms", "--json", "found.json")
+        self.assertGreaterEqual(self.result()["seconds"], 0.2)
+
+    def test_an_interrupt_keeps_the_results(self):
+        self.write_bugs()
+        command = [SIM, "sim", "--system", "system.toml", "--search", "--budget", "5m", "--jobs", "2", "--json", "found.json"]
+        with subprocess.Popen(command, cwd=self.folder, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, start_new_session=True) as search:
+            self.assertIn("has failed", search.stderr.readline())
+            os.killpg(search.pid, signal.SIGINT)
+            self.assertIn("the search was interrupted", search.communicate(timeout=60)[0])
+        self.assertEqual(search.returncode, INVALID)
+        for group in self.result()["groups"]:
+            self.assertIn("BUG", group["title"])
+
+    def test_mistakes_are_refused_before_the_first_run(self):
+        self.write_bugs()
+        for flags, error in ((["--budget", "soon"], "--budget"), (["--budget", "0s"], "budget"), (["--json", "system.toml/x"], "system.toml")):
+            with self.subTest(flags):
+                self.assertIn(error, self.play("--search", *flags, code=BAD_ARGUMENTS))
+        self.write_bugs(["("])
+        self.assertIn("known", self.play("--search", code=BAD_ARGUMENTS))
+
+
+if __name__ == "__main__":
+    unittest.main()
