@@ -182,6 +182,7 @@ class simulation {
   // A guest that is not ready in time ends the run.
   void start_guests() {
     start_replicas();
+    if (options_.explains) placed_.explain_losses();
     node_faults_.begin_first_starts(scenario_.faults);
     processes_.start();
     while (!world_.halted() && !processes_.guests().have_all_reached(guest_phase::ready))

@@ -31,13 +31,16 @@ failure without_idle_faults(failure failed) {
   return failed;
 }
 
-// Replaces the placed faults by these holds, which take turns for the whole run.
-sim::scenario with_repeated(sim::scenario what, hold_list holds) {
+// Replaces the placed faults by these holds, which take turns for the whole run. Some rounds
+// shorten them, because a race then gets more chances.
+sim::scenario with_repeated(sim::scenario what, hold_list holds, std::uint64_t round) {
   constexpr std::size_t holds_max = 400;
+  constexpr sim::sim_duration shortest = 10 * sim::millisecond;
   what.placed.clear();
   for (sim::sim_time start = 0; start < what.time;) {
     sim::placed_fault next = holds[what.placed.size() % holds.size()];
     next.start = start;
+    next.length = std::max(next.length >> 2 * (round % 3), std::min(next.length, shortest));
     start += std::max((holds.size() == 1 ? 2 : 1) * next.length, what.time / holds_max + 1);
     what.placed.push_back(std::move(next));
   }
@@ -57,13 +60,18 @@ class place_shrinker {
     less = best_.what;
     less.faults.faults.clear();
     if (!best_.what.faults.faults.empty()) attempt(less);
-    for (std::uint64_t noise = 0; noise < noises_max && !is_over_ && held_places().size() > 1;)
+    for (std::uint64_t noise = 0; may_narrow(noise);)
       noise = narrow(noise) ? 0 : noise + 1;
     return std::move(best_);
   }
 
  private:
-  static constexpr std::uint64_t noises_max = 6;
+  // A race needs luck even at the right place, so each place gets several attempts.
+  [[nodiscard]] bool may_narrow(std::uint64_t noise) const {
+    constexpr std::size_t noises_min = 12;
+    const std::size_t places = held_places().size();
+    return !is_over_ && places > 1 && noise < noises_min + 2 * places;
+  }
 
   bool attempt(sim::scenario candidate) {
     std::optional<run_outcome> played = is_over_ ? std::nullopt : play_(candidate);
@@ -96,13 +104,12 @@ class place_shrinker {
     const hold_list all{holds};
     sim::scenario base = best_.what;
     base.seed += noise;
-    for (std::size_t i = 0; i < singles; ++i)
-      if (attempt(with_repeated(base, all.subspan((noise * singles + i) % all.size(), 1))))
-        return true;
+    for (std::size_t i = noise * singles; i < (noise + 1) * singles; ++i)
+      if (attempt(with_repeated(base, all.subspan(i % all.size(), 1), i / all.size()))) return true;
     const std::size_t half = all.size() / 2;
     return all.size() > singles
-           && (attempt(with_repeated(base, all.first(half)))
-               || attempt(with_repeated(base, all.subspan(half))));
+           && (attempt(with_repeated(base, all.first(half), noise))
+               || attempt(with_repeated(base, all.subspan(half), noise)));
   }
 
   failure best_;

@@ -168,7 +168,7 @@ class search_loop {
       absl::StrAppendFormat(
           &line, "%d places known, %d hit, ", atlas_.known_count(), atlas_.hit_count());
     print_at_once(
-        absl::StrFormat("%s%d failed runs in %d groups\n", line, sums_.found, groups_.size()));
+        absl::StrFormat("%sfailed runs: %d, groups: %d\n", line, sums_.found, groups_.size()));
   }
 
   void judge() {

@@ -28,6 +28,21 @@ placed_faults::~placed_faults() {
   }
 }
 
+node_disk& placed_faults::watched_disk_of(std::size_t node) {
+  node_disk& disk = processes_.on(bit_of(actions_.hosts().first_node() + node)).front()->storage();
+  watched_.push_back(&disk);
+  return disk;
+}
+
+void placed_faults::explain_losses() {
+  const auto& nodes = processes_.guests().nodes();
+  for (std::size_t node = 0; node < nodes.size(); ++node) {
+    if (!nodes[node].is_guest) continue;
+    watched_disk_of(node).watch_losses(
+        std::bind_front(&placed_faults::tell_losses, this, nodes[node].name));
+  }
+}
+
 void placed_faults::begin(
     std::span<const placed_fault> plan, sim_time end, place_learning learning, bool explains) {
   if (plan.empty() && learning == place_learning::nothing && !explains) return;
@@ -42,13 +57,8 @@ void placed_faults::begin(
       std::bind_front(&placed_faults::strike, this)};
   for (std::size_t node = 0; node < stage.nodes().size(); ++node) {
     if (!stage.nodes()[node].is_guest) continue;
-    node_disk& disk =
-        processes_.on(bit_of(actions_.hosts().first_node() + node)).front()->storage();
-    watched_.push_back(&disk);
-    disk.watch_calls(std::bind_front(&node_places::on_file_call, &stage.follow(node, setup)));
-    if (explains)
-      disk.watch_losses(
-          std::bind_front(&placed_faults::tell_losses, this, stage.nodes()[node].name));
+    watched_disk_of(node).watch_calls(
+        std::bind_front(&node_places::on_file_call, &stage.follow(node, setup)));
   }
 }
 

@@ -5,6 +5,7 @@
 #include "sim/world/nodes/node_faults.hpp"
 #include "sim/world/nodes/node_places.hpp"
 
+#include <cstddef>
 #include <span>
 #include <string>
 #include <vector>
@@ -19,11 +20,14 @@ class placed_faults {
   placed_faults& operator=(const placed_faults&) = delete;
   ~placed_faults();
 
+  /// Notes what each later power cut loses, as a possible cause of a failure.
+  void explain_losses();
   /// Call it when the guests are ready. `plan` outlives this, and nothing of it fires after `end`.
   void begin(
       std::span<const placed_fault> plan, sim_time end, place_learning learning, bool explains);
 
  private:
+  [[nodiscard]] node_disk& watched_disk_of(std::size_t node);
   void strike(const placed_fault& placed);
   void tell_losses(const std::string& node, const std::vector<std::string>& losses);
 

@@ -15,7 +15,7 @@ std::string program_place::words() const {
   switch (kind) {
     case place_kind::instruction:
       return absl::StrFormat(
-          "before the instruction at %s+%#x", visible(text.substr(text.rfind('/') + 1)), offset);
+          "at byte %#x of %s", offset, visible(text.substr(text.rfind('/') + 1)));
     case place_kind::system_call:
       return "after the system call " + visible(text);
     case place_kind::file_call:

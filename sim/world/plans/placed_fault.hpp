@@ -34,7 +34,7 @@ struct program_place {
   std::uint64_t offset = 0;  ///< of an instruction, in its file
   std::uint64_t code = 0;    ///< the four bytes there, by which a changed file is noticed
 
-  /// Returns a text such as "before the instruction at libdb.so+0x1a2b".
+  /// Returns a text such as "at byte 0x1a2b of libdb.so".
   [[nodiscard]] std::string words() const;
   friend auto operator<=>(const program_place&, const program_place&) = default;
 };
