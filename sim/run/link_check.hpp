@@ -16,12 +16,16 @@ inline void check_links(cluster& replicas, const fault_free_window& quiet, findi
   // kernel's keep-alive finds out. Only runs of half a minute and more are quiet for so long.
   constexpr sim_duration time_to_miss_others = 15 * second;
   const sim_time now = found.where().now();
-  if (now <= time_to_miss_others || !quiet.holds_at(now - time_to_miss_others) || !quiet.holds_at(now))
+  if (now <= time_to_miss_others || !quiet.holds_at(now - time_to_miss_others)
+      || !quiet.holds_at(now))
     return;
   count_checked(conditional::peers_reconnect);
   const std::string apart = replicas.disconnected_pair();
   if (apart.empty()) return;
-  found.add("peers reconnect", apart + " are not connected, although no fault separates them", "replicas");
+  found.add(
+      "peers reconnect",
+      apart + " are not connected, although no fault separates them",
+      "replicas");
 }
 
 }  // namespace atomix::sim

@@ -25,13 +25,14 @@ struct search_options {
   std::uint64_t runs = 0;       ///< the most runs; 0: no limit. `options::runs` is not used
   bool aims = true;             ///< false: plays the ordinary seeds, as `check` does
   bool stops_at_first = false;  ///< at the first failure that is not known
-  /// Regular expressions. A group whose `title` matches one is counted, and does not fail the test.
+  /// Regular expressions. A failure whose title matches one, with or without its numbers, is
+  /// counted and does not fail the test.
   std::vector<std::string> known = {};
   std::string name = "search";  ///< of the system, for the files below
   std::string report = {};      ///< a directory for index.html, and a page for each group
   std::string json_file = {};   ///< where the result is written as JSON; empty: nowhere
   std::string junit_file = {};  ///< where it is written as JUnit XML; empty: nowhere
-  /// If set, this is asked after each run. True ends the search, and nothing more is shrunk.
+  /// If set, this is asked after each run. True ends the search, which then does not pass.
   std::function<bool()> is_interrupted = {};
 };
 
@@ -46,8 +47,8 @@ struct search_progress {
 
 /// The failed runs that violate one claim at one place.
 struct failure_group {
-  /// The claim and the place, such as "guests do not crash: db: SIGSEGV in flush". Numbers in the
-  /// place are replaced by "#".
+  /// The claim and the place, such as "guests do not crash: db: SIGSEGV in flush". Numbers in a
+  /// line of output are replaced by "#". The title of a known group is its pattern.
   std::string title;
   bool is_known = false;   ///< see `search_options::known`
   std::uint64_t runs = 0;  ///< that have failed in this way

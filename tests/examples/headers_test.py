@@ -27,7 +27,7 @@ FOR_MACHINES = ("machine", "machine_host", "machine_registry", "typed_machine_ho
                 "local_invoker", "local_replica", "checked_machine", "user_type", "command", "experiment", "machine_model", "machine_walks", "machine_words", "rapidcheck",
                 "testing", "testing_rapidcheck", "command_planner", "versions", "temporary", "machine_check", "machine_contexts",
                 "versioned_machine", "batch_order", "migration_context", "revocation", "generated_operations",
-                "linearizability", "contexts", "machine_facts", "time_of_day")
+                "linearizability", "search", "contexts", "machine_facts", "time_of_day")
 OLD_NAME = """
 #include <atomix/value.hpp>
 #include <atomix/version.hpp>

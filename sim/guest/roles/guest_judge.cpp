@@ -44,24 +44,41 @@ bool is_missing_command(int status) {
          && (WEXITSTATUS(status) == cannot_execute || WEXITSTATUS(status) == not_found);
 }
 
-// Returns the signal, and the first function of the stack that is not in the C or C++ library.
+bool is_frame_of_library(const std::string& frame) {
+  return absl::StrContains(frame, "(libc.so") || absl::StrContains(frame, "(libstdc++")
+         || absl::StrContains(frame.substr(0, frame.find('(')), "std::");
+}
+
+// Returns the source line of a panic of Rust, or the signal and the first function of the stack
+// that is not in the C or C++ library.
 std::string place_of_crash(const std::string& text) {
   const std::vector<std::string> lines = absl::StrSplit(text, '\n');
-  if (lines.size() == 1) return text;
-  const auto own = std::find_if(lines.begin() + 1, lines.end() - 1, [](const std::string& frame) {
-    return !absl::StrContains(frame, "(libc.so") && !absl::StrContains(frame, "(libstdc++");
-  });
-  return absl::StrCat(text.substr(0, text.find(' ')), " in ", absl::StripAsciiWhitespace(*own));
+  if (const std::size_t at = lines.front().find("panicked at "); at != std::string::npos)
+    return lines.front().substr(at);
+  if (lines.size() == 1) return sim::without_numbers(text);
+  const auto own = std::find_if_not(lines.begin() + 1, lines.end(), is_frame_of_library);
+  std::string frame{absl::StripAsciiWhitespace(own == lines.end() ? lines[1] : *own)};
+  if (!frame.starts_with('?')) frame = frame.substr(0, frame.rfind(" ("));
+  return absl::StrCat(text.substr(0, text.find(' ')), " in ", visible(frame));
 }
 
 }  // namespace
 
 void guest_judge::fail(
-    const std::string& claim, const std::string& sentence, const std::string& place) {
+    const std::string& claim, const std::string& sentence, const std::string& line) {
+  fail_at(claim, sentence, sim::without_numbers(line), visible(line));
+}
+
+void guest_judge::fail_at(
+    const std::string& claim,
+    const std::string& sentence,
+    const std::string& place,
+    const std::string& line) {
   if (is_closed_ || !of_.link.parts.findings.empty()) return;
   const std::string& role = of_.link.stage.nodes()[of_.link.node].role;
-  of_.link.stage.notes().place_of_failure =
-      place.empty() ? role : role + ": " + sim::without_numbers(place);
+  sim::place_notes& notes = of_.link.stage.notes();
+  notes.place_of_failure = place.empty() ? role : role + ": " + place;
+  notes.line_of_failure = line.empty() ? notes.place_of_failure : role + ": " + line;
   const bool may_blame_others = claim == recovery_check || claim == sim::guest_start_check;
   output_tail tail = of_.log.tail();
   if (of_.guest != nullptr) tail.add(of_.guest->unfinished_output());
@@ -97,7 +114,7 @@ void guest_judge::on_crash(const std::string& text) {
   const bool is_only_client = of_.calls && !of_.link.stage.nodes()[of_.link.node].has_faults;
   const bool is_excused = may_give_up() || (is_only_client && !of_.role.options.strict);
   is_excused ? of_.node.log(text.substr(0, text.find('\n')))
-             : fail(crash_check, text, place_of_crash(text));
+             : fail_at(crash_check, text, place_of_crash(text), "");
 }
 
 void guest_judge::on_exit_of_process(int code) {

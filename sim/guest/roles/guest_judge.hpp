@@ -34,8 +34,8 @@ class guest_judge {
   explicit guest_judge(const subject& of) : of_(of) {}
 
   /// Fails the run, and shows the last output of the guest. Only the first failure counts.
-  /// `place` tells apart the failures of one claim.
-  void fail(const std::string& claim, const std::string& sentence, const std::string& place = {});
+  /// `line`, without its numbers, tells apart the failures of one claim.
+  void fail(const std::string& claim, const std::string& sentence, const std::string& line = {});
   /// A fault has ended the node, so nothing that the guest does from now on is a failure.
   void close() { is_closed_ = true; }
   [[nodiscard]] bool is_closed() const { return is_closed_; }
@@ -62,6 +62,11 @@ class guest_judge {
   void check_progress();
 
  private:
+  void fail_at(
+      const std::string& claim,
+      const std::string& sentence,
+      const std::string& place,
+      const std::string& line);
   [[nodiscard]] bool may_give_up() const;
   [[nodiscard]] std::string stacks() const;
   /// Fails the run because the node has never been ready. `cause` is part of a sentence.

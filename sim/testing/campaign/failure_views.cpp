@@ -5,9 +5,7 @@
 
 #include <absl/strings/str_cat.h>
 
-#include <algorithm>
 #include <cstddef>
-#include <iterator>
 
 namespace atomix::testing {
 namespace {
@@ -18,20 +16,24 @@ bool is_found_by_parent(const sim::violation& v) {
 
 }  // namespace
 
+// Holds and other events have a limit each, so that many holds do not hide a crash.
 std::string cause_of(const run_outcome& played) {
-  constexpr std::ptrdiff_t shown_max = 6;
+  int holds_left = 3;
+  int others_left = 6;
+  std::size_t hidden = 0;
+  std::string text;
   const auto& events = played.places.events;
-  auto next = events.begin();
-  const auto end = std::ranges::upper_bound(events, played.found.at, {}, &sim::place_event::at);
-  if (played.ok() || next == end) return {};
-  std::string text = "cause:\n";
-  if (const std::ptrdiff_t hidden = std::distance(next, end) - shown_max; hidden > 0) {
-    absl::StrAppend(&text, "  (", hidden, " earlier events are not shown)\n");
-    std::advance(next, hidden);
+  for (auto each = events.rbegin(); each != events.rend(); ++each) {
+    if (each->at > played.found.moment()) continue;
+    if (--(each->is_hold ? holds_left : others_left) < 0) {
+      ++hidden;
+    } else {
+      text.insert(0, absl::StrCat("  ", sim::show_time(each->at), "  ", each->text, "\n"));
+    }
   }
-  for (; next != end; ++next)
-    absl::StrAppend(&text, "  ", sim::show_time(next->at), "  ", next->text, "\n");
-  return text;
+  if (played.ok() || text.empty()) return {};
+  if (hidden == 0) return "cause:\n" + text;
+  return absl::StrCat("cause:\n  (", hidden, " earlier events are not shown)\n", text);
 }
 
 std::string scenario_file_of(const player& runs, const failure& shown, const run_outcome& first) {

@@ -26,9 +26,16 @@ inline void from_json(const nlohmann::json& j, place_sighting& seen) {
   if (j.size() > 2) seen.cause = {j[2][0].get<program_place>(), j[2][1].get<placed_effect>()};
 }
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(place_event, at, text)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(place_event, at, text, is_hold)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(fired_fault, position, at)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(
-    place_notes, seen, fired, files_without_places, place_of_failure, has_spun, events)
+    place_notes,
+    seen,
+    fired,
+    files_without_places,
+    place_of_failure,
+    line_of_failure,
+    has_spun,
+    events)
 
 }  // namespace atomix::sim

@@ -3,6 +3,7 @@
 
 #include "sim/run/shrink.hpp"
 #include "sim/testing/accidents/seed_note.hpp"
+#include "sim/testing/campaign/place_shrinking.hpp"
 #include "sim/testing/campaign/real_stopwatch.hpp"
 
 #include <absl/strings/str_format.h>
@@ -63,38 +64,54 @@ std::optional<bool> happens_on_ext4(player& runs, const failure& failed, const i
   return false;
 }
 
-failure shrink(player& runs, const failure& failed, const options& how, const isolation& where) {
+failure shrink(
+    player& runs,
+    const failure& failed,
+    const options& how,
+    const isolation& where,
+    const std::function<bool()>& is_interrupted) {
   std::string size = failed.what.size_text();
   std::size_t tries = 0;
   const real_stopwatch watch;
   std::chrono::milliseconds told{0};
-  sim::shrink_limits limits;
-  limits.tries_max = how.shrink_runs;
   const auto time = how.shrink_time.count() == 0 && runs.about().has_guests
                         ? std::chrono::minutes{1}
                         : how.shrink_time;
-  if (time.count() != 0) {
-    limits.out_of_time = [&watch, time] {
-      return watch.elapsed() > time;
-    };
-  }
+  const auto has_used = [&](std::chrono::milliseconds allowed) {
+    return (time.count() != 0 && watch.elapsed() > allowed) || (is_interrupted && is_interrupted());
+  };
+  const auto count_try = [&] {
+    ++tries;
+    if (watch.elapsed() - told < std::chrono::seconds{5}) return;
+    told = watch.elapsed();
+    constexpr char line[] = "atomix: shrinking seed %d: run %d of at most %d, %s\n";
+    print_at_once(absl::StrFormat(line, failed.what.seed, tries, how.shrink_runs, size));
+  };
+  runs.follow_places(sim::place_learning::nothing, false);
+  const auto play_places = [&](const sim::scenario& what) -> std::optional<run_outcome> {
+    if (has_used(time * 3 / 4) || tries >= how.shrink_runs) return std::nullopt;
+    count_try();
+    if (where.jobs == 0) return runs.play(what);
+    return try_in_child([&] { return runs.play(what); }, limit_of_tries(failed, where));
+  };
+  const failure placed = failed.what.placed.empty() ? failed : shrink_places(failed, play_places);
+  size = placed.what.size_text();
+
+  sim::shrink_limits limits;
+  limits.tries_max = how.shrink_runs - tries;
+  limits.out_of_time = std::bind_front(has_used, time);
   limits.progress = [&size](const sim::scenario& less, std::size_t) {
     size = less.size_text();
   };
   limits.play = [&](const sim::scenario& what, const sim::run_options& played) {
-    ++tries;
-    if (watch.elapsed() - told >= std::chrono::seconds{5}) {
-      told = watch.elapsed();
-      constexpr char line[] = "atomix: shrinking seed %d: run %d of at most %d, %s\n";
-      print_at_once(absl::StrFormat(line, failed.what.seed, tries, how.shrink_runs, size));
-    }
+    count_try();
     if (where.jobs == 0) return sim::run(what, played).violations;
     const run_outcome tried = try_in_child(
         [&] { return runs.play(what, played.calm_end); }, limit_of_tries(failed, where));
     return tried.fails_like(failed.played) ? std::vector{tried.found}
                                            : std::vector<sim::violation>{};
   };
-  sim::shrunk small = sim::shrink(failed.what, failed.played.found, runs.plain_options(), limits);
+  sim::shrunk small = sim::shrink(placed.what, placed.played.found, runs.plain_options(), limits);
   failure smallest{std::move(small.smallest), {}};
   smallest.played.found = std::move(small.found);
   if (!failed.played.died_in_step) return smallest;

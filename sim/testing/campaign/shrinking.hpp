@@ -8,6 +8,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <functional>
 
 namespace atomix::testing {
 
@@ -29,8 +30,13 @@ struct isolation {
 [[nodiscard]] bool dies_again(player& runs, const failure& failed, const isolation& where);
 
 /// Returns the shrunk failure. Only the violation and `died_in_step` of its outcome are valid.
+/// `is_interrupted` is asked between the runs.
 [[nodiscard]] failure shrink(
-    player& runs, const failure& failed, const options& how, const isolation& where);
+    player& runs,
+    const failure& failed,
+    const options& how,
+    const isolation& where,
+    const std::function<bool()>& is_interrupted = {});
 
 /// Plays the failure on a disk like ext4, with several outcomes of its power cuts. Returns whether
 /// one of them violates the same claim; nothing if the failure has no power cut, or is on that

@@ -4,11 +4,11 @@
 #include "sim/report/store.hpp"
 #include "sim/testing/accidents/seed_note.hpp"
 #include "sim/testing/campaign/failure_views.hpp"
+#include "sim/testing/campaign/place_shrinking.hpp"
 #include "sim/testing/campaign/real_stopwatch.hpp"
 #include "sim/testing/campaign/repro_file.hpp"
 #include "sim/testing/campaign/running_test.hpp"
 #include "sim/testing/real_run.hpp"
-#include "sim/testing/search/place_shrinking.hpp"
 
 #include "raft/base/visible_text.hpp"
 
@@ -21,6 +21,11 @@
 #include <utility>
 
 namespace atomix::testing {
+namespace {
+
+constexpr const char* determinism = "determinism";
+
+}  // namespace
 
 absl::Status failure_groups::prepare() {
   for (const std::string& text : limits_.known) {
@@ -33,30 +38,39 @@ absl::Status failure_groups::prepare() {
   return absl::OkStatus();
 }
 
-bool failure_groups::is_known(const std::string& title) const {
-  return std::ranges::any_of(
-      known_, [&title](const guest::pattern& each) { return each.is_in(title); });
+// A title may be pasted into `known`, although it is no pattern for itself.
+std::optional<std::string> failure_groups::match_known(
+    const std::string& title, const std::string& with_numbers) {
+  std::optional<std::string> first;
+  for (std::size_t i = 0; i < known_.size(); ++i) {
+    const std::string& text = limits_.known[i];
+    if (text != title && !known_[i].is_in(title) && !known_[i].is_in(with_numbers)) continue;
+    used_patterns_.insert(text);
+    if (!first) first = text;
+  }
+  return first;
 }
 
-failure_groups::entry* failure_groups::find(const std::string& title) {
-  const auto found =
-      std::ranges::find_if(all_, [&title](const entry& each) { return each.group.title == title; });
+failure_groups::entry* failure_groups::find(const group_key& key) {
+  const auto found = std::ranges::find_if(all_, [&key](const entry& each) {
+    return each.group.title == key.title && each.group.is_known == key.is_known;
+  });
   return found == all_.end() ? nullptr : &*found;
 }
 
 // A line with random words would begin a new group in each run.
-std::string failure_groups::title_of(const run_outcome& played) {
-  constexpr std::size_t groups_max = 20;
+failure_groups::group_key failure_groups::key_of(const run_outcome& played) {
+  constexpr std::ptrdiff_t groups_max = 20;
   const finding found = finding_of(played.found);
   const std::string& claim = found.check.empty() ? found.claim : found.check;
-  const std::string& place = played.places.place_of_failure;
-  std::string title = place.empty() ? claim : absl::StrCat(claim, ": ", place);
-  if (all_.size() < groups_max || find(title) != nullptr) return title;
-  const auto matching = std::ranges::find_if(all_, [&](const entry& each) {
-    return each.group.is_known && each.shown.played.found.property == played.found.property;
-  });
-  if (!is_known(title)) return claim + ": further places";
-  return matching == all_.end() ? title : matching->group.title;
+  const auto title_at = [&claim](const std::string& place) {
+    return place.empty() ? claim : absl::StrCat(claim, ": ", place);
+  };
+  const group_key key{title_at(played.places.place_of_failure), false};
+  if (const auto pattern = match_known(key.title, title_at(played.places.line_of_failure)))
+    return {*pattern, true};
+  if (find(key) != nullptr || count_of_unknown() < groups_max) return key;
+  return {title_at("further places"), false};
 }
 
 run_outcome failure_groups::play(const sim::scenario& what, bool explains) const {
@@ -67,40 +81,43 @@ run_outcome failure_groups::play(const sim::scenario& what, bool explains) const
   return try_in_child(in_child, where_.hang_limit);
 }
 
-void failure_groups::add(failure failed, const search_progress& now) {
-  std::string title = title_of(failed.played);
-  bool is_accepted = is_known(title) && !title.ends_with(": further places");
-  if (find(title) == nullptr) {
+bool failure_groups::add(failure failed, const search_progress& now) {
+  group_key key = key_of(failed.played);
+  const real_stopwatch watch;
+  if (find(key) == nullptr) {
     run_outcome again = play(failed.what, true);
     if (again.fails_like(failed.played) && again.trace_hash == failed.played.trace_hash) {
       failed.played = std::move(again);
-    } else {
+    } else if (!is_interrupted()) {
       failed.played.difference = absl::Substitute(
           "a run violated \"$0\", but its second play differed. A program depends on more than its "
           "input, such as a file of the host that changes",
-          title);
-      title = "determinism";
-      is_accepted = is_known(title);
+          key.title);
+      const auto pattern = match_known(determinism, determinism);
+      key = {pattern.value_or(determinism), pattern.has_value()};
     }
   }
-  if (entry* const earlier = find(title)) {
+  if (entry* const earlier = find(key)) {
     ++earlier->group.runs;
-    return;
+    return false;
   }
-  entry& added = all_.emplace_back(entry{{title, is_accepted, 1, now, {}}, std::move(failed)});
+  entry& added = all_.emplace_back(
+      entry{{key.title, key.is_known, 1, now, {}}, std::move(failed), watch.elapsed()});
   result& example = added.group.example;
   const run_outcome& played = added.shown.played;
   example.seed = added.shown.what.seed;
-  example.found = played.difference.empty() ? finding_of(played.found)
-                                            : finding{title, played.difference, "the experiment"};
+  example.found = played.difference.empty()
+                      ? finding_of(played.found)
+                      : finding{determinism, played.difference, "the experiment"};
   describe(added, played);
   print_at_once(
       absl::StrCat(
           "atomix: run ",
           now.runs,
-          is_accepted ? " has a known failure: " : " has failed: ",
-          title,
+          key.is_known ? " has a known failure: " : " has failed: ",
+          visible(key.title),
           "\n"));
+  return true;
 }
 
 // The file of the shrunk run replaces the first one, which was written in case the search is
@@ -124,7 +141,6 @@ void failure_groups::describe(entry& one, const run_outcome& first) const {
 }
 
 void failure_groups::shrink_example(entry& one, std::chrono::milliseconds time) const {
-  const real_stopwatch watch;
   const run_outcome first = one.shown.played;
   print_at_once(
       absl::StrCat(
@@ -133,18 +149,15 @@ void failure_groups::shrink_example(entry& one, std::chrono::milliseconds time) 
           " s: ",
           one.group.title,
           "\n"));
-  options rest = how_;
-  const auto limited = [&](const sim::scenario& what) -> std::optional<run_outcome> {
-    if (watch.elapsed() > time * 3 / 4 || rest.shrink_runs == 0) return std::nullopt;
-    --rest.shrink_runs;
-    return play(what, false);
-  };
-  failure small = shrink_places(one.shown, limited);
-  rest.shrink_time = std::max(time - watch.elapsed(), std::chrono::milliseconds{1});
-  small = shrink(runs_, small, rest, where_);
+  options limited = how_;
+  limited.shrink_time = std::max(time, std::chrono::milliseconds{1});
+  // A smaller run may loop for ever. Waiting for its `cpu_limit` would use up the time.
+  const isolation impatient{
+      where_.jobs, std::min(where_.hang_limit, std::chrono::seconds{2} + 2 * one.time_to_play)};
+  failure small = shrink(runs_, one.shown, limited, impatient, limits_.is_interrupted);
   small.played = play(small.what, true);
   if (!small.played.fails_like(first)) return;
-  one.shown = shrink_places(std::move(small), [](const sim::scenario&) { return std::nullopt; });
+  one.shown = without_idle_faults(std::move(small));
   one.group.example.smallest.emplace(std::make_shared<const sim::scenario>(one.shown.what));
   one.group.example.shown = finding_of(one.shown.played.found);
   describe(one, first);
@@ -178,15 +191,14 @@ void failure_groups::finish() {
       how_.shrink_time.count() == 0 ? std::chrono::minutes{1} : how_.shrink_time;
   auto left = std::ranges::count_if(all_, is_shrunk);
   for (entry& each : all_) {
-    if (limits_.is_interrupted && limits_.is_interrupted()) return;
-    if (is_shrunk(each) && how_.shrink_runs != 0 && watch.elapsed() < time)
+    if (!is_interrupted() && is_shrunk(each) && how_.shrink_runs != 0 && watch.elapsed() < time)
       shrink_example(each, (time - watch.elapsed()) / left--);
     if (!limits_.report.empty()) write_page(each);
   }
 }
 
-bool failure_groups::has_unknown() const {
-  return std::ranges::any_of(all_, [](const entry& each) { return !each.group.is_known; });
+std::ptrdiff_t failure_groups::count_of_unknown() const {
+  return std::ranges::count_if(all_, [](const entry& each) { return !each.group.is_known; });
 }
 
 std::vector<failure_group> failure_groups::groups() const {
@@ -199,11 +211,8 @@ std::vector<failure_group> failure_groups::groups() const {
 
 std::vector<std::string> failure_groups::idle_patterns() const {
   std::vector<std::string> idle;
-  for (std::size_t i = 0; i < known_.size(); ++i) {
-    if (std::ranges::none_of(
-            all_, [&](const entry& each) { return known_[i].is_in(each.group.title); }))
-      idle.push_back(limits_.known[i]);
-  }
+  for (const std::string& text : limits_.known)
+    if (!used_patterns_.contains(text)) idle.push_back(text);
   return idle;
 }
 

@@ -9,6 +9,9 @@
 #include <absl/status/status.h>
 
 #include <chrono>
+#include <cstddef>
+#include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -24,26 +27,37 @@ class failure_groups {
   /// Errors: invalid_argument – a pattern of `known` is wrong.
   [[nodiscard]] absl::Status prepare();
   /// Counts a failed run. The first one of a group is played again, and gets a scenario file.
-  void add(failure failed, const search_progress& now);
+  /// Returns whether it is such a first one.
+  bool add(failure failed, const search_progress& now);
   /// Shrinks the examples of the groups that are not known, and writes their pages.
   void finish();
 
-  [[nodiscard]] bool has_unknown() const;
+  [[nodiscard]] std::ptrdiff_t count_of_unknown() const;
+  [[nodiscard]] bool is_interrupted() const {
+    return limits_.is_interrupted && limits_.is_interrupted();
+  }
   [[nodiscard]] std::size_t size() const { return all_.size(); }
   [[nodiscard]] std::vector<failure_group> groups() const;
-  /// The patterns of `known` that no group matches.
+  /// The patterns of `known` that no failure has matched.
   [[nodiscard]] std::vector<std::string> idle_patterns() const;
 
  private:
   struct entry {
     failure_group group;
     failure shown;
+    std::chrono::milliseconds time_to_play;
+  };
+  struct group_key {
+    std::string title;
+    bool is_known = false;
   };
 
-  [[nodiscard]] bool is_known(const std::string& title) const;
+  /// Returns the first pattern of `known` that matches, and notes all that do.
+  [[nodiscard]] std::optional<std::string> match_known(
+      const std::string& title, const std::string& with_numbers);
   /// Returns the group of a failure, or null if it would begin a new one.
-  [[nodiscard]] entry* find(const std::string& title);
-  [[nodiscard]] std::string title_of(const run_outcome& played);
+  [[nodiscard]] entry* find(const group_key& key);
+  [[nodiscard]] group_key key_of(const run_outcome& played);
   [[nodiscard]] run_outcome play(const sim::scenario& what, bool explains) const;
   void describe(entry& one, const run_outcome& first) const;
   void shrink_example(entry& one, std::chrono::milliseconds time) const;
@@ -54,6 +68,7 @@ class failure_groups {
   const search_options& limits_;
   const isolation& where_;
   std::vector<guest::pattern> known_;
+  std::set<std::string> used_patterns_;
   std::vector<entry> all_;
 };
 

@@ -104,12 +104,16 @@ std::string junit_of_result(const search_result& r, const search_options& limits
   return xml + "</testsuite>\n</testsuites>\n";
 }
 
-absl::Status write_file(const std::string& path, const std::string& text) {
-  if (path.empty()) return absl::OkStatus();
-  const std::filesystem::path folder = std::filesystem::path{path}.parent_path();
+absl::Status create_folder(const std::filesystem::path& folder) {
   std::error_code error;
   if (!folder.empty()) std::filesystem::create_directories(folder, error);
-  if (error) return sim::file_error("create the directory", folder, error.value());
+  return error ? sim::file_error("create the directory", folder, error.value()) : absl::OkStatus();
+}
+
+absl::Status write_file(const std::string& path, const std::string& text) {
+  if (path.empty()) return absl::OkStatus();
+  if (absl::Status made = create_folder(std::filesystem::path{path}.parent_path()); !made.ok())
+    return made;
   sim::file_sink out{path};
   out.write(text);
   return out.close();
@@ -124,6 +128,7 @@ std::string path_of_page(const search_options& limits) {
 
 checker::verdict verdict_of(const search_result& r) {
   if (r.ok()) return checker::verdict::valid;
+  if (!std::ranges::all_of(r.groups, &failure_group::is_known)) return checker::verdict::invalid;
   const std::string claim = r.overall.found.value_or(finding{}).claim;
   const bool shows_too_little =
       claim == inconclusive_claim || claim == unused_model_claim || claim == sometimes_claim;
@@ -144,11 +149,10 @@ std::string text_of_group(const failure_group& group) {
   return text + example.again + (example.report.empty() ? "" : "report: " + example.report + "\n");
 }
 
-absl::Status prepare_result_files(const search_options& limits) {
-  absl::Status written;
-  for (const std::string& path : {limits.json_file, limits.junit_file, path_of_page(limits)})
-    written.Update(write_file(path, ""));
-  return written;
+absl::Status prepare_result_files(const search_options& limits, const std::string& directory) {
+  if (!limits.json_file.empty() && limits.json_file == limits.junit_file)
+    return absl::InvalidArgumentError("the JSON and the JUnit XML need a file each");
+  return create_folder(directory);
 }
 
 absl::Status write_result_files(const search_result& r, const search_options& limits) {

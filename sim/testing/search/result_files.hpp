@@ -15,10 +15,11 @@ namespace atomix::testing {
 /// Returns the cause, the violation, the shrunk run, and how to replay it.
 [[nodiscard]] std::string text_of_group(const failure_group& group);
 
-/// Empties the files that `limits` names. So a wrong path shows before the budget is spent, and a
-/// search that is killed leaves no earlier result behind. Errors: those of the file system.
-[[nodiscard]] absl::Status prepare_result_files(const search_options& limits);
-/// Writes those files, the page of the report among them. Errors: those of the file system.
+/// Creates the directory for scenario files, so that a wrong path shows before the budget is spent.
+/// Errors: those of the file system; invalid_argument – two results would go to one file.
+[[nodiscard]] absl::Status prepare_result_files(
+    const search_options& limits, const std::string& directory);
+/// Writes the files and the page that `limits` names. Errors: those of the file system.
 [[nodiscard]] absl::Status write_result_files(const search_result& r, const search_options& limits);
 
 }  // namespace atomix::testing

@@ -68,8 +68,21 @@ class search_loop {
       return absl::InvalidArgumentError("a search needs a budget or a number of runs");
     absl::Status valid = runs_.prepare(how_);
     if (valid.ok()) valid = groups_.prepare();
-    if (valid.ok()) valid = prepare_result_files(limits_);
+    if (valid.ok()) valid = prepare_result_files(limits_, how_.directory);
+    if (valid.ok()) valid = write_results_so_far();
     return valid.ok() ? prepare_guests(made) : valid;
+  }
+
+  // A search that is killed must leave neither an earlier result nor an empty file.
+  [[nodiscard]] absl::Status write_results_so_far() const {
+    search_result so_far{groups_.groups(), {}, {progress()}};
+    so_far.overall.runs = sums_.runs;
+    so_far.overall.found = too_little("the search has not ended");
+    return write_result_files(so_far, limits_);
+  }
+
+  [[nodiscard]] static finding too_little(std::string sentence) {
+    return {inconclusive_claim, std::move(sentence), "the experiment"};
   }
 
   void require(const absl::Status& valid) {
@@ -121,10 +134,7 @@ class search_loop {
 
   // The signal of a terminal also reaches the runs, so their outcomes no longer count after it.
   bool take_outcome(std::uint64_t run, run_outcome played) {
-    if (limits_.is_interrupted && limits_.is_interrupted()) {
-      sums_.warnings.insert("the search was interrupted");
-      return false;
-    }
+    if (groups_.is_interrupted()) return false;
     sim::scenario what = std::move(playing_.extract(run).mapped());
     if (is_wrong_setup(played, run)) {
       found_.overall.found = finding_of(played.found);
@@ -136,11 +146,11 @@ class search_loop {
     for (const std::string& file : played.places.files_without_places)
       sums_.warnings.insert(
           "no thread is held in " + visible(file) + ", because it has no table of its functions");
-    if (!played.ok()) groups_.add({what, played}, progress());
+    if (!played.ok() && groups_.add({what, played}, progress())) require(write_results_so_far());
     lessons_.emplace_back(std::move(what), std::move(played.places));
     show_progress();
     const bool is_budget_used = limits_.budget.count() > 0 && watch_.elapsed() >= limits_.budget;
-    return !is_budget_used && !(limits_.stops_at_first && groups_.has_unknown());
+    return !is_budget_used && !(limits_.stops_at_first && groups_.count_of_unknown() != 0);
   }
 
   [[nodiscard]] static bool is_wrong_setup(const run_outcome& played, std::uint64_t run) {
@@ -178,15 +188,18 @@ class search_loop {
     all.inconclusive = sums_.inconclusive;
     for (const std::string& text : groups_.idle_patterns())
       all.sums.warnings.insert("no failure matches the known pattern '" + visible(text) + "'");
+    if (groups_.is_interrupted()) all.sums.warnings.insert("the search was interrupted");
     if (!found_.ok()) return;
-    if (limits_.aims && atlas_.known_count() == 0)
-      all.sums.warnings.insert(
-          "the search has found no place to aim at: it needs a role with a command, and with "
-          "faults");
-    if (sums_.inconclusive > sums_.runs / 2) {
-      all.found = finding{inconclusive_claim, last_doubt_, "the experiment"};
+    if (groups_.is_interrupted()) {
+      all.found = too_little("the search has ended before its budget");
+    } else if (sums_.inconclusive > sums_.runs / 2) {
+      all.found = too_little(last_doubt_);
     } else if (sums_.inconclusive + sums_.found == sums_.runs) {
-      all.found = finding{inconclusive_claim, "no run has passed", "the experiment"};
+      all.found = too_little("no run has passed");
+    } else if (limits_.aims && atlas_.known_count() == 0) {
+      all.found = too_little(
+          "the search has found no place to aim at. It needs a role with faults, whose command "
+          "has several threads, writes files or prints lines after it is ready");
     }
     judge_coverage(all, extent::campaign);
   }

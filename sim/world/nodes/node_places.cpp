@@ -15,12 +15,15 @@ std::string words_of_length(sim_duration length) {
   return absl::StrFormat("%d.%d ms", length / millisecond, length % millisecond * 10 / millisecond);
 }
 
+bool crashes(const placed_fault& f) {
+  return f.effect == placed_effect::kill || f.effect == placed_effect::power_cut;
+}
+
 std::string words_of_effect(const placed_fault& f) {
   constexpr std::array verbs{"was held", "was killed", "lost power", "was paused", "was isolated"};
-  const bool crashes = f.effect == placed_effect::kill || f.effect == placed_effect::power_cut;
   return absl::StrCat(
       verbs.at(static_cast<std::size_t>(f.effect)),
-      crashes ? "" : " for " + words_of_length(f.length) + ",",
+      crashes(f) ? "" : " for " + words_of_length(f.length) + ",",
       f.delay == 0 ? " " : " " + words_of_length(f.delay) + " ",
       f.at.words());
 }
@@ -99,8 +102,14 @@ void node_places::reach(const program_place& at, bool follows_crash) {
   note(at, 0, follows_crash);
   const placed_fault* const fired = take_fault_at(at);
   if (fired != nullptr || at.kind == place_kind::file_call) last_place_ = at;
-  if (fired != nullptr && setup_.explains)
-    setup_.notes.events.push_back({setup_.clock.now(), node_.name + " " + words_of_effect(*fired)});
+  if (fired == nullptr) return;
+  is_crash_told_ |= crashes(*fired);
+  tell(words_of_effect(*fired));
+}
+
+void node_places::tell(const std::string& event) {
+  if (setup_.explains)
+    setup_.notes.events.push_back({setup_.clock.now(), node_.name + " " + event});
 }
 
 std::optional<sim_duration> node_places::on_thread_at(
@@ -121,7 +130,8 @@ std::optional<sim_duration> node_places::on_thread_at(
              thread.substr(0, stack),
              " ",
              words_of_effect(*fired),
-             thread.substr(stack))});
+             thread.substr(stack)),
+         true});
   }
   return fired->length;
 }
@@ -131,10 +141,12 @@ void node_places::on_start(bool is_ready) {
   started_at_ = setup_.clock.now();
   is_ready_ = is_ready;
   has_crashed_ = false;
+  is_crash_told_ = false;
   last_file_call_.clear();
 }
 
 void node_places::on_crash(bool has_power) {
+  if (!has_crashed_ && !is_crash_told_) tell(has_power ? "was killed or stopped" : "lost power");
   has_crashed_ = true;
   last_crash_.reset();
   if (last_place_)

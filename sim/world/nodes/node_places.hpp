@@ -77,6 +77,7 @@ class node_places {
   /// Returns the fault that fires now, if one does.
   [[nodiscard]] const placed_fault* take_fault_at(const program_place& at);
   void reach(const program_place& at, bool follows_crash);
+  void tell(const std::string& event);
   [[nodiscard]] bool is_recovering() const;
 
   place_setup setup_;
@@ -89,6 +90,7 @@ class node_places {
 
   bool is_ready_ = true;      // the places begin to matter when all guests are
   bool has_crashed_ = false;  // the guest runs on until the end of its turn, without any effect
+  bool is_crash_told_ = false;
   std::size_t new_lines_ = 0;
   std::uint64_t life_ = 0;
   sim_time started_at_ = 0;

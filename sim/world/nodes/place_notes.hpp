@@ -49,6 +49,7 @@ struct fired_fault {
 struct place_event {
   sim_time at = 0;
   std::string text;
+  bool is_hold = false;
 };
 
 struct place_notes {
@@ -57,8 +58,9 @@ struct place_notes {
   std::set<std::string> files_without_places;
   /// Tells apart the failures of one claim, such as the line that must never come; may be empty.
   std::string place_of_failure;
-  bool has_spun = false;  ///< a thread has exceeded its `cpu_limit`
-  /// If the run was asked to explain: what the placed faults did, and what power cuts lost.
+  std::string line_of_failure;  ///< the same with its numbers
+  bool has_spun = false;        ///< a thread has exceeded its `cpu_limit`
+  /// If the run was asked to explain: placed faults, crashes, and what power cuts lost.
   std::vector<place_event> events;
 };
 

@@ -9,7 +9,7 @@ import sys
 import unittest
 from xml.etree import ElementTree
 
-from systems import BAD_ARGUMENTS, HERE, INVALID, SIM, VALID, SystemTest
+from systems import BAD_ARGUMENTS, HERE, INVALID, SIM, UNKNOWN, VALID, SystemTest
 
 sys.path.insert(0, str(HERE.parent / "report"))
 from webdriver import Browser  # noqa: E402
@@ -50,7 +50,40 @@ class Results(SystemTest):
 
     def test_a_campaign_of_only_known_failures_is_not_valid(self):
         self.write("echo ready; sleep 0.01; echo BUG; sleep 1000", 'ready = "^ready"\nnever = "^BUG"', HEAD + 'known = ["BUG"]\n')
-        self.assertIn("no run has passed", self.play("--seeds", "1..3", code=2))
+        self.assertIn("no run has passed", self.play("--seeds", "1..3", code=UNKNOWN))
+
+    def write_lines(self, lines, known):
+        """Each run prints the line that the shell's `case` gives it, by a random number and a random word."""
+        chance = "n=$(od -An -N2 -tu2 /dev/urandom | tr -d ' '); word=$(echo $n | tr 0-9 g-p)"
+        command = f"echo ready; sleep 0.01; {chance}; case $((n % 8)) in {lines} esac; sleep 1000"
+        self.write(command, 'ready = "^ready"\nnever = "^BUG"', HEAD + f"known = {json.dumps(known)}\n")
+
+    def groups_of(self, seeds):
+        self.play("--seeds", seeds, "--jobs", 2, "--shrink-tries", 0, "--json", "found.json", code=INVALID)
+        return {each["title"]: each for each in self.result()["groups"]}
+
+    def test_a_known_pattern_may_have_numbers_or_be_a_whole_title(self):
+        title = "output that must never come: db: BUG: f(x+#)"
+        self.write_lines("0|1) echo BUG: error 404;; 2|3) echo BUG: error 500;; 4|5) echo 'BUG: f(x+1)';;", ["error 404", title])
+        groups = self.groups_of("1..40")
+        self.assertEqual({each for each in groups if groups[each]["known"]}, {"error 404", title})
+        self.assertIn("error 500", groups["output that must never come: db: BUG: error #"]["sentence"])
+
+    def test_known_failures_with_random_words_take_no_room_from_new_ones(self):
+        self.write_lines("0) ;; 1) echo BUG: data lost $word;; *) echo BUG: slow client $word;;", ["slow client"])
+        groups = self.groups_of("1..60")
+        self.assertGreater(groups.pop("slow client")["runs"], 20)
+        self.assertTrue(all("data lost" in each for each in groups), groups.keys())
+
+    def test_crashes_in_functions_whose_names_differ_by_a_digit_are_two_groups(self):
+        source = "int *p; void v1() { *p = 1; } void v2() { *p = 2; } int main(int n, char **a) { n == 1 ? v1() : v2(); }"
+        subprocess.run(["cc", "-x", "c", "-o", "crash", "-"], input=source, text=True, cwd=self.folder, check=True)
+        self.write_lines("0|1|2) ./crash;; 3|4|5) ./crash again;;", [])
+        self.assertEqual(set(self.groups_of("1..20")), {f"guests do not crash: db: SIGSEGV in v{each}" for each in (1, 2)})
+
+    def test_a_search_with_nothing_to_aim_at_is_not_valid(self):
+        self.write("sleep 1000")
+        self.assertIn("no place to aim at", self.play("--search", "--seeds", "1..3", code=UNKNOWN))
 
     def test_junit_has_a_case_for_each_group(self):
         self.write_bugs(["shallow"])
@@ -68,7 +101,7 @@ class Results(SystemTest):
         browser.open((self.folder / "report/index.html").as_uri())
         self.assertEqual(browser.text("h1"), "system.toml: invalid")
         self.assertRegex(browser.text("table"), r"<script>deep</script> .* new \d+")
-        self.assertRegex(browser.text("table"), r"shallow # known \d+")
+        self.assertRegex(browser.text("table"), r"shallow known \d+")
         self.assertEqual(browser.script("return [document.scripts.length, document.querySelectorAll('svg circle').length]"), [0, 2])
         self.assertTrue(browser.shown("svg polyline"))
         browser.size(400, 800)
@@ -82,20 +115,41 @@ class Results(SystemTest):
         self.play("--budget", "200ms", "--json", "found.json")
         self.assertGreaterEqual(self.result()["seconds"], 0.2)
 
-    def test_an_interrupt_keeps_the_results(self):
-        self.write_bugs()
-        command = [SIM, "sim", "--system", "system.toml", "--search", "--budget", "5m", "--jobs", "2", "--json", "found.json"]
+    def end_search(self, ending, after, *flags):
+        """Sends the signal when the search has printed this text. Returns its exit code."""
+        command = [SIM, "sim", "--system", "system.toml", "--search", "--jobs", "2", "--json", "found.json", *flags]
         with subprocess.Popen(command, cwd=self.folder, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, start_new_session=True) as search:
-            self.assertIn("has failed", search.stderr.readline())
-            os.killpg(search.pid, signal.SIGINT)
-            self.assertIn("the search was interrupted", search.communicate(timeout=60)[0])
-        self.assertEqual(search.returncode, INVALID)
-        for group in self.result()["groups"]:
-            self.assertIn("BUG", group["title"])
+            self.assertTrue(any(after in line for line in search.stderr))
+            os.killpg(search.pid, ending)
+            search.communicate(timeout=60)
+        return search.returncode
+
+    def test_an_interrupt_keeps_the_failures(self):
+        self.write_bugs()
+        for after, flags in (("has failed", ["--budget", "5m"]), ("shrinking", ["--stop-at-first"])):
+            self.assertEqual(self.end_search(signal.SIGINT, after, *flags), INVALID)
+            self.assertEqual({"BUG" in group["title"] for group in self.result()["groups"]}, {True})
+
+    def test_a_search_that_is_cut_short_does_not_pass(self):
+        self.write_bugs(["shallow", "deep"])
+        self.assertEqual(self.end_search(signal.SIGTERM, "known failure", "--budget", "5m"), UNKNOWN)
+        self.assertEqual(self.result()["verdict"], "unknown")
+
+    def test_a_search_that_is_killed_leaves_its_failures_so_far(self):
+        self.write_bugs()
+        self.end_search(signal.SIGKILL, " runs, ", "--budget", "5m")
+        found = self.result()
+        self.assertEqual((found["verdict"], found["problem"], len(found["groups"])), ("invalid", "the search has not ended", 2))
 
     def test_mistakes_are_refused_before_the_first_run(self):
         self.write_bugs()
-        for flags, error in ((["--budget", "soon"], "--budget"), (["--budget", "0s"], "budget"), (["--json", "system.toml/x"], "system.toml")):
+        for flags, error in (
+            (["--budget", "soon"], "--budget"),
+            (["--budget", "0s"], "budget"),
+            (["--json", "system.toml/x"], "system.toml"),
+            (["--out", "system.toml"], "system.toml"),
+            (["--json", "same", "--junit", "same"], "a file each"),
+        ):
             with self.subTest(flags):
                 self.assertIn(error, self.play("--search", *flags, code=BAD_ARGUMENTS))
         self.write_bugs(["("])
