@@ -23,6 +23,8 @@ constexpr std::uint64_t short_delay_ms = 150;
 constexpr std::uint64_t long_delay_ms = 400;
 // After this long without traffic, the link may have become slower.
 constexpr std::uint64_t idle_ms = 1000;
+// A route may become longer. So a delay that lasts is measured again, at most this often.
+constexpr std::uint64_t measuring_interval_ms = 5000;
 // Bytes beyond this go to the transport, which closes the connection of a reader that is too slow.
 constexpr std::size_t waiting_bytes_max = 64U << 20U;
 
@@ -60,7 +62,10 @@ void paced_connection::send(std::string frames, shared_bytes tail, std::uint64_t
     if (!frames.empty()) waiting_.emplace_back(std::move(frames));
     if (!tail.empty()) waiting_.push_back(std::move(tail));
     const std::uint64_t window = window_;
-    if (is_overrun) window_ = sent_ - confirmed_ + waiting_bytes_;
+    if (is_overrun) {
+      window_ = sent_ - confirmed_ + waiting_bytes_;
+      draining_upto_.reset();
+    }
     send_waiting(now);
     window_ = window;
     return;
@@ -86,7 +91,7 @@ void paced_connection::send_ahead(std::string frames, std::uint64_t now) {
 void paced_connection::send_waiting(std::uint64_t now) {
   const std::uint64_t part_bytes =
       std::clamp(window_ / 4, window_min_ / 2, largest_part_units * window_min_);
-  while (!waiting_.empty() && sent_ - confirmed_ < window_) {
+  while (!waiting_.empty() && !draining_upto_ && sent_ - confirmed_ < window_) {
     shared_bytes& next = waiting_.front();
     const std::size_t size = std::min<std::uint64_t>(next.size(), part_bytes);
     shared_bytes data = next.slice(0, size);
@@ -143,6 +148,10 @@ absl::Status paced_connection::on_receipt(std::string_view payload, std::uint64_
   if (receipt.sent() <= confirmed_) return absl::OkStatus();
   adapt_window(receipt.sent() - confirmed_, receipt.sent_ms(), now);
   confirmed_ = receipt.sent();
+  if (draining_upto_ && confirmed_ >= *draining_upto_) {
+    draining_upto_.reset();
+    shortest_trip_ms_ = unknown_trip_ms;
+  }
   send_waiting(now);
   return absl::OkStatus();
 }
@@ -164,6 +173,10 @@ void paced_connection::adapt_window(
   if (delay_ms < short_delay_ms) window_ = std::max(window_, confirmed_in_period_);
   if (delay_ms > long_delay_ms) window_ -= std::min(window_, arrived_bytes) / 2;
   window_ = std::clamp(window_, window_min_, largest_window_units * window_min_);
+  if (delay_ms >= short_delay_ms && !waiting_.empty() && now >= next_measuring_ms_) {
+    next_measuring_ms_ = now + measuring_interval_ms;
+    draining_upto_ = sent_;
+  }
 }
 
 }  // namespace atomix::net

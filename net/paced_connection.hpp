@@ -4,7 +4,8 @@
 /// Bytes in a socket's buffer cannot be overtaken, and it holds megabytes. So only a window of
 /// bytes is in flight; the other side sends receipts. The rest waits here and leaves in parts,
 /// between which urgent frames pass. The window grows until the link needs about a quarter of a
-/// second for it.
+/// second for it. Only an empty link shows whether a delay is our own queue or a longer route, so
+/// the sender sometimes lets the link drain.
 #pragma once
 
 #include "net/transport.hpp"
@@ -13,6 +14,7 @@
 #include <cstdint>
 #include <deque>
 #include <limits>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -54,6 +56,8 @@ class paced_connection {
   [[nodiscard]] bool has_room_ahead() const { return sent_ - confirmed_ < 2 * window_; }
 
  private:
+  static constexpr std::uint64_t unknown_trip_ms = std::numeric_limits<std::uint64_t>::max();
+
   void send_waiting(std::uint64_t now);
   void send_part(shared_bytes data, std::uint64_t now);
   [[nodiscard]] absl::Status on_part(std::string_view payload, std::vector<frame>& out);
@@ -72,7 +76,10 @@ class paced_connection {
   std::uint64_t sent_in_parts_ = 0;
   std::uint64_t received_in_parts_ = 0;
   std::uint64_t last_sent_ms_ = 0;
-  std::uint64_t shortest_trip_ms_ = std::numeric_limits<std::uint64_t>::max();
+  std::uint64_t shortest_trip_ms_ = unknown_trip_ms;
+  // If set, nothing that waits is sent until so many bytes are confirmed.
+  std::optional<std::uint64_t> draining_upto_;
+  std::uint64_t next_measuring_ms_ = 0;
   std::uint64_t period_end_ms_ = 0;
   std::uint64_t confirmed_in_period_ = 0;
   std::deque<shared_bytes> waiting_;  // no element is empty

@@ -103,6 +103,17 @@ TEST_F(paced_pair, a_fast_link_with_a_long_round_trip_is_filled) {
   EXPECT_LT(run_until_arrived(100), 50 * usual / 10'000 + round_trips_to_grow * 600);
 }
 
+TEST_F(paced_pair, the_window_grows_again_after_the_route_has_become_longer) {
+  there.bytes_per_ms = back.bytes_per_ms = 10'000;
+  for (const std::uint64_t delay_ms : {5U, 100U, 400U}) {
+    there.delay_ms = back.delay_ms = delay_ms;
+    sender.send(frame_with(std::string(4 * usual, 'a')), {}, now);
+    const std::uint64_t round_trips = 14;
+    EXPECT_LT(run_until_arrived(arrived.size() + 1), 500 + round_trips * 2 * delay_ms) << delay_ms;
+    run_until_arrived(arrived.size() + 1);  // for the last receipts
+  }
+}
+
 TEST_F(paced_pair, steady_traffic_on_a_fast_link_needs_few_receipts) {
   there.bytes_per_ms = back.bytes_per_ms = 1'000'000;
   there.delay_ms = back.delay_ms = 1;
