@@ -48,6 +48,7 @@ fault_free_window scenario::fault_free_window_until(sim_time now) const {
   const sim_time upgraded =
       cluster.older_programs == 0 ? 0 : cluster.upgrade_ms * millisecond + 2 * second;
   fault_free_window quiet{std::max(*over, upgraded) + time_to_find_back, std::min(now, time)};
+  quiet.reorders_frames = network.reordered_ppm != 0;
   quiet.member_readers = cluster.member_readers;
   for (const fault& f : faults.faults)
     if (f.lasting) quiet.blow = std::min(quiet.blow, f.start);

@@ -18,7 +18,9 @@
 namespace atomix::sim {
 namespace {
 
-/// The longest wait for a call without faults. A client asks for a lost answer again after 2 s.
+/// A client asks for a lost answer again after this time.
+constexpr sim_duration time_to_ask_again = 2 * second;
+/// The longest wait for a call without faults.
 constexpr sim_duration promptness = 1'500 * millisecond;
 /// A close waits for the calls in progress first.
 constexpr sim_duration time_for_closing = 2 * promptness;
@@ -44,6 +46,15 @@ bool may_wait_anew(
   const bool reads_at_member =
       session.client < 64 && ((quiet.member_readers >> session.client) & 1U) != 0;
   return (reads_at_member && quiet.blow < until) || std::ranges::any_of(session.states, interrupts);
+}
+
+// A server drops calls that have overtaken the attachment of their session, so they count as lost.
+bool may_have_overtaken_attachment(
+    const recorded_call& call, const recorded_session& session, sim_time until) {
+  return std::ranges::any_of(session.states, [&](const std::pair<sim_time, session_state>& change) {
+    return change.second == session_state::connected && change.first >= call.called
+           && change.first < until;
+  });
 }
 
 // Returns 0 if the session never opened.
@@ -150,6 +161,12 @@ void fault_free_checks::check_calls() {
       if (is_excused) continue;
     }
     if (!is_late) continue;
+    if (quiet_.reorders_frames
+        && may_have_overtaken_attachment(call, book_.sessions()[call.session], until)
+        && !quiet_.is_too_long(call.called, until, limit + time_to_ask_again)) {
+      count_exempt(conditional::fault_free_window);
+      continue;
+    }
     // Over a long link, a new session takes some round trips. It and the call each get the limit.
     const sim_time opened = opened_at(book_.sessions()[call.session]);
     if (quiet_.added_delay != 0 && opened > call.called

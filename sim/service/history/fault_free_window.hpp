@@ -18,6 +18,7 @@ struct fault_free_window {
   sim_time end = 0;              ///< if it is not after `begin`, there is no window
   sim_time blow = ~sim_time{0};  ///< when the minority is struck
   sim_duration added_delay = 0;  ///< what distance may add to a call
+  bool reorders_frames = false;  ///< within a connection, which TCP never does
   /// One bit for each client that sends its reads to a member of its choice.
   std::uint64_t member_readers = 0;
 

@@ -181,6 +181,20 @@ TEST_F(fault_free_history, a_call_that_is_late_without_a_reason_is_found) {
   EXPECT_TRUE(history_violations().empty()) << "it may have been hindered when it was called";
 }
 
+TEST_F(fault_free_history, a_call_that_may_have_overtaken_its_attachment_is_sent_again) {
+  now_ = 2 * second;
+  const auto add = call_add(5);
+  const session_id id = book.sessions().front().id;
+  book.session_changed(0, id, session_state::suspended);
+  book.session_changed(0, id, session_state::connected);
+  const index_t at = commit_add(5, 1);
+  now_ = 4 * second;
+  answer_add(add, at, 0, 5);
+  EXPECT_EQ(history_violations(), std::vector<std::string>{"promptness"});
+  quiet.reorders_frames = true;
+  EXPECT_TRUE(history_violations().empty());
+}
+
 TEST_F(fault_free_history, clients_get_time_to_reconnect_after_a_minority_is_lost) {
   quiet.blow = 10 * second;
   now_ = 9 * second;

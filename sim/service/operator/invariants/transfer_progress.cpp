@@ -136,6 +136,7 @@ void transfer_progress::stepped(const core_step& step) {
     // The first cut may have been chosen before the transfer began.
     if (++one.cuts == 1 || kept->start.id.index <= one.snapshot || is_excused(sender, one))
       continue;
+    if (!context_.cluster.computer_of(one.to).runs(processes.second)) continue;
     context_.report(
         "work ends",
         absl::Substitute(
