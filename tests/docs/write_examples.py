@@ -59,7 +59,7 @@ def without_layout(code: str) -> str:
 
 def compiled_blocks() -> list[Block]:
     sources = [ROOT / "examples/bank_test.cpp", ROOT / "examples/embedded_replica.cpp", ROOT / "tests/sim/testing/documented_test.cpp",
-               *ROOT.glob("examples/primary_backup/*pp"), *ROOT.glob("examples/scheduler/*.cpp")]
+               ROOT / "tests/sim/guest/command_test.cpp", *ROOT.glob("examples/primary_backup/*pp"), *ROOT.glob("examples/scheduler/*.cpp")]
     simulated = without_layout("".join(path.read_text(encoding="utf-8") for path in sources))
     return [block for block in blocks() if without_layout(block.code) not in simulated and not block.is_program]
 

@@ -89,7 +89,7 @@ failure shrink(
   };
   runs.follow_places(sim::place_learning::nothing, false);
   const auto play_places = [&](const sim::scenario& what) -> std::optional<run_outcome> {
-    if (has_used(time * 3 / 4) || tries >= how.shrink_runs) return std::nullopt;
+    if (has_used(time / 2) || tries >= how.shrink_runs) return std::nullopt;
     count_try();
     if (where.jobs == 0) return runs.play(what);
     return try_in_child([&] { return runs.play(what); }, limit_of_tries(failed, where));

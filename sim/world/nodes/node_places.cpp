@@ -146,7 +146,8 @@ void node_places::on_start(bool is_ready) {
 }
 
 void node_places::on_crash(bool has_power) {
-  if (!has_crashed_ && !is_crash_told_) tell(has_power ? "was killed or stopped" : "lost power");
+  if (!has_crashed_ && !is_crash_told_)
+    tell(has_power ? "went down, without a power cut" : "lost power");
   has_crashed_ = true;
   last_crash_.reset();
   if (last_place_)

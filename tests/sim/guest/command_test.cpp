@@ -156,6 +156,19 @@ TEST(command, a_search_aims_a_crash_between_two_renames) {
   EXPECT_EQ(known.groups.front().runs, found.groups.front().runs);
 }
 
+// The code of docs/use/search.md.
+TEST(command, a_search_passes_a_correct_system) {
+  const auto my_system = [] {
+    const char* const script = "echo ready; while :; do sleep 2; echo works; done";
+    return experiment{}.without_cluster().nodes(
+        "db", 1, command(script, {.ready = "^ready", .folder = "/"}));
+  };
+  const testing::search_result r = testing::search(my_system, {.jobs = 2}, {.runs = 20});
+  ASSERT_TRUE(r.ok()) << r;
+  EXPECT_EQ(r.overall.runs, 20U);
+  EXPECT_GT(r.progress.back().hit_places, 0U);
+}
+
 TEST(command, a_mistake_is_reported) {
   const result r = check([] {
     return experiment{}.without_cluster().nodes("db", 1, command("true", {.calls = "map"}));
