@@ -20,7 +20,7 @@ std::string search_result::text() const {
   std::string text;
   for (const failure_group& each : groups)
     text += each.is_known ? "" : text_of_group(each) + "\n";
-  for (const failure_group& each : groups)
+  for (const failure_group& each : groups) {
     absl::StrAppendFormat(
         &text,
         "%s in %d of %d runs: %s\n",
@@ -28,6 +28,7 @@ std::string search_result::text() const {
         each.runs,
         overall.runs,
         each.title);
+  }
   text += overall.text();
   if (!progress.empty() && progress.back().known_places != 0) {
     absl::StrAppendFormat(

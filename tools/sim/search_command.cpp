@@ -55,19 +55,24 @@ void add_search_options(CLI::App& command, sim_flags& flags) {
             ->type_name("FILE"),
         command.add_option("--junit", flags.junit_file, "With --system: the same as JUnit XML")
             ->type_name("FILE")})
-    each->needs("--system")
-        ->excludes("--replay", "--trace", "--trace-calls", "--cores-at", "--twice");
+    each->needs("--system");
 }
 
 bool asks_for_search(const sim_flags& flags, const guest::system_file& file) {
-  const bool has_known_failures =
-      !file.known.empty() && !flags.seeds.empty() && flags.replay.empty() && !flags.twice;
+  const bool has_known_failures = !file.known.empty() && !flags.seeds.empty()
+                                  && flags.replay.empty() && !flags.twice && !flags.trace;
   return flags.search || !flags.budget.empty() || !flags.json_file.empty()
          || !flags.junit_file.empty() || has_known_failures;
 }
 
 int search_system(
     const sim_flags& flags, const guest::system_file& file, std::optional<seed_range> seeds) {
+  if (!flags.replay.empty() || flags.twice || flags.trace || flags.trace_calls
+      || !flags.cores_at.empty()) {
+    return refuse_sim(
+        "--replay, --twice, --trace, --trace-calls and --cores-at are for single runs. Use them "
+        "without --search, --budget, --json and --junit.");
+  }
   testing::search_options limits{
       .runs = seeds ? seeds->size() : 0,
       .aims = flags.search,

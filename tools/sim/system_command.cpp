@@ -184,9 +184,10 @@ int run_system(const sim_flags& flags, const CLI::App& command, std::optional<se
   const auto opens_core = [](const std::string& warning) {
     return warning.starts_with("gdb ");
   };
-  if (debug.cores_at && std::ranges::none_of(r.sums.warnings, opens_core))
+  if (debug.cores_at && std::ranges::none_of(r.sums.warnings, opens_core)) {
     std::cerr
         << "atomix sim: no core file was written, because no guest ran at or after --cores-at.\n";
+  }
   return tell_result(r, !seeds, watch.seconds());
 }
 

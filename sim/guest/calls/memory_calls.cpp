@@ -65,9 +65,10 @@ word remap_memory(thread& t, address begin, word size, word new_size, int flags)
   const address moved = t.real->call(SYS_mremap, {begin, size, new_size, flags, t.argument(4)});
   memory.remove(begin, begin + whole_pages(size));
   memory.remove(moved, moved + whole_pages(new_size));
-  for (const shared_mapping& was : old)
+  for (const shared_mapping& was : old) {
     memory.shared.add(
         {moved, moved + whole_pages(new_size), was.offset + begin - was.begin, was.object});
+  }
   return moved;
 }
 
@@ -90,7 +91,7 @@ word tell_residence(thread& t, address begin, word size, address to) {
 
 word open_memory_file(thread& t, path_argument name, unsigned flags) {
   constexpr std::size_t longest_name = 249;
-  require((flags & ~unsigned{MFD_CLOEXEC | MFD_ALLOW_SEALING}) == 0, EINVAL);
+  require((flags & ~(MFD_CLOEXEC | MFD_ALLOW_SEALING)) == 0, EINVAL);
   require(name.size() <= longest_name, EINVAL);
   return add_descriptor(
       *t.owner,

@@ -186,11 +186,11 @@ std::string open_folder::read_entries(word size) {
   require(may_read(), EBADF);
   if (position_ == 0 || names_.empty()) {
     names_ = tree_.list(*path_);
-    if (const std::uint64_t order = tree_.volume_of(*path_).order_of_names()) {
-      std::ranges::stable_sort(names_, {}, [order](const std::string& name) {
-        return prng{number_of_path(name) ^ order}.next();
-      });
-    }
+    const std::uint64_t order = tree_.volume_of(*path_).order_of_names();
+    const auto rank = [order](const std::string& name) {
+      return prng{number_of_path(name) ^ order}.next();
+    };
+    if (order != 0) std::ranges::stable_sort(names_, {}, rank);
     names_.insert(names_.begin(), {".", ".."});
   }
   std::string records;

@@ -126,6 +126,7 @@ failure without_idle_faults(failure failed) {
   std::vector<sim::fired_fault> by_position = fired;
   std::ranges::sort(by_position, {}, &sim::fired_fault::position);
   std::vector<sim::placed_fault> kept;
+  kept.reserve(by_position.size());
   for (const sim::fired_fault& each : by_position)
     kept.push_back(failed.what.placed.at(each.position));
   for (sim::fired_fault& each : fired) {

@@ -30,9 +30,10 @@ constexpr const char* determinism = "determinism";
 absl::Status failure_groups::prepare() {
   for (const std::string& text : limits_.known) {
     const auto made = guest::pattern::of(text);
-    if (!made.ok())
+    if (!made.ok()) {
       return absl::InvalidArgumentError(
           absl::StrCat("known: '", visible(text), "': ", made.status().message()));
+    }
     known_.push_back(*made);
   }
   return absl::OkStatus();
@@ -66,7 +67,7 @@ failure_groups::group_key failure_groups::key_of(const run_outcome& played) {
   const auto title_at = [&claim](const std::string& place) {
     return place.empty() ? claim : absl::StrCat(claim, ": ", place);
   };
-  const group_key key{title_at(played.places.place_of_failure), false};
+  group_key key{title_at(played.places.place_of_failure), false};
   if (const auto pattern = match_known(key.title, title_at(played.places.line_of_failure)))
     return {*pattern, true};
   if (find(key) != nullptr || count_of_unknown() < groups_max) return key;

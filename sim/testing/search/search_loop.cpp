@@ -143,14 +143,15 @@ class search_loop {
     }
     sums_.add(played.sums);
     if (!played.doubt.empty()) last_doubt_ = played.doubt;
-    for (const std::string& file : played.places.files_without_places)
+    for (const std::string& file : played.places.files_without_places) {
       sums_.warnings.insert(
           "no thread is held in " + visible(file) + ", because it has no table of its functions");
+    }
     if (!played.ok() && groups_.add({what, played}, progress())) require(write_results_so_far());
     lessons_.emplace_back(std::move(what), std::move(played.places));
     show_progress();
     const bool is_budget_used = limits_.budget.count() > 0 && watch_.elapsed() >= limits_.budget;
-    return !is_budget_used && !(limits_.stops_at_first && groups_.count_of_unknown() != 0);
+    return !is_budget_used && (!limits_.stops_at_first || groups_.count_of_unknown() == 0);
   }
 
   [[nodiscard]] static bool is_wrong_setup(const run_outcome& played, std::uint64_t run) {
@@ -174,9 +175,10 @@ class search_loop {
     std::string line = absl::StrCat("atomix: ", shown_at_.count() / 1'000);
     if (limits_.budget.count() > 0) absl::StrAppend(&line, " of ", limits_.budget.count() / 1'000);
     absl::StrAppend(&line, " s, ", sums_.runs, " runs, ");
-    if (limits_.aims)
+    if (limits_.aims) {
       absl::StrAppendFormat(
           &line, "%d places known, %d hit, ", atlas_.known_count(), atlas_.hit_count());
+    }
     print_at_once(
         absl::StrFormat("%sfailed runs: %d, groups: %d\n", line, sums_.found, groups_.size()));
   }

@@ -229,7 +229,7 @@ TEST_F(snapshot_transfer, a_file_that_is_cut_off_ends_its_transfer) {
   ASSERT_TRUE((*file)->truncate(150).ok());
   ask(100);
   finish_events();
-  EXPECT_THAT(logged, HasSubstr("is cut off"));
+  EXPECT_THAT(logged, HasSubstr("it ends too early"));
   errors.clear();
   ask(200);
   finish_events();

@@ -29,7 +29,6 @@ add_test(NAME guest.server_campaigns COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_
 set_tests_properties(guest.server_campaigns PROPERTIES LABELS "e2e;scripts" TIMEOUT 3600 ENVIRONMENT "${servers};GUEST_FULL=1")
 
 atomix_test(guest_test SOURCES command_test.cpp support_test.cpp DEPENDS atomix_testing atomix_guest GTest::gmock LABELS sim)
-target_compile_definitions(guest_test PRIVATE ATOMIX_KERNEL_PAGE="${PROJECT_SOURCE_DIR}/docs/use/guest_kernel.md")
 
 # A benchmark: see docs/use/guests.md.
 add_executable(guest_stop_cost stop_cost.cpp)

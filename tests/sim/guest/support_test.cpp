@@ -10,6 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "tests/project_paths.hpp"
+
 namespace atomix::guest {
 namespace {
 
@@ -31,7 +33,7 @@ std::vector<std::string> calls_at(support level) {
 
 /// Returns the words in code format in the last cell of the rows that begin with `level`.
 std::vector<std::string> calls_in_manual(const std::string& level) {
-  std::ifstream page{ATOMIX_KERNEL_PAGE};
+  std::ifstream page{source_directory() / "docs/use/guest_kernel.md"};
   std::vector<std::string> names;
   for (std::string line; std::getline(page, line);) {
     if (!line.starts_with("| " + level + " |")) continue;

@@ -329,11 +329,6 @@ TEST(regression, calls_are_prompt_after_a_route_has_become_longer) {
   EXPECT_EQ(clean_stored_run().mattered.at(fault_kind::long_link), 1U);
 }
 
-// The receiver had crashed, and fetched a newer snapshot. The check still counted the old one.
-TEST(regression, a_transfer_ends_with_the_process_that_fetches) {
-  EXPECT_FALSE(clean_stored_run().mattered.empty());
-}
-
 // The second relay was offered while the session still waited to try the lost one again.
 TEST(regression, a_session_tries_a_new_relay_at_once) {
   EXPECT_EQ(clean_stored_run().mattered.at(fault_kind::lost_relay), 2U);

@@ -32,7 +32,7 @@ constexpr std::uint64_t uncovered_slack_bytes = 4U << 10U;
 constexpr const char* download_name = "fetched.snapshot.new";
 // A member abandons a stalled download half a minute after it last wanted that snapshot. A leader
 // wants it at up to nine reminders, which keep-alives cause even in an idle cluster.
-constexpr sim_duration time_for_download = 10 * 33 * second;
+constexpr sim_duration time_for_download = 10 * (33 * second);
 
 std::uint64_t errors_of(const disk& media) {
   const disk_counts& counts = media.counts();

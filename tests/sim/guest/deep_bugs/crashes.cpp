@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <cstdio>
+#include <cstdlib>
 #include <functional>
 
 #include "tests/sim/guest/deep_bugs/link.hpp"
@@ -18,6 +19,7 @@ enum request_kind : std::uint8_t { get_counter, add_to_counter };
 
 void sync_path(const char* path) {
   const int file = ::open(path, O_RDONLY);
+  if (file < 0) return;
   ::fsync(file);
   ::close(file);
 }
@@ -26,6 +28,7 @@ void sync_path(const char* path) {
 std::int64_t load(const char* path) {
   std::int64_t number = 0;
   const int file = ::open(path, O_RDONLY);
+  if (file < 0) return 0;
   ::read(file, &number, sizeof number);
   ::close(file);
   return number;
@@ -33,6 +36,7 @@ std::int64_t load(const char* path) {
 
 void store(const char* path, std::int64_t number) {
   const int file = ::open(path, O_WRONLY | O_CREAT, 0600);
+  if (file < 0) std::abort();
   ::write(file, &number, sizeof number);
   ::fsync(file);
   ::close(file);

@@ -25,7 +25,7 @@ class link {
   explicit link(const char* other_node)
       : socket_(::socket(AF_INET, SOCK_DGRAM, 0)), other_(find(other_node)) {
     const addrinfo* const own = find(nullptr);
-    if (::bind(socket_, own->ai_addr, own->ai_addrlen) != 0) std::abort();
+    if (socket_ < 0 || ::bind(socket_, own->ai_addr, own->ai_addrlen) != 0) std::abort();
   }
 
   void send(const message& sent) const {

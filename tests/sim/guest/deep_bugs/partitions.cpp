@@ -35,6 +35,29 @@ bool hand_token_over(const link& other, std::int64_t generation) {
   return false;
 }
 
+// Returns false if it gives up.
+bool keep_handing_over(const link& other, std::int64_t generation, bool gives_up) {
+  for (int attempts = 0; !gives_up || attempts < 5; ++attempts)
+    if (hand_token_over(other, generation)) return true;
+  return false;
+}
+
+// Returns the versions of the chunks that it has received.
+std::set<std::int64_t> fetch_snapshot(const link& other, std::int64_t& request, bool has_bug) {
+  constexpr std::int64_t chunks = 3;
+  std::set<std::int64_t> versions;
+  for (std::int64_t chunk = 0; chunk < chunks; ++chunk) {
+    const std::int64_t version = ask_until_answered(other, {fetch, ++request}).value;
+    if (!has_bug && !versions.contains(version)) {
+      versions.clear();
+      chunk = 0;
+    }
+    versions.insert(version);
+    if (chunk == 0) say("receives the snapshot " + std::to_string(version));
+  }
+  return versions;
+}
+
 }  // namespace
 
 // Two nodes pass a token. The bug takes it back after five attempts, although it may have arrived.
@@ -45,10 +68,7 @@ void take_token_back(bool has_bug) {
     const std::int64_t newest = *held.rbegin();
     if (holds) {
       idle(4'000);
-      int attempts = 0;
-      while (!hand_token_over(other, newest + 1) && !(has_bug && ++attempts == 5)) {
-      }
-      holds = attempts == 5;
+      holds = !keep_handing_over(other, newest + 1, has_bug);
       if (holds) held.insert(newest + 1);
     } else if (const auto got = other.receive(-1); got && got->kind == hand_over) {
       expect(!held.contains(got->number - 1), "both nodes have held the token");
@@ -88,26 +108,14 @@ void abort_after_vote(bool has_bug) {
 // The sender replaces its snapshot when nobody reads it. The bug resumes a transfer without a look
 // at the version.
 void mix_snapshots(bool has_bug) {
-  constexpr std::int64_t chunks = 3;
   const link other = link_to_other();
   for (std::int64_t version = 1; is_first_node();) {
     const auto got = other.receive(5 * patience_ms);
     if (got) other.send({fetch, got->number, version});
     version += got ? 0 : 1;
   }
-  for (std::int64_t request = 0;; idle(4'000)) {
-    std::set<std::int64_t> versions;
-    for (std::int64_t chunk = 0; chunk < chunks; ++chunk) {
-      const std::int64_t version = ask_until_answered(other, {fetch, ++request}).value;
-      if (!has_bug && !versions.contains(version)) {
-        versions.clear();
-        chunk = 0;
-      }
-      versions.insert(version);
-      if (chunk == 0) say("receives the snapshot " + std::to_string(version));
-    }
-    expect(versions.size() == 1, "a snapshot has chunks of two versions");
-  }
+  for (std::int64_t request = 0;; idle(4'000))
+    expect(fetch_snapshot(other, request, has_bug).size() == 1, "a snapshot mixes two versions");
 }
 
 }  // namespace deep_bugs

@@ -5,6 +5,7 @@
 #include <sys/socket.h>
 
 #include <array>
+#include <cstdlib>
 
 #include "tests/sim/guest/programs/show.hpp"
 
@@ -13,6 +14,7 @@ namespace {
 
 int socket_that(int reuses_address) {
   const int made = socket(AF_INET, SOCK_STREAM, 0);
+  if (made < 0) std::abort();
   setsockopt(made, SOL_SOCKET, SO_REUSEADDR, &reuses_address, sizeof reuses_address);
   return made;
 }
