@@ -76,8 +76,6 @@ add_replay_that_counts(a_relayed_client_keeps_its_place "[1-9][0-9]*  entry-keep
 add_replay_that_counts(a_gap_behind_a_relay_is_a_gap "client-relayed:.* [1-9][0-9]*  event-order")
 # A login waited until the leader confirmed the member's old passwords, and the check expected a refusal.
 add_replay_that_counts(a_login_may_wait_for_confirmed_passwords "[1-9][0-9]*  old-passwords")
-# A session expired when its link became long, and a query waited for the next one and then for a change.
-add_replay(a_call_may_wait_for_a_session_on_a_long_link)
 # A member had crashed while it fetched a snapshot, and the check still counted that transfer.
 add_replay(a_transfer_ends_with_the_process_that_fetches)
 # A stalled client sent a query before it read of a new term, and the answer overtook an event.

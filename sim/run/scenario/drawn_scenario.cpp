@@ -207,6 +207,9 @@ void fit_to_faults(prng chance, bool own_programs, scenario& drawn) {
   // This constant shapes the state, and a recovery replays the log on a thread that lacks it.
   if (has(recovered_disk))
     drawn.cluster.constants.at(static_cast<std::size_t>(constant::removal_spans_max)) = 0;
+  // A window that is smaller than a request would cost several round trips on a long link.
+  if (drawn.faults.faults.size() == 1 && is_distance(drawn.faults.faults.front().kind))
+    drawn.cluster.constants.at(static_cast<std::size_t>(constant::paced_window_bytes)) = 0;
   if (!has(changed_state)) return;
   drawn.cluster.quiet_rounds = 1;
   drawn.cluster.compare_ms = std::min<std::uint64_t>(drawn.cluster.compare_ms, 300);

@@ -57,13 +57,6 @@ bool may_have_overtaken_attachment(
   });
 }
 
-// Returns 0 if the session never opened.
-sim_time opened_at(const recorded_session& session) {
-  const auto first = std::ranges::find(
-      session.states, session_state::connected, &std::pair<sim_time, session_state>::second);
-  return first == session.states.end() ? 0 : first->first;
-}
-
 history_violation violation_by_replicas(const char* check, const std::string& sentence) {
   return {check, sentence, "replicas", {}};
 }
@@ -165,14 +158,6 @@ void fault_free_checks::check_calls() {
         && may_have_overtaken_attachment(call, book_.sessions()[call.session], until)
         && !quiet_.is_too_long(call.called, until, limit + time_to_ask_again)) {
       count_exempt(conditional::fault_free_window);
-      continue;
-    }
-    // Over a long link, a new session takes some round trips. It and the call each get the limit.
-    const sim_time opened = opened_at(book_.sessions()[call.session]);
-    if (quiet_.added_delay != 0 && opened > call.called
-        && !quiet_.is_too_long(call.called, opened, limit)
-        && !quiet_.is_too_long(opened, until, limit)) {
-      count_exempt(conditional::distance_window);
       continue;
     }
     found_.push_back(violation_by_call(
