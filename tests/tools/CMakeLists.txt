@@ -78,6 +78,8 @@ add_replay_that_counts(a_gap_behind_a_relay_is_a_gap "client-relayed:.* [1-9][0-
 add_replay_that_counts(a_login_may_wait_for_confirmed_passwords "[1-9][0-9]*  old-passwords")
 # A member had crashed while it fetched a snapshot, and the check still counted that transfer.
 add_replay(a_transfer_ends_with_the_process_that_fetches)
+# A follower had applied a change of the rules, while the stalled leader still refused by the old ones.
+add_replay(a_stalled_leader_may_refuse_by_its_old_rules)
 # A stalled client sent a query before it read of a new term, and the answer overtook an event.
 add_replay(a_query_waits_until_its_session_has_attached)
 # A member was paused as it won, so its gateway said that it did not lead.

@@ -117,8 +117,16 @@ class trail_check {
         absl::IsPermissionDenied(e.status) && absl::StrContains(e.status.message(), "' may no");
     if (lacks_rule && !e.judged_from.is_none()
         && log_.rules().are_unchanged(e.judged_from, e.judged_until)
-        && is_allowed(e, principal, e.judged_from))
-      return words_for(e) + " has a rule, and failed with " + e.status.ToString();
+        && is_allowed(e, principal, e.judged_from)) {
+      return absl::StrCat(
+          words_for(e),
+          " has a rule, and failed with ",
+          e.status.ToString(),
+          ", between the indexes ",
+          e.judged_from.value(),
+          " and ",
+          e.judged_until.value());
+    }
     return {};
   }
 

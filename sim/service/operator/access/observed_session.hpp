@@ -78,8 +78,16 @@ class observed_session final : public resources::forwarding_invoker {
   }
 
  private:
+  // The leader judges commands by the rules that it has applied. A member that answers a query may
+  // be ahead of it.
+  struct seen_indexes {
+    index_t by_commands;
+    index_t by_all;
+  };
+
   [[nodiscard]] completion noting(observation call, bool is_current, completion done) const {
-    if (is_current) call.judged_from = *seen_;
+    const bool is_command = call.what == observation::kind::command;
+    if (is_current) call.judged_from = is_command ? seen_->by_commands : seen_->by_all;
     return [trail = trail_,
             seen = seen_,
             &log = context_.cluster.properties().log(),
@@ -93,7 +101,9 @@ class observed_session final : public resources::forwarding_invoker {
       if (reply.ok()) {
         noted.index = reply->index;
         noted.result = reply->result;
-        *seen = std::max(*seen, reply->index);
+        seen->by_all = std::max(seen->by_all, reply->index);
+        if (call.what == observation::kind::command)
+          seen->by_commands = std::max(seen->by_commands, reply->index);
       }
       done(std::move(reply));
     };
@@ -102,7 +112,7 @@ class observed_session final : public resources::forwarding_invoker {
   operator_context& context_;
   std::shared_ptr<actors::session> session_;
   std::shared_ptr<invoker> calls_;
-  std::shared_ptr<index_t> seen_ = std::make_shared<index_t>();
+  std::shared_ptr<seen_indexes> seen_ = std::make_shared<seen_indexes>();
   std::shared_ptr<observations> trail_ = std::make_shared<observations>();
 };
 
