@@ -84,14 +84,14 @@ class Folders(SystemTest):
     def checkout(self, path, command):
         folder = self.folder / path / "tests"
         folder.mkdir(parents=True)
-        (folder / "../shared.txt").write_text("shared\n")
+        (folder / "../beside.txt").write_text("beside\n")
         (folder / "system.toml").write_text(f'{CALM}[role.db]\ncommand = {json.dumps(command)}\nnever = "^failed"\n')
         return folder / "system.toml"
 
     def test_a_run_is_the_same_in_each_checkout(self):
-        command = "pwd; realpath ../shared.txt; stat -c '%i %Y' ../shared.txt; cd .. && cat shared.txt; sleep 1000"
+        command = "pwd; realpath ../beside.txt; stat -c '%i %Y' ../beside.txt; cd .. && cat beside.txt; sleep 1000"
         one, other = (self.play("--trace", system=self.checkout(path, command)) for path in ("a", "some/longer/path"))
-        self.assertRegex(one, r"log +shared\n")
+        self.assertRegex(one, r"log +beside\n")
         self.assertEqual(*(re.search("trace hash: .*", said)[0] for said in (one, other)))
 
     def test_a_file_has_one_identity_by_all_its_paths(self):
