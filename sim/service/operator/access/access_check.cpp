@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/service/operator/access/access_check.hpp"
 
+#include "sim/service/counts/conditional_checks.hpp"
 #include "sim/service/history/reference_key_rules.hpp"
 #include "sim/service/operator/access/tenant.hpp"
 #include "sim/service/resources/operation_words.hpp"
@@ -115,19 +116,20 @@ class trail_check {
       return words_for(e) + " took effect, and failed with " + e.status.ToString();
     const bool lacks_rule =
         absl::IsPermissionDenied(e.status) && absl::StrContains(e.status.message(), "' may no");
-    if (lacks_rule && !e.judged_from.is_none()
-        && log_.rules().are_unchanged(e.judged_from, e.judged_until)
-        && is_allowed(e, principal, e.judged_from)) {
-      return absl::StrCat(
-          words_for(e),
-          " has a rule, and failed with ",
-          e.status.ToString(),
-          ", between the indexes ",
-          e.judged_from.value(),
-          " and ",
-          e.judged_until.value());
-    }
-    return {};
+    if (!lacks_rule) return {};
+    // Without a known interval of constant rules, the refusal may rest on any of them.
+    const bool is_exempt =
+        e.judged_from.is_none() || !log_.rules().are_unchanged(e.judged_from, e.judged_until);
+    count_case(conditional::refusal, is_exempt);
+    if (is_exempt || !is_allowed(e, principal, e.judged_from)) return {};
+    return absl::StrCat(
+        words_for(e),
+        " has a rule, and failed with ",
+        e.status.ToString(),
+        ", between the indexes ",
+        e.judged_from.value(),
+        " and ",
+        e.judged_until.value());
   }
 
   const reference_replay& log_;

@@ -134,9 +134,11 @@ void transfer_progress::stepped(const core_step& step) {
   for (auto& [processes, one] : transfers_) {
     if (processes.first != sender || !one.has_begun || one.is_requested) continue;
     // The first cut may have been chosen before the transfer began.
-    if (++one.cuts == 1 || kept->start.id.index <= one.snapshot || is_excused(sender, one))
+    if (++one.cuts == 1 || kept->start.id.index <= one.snapshot) continue;
+    if (is_excused(sender, one) || !context_.cluster.computer_of(one.to).runs(processes.second)) {
+      count_exempt(conditional::snapshot_transfer);
       continue;
-    if (!context_.cluster.computer_of(one.to).runs(processes.second)) continue;
+    }
     context_.report(
         "work ends",
         absl::Substitute(
