@@ -270,7 +270,9 @@ absl::StatusOr<std::unique_ptr<log>> log::open(
   parts.scanned.recovered.state = found.recovered.state;
   auto made = std::make_unique<segmented_log>(files, options, std::move(parts));
   if (made->is_outdated()) {
-    if (auto s = made->begin_behind(found.recovered.start.id.index); !s.ok()) return s;
+    save_batch restart;
+    restart.begins_behind = found.recovered.start.id.index;
+    if (auto s = made->append({&restart, 1}); !s.ok()) return s;
   }
   return made;
 }

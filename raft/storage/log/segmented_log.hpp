@@ -47,8 +47,6 @@ class segmented_log final : public log {
 
   /// Whether a snapshot covers more than the recovered log.
   [[nodiscard]] bool is_outdated() const { return is_outdated_; }
-  /// Drops all entries; the next append follows `index`. Only for the appending thread.
-  [[nodiscard]] absl::Status begin_behind(index_t index);
 
  private:
   /// What a reader needs to know, taken at one moment.
@@ -63,6 +61,8 @@ class segmented_log final : public log {
   absl::Status switch_segment(std::uint64_t size, std::uint64_t ahead);
   absl::Status begin_format_2(absl::Span<const save_batch> batches);
   absl::Status begin_format_3();
+  /// Drops all entries; the next append follows `index`.
+  [[nodiscard]] absl::Status begin_behind(index_t index);
   absl::Status restart_behind(index_t index);
   absl::Status append_records(absl::Span<const save_batch> batches);
   absl::Status append_anew(absl::Span<const save_batch> batches, std::size_t beginning);
