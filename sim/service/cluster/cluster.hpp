@@ -110,7 +110,8 @@ class cluster {
   /// Whether the replica's disk says durably how it returns to a cluster of three voters or more.
   [[nodiscard]] bool can_rejoin(std::size_t replica) const;
   /// See `sim::rot_file`.
-  [[nodiscard]] std::string rot_file(std::size_t replica, rot_place where, prng& chance);
+  [[nodiscard]] std::string rot_file(
+      std::size_t replica, rot_place where, prng& chance, index_t after);
   /// See `sim::lose_file`. The disk is exempt from the check of durability until `note_intact`.
   [[nodiscard]] std::optional<file_loss> lose_file(std::size_t replica, prng& chance);
   void note_intact(std::size_t replica);

@@ -21,9 +21,9 @@ bool cluster::can_rejoin(std::size_t replica) const {
   return known && known->voters >= actors::voters_to_rejoin && !m.media->was_overwritten();
 }
 
-std::string cluster::rot_file(std::size_t replica, rot_place where, prng& chance) {
+std::string cluster::rot_file(std::size_t replica, rot_place where, prng& chance, index_t after) {
   replica_state& m = *replicas_[replica];
-  std::string words = sim::rot_file(*m.media, where, chance);
+  std::string words = sim::rot_file(*m.media, where, chance, after);
   m.had_rot = m.had_rot || !words.empty();
   return words;
 }

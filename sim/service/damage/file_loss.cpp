@@ -39,12 +39,14 @@ std::optional<file_loss> lose_file(disk& media, bool is_log_closed, prng& rng) {
   if (used == 0 || (has_last_records && !is_log_closed) || rng.chance(1, 2)) {
     media.remove(path).IgnoreError();
     media.sync_directory(data_directory).IgnoreError();
+    media.complete_syncs();  // or a crash could bring the file back
     return file_loss{path, "loses the file " + path};
   }
   const std::uint64_t size = rng.below(used);
   if (const auto file = media.open(path, raft::open_mode::existing); file.ok()) {
     (*file)->truncate(size).IgnoreError();
     (*file)->sync().IgnoreError();
+    media.complete_syncs();
   }
   return file_loss{path, absl::StrCat("has ", path, " truncated to ", size, " bytes")};
 }

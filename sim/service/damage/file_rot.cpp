@@ -42,10 +42,13 @@ std::optional<byte_span> place_in_file(const disk& media, rot_place where, prng&
   return byte_span{name, 0, used == 0 || chance.chance(1, 8) ? bytes.size() : used};
 }
 
-std::optional<byte_span> place_in_log(const disk& media, rot_place where, prng& chance) {
-  const auto log = scan_cache(media, disk::with_rot::no);
-  if (!log || log->recovered.entries.empty()) return std::nullopt;
-  const auto& entries = log->recovered.entries;
+std::optional<byte_span> place_in_log(
+    const disk& media, rot_place where, prng& chance, index_t after) {
+  auto log = scan_cache(media, disk::with_rot::no);
+  if (!log) return std::nullopt;
+  auto& entries = log->recovered.entries;
+  std::erase_if(entries, [after](const raft::entry& e) { return e.id.index <= after; });
+  if (entries.empty()) return std::nullopt;
   const bool is_last = where == rot_place::last_record;
   const raft::entry& e = is_last ? entries.back() : entries[chance.below(entries.size())];
   const raft::entry_location at = log->index.at(e.id.index);
@@ -78,10 +81,10 @@ std::string damage_in_cache(const disk& media) {
   return found->snapshots.damaged.empty() ? "" : found->snapshots.damaged.front();
 }
 
-std::string rot_file(disk& media, rot_place where, prng& chance) {
+std::string rot_file(disk& media, rot_place where, prng& chance, index_t after) {
   const bool is_in_log = where == rot_place::recovered_entry || where == rot_place::last_record;
   const auto span =
-      is_in_log ? place_in_log(media, where, chance) : place_in_file(media, where, chance);
+      is_in_log ? place_in_log(media, where, chance, after) : place_in_file(media, where, chance);
   if (!span || span->begin == span->end) return {};
   const std::uint64_t at = chance.between(span->begin, span->end - 1);
   const std::string path = data_path(span->name);

@@ -41,12 +41,14 @@ void damaged_files::begin(const fault& f) {
 
 void damaged_files::damage_in_partition(std::size_t apart, const fault& f, prng chance) {
   cluster& c = context_.cluster;
-  const fault cut = f.with_duration(f.duration / 2);
+  const bool others_restart = chance.chance(1, 2);
+  const sim_time now = context_.world.now();
+  const sim_time end = others_restart ? f.start + f.duration : now + f.duration / 2;
+  const fault cut = f.with_duration(others_restart ? (end - now) * 3 / 4 : end - now);
   context_.faults.partition(cut, pairs_around(c.host_of_replica(apart), context_.faults.hosts()));
   c.reserve_damage(true);
-  context_.world.after(cut.duration, process_id{}, [&c] { c.reserve_damage(false); });
-  if (chance.chance(1, 2))
-    return damage_after_each_repair(apart, f, context_.world.now() + cut.duration, chance);
+  context_.world.after(end - now, process_id{}, [&c] { c.reserve_damage(false); });
+  if (!others_restart) return damage_after_each_repair(apart, f, end, chance);
   context_.faults.schedule(cut.duration / 4, [this, &c, apart] {
     for (std::size_t i = 0; i < c.replicas(); ++i) {
       if (i == apart || !c.is_running(i)) continue;
@@ -54,15 +56,26 @@ void damaged_files::damage_in_partition(std::size_t apart, const fault& f, prng 
       context_.faults.restart(i, 0);
     }
   });
-  context_.faults.schedule(cut.duration - millisecond, [=, this, &c] {
-    const std::optional<std::size_t> leader = c.leader();
-    if (!leader || *leader == apart) return;
-    // The replica lacks only a few of the entries, so many are damaged.
-    prng places = chance;
-    const bool is_loss = f.kind == fault_kind::lost_file;
-    for (std::uint64_t left = is_loss ? 1 : places.between(1, 24); left > 0; --left)
-      rot(*leader, f, rot_place::recovered_entry, places.fork());
-  });
+  const absence missed{apart, index_t{c.properties().log().size()}, end};
+  context_.faults.schedule(cut.duration, [=, this] { damage_on_return(missed, f, chance); });
+}
+
+// The scrubber is quick here, so the damage comes between the leader's first word and its entries.
+void damaged_files::damage_on_return(const absence& missed, const fault& f, prng chance) {
+  const cluster& c = context_.cluster;
+  if (context_.world.now() >= missed.until) return;
+  const std::optional<std::size_t> leader = c.leader();
+  const auto known_leader = [&c](std::size_t replica) {
+    return c.actors_of(replica) == nullptr ? node_id{} : c.actors_of(replica)->view().raft.leader;
+  };
+  if (!leader || known_leader(missed.replica) != known_leader(*leader)) {
+    return context_.faults.schedule(
+        200 * microsecond, [=, this] { damage_on_return(missed, f, chance); });
+  }
+  if (*leader == missed.replica) return;
+  const bool is_loss = f.kind == fault_kind::lost_file;
+  for (std::uint64_t left = is_loss ? 1 : chance.between(1, 24); left > 0; --left)
+    rot(*leader, f, rot_place::recovered_entry, chance.fork(), missed.after);
 }
 
 void damaged_files::damage_after_each_repair(
@@ -93,10 +106,11 @@ void damaged_files::lose_file(std::size_t replica, const fault& f, prng chance) 
   });
 }
 
-void damaged_files::rot(std::size_t replica, const fault& f, rot_place where, prng chance) {
+void damaged_files::rot(
+    std::size_t replica, const fault& f, rot_place where, prng chance, index_t after) {
   if (f.kind == fault_kind::lost_file) return lose_file(replica, f, chance);
   cluster& c = context_.cluster;
-  const std::string words = c.rot_file(replica, where, chance);
+  const std::string words = c.rot_file(replica, where, chance, after);
   if (words.empty()) return;
   context_.announce(
       f, {{c.host_of_replica(replica)}, "has " + words}, [is_harmful = c.is_mending(replica)] {

@@ -23,15 +23,22 @@ class damaged_files {
   void damage_all();
 
  private:
+  struct absence {
+    std::size_t replica = 0;
+    index_t after;       // it misses the entries that follow this one
+    sim_time until = 0;  // the end of the fault
+  };
+
   [[nodiscard]] bool can_all_rejoin() const;
   void await_each_replica();
   void damage(std::size_t replica, const fault& f, prng chance);
   /// Cuts one replica off. Either its own files are damaged again and again, or the others restart,
   /// and their leader is damaged just before the replica needs its log.
   void damage_in_partition(std::size_t apart, const fault& f, prng chance);
+  void damage_on_return(const absence& missed, const fault& f, prng chance);
   void damage_after_each_repair(std::size_t replica, const fault& f, sim_time end, prng chance);
   /// Loses a file instead, if that is the kind of `f`.
-  void rot(std::size_t replica, const fault& f, rot_place where, prng chance);
+  void rot(std::size_t replica, const fault& f, rot_place where, prng chance, index_t after = {});
   void lose_file(std::size_t replica, const fault& f, prng chance);
 
   operator_context& context_;
