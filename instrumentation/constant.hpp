@@ -41,7 +41,8 @@ namespace atomix {
   X(copied_entries_at_once, 1, 3) \
   X(counted_ranges_max, 1, 2) \
   X(removal_spans_max, 1, 3) \
-  X(paced_idle_ms, 1, 4)
+  X(paced_idle_ms, 1, 4) \
+  X(snapshot_portion_bytes, 256, 4'096)
 // clang-format on
 
 #define ATOMIX_CONSTANT_NAME(name, least, most) name,

@@ -172,7 +172,8 @@
   X(write_fenced_off, "a fenced command is refused because its grant has ended") \
   X(keys_imported, "a store imports a part of another one") \
   X(command_withdrawn, "a withdrawn command is replaced by a no-op") \
-  X(shard_comes_back, "a shard comes back to a member while its function still ends")
+  X(shard_comes_back, "a shard comes back to a member while its function still ends") \
+  X(snapshot_in_portions, "a snapshot is written before all of it is encoded")
 // clang-format on
 
 namespace atomix {

@@ -358,6 +358,10 @@ applier_actor::behavior_type applier(
         self->state.capture.allow_slice();
         proceed(self);
       },
+      [=](const portion_taken& in) {
+        self->state.capture.on_portion_taken(in.wants_rest, self->state.log);
+        proceed(self);
+      },
       [=](part_encoded& in) { on_encoded(self, in); },
       [=](state_installed& in) {
         self->state.phase.install(std::move(in.state));

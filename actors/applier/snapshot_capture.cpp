@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/applier/snapshot_capture.hpp"
 
+#include "instrumentation/constant.hpp"
 #include "instrumentation/planted.hpp"
 #include "instrumentation/probe.hpp"
 #include "raft/base/check.hpp"
@@ -8,6 +9,11 @@
 #include <algorithm>
 
 namespace atomix::actors {
+namespace {
+
+constexpr std::size_t portion_bytes_usual = 1U << 20U;
+
+}  // namespace
 
 void snapshot_capture::request(index_t at_least) {
   if (!active_) wanted_ = at_least;
@@ -21,6 +27,14 @@ void snapshot_capture::allow_slice() {
   if (active_) active_->is_slice_due = true;
 }
 
+void snapshot_capture::on_portion_taken(bool wants_rest, const log_applier& state) {
+  ATOMIX_CHECK(awaits_taker_, "each portion is taken once");
+  awaits_taker_ = false;
+  if (!wants_rest) active_.reset();
+  // The time at the disk must not make the next slice longer.
+  if (active_) active_->sliced_at = state.bytes_applied();
+}
+
 void snapshot_capture::add(part_encoded part) {
   if (part.label.empty()) return;
   add_state(std::move(part.label), resources::sliced_state{std::move(part.state)});
@@ -28,8 +42,11 @@ void snapshot_capture::add(part_encoded part) {
 
 capture_step snapshot_capture::between_runs(const log_applier& state) {
   capture_step step;
-  if (wanted_ && *wanted_ <= state.applied() && state.snapshots_are_on()) begin(state, step);
+  if (awaits_taker_) return step;
+  if (!refusal_ && wanted_ && *wanted_ <= state.applied() && state.snapshots_are_on())
+    begin(state, step);
   if (active_ && active_->is_slice_due && !step.encode) slice(state, step);
+  if (refusal_) step.result = std::exchange(refusal_, nullptr);
   return step;
 }
 
@@ -58,8 +75,8 @@ void snapshot_capture::begin(const log_applier& state, capture_step& step) {
   const auto& slots = state.table().slots();
   wanted_.reset();
   active_ = std::make_unique<progress>();
-  active_->result.start = state.reached();
-  active_->result.bytes_applied = state.bytes_applied();
+  active_->portion.start = state.reached();
+  active_->portion.bytes_applied = state.bytes_applied();
   active_->last = slots.empty() ? 0 : slots.rbegin()->first;
   active_->states_missing = 1 + slots.size();
   active_->sliced_at = state.bytes_applied();
@@ -90,22 +107,42 @@ void snapshot_capture::slice(const log_applier& state, capture_step& step) {
   const std::size_t grown = state.bytes_applied() - active_->sliced_at;
   active_->sliced_at = state.bytes_applied();
   const std::size_t budget = std::min(slice_bytes_ + 2 * grown, 4 * inline_bytes_max());
-  std::size_t spent = 0;
   const auto& slots = state.table().slots();
   const auto end = slots.upper_bound(active_->last);
-  for (auto i = slots.upper_bound(active_->visited); i != end && spent < budget; ++i) {
-    active_->visited = i->first;
-    if (active_->saved_early.erase(i->first) == 0) spent += save(i->first, i->second, step);
+  auto next = slots.upper_bound(active_->visited);
+  for (std::size_t spent = 0; !step.encode;) {
+    if (active_->queued.empty() && next == end) return hand_over(true, step);
+    if (active_->portion_bytes >= drawn(constant::snapshot_portion_bytes, portion_bytes_usual))
+      return hand_over(false, step);
+    if (spent >= budget) break;
+    if (!active_->queued.empty()) {
+      spent += encode_queued(budget - spent);
+      continue;
+    }
+    const auto& [number, slot] = *next++;
+    active_->visited = number;
+    spent += machine_cost;
+    if (active_->saved_early.erase(number) == 0) spent += save(number, slot, step);
     if (!active_) return;
-    spent = step.encode ? budget : spent + machine_cost;
-  }
-  if (spent < budget && encode_unfinished(budget - spent)) {
-    ATOMIX_CHECK(active_->states_missing == 0, "a snapshot has every resource");
-    step.result = std::make_shared<encoded_snapshot>(std::move(active_->result));
-    return active_.reset();
   }
   active_->is_slice_due = false;
   step.wants_slice = true;
+}
+
+void snapshot_capture::hand_over(bool is_last, capture_step& step) {
+  encoded_snapshot& portion = active_->portion;
+  portion.is_last = is_last;
+  auto parts = std::exchange(portion.parts, {});
+  step.result = std::make_shared<encoded_snapshot>(portion);
+  step.result->parts = std::move(parts);
+  if (is_last) {
+    ATOMIX_CHECK(active_->states_missing == 0, "a snapshot has every resource");
+    return active_.reset();
+  }
+  sometimes(probe::snapshot_in_portions);
+  portion.is_first = false;
+  active_->portion_bytes = 0;
+  awaits_taker_ = true;
 }
 
 // Saves one machine, and returns the bytes that it encoded. Ends the capture if the machine cannot
@@ -116,8 +153,8 @@ std::size_t snapshot_capture::save(
   if (label.shape.empty()) {
     unsavable_ = number;
     active_.reset();
-    step.result = std::make_shared<encoded_snapshot>();
-    step.result->unsavable_type = slot.host->type_name();
+    refusal_ = std::make_shared<encoded_snapshot>();
+    refusal_->unsavable_type = slot.host->type_name();
     return 0;
   }
   auto sliced = resources::sliced_state::of(
@@ -136,25 +173,25 @@ std::size_t snapshot_capture::save(
 void snapshot_capture::add_state(std::string label, resources::sliced_state state) {
   ATOMIX_CHECK(active_ && active_->states_missing > 0, "a snapshot has each resource once");
   --active_->states_missing;
-  auto& parts = active_->result.parts;
-  parts.emplace_back().push_back(std::move(label));
-  if (state.is_complete()) return parts.push_back(state.take());
-  active_->unfinished.emplace_back(parts.size(), std::move(state));
-  parts.emplace_back();
+  active_->queued.emplace_back(std::move(label));
+  active_->queued.push_back(std::move(state));
 }
 
-// Encodes about `budget` bytes of frozen maps. Returns true when none is left.
-bool snapshot_capture::encode_unfinished(std::size_t budget) {
+// Moves the first queued part to the portion, or about `budget` bytes of its frozen maps. Returns
+// how much of the budget that took.
+std::size_t snapshot_capture::encode_queued(std::size_t budget) {
   constexpr std::size_t map_cost = 256;  // the cost of one map, in bytes that take as long to copy
-  auto& unfinished = active_->unfinished;
-  for (std::size_t spent = 0; spent < budget && !unfinished.empty();) {
-    auto& [place, state] = unfinished.front();
-    spent += state.encode_some(budget - spent) + map_cost;
-    if (!state.is_complete()) continue;
-    active_->result.parts[place] = state.take();
-    unfinished.pop_front();
+  resources::sliced_state& state = active_->queued.front();
+  const std::size_t spent = state.is_complete() ? 0 : state.encode_some(budget) + map_cost;
+  encoded_snapshot& portion = active_->portion;
+  if (!portion.ends_within_part || portion.parts.empty()) portion.parts.emplace_back();
+  for (std::string& piece : state.take()) {
+    active_->portion_bytes += piece.size();
+    portion.parts.back().push_back(std::move(piece));
   }
-  return unfinished.empty();
+  portion.ends_within_part = !state.is_complete();
+  if (state.is_complete()) active_->queued.pop_front();
+  return spent;
 }
 
 }  // namespace atomix::actors

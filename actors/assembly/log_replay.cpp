@@ -8,6 +8,8 @@
 #include "raft/base/check.hpp"
 #include "raft/storage/files/posix_file_system.hpp"
 
+#include <caf/event_based_actor.hpp>
+
 #include <future>
 #include <utility>
 
@@ -28,8 +30,18 @@ class replay_outcome {
   bool is_set_ = false;
 };
 
-caf::behavior state_receiver(const std::shared_ptr<replay_outcome>& result) {
-  return {[result](const state_encoded& in) { result->set(std::move(*in.state)); }};
+// Joins the portions: nothing may be written before the whole state is known to be savable.
+caf::behavior state_receiver(
+    caf::event_based_actor* self, const std::shared_ptr<replay_outcome>& result) {
+  return {[self, result, all = std::make_shared<encoded_snapshot>()](const state_encoded& in) {
+    if (in.state->is_first) {
+      *all = std::move(*in.state);
+    } else {
+      all->append(std::move(*in.state));
+    }
+    if (all->is_last) return result->set(std::move(*all));
+    caf::anon_send(caf::actor_cast<applier_actor>(self->current_sender()), portion_taken{});
+  }};
 }
 
 /// Returns a function that gives another thread this thread's listener for broken invariants.

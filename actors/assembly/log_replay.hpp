@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/state/replica_state.hpp"
+#include "actors/state/snapshot_writing.hpp"
 
 #include <memory>
 #include <vector>

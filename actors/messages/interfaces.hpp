@@ -93,6 +93,7 @@ using applier_actor = caf::typed_actor<
     caf::reacts_to<snapshot_plan>,
     caf::reacts_to<encode_state>,
     caf::reacts_to<slice_due>,
+    caf::reacts_to<portion_taken>,
     caf::reacts_to<part_encoded>,
     caf::reacts_to<state_installed>,
     caf::reacts_to<load_done>,
@@ -163,6 +164,6 @@ struct replica_refs {
   X(balance_wanted) X(hashes_wanted) \
   X(absent_members) X(kind_change) X(kind_changed) X(lease_due) X(peer_said) X(retirement) \
   X(closing_order) X(damage_found) X(mend_due) X(mend_impossible) X(scrub_due) X(scrub_step) \
-  X(seal_due) X(segment_left) X(download_due)
+  X(seal_due) X(segment_left) X(download_due) X(portion_taken)
 // clang-format on
 ATOMIX_REPLICA_MESSAGES(ATOMIX_DECLARE_MESSAGE)

@@ -4,6 +4,7 @@
 
 #include "actors/base/member_status.hpp"
 #include "actors/state/replica_state.hpp"
+#include "actors/state/snapshot_writing.hpp"
 
 #include "net/frame.hpp"
 #include "net/transport.hpp"
@@ -32,6 +33,10 @@ struct encode_state {
 };
 /// From the disk worker: the next slice of a snapshot may be encoded.
 struct slice_due {};
+/// The answer to each `state_encoded` but the last of a snapshot.
+struct portion_taken {
+  bool wants_rest = true;
+};
 /// From the disk worker: a large state is encoded, so the applier's pause ends.
 struct part_encoded {
   std::string label;  ///< empty: nothing was encoded
@@ -80,7 +85,7 @@ struct client_frame {
 
 // ---- to who keeps the snapshots
 
-/// The answer to `encode_state`.
+/// The answer to `encode_state`: one for each portion of the snapshot.
 struct state_encoded {
   std::shared_ptr<encoded_snapshot> state;
 };

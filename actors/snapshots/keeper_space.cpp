@@ -20,8 +20,7 @@ void act_on_space(snapshots_self self, const space_measured& disk, const applier
   s.applied.note(applier.applied, applier.bytes_applied, between_snapshots / 16);
   const std::uint64_t covered = s.bytes_in_newest.value_or(applier.bytes_applied);
   s.is_disk_full = disk.free_bytes.value_or(data_room::unlimited) < s.parts.margin_bytes / 2;
-  if (!s.fetcher->is_receiving() && s.taking != snapshot_keeper_state::stage::writing)
-    s.free_bytes = disk.free_bytes;
+  if (!s.fetcher->is_receiving() && s.draft.file == nullptr) s.free_bytes = disk.free_bytes;
   if (const std::uint64_t bytes = s.fetcher->take_unfit_bytes(); bytes != 0) s.unfit_bytes = bytes;
   space_watch::situation now;
   now.facts = {

@@ -34,15 +34,6 @@ void on_unsavable(snapshots_self self, const std::string& type) {
           type));
 }
 
-std::uint64_t encoded_bytes(const encoded_snapshot& state) {
-  std::uint64_t sum = 0;
-  for (const std::vector<std::string>& part : state.parts) {
-    for (const std::string& piece : part)
-      sum += piece.size();
-  }
-  return sum;
-}
-
 absl::StatusOr<bool> write_to_memory(snapshot_writing& file) {
   try {
     return file.write_next();
@@ -51,20 +42,25 @@ absl::StatusOr<bool> write_to_memory(snapshot_writing& file) {
   }
 }
 
-void write_next(snapshots_self self, std::shared_ptr<snapshot_writing> file) {
+void write_next(snapshots_self self) {
   on_disk(
       *self->state.world.disk,
       disk_lane::snapshots,
       snapshots_actor{self},
-      [file = std::move(file), copy = self->state.copy] {
+      [file = self->state.draft.file, copy = self->state.draft.copy] {
         return snapshot_written{file, copy ? write_to_memory(*file) : file->write_next()};
       });
 }
 
-void on_write_failed(snapshots_self self, const absl::Status& why, bool was_on_disk) {
+void on_write_failed(snapshots_self self) {
   auto& s = self->state;
+  const snapshot_draft ended = std::exchange(s.draft, {});
+  const absl::Status& why = ended.failure;
+  const bool was_on_disk = ended.copy == nullptr;
+  if (!planted(bug::failed_snapshot_is_last)) s.taking = stage::idle;
+  s.space.on_snapshot(false, self->clock().now());
   const std::string cause{absl::StripSuffix(why.message(), ".")};
-  if (was_on_disk && absl::IsResourceExhausted(why)) s.unfit_bytes = s.writing_bytes;
+  if (was_on_disk && absl::IsResourceExhausted(why)) s.unfit_bytes = ended.bytes;
   s.avoids_disk = was_on_disk && s.sender->wants_copy();
   if (s.avoids_disk) {
     request_snapshot(self, index_t{});
@@ -80,48 +76,96 @@ void on_write_failed(snapshots_self self, const absl::Status& why, bool was_on_d
           cause));
 }
 
-}  // namespace
+void ask_for_portion(snapshots_self self) {
+  self->state.taking = stage::continuing;
+  self->send(self->state.actors.applier, portion_taken{});
+}
 
-void begin_writing(snapshots_self self, encoded_snapshot& state) {
+void discard_draft(snapshot_keeper_state& s) {
+  const snapshot_draft old = std::exchange(s.draft, {});
+  if (old.file == nullptr) return;
+  s.world.disk->run(
+      disk_lane::snapshots, [file = old.file, copy = old.copy] { file->discard(); }, [] {});
+}
+
+// Only the whole size tells whether a backup must come from memory. A snapshot is seldom larger
+// than the last one and the log together.
+bool needs_whole_size(const snapshot_keeper_state& s) {
+  const std::uint64_t expected = s.parts.newest_bytes + s.parts.log->bytes();
+  return !s.avoids_disk && s.sender->wants_copy() && s.free_bytes.value_or(expected) < expected;
+}
+
+void begin_file(snapshots_self self) {
   auto& s = self->state;
-  // A repeated request may be answered twice. Two writers would share one file.
-  if (s.taking != stage::encoding) return;
-  s.taking = state.unsavable_type.empty() ? stage::writing : stage::idle;
-  if (s.taking == stage::idle) return on_unsavable(self, state.unsavable_type);
-  s.writing_bytes = encoded_bytes(state);
-  const bool lacks_room = s.free_bytes.value_or(s.writing_bytes) < s.writing_bytes;
+  snapshot_draft& draft = s.draft;
+  const bool lacks_room = s.free_bytes.value_or(draft.bytes) < draft.bytes;
   if ((std::exchange(s.avoids_disk, false) || lacks_room) && s.sender->wants_copy()) {
-    s.copy = raft::memory_file_system();
-    if (lacks_room) s.unfit_bytes = s.writing_bytes;
+    draft.copy = raft::memory_file_system();
+    if (lacks_room) s.unfit_bytes = draft.bytes;
   }
   const bool durable = s.parts.durable && !planted(bug::log_cut_too_early);
-  raft::file_system& files = s.copy ? *s.copy : *s.world.files;
-  write_next(
-      self,
-      std::make_shared<snapshot_writing>(files, s.parts.directory, std::move(state), durable));
+  raft::file_system& files = draft.copy ? *draft.copy : *s.world.files;
+  draft.file = std::make_shared<snapshot_writing>(
+      files, s.parts.directory, *std::exchange(draft.held, std::nullopt), durable);
+}
+
+}  // namespace
+
+void take_portion(snapshots_self self, encoded_snapshot& portion) {
+  auto& s = self->state;
+  const bool is_last = portion.is_last;
+  // A repeated request may be answered twice. Two writers would share one file.
+  if (s.taking != stage::encoding && s.taking != stage::continuing) {
+    if (!is_last) self->send(s.actors.applier, portion_taken{false});
+    return;
+  }
+  // The applier begins again if its state is replaced, or if it meets a type that it cannot save.
+  if (portion.is_first) discard_draft(s);
+  s.taking = portion.unsavable_type.empty() ? stage::writing : stage::idle;
+  if (s.taking == stage::idle) return on_unsavable(self, portion.unsavable_type);
+  snapshot_draft& draft = s.draft;
+  draft.bytes += portion.bytes();
+  if (!draft.failure.ok()) return is_last ? on_write_failed(self) : ask_for_portion(self);
+  if (draft.file != nullptr) {
+    draft.file->add(std::move(portion));
+    return write_next(self);
+  }
+  if (draft.held) {
+    draft.held->append(std::move(portion));
+  } else {
+    draft.held = std::move(portion);
+  }
+  if (!is_last && needs_whole_size(s)) return ask_for_portion(self);
+  begin_file(self);
+  write_next(self);
 }
 
 bool continue_writing(snapshots_self self, const snapshot_written& done) {
   auto& s = self->state;
-  if (done.is_complete.ok() && !*done.is_complete) {
-    write_next(self, done.what);
+  s.draft.failure = done.is_complete.status();
+  if (!done.is_complete.ok() && done.what->has_last_portion()) {
+    on_write_failed(self);
     return false;
   }
-  const std::shared_ptr<raft::file_system> copy = std::exchange(s.copy, nullptr);
-  const bool is_in_place = done.is_complete.ok() && copy == nullptr;
-  if (done.is_complete.ok() || !planted(bug::failed_snapshot_is_last)) s.taking = stage::idle;
-  s.space.on_snapshot(is_in_place, self->clock().now());
-  if (!done.is_complete.ok()) {
-    on_write_failed(self, done.is_complete.status(), copy == nullptr);
-  } else if (copy != nullptr) {
-    s.world.log(
-        severity::info,
-        absl::Substitute(
-            "the disk does not take snapshot $0, so the backup is sent from memory.",
-            done.what->last().index.value()));
-    s.sender->on_copy(done.what->last(), copy);
+  if (!done.is_complete.ok() || done.what->needs_portion()) {
+    ask_for_portion(self);
+    return false;
   }
-  return is_in_place;
+  if (!*done.is_complete) {
+    write_next(self);
+    return false;
+  }
+  const std::shared_ptr<raft::file_system> copy = std::exchange(s.draft, {}).copy;
+  s.taking = stage::idle;
+  s.space.on_snapshot(copy == nullptr, self->clock().now());
+  if (copy == nullptr) return true;
+  s.world.log(
+      severity::info,
+      absl::Substitute(
+          "the disk does not take snapshot $0, so the backup is sent from memory.",
+          done.what->last().index.value()));
+  s.sender->on_copy(done.what->last(), copy);
+  return false;
 }
 
 }  // namespace atomix::actors

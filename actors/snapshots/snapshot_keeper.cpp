@@ -139,7 +139,7 @@ void on_due(snapshots_self self, const snapshot_due& due) {
   auto& s = self->state;
   // The applier may wait for an entry that never comes. This snapshot must not wait.
   if (s.taking == stage::encoding) return self->send(s.actors.applier, encode_state{});
-  if (s.taking == stage::writing) return;
+  if (s.taking != stage::idle) return;
   s.bytes_due = due.bytes_applied;
   s.applied.note(due.applied, due.bytes_applied, 1);
   if (!ask_others(self, due)) request_snapshot(self, index_t{});
@@ -293,7 +293,7 @@ snapshots_actor::behavior_type snapshot_keeper(
       },
       [=](const roster& now) { on_roster(self, now); },
       [=](const snapshot_due& due) { on_due(self, due); },
-      [=](const state_encoded& in) { begin_writing(self, *in.state); },
+      [=](const state_encoded& in) { take_portion(self, *in.state); },
       [=](const snapshot_written& done) { on_written(self, done); },
       [=](const snapshot_wanted& w) {
         self->state.fetcher->fetch(w.from, index_t{}, snapshot_use::install);

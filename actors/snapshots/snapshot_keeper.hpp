@@ -63,6 +63,15 @@ struct mending_state {
   std::chrono::milliseconds pause{0};
 };
 
+/// The snapshot that is being written. See keeper_writing.hpp.
+struct snapshot_draft {
+  std::optional<encoded_snapshot> held;     // the portions that came before the file was begun
+  std::shared_ptr<raft::file_system> copy;  // if set, the file is in this in-memory file system
+  std::shared_ptr<snapshot_writing> file;
+  std::uint64_t bytes = 0;  // of all portions so far
+  absl::Status failure;     // after it, portions are only counted, to report the room they need
+};
+
 struct snapshot_keeper_state {
   static constexpr const char* name = "snapshots";
 
@@ -72,7 +81,9 @@ struct snapshot_keeper_state {
   std::vector<known_member> others;
   std::uint64_t bytes_covered = 0;  // the log bytes that the newest snapshot covers
   std::uint64_t bytes_due = 0;      // the log bytes applied at the last `snapshot_due`
-  enum class stage : std::uint8_t { idle, encoding, writing } taking = stage::idle;
+  // `encoding` waits for the first portion of a snapshot, and `continuing` for a later one.
+  enum class stage : std::uint8_t { idle, encoding, writing, continuing } taking = stage::idle;
+  snapshot_draft draft;
   index_t awaited;  // the entry that the applier waits for before it encodes
   // On a leader: selects the member that it asks for a snapshot, in turn.
   std::size_t asked = 0;
@@ -91,11 +102,8 @@ struct snapshot_keeper_state {
   space_watch space;
   // From the last measurement that found no unfinished snapshot.
   std::optional<std::uint64_t> free_bytes;
-  std::uint64_t unfit_bytes = 0;    // the size of a snapshot that did not fit
-  std::uint64_t writing_bytes = 0;  // the size of the snapshot that is being written
-  // If set, the snapshot is being written to this in-memory file system.
-  std::shared_ptr<raft::file_system> copy;
-  std::uint64_t looks = 0;  // the number of measurements of the free space
+  std::uint64_t unfit_bytes = 0;  // the size of a snapshot that did not fit
+  std::uint64_t looks = 0;        // the number of measurements of the free space
   // Log bytes in the newest snapshot; none: set by the next measurement.
   std::optional<std::uint64_t> bytes_in_newest = 0;
   applied_bytes applied;               // bytes applied since the newest snapshot

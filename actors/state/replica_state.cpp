@@ -5,11 +5,8 @@
 
 #include "resources/state/state.hpp"
 
-#include "instrumentation/fault_point.hpp"
-#include "instrumentation/limit.hpp"
 #include "instrumentation/planted.hpp"
 #include "instrumentation/probe.hpp"
-#include "raft/storage/files/text_file.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/substitute.h>
@@ -187,56 +184,6 @@ absl::StatusOr<std::shared_ptr<decoded_snapshot>> load_state(
   const auto reader = raft::snapshot_reader::open(files, path);
   if (!reader.ok()) return reader.status();
   return load_state(**reader, registry);
-}
-
-absl::StatusOr<bool> snapshot_writing::write_next() {
-  const std::string draft = absl::StrCat(directory_, "/taken.snapshot.new");
-  auto is_complete = write_some(draft);
-  if (is_complete.ok()) return is_complete;
-  // On a full disk the log needs the space.
-  writer_.reset();
-  files_.remove(draft).IgnoreError();
-  return is_complete;
-}
-
-absl::Status snapshot_writing::write_piece(std::size_t& budget) {
-  std::vector<std::string>& part = state_.parts.front();
-  if (piece_ == 0 && offset_ == 0) {
-    std::uint64_t size = 0;
-    for (const std::string& piece : part)
-      size += piece.size();
-    if (auto s = writer_->begin_part(size); !s.ok()) return s;
-  }
-  const std::string_view bytes = std::string_view(part[piece_]).substr(offset_, budget);
-  if (auto s = writer_->append(bytes); !s.ok()) return s;
-  offset_ += bytes.size();
-  budget -= bytes.size();
-  if (offset_ < part[piece_].size()) return absl::OkStatus();
-  std::string{}.swap(part[piece_]);
-  offset_ = 0;
-  piece_ = (piece_ + 1) % part.size();
-  if (piece_ == 0) state_.parts.pop_front();
-  return absl::OkStatus();
-}
-
-absl::StatusOr<bool> snapshot_writing::write_some(const std::string& draft) {
-  constexpr std::size_t bytes_at_once = 1U << 20U;
-  if (writer_ == nullptr) {
-    auto writer = raft::snapshot_writer::create(files_, draft, state_.start, durable_);
-    if (!writer.ok()) return writer.status();
-    writer_ = *std::move(writer);
-  }
-  for (std::size_t budget = step_limit(bytes_at_once); !state_.parts.empty();) {
-    if (budget == 0) return false;
-    if (auto s = write_piece(budget); !s.ok()) return s;
-  }
-  fault_point("snapshot.before_end");
-  if (auto s = writer_->finish(); !s.ok()) return s;
-  fault_point("snapshot.before_rename");
-  const std::string path = absl::StrCat(directory_, "/", raft::snapshot_name(last().index));
-  if (auto s = raft::put_in_place(files_, directory_, draft, path, durable_); !s.ok()) return s;
-  fault_point("snapshot.written");
-  return true;
 }
 
 }  // namespace atomix::actors

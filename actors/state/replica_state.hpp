@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The replicated state of a replica as a snapshot: how it is written and loaded.
+/// \file The replicated state of a replica as a snapshot: its parts, and how it is loaded.
 ///
 /// The parts of a snapshot after the first one: sessions and directory, then for each resource its
 /// number with the shape of its state, and that state.
@@ -18,12 +18,9 @@
 #include <absl/status/statusor.h>
 
 #include <cstdint>
-#include <deque>
 #include <memory>
 #include <optional>
 #include <string>
-#include <utility>
-#include <vector>
 
 namespace atomix::actors {
 
@@ -41,13 +38,6 @@ struct machine_label {
 /// Returns the header that precedes the sessions and the directory. For `used_revision`, see
 /// `commit_context`.
 [[nodiscard]] std::string label_of_tables(std::uint64_t used_revision);
-
-struct encoded_snapshot {
-  raft::log_start start;
-  std::deque<std::vector<std::string>> parts;  ///< each part is a list of pieces
-  std::string unsavable_type;       ///< not empty: there are no parts, as this type cannot be saved
-  std::uint64_t bytes_applied = 0;  ///< of the log, since the replica started
-};
 
 struct decoded_snapshot {
   raft::log_start start;
@@ -67,35 +57,5 @@ struct decoded_snapshot {
 /// Like `load_state`, but skips the machines, so that their types need not be known.
 [[nodiscard]] absl::StatusOr<std::shared_ptr<decoded_snapshot>> load_tables(
     raft::file_system& files, const std::string& path);
-
-/// Writes a snapshot one MiB at a time, so that the log can use the disk in between.
-class snapshot_writing {
- public:
-  snapshot_writing(
-      raft::file_system& files, std::string directory, encoded_snapshot state, bool durable)
-      : files_(files),
-        directory_(std::move(directory)),
-        state_(std::move(state)),
-        durable_(durable) {}
-
-  /// Writes the next piece. Returns true once the snapshot is complete, durable and in place. After
-  /// an error nothing has changed.
-  [[nodiscard]] absl::StatusOr<bool> write_next();
-  [[nodiscard]] std::uint64_t bytes_applied() const { return state_.bytes_applied; }
-  [[nodiscard]] raft::entry_id last() const { return state_.start.id; }
-  [[nodiscard]] std::uint64_t bytes() const { return writer_ ? writer_->bytes() : 0; }
-
- private:
-  [[nodiscard]] absl::StatusOr<bool> write_some(const std::string& draft);
-  [[nodiscard]] absl::Status write_piece(std::size_t& budget);
-
-  raft::file_system& files_;
-  const std::string directory_;
-  encoded_snapshot state_;  // without the parts that are written
-  const bool durable_;
-  std::unique_ptr<raft::snapshot_writer> writer_;
-  std::size_t piece_ = 0;   // the next piece of the first part
-  std::size_t offset_ = 0;  // the position in that piece
-};
 
 }  // namespace atomix::actors

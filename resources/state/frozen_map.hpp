@@ -100,7 +100,9 @@ class frozen_map final : public frozen_entries {
   [[nodiscard]] original keep(const typename Map::value_type& entry) const {
     state_writer writer{version_};
     auto rest = write_entry(entry, writer);
-    return {writer.take(), std::move(rest)};
+    std::string bytes = writer.take();
+    bytes.shrink_to_fit();
+    return {std::move(bytes), std::move(rest)};
   }
   [[nodiscard]] bool is_unwritten(const key_type& key) const {
     return next_ && !(key < *next_) && !(last_ < key);

@@ -31,8 +31,9 @@ class sliced_state {
   [[nodiscard]] bool is_complete() const { return next_ == deferred_.size(); }
   /// The number of bytes that `of` has encoded at once.
   [[nodiscard]] std::size_t first_bytes() const { return first_bytes_; }
-  /// Returns the pieces, which together equal the result of `saved`. Requires: `is_complete()`.
-  [[nodiscard]] std::vector<std::string> take() { return std::move(pieces_); }
+  /// Returns the pieces that were encoded since the last call. All pieces of a complete state
+  /// together equal the result of `saved`.
+  [[nodiscard]] std::vector<std::string> take() { return std::exchange(pieces_, {}); }
 
  private:
   class first_walk;

@@ -41,6 +41,31 @@ TEST(snapshot_files, give_back_their_parts) {
   EXPECT_EQ(facts->start, start_at(20));
 }
 
+void add_open_part(snapshot_writer& writer, std::string_view part) {
+  ASSERT_TRUE(writer.begin_open_part().ok());
+  ASSERT_TRUE(writer.append(part).ok());
+  while (writer.has_open_part())
+    ASSERT_TRUE(writer.end_open_part().ok());
+}
+
+TEST(snapshot_files, give_back_parts_that_got_their_size_last) {
+  sim::disk d(prng(1));
+  ASSERT_TRUE(d.make_directory(directory).ok());
+  // The sizes end before, at and after the end of a block. The last one needs several steps.
+  constexpr std::size_t block = 1U << 20U;
+  std::vector<std::string> parts;
+  const auto writer = snapshot_writer::create(d, path_of(20), start_at(20), true).value();
+  for (const std::size_t size : {0UL, 1UL, block - 1, block, block + 1, 20 * block}) {
+    add_open_part(*writer, parts.emplace_back(size, static_cast<char>('a' + parts.size())));
+    if (size % 2 != 0) continue;
+    ASSERT_TRUE(writer->add(parts.emplace_back("between")).ok());
+  }
+  ASSERT_TRUE(writer->finish().ok());
+  const auto found = parts_in(d, path_of(20));
+  ASSERT_TRUE(found.ok()) << found.status();
+  EXPECT_TRUE(*found == parts);
+}
+
 TEST(snapshot_files, with_a_byte_altered_or_missing_are_refused) {
   sim::disk d(prng(1));
   ASSERT_TRUE(d.make_directory(directory).ok());
@@ -179,6 +204,24 @@ TEST(logs, remove_old_segments_at_a_start_only_when_the_cut_is_durable) {
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     const auto left = d->copy_after_crash(prng{seed});
     ASSERT_EQ(open_log(*left).writer.status(), absl::OkStatus());
+  }
+}
+
+// The member acknowledges the snapshot's entries, although no entry may follow for a while.
+TEST(logs, that_began_anew_refuse_to_start_without_their_snapshot) {
+  for (const bool is_in_use : {false, true}) {
+    sim::disk d(prng(1));
+    {
+      const opened o = open_log(d);
+      ASSERT_TRUE(append_one(**o.writer, entries_of(1, 1, 10)).ok());
+      ASSERT_TRUE(take(d, start_at(50), {"state"}).ok());
+      save_batch anew;
+      anew.begins_behind = is_in_use ? index_t{50} : index_t{};
+      ASSERT_TRUE(append_one(**o.writer, anew).ok());
+    }
+    ASSERT_TRUE(is_in_use || open_log(d).writer.ok());
+    ASSERT_TRUE(d.remove(path_of(50)).ok());
+    EXPECT_TRUE(absl::IsDataLoss(open_log(d).writer.status())) << is_in_use;
   }
 }
 

@@ -2,6 +2,7 @@
 #include "raft/storage/snapshots/snapshot_file.hpp"
 
 #include "instrumentation/constant.hpp"
+#include "raft/base/check.hpp"
 #include "raft/base/crc32c.hpp"
 #include "raft/core/configuration.hpp"
 #include "raft/storage/files/little_endian.hpp"
@@ -113,12 +114,34 @@ absl::Status snapshot_writer::add(std::string_view part) {
 }
 
 absl::Status snapshot_writer::begin_part(std::uint64_t size) {
+  ATOMIX_CHECK(!open_, "a part ends before the next one begins");
   char bytes[number_bytes];
   put(bytes, size);
   return append({bytes, sizeof bytes});
 }
 
+// The size gets a block of its own, so that it lies in one piece in the file.
+absl::Status snapshot_writer::begin_open_part() {
+  if (block_.size() > block_header_bytes)
+    if (auto s = write_block(false); !s.ok()) return s;
+  const std::uint64_t position = position_;
+  if (auto s = begin_part(0); !s.ok()) return s;
+  if (auto s = write_block(false); !s.ok()) return s;
+  open_.emplace(open_part::block{position, block_header_bytes + number_bytes, crc_});
+  return absl::OkStatus();
+}
+
+absl::Status snapshot_writer::end_open_part() {
+  ATOMIX_CHECK(open_.has_value(), "a part is open");
+  if (auto s = open_->correct_some(*target_); !s.ok()) return s;
+  if (!open_->is_correct()) return sync();
+  crc_ ^= open_->crc_change();
+  open_.reset();
+  return absl::OkStatus();
+}
+
 absl::Status snapshot_writer::append(std::string_view piece) {
+  if (open_) open_->add_bytes(piece.size());
   while (!piece.empty()) {
     const std::size_t room = block_header_bytes
                              + drawn(constant::snapshot_block_bytes, block_data_bytes)
@@ -141,6 +164,7 @@ absl::Status snapshot_writer::write_block(bool is_last) {
   crc_ = crc32c(std::string_view(block_).substr(at_block_size), crc_);
   put(block_.data(), crc_);
   if (auto s = target_->write(position_, block_); !s.ok()) return s;
+  if (open_) open_->add_block({position_, block_.size(), crc_});
   position_ += block_.size();
   block_.resize(block_header_bytes);
   return position_ - synced_ < sync_distance ? absl::OkStatus() : sync();
@@ -152,6 +176,7 @@ absl::Status snapshot_writer::sync() {
 }
 
 absl::Status snapshot_writer::finish() {
+  ATOMIX_CHECK(!open_, "a complete snapshot has the size of each part");
   if (auto s = write_block(true); !s.ok()) return s;
   return sync();
 }

@@ -11,6 +11,7 @@
 
 #include "raft/core/entry.hpp"
 #include "raft/storage/file_system.hpp"
+#include "raft/storage/snapshots/open_part.hpp"
 
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
@@ -46,7 +47,12 @@ class snapshot_writer {
   [[nodiscard]] absl::Status add(std::string_view part);
   /// Begins a part of `size` bytes, which `append` then supplies piece by piece.
   [[nodiscard]] absl::Status begin_part(std::uint64_t size);
+  /// Begins a part whose size is not known yet.
+  [[nodiscard]] absl::Status begin_open_part();
   [[nodiscard]] absl::Status append(std::string_view piece);
+  /// Takes one step to end the open part. Call it until `has_open_part` is false.
+  [[nodiscard]] absl::Status end_open_part();
+  [[nodiscard]] bool has_open_part() const { return open_.has_value(); }
   /// Completes the file; it must be the last call.
   /// Ensures: if `durable`, the content is synced, but not the file's name.
   [[nodiscard]] absl::Status finish();
@@ -64,6 +70,7 @@ class snapshot_writer {
   std::uint32_t crc_ = 0;
   std::uint64_t position_ = 0;
   std::uint64_t synced_ = 0;
+  std::optional<open_part> open_;
 };
 
 enum class read_from : std::uint8_t { cache, media };

@@ -14,8 +14,8 @@
 {{- end }}
 
 {{/*
-The largest quota in MiB for that memory; empty if the memory is unknown. A snapshot needs three times the state, which can exceed
-the quota by a sixteenth: 3.5 leaves a margin. 128 MiB are for the program and its cache of the log. A small trial gets a sixteenth.
+The largest quota in MiB for that memory; empty if the memory is unknown. A backup from a full disk needs three times the state, which can
+exceed the quota by a sixteenth: 3.5 leaves a margin. 128 MiB are for the program and its cache of the log. A small trial gets a sixteenth.
 */}}
 {{- define "atomix.fittingQuota" -}}
 {{- with include "atomix.mebibytes" (include "atomix.memory" .) | int64 }}
