@@ -13,11 +13,6 @@ namespace {
 
 using event_list = std::vector<store_event<>>;
 
-absl::Status error_in(const absl::StatusOr<proto::Changed>& answer) {
-  return answer.ok() && answer->compacted() != 0 ? compacted_at(answer->compacted())
-                                                 : answer.status();
-}
-
 proto::Changes changes_of(const key_range& keys, store_revision from, bool with_previous) {
   auto start = request_for<proto::Changes>(keys);
   start.set_from(from);
@@ -39,7 +34,7 @@ class running_watch : public std::enable_shared_from_this<running_watch> {
       const remote& from, std::shared_ptr<shared_waits> waits, proto::Changes start, listeners to)
       : from_(from.patient()),
         waits_(std::move(waits)),
-        cursor_(std::move(start)),
+        place_(std::make_shared<const watch_place>(change_cursor{std::move(start)})),
         to_(std::move(to)) {}
 
   [[nodiscard]] future<store_revision> ready() const { return ready_.get_future(); }
@@ -50,51 +45,47 @@ class running_watch : public std::enable_shared_from_this<running_watch> {
   }
 
   void ask() {
-    if (ended().is_ready()) return;
-    auto receive = [weak = weak_from_this()](absl::StatusOr<proto::Changed> answer) {
-      if (const auto self = weak.lock()) self->on_answer(answer);
-    };
-    if (cursor_.next().waits()) return waits_->ask(from_, cursor_.next(), std::move(receive));
-    from_.query<proto::Changed>(cursor_.next(), consistency::atomic, std::move(receive));
+    if (has_ended_.is_ready()) return;
+    waits_->ask(from_, place_, [weak = weak_from_this()](absl::StatusOr<shared_step> step) {
+      if (const auto self = weak.lock()) self->on_answer(std::move(step));
+    });
   }
 
  private:
-  void on_answer(absl::StatusOr<proto::Changed>& answer) {
-    if (is_outage(answer.status())) return ask();
-    if (const absl::Status error = error_in(answer); !error.ok()) return end(error);
-    cursor_.wait_from_now_on();
-    undelivered_ = cursor_.advance(*answer);
-    ready_.set(answer->revision());
-    if (undelivered_.empty() && !to_.on_progress) return ask();
+  void on_answer(absl::StatusOr<shared_step> step) {
+    if (is_outage(step.status())) return ask();
+    if (!step.ok()) return end(step.status());
+    const watch_step& taken = **step;
+    if (!place_->cursor.next().waits()) ready_.set(taken.present);  // the first answer
+    place_ = taken.reached;
+    if (taken.revisions.empty() && !to_.on_progress) return ask();
+    undelivered_ = *std::move(step);
     run_on(to_.queue, [self = shared_from_this()] { self->deliver(); });
   }
 
   void deliver() {
-    event_list events;
-    for (proto::Event& each : std::exchange(undelivered_, {})) {
-      if (!events.empty() && events.back().revision != each.kv().mod_revision())
-        tell(to_.on_events, std::exchange(events, {}));
-      events.push_back(take_event(each));
-    }
-    if (!events.empty()) tell(to_.on_events, events);
-    if (std::exchange(reported_, cursor_.through()) != cursor_.through())
-      tell(to_.on_progress, reported_);
+    const shared_step step = std::move(undelivered_);
+    for (const event_list& events : step->revisions)
+      tell(to_.on_events, events);
+    const store_revision through = place_->cursor.through();
+    if (std::exchange(reported_, through) != through) tell(to_.on_progress, reported_);
     ask();
   }
 
   template <class Listener, class News>
   void tell(const Listener& listener, const News& news) const {
-    if (!listener || ended().is_ready()) return;
+    if (!listener || has_ended_.is_ready()) return;
     run_callback({"A listener", from_.name(), to_.queue.get()}, [&] { listener(news); });
   }
 
   const remote from_;
   const std::shared_ptr<shared_waits> waits_;
-  change_cursor cursor_;
+  std::shared_ptr<const watch_place> place_;
   const listeners to_;
   const promise<store_revision> ready_{to_.queue};
   const promise<void> ended_{to_.queue};
-  std::vector<proto::Event> undelivered_;
+  const future<void> has_ended_ = ended_.get_future();
+  shared_step undelivered_;
   store_revision reported_ = 0;
 };
 
