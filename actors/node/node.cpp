@@ -60,6 +60,7 @@ void flush(node_self self) {
   auto& s = self->state;
   auto out = std::exchange(s.gathered, {});
   check_mapped_entries(self, out.urgent);
+  if (!out.committed.empty()) announce_commit(self, out.urgent);
   transmit(self, std::move(out.urgent));
   // Promises travel through the log writer even when there is nothing new to save: that is how they
   // queue behind earlier writes.

@@ -13,6 +13,7 @@
 #include "actors/base/world.hpp"
 #include "actors/messages/interfaces.hpp"
 #include "actors/node/request_timer.hpp"
+#include "actors/node/state/commit_notices.hpp"
 #include "actors/node/state/comparison_timer.hpp"
 #include "actors/node/state/feature_news.hpp"
 #include "actors/node/state/member_clocks.hpp"
@@ -95,6 +96,7 @@ struct node_state {
   own_standing standing;
   operator_requests requests;
   feature_news news;
+  commit_notices notices;
   peer_reads reads;
   state_comparison comparison;
   comparison_timer comparing;

@@ -50,6 +50,8 @@ struct session_options {
   bool calls_for_others = false;               ///< see `session::on_behalf_of`
   /// Queries at `local` ask what `read_from` has applied, so the leader never answers them instead.
   bool keeps_local_reads_at_member = false;
+  /// A query at `local` waits until `read_from` has applied all that this session has seen.
+  bool local_reads_wait = false;
   /// True: listeners never run concurrently with the session's thread, even if that thread stalls.
   bool has_one_thread = false;
   std::string label = {};  ///< see `client_options`; empty: none

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -99,6 +100,9 @@ class core {
   [[nodiscard]] bool can_carry(const configuration& target) const;
   /// As above, counting only members that it has heard from in the last `ms` milliseconds.
   [[nodiscard]] bool can_carry(const configuration& target, std::uint64_t ms) const;
+  /// Returns a read index without a round of heartbeats, if this leader and `supporter` are a
+  /// majority. Requires: `supporter` was in `term` at some time after the read began.
+  [[nodiscard]] std::optional<index_t> read_index_with(node_id supporter, term_t term) const;
   /// The entry's term, if the log still knows the entry (for checkers).
   [[nodiscard]] term_t term_at(index_t index) const;
   /// Whether the log holds exactly this entry, or a snapshot covers it.

@@ -21,6 +21,18 @@ void core::state::on(const raft::read& in) {
   start_read_round();
 }
 
+/// The supporter's term proves as much as its reply to a heartbeat would: it had not voted for a
+/// later leader when the read began.
+std::optional<index_t> core::read_index_with(node_id supporter, term_t term) const {
+  const auto* const l = std::as_const(*state_).leading();
+  if (l == nullptr || term != state_->hard.term || state_->commit < l->first_of_term)
+    return std::nullopt;
+  const auto supports = [&](node_id id) {
+    return id == state_->options.self || id == supporter;
+  };
+  return has_quorum(state_->active(), supports) ? std::optional{state_->commit} : std::nullopt;
+}
+
 /// One round at a time: what comes meanwhile shares the next one. It goes to the majority that
 /// was fastest last time. After a timed heartbeat it goes to all voters, to find that out again.
 void core::state::start_read_round() {

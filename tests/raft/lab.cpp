@@ -128,6 +128,12 @@ void lab::restart(node_id id) {
 
 void lab::read(node_id id, std::uint64_t number) {
   asked_[number] = start_.id.index.value() + history.size();
+  // Any node could ask for a read now, and its request could arrive at once.
+  for (const auto& [other, n] : nodes) {
+    if (!runs(id) || !n.running) continue;
+    const auto index = nodes.at(id).running->read_index_with(other, n.running->view().state.term);
+    if (index && index->value() < asked_[number]) fail("a read with one supporter is stale");
+  }
   step(id, raft::read{number});
 }
 

@@ -11,35 +11,27 @@ void applied_writes::add(answer held) {
   read();
 }
 
+// The read covers the answers that came before it.
 void applied_writes::read() {
   if (waiting_.empty() || std::exchange(is_reading_, true)) return;
+  if (!has_data_()) return end_round(waiting_.size());
   const auto receive = [weak = weak_from_this(),
-                        covered = waiting_.size()](const absl::StatusOr<Usage>& now) {
-    if (const auto self = weak.lock()) self->on_caught_up(now, covered);
+                        covered = waiting_.size()](const absl::StatusOr<Usage>& here) {
+    const auto self = weak.lock();
+    if (self == nullptr) return;
+    if (here.ok()) self->applied_ = here->revision();
+    const bool must_repeat =
+        resources::is_outage(here.status()) || absl::IsUnavailable(here.status());
+    self->end_round(must_repeat ? 0 : covered);
   };
-  store_.query<Usage>(resources::store::proto::GetUsage{}, consistency::atomic, receive);
-}
-
-// The first `covered` answers came before the read began. The store may have been deleted since.
-void applied_writes::on_caught_up(const absl::StatusOr<Usage>& now, std::size_t covered) {
-  if (resources::is_outage(now.status())) return end_round(0, 0);
-  if (!now.ok() || !has_data_()) return end_round(covered, 0);
-  const auto receive =
-      [weak = weak_from_this(), covered, existing = now->revision()](const auto& here) {
-        const auto self = weak.lock();
-        if (self == nullptr) return;
-        if (here.ok()) self->applied_ = here->revision();
-        self->end_round(covered, existing);
-      };
   store_.query<Usage>(resources::store::proto::GetUsage{}, consistency::local, receive);
 }
 
-void applied_writes::end_round(std::size_t covered, std::int64_t existing) {
+void applied_writes::end_round(std::size_t covered) {
   std::vector<answer> ready;
   std::size_t position = 0;
   for (answer& each : std::exchange(waiting_, {})) {
-    const bool is_ready = (position++ < covered && each.revision > existing)
-                          || each.revision <= applied_ || each.is_given_up();
+    const bool is_ready = position++ < covered || each.revision <= applied_ || each.is_given_up();
     (is_ready ? ready : waiting_).push_back(std::move(each));
   }
   is_reading_ = false;

@@ -12,8 +12,7 @@
 
 namespace atomix::tools::etcd {
 
-/// One round runs at a time, for all answers that wait. A linearizable read makes this member catch
-/// up. The leader may answer that one instead, so a local read then shows how far the member is.
+/// One read at this member runs at a time, for all answers that wait.
 class applied_writes : public std::enable_shared_from_this<applied_writes> {
  public:
   struct answer {
@@ -22,7 +21,8 @@ class applied_writes : public std::enable_shared_from_this<applied_writes> {
     std::function<void()> send;
   };
 
-  /// The reads of `store` are served by this member. A member without data holds nothing back.
+  /// `store` belongs to the session of the writes, and has `session_options::local_reads_wait`. A
+  /// member without data holds nothing back.
   applied_writes(resources::store::remote store, std::function<bool()> has_data)
       : store_(std::move(store)), has_data_(std::move(has_data)) {}
 
@@ -30,9 +30,8 @@ class applied_writes : public std::enable_shared_from_this<applied_writes> {
 
  private:
   void read();
-  void on_caught_up(const absl::StatusOr<resources::store::proto::Usage>& now, std::size_t covered);
-  /// Of the first `covered` answers, it also sends those above `existing`, the store's revision.
-  void end_round(std::size_t covered, std::int64_t existing);
+  /// Sends the first `covered` answers, and the others that need not wait any longer.
+  void end_round(std::size_t covered);
 
   const resources::store::remote store_;
   const std::function<bool()> has_data_;

@@ -217,8 +217,11 @@ class port::parts {
     options.label = "etcd-port@" + member_.name;
     for (const traffic kind :
          {traffic::writes, traffic::renewals, traffic::watches, traffic::reads}) {
-      if (kind == traffic::reads) options.read_from = options.servers.front();
-      sessions_[kind] = actors::start_session(system, world, options);
+      actors::session_options own = options;
+      if (kind == traffic::reads || kind == traffic::writes)
+        own.read_from = options.servers.front();
+      own.local_reads_wait = kind == traffic::writes;  // for `applied_writes`
+      sessions_[kind] = actors::start_session(system, world, own);
     }
   }
 

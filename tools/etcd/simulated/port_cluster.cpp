@@ -248,7 +248,7 @@ void port_cluster::send(
 // With its own rights, the member reads the store's size and all changes, and leaves lock queues.
 void port_cluster::check_rights(etcd::traffic kind, const store_exchange& sent) const {
   require(
-      kind != etcd::traffic::writes || (sent.is_withdrawn && !sent.is_withdrawn()),
+      kind != etcd::traffic::writes || sent.level || (sent.is_withdrawn && !sent.is_withdrawn()),
       "a write would be repeated after its call has ended, or is withdrawn before");
   if (sent.is_for_caller || sent.as<kv::GetUsage>()) return;
   const auto changes = sent.as<kv::Changes>();
