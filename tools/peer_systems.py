@@ -28,7 +28,7 @@ GO_PATH = "/usr/share/gocode"  # where Debian has etcd's client
 GO_CLIENTS = ("go.etcd.io/etcd/clientv3", "go.etcd.io/etcd/client/v3")
 BUILD_FOR_ZOOKEEPER = ("apt-get install zookeeper default-jre-headless libzookeeper-st-dev && cmake --preset release "
                        "-DATOMIX_PEERS=ON && cmake --build --preset release --target zookeeper_load")
-PLAIN = ("write", "read")
+PLAIN = ("write", "follower", "read")
 COORDINATION = ("lock", "renew", "txn", "list", "pages", "watch")
 CONNECTIONS, VALUE_BYTES = 30, 100  # of coordination
 
@@ -104,7 +104,7 @@ class Ours(System):
     name = "atomix"
 
     def round(self, cases: Sequence[Case]) -> Iterator[tuple[Case, Figures]]:
-        for load in (Load.of(case, self.options) for case in cases):
+        for load in (Load.of(case, self.options) for case in cases if case.op != "follower"):
             op = load.case.op
             with tempfile.TemporaryDirectory(dir=self.options.data) as folder:
                 yield load.case, load.run(
@@ -137,7 +137,11 @@ class Servers(Cluster):
         return self.ports[self.names[node]]
 
     def endpoints(self, layout: str) -> str:
-        return f"127.0.0.1:{self.ports[self.leader()]}" if layout == "leader" else self.servers
+        if layout == "all":
+            return self.servers
+        leader = self.leader()
+        name = leader if layout == "leader" else next(name for name in self.names if name != leader)
+        return f"127.0.0.1:{self.ports[name]}"
 
     def pids(self) -> list[int]:
         return [process.pid for process in self.processes.values()]
@@ -166,8 +170,9 @@ class Peer(System):
         raise NotImplementedError
 
     def load(self, servers: Servers, load: Load, layout: str) -> Figures:
+        op = "write" if load.case.op == "follower" else load.case.op
         result = load.run(
-            self.generator, "--op", load.case.op, "--endpoints", servers.endpoints(layout), "--outstanding", load.case.number,
+            self.generator, "--op", op, "--endpoints", servers.endpoints(layout), "--outstanding", load.case.number,
             "--connections", load.connections, "--keys", load.keys, "--value-bytes", load.value_bytes, "--seconds", load.seconds,
             "--warmup", load.warmup, "--pids", ",".join(map(str, servers.pids())))
         return {"server_memory_bytes": servers.resident_bytes(), **result}
@@ -176,6 +181,8 @@ class Peer(System):
         """For plain calls, the faster of two short trials."""
         if load.case.op not in PLAIN:
             return "all"
+        if load.case.op == "follower":
+            return "follower"
         if self.options.layout == "best" and self.faster_layout is None:
             trial = load._replace(case=Case("write", 64))
             rates = {layout: self.load(servers, trial, layout)["rate"] for layout in ("leader", "all")}
@@ -263,7 +270,7 @@ class OursAsEtcd(Etcd):
 
 
 class ZooKeeper(Peer):
-    name, generator_name, ops = "zookeeper", "zookeeper_load", PLAIN
+    name, generator_name, ops = "zookeeper", "zookeeper_load", ("write", "read")
     jars = [f"/usr/share/java/{jar}.jar" for jar in ("zookeeper", "slf4j-log4j12", "log4j-1.2")]
 
     def prepare(self) -> None:

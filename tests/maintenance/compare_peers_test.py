@@ -9,7 +9,7 @@ from pathlib import Path
 from scratch_project import output_of, run_script, scratch_project
 
 SYSTEMS = ("atomix", "atomix-etcd", "etcd")
-CASES = "write:1,read:2,lock:3,renew:3,txn:3,list:2,pages:2,watch:6,idle:5"
+CASES = "write:1,follower:1,read:2,lock:3,renew:3,txn:3,list:2,pages:2,watch:6,idle:5"
 BUILD = Path(os.environ["ATOMIX_PROGRAM"]).parents[1]  # the generator stays there: Go takes half a minute
 
 
@@ -21,8 +21,10 @@ class ComparePeers(unittest.TestCase):
                          "--warmup=0.01", "--keys=10", "--listed=600", "--connections=1", "--build", BUILD,
                          "--program", os.environ["ATOMIX_PROGRAM"], "--data", folder / "data", "--json", folder / "results")
         results = [json.loads(line) for line in (folder / "results").read_text(encoding="utf-8").splitlines()]
+        ops = [case.split(":")[0] for case in CASES.split(",")]
         self.assertEqual([(result["system"], result["op"]) for result in results],
-                         [(system, case.split(":")[0]) for system in SYSTEMS for case in CASES.split(",")])
+                         [(system, op) for system in SYSTEMS for op in ops if (system, op) != ("atomix", "follower")])
+        self.assertRegex(said, r"\| writes through a follower, 1 in flight \| atomix-etcd \| .* \| \*\*[\d.]+\*\* \|")
         for result in results:
             self.assertEqual((result["errors"], result["ops"] > 0), (0, result["op"] != "idle"), result)
             self.assertGreater(result["server_memory_bytes"], 0, result)

@@ -21,8 +21,8 @@
 namespace atomix::actors::snapshot_portions_test {
 namespace {
 
-constexpr std::size_t counters = 200;
-constexpr std::size_t slice_bytes = 128;
+constexpr std::size_t counters = 300;
+constexpr std::size_t slice_bytes = 512;
 constexpr std::size_t portion_bytes = 512;
 
 constant_values small_portions() {
