@@ -76,6 +76,8 @@ add_replay_that_counts(a_relayed_client_keeps_its_place "[1-9][0-9]*  entry-keep
 add_replay_that_counts(a_gap_behind_a_relay_is_a_gap "client-relayed:.* [1-9][0-9]*  event-order")
 # A login waited until the leader confirmed the member's old passwords, and the check expected a refusal.
 add_replay_that_counts(a_login_may_wait_for_confirmed_passwords "[1-9][0-9]*  old-passwords")
+# A watcher began before the store existed, heard of progress, and was then cancelled for a compaction.
+add_replay(a_watcher_may_be_older_than_its_store)
 # A member had crashed while it fetched a snapshot, and the check still counted that transfer.
 add_replay(a_transfer_ends_with_the_process_that_fetches)
 # A follower had applied a change of the rules, while the stalled leader still refused by the old ones.

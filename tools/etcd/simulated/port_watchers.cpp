@@ -3,6 +3,8 @@
 
 #include "sim/service/resources/call_text.hpp"
 
+#include <absl/strings/str_cat.h>
+
 #include "tools/etcd/simulated/port_methods.hpp"
 
 namespace atomix::tools {
@@ -175,7 +177,14 @@ void port_watchers::on_cancelled(const watcher& of, const api::WatchResponse& re
   const std::int64_t oldest = response.compact_revision();
   if (oldest != 0) {
     port_.require(
-        oldest > of.check->through() + 1, "a watcher is cancelled for a compaction before it");
+        oldest > of.check->through() + 1,
+        absl::StrCat(
+            "a watcher that has all events through ",
+            of.check->through(),
+            " is cancelled for a compaction at ",
+            oldest,
+            ": ",
+            of.request.ShortDebugString()));
     return port_.claim([oldest](const sim::specified_keys& keys) {
       const bool is_true = oldest <= std::max(keys.compacted, keys.first);
       return is_true ? "" : "a watcher is told of a compaction that has not happened";

@@ -66,7 +66,10 @@ void watch_feed::ask() {
 void watch_feed::on_answer(absl::StatusOr<kv::Changed>& answer) {
   if (followers_.empty()) return cursor_.reset();
   if (resources::is_outage(answer.status())) return ask();
-  if (!answer.ok() || answer->compacted() != 0) {
+  // A watcher that began before the store existed may name a revision of a deleted store. Its own
+  // query finds that out, and must do so before a compaction passes its start.
+  const bool is_store_new = answer.ok() && store_ == 0 && answer->store() != 0;
+  if (!answer.ok() || answer->compacted() != 0 || is_store_new) {
     cursor_.reset();
     const std::int64_t reached = through_;
     for (const auto& [joined, each] : std::map{followers_})

@@ -258,8 +258,6 @@ class watch_stream final : public call_handler, private feed_reader {
   }
 
   void on_events(std::int64_t id, const event_refs& events, std::int64_t revision) override {
-    // The watcher began before the store existed, perhaps at a revision of a deleted store.
-    if (const watcher& w = watchers_.at(id); w.store == 0 && w.next > 2) return on_gap(id, 0);
     call_.has_room() ? send_events(id, events, revision)
                      : fall_behind(id, events.front()->revision());
   }
