@@ -84,9 +84,13 @@ std::vector<std::string> member_notes::repair() const {
   for (const auto& [which, values] : known_->values) {
     const auto found = read_file(which);
     const bool is_damaged = raft::blames_file(found.status());
-    const bool is_stale = which == note::cluster && found.value_or(values) != values;
-    if ((is_damaged || is_stale) && write_file(which, values).ok() && is_damaged)
-      causes.push_back(raft::cause_of_damage(found.status()));
+    const bool differs = found.value_or(values) != values;
+    // An operator may delete the other notes, to let the member start.
+    const bool is_lost = differs && (which == note::renewed || which == note::reserve);
+    const bool is_stale = differs && which == note::cluster;
+    if (!(is_damaged || is_lost || is_stale) || !write_file(which, values).ok()) continue;
+    if (is_damaged) causes.push_back(raft::cause_of_damage(found.status()));
+    if (is_lost) causes.push_back(path_of(which) + " is missing.");
   }
   return causes;
 }

@@ -2,6 +2,8 @@
 // The membership of the replicas: their ids and links, removals, new disks and new addresses.
 #include "actors/rules/peer_hello.hpp"
 #include "sim/service/cluster/cluster.hpp"
+#include "sim/service/counts/conditional_checks.hpp"
+#include "sim/service/damage/whole_files.hpp"
 
 #include "raft/base/check.hpp"
 
@@ -104,7 +106,12 @@ void cluster::undo_put_back(std::size_t replica) {
 /// The checks treat the replica as a new member, as after an emptied disk.
 void cluster::on_renumbered(std::size_t replica, node_id number) {
   replica_state& m = *replicas_[replica];
-  if (m.real_media == nullptr && (m.lacks_file || (m.had_rot && has_harmful_rot(*m.media)))) {
+  // Without this note, a replica that starts before the next scrub rejoins with its first UUID.
+  const bool lacks_note =
+      m.lost_files.contains(data_path("renewed")) && number == actors::id_of(m.uuid);
+  if (lacks_note) count_exempt(conditional::scrubbed_disk);
+  const bool is_damaged = lacks_note || m.lacks_file || (m.had_rot && has_harmful_rot(*m.media));
+  if (m.real_media == nullptr && is_damaged) {
     on_applicant(m);
   } else if (m.real_media == nullptr) {
     findings_.add(

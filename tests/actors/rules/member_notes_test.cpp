@@ -30,6 +30,16 @@ TEST_F(member_notes_test, a_note_of_an_earlier_directory_does_not_count) {
       (member_notes{media, "/data", "another"}.read(note::former_addresses).value().empty()));
 }
 
+TEST_F(member_notes_test, a_deleted_note_is_written_again_unless_operators_may_delete_it) {
+  for (const note which : {note::renewed, note::copy}) {
+    ASSERT_TRUE(notes.write(which, {"uuid"}).ok());
+    ASSERT_TRUE(media.remove(notes.path_of(which)).ok());
+  }
+  EXPECT_EQ(notes.repair(), std::vector<std::string>{"/data/renewed is missing."});
+  EXPECT_EQ(notes.read(note::renewed).value(), note_values{"uuid"});
+  EXPECT_TRUE(notes.read(note::copy).value().empty());
+}
+
 TEST_F(member_notes_test, a_damaged_note_is_an_error) {
   media.overwrite(notes.path_of(note::former_addresses), 16, "b");
   EXPECT_TRUE(absl::IsDataLoss(notes.read(note::former_addresses).status()));
