@@ -9,6 +9,7 @@
 #include "raft/storage/log/segment.hpp"
 #include "raft/storage/snapshots/snapshot_file.hpp"
 
+#include <absl/functional/function_ref.h>
 #include <absl/strings/str_cat.h>
 
 #include <vector>
@@ -26,6 +27,12 @@ std::string draw_file(std::vector<std::string> names, prng& rng) {
   return names.empty() ? "" : names[rng.below(names.size())];
 }
 
+// Otherwise a crash could undo the loss. Another fault may have planned that one sync fails.
+void make_durable(disk& media, absl::FunctionRef<absl::Status()> sync) {
+  if (!sync().ok()) sync().IgnoreError();
+  media.complete_syncs();
+}
+
 }  // namespace
 
 std::optional<file_loss> lose_file(disk& media, bool is_log_closed, prng& rng) {
@@ -38,15 +45,13 @@ std::optional<file_loss> lose_file(disk& media, bool is_log_closed, prng& rng) {
   media.note_alteration(path);
   if (used == 0 || (has_last_records && !is_log_closed) || rng.chance(1, 2)) {
     media.remove(path).IgnoreError();
-    media.sync_directory(data_directory).IgnoreError();
-    media.complete_syncs();  // or a crash could bring the file back
+    make_durable(media, [&media] { return media.sync_directory(data_directory); });
     return file_loss{path, "loses the file " + path};
   }
   const std::uint64_t size = rng.below(used);
   if (const auto file = media.open(path, raft::open_mode::existing); file.ok()) {
     (*file)->truncate(size).IgnoreError();
-    (*file)->sync().IgnoreError();
-    media.complete_syncs();
+    make_durable(media, [&file] { return (*file)->sync(); });
   }
   return file_loss{path, absl::StrCat("has ", path, " truncated to ", size, " bytes")};
 }
