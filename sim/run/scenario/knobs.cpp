@@ -102,6 +102,9 @@ void draw_extremes(prng chance, cluster_options& drawn) {
   if (has_large_containers || chance.chance(1, 8)) drawn.slice_bytes = draw_step(chance, 4, 4, 3);
   if (chance.chance(1, 3)) drawn.part_bytes = draw_step(chance, 256, 4, 2);
   if (chance.chance(1, 8)) drawn.tiny_limits = 1;
+  // Tiny slices take so many messages that a late actor would never finish a snapshot.
+  if (prng own = chance.fork(); drawn.slice_bytes == 0 && own.chance(1, 3))
+    drawn.starved_actor = own.between(1, starvable_actors.size());
   if (chance.chance(1, 10)) drawn.session_timeout_ms = draw_step(chance, 500, 2, 2);
   if (chance.chance(1, 4)) drawn.storage_steps = 80;
   if (chance.chance(1, 4)) drawn.core_rounds = 500;

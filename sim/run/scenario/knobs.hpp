@@ -83,6 +83,7 @@ void each_knob(Options& o, Visit visit) {
   visit({"balance_options", 0, all_replicas}, o.balance_options);
   visit({"storage_cuts", 0, 1}, o.storage_cuts);
   visit({"member_checks", 0, 1}, o.member_checks);
+  visit({"starved_actor", 0, starvable_actors.size()}, o.starved_actor);
   for (std::size_t i = 0; i < o.constants.size(); ++i)
     visit({range_of_constant(i).name, 0, range_of_constant(i).most}, o.constants.at(i));
 }

@@ -296,6 +296,7 @@ std::string to_json(const repro& r, const system_description& about) {
   for (std::size_t i = 0; i < r.what.cluster.constants.size(); ++i)
     if (r.what.cluster.constants.at(i) == 0) head.erase(range_of_constant(i).name);
   if (r.what.cluster.guest_kernel == 0) head.erase("guest_kernel");
+  if (r.what.cluster.starved_actor == 0) head.erase("starved_actor");
   std::string text = head.dump(2, ' ', false, ordered_json::error_handler_t::replace);
   text.resize(text.rfind('\n'));
   const auto fault_line = [](const fault& f) {

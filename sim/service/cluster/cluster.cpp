@@ -3,6 +3,7 @@
 
 #include "actors/rules/features.hpp"
 #include "sim/service/damage/snapshot_check.hpp"
+#include "sim/world/engine/coordinator.hpp"
 #include "sim/world/engine/time_of_day.hpp"
 #include "sim/world/recording/recorder.hpp"
 
@@ -204,6 +205,14 @@ void cluster::start(std::size_t replica) {
   world_.note(trace_kind::fault, m.box.id(), replica, [] { return std::string{"starts"}; });
   const actors::replica_setup setup = setup_of(replica);
   m.box.port()->show(certificate_for(setup));
+  if (options_.starved_actor != 0) {
+    const char* const actor = starvable_actors.at(options_.starved_actor - 1);
+    // A node that is very late would lose elections.
+    const bool is_node = std::string_view{actor} == "node";
+    prng rng = m.box.chance().fork();
+    const sim_duration longest = (4 * millisecond) << (is_node ? 0 : rng.between(2, 4));
+    coordinator::of(m.box.system()).starve({actor, longest, rng});
+  }
   auto started = actors::replica_actors::start(m.box.system(), m.actor_world, setup);
   if (!m.manner.lies) m.media->complete_syncs();
   if (started.ok()) {

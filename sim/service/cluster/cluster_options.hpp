@@ -12,6 +12,7 @@
 #include "instrumentation/constant.hpp"
 #include "raft/core/core.hpp"
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 
@@ -35,6 +36,10 @@ inline constexpr std::uint64_t shared_certificate = 2;
 inline constexpr std::uint64_t voters_of_options = 16;
 /// The principal of the operator and of the clients of the workload.
 inline constexpr const char* administrator_name = "root";
+
+/// One actor of each replica may often be late, which widens races between
+/// actors.
+inline constexpr std::array starvable_actors{"gateway", "applier", "node"};
 
 struct cluster_options : hardware_options {
   std::size_t replicas = 5;
@@ -92,6 +97,7 @@ struct cluster_options : hardware_options {
   std::uint64_t storage_cuts = 0;  ///< 1: the storage drill cuts its log at any moment
   /// 1: the members' logged errors, seals and passes of the scrubber are checked.
   std::uint64_t member_checks = 0;
+  std::uint64_t starved_actor = 0;  ///< its position in `starvable_actors`, from 1. 0: none
   constant_values constants{};
 
   [[nodiscard]] bool mends() const { return scrub_ms != 0; }

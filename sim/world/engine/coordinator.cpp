@@ -92,6 +92,10 @@ coordinator::coordinator(
     caf::actor_system& system, world& w, process_id owner, const local_clock& time)
     : base(system), world_(w), owner_(owner), timers_(w, owner, time), unit_(&system, *this) {}
 
+coordinator& coordinator::of(caf::actor_system& system) {
+  return dynamic_cast<coordinator&>(system.scheduler());
+}
+
 void coordinator::enqueue(caf::resumable* what) {
   if (killed_) {
     left_.push_back(what);
@@ -102,15 +106,26 @@ void coordinator::enqueue(caf::resumable* what) {
     const auto id = static_cast<std::size_t>(launched->id());
     if (seen_.size() <= id) seen_.resize(id + 1);
     if (!seen_[id]) seen_[id] = caf::weak_actor_ptr{launched->ctrl()};
+    if (starvation_ && starvation_->actor == launched->name() && starvation_->rng.chance(1, 2))
+      return run_later(what, starvation_->rng.below(starvation_->longest));
   }
   world_.make_runnable(owner_, *this, what);
+}
+
+void coordinator::run_later(caf::resumable* what, sim_duration delay) {
+  delayed_.push_back(what);
+  world_.after(delay, owner_, [this, what] {
+    std::erase(delayed_, what);
+    world_.make_runnable(owner_, *this, what);
+  });
 }
 
 void coordinator::resume(caf::resumable* what) {
   actors::forget_caf_logger();
   switch (what->resume(&unit_, 1)) {
     case caf::resumable::resume_later:
-      enqueue(what);
+      if (killed_) return enqueue(what);
+      world_.make_runnable(owner_, *this, what);  // a starved actor keeps up with its mailbox
       break;
     case caf::resumable::done:
     case caf::resumable::awaiting_message:
@@ -138,6 +153,8 @@ void coordinator::kill_all() {
     // This destroys the held events. Their destructors may wake actors, which adds to `left_`.
     const std::vector<caf::resumable*> runnable = world_.end_process(owner_);
     left_.insert(left_.end(), runnable.begin(), runnable.end());
+    left_.insert(left_.end(), delayed_.begin(), delayed_.end());
+    delayed_.clear();
   }
   // Finishing one actor may wake others, but no actor runs any more: their wake-ups end in `left_`.
   for (std::size_t i = 0; i < seen_.size(); ++i) {

@@ -11,6 +11,8 @@
 #include <caf/execution_unit.hpp>
 #include <caf/scheduler/abstract_coordinator.hpp>
 
+#include <optional>
+#include <string_view>
 #include <vector>
 
 namespace atomix::sim {
@@ -53,6 +55,13 @@ class actor_timers final : public caf::detail::simple_actor_clock {
   std::uint64_t wakes_ = 0;        // the number of that event; earlier ones are ignored
 };
 
+/// Actors of this name are often late for a message, while the others of their process go on.
+struct starvation {
+  std::string_view actor;
+  sim_duration longest = 0;
+  prng rng;
+};
+
 /// Installed as the scheduler module of the process's actor system.
 class coordinator final : public caf::scheduler::abstract_coordinator, public actor_runner {
  public:
@@ -66,6 +75,9 @@ class coordinator final : public caf::scheduler::abstract_coordinator, public ac
   void start() override;
   void stop() override;
   void clock_changed() { timers_.rearm(); }
+  /// Returns the scheduler of a simulated process.
+  [[nodiscard]] static coordinator& of(caf::actor_system& system);
+  void starve(const starvation& how) { starvation_ = how; }
 
   /// Kills the process: no actor runs another message, each loses its state and behaviour (so that
   /// cycles of handles are freed), every timer is gone.
@@ -79,6 +91,7 @@ class coordinator final : public caf::scheduler::abstract_coordinator, public ac
     coordinator& owner;
   };
   void release_left();
+  void run_later(caf::resumable* what, sim_duration delay);
 
   world& world_;
   process_id owner_;
@@ -86,6 +99,8 @@ class coordinator final : public caf::scheduler::abstract_coordinator, public ac
   unit unit_;
   std::vector<caf::weak_actor_ptr> seen_;  // by actor id: every actor that was ever launched
   std::vector<caf::resumable*> left_;      // actors that became runnable after the end
+  std::optional<starvation> starvation_;
+  std::vector<caf::resumable*> delayed_;  // starved actors that have a message
   bool killed_ = false;
 };
 
