@@ -73,7 +73,7 @@ sim::shrunk make_small(
       sim::show_time(small.found.moment()),
       small.found.where,
       small.found.property,
-      small.found.sentence);
+      show_sentence(small.found.sentence));
   if (!write_file(stem + ".json", sim::to_json(what))) return small;
   if (!write_file(stem + "_test.cpp", sim::to_test(what, name))) return small;
   std::cout << "  replay with  atomix sim --replay " << stem << ".json\n"

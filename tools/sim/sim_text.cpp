@@ -5,8 +5,12 @@
 #include "sim/run/bug_zoo.hpp"
 #include "sim/world/record/escape.hpp"
 
+#include "raft/base/visible_text.hpp"
+
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
+#include <absl/strings/str_join.h>
+#include <absl/strings/str_split.h>
 
 #include <fstream>
 #include <iostream>
@@ -93,11 +97,18 @@ std::string show_bugs() {
   return text;
 }
 
+std::string show_sentence(const std::string& sentence) {
+  const std::vector<std::string> lines = absl::StrSplit(sentence, '\n');
+  return absl::StrJoin(
+      lines, "\n", [](std::string* text, const std::string& line) { *text += visible(line); });
+}
+
 std::string show_violations(const std::vector<sim::violation>& found) {
   std::string text;
   for (const sim::violation& v : found) {
     const std::string at = sim::show_time(v.moment());
-    absl::StrAppendFormat(&text, "  %s %s: %s: %s\n", at, v.where, v.property, v.sentence);
+    absl::StrAppendFormat(
+        &text, "  %s %s: %s: %s\n", at, v.where, v.property, show_sentence(v.sentence));
   }
   if (!found.empty() && found.front().sentence.starts_with("in the audit")) {
     text +=

@@ -69,6 +69,8 @@ void print_trace_line(const std::string& line);
 [[nodiscard]] std::string how_to_repeat(const sim_flags& flags, std::uint64_t seed);
 /// Returns the flags that all seeds have in common, such as " --time 20s --nodes 5".
 [[nodiscard]] std::string settings_text(const sim_flags& flags);
+/// Escapes what a terminal cannot show, such as the bytes of a key. Line breaks stay.
+[[nodiscard]] std::string show_sentence(const std::string& sentence);
 /// Returns one line per violation.
 [[nodiscard]] std::string show_violations(const std::vector<sim::violation>& found);
 /// Returns a text such as "7 killed, 2 halves".
