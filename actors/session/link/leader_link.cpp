@@ -148,11 +148,21 @@ void leader_link::move_to(net::address server, std::uint64_t now) {
   dial(std::move(server), now);
 }
 
+// A client that needs a relay may reach only one member. Trying them in turn could outlast its
+// session.
+void leader_link::dial_all_but(const net::address& failed, std::uint64_t now) {
+  for (net::address& server : search_.all_servers())
+    if (server != failed) spares_.keep(connection_on(std::move(server), now));
+}
+
 void leader_link::abandon(std::string why, std::uint64_t now) {
   mailbox_.record_error(at_.server, std::move(why));
   dial_due_ms_ = now + search_.on_failure(at_.server);
+  const route failed = at_.way();
+  const bool has_lost_relay = is_attached() && failed.is_relayed();
   leave();
   suspend_session();
+  if (has_lost_relay) dial_all_but(failed.server, now);
   if (now >= dial_due_ms_) dial(search_.next_server(now), now);
 }
 

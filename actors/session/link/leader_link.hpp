@@ -142,6 +142,7 @@ class leader_link {
   [[nodiscard]] bool is_worth_a_switch(const spare_connection& spare, const net::frame& answer);
   void note_offer(node_id leader, std::uint64_t now);
   void probe_entry(std::uint64_t now);
+  void dial_all_but(const net::address& failed, std::uint64_t now);
   void look_up_members();
   void leave();
   void move_to(net::address server, std::uint64_t now);

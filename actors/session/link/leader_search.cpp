@@ -22,11 +22,16 @@ leader_search::leader_search(std::vector<net::address> servers, prng& random)
   ATOMIX_CHECK(!servers_.empty(), "a session knows at least one server");
 }
 
-net::address leader_search::next_server(std::uint64_t now) {
-  if (const auto* leader = leader_address(now)) return *leader;
+std::vector<net::address> leader_search::all_servers() const {
   std::vector<net::address> all = servers_;
   for (const auto& [id, address] : members_)
     if (std::ranges::find(all, address) == all.end()) all.push_back(address);
+  return all;
+}
+
+net::address leader_search::next_server(std::uint64_t now) {
+  if (const auto* leader = leader_address(now)) return *leader;
+  const std::vector<net::address> all = all_servers();
   for (std::size_t i = 0; i < all.size(); ++i) {
     const auto& server = all[next_++ % all.size()];
     const auto suspect = suspects_.find(server);

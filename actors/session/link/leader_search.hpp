@@ -22,6 +22,8 @@ class leader_search {
   /// Requires: at least one server; `random` outlives the search.
   leader_search(std::vector<net::address> servers, prng& random);
 
+  /// Returns the given servers, and then the other members.
+  [[nodiscard]] std::vector<net::address> all_servers() const;
   /// Returns the leader if it is known, else each server in turn. Suspected servers are skipped
   /// unless all are suspected.
   [[nodiscard]] net::address next_server(std::uint64_t now);

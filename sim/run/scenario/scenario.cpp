@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/run/scenario/scenario.hpp"
 
-#include "sim/service/counts/conditional_checks.hpp"
-
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
@@ -67,13 +65,9 @@ fault_free_window scenario::distant_window_until(sim_time now) const {
       || cluster.session_timeout_ms < default_timeout_ms)
     return {};
   const fault& only = faults.faults.front();
-  // A client tries one member after the other, so it may need long to find one relay among many.
-  const bool searches_long = only.kind == fault_kind::lost_relay && cluster.replicas > 3;
-  if (searches_long) count_exempt(conditional::distance_window);
   return {
       .begin = only.start + (only.kind == fault_kind::long_link ? time_to_find_back : 0),
       .end = std::min({now, time, only.start + only.duration}),
-      .blow = searches_long ? only.start + only.duration / 2 : ~sim_time{0},
       .added_delay = time_to_find_back};
 }
 
