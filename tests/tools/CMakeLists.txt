@@ -80,8 +80,10 @@ add_replay_that_counts(a_login_may_wait_for_confirmed_passwords "[1-9][0-9]*  ol
 add_replay(a_watcher_may_be_older_than_its_store)
 # The note with a member's new UUID was deleted, and the member crashed before the next scrub.
 add_replay_that_counts(a_member_may_rejoin_with_its_first_uuid "[1-9][0-9]*  scrubbed-disk")
-# A client lost its relay, and reached only the last of five members, after its session had expired.
-add_replay_that_counts(a_relay_may_be_the_last_of_many_members "[1-9][0-9]*  distance-window")
+# A client lost its relay, tried five members in turn, and reached the last after its session's end.
+add_replay(a_relay_may_be_the_last_of_many_members)
+# The log ended a session, and the client got an answer one frame before it learnt of that.
+add_replay_that_counts(answers_may_come_after_the_last_event "[1-9][0-9]*  event-order")
 # A member had crashed while it fetched a snapshot, and the check still counted that transfer.
 add_replay(a_transfer_ends_with_the_process_that_fetches)
 # A follower had applied a change of the rules, while the stalled leader still refused by the old ones.

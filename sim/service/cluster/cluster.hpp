@@ -115,6 +115,8 @@ class cluster {
   /// See `sim::lose_file`. The disk is exempt from the check of durability until `note_intact`.
   [[nodiscard]] std::optional<file_loss> lose_file(std::size_t replica, prng& chance);
   void note_intact(std::size_t replica);
+  /// The scrubber has read all files twice and left no damage: no earlier loss excuses anything.
+  void note_scrubbed(std::size_t replica);
   /// Whether the replica has damage, or is no full member yet after it.
   [[nodiscard]] bool is_mending(std::size_t replica) const;
   /// While damage is about to happen, `can_spare_one` is false.

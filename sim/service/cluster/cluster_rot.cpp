@@ -38,6 +38,11 @@ std::optional<file_loss> cluster::lose_file(std::size_t replica, prng& chance) {
   return loss;
 }
 
+void cluster::note_scrubbed(std::size_t replica) {
+  replicas_[replica]->lost_files.clear();
+  note_intact(replica);
+}
+
 void cluster::note_intact(std::size_t replica) {
   replica_state& m = *replicas_[replica];
   if (!std::exchange(m.lacks_file, false)) return;

@@ -16,16 +16,9 @@ namespace {
 /// A connected session must have received all events that are older than this.
 constexpr sim_duration event_patience = 12 * second;
 
-// Whether the call was answered as its session ended. The session then delivers the answers that it
-// has, but no events.
-bool came_at_the_end(const recorded_session& s, const recorded_call& call) {
-  const bool over = s.state == session_state::expired || s.state == session_state::closed;
-  return over && call.returned_at == s.state_since;
-}
-
-// A client that does not know yet that its session is gone gets answers to queries, but no events.
-bool went_by(const reference_session& log, index_t index) {
-  return log.let_go || (!log.ended.is_none() && log.ended <= index);
+// Returns the entry from which the session gets no more events; none if there is no such entry.
+index_t end_of_events(const reference_session& log) {
+  return log.given_up.empty() ? log.ended : log.given_up.front();
 }
 
 class events_of_session {
@@ -95,9 +88,7 @@ class events_of_session {
     bool is_exempt = false;
     for (const std::size_t position : heard_.calls) {
       const recorded_call& call = book_.calls()[position];
-      if (!call.ok() || came_at_the_end(heard_, call)) continue;
-      if (call.is_query && (call.level == consistency::local || went_by(due_, call.index)))
-        continue;
+      if (!call.ok() || (call.is_query && call.level == consistency::local)) continue;
       // A query at some index saw that entry, too.
       const index_t end = call.is_query ? call.index.next() : call.index;
       const auto due = std::ranges::lower_bound(due_.events, end, {}, &reference_event::index);
@@ -106,7 +97,8 @@ class events_of_session {
       const auto count_due = due - due_.events.begin();
       const auto count_came = came - heard_.events.begin();
       if (count_came == count_due || (count_came > count_due && call.is_query)) continue;
-      if (count_came < count_due && may_be_in_gap(*(due_.events.begin() + count_came), call)) {
+      if (count_came < count_due
+          && (came_at_the_end(call) || may_be_in_gap(*(due_.events.begin() + count_came), call))) {
         is_exempt = true;
         continue;
       }
@@ -123,6 +115,16 @@ class events_of_session {
       return;
     }
     count_case(conditional::event_order, is_exempt);
+  }
+
+  // The end of a session discards the events that it has not received, but not its answers. The
+  // client may end it, or the log; then the client learns of the end after those answers.
+  [[nodiscard]] bool came_at_the_end(const recorded_call& call) const {
+    const bool is_over =
+        heard_.state == session_state::expired || heard_.state == session_state::closed;
+    if (is_over && call.returned_at == heard_.state_since) return true;
+    const index_t end = end_of_events(due_);
+    return !end.is_none() && log_[end.value() - 1].at <= call.returned_at;
   }
 
   [[nodiscard]] bool may_be_in_gap(const reference_event& late, const recorded_call& call) const {
@@ -150,9 +152,10 @@ class events_of_session {
 
   // `events_handled` of another client waits for this session, unless that has ended.
   void check_barriers() {
+    const index_t end = end_of_events(due_);
     for (const recorded_barrier& barrier : book_.barriers()) {
       const recorded_session& asking = book_.sessions()[barrier.session];
-      if (&asking == &heard_ || went_by(due_, barrier.index)) continue;
+      if (&asking == &heard_ || (!end.is_none() && end <= barrier.index)) continue;
       const auto came =
           std::ranges::upper_bound(heard_.events, barrier.order, {}, &recorded_event::order)
           - heard_.events.begin();

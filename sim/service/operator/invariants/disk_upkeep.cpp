@@ -87,7 +87,7 @@ void disk_upkeep::check_scrubber(std::size_t replica, replica_watch& watch) {
   count_case(conditional::scrubbed_disk, must_wait);
   if (must_wait) return;
   const std::string damage = damage_in_cache(media);
-  if (damage.empty()) return c.note_intact(replica);
+  if (damage.empty()) return c.note_scrubbed(replica);
   context_.report(
       "damage is mended",
       "has read all its files twice, and has not noticed that " + damage,
