@@ -106,7 +106,9 @@ void coordinator::enqueue(caf::resumable* what) {
     const auto id = static_cast<std::size_t>(launched->id());
     if (seen_.size() <= id) seen_.resize(id + 1);
     if (!seen_[id]) seen_[id] = caf::weak_actor_ptr{launched->ctrl()};
-    if (starvation_ && starvation_->actor == launched->name() && starvation_->rng.chance(1, 2))
+    const bool may_starve =
+        starvation_ && world_.now() >= punctual_until_ && starvation_->actor == launched->name();
+    if (may_starve && starvation_->rng.chance(1, 2))
       return run_later(what, starvation_->rng.below(starvation_->longest));
   }
   world_.make_runnable(owner_, *this, what);
@@ -114,6 +116,7 @@ void coordinator::enqueue(caf::resumable* what) {
 
 void coordinator::run_later(caf::resumable* what, sim_duration delay) {
   delayed_.push_back(what);
+  punctual_until_ = world_.now() + 2 * delay;
   world_.after(delay, owner_, [this, what] {
     std::erase(delayed_, what);
     world_.make_runnable(owner_, *this, what);

@@ -56,6 +56,7 @@ class actor_timers final : public caf::detail::simple_actor_clock {
 };
 
 /// Actors of this name are often late for a message, while the others of their process go on.
+/// After each delay they are punctual for as long, so they work off what has piled up.
 struct starvation {
   std::string_view actor;
   sim_duration longest = 0;
@@ -100,6 +101,7 @@ class coordinator final : public caf::scheduler::abstract_coordinator, public ac
   std::vector<caf::weak_actor_ptr> seen_;  // by actor id: every actor that was ever launched
   std::vector<caf::resumable*> left_;      // actors that became runnable after the end
   std::optional<starvation> starvation_;
+  sim_time punctual_until_ = 0;
   std::vector<caf::resumable*> delayed_;  // starved actors that have a message
   bool killed_ = false;
 };
