@@ -161,6 +161,7 @@ absl::StatusOr<replica> replica::start(const replica_options& options) {
     started = made.status();
     if (!made.ok()) return;
     p->actors = std::move(*made);
+    p->applied = p->actors->applied();
     // The runtime keeps the actors for as long as it runs.
     p->runtime->on_exception(
         [member = p->actors.get()](const std::exception_ptr& thrown) { member->abort(thrown); });
@@ -202,6 +203,10 @@ bool replica::is_leader() const {
   parts_->call(
       [&](const auto& member) { leads = member.view().raft.role == raft::role_name::leader; });
   return leads;
+}
+
+bool replica::wait_until_applied(index_t index, std::chrono::microseconds patience) const {
+  return !parts_->origin.is_inherited() && parts_->applied->wait_for(index, patience);
 }
 
 absl::StatusOr<member_status> replica::status(

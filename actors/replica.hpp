@@ -160,6 +160,9 @@ class replica {
   /// Whether this member believes that it is the Raft leader. The answer may be stale: use an
   /// `election` to guard work. False after `stop`.
   [[nodiscard]] bool is_leader() const;
+  /// Waits until local reads at this member show the log entry at `index`. Returns false if they do
+  /// not within `patience`.
+  [[nodiscard]] bool wait_until_applied(index_t index, std::chrono::microseconds patience) const;
   /// What this member knows about itself and the cluster.
   /// Needs no leader. Errors: unavailable – stopped, or no answer within `patience`.
   [[nodiscard]] absl::StatusOr<member_status> status(

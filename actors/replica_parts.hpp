@@ -27,6 +27,7 @@ struct replica::parts {
   std::string address;
   std::vector<net::address> servers;  // for its sessions; its own address first
   std::shared_ptr<net::tls_credentials> tls;
+  std::shared_ptr<actors::applied_index> applied;
   // The mutex is held only briefly, and never during a call into the runtime, whose thread may need
   // it too.
   std::mutex mutex;  // guards what is below

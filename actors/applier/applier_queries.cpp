@@ -162,6 +162,7 @@ void offer_direct_reads(applier_self self) {
 void answer_queries(applier_self self) {
   auto& s = self->state;
   if (!s.phase.is_idle()) return;
+  s.actors.direct->applied.set(s.log.has_caught_up(s.role) ? s.log.applied() : index_t{});
   if (applied_output reminder = s.queries.release(s.log, s.turns); !reminder.awaited.empty())
     self->send(s.actors.gateway, std::move(reminder));
   if (!s.parked.empty()) s.parked.release(now_ms(self), s.turns);

@@ -80,6 +80,9 @@ class running_replica final : public replica_actors {
   [[nodiscard]] direct_reader reader() const override {
     return std::bind_front(read_directly, all_.direct);
   }
+  [[nodiscard]] std::shared_ptr<applied_index> applied() const override {
+    return {all_.direct, &all_.direct->applied};
+  }
   void report(const status_scope& scope, std::function<void(member_status)> done) override {
     auto with_acceptor = [levels = std::array{acceptor_->queue(), relays_.queue()},
                           done = std::move(done)](member_status found) {

@@ -2,6 +2,7 @@
 /// \file Assembles the actors of one replica in a world, real or simulated.
 #pragma once
 
+#include "actors/base/applied_index.hpp"
 #include "actors/base/member_status.hpp"
 #include "actors/base/own_replica.hpp"
 #include "actors/base/world.hpp"
@@ -45,6 +46,7 @@ class replica_actors {
   virtual void retire(std::function<void()> done) = 0;
   /// Returns a reader of the replica's state, which may outlive this object.
   [[nodiscard]] virtual direct_reader reader() const = 0;
+  [[nodiscard]] virtual std::shared_ptr<applied_index> applied() const = 0;
   /// Records for the status whether the data directory is gone.
   virtual void note_directory(bool is_gone) = 0;
   /// Stops because of an exception, and tells `replica_setup::on_failure`.

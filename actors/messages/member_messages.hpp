@@ -2,6 +2,8 @@
 /// \file Messages between a replica's actors about member kinds, and about reads at any member.
 #pragma once
 
+#include "actors/base/applied_index.hpp"
+
 #include "net/frame.hpp"
 #include "net/transport.hpp"
 
@@ -58,6 +60,7 @@ struct direct_reads {
 
   std::weak_ptr<admission> admit;
   std::weak_ptr<answering> answer;
+  applied_index applied;
 };
 
 /// The gateway's timer for its `read_lease`.

@@ -138,6 +138,17 @@ TEST(stopped_replica, has_a_session_that_fails) {
   EXPECT_TRUE(absl::IsFailedPrecondition(await(unused.at(0).get<counter>("n").get()).status()));
 }
 
+TEST(stopped_replica, still_tells_what_it_had_applied) {
+  started_cluster servers{1};
+  replica& member = servers.at(0);
+  ASSERT_TRUE(await(member.get<counter>("n").increment_and_get()).ok());
+  const index_t applied{member.status(std::chrono::seconds{10}).value().applied};
+  EXPECT_TRUE(member.wait_until_applied(applied, std::chrono::seconds{10}));
+  member.stop();
+  EXPECT_TRUE(member.wait_until_applied(applied, {}));
+  EXPECT_FALSE(member.wait_until_applied(index_t{applied.value() + 1'000}, milliseconds{1}));
+}
+
 TEST(stopped_replica, may_be_stopped_by_its_own_completion) {
   started_cluster servers{1};
   const promise<void> stopped;

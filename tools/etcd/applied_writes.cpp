@@ -7,6 +7,7 @@ using resources::store::proto::Usage;
 
 void applied_writes::add(answer held) {
   if (held.revision <= applied_) return held.send();
+  if (!is_reading_ && member_.has_applied && member_.has_applied(held.index)) return held.send();
   waiting_.push_back(std::move(held));
   read();
 }
@@ -14,7 +15,7 @@ void applied_writes::add(answer held) {
 // The read covers the answers that came before it.
 void applied_writes::read() {
   if (waiting_.empty() || std::exchange(is_reading_, true)) return;
-  if (!has_data_()) return end_round(waiting_.size());
+  if (!member_.has_data()) return end_round(waiting_.size());
   const auto receive = [weak = weak_from_this(),
                         covered = waiting_.size()](const absl::StatusOr<Usage>& here) {
     const auto self = weak.lock();

@@ -17,14 +17,20 @@ class applied_writes : public std::enable_shared_from_this<applied_writes> {
  public:
   struct answer {
     std::int64_t revision = 0;
+    index_t index;
     std::function<bool()> is_given_up;  ///< if true, `send` need not wait
     std::function<void()> send;
   };
 
-  /// `store` belongs to the session of the writes, and has `session_options::local_reads_wait`. A
-  /// member without data holds nothing back.
-  applied_writes(resources::store::remote store, std::function<bool()> has_data)
-      : store_(std::move(store)), has_data_(std::move(has_data)) {}
+  struct member {
+    std::function<bool()> has_data;  ///< a member without data holds nothing back
+    /// Whether local reads show that entry of the log. It spares the read, and may be null.
+    std::function<bool(index_t)> has_applied;
+  };
+
+  /// `store` belongs to the session of the writes, and has `session_options::local_reads_wait`.
+  applied_writes(resources::store::remote store, member own)
+      : store_(std::move(store)), member_(std::move(own)) {}
 
   void add(answer held);
 
@@ -34,7 +40,7 @@ class applied_writes : public std::enable_shared_from_this<applied_writes> {
   void end_round(std::size_t covered);
 
   const resources::store::remote store_;
-  const std::function<bool()> has_data_;
+  const member member_;
   std::vector<answer> waiting_;
   std::int64_t applied_ = 0;
   bool is_reading_ = false;

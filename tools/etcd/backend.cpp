@@ -46,7 +46,8 @@ applied_writes& backend::applied() {
       return each.name == name && each.kind != member_kind::reserve;
     });
   };
-  applied_ = std::make_shared<applied_writes>(store(traffic::writes).patient(), has_data);
+  applied_ = std::make_shared<applied_writes>(
+      store(traffic::writes).patient(), applied_writes::member{has_data, cluster_.has_applied});
   return *applied_;
 }
 

@@ -51,6 +51,8 @@ struct cluster_access {
   /// Returns the seconds since 1970.
   std::function<std::int64_t()> time_of_day_s = nullptr;
   std::function<void(const std::string& sentence)> warn = nullptr;
+  /// See `applied_writes::member`. If null, a follower needs a query to confirm each write.
+  std::function<bool(index_t)> has_applied = nullptr;
 };
 
 struct member_identity {
@@ -93,7 +95,7 @@ class backend {
       absl::StatusOr<Reply> reply = resources::parse_reply<Reply>(answer);
       const std::int64_t revision = reply.ok() ? changed_revision<Command>(*reply) : 0;
       if (revision == 0 || has_ended() || is_leader()) return done(std::move(reply));
-      applied().add({revision, has_ended, std::bind_front(done, std::move(reply))});
+      applied().add({revision, answer->index, has_ended, std::bind_front(done, std::move(reply))});
     };
     send_write(c, resources::encode_op<resources::store::operations::commands>(op), receive);
   }

@@ -149,7 +149,8 @@ class port::parts {
     return absl::OkStatus();
   }
 
-  void serve(const std::vector<std::string>& servers) {
+  void serve(const replica& member) {
+    const std::vector<std::string> servers = member.servers();
     runtime_.call([&](caf::actor_system& system, const actors::world& world) {
       open_sessions(system, world, servers);
       const auto timeout_ms = static_cast<std::uint64_t>(member_.election_timeout.count());
@@ -160,6 +161,11 @@ class port::parts {
       cluster_access access = access_by(sessions_, *world.network, member_.tls.is_on());
       access.dial_member = std::bind_front(dial, world.network, servers.front());
       access.warn = warn;
+      // The leader announces a commit just before it answers, so the member is often about to
+      // apply the entry. A short wait for that costs less than a query.
+      access.has_applied = [&member](index_t index) {
+        return member.wait_until_applied(index, 200us);
+      };
       access.in_background = std::bind_front(&parts::in_background, this);
       services_.emplace(
           std::move(access),
@@ -317,8 +323,8 @@ port::~port() {  // NOLINT(bugprone-exception-escape): an exception ends the pro
   parts_->stop();
 }
 
-void port::serve(const std::vector<std::string>& servers) {
-  parts_->serve(servers);
+void port::serve(const replica& member) {
+  parts_->serve(member);
 }
 
 std::function<std::string()> port::metrics() const {

@@ -24,8 +24,8 @@ class port {
   /// Lets the calls in progress end, for a second at most.
   ~port();
 
-  /// Starts to serve. `servers` are members of the cluster, this one first.
-  void serve(const std::vector<std::string>& servers);
+  /// Starts to serve. `member` outlives the port.
+  void serve(const replica& member);
   /// Returns the URL at which clients reach the port.
   [[nodiscard]] const std::string& url() const;
   /// Returns a function that gives the metrics for the admin port. Any thread may call it, also

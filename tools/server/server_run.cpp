@@ -133,7 +133,7 @@ int run_server(const server_settings& settings) {
   if (!member.ok()) return log.fatal(member.status());
   admin.watch(*member);
   if (*etcd_port != nullptr) {
-    (*etcd_port)->serve(member->servers());
+    (*etcd_port)->serve(*member);
     admin.add_metrics((*etcd_port)->metrics());
     log("info", "etcd's API is at " + (*etcd_port)->url());
   }
