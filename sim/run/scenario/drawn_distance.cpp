@@ -20,6 +20,11 @@ void draw_steady_distance(prng chance, const std::set<fault_kind>& allowed, scen
   drawn.network = {drawn.network.base, drawn.network.tail};
   drawn.cluster.session_timeout_ms = 5'000;
   drawn.cluster.untold = 0;
+  if (only.kind != fault_kind::long_link) return;
+  // A window of a few hundred bytes for each round trip would hardly carry the pings.
+  drawn.cluster.frame_bytes_max = cluster_options{}.frame_bytes_max;
+  for (const constant each : {constant::paced_window_bytes, constant::paced_idle_ms})
+    drawn.cluster.constants.at(static_cast<std::size_t>(each)) = 0;
 }
 
 void spare_clocks_of_majorities(scenario& drawn) {
