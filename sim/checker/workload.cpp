@@ -31,6 +31,17 @@ absl::StatusOr<anomaly_report> from_source(
   return absl::InvalidArgumentError(cat(source, ": ", std::string{found.status().message()}));
 }
 
+absl::Status check_object(
+    const std::string& model,
+    const std::optional<value>& initial,
+    const part& object,
+    anomaly_report& report) {
+  if (model == "set-full") return check_full_set(object, report);
+  if (model == "unique-ids") return check_unique_ids(object, report);
+  if (model == "log") return check_log(object, report);
+  return check_bank(object, {initial, model != "bank"}, report);
+}
+
 }  // namespace
 
 const std::vector<std::string>& workload::names() {
@@ -74,6 +85,7 @@ std::string workload::name() const {
 }
 
 std::string workload::property() const {
+  if (model_ == "log") return "a consistent log";
   return has_transactions() ? level_.name() : model_;
 }
 
@@ -133,11 +145,7 @@ absl::StatusOr<anomaly_report> workload::check_objects(const history& h) const {
   }
   anomaly_report report{.operations = h.operations.size(), .may_miss = model_.starts_with("bank")};
   for (const auto& [key, object] : objects) {
-    absl::Status fits = model_ == "set-full" ? check_full_set(object, report)
-                        : model_ == "unique-ids"
-                            ? check_unique_ids(object, report)
-                            : check_bank(object, {initial_, model_ != "bank"}, report);
-    if (!fits.ok()) return fits;
+    if (absl::Status fits = check_object(model_, initial_, object, report); !fits.ok()) return fits;
   }
   constexpr std::size_t notes_max = 5;  // each object may add some
   report.notes.resize(std::min(report.notes.size(), notes_max));

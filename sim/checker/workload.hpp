@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The models that are not checked for linearizability: transactions, sequential consistency,
-/// and Jepsen's tests of sets, banks and ids. Each check is about linear, and deterministic unless
+/// and tests of sets, banks, ids and logs. Each check is about linear, and deterministic unless
 /// its search is extended.
 ///
 ///     const auto w = *checker::workload::make("list-append", "snapshot-isolation");

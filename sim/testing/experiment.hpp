@@ -154,7 +154,7 @@ class experiment {
   /// `linearizable` with a user's own model.
   experiment& linearizable(std::string object, model_maker make);
   /// Checks the calls recorded for `object` for anomalies, with one of the models "list-append",
-  /// "rw-register", "sequential", "set-full", "bank" and "unique-ids". The first two take an
+  /// "rw-register", "sequential", "set-full", "bank", "unique-ids" and "log". The first two take an
   /// `isolation` level; the default is "strict-serializable". "sequential" judges all objects that
   /// match the pattern together.
   experiment& consistent(

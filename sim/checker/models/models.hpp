@@ -11,7 +11,7 @@ namespace atomix::checker {
 
 /// The models of workload.hpp, which have no sequential specification.
 inline constexpr const char* other_model_names =
-    "list-append, rw-register, sequential, set-full, bank, bank:overdraft, unique-ids";
+    "list-append, rw-register, sequential, set-full, bank, bank:overdraft, unique-ids, log";
 
 using model_ptr = std::unique_ptr<model>;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Jepsen's checks of sets, banks and ids. Each takes the operations of one object, and
+/// \file Checks of sets, banks, ids and logs. Each takes the operations of one object, and
 /// linear time but for a logarithm. They add to a report. Errors: invalid_argument – an operation
 /// is unknown, or has a value of the wrong shape.
 #pragma once
@@ -25,6 +25,10 @@ struct bank_rules {
 
 /// Has generate, which must not return an id twice.
 [[nodiscard]] absl::Status check_unique_ids(const part& p, anomaly_report& report);
+
+/// Has append, which returns a position, and read, which takes one: see `log_read`. A read may end
+/// before the end of the log, but skips nothing.
+[[nodiscard]] absl::Status check_log(const part& p, anomaly_report& report);
 
 /// Returns `error` with the place of the operation, unless it is ok.
 [[nodiscard]] absl::Status at_operation(const operation& op, const absl::Status& error);

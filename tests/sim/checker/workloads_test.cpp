@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The models sequential, set-full, bank and unique-ids.
+// The models sequential, set-full, bank, unique-ids and log.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -109,6 +109,57 @@ TEST(unique_ids, an_id_is_given_once) {
   EXPECT_EQ(finding_of("unique-ids", generate("[1 :a]") + generate("[1 :a]")), "duplicate-id");
   EXPECT_THAT(finding_of("unique-ids", generate("nil")), HasSubstr("an id"));
   EXPECT_EQ(finding_of("unique-ids", generate("1", "fail")), "unknown");
+}
+
+std::string append(int record, const char* position, const char* type = "ok") {
+  return call_lines(record, "append", absl::StrCat(record), position, type);
+}
+
+std::string read_from(int position, const char* result) {
+  return call_lines(0, "read", absl::StrCat(position), result);
+}
+
+TEST(log, may_have_gaps_short_reads_stale_reads_and_compactions) {
+  const std::string appends = append(1, "3") + append(2, "7") + append(3, "nil", "info");
+  const std::string end = read_from(10, "[]");
+  EXPECT_EQ(finding_of("log", appends + read_from(0, "[[3 1] [7 2] [9 3]]") + end), "valid");
+  EXPECT_EQ(
+      finding_of(
+          "log", appends + read_from(0, "[]") + read_from(0, "[[3 1]]") + read_from(4, "[[7 2]]")),
+      "valid");
+  EXPECT_EQ(
+      finding_of("log", appends + read_from(0, "{:compacted 7}") + read_from(7, "[[7 2]]")),
+      "valid");
+  EXPECT_EQ(finding_of("log", appends + read_from(0, "[[3 1]]")), "unknown");
+}
+
+TEST(log, each_anomaly_has_its_name) {
+  const std::string appends = append(1, "3") + append(2, "7");
+  const std::string whole = read_from(0, "[[3 1] [7 2]]");
+  const auto finding = [&](const std::string& more) {
+    return finding_of("log", appends + whole + more);
+  };
+  EXPECT_EQ(finding(read_from(4, "[]")), "lost-record");
+  EXPECT_EQ(finding(read_from(3, "[[7 2]]")), "skipped-record");
+  EXPECT_EQ(finding(read_from(4, "[[3 1] [7 2]]")), "backward-read");
+  EXPECT_EQ(finding(read_from(7, "[[7 2] [7 2]]")), "backward-read");
+  EXPECT_EQ(finding(read_from(7, "[[7 2] [8 2]]")), "duplicate-record");
+  EXPECT_EQ(finding(append(3, "7")), "conflicting-records");
+  EXPECT_EQ(finding(append(3, "nil", "fail") + read_from(8, "[[8 3]]")), "unexpected-record");
+  EXPECT_EQ(finding(read_from(8, "[[8 3]]") + append(3, "nil", "info")), "unexpected-record");
+  EXPECT_EQ(finding(read_from(7, "{:compacted 7}")), "needless-refusal");
+}
+
+TEST(log, a_record_that_was_only_read_must_stay) {
+  const std::string seen = append(1, "nil", "info") + read_from(0, "[[0 1]]");
+  EXPECT_EQ(finding_of("log", seen + read_from(0, "[]")), "lost-record");
+}
+
+TEST(log, refuses_what_it_cannot_judge) {
+  EXPECT_THAT(finding_of("log", append(1, "-1")), HasSubstr("a position"));
+  EXPECT_THAT(finding_of("log", append(1, "1") + append(1, "2")), HasSubstr("no other append"));
+  EXPECT_THAT(finding_of("log", read_from(0, "[1 2]")), HasSubstr("[position record]"));
+  EXPECT_THAT(finding_of("log", read(0, "[]")), HasSubstr("a position"));
 }
 
 }  // namespace
