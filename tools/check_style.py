@@ -34,7 +34,7 @@ PRODUCT = ("instrumentation/", "raft/", "net/", "resources/", "actors/")
 # The wings of the simulator: path -> (what it may use, its folders). Each folder may also use those before it.
 WINGS = {
     "sim/world/": (INTERFACES, ("engine/", "record/", "recording/", "network/", "disk/", "hosts/", "plans/", "faults/", "nodes/")),
-    "sim/guest/": ((*INTERFACES, "sim/world/", "sim/checker/"), ("",)),
+    "sim/guest/": ((*INTERFACES, "actors/config/", "sim/world/", "sim/checker/"), ("",)),
     "sim/service/": (
         (*PRODUCT, "sim/world/", "sim/checker/"),
         ("counts/", "resources/", "wire/", "damage/", "history/", "invariants/", "cluster/", "faults/", "operator/context/",
@@ -95,7 +95,8 @@ SUBFOLDERS: dict[str, dict[str, tuple[str, ...]]] = {
         "base": (), "tracing": ("base",), "files": ("base",), "ip": ("base",), "sockets": ("base", "files", "ip"),
         "kernel": ("base", "tracing", "files", "ip", "sockets"), "calls": ("base", "tracing", "files", "kernel", "sockets"),
         "scheduler": ("base", "tracing", "files", "kernel", "calls"),
-        "workloads": (), "settings": ("base", "workloads"), "roles": ("base", "ip", "kernel", "scheduler", "workloads", "settings"),
+        "images": ("base", "tracing"), "workloads": (), "settings": ("base", "images", "workloads"),
+        "roles": ("base", "files", "ip", "kernel", "scheduler", "images", "workloads", "settings"),
     },
     "sim/checker/": {
         "history": (), "formats": ("history",), "models": ("history",), "search": ("history", "models"),

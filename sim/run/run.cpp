@@ -179,15 +179,21 @@ class simulation {
       cluster_.start(i);
   }
 
-  // A guest that is not ready in time ends the run.
+  // A guest that does not get there in time ends the run.
+  void await_guests(guest_phase phase) {
+    while (!world_.halted() && !processes_.guests().have_all_reached(phase))
+      run_checked(world_.now() + second);
+  }
+
   void start_guests() {
     start_replicas();
     if (options_.explains) placed_.explain_losses();
     node_faults_.begin_first_starts(scenario_.faults);
     processes_.start();
-    while (!world_.halted() && !processes_.guests().have_all_reached(guest_phase::ready))
-      run_checked(world_.now() + second);
+    await_guests(guest_phase::ready);
     node_faults_.end_first_starts(scenario_.faults);
+    processes_.guests().begin_setups();
+    await_guests(guest_phase::set_up);
     constexpr const char* ready =
         "the guests are ready: the times of faults and calls count from here";
     if (!world_.halted()) world_.remark(trace_kind::fault, ready);
@@ -242,7 +248,8 @@ class simulation {
   // A snapshot takes as long as its size needs. The operator checks that none is sent in vain.
   [[nodiscard]] sim_time limit_from(sim_time begin) {
     const sim_time unhindered = processes_.guests().shared<fault_history>().after_held_ports(begin);
-    return std::max(unhindered, operator_.last_long_transfer()) + options_.calm_limit;
+    return std::max({unhindered, operator_.last_long_transfer(), processes_.guests().last_due()})
+           + options_.calm_limit;
   }
 
   void run_to_rest(const char* what) {

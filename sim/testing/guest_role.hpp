@@ -26,6 +26,8 @@ class guest_role {
   [[nodiscard]] bool is_strict() const {
     return settings_->ok() && settings_->value().options.strict;
   }
+  /// Notes which further commands the node runs. Requires: it has its name and role.
+  void add_commands_to(sim::user_node& node) const;
   /// Makes the first data of one of the `nodes`. Later runs and child processes reuse them.
   [[nodiscard]] absl::Status prepare(
       const std::vector<sim::user_node>& nodes, std::size_t node) const;

@@ -22,6 +22,7 @@
 #include <cstring>
 #include <filesystem>
 #include <fstream>
+#include <map>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -69,6 +70,21 @@ class table_reader {
       refuse_at(*table_->get(key), absl::StrCat(key, ": ", parsed.status().message()));
     into = *parsed;
   }
+  void read_size(const char* key, std::uint64_t& into) {
+    std::string text = absl::StrCat(into);
+    read_exact(key, text, "a size in quotes, such as \"2GiB\"");
+    const auto parsed = parse_size(text);
+    if (!parsed.ok())
+      refuse_at(*table_->get(key), absl::StrCat(key, ": ", parsed.status().message()));
+    into = *parsed;
+  }
+  void read(const char* key, std::map<std::string, std::string>& into) {
+    const toml::node* const given = find(key);
+    if (given == nullptr) return;
+    table_reader entries{*given, key};
+    for (const auto& [name, text] : entries.all())
+      entries.read(std::string{name.str()}.c_str(), into[std::string{name.str()}]);
+  }
   void read(const char* key, std::vector<std::string>& into, const char* items) {
     const toml::node* const list = find(key);
     if (list == nullptr) return;
@@ -114,12 +130,9 @@ void read_tables_of_role(table_reader& keys, testing::command_options& options) 
       if (!tag.all().contains("on")) refuse_at(patterns, "a tag needs the key on");
     }
   }
-  if (const toml::node* const given = keys.find("environment")) {
-    table_reader variables{*given, "environment"};
-    for (const auto& [name, text] : variables.all())
-      variables.read(std::string{name.str()}.c_str(), options.environment[std::string{name.str()}]);
-  }
+  keys.read("environment", options.environment);
   keys.read("show", options.show, "paths");
+  keys.read("actions", options.actions);
 }
 
 void add_role(
@@ -145,6 +158,14 @@ void add_role(
   keys.read("disk_damage", how.disk_damage);
   keys.read("after_faults", how.after_faults);
   read_tables_of_role(keys, options);
+  keys.read("upgrade", options.upgrade);
+  keys.read("setup", options.setup);
+  keys.read("check", options.check);
+  keys.read("root", options.root);
+  keys.read("image", options.image);
+  keys.read("arguments", options.arguments);
+  keys.read("volumes", options.volumes, "paths");
+  keys.read_size("image_limit", options.image_limit);
   keys.expect_no_others();
   auto checked = check_settings(std::move(role));
   if (!checked.ok()) {
@@ -184,6 +205,8 @@ std::vector<std::string> idle_settings(const toml::table& roles, bool has_damage
     };
     for (const char* key : {"timeout", "rate", "keys"})
       if (role.contains(key) && !role.contains("calls")) warn(key, "the role has no calls");
+    if (role.contains("image_limit") && !role.contains("image"))
+      warn("image_limit", "the role has no image");
     if (!role["disk_damage"].value_or(false)) continue;
     if (!role["faults"].value_or(true)) {
       warn("disk_damage", "the role has no faults");

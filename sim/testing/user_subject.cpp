@@ -48,6 +48,7 @@ std::vector<sim::user_node> nodes_of(const experiment& what) {
            guest == nullptr ? 0 : guest->calls_a_second(),
            guest != nullptr && guest->is_strict(),
            guest_in(main) != nullptr});
+      if (guest != nullptr) guest->add_commands_to(all.back());
     }
   }
   return all;

@@ -20,7 +20,8 @@ word sync_file(thread& t, int descriptor) {
 }
 
 word sync_disk(thread& t) {
-  t.node.tree.sync_all(data_folder);
+  for (const std::string& each : t.node.setup.volumes)
+    t.node.tree.sync_all(each);
   return 0;
 }
 
@@ -46,8 +47,11 @@ word allocate(thread& t, int descriptor, int mode, word offset, word size) {
     at += file->write_at(at, std::string(to_size(std::min(piece, end - at)), '\0'));
   file->set_flags(flags);
   if ((mode & FALLOC_FL_KEEP_SIZE) != 0 || end == offset + size) return 0;
+  const auto holds_file = [&file](const std::string& volume) {
+    return is_within(file->path(), volume);
+  };
   require(
-      !is_within(file->path(), data_folder)
+      std::ranges::none_of(t.node.setup.volumes, holds_file)
           || to_size(offset + size - end) <= t.node.setup.disk->free_bytes(),
       ENOSPC);
   return truncate_file(*file, offset + size);

@@ -65,7 +65,7 @@ std::string file_tree::resolve(const std::string& start, const std::string& path
 void file_tree::check_access(const std::string& path, int rights) {
   const file_status found = existing(path);
   const bool is_stored = S_ISREG(found.mode) || S_ISDIR(found.mode);
-  require((rights & W_OK) == 0 || !is_stored || volume_of(path).is_writable(), EROFS);
+  if ((rights & W_OK) != 0 && is_stored) require_writable(path);
   const int given = static_cast<int>(found.mode >> 6U) | (found.owner == guest_user ? 0 : R_OK);
   require((rights & ~given) == 0, EACCES);
 }
@@ -111,9 +111,15 @@ std::shared_ptr<open_file> file_tree::open(const std::string& path, int flags, m
   return file;
 }
 
+void file_tree::require_writable(const std::string& path) {
+  if (volume_of(path).is_writable()) return;
+  refused_change_ = path;
+  throw call_error{EROFS};
+}
+
 volume& file_tree::volume_to_change(const std::string& path) {
   volume& content = volume_of(path);
-  require(content.is_writable(), EROFS);
+  require_writable(path);
   require(!mounts_.contains(path), EBUSY);
   check_access(parent_of(path), W_OK);
   require(content.status(parent_of(path)).has_value(), EROFS);

@@ -43,13 +43,17 @@ class file_tree {
   void link(const std::string& existing, const std::string& added);
   /// Makes all that is in the folder durable.
   void sync_all(const std::string& folder);
+  /// The last path that has given EROFS.
+  [[nodiscard]] const std::string& refused_change() const { return refused_change_; }
 
  private:
+  void require_writable(const std::string& path);
   [[nodiscard]] volume& volume_to_change(const std::string& path);
   void check_replaceable(const std::string& path, bool is_folder);
 
   std::map<std::string, std::shared_ptr<volume>> mounts_;
   std::vector<std::weak_ptr<std::string>> held_;
+  std::string refused_change_;
 };
 
 /// An open folder, or any name that was opened with `O_PATH`.

@@ -83,6 +83,10 @@ bool host_volume::is_in_alias(const std::string& path) const {
   return view_.has_alias && is_within(path, top_of_alias);
 }
 
+bool host_volume::is_in_folder(const std::string& path) const {
+  return view_.root.empty() && is_within(path, view_.folder);
+}
+
 // The real name of a level leads to that level, so that each file has one path. The entries of the
 // host's root lead to the guests' own root, so that the host's /proc and /tmp stay hidden.
 std::optional<std::string> host_volume::link_in_alias(const std::string& path) const {
@@ -94,7 +98,12 @@ std::optional<std::string> host_volume::link_in_alias(const std::string& path) c
 }
 
 std::string host_volume::real_path_of(const std::string& path) const {
-  return is_in_alias(path) ? path_behind_alias(path, view_.folder) : path;
+  if (is_in_alias(path)) return path_behind_alias(path, view_.folder);
+  const auto holds_path = [&path](const std::string& folder) {
+    return is_within(path, folder);
+  };
+  return view_.root.empty() || std::ranges::any_of(view_.shown, holds_path) ? path
+                                                                            : view_.root + path;
 }
 
 std::string host_volume::guest_path_of(const std::string& real) const {
@@ -112,7 +121,7 @@ std::optional<file_status> host_volume::status(const std::string& path) {
 std::optional<file_status> host_volume::look_up(const std::string& path) const {
   struct stat real{};
   const std::string real_path = real_path_of(path);
-  const bool is_own = is_in_alias(path) || is_within(path, view_.folder);
+  const bool is_own = is_in_alias(path) || is_in_folder(path);
   if (std::ranges::count(view_.hidden, real_path) != 0 || ::lstat(real_path.c_str(), &real) != 0)
     return std::nullopt;
   if (const std::optional<std::string> target = link_in_alias(path)) {
@@ -126,7 +135,7 @@ std::optional<file_status> host_volume::look_up(const std::string& path) const {
   file_status found{
       real.st_mode, 1, number_of_path(path), S_ISDIR(real.st_mode) ? page_bytes : real.st_size};
   found.owner = 0;
-  if (view_.has_alias && is_within(path, view_.folder) && !is_in_alias(path))
+  if (view_.has_alias && is_in_folder(path) && !is_in_alias(path))
     found.number = number_of_path(alias_of_folder + path.substr(view_.folder.size()));
   if (S_ISREG(real.st_mode) && !is_own) found.modified = real.st_mtim.tv_sec * second;
   return found;
@@ -154,8 +163,8 @@ std::shared_ptr<open_file> host_volume::open(const std::string& path, int flags)
   const std::string real_path = real_path_of(path);
   auto file = std::make_shared<host_file>(
       path, real_file::for_reading(real_path), flags, status(path).value_or(file_status{}));
-  if (is_in_alias(path)) aliases_[real_path] = path;
-  const bool is_own = is_in_alias(path) || (is_within(path, view_.folder) && view_.folder != "/");
+  if (real_path != path) aliases_[real_path] = path;
+  const bool is_own = is_in_alias(path) || (is_in_folder(path) && view_.folder != "/");
   const std::string name =
       is_own ? std::filesystem::path{real_path}.lexically_relative(view_.folder).string() : path;
   opened_.insert(absl::StrFormat("%08x %s", checksum_of(*file, real_path), name));

@@ -15,9 +15,11 @@
 namespace atomix::guest {
 
 struct host_view {
-  std::string folder;               ///< the user's own files, whose times are fixed
-  std::vector<std::string> hidden;  ///< the output of the simulator
-  bool has_alias = false;           ///< see folder_alias.hpp
+  std::string folder;                   ///< the user's own files, whose times are fixed
+  std::vector<std::string> hidden;      ///< the output of the simulator
+  bool has_alias = false;               ///< see folder_alias.hpp
+  std::vector<std::string> shown = {};  ///< further paths that /tmp, /data or the root would hide
+  std::string root = {};                ///< the directory that guests see as /; empty: the host's
 };
 
 class host_volume final : public volume {
@@ -39,6 +41,8 @@ class host_volume final : public volume {
 
  private:
   [[nodiscard]] bool is_in_alias(const std::string& path) const;
+  /// Whether this is the real path of something in the user's folder. A root hides those.
+  [[nodiscard]] bool is_in_folder(const std::string& path) const;
   /// Returns the target, if guests see this path in the alias as a link that the host lacks.
   [[nodiscard]] std::optional<std::string> link_in_alias(const std::string& path) const;
   [[nodiscard]] std::optional<file_status> look_up(const std::string& path) const;

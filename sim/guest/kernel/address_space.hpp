@@ -7,6 +7,7 @@
 #include "sim/guest/tracing/code_file.hpp"
 
 #include <cstddef>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -67,6 +68,8 @@ struct address_space {
   bool has_new_code = true;  ///< `code` may lack some
   std::size_t armed_holds =
       0;  ///< so many of `node_places::armed_instructions` have had a breakpoint
+  /// The entries of the auxiliary vector that say where the program is, unless Linux has mapped it.
+  std::map<word, word> place_of_program;
 };
 
 }  // namespace atomix::guest

@@ -36,12 +36,14 @@ struct kernel_setup {
   std::vector<std::string> hosts;  ///< the names of all computers, in the order of their addresses
   std::string command;             ///< for `sh`
   std::vector<std::string> environment;
-  host_view view;                  ///< its folder is the working directory
-  std::vector<std::string> shown;  ///< further paths of the host that /tmp or /data would hide
-  bool has_input = false;          ///< otherwise the standard input is empty
-  std::chrono::milliseconds cpu_limit{10'000};  ///< from one system call to the next
+  bool has_shell = true;  ///< otherwise commands are only split into words
+  host_view view;
+  std::string working_directory;
+  std::vector<std::string> volumes{data_folder};  ///< the directories on `disk`
+  bool has_input = false;                         ///< otherwise the standard input is empty
+  std::chrono::milliseconds cpu_limit{10'000};    ///< from one system call to the next
 
-  sim::disk* disk = nullptr;                ///< has the folder /data
+  sim::disk* disk = nullptr;
   raft::file_system* disk_calls = nullptr;  ///< see `disk_access`
   std::shared_ptr<sim::disk> scratch;       ///< for /tmp and /dev/shm
   ip_stack* network = nullptr;

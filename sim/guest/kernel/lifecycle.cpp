@@ -88,7 +88,7 @@ void end_process(node_state& node, process& which, int status) {
   which.memory.reset();
   which.own = {};
   which.own.has_ended = true;
-  if (which.id == node.setup.last_id + 1) node.status_of_command = status;
+  if (which.id == which.command) node.status_of_commands[which.id] = status;
   if (WIFEXITED(status) && node.setup.on_exit) node.setup.on_exit(WEXITSTATUS(status));
   give_children_away(node, which);
   tell_parent(node, which, status);

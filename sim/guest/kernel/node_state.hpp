@@ -65,8 +65,8 @@ struct node_state {
   thread* serving = nullptr;           ///< the thread whose call is being tried
   sim::node_places* places = nullptr;  ///< null unless the run follows them
   pid_t last_id = setup.last_id;
-  std::uint64_t last_number = 0;  ///< of pipes, sockets, segments and tickets of futexes
-  std::optional<int> status_of_command;
+  std::uint64_t last_number = 0;            ///< of pipes, sockets, segments and tickets of futexes
+  std::map<pid_t, int> status_of_commands;  ///< by their first processes, once those have ended
   std::uint64_t fingerprint = 0;
   std::map<std::string, std::uint64_t> missing_calls;
 };

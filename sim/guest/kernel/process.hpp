@@ -39,6 +39,7 @@ struct process {
   std::array<rlimit, RLIM_NLIMITS> limits{};
   std::shared_ptr<address_space> memory = {};
   std::array<signal_action, last_signal + 1> actions{};
+  pid_t command = 0;  ///< the first process of the command that it belongs to
 
   // A child inherits nothing of the rest.
   struct own_part {

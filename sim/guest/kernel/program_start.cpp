@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/kernel/program_start.hpp"
 
+#include "sim/guest/base/command_words.hpp"
 #include "sim/guest/kernel/futexes.hpp"
 #include "sim/guest/kernel/lifecycle.hpp"
+#include "sim/guest/kernel/program_mapping.hpp"
 #include "sim/guest/tracing/processor.hpp"
 
 #include <absl/strings/ascii.h>
+#include <absl/strings/str_split.h>
 #include <elf.h>
 
 #include <array>
@@ -34,26 +37,54 @@ std::vector<std::string> interpreter_in(const std::string& head) {
 }
 
 // The real kernel has told the program about the real computer.
-void rewrite_auxiliary_vector(node_state& node, tracee& fresh) {
+void rewrite_auxiliary_vector(node_state& node, tracee& fresh, std::map<word, word> fixed) {
   constexpr word item = sizeof(word);
   auto at = static_cast<address>(fresh.registers().rsp);
   for (at += item * (fresh.get<word>(at) + 2); fresh.get<address>(at) != 0;)
     at += item;
-  const std::map<word, word> fixed{
-      {AT_SYSINFO_EHDR, shared_pages::vdso},
-      {AT_UID, guest_user},
-      {AT_EUID, guest_user},
-      {AT_GID, guest_user},
-      {AT_EGID, guest_user},
-      {AT_HWCAP, basic_features},
-      {AT_HWCAP2, 0},
-      {AT_MINSIGSTKSZ, 2048}};
+  fixed.insert(
+      {{AT_SYSINFO_EHDR, shared_pages::vdso},
+       {AT_UID, guest_user},
+       {AT_EUID, guest_user},
+       {AT_GID, guest_user},
+       {AT_EGID, guest_user},
+       {AT_HWCAP, basic_features},
+       {AT_HWCAP2, 0},
+       {AT_MINSIGSTKSZ, 2048}});
   for (at += item;; at += 2 * item) {
     const auto [type, content] = fresh.get<std::array<word, 2>>(at);
     if (type == AT_NULL) return;
     if (type == AT_RANDOM) fresh.write(content, node.random_bytes(16));
     if (fixed.contains(type)) fresh.put(at + item, fixed.at(type));
   }
+}
+
+// The real `execve` would take the host's loader, which does not fit the C library of a root.
+// Returns null if the real call can start the program by itself.
+std::shared_ptr<open_file> loader_in_root(thread& caller, open_file& program) {
+  node_state& node = caller.node;
+  const std::string path = node.setup.view.root.empty() ? "" : path_of_loader(program);
+  if (path.empty()) return nullptr;
+  const std::string resolved = node.tree.resolve(*caller.owner->folder, path, true);
+  require(S_ISREG(node.tree.existing(resolved).mode), EACCES);
+  std::shared_ptr<open_file> loader = node.tree.open(resolved, O_RDONLY, 0);
+  require(
+      is_for_this_processor(loader->read_at(0, 256)) && path_of_loader(*loader).empty(), ELIBBAD);
+  return loader;
+}
+
+std::string find_on_path(thread& caller, const std::string& name) {
+  if (name.find('/') != std::string::npos) return name;
+  node_state& node = caller.node;
+  for (const auto directory : absl::StrSplit(value_in(node.setup.environment, "PATH"), ':')) {
+    std::string path = child_of(std::string{directory}, name);
+    try {
+      if (node.tree.status(node.tree.resolve(*caller.owner->folder, path, true))) return path;
+    } catch (const call_error&) {
+      continue;  // that directory does not exist
+    }
+  }
+  throw call_error{ENOENT};
 }
 
 void forget_old_program(thread& caller) {
@@ -99,16 +130,28 @@ void start_program(
     arguments.front() = std::exchange(path, interpreter.front());
     arguments.insert(arguments.begin(), interpreter.begin(), interpreter.end());
   }
-  std::unique_ptr<tracee> fresh =
-      tracee::launch(file->memory()->descriptor(), arguments, environment, node.pages);
-  rewrite_auxiliary_vector(node, *fresh);
+  const std::shared_ptr<open_file> loader = loader_in_root(caller, *file);
+  std::unique_ptr<tracee> fresh = tracee::launch(
+      (loader ? loader : file)->memory()->descriptor(), arguments, environment, node.pages);
+  const auto place = loader ? map_program(*fresh, *file, *loader) : std::map<word, word>{};
+  rewrite_auxiliary_vector(node, *fresh, place);
   patch_code(*fresh);
   forget_old_program(caller);
   caller.real = std::move(fresh);
   caller.name = name;
+  caller.owner->memory->place_of_program = place;
   caller.owner->program = file->path();
   caller.owner->arguments = std::move(arguments);
   caller.owner->environment = environment;
+}
+
+void start_command(thread& caller, const std::string& command) {
+  const kernel_setup& setup = caller.node.setup;
+  if (setup.has_shell)
+    return start_program(caller, "/bin/sh", {"sh", "-c", command}, setup.environment);
+  const auto words = words_of_command(command, setup.environment);
+  require(words.ok() && !words->empty(), ENOEXEC);
+  start_program(caller, find_on_path(caller, words->front()), *words, setup.environment);
 }
 
 }  // namespace atomix::guest

@@ -16,5 +16,7 @@ void start_program(
     std::string path,
     std::vector<std::string> arguments,
     const std::vector<std::string>& environment);
+/// Like `start_program`, for a command of the node's setup.
+void start_command(thread& caller, const std::string& command);
 
 }  // namespace atomix::guest

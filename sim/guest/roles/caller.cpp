@@ -88,7 +88,7 @@ std::optional<guest_call> caller::due_call() {
 
 void caller::settle() {
   constexpr std::uint64_t enough_changes = 3;
-  link_.stage.reach(link_.node, sim::guest_phase::settled);
+  link_.stage.reach(link_.node, sim::guest_phase::recovered);
   const workloads_of_run& all = link_.stage.shared<workloads_of_run>();
   if (all.changes >= enough_changes && !all.has_changed) {
     link_.parts.system.on_doubt(
@@ -166,12 +166,14 @@ absl::Status caller::on_ok(open_call& ended, const value& told) {
         absl::StrCat("Its \"value\" must be ", result.status().message(), "."));
   }
   *result ? ended.record.returned(**result) : ended.record.failed();
-  if (*result) not_before_ = 0;
   if (*result && *result != value{false} && is_change(ended.call))
     link_.stage.shared<workloads_of_run>().has_changed = true;
   // A node that finds that it holds no lock has lost it, or never had it.
   if (!*result && ended.call.f == "release") add_possible(ended.call);
-  return ended.is_last ? calls_.on_last_result(link_.node, *result) : absl::OkStatus();
+  absl::Status last = ended.is_last ? calls_.on_last_result(link_.node, *result) : absl::OkStatus();
+  if (absl::IsUnavailable(last)) return absl::OkStatus();
+  if (*result) not_before_ = 0;
+  return last;
 }
 
 void caller::on_end() {

@@ -9,7 +9,6 @@
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_split.h>
 #include <absl/strings/substitute.h>
-#include <sys/wait.h>
 
 #include <algorithm>
 #include <cstddef>
@@ -37,13 +36,6 @@ struct timeouts_after_faults {
   std::set<std::size_t> nodes;
 };
 
-bool is_missing_command(int status) {
-  constexpr int cannot_execute = 126;
-  constexpr int not_found = 127;
-  return WIFEXITED(status)
-         && (WEXITSTATUS(status) == cannot_execute || WEXITSTATUS(status) == not_found);
-}
-
 bool is_frame_of_library(const std::string& frame) {
   return absl::StrContains(frame, "(libc.so") || absl::StrContains(frame, "(libstdc++")
          || absl::StrContains(frame.substr(0, frame.find('(')), "std::");
@@ -66,6 +58,11 @@ std::string place_of_crash(const std::string& text) {
 
 void guest_judge::fail(
     const std::string& claim, const std::string& sentence, const std::string& line) {
+  fail_briefly(claim, sentence + last_output(claim), line);
+}
+
+void guest_judge::fail_briefly(
+    const std::string& claim, const std::string& sentence, const std::string& line) {
   fail_at(claim, sentence, sim::without_numbers(line), visible(line));
 }
 
@@ -79,13 +76,14 @@ void guest_judge::fail_at(
   sim::place_notes& notes = of_.link.stage.notes();
   notes.place_of_failure = place.empty() ? role : role + ": " + place;
   notes.line_of_failure = line.empty() ? notes.place_of_failure : role + ": " + line;
+  of_.link.parts.findings.add(claim, sentence, of_.node.name());
+}
+
+std::string guest_judge::last_output(const std::string& claim) const {
   const bool may_blame_others = claim == recovery_check || claim == sim::guest_start_check;
   output_tail tail = of_.log.tail();
   if (of_.guest != nullptr) tail.add(of_.guest->unfinished_output());
-  of_.link.parts.findings.add(
-      claim,
-      sentence + tail.text() + (may_blame_others ? of_.log.text_of_servers() : ""),
-      of_.node.name());
+  return tail.text() + (may_blame_others ? of_.log.text_of_servers() : "");
 }
 
 // A program may refuse to go on with a disk that has failed, or with a damaged file.
@@ -114,7 +112,7 @@ void guest_judge::on_crash(const std::string& text) {
   const bool is_only_client = of_.calls && !of_.link.stage.nodes()[of_.link.node].has_faults;
   const bool is_excused = may_give_up() || (is_only_client && !of_.role.options.strict);
   is_excused ? of_.node.log(text.substr(0, text.find('\n')))
-             : fail_at(crash_check, text, place_of_crash(text), "");
+             : fail_at(crash_check, text + last_output(crash_check), place_of_crash(text), "");
 }
 
 void guest_judge::on_exit_of_process(int code) {
@@ -184,9 +182,10 @@ void guest_judge::on_exit(int status) {
   if (is_missing_command(status) && (of_.link.parts.world.now() < sim::second || runs_once)) {
     fail(
         sim::guest_start_check,
-        words
-            + ": its command was not found, or is no program. Guests see no path of the host below "
-              "/tmp or /data, unless the key show names it.");
+        words + ": its command was not found, or is no program. Guests see no path of the host "
+            + (of_.role.options.root.empty() ? "below /tmp or /data"
+                                             : "outside their root and $FOLDER")
+            + ", unless the key show names it.");
   }
   if (of_.node.stopping() || runs_once || may_give_up()) return;
   if (status != 0 && of_.role.options.strict)
@@ -194,7 +193,15 @@ void guest_judge::on_exit(int status) {
   warn(absl::Substitute("$0 $1 by itself. The trace shows its output", of_.node.name(), words));
 }
 
-void guest_judge::fail_to_start(const std::string& cause) {
+void guest_judge::fail_to_start(std::string cause) {
+  const std::string refused = of_.guest == nullptr ? "" : of_.guest->refused_change();
+  if (!refused.empty() && !of_.role.options.root.empty()) {
+    absl::StrAppend(
+        &cause,
+        "\n    It could not write ",
+        visible(refused),
+        ", because the root is read-only. If it must, name that directory in volumes.");
+  }
   faults_.has_crash_in_first_start()
       ? fail(
             recovery_check,
@@ -230,7 +237,7 @@ void guest_judge::check_progress() {
   const sim::sim_time at = of_.link.parts.world.now();
   const std::optional<sim::sim_time> calm = stage.calm_since();
   if (of_.log.is_ready())
-    stage.reach(of_.link.node, calm && !of_.calls ? guest_phase::settled : guest_phase::ready);
+    stage.reach(of_.link.node, calm && !of_.calls ? guest_phase::recovered : guest_phase::ready);
   const guest_phase phase = stage.phase_of(of_.link.node);
   const bool waits_for_others = phase == guest_phase::has_called && !stage.have_all_reached(phase);
   const bool is_recovery_due = calm && at > faults_.after_held_ports(*calm) + time_to_recover;
@@ -238,7 +245,7 @@ void guest_judge::check_progress() {
     fail_to_start(
         absl::StrCat(
             "has not printed '", visible(of_.role.options.ready), "' within 60 s.", stacks()));
-  } else if (is_recovery_due && phase != guest_phase::settled && !waits_for_others) {
+  } else if (is_recovery_due && phase < guest_phase::recovered && !waits_for_others) {
     const bool was_ready =
         of_.log.is_ready() || stage.shared<timeouts_after_faults>().nodes.contains(of_.link.node);
     fail(

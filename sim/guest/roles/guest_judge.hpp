@@ -36,6 +36,9 @@ class guest_judge {
   /// Fails the run, and shows the last output of the guest. Only the first failure counts.
   /// `line`, without its numbers, tells apart the failures of one claim.
   void fail(const std::string& claim, const std::string& sentence, const std::string& line = {});
+  /// Like `fail`, without the output of the guest.
+  void fail_briefly(
+      const std::string& claim, const std::string& sentence, const std::string& line = {});
   /// A fault has ended the node, so nothing that the guest does from now on is a failure.
   void close() { is_closed_ = true; }
   [[nodiscard]] bool is_closed() const { return is_closed_; }
@@ -67,10 +70,11 @@ class guest_judge {
       const std::string& sentence,
       const std::string& place,
       const std::string& line);
+  [[nodiscard]] std::string last_output(const std::string& claim) const;
   [[nodiscard]] bool may_give_up() const;
   [[nodiscard]] std::string stacks() const;
   /// Fails the run because the node has never been ready. `cause` is part of a sentence.
-  void fail_to_start(const std::string& cause);
+  void fail_to_start(std::string cause);
   void warn(const std::string& sentence) const { of_.link.parts.system.on_warning(sentence); }
 
   subject of_;

@@ -7,10 +7,22 @@
 
 namespace atomix::guest {
 
+namespace {
+
+std::string without_tabs(const std::string& line) {
+  return absl::StrReplaceAll(line, {{"\t", "  "}});
+}
+
+}  // namespace
+
+void guest_log::add(const std::string& line) const {
+  node_.log(without_tabs(line));
+}
+
 void guest_log::on_line(const std::string& line) {
-  const std::string without_tabs = absl::StrReplaceAll(line, {{"\t", "  "}});
-  tail().add(without_tabs);
-  node_.log(without_tabs);
+  const std::string shown = without_tabs(line);
+  tail().add(shown);
+  node_.log(shown);
   is_ready_ = is_ready_ || role_.ready.is_in(line);
   for (const role_settings::tag& tag : role_.tags) {
     const bool is_set = tag.on.is_in(line) || (tags_.contains(tag.name) && !tag.off.is_in(line));

@@ -21,6 +21,8 @@ class guest_log {
 
   void on_start() { is_ready_ = role_.options.ready.empty(); }
   void on_line(const std::string& line);
+  /// Adds a line of another command to the trace. It sets no tag, and makes nothing ready.
+  void add(const std::string& line) const;
   /// The guest has ended, and loses its tags.
   void on_end();
 

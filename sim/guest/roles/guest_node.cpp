@@ -7,6 +7,7 @@
 #include "sim/guest/roles/guests.hpp"
 #include "sim/guest/roles/node_setup.hpp"
 #include "sim/guest/roles/program_gateway.hpp"
+#include "sim/guest/roles/side_commands.hpp"
 #include "sim/guest/scheduler/kernel.hpp"
 #include "sim/world/engine/random_delay.hpp"
 #include "sim/world/nodes/process_environment.hpp"
@@ -48,6 +49,7 @@ class guest_node {
     link_.disk.before_end(std::bind_front(&guest_node::before_end, this));
     if (rules_.has_time_wait) stack_.let_connections_hold_ports();
     stack_.begin_life([this] { wake(); });
+    link_.stage.take_actions(link_.node, std::bind_front(&guest_node::start_action, this));
     if (!network_.has_only_guests()) gateway_.emplace(node_, network_, link_.node);
     turn();
   }
@@ -55,6 +57,7 @@ class guest_node {
   guest_node& operator=(const guest_node&) = delete;
   ~guest_node() {  // NOLINT(bugprone-exception-escape): only for lack of memory
     link_.disk.before_end(nullptr);
+    link_.stage.take_actions(link_.node, nullptr);
     if (!judge_.is_closed()) stack_.end_life(true);
     drop_kernel();
   }
@@ -80,6 +83,7 @@ class guest_node {
     if (result_) return ended_.set(*result_);  // may destroy this node
     if (link_.parts.world.halted()) return;
     judge_.check_progress();
+    beside_.check_progress();
     if (gateway_) gateway_->follow_guest();
     plan_turn(std::min(next, now() + longest_sleep));
   }
@@ -95,6 +99,12 @@ class guest_node {
     if (at < next_turn_at_) plan_turn(at);
   }
 
+  const char* start_action(const std::string& name) {
+    const char* const refusal = beside_.add_action(name);
+    if (refusal == nullptr) wake();
+    return refusal;
+  }
+
   void start() {
     const std::vector<sim::user_node>& nodes = link_.stage.nodes();
     sim::disk& disk = link_.disk.media();
@@ -103,6 +113,7 @@ class guest_node {
         throw tracing_error{std::string{s.message()}};
     }
     kernel_setup setup = setup_of(role_, nodes, link_.node, rules_);
+    if (link_.stage.is_upgraded(link_.node)) setup.command = role_.options.upgrade;
     setup.hosts = network_.names();
     setup.network = &stack_;
     setup.disk = &disk;
@@ -147,7 +158,9 @@ class guest_node {
     }
     if (now() >= kill_at_) kernel_->signal_all(SIGKILL);
     kernel_->follow(places());
+    beside_.start_due();
     const moment next = kernel_->run();
+    beside_.collect();
     link_.parts.world.mix(sim::trace_kind::log, link_.process, kernel_->fingerprint());
     if (const std::optional<std::uint16_t> port = stack_.take_held_port())
       judge_.on_held_port(*port);
@@ -237,20 +250,23 @@ class guest_node {
   void end_guest() {
     if (caller_ && kernel_ != nullptr) caller_->on_end();
     log_.on_end();
+    beside_.on_end_of_guest();
     drop_kernel();
   }
 
   void drop_kernel() {
     if (kernel_ == nullptr) return;
     const stop_counts& counts = kernel_->counts();
-    link_.parts.system.on_end_of_guest(
-        {{{"starts", 1},
-          {"stops", counts.stops},
-          {"busy waits", counts.busy_waits},
-          {"clock reads", counts.clock_reads + counts.stops_for_clock},
-          {"stops for the clock", counts.stops_for_clock}},
-         kernel_->missing_calls(),
-         kernel_->host_files()});
+    sim::guest_totals totals{
+        {{"starts", 1},
+         {"stops", counts.stops},
+         {"busy waits", counts.busy_waits},
+         {"clock reads", counts.clock_reads + counts.stops_for_clock},
+         {"stops for the clock", counts.stops_for_clock}},
+        kernel_->missing_calls(),
+        kernel_->host_files()};
+    totals.counts.merge(beside_.take_counts());
+    link_.parts.system.on_end_of_guest(totals);
     ids_.last = kernel_->last_id();
     kernel_.reset();
   }
@@ -278,6 +294,7 @@ class guest_node {
   std::optional<caller> caller_;
   std::unique_ptr<kernel> kernel_;
   guest_judge judge_{{node_, role_, link_, log_, kernel_, caller_}};
+  side_commands beside_{{node_, role_, link_, log_, kernel_, caller_}, judge_};
   callback_handle next_turn_;
   moment next_turn_at_ = 0;  // 0 during a turn
   moment starts_at_ = 0;     // after the guest has ended without an error

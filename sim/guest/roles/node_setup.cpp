@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/roles/node_setup.hpp"
 
+#include "sim/guest/files/folder_alias.hpp"
 #include "sim/guest/roles/guests.hpp"
 #include "sim/guest/roles/output_tail.hpp"
 #include "sim/guest/scheduler/kernel.hpp"
@@ -67,7 +68,7 @@ std::string content_of(const std::filesystem::directory_entry& entry) {
   throw std::filesystem::filesystem_error{"cannot read", entry, {errno, std::generic_category()}};
 }
 
-void load_tree(const std::filesystem::path& folder, sim::disk& to) {
+void load_tree(const std::filesystem::path& folder, sim::disk& to, const std::string& volume) {
   for (const std::filesystem::directory_entry& each :
        std::filesystem::recursive_directory_iterator{folder}) {
     sim::file_attributes attributes{
@@ -82,11 +83,19 @@ void load_tree(const std::filesystem::path& folder, sim::disk& to) {
       content = content_of(each);
     }
     store_file(
-        to,
-        child_of(data_folder, each.path().lexically_relative(folder).string()),
-        attributes,
-        content);
+        to, child_of(volume, each.path().lexically_relative(folder).string()), attributes, content);
   }
+}
+
+// As in a container, a volume begins with the files that the root has there.
+void make_volume(const std::string& root, const std::string& volume, sim::disk& on) {
+  for (std::size_t end = 0; end != std::string::npos;) {
+    end = volume.find('/', end + 1);
+    on.make_directory(volume.substr(0, end)).IgnoreError();
+  }
+  if (!root.empty()
+      && std::filesystem::is_directory(std::filesystem::symlink_status(root + volume)))
+    load_tree(root + volume, on, volume);
 }
 
 // Returns what has gone wrong. The command runs outside of any run, with a time of its own.
@@ -130,9 +139,10 @@ absl::StatusOr<std::unique_ptr<sim::disk>> make_data(
     const role_settings& role, kernel_setup setup) {
   const std::string subject = "the data of " + setup.host_name + " cannot be prepared: ";
   auto disk = std::make_unique<sim::disk>(prng{0});
-  disk->make_directory(data_folder).IgnoreError();
   try {
-    if (!role.options.data.empty()) load_tree(role.options.data, *disk);
+    for (const std::string& volume : setup.volumes)
+      make_volume(role.options.root, volume, *disk);
+    if (!role.options.data.empty()) load_tree(role.options.data, *disk, data_folder);
     setup.command = role.options.prepare;
     const std::string wrong =
         setup.command.empty()
@@ -177,13 +187,18 @@ kernel_setup setup_of(
     absl::StrAppend(&hosts, hosts.empty() ? "" : " ", nodes[i].name);
     setup.hosts.push_back(nodes[i].name);
   }
+  if (!options.root.empty()) variables["FOLDER"] = alias_of_folder;
   for (const auto& [name, text] : options.environment)
     variables[name] = text;
   for (const auto& [name, text] : variables)
     setup.environment.push_back(absl::StrCat(name, "=", text));
   setup.command = role.command;
-  setup.view = {options.folder, role.debug.outputs, rules.has_fixed_folder};
-  setup.shown = options.show;
+  setup.has_shell = role.has_shell;
+  const bool has_alias = rules.has_fixed_folder || !options.root.empty();
+  setup.view = {options.folder, role.debug.outputs, has_alias, options.show, options.root};
+  setup.working_directory = has_alias ? alias_of_folder : options.folder;
+  if (!role.working_directory.empty()) setup.working_directory = role.working_directory;
+  setup.volumes.insert(setup.volumes.end(), options.volumes.begin(), options.volumes.end());
   setup.has_input = !options.calls.empty();
   setup.cpu_limit = options.cpu_limit;
   return setup;
@@ -209,6 +224,8 @@ absl::Status install_data(
       {options.prepare,
        options.data,
        options.folder,
+       options.root,
+       absl::StrJoin(setup.volumes, ":"),
        absl::StrCat(shift_of_date(role), " ", kernel_version),
        absl::StrJoin(setup.environment, "\n")},
       "\n");
@@ -218,7 +235,8 @@ absl::Status install_data(
     if (!made.ok()) return made.status();
     prepared[key] = *std::move(made);
   }
-  copy_tree(*prepared[key], disk, data_folder);
+  for (const std::string& name : prepared[key]->list("/").value_or(std::vector<std::string>{}))
+    copy_tree(*prepared[key], disk, "/" + name);
   disk.sync_directory("/").IgnoreError();
   disk.complete_syncs();
   return absl::OkStatus();
@@ -228,6 +246,13 @@ absl::Status prepare_data(
     const role_settings& role, const std::vector<sim::user_node>& nodes, std::size_t node) {
   sim::disk unused{prng{0}};
   return install_data(role, nodes, node, sim::newest_guest_kernel, unused);
+}
+
+bool is_missing_command(int status) {
+  constexpr int cannot_execute = 126;
+  constexpr int not_found = 127;
+  return WIFEXITED(status)
+         && (WEXITSTATUS(status) == cannot_execute || WEXITSTATUS(status) == not_found);
 }
 
 std::string words_of_status(int status) {

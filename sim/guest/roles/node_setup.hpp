@@ -20,7 +20,7 @@ namespace atomix::guest {
     const kernel_rules& rules);
 /// Returns what the role's `date` adds to the time of day.
 [[nodiscard]] moment shift_of_date(const role_settings& role);
-/// Gives `disk` the folder /data, with the prepared files. They are durable.
+/// Gives `disk` the folder /data and the other volumes, with the prepared files. They are durable.
 /// Errors: invalid_argument, with the output of the command that has failed.
 [[nodiscard]] absl::Status install_data(
     const role_settings& role,
@@ -28,6 +28,8 @@ namespace atomix::guest {
     std::size_t node,
     std::uint64_t kernel_version,
     sim::disk& disk);
+/// Whether a shell ends with this status of `wait` if it cannot run a program.
+[[nodiscard]] bool is_missing_command(int status);
 /// Returns a text such as "exits with code 1", for a status of `wait`.
 [[nodiscard]] std::string words_of_status(int status);
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // For other processors than x86-64, and builds without the headers that guests need.
+#include "sim/guest/images/image.hpp"
 #include "sim/guest/roles/guests.hpp"
 
 #include <string>
@@ -8,8 +9,12 @@
 namespace atomix::guest {
 
 std::string why_guests_are_unsupported() {
-  return "this build has no guests. They need Linux on x86-64, and the packages libzydis-dev and "
-         "libdw-dev when Atomix is built";
+  return "this build has no guests. They need Linux on x86-64, and the packages libzydis-dev, "
+         "libdw-dev and libarchive-dev when Atomix is built";
+}
+
+absl::StatusOr<image> unpack_image(const std::string& /*path*/, std::uint64_t /*bytes_max*/) {
+  return absl::UnimplementedError(why_guests_are_unsupported());
 }
 
 absl::Status prepare_data(

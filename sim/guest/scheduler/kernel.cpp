@@ -11,39 +11,93 @@
 #include "sim/world/record/escape.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <sys/wait.h>
 
 #include <algorithm>
+#include <cstring>
+#include <filesystem>
 #include <functional>
 #include <span>
 
 namespace atomix::guest {
 
+namespace {
+
+// Programs expect the directories that their packages have made in /run.
+void make_run_directory(const std::string& root, sim::disk& scratch) {
+  const std::filesystem::path real = root + "/run";
+  std::set<std::string> all{"/run"};
+  std::error_code error;
+  if (std::filesystem::is_directory(std::filesystem::symlink_status(real, error))) {
+    for (std::filesystem::recursive_directory_iterator each{real, error}, end; each != end;
+         each.increment(error))
+      if (each->is_directory(error)) all.insert(each->path().string().substr(root.size()));
+  }
+  for (const std::string& each : all)
+    scratch.make_directory(each).IgnoreError();
+}
+
+}  // namespace
+
 kernel::kernel(kernel_setup setup) : node_(std::move(setup)) {
   node_.assertions = output_for(output::assertions, path_of_assertions);
   node_.redirected_errors = output_for(output::redirected_errors, "");
   mount_volumes();
+  const pipe_ends input = make_pipe(0, ++node_.last_number);
+  if (node_.setup.has_input) to_input_ = input.writer;
+  main_command_ = start(
+      node_.setup.command,
+      {to_input_ != nullptr ? input.reader : node_.tree.open("/dev/null", O_RDONLY, 0),
+       output_,
+       errors_});
+}
+
+pid_t kernel::start_beside(const std::string& command, const std::shared_ptr<line_output>& output) {
+  return start(command, {node_.tree.open("/dev/null", O_RDONLY, 0), output, output});
+}
+
+pid_t kernel::start(
+    const std::string& command, const std::array<std::shared_ptr<open_file>, 3>& streams) {
   const pid_t id = ++node_.last_id;
   const auto first = node_.processes[id] =
       std::make_shared<process>(process{id, init_process, id, init_process});
+  first->command = id;
   first->own.started_at = node_.setup.monotonic();
-  const host_view& view = node_.setup.view;
-  first->folder = node_.tree.hold_folder(view.has_alias ? alias_of_folder : view.folder);
+  first->folder = node_.tree.hold_folder(node_.setup.working_directory);
   first->limits.fill({RLIM_INFINITY, RLIM_INFINITY});
   first->limits[RLIMIT_NOFILE] = {1'024, 65'536};
   first->limits[RLIMIT_STACK].rlim_cur = 8U << 20U;
-  const pipe_ends input = make_pipe(0, ++node_.last_number);
-  if (node_.setup.has_input) to_input_ = input.writer;
-  add_descriptor(
-      *first, node_.setup.has_input ? input.reader : node_.tree.open("/dev/null", O_RDONLY, 0), 0);
-  add_descriptor(*first, output_, 0);
-  add_descriptor(*first, errors_, 0);
+  for (const std::shared_ptr<open_file>& each : streams)
+    add_descriptor(*first, each, 0);
   thread& shell = *node_.threads.emplace_back(std::make_shared<thread>(thread{node_, first, id}));
   try {
-    start_program(shell, "/bin/sh", {"sh", "-c", node_.setup.command}, node_.setup.environment);
+    start_command(shell, command);
   } catch (const call_error& refused) {
     errno = refused.number;
-    give_up("start /bin/sh");
+    if (node_.setup.view.root.empty()) give_up("start /bin/sh");
+    const std::string program = node_.setup.has_shell ? "/bin/sh" : command;
+    streams.back()->write(absl::StrCat("cannot start ", program, ": ", std::strerror(errno), "\n"));
+    node_.threads.pop_back();
+    node_.processes.erase(id);
+    node_.status_of_commands[id] = W_EXITCODE(refused.number == ENOENT ? 127 : 126, 0);
   }
+  return id;
+}
+
+std::optional<int> kernel::status_of(pid_t command) const {
+  const auto found = node_.status_of_commands.find(command);
+  return found == node_.status_of_commands.end() ? std::nullopt : std::optional{found->second};
+}
+
+bool kernel::is_main_command_alive() const {
+  return std::ranges::any_of(node_.threads, [this](const std::shared_ptr<thread>& each) {
+    return each->owner->command == main_command_;
+  });
+}
+
+void kernel::kill(pid_t command) {
+  for (const auto& [id, each] : std::map{node_.processes})
+    if (each->command == command) send_signal(node_, *each, signal_from(init_process, SIGKILL));
 }
 
 std::shared_ptr<line_output> kernel::output_for(output stream, const char* path) {
@@ -61,14 +115,19 @@ void kernel::mount_volumes() {
       disk_access{*setup.scratch, *setup.scratch, node_.clock, setup.rules, 3});
   node_.tree.mount("/", node_.host);
   if (setup.view.has_alias) node_.tree.mount(alias_of_folder, node_.host);
-  node_.tree.mount(data_folder, data_);
+  if (!setup.view.root.empty()) {
+    make_run_directory(setup.view.root, *setup.scratch);
+    node_.tree.mount("/run", scratch);
+  }
+  for (const std::string& each : setup.volumes)
+    node_.tree.mount(each, data_);
   for (const char* folder : {"/tmp", "/var/tmp", "/dev/shm"}) {
     setup.scratch->make_directory(folder).IgnoreError();
     node_.tree.mount(folder, scratch);
   }
   mount_invented_files(node_);
-  node_.tree.mount(setup.view.folder, node_.host);
-  for (const std::string& path : setup.shown)
+  if (setup.view.root.empty()) node_.tree.mount(setup.view.folder, node_.host);
+  for (const std::string& path : setup.view.shown)
     node_.tree.mount(path, node_.host);
 }
 
@@ -90,6 +149,10 @@ moment kernel::run() {
     is_busy = scheduler_.step();
   }
   node_.serving = nullptr;
+  if (!node_.threads.empty() && !is_main_command_alive()) {
+    signal_all(SIGKILL);
+    is_busy = true;
+  }
   node_.setup.scratch->complete_syncs();
   if (node_.threads.empty()) {
     output_->finish_line();
@@ -126,12 +189,16 @@ std::vector<std::string> kernel::write_cores(const std::string& prefix) const {
   std::map<pid_t, std::vector<core_thread>> all;
   for (const std::shared_ptr<thread>& each : node_.threads)
     all[each->owner->id].push_back({each->id, each->real.get()});
+  const std::string& root = node_.setup.view.root;
+  const std::string gdb =
+      root.empty() ? "gdb " : "gdb -iex " + sim::shell_word("set sysroot " + root) + " ";
   std::vector<std::string> commands;
   for (const auto& [id, threads] : all) {
     const std::string path = absl::StrCat(prefix, "-", id, ".core");
-    write_core_file(path, threads);
-    const std::string program = node_.host->real_path_of(node_.processes.at(id)->program);
-    commands.push_back(absl::StrCat("gdb ", sim::shell_word(program), " ", sim::shell_word(path)));
+    const process& owner = *node_.processes.at(id);
+    write_core_file(path, threads, owner.memory->place_of_program);
+    const std::string program = node_.host->real_path_of(owner.program);
+    commands.push_back(absl::StrCat(gdb, sim::shell_word(program), " ", sim::shell_word(path)));
   }
   return commands;
 }

@@ -8,6 +8,7 @@
 #include "sim/guest/scheduler/scheduler.hpp"
 #include "sim/guest/tracing/own_processor.hpp"
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -33,8 +34,17 @@ class kernel {
   [[nodiscard]] moment now() const { return node_.clock.now(); }
   /// Returns the status of the command, as `wait` gives it, once all processes have ended.
   [[nodiscard]] std::optional<int> status() const {
-    return node_.threads.empty() ? node_.status_of_command : std::nullopt;
+    return node_.threads.empty() ? status_of(main_command_) : std::nullopt;
   }
+  /// Starts a further command, with an empty input, and returns the id of its first process. It is
+  /// killed when the last process of the setup's command has ended.
+  [[nodiscard]] pid_t start_beside(
+      const std::string& command, const std::shared_ptr<line_output>& output);
+  /// Returns the status of that first process, once it has ended.
+  [[nodiscard]] std::optional<int> status_of(pid_t command) const;
+  /// Whether a process of the setup's command is alive.
+  [[nodiscard]] bool is_main_command_alive() const;
+  void kill(pid_t command);
   /// Requires: the setup has `has_input`.
   void send_input(std::string_view bytes) { input_ += bytes; }
   void signal_all(int signal);
@@ -46,6 +56,8 @@ class kernel {
   /// Whether each thread waits for another one, without a time limit.
   [[nodiscard]] bool is_deadlocked() const;
   [[nodiscard]] bool has_disk_failed() const { return data_->has_failed(); }
+  /// The last path that a guest could not change, because it is read-only; empty if there is none.
+  [[nodiscard]] const std::string& refused_change() const { return node_.tree.refused_change(); }
   [[nodiscard]] pid_t last_id() const { return node_.last_id; }
   [[nodiscard]] std::string stacks() const;
   /// Returns what the guests have printed after their last line breaks.
@@ -65,6 +77,8 @@ class kernel {
 
  private:
   void mount_volumes();
+  /// `streams` become the descriptors 0, 1 and 2.
+  pid_t start(const std::string& command, const std::array<std::shared_ptr<open_file>, 3>& streams);
   [[nodiscard]] std::shared_ptr<line_output> output_for(output stream, const char* path);
   void pass_input();
 
@@ -75,6 +89,7 @@ class kernel {
   std::shared_ptr<line_output> output_ = output_for(output::standard, "/dev/pts/0");
   std::shared_ptr<line_output> errors_ = output_for(output::errors, "/dev/pts/1");
   std::shared_ptr<open_file> to_input_;
+  pid_t main_command_ = 0;
   std::string input_;  // not yet in the pipe
 };
 

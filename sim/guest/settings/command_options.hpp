@@ -4,6 +4,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
@@ -42,6 +43,18 @@ struct command_options {
   /// Also fails the run if the program exits with an error, if a call times out although no fault
   /// explains it, and if a mere client crashes.
   bool strict = false;
+
+  /// Commands by their names. The simulator runs each beside the program, at drawn moments.
+  std::map<std::string, std::string> actions = {};
+  std::string upgrade = {};  ///< a second command, which the nodes take one after another
+  std::string setup = {};    ///< runs on the first node when all are ready, until it succeeds
+  std::string check = {};    ///< runs on each node after the faults, and must exit with 0
+
+  std::string root = {};       ///< a directory of the host that guests see as /, read-only
+  std::string image = {};      ///< or a container image: an OCI layout, or a file of `docker save`
+  std::string arguments = {};  ///< for the image's entry point, if the command is empty
+  std::vector<std::string> volumes = {};  ///< further directories on the simulated disk
+  std::uint64_t image_limit = std::uint64_t{8} << 30U;  ///< the bytes that an image may unpack to
 };
 
 }  // namespace atomix::testing

@@ -2,22 +2,21 @@
 #include "sim/guest/settings/role_settings.hpp"
 
 #include "sim/checker/workload.hpp"
+#include "sim/guest/settings/root_settings.hpp"
 #include "sim/guest/workloads/workload.hpp"
 
 #include "raft/base/visible_text.hpp"
 
+#include <absl/strings/ascii.h>
 #include <absl/strings/str_cat.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <string_view>
 
 namespace atomix::guest {
 
 namespace {
-
-absl::Status wrong_option(const char* name, std::string_view what) {
-  return absl::InvalidArgumentError(absl::StrCat(name, ": ", std::string{what}));
-}
 
 absl::Status compile_pattern(const char* name, const std::string& text, pattern& into) {
   auto made = pattern::of(text);
@@ -62,14 +61,32 @@ absl::Status check_calls(const testing::command_options& options) {
                     : wrong_option("isolation", std::string{model.status().message()});
 }
 
+absl::Status check_actions(const testing::command_options& options) {
+  const auto is_plain = [](char c) {
+    return absl::ascii_isalnum(static_cast<unsigned char>(c)) || c == '-' || c == '_';
+  };
+  for (const auto& [name, command] : options.actions) {
+    if (name.empty() || !std::ranges::all_of(name, is_plain))
+      return wrong_option("actions", "a name has only letters, digits, - and _: " + visible(name));
+    if (command.empty()) return wrong_option("actions", name + " needs a command");
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
+
+absl::Status wrong_option(const char* name, std::string_view what) {
+  return absl::InvalidArgumentError(absl::StrCat(name, ": ", std::string{what}));
+}
 
 absl::StatusOr<role_settings> check_settings(role_settings given) {
   testing::command_options& options = given.options;
-  if (given.command.empty()) return wrong_option("command", "the role needs one");
+  if (given.command.empty() && options.image.empty())
+    return wrong_option("command", "the role needs one");
   if (options.cpu_limit.count() <= 0 || options.cpu_limit > std::chrono::minutes{1})
     return wrong_option("cpu_limit", "give a duration from 1 ms to 1 minute");
   absl::Status all = check_calls(options);
+  all.Update(check_actions(options));
   all.Update(compile_pattern("ready", options.ready, given.ready));
   all.Update(compile_pattern("never", options.never, given.never));
   for (const auto& [name, patterns] : options.tags) {
@@ -89,6 +106,7 @@ absl::StatusOr<role_settings> check_settings(role_settings given) {
   std::erase_if(given.debug.outputs, [&](const std::string& path) {
     return (options.folder + "/").starts_with(path + "/");
   });
+  if (all.ok()) all = complete_root(given);
   if (!all.ok()) return all;
   return given;
 }

@@ -8,6 +8,7 @@
 #include <chrono>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace atomix::guest {
@@ -33,9 +34,13 @@ struct role_settings {
   pattern ready = {};
   pattern never = {};
   std::vector<tag> tags = {};
+  std::string working_directory = {};  ///< that of its image; empty: its folder
+  bool has_shell = true;               ///< a root may lack /bin/sh
 };
 
-/// Errors: invalid_argument. The message begins with the name of the option, and a colon.
+/// Returns an invalid_argument whose message begins with the name of the option, and a colon.
+[[nodiscard]] absl::Status wrong_option(const char* name, std::string_view what);
+/// Errors: a `wrong_option`.
 [[nodiscard]] absl::StatusOr<role_settings> check_settings(role_settings given);
 
 }  // namespace atomix::guest

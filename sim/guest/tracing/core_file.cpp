@@ -22,8 +22,25 @@ std::string core_note(Elf64_Word type, std::string_view content) {
   return note;
 }
 
+std::string auxiliary_vector_of(const tracee& guest, const std::map<word, word>& overrides) {
+  using entry = std::array<word, 2>;
+  const std::string real =
+      real_file::for_reading(absl::StrCat("/proc/", guest.id_for_debugger(), "/auxv"))
+          .read(0, page_bytes);
+  std::string vector;
+  for (std::size_t at = 0; at < real.size(); at += sizeof(entry)) {
+    auto one = plain_from<entry>(std::string_view{real}.substr(at));
+    if (const auto found = overrides.find(one.front()); found != overrides.end())
+      one.back() = found->second;
+    vector += bytes_of(one);
+  }
+  return vector;
+}
+
 std::string core_notes(
-    const std::vector<core_thread>& threads, const std::vector<region>& regions) {
+    const std::vector<core_thread>& threads,
+    const std::vector<region>& regions,
+    const std::map<word, word>& auxiliary) {
   std::string notes;
   for (const auto& [id, real] : threads) {
     elf_prstatus status{};
@@ -32,9 +49,7 @@ std::string core_notes(
     notes += core_note(NT_PRSTATUS, bytes_of(status));
     notes += core_note(NT_FPREGSET, bytes_of(real->vector_registers()));
   }
-  const auto vector = real_file::for_reading(
-      absl::StrCat("/proc/", threads.front().real->id_for_debugger(), "/auxv"));
-  notes += core_note(NT_AUXV, vector.read(0, page_bytes));
+  notes += core_note(NT_AUXV, auxiliary_vector_of(*threads.front().real, auxiliary));
   std::string ranges;
   std::string paths;
   word count = 0;
@@ -75,11 +90,14 @@ void copy_region(const tracee& from, const region& which, std::ofstream& to, wor
 
 }  // namespace
 
-void write_core_file(const std::string& path, const std::vector<core_thread>& threads) {
+void write_core_file(
+    const std::string& path,
+    const std::vector<core_thread>& threads,
+    const std::map<word, word>& auxiliary) {
   const tracee& memory = *threads.front().real;
   std::vector<region> regions = memory.regions();
   std::erase_if(regions, [](const region& each) { return each.rights.front() != 'r'; });
-  const std::string notes = core_notes(threads, regions);
+  const std::string notes = core_notes(threads, regions, auxiliary);
   std::string head{bytes_of(core_header(regions.size() + 1))};
   const std::size_t after_head = head.size() + (regions.size() + 1) * sizeof(Elf64_Phdr);
   head += bytes_of(Elf64_Phdr{PT_NOTE, 0, after_head, 0, 0, notes.size(), 0, 4});

@@ -4,6 +4,7 @@
 
 #include "sim/guest/tracing/tracee.hpp"
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -15,7 +16,10 @@ struct core_thread {
 };
 
 /// Writes the memory and the threads of one process. Requires: there is a thread.
-/// Throws `tracing_error`.
-void write_core_file(const std::string& path, const std::vector<core_thread>& threads);
+/// `auxiliary` overrides entries of the real auxiliary vector. Throws `tracing_error`.
+void write_core_file(
+    const std::string& path,
+    const std::vector<core_thread>& threads,
+    const std::map<word, word>& auxiliary);
 
 }  // namespace atomix::guest

@@ -18,7 +18,8 @@ absl::StatusOr<workload_facts> facts_of_workload(const std::string& name) {
       {"lock", "mutex", true},
       {"list-append", "list-append", false},
       {"rw-register", "rw-register", false},
-      {"bank", "bank:overdraft", false}};
+      {"bank", "bank:overdraft", false},
+      {"log", "log", true}};
   std::string names;
   for (const workload_facts& each : all) {
     if (name == each.name) return each;
@@ -29,6 +30,7 @@ absl::StatusOr<workload_facts> facts_of_workload(const std::string& name) {
 }
 
 std::unique_ptr<workload> workload::make(const std::string& name, std::size_t keys) {
+  if (name == "log") return make_log_workload(keys);
   return facts_of_workload(name)->has_keys ? make_object_workload(name, keys)
                                            : make_transaction_workload(name, keys);
 }

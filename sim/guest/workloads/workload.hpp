@@ -28,7 +28,7 @@ struct guest_call {
 struct workload_facts {
   const char* name;
   const char* model;
-  bool has_keys;  ///< each key is an object that must be linearizable
+  bool has_keys;  ///< each key is an object of its own
 };
 /// Errors: invalid_argument, with the names of all workloads.
 [[nodiscard]] absl::StatusOr<workload_facts> facts_of_workload(const std::string& name);
@@ -52,7 +52,8 @@ class workload {
   /// Errors: invalid_argument, with what the answer should be.
   [[nodiscard]] virtual absl::StatusOr<std::optional<value>> on_ok(
       std::size_t node, const guest_call& call, const value& told) = 0;
-  /// Follows `on_ok` for a last call. Errors: data_loss, with what is missing.
+  /// Follows `on_ok` for a last call.
+  /// Errors: data_loss, with what is missing; unavailable if the call is to be repeated later.
   [[nodiscard]] virtual absl::Status on_last_result(
       std::size_t node, const std::optional<value>& result);
   virtual void on_fail(std::size_t /*node*/, const guest_call& /*call*/) {}
@@ -87,6 +88,7 @@ using answer = absl::StatusOr<std::optional<value>>;
 
 [[nodiscard]] std::unique_ptr<workload> make_object_workload(
     const std::string& name, std::size_t keys);
+[[nodiscard]] std::unique_ptr<workload> make_log_workload(std::size_t keys);
 [[nodiscard]] std::unique_ptr<workload> make_transaction_workload(
     const std::string& name, std::size_t keys);
 

@@ -6,9 +6,58 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
+#include <string>
 #include <vector>
 
 namespace atomix::sim {
+namespace {
+
+// Each action has a rate of its own in each run, and some runs do without it.
+void add_action(scenario& to, const std::string& name, const std::vector<host_id>& role, prng rng) {
+  if (rng.chance(1, 8)) return;
+  const sim_duration mean = (250 * millisecond) << rng.below(5);
+  for (sim_time at = 0; (at += 1 + draw_exponential(rng, mean)) + millisecond < to.time;) {
+    fault& f = to.faults.faults.emplace_back(fault{fault_kind::role_action, at, millisecond});
+    f.aim = fault_aim::hosts;
+    f.group = bit_of(role[rng.below(role.size())]);
+    f.action = name;
+  }
+}
+
+// Old and new nodes run side by side for a part of the run.
+void add_rolling_upgrade(scenario& to, const std::vector<host_id>& role, prng rng) {
+  if (rng.chance(1, 8)) return;
+  const sim_time begin = rng.below(to.time / 2 + 1);
+  const sim_duration longest_gap = (to.time - begin) / role.size();
+  const sim_duration gap = rng.between(longest_gap / 2, longest_gap);
+  const std::size_t first = rng.below(role.size());
+  for (std::size_t i = 0; i < role.size(); ++i) {
+    const sim_duration downtime = std::min(gap / 2, rng.between(50, 500) * millisecond);
+    fault& f = to.faults.faults.emplace_back(fault{fault_kind::upgrade, begin + i * gap, downtime});
+    f.aim = fault_aim::hosts;
+    f.group = bit_of(role[(first + i) % role.size()]);
+  }
+}
+
+}  // namespace
+
+scenario with_commands_of_roles(scenario drawn) {
+  std::map<std::string, std::vector<host_id>> roles;
+  for (std::size_t node = 0; node < drawn.nodes.size(); ++node)
+    roles[drawn.nodes[node].role].push_back(drawn.hosts().first_node() + node);
+  const std::size_t others = drawn.faults.faults.size();
+  for (const auto& [role, hosts] : roles) {
+    const user_node& first = drawn.nodes[hosts.front() - drawn.hosts().first_node()];
+    prng rng = world{drawn.seed}.chance_for("commands of " + role);
+    if (first.has_upgrade) add_rolling_upgrade(drawn, hosts, rng.fork());
+    for (const std::string& name : first.actions)
+      add_action(drawn, name, hosts, rng.fork());
+  }
+  if (drawn.faults.faults.size() != others)
+    std::ranges::stable_sort(drawn.faults.faults, {}, &fault::start);
+  return drawn;
+}
 
 scenario with_calls_of_guests(scenario drawn) {
   for (std::size_t node = 0; node < drawn.nodes.size(); ++node) {

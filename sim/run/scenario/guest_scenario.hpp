@@ -10,6 +10,8 @@ namespace atomix::sim {
 
 /// Adds the calls of the nodes that take some. They come at random times, and often in bursts.
 [[nodiscard]] scenario with_calls_of_guests(scenario drawn);
+/// Adds the actions and the upgrades of the roles that have some.
+[[nodiscard]] scenario with_commands_of_roles(scenario drawn);
 /// In some runs, adds a crash of one of the `kinds` in the first start of a guest. Without
 /// `hits_all`, that is a strict one.
 [[nodiscard]] scenario with_crash_in_first_start(

@@ -81,6 +81,7 @@ ordered_json json_of(const fault& f) {
   if (f.file_work != 0) j["file_work"] = f.file_work;
   if (f.stall != 0) j["stall"] = f.stall;
   if (f.sessions != 0) j["sessions"] = f.sessions;
+  if (!f.action.empty()) j["action"] = f.action;
   if (f.lasting) j["lasting"] = true;
   if (f.is_step) j["step"] = true;
   if (f.in_first_start) j["in_first_start"] = true;
@@ -142,6 +143,7 @@ fault_trigger read_trigger(scenario_fields& fields, fault_trigger trigger) {
 void expect_own_hosts(const fault& f, const host_counts& hosts, const scenario_fields& fields) {
   if (f.aim != fault_aim::hosts) {
     if (hosts.replicas == 0) fields.refuse("aim", "not hosts", "hosts, as there is no cluster");
+    if (is_of_role(f.kind)) fields.refuse("aim", "not hosts", "hosts, for a command of a role");
     return;
   }
   const std::string expected = absl::StrCat("a set of the ", hosts.all(), " hosts, as bits");
@@ -174,6 +176,7 @@ fault read_fault(const json& j, std::string place, const host_counts& hosts) {
   fields.read("file_work", f.file_work);
   fields.read("stall", f.stall);
   fields.read("sessions", f.sessions);
+  if (f.kind == fault_kind::role_action) f.action = fields.text("action");
   if (fields.has("aim")) f.aim = read_aim(fields);
   if (fields.has("group_tag")) f.tags.of_group = fields.text("group_tag");
   if (fields.has("others_tag")) f.tags.of_others = fields.text("others_tag");

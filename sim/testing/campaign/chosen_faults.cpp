@@ -40,8 +40,7 @@ absl::Status check_can_hit(sim::fault_kind kind, const sim::system_description& 
 kind_set usual_kinds(const sim::system_description& about) {
   kind_set all;
   for (const sim::fault_kind kind : sim::known_fault_kinds()) {
-    if (!sim::needs_operator(kind) && kind != sim::fault_kind::cut
-        && check_can_hit(kind, about).ok())
+    if (!sim::needs_operator(kind) && sim::can_be_listed(kind) && check_can_hit(kind, about).ok())
       all.insert(kind);
   }
   return all;
@@ -64,7 +63,9 @@ std::string toml_list(const std::vector<std::string>& names) {
 }
 
 std::string toml_step(const fault_step& step) {
-  std::string text = absl::StrCat("{", sim::json_string(step.fault), " = ");
+  const std::string table = step.fault.starts_with("actions.") ? "actions." : "";
+  std::string text =
+      absl::StrCat("{", table, sim::json_string(step.fault.substr(table.size())), " = ");
   text += step.others.empty()
               ? toml_list(step.targets)
               : absl::StrCat("[", toml_list(step.targets), ", ", toml_list(step.others), "]");

@@ -85,7 +85,8 @@ class aimer {
     return second.*count < first.*count ? second : first;
   }
   void keep_ordinary_faults(std::uint64_t in_quarters) {
-    if (!chance_.chance(in_quarters, 4) && !limits_.keeps_faults) run_.faults.faults.clear();
+    if (chance_.chance(in_quarters, 4) || limits_.keeps_faults) return;
+    std::erase_if(run_.faults.faults, [](const sim::fault& f) { return !sim::is_of_role(f.kind); });
   }
 
   // --- Holds

@@ -38,6 +38,7 @@ class fault_history {
     constexpr sim_duration time_to_recover = 25 * second;
     if (do_holds_explain(since, now)) return true;
     return std::ranges::any_of(faults_, [this, since, now](const fault& f) {
+      if (f.kind == fault_kind::role_action) return false;
       if (f.in_first_start && !has_crash_in_first_start_) return false;
       const bool has_no_end = f.lasting || damages_disk(f.kind);
       const sim_time end = after_held_ports(f.start + f.duration);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file What the guests of a run share, through all their lives. A guest is an unmodified program.
 ///
-/// Faults and calls begin when all guests are ready. The run ends when all have settled.
+/// Setups begin when all guests are ready, and faults and calls when all are set up. After the
+/// faults, checks begin when all have recovered. The run ends when all have settled.
 #pragma once
 
 #include "sim/world/nodes/node_disk.hpp"
@@ -13,11 +14,15 @@
 #include <algorithm>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
+#include <string>
 #include <typeindex>
+#include <utility>
 #include <vector>
 
 namespace atomix::sim {
@@ -26,25 +31,59 @@ namespace atomix::sim {
 inline constexpr const char* guest_start_check = "guests start";
 inline constexpr const char* guest_tracing_check = "guests can be traced";
 
-enum class guest_phase : std::uint8_t { starting, ready, has_called, settled };
+enum class guest_phase : std::uint8_t { starting, ready, set_up, has_called, recovered, settled };
 
 class guest_stage {
  public:
+  /// Starts the action of that name. Returns null, or why the node does not start it.
+  using action_starter = std::function<const char*(const std::string&)>;
+
   explicit guest_stage(std::span<const user_node> nodes)
-      : nodes_(nodes.begin(), nodes.end()), calls_(nodes.size()) {
+      : nodes_(nodes.begin(), nodes.end()), calls_(nodes.size()), starters_(nodes.size()) {
     for (const user_node& each : nodes)
       phases_.push_back(each.is_guest ? guest_phase::starting : guest_phase::settled);
   }
 
   [[nodiscard]] const std::vector<user_node>& nodes() const { return nodes_; }
-  /// A node never goes back to an earlier phase.
+  /// A node never goes back to an earlier phase. It passes those in which it has nothing to do.
   void reach(std::size_t node, guest_phase phase) {
+    if (phase == guest_phase::ready && !nodes_[node].has_setup) phase = guest_phase::set_up;
+    if (phase == guest_phase::recovered && !nodes_[node].has_check) phase = guest_phase::settled;
     phases_[node] = std::max(phases_[node], phase);
   }
   [[nodiscard]] guest_phase phase_of(std::size_t node) const { return phases_[node]; }
   [[nodiscard]] bool have_all_reached(guest_phase phase) const {
     return std::ranges::all_of(phases_, [phase](guest_phase each) { return each >= phase; });
   }
+
+  void begin_setups() { have_setups_begun_ = true; }
+  /// Setups run one after another, in the order of their nodes.
+  [[nodiscard]] bool is_setup_due(std::size_t node) const {
+    const auto first = std::ranges::find(phases_, guest_phase::ready);
+    return have_setups_begun_ && std::cmp_equal(first - phases_.begin(), node);
+  }
+  [[nodiscard]] bool is_check_due(std::size_t node) const {
+    return phases_[node] == guest_phase::recovered && have_all_reached(guest_phase::recovered);
+  }
+  /// Returns since when the node's setup or check is due. The first call sets that to `now`.
+  sim_time due_since(std::size_t node, sim_time now) {
+    const auto [found, is_new] = due_since_.try_emplace({node, phases_[node]}, now);
+    if (is_new) last_due_ = now;
+    return found->second;
+  }
+  /// When the last setup or check became due; 0 if none has.
+  [[nodiscard]] sim_time last_due() const { return last_due_; }
+
+  /// `starter` is null while the node is down.
+  void take_actions(std::size_t node, action_starter starter) {
+    starters_[node] = std::move(starter);
+  }
+  [[nodiscard]] const char* start_action(std::size_t node, const std::string& name) const {
+    return starters_[node] ? starters_[node](name) : "was down";
+  }
+  /// From its next start on, the node runs the second command of its role.
+  void upgrade(std::size_t node) { upgraded_.insert(node); }
+  [[nodiscard]] bool is_upgraded(std::size_t node) const { return upgraded_.contains(node); }
 
   void begin(std::span<const planned_call> calls) {
     for (const planned_call& each : calls)
@@ -77,6 +116,11 @@ class guest_stage {
   std::vector<user_node> nodes_;
   std::vector<guest_phase> phases_;
   std::vector<std::deque<planned_call>> calls_;
+  std::vector<action_starter> starters_;
+  std::set<std::size_t> upgraded_;
+  bool have_setups_begun_ = false;
+  std::map<std::pair<std::size_t, guest_phase>, sim_time> due_since_;
+  sim_time last_due_ = 0;
   place_notes notes_;
   std::map<std::size_t, node_places> places_;
   std::optional<sim_time> calm_since_;

@@ -159,7 +159,9 @@ void node_disk::end_life(bool has_power) {
 
 std::vector<std::pair<std::string, std::uint64_t>> node_disk::sizes_of_files() {
   std::vector<std::pair<std::string, std::uint64_t>> sizes;
-  std::vector<std::string> paths{"/data", node_directory};  // guests have the first
+  std::vector<std::string> paths;
+  for (const std::string& name : media().list("/").value_or(std::vector<std::string>{}))
+    paths.push_back("/" + name);
   while (!paths.empty()) {
     const std::string path = std::move(paths.back());
     paths.pop_back();

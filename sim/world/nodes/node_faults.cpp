@@ -3,6 +3,8 @@
 
 #include "sim/world/nodes/fault_history.hpp"
 
+#include "raft/base/visible_text.hpp"
+
 #include <utility>
 
 namespace atomix::sim {
@@ -74,6 +76,10 @@ void node_faults::hit(user_process& one, fault_kind effect, const fault& f) {
     case fault_kind::clock_jump:
     case fault_kind::clock_rate:
       return actions_.change_clock(f, one, [] { return true; });
+    case fault_kind::role_action:
+      return start_action(one, f);
+    case fault_kind::upgrade:
+      return upgrade(one, f);
     default:
       if (damages_disk(effect)) damage_disk(one, f);
   }
@@ -128,6 +134,24 @@ void node_faults::strike(user_process& one, ending how, const fault& f) {
   actions_.schedule(f.duration, [&one, f] { one.storage().forget_crash(f); });
 }
 
+void node_faults::start_action(const user_process& one, const fault& f) {
+  const std::optional<std::size_t> node = one.node();
+  const char* const why = node ? processes_.guests().start_action(*node, f.action) : "is no guest";
+  if (why != nullptr) return actions_.skip(f, one.host(), why);
+  count(one, f, "runs " + visible(f.action));
+}
+
+// A node that is down anyway takes the second command when it returns.
+void node_faults::upgrade(user_process& one, const fault& f) {
+  const std::optional<std::size_t> node = one.node();
+  if (!node || !processes_.guests().nodes()[*node].has_upgrade)
+    return actions_.skip(f, one.host(), "has no upgrade");
+  processes_.guests().upgrade(*node);
+  hold_down(one, f);
+  count(one, f, "is stopped for its upgrade");
+  one.crash(ending::stopped);
+}
+
 // Loses a process permanently, but only if more than half of its role remains.
 void node_faults::lose(user_process& one, const fault& f) {
   int margin = 0;
@@ -138,6 +162,8 @@ void node_faults::lose(user_process& one, const fault& f) {
   if (margin <= 0) return;
   count(one, f.with_duration(permanently), "is lost, with its disk");
   one.end(ending::power_loss);
+  // The other guests must not wait for it.
+  if (const auto node = one.node()) processes_.guests().reach(*node, guest_phase::settled);
 }
 
 void node_faults::damage_disk(user_process& one, const fault& f) {

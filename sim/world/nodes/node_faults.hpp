@@ -30,6 +30,8 @@ class node_faults {
   void take_down(user_process& one, ending how, const fault& f);
   void await_file_call(user_process& one, ending how, const fault& f);
   void strike(user_process& one, ending how, const fault& f);
+  void start_action(const user_process& one, const fault& f);
+  void upgrade(user_process& one, const fault& f);
   void lose(user_process& one, const fault& f);
   void damage_disk(user_process& one, const fault& f);
   /// Keeps the process down for the fault. Returns false if another fault already does.

@@ -76,6 +76,8 @@ class user_process final : public fault_target {
   [[nodiscard]] bool is_settled() const;
   [[nodiscard]] std::string name() const { return place_.computer.name() + " " + program_.name; }
   [[nodiscard]] const process_program& program() const { return program_; }
+  /// Its position among the nodes, if it is one.
+  [[nodiscard]] std::optional<std::size_t> node() const { return place_.node; }
   [[nodiscard]] process_health& health() { return health_; }
   [[nodiscard]] node_disk& storage() { return disk_; }
 

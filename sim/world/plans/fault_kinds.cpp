@@ -45,7 +45,7 @@ const std::vector<fault_kind>& known_fault_kinds() {
 
 const std::vector<fault_kind>& all_fault_kinds() {
   static const auto all =
-      kinds_that([](fault_kind kind) { return !needs_processes(kind) && kind != fault_kind::cut; });
+      kinds_that([](fault_kind kind) { return !needs_processes(kind) && can_be_listed(kind); });
   return all;
 }
 

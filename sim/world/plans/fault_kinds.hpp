@@ -88,5 +88,7 @@
   X(lost_relay, 4'000, 12'000, of_connecting | by_operator, "a client reaches only one follower, and later only another one") \
   X(lost_file, 1'000, 4'000, changes_members | by_operator, "a file of a member is deleted or truncated, and the member must mend itself") \
   X(reused_address, 1'000, 4'000, changes_members | by_operator, "the address of the leader leads to a member of another cluster") \
-  X(changed_state, 1, 1, changes_members | by_operator, "the state of a resource changes in the memory of one member")
+  X(changed_state, 1, 1, changes_members | by_operator, "the state of a resource changes in the memory of one member") \
+  X(role_action, 1, 1, of_role, "a node runs an action of its role") \
+  X(upgrade, 50, 500, of_role, "a node is stopped, and starts again with the second command of its role")
 // clang-format on

@@ -22,7 +22,6 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 8> kinds_of_
     {"fail-write", "failed-write"},
 }};
 
-// The kind `cut` needs the hosts that only a plan can name.
 absl::StatusOr<std::set<fault_kind>> kinds_called(
     const std::string& name, const std::set<fault_kind>& all) {
   if (name == "all") return all;
@@ -30,7 +29,7 @@ absl::StatusOr<std::set<fault_kind>> kinds_called(
   const std::string wanted = as_kind_name(name);
   std::string known = "all, none";
   for (const fault_kind kind : known_fault_kinds()) {
-    if (kind == fault_kind::cut) continue;
+    if (!can_be_listed(kind)) continue;
     if (to_string(kind) == wanted) return std::set{kind};
     known.append(", ").append(to_string(kind));
   }

@@ -39,6 +39,7 @@ struct kind_facts {
     changes_members = 256,  ///< it replaces or moves members, or needs all of them
     hits_computers = 512,   ///< it is drawn for all computers of users, too
     hits_nodes = 1024,      ///< it is drawn for users' nodes, too
+    of_role = 2048,         ///< it runs a command of a role, and no list of faults names it
   };
   std::string name;
   std::uint64_t shortest;  ///< Units: milliseconds
@@ -59,7 +60,12 @@ inline constexpr auto changes_members = has_trait<kind_facts::changes_members>;
 inline constexpr auto is_of_connecting = has_trait<kind_facts::of_connecting>;
 inline constexpr auto needs_operator = has_trait<kind_facts::by_operator>;
 inline constexpr auto needs_processes = has_trait<kind_facts::of_process>;
+inline constexpr auto is_of_role = has_trait<kind_facts::of_role>;
 inline constexpr auto aims_at_client = has_trait<kind_facts::of_client | kind_facts::of_process>;
+/// Whether a list of faults may name the kind. A `cut` needs the hosts that only a plan can name.
+[[nodiscard]] inline bool can_be_listed(fault_kind kind) {
+  return kind != fault_kind::cut && !is_of_role(kind);
+}
 /// Whether the kind is a steady condition, under which sessions must stay and calls be answered.
 [[nodiscard]] constexpr bool is_distance(fault_kind kind) {
   return kind == fault_kind::long_link || kind == fault_kind::followers_only
@@ -150,6 +156,7 @@ struct fault {
   bool is_step = false;  ///< a person has planned it, and is told if it does nothing
   /// A crash with `file_work` that waits while the guests start. `start` has no meaning for it.
   bool in_first_start = false;
+  std::string action = {};  ///< its name, for the kind `role_action`
   [[nodiscard]] fault with_duration(sim_duration other) const {
     fault changed = *this;
     changed.duration = other;

@@ -119,9 +119,27 @@ std::string mistake_in_lists(const plan_step& step, const plan_world& w) {
   return "the step hits nobody: its lists cut no link";
 }
 
+// Any node may get a tag, so for a tag it is enough that some role has the command.
+std::string lack_of_command(const plan_step& step, const plan_target& t, const plan_world& w) {
+  const bool is_upgrade = step.action.of_server == fault_kind::upgrade;
+  const auto has_command = [&](const user_node& node) {
+    return is_upgrade ? node.has_upgrade
+                      : std::ranges::count(node.actions, step.name_of_action) != 0;
+  };
+  const bool is_found = t.hosts == plan_target::among::nodes
+                            ? has_command(w.nodes.at(t.first_node))
+                            : is_of_user(t) && std::ranges::any_of(w.nodes, has_command);
+  if (is_found) return {};
+  const std::string key = is_upgrade ? "upgrade" : "actions." + step.name_of_action;
+  return absl::Substitute("'$0' hits nobody: no role of '$1' has that key", key, t.name);
+}
+
 std::string mistake_in_step(const plan_step& step, const plan_world& w) {
-  for (const plan_target& t : targets_of(step))
-    if (std::string wrong = mistake_in_target(step.action, t, w); !wrong.empty()) return wrong;
+  for (const plan_target& t : targets_of(step)) {
+    std::string wrong = is_of_role(step.action.of_server) ? lack_of_command(step, t, w) : "";
+    if (wrong.empty()) wrong = mistake_in_target(step.action, t, w);
+    if (!wrong.empty()) return wrong;
+  }
   for (const fault_kind kind : step.kinds) {
     const std::string name = "'" + std::string{to_string(kind)} + "'";
     if (std::string wrong = lack_of_kind(kind, name, w); !wrong.empty()) return wrong;

@@ -45,6 +45,8 @@ constexpr plan_action plan_actions[] = {
     {"slow-clock", form::targets, fault_kind::clock_rate, std::nullopt, 0},
     {"fast-clock", form::targets, fault_kind::clock_rate, std::nullopt, 63},
     {"random", form::random},
+    {"upgrade", form::targets, fault_kind::upgrade, std::nullopt},
+    {"actions", form::targets, fault_kind::role_action, std::nullopt},
 };
 
 [[noreturn]] void refuse_node(const toml::node& at, const std::string& what) {
@@ -131,8 +133,17 @@ std::vector<plan_target> read_targets(const toml::node& value) {
   return all;
 }
 
+void read_action_of_role(const toml::node& value, plan_step& step) {
+  if (!value.is_table() || value.as_table()->size() != 1)
+    refuse_node(value, R"(a step names one action and its nodes, such as actions.compact = "db1")");
+  const auto only = value.as_table()->begin();
+  step.name_of_action = only->first.str();
+  step.lists.push_back(read_targets(only->second));
+}
+
 void read_action(const toml::node& value, plan_step& step) {
   const form takes = step.action.takes;
+  if (step.action.of_server == fault_kind::role_action) return read_action_of_role(value, step);
   if (takes == form::targets) return step.lists.push_back(read_targets(value));
   for (const toml::node* each : one_or_many(value)) {
     if (takes != form::random) {

@@ -55,6 +55,7 @@ struct plan_step {
   plan_action action;
   std::vector<std::vector<plan_target>> lists;
   std::set<fault_kind> kinds;  ///< for `random`
+  std::string name_of_action;  ///< for `actions`
   std::optional<duration_range> at;
   duration_range length{2 * second, 2 * second};
   std::optional<duration_range> every;

@@ -20,7 +20,8 @@ class step_round {
             .kind = step.action.of_server,
             .start = round.start,
             .duration = round.length,
-            .detail = step.action.detail} {}
+            .detail = step.action.detail,
+            .action = step.name_of_action} {}
 
   std::vector<fault> faults() {
     switch (step_.action.takes) {

@@ -67,6 +67,7 @@ std::string text_of_targets(const fault& f, const host_counts& hosts) {
 }
 
 std::string text_of_strength(const fault& f) {
+  if (!f.action.empty()) return " runs " + visible(f.action);
   if (f.stall != 0) return ", one kind of work stalls";
   if (f.in_first_start) return ", in a file call of its first start";
   if (f.file_work != 0) return ", in a file call";

@@ -27,6 +27,10 @@ struct user_node {
   std::uint64_t calls_a_second = 0;  ///< that the simulator sends to that program
   bool is_strict = false;            ///< a crash may also fall into its first start
   bool has_command = false;          ///< as `is_guest`, but also if it runs only after the faults
+  std::vector<std::string> actions = {};  ///< the names of those that its role has
+  bool has_upgrade = false;
+  bool has_setup = false;  ///< only the first node of a role runs its setup
+  bool has_check = false;
 };
 
 struct host_counts {

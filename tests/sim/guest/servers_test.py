@@ -13,7 +13,7 @@ import sys
 import unittest
 from pathlib import Path
 
-from systems import HERE, INVALID, SIM, SystemTest
+from systems import HERE, INVALID, SIM, VALID, SystemTest
 
 ROOT = HERE.parents[2]
 EXAMPLES = ROOT / "examples/systems"
@@ -52,6 +52,22 @@ class Servers(SystemTest):
                 said = self.play("--seeds", "1..50", *["--shrink"] * IS_FULL, code=INVALID, system=EXAMPLES / control)
                 self.assertRegex(said, finding)
                 self.assertEqual("shrunk to" in said, IS_FULL)
+
+    def test_the_logs_pass_without_compactions_and_power_cuts(self):
+        for name, old, new in (("etcd/watch.toml", "actions.compact", "#"), ("nats/jetstream.toml", "[role.db]", 'faults = "none"\n[role.db]')):
+            with self.subTest(name):
+                shutil.copytree((EXAMPLES / name).parent, self.folder, dirs_exist_ok=True)
+                (self.folder / "system.toml").write_text((EXAMPLES / name).read_text().replace(old, new))
+                self.assertRegex(self.play("--twice"), r"\(\d\d+ acknowledged")
+
+    def test_nats_loses_records(self):
+        self.assertIn("consistency of log", self.play("--seeds", "1..50", code=INVALID, system=EXAMPLES / "nats/jetstream.toml"))
+
+    def test_a_watch_skips_a_deletion_unless_etcd_has_the_fix(self):
+        version = re.search(r"(\d+)\.(\d+)\.(\d+)", subprocess.run(["etcd", "--version"], capture_output=True, text=True, check=True).stdout)
+        has_bug = tuple(map(int, version.groups())) < (3, 5, 16)
+        said = self.play("--seeds", "1..20", code=INVALID if has_bug else VALID, system=EXAMPLES / "etcd/watch.toml")
+        self.assertEqual("skipped-record" in said or "lost-record" in said, has_bug)
 
     def test_the_tutorial_shows_the_example(self):
         shown = re.findall(r"(?ms)^```(?:toml|python|text)\n(.*?)^```$", TUTORIAL.read_text(encoding="utf-8"))

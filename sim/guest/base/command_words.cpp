@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/guest/base/command_words.hpp"
+
+#include <absl/strings/ascii.h>
+#include <absl/strings/str_cat.h>
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+namespace atomix::guest {
+
+namespace {
+
+bool is_one_of(char c, std::string_view all) {
+  return all.find(c) != std::string_view::npos;
+}
+
+class word_splitter {
+ public:
+  word_splitter(std::string_view command, const std::vector<std::string>& environment)
+      : rest_(command.substr(0, command.find_last_not_of(" \t\n") + 1)), environment_(environment) {
+    rest_.remove_prefix(std::min(rest_.size(), rest_.find_first_not_of(" \t\n")));
+  }
+
+  absl::StatusOr<std::vector<std::string>> split() && {
+    while (!rest_.empty()) {
+      const char c = take();
+      if (read(c)) continue;
+      return absl::InvalidArgumentError(
+          c == '\n' ? "a second line" : absl::StrCat("the character ", std::string(1, c)));
+    }
+    if (quote_ != '\0') return absl::InvalidArgumentError("a quote that does not end");
+    end_word();
+    return std::move(words_);
+  }
+
+ private:
+  char take() {
+    const char first = rest_.front();
+    rest_.remove_prefix(1);
+    return first;
+  }
+  void add(char c) { word_ = word_.value_or("") + c; }
+  void end_word() {
+    if (word_) words_.push_back(*std::exchange(word_, std::nullopt));
+  }
+  void add_or_split(char c) {
+    if (quote_ == '\0' && is_one_of(c, " \t\n")) return end_word();
+    add(c);
+  }
+
+  // These return false for what needs a shell.
+  bool read(char c) {
+    if (is_one_of(c, "'\"") && (quote_ == '\0' || quote_ == c)) {
+      quote_ = quote_ == c ? '\0' : c;
+      word_ = word_.value_or("");
+      return true;
+    }
+    if (quote_ != '\'' && c == '\\') return read_escape();
+    if (quote_ != '\'' && c == '$') return read_variable();
+    if ((quote_ == '\0' && is_one_of(c, "|&;<>()*?\n")) || (quote_ != '\'' && c == '`'))
+      return false;
+    add_or_split(c);
+    return true;
+  }
+
+  bool read_escape() {
+    if (rest_.empty()) return false;
+    const char next = take();
+    if (quote_ == '"' && !is_one_of(next, "$`\"\\\n")) add('\\');
+    if (next != '\n') add(next);
+    return true;
+  }
+
+  bool read_variable() {
+    const bool has_braces = rest_.starts_with('{');
+    if (has_braces) take();
+    std::string name;
+    while (
+        !rest_.empty()
+        && (rest_.front() == '_' || absl::ascii_isalnum(static_cast<unsigned char>(rest_.front()))))
+      name += take();
+    if (name.empty() || (has_braces && (rest_.empty() || take() != '}'))) return false;
+    for (const char c : value_in(environment_, name))
+      add_or_split(c);
+    return true;
+  }
+
+  std::string_view rest_;
+  const std::vector<std::string>& environment_;
+  std::vector<std::string> words_;
+  std::optional<std::string> word_;
+  char quote_ = '\0';
+};
+
+}  // namespace
+
+std::string value_in(const std::vector<std::string>& environment, std::string_view name) {
+  const std::string start = std::string{name} + "=";
+  for (const std::string& each : environment)
+    if (each.starts_with(start)) return each.substr(start.size());
+  return {};
+}
+
+absl::StatusOr<std::vector<std::string>> words_of_command(
+    std::string_view command, const std::vector<std::string>& environment) {
+  auto words = word_splitter{command, environment}.split();
+  if (words.ok() && !words->empty() && words->front() == "exec") words->erase(words->begin());
+  return words;
+}
+
+}  // namespace atomix::guest

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file The words of a simple command, for roots that have no shell.
+#pragma once
+
+#include <absl/status/statusor.h>
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace atomix::guest {
+
+/// Returns the value of `name` among variables such as "NAME=text"; empty if it is not set.
+[[nodiscard]] std::string value_in(
+    const std::vector<std::string>& environment, std::string_view name);
+
+/// Splits `command` as `sh` would. It may have quotes, backslashes, $NAME and ${NAME}, and begin
+/// with `exec`. Errors: invalid_argument, with the character that needs a shell.
+[[nodiscard]] absl::StatusOr<std::vector<std::string>> words_of_command(
+    std::string_view command, const std::vector<std::string>& environment);
+
+}  // namespace atomix::guest

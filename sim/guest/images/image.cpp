@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/guest/images/image.hpp"
+
+#include "sim/guest/base/real_file.hpp"
+#include "sim/guest/base/root_path.hpp"
+#include "sim/guest/images/image_layout.hpp"
+#include "sim/guest/images/layer_unpacker.hpp"
+
+#include "raft/base/visible_text.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+#include <cstdio>
+#include <cstdlib>
+#include <filesystem>
+#include <mutex>
+#include <stdexcept>
+#include <system_error>
+#include <utility>
+
+namespace atomix::guest {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+fs::path directory_of_cache() {
+  const char* const cache = std::getenv("XDG_CACHE_HOME");
+  const char* const home = std::getenv("HOME");
+  if (cache != nullptr && *cache == '/') return fs::path{cache} / "atomix/images";
+  if (home != nullptr && *home == '/') return fs::path{home} / ".cache/atomix/images";
+  throw std::runtime_error{"there is no directory to unpack it into: set XDG_CACHE_HOME"};
+}
+
+// `into` gets the directory "root" and the file "config.json".
+void unpack_into(const fs::path& into, const fs::path& source, std::uint64_t bytes_max) {
+  fs::create_directories(into / "root");
+  const bool is_archive = !fs::is_directory(source);
+  if (is_archive) {
+    fs::create_directory(into / "layout");
+    layer_unpacker{into / "layout", bytes_max}.add(source, "it");
+  }
+  const image_layout layout = read_layout(is_archive ? into / "layout" : source);
+  const image described = read_configuration(layout.configuration);
+  layer_unpacker unpacker{into / "root", bytes_max};
+  for (std::size_t i = 0; i < layout.layers.size(); ++i)
+    unpacker.add(layout.layers[i], absl::StrCat("its layer ", i + 1));
+  const std::string root = into / "root";
+  fs::create_directories(root + resolve_in_root(root, described.working_directory));
+  fs::copy_file(layout.configuration, into / "config.json");
+  fs::remove_all(into / "layout");
+}
+
+// A directory of the cache gets its name only when it is complete and durable. The lock makes other
+// processes wait for that, and lets this one remove what an interrupted one has left.
+fs::path cached(const fs::path& source, std::uint64_t bytes_max) {
+  const std::string digest = sha256_of(fs::is_directory(source) ? index_of(source) : source);
+  const fs::path cache = directory_of_cache();
+  fs::path whole = cache / digest;
+  if (fs::exists(whole / "config.json")) return whole;
+  fs::create_directories(cache);
+  const auto lock = real_file::for_reading(cache);
+  ::flock(lock.descriptor(), LOCK_EX);
+  if (fs::exists(whole / "config.json")) return whole;
+  const std::string notice =
+      absl::StrCat("atomix: unpacking ", visible(source.string()), " into ", whole.string(), "\n");
+  std::fputs(notice.c_str(), stderr);
+  const fs::path part = cache / "unfinished";
+  try {
+    fs::remove_all(part);
+    fs::remove_all(whole);
+    unpack_into(part, source, bytes_max);
+  } catch (const std::runtime_error&) {
+    std::error_code ignored;
+    fs::remove_all(part, ignored);
+    throw;
+  }
+  ::syncfs(lock.descriptor());
+  fs::rename(part, whole);
+  return whole;
+}
+
+}  // namespace
+
+// A test in C++ makes its settings again for each run, so the images of this process are kept.
+absl::StatusOr<image> unpack_image(const std::string& path, std::uint64_t bytes_max) {
+  static std::mutex guard;
+  static std::map<std::pair<std::string, fs::file_time_type>, image> known;
+  const std::lock_guard lock{guard};
+  try {
+    if (!fs::is_regular_file(path) && !fs::is_directory(path))
+      throw std::runtime_error{"there is no such file. To get one, run: docker save NAME -o FILE"};
+    const std::pair key{path, fs::last_write_time(path)};
+    if (const auto found = known.find(key); found != known.end()) return found->second;
+    const fs::path directory = cached(fs::canonical(path), bytes_max);
+    image made = read_configuration(directory / "config.json");
+    made.root = directory / "root";
+    return known[key] = std::move(made);
+  } catch (const fs::filesystem_error& wrong) {
+    return absl::InvalidArgumentError(
+        absl::StrCat(wrong.path1().string(), ": ", wrong.code().message()));
+  } catch (const std::runtime_error& wrong) {
+    return absl::InvalidArgumentError(wrong.what());
+  } catch (const call_error& wrong) {
+    return absl::InvalidArgumentError(
+        "cannot open the cache: " + std::generic_category().message(wrong.number));
+  }
+}
+
+}  // namespace atomix::guest

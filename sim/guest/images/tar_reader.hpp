@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+/// \file Reads a tar file, which may be compressed, with libarchive.
+#pragma once
+
+#include <sys/types.h>
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+struct archive;
+
+namespace atomix::guest {
+
+struct tar_entry {
+  std::string path;
+  mode_t mode = 0;
+  std::int64_t modified_s = 0;
+  std::string target;     ///< of a symbolic link
+  std::string same_file;  ///< not empty: the entry is a hard link to this path
+};
+
+/// All functions throw `runtime_error`.
+class tar_reader {
+ public:
+  /// Errors call the file `subject`.
+  tar_reader(const std::string& path, std::string subject);
+
+  /// Returns nothing at the end of the file.
+  [[nodiscard]] std::optional<tar_entry> next();
+  /// Returns the next bytes of that entry, until the next call; none at its end.
+  [[nodiscard]] std::string_view read();
+
+ private:
+  [[noreturn]] void refuse() const;
+
+  std::string subject_;
+  std::shared_ptr<archive> archive_;
+  std::string buffer_;
+};
+
+}  // namespace atomix::guest

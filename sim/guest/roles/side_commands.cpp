@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/guest/roles/side_commands.hpp"
+
+#include "sim/guest/roles/node_setup.hpp"
+
+#include <absl/strings/str_cat.h>
+#include <absl/strings/substitute.h>
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+namespace atomix::guest {
+
+namespace {
+
+constexpr const char* claim_of_checks = "the check passes";
+constexpr sim::sim_duration time_for_action = 10 * sim::second;
+constexpr sim::sim_duration time_for_setup = 60 * sim::second;
+constexpr sim::sim_duration time_for_check = 25 * sim::second;
+
+}  // namespace
+
+bool side_commands::is_up() const {
+  return of_.guest != nullptr && of_.guest->is_main_command_alive() && of_.log.is_ready()
+         && !of_.node.stopping();
+}
+
+const char* side_commands::add_action(const std::string& name) {
+  const auto found = of_.role.options.actions.find(name);
+  if (found == of_.role.options.actions.end()) return "has no such action";
+  if (!is_up()) return "was not ready";
+  if (std::ranges::count(running_, name, &command::name) != 0) return "still ran that action";
+  running_.push_back({purpose::action, name, found->second});
+  return nullptr;
+}
+
+// The check waits for the node's last actions.
+void side_commands::start_due() {
+  const sim::guest_stage& stage = of_.link.stage;
+  if (running_.empty() && stage.is_setup_due(of_.link.node) && now() >= next_setup_at_ && is_up())
+    running_.push_back({purpose::setup, "setup", of_.role.options.setup});
+  if (running_.empty() && stage.is_check_due(of_.link.node) && is_up())
+    running_.push_back({purpose::check, "check", of_.role.options.check});
+  for (command& each : running_)
+    if (each.id == 0) start(each);
+}
+
+// Processes in the background may print after `one` is gone.
+void side_commands::start(command& one) {
+  one.since = now();
+  one.output = std::make_shared<line_output>(
+      "/dev/pts/0", [this, name = one.name, tail = one.tail](const std::string& line) {
+        tail->add(line);
+        of_.log.add(absl::StrCat(name, ": ", line));
+        judge_.on_log_line(line);
+      });
+  one.id = of_.guest->start_beside(one.text, one.output);
+}
+
+void side_commands::collect() {
+  // Those that are killed because the guest has ended say nothing.
+  if (running_.empty() || !is_up()) return;
+  running_.remove_if([this](const command& each) {
+    const std::optional<int> status = of_.guest->status_of(each.id);
+    if (status) on_end(each, *status);
+    if (!status && each.kind == purpose::action && now() > each.since + time_for_action)
+      of_.guest->kill(each.id);
+    return status.has_value();
+  });
+}
+
+void side_commands::on_end(const command& one, int status) {
+  one.output->finish_line();
+  const std::string words = words_of_status(status);
+  of_.node.log(absl::StrCat(one.name, " ", words));
+  const std::string failure = absl::StrCat(words, ".", one.tail->text());
+  if (is_missing_command(status)) {
+    const char* const subject = one.kind == purpose::action ? "its action " : "its ";
+    return judge_.fail_briefly(
+        sim::guest_start_check, absl::StrCat(subject, one.name, " ", failure));
+  }
+  switch (one.kind) {
+    case purpose::action:
+      ++counts_[status == 0 ? "actions that succeeded" : "actions that failed"];
+      if (status != 0) on_failed_action(one, status);
+      return;
+    case purpose::setup:
+      if (status == 0) return of_.link.stage.reach(of_.link.node, sim::guest_phase::set_up);
+      last_failure_ = " The last attempt " + failure;
+      next_setup_at_ = now() + sim::second;
+      return;
+    case purpose::check:
+      if (status == 0) return of_.link.stage.reach(of_.link.node, sim::guest_phase::settled);
+      return judge_.fail_briefly(claim_of_checks, "its check " + failure, one.tail->last_line());
+  }
+}
+
+void side_commands::on_failed_action(const command& one, int status) const {
+  if (of_.link.stage.shared<sim::fault_history>().explains_wait(one.since, now())) return;
+  of_.link.parts.system.on_warning(
+      absl::Substitute(
+          "without a fault to explain it, the action $0 $1. The trace shows its output",
+          one.name,
+          words_of_status(status)));
+}
+
+void side_commands::check_progress() {
+  sim::guest_stage& stage = of_.link.stage;
+  const std::size_t node = of_.link.node;
+  const bool is_setup = stage.is_setup_due(node);
+  if (!is_setup && !stage.is_check_due(node)) return;
+  if (now() <= stage.due_since(node, now()) + (is_setup ? time_for_setup : time_for_check)) return;
+  const char* const claim = is_setup ? sim::guest_start_check : claim_of_checks;
+  const std::string overdue = is_setup ? "its setup has not succeeded within 60 s."
+                                       : "its check has not ended within 25 s.";
+  if (!is_up())
+    return judge_.fail(
+        claim, overdue + " It runs only while the node's command runs and is ready.");
+  const bool has_failed = is_setup && !last_failure_.empty();
+  const std::string output = running_.empty() ? "" : running_.back().tail->text();
+  judge_.fail_briefly(claim, overdue + (has_failed ? last_failure_ : output));
+}
+
+std::map<std::string, std::uint64_t> side_commands::take_counts() {
+  return std::exchange(counts_, {});
+}
+
+}  // namespace atomix::guest
