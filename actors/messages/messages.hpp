@@ -164,6 +164,8 @@ struct roster {
   std::uint64_t quota_bytes = 0;           ///< the quota that is certainly in force; 0: none
   member_kind kind = member_kind::active;  ///< of this member
   balance_status balance = {};
+  /// With `settled`: the term of that entry, or of a later one that is committed.
+  term_t settled_term = {};
   friend bool operator==(const roster&, const roster&) = default;
 };
 /// Tells the peers actor to refuse a newcomer.

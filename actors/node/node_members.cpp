@@ -92,7 +92,12 @@ void tell(node_self self) {
   roster now{own_hello(*s.members, *s.core), list_members(*s.members, *s.core), {}, {}, {}};
   if (!s.core->is_cluster_tentative()) now.cluster = now.mine.cluster;
   const bool is_settled = s.core->is_settled();
-  if (is_settled) now.settled = s.core->configured_by().index;
+  if (is_settled) {
+    const raft::entry_id configured = s.core->configured_by();
+    now.settled = configured.index;
+    now.settled_term =
+        configured.term.is_none() ? s.core->term_at(s.core->view().commit) : configured.term;
+  }
   now.features = is_settled ? s.core->members().features : s.told.last_roster().features;
   now.quota_bytes = is_settled ? quota_of(s.core->members()) : s.told.last_roster().quota_bytes;
   s.parts.view->missing = now.trouble = what_is_missing(*s.members, *s.core);

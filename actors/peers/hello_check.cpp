@@ -107,10 +107,16 @@ bool shows_second_cluster(
          && !hello.cluster.empty() && hello.cluster != mine.cluster;
 }
 
+// A deposed leader may have appended a configuration at a higher index. It was never committed.
+bool has_older_members(const roster& roster, const peer_hello& hello) {
+  const bool is_overwritten =
+      !hello.configured_term.is_none() && hello.configured_term < roster.settled_term;
+  return hello.configured < roster.settled || is_overwritten;
+}
+
 bool was_removed(const roster& roster, const peer_hello& hello) {
-  const bool is_older = hello.configured < roster.settled;
-  return is_older && !hello.cluster.empty() && hello.cluster == roster.mine.cluster
-         && !is_on_roster(roster, hello.id);
+  return has_older_members(roster, hello) && !hello.cluster.empty()
+         && hello.cluster == roster.mine.cluster && !is_on_roster(roster, hello.id);
 }
 
 }  // namespace atomix::actors

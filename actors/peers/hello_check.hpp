@@ -39,5 +39,7 @@ namespace atomix::actors {
 /// Whether the caller was removed: it has an older configuration, and the current one does not name
 /// it. A caller with a newer configuration may have been added since.
 [[nodiscard]] bool was_removed(const roster& roster, const peer_hello& hello);
+/// Whether the newest configuration in the caller's log is outdated.
+[[nodiscard]] bool has_older_members(const roster& roster, const peer_hello& hello);
 
 }  // namespace atomix::actors

@@ -118,7 +118,7 @@ void accept_caller(
   s.callers.accept(connection, {hello, knows_us, is_member, raw.confirms_hellos()});
   if (raw.confirms_hellos()) confirm_hello(s, connection);
   if (!knows_us) answer_caller(s, connection, {});
-  if (hello.is_new || hello.configured < s.roster.settled) report_members(s, connection);
+  if (hello.is_new || has_older_members(s.roster, hello)) report_members(s, connection);
   if (hello.is_new) probe_predecessors(s, hello);
   s.links.add_caller(hello, self->clock().now());
   if (raw.hears_nothing()) s.links.dial_again(hello.id, redial_cause::request, self->clock().now());
@@ -174,7 +174,7 @@ void recheck_membership(peers_self self) {
     const peer_hello& hello = s.callers.find(connection)->hello;
     if (was_removed(s.roster, hello)) {
       removed.push_back(connection);
-    } else if (hello.configured < s.roster.settled) {
+    } else if (has_older_members(s.roster, hello)) {
       report_members(s, connection);
     }
   }

@@ -52,6 +52,7 @@ void write(const peer_hello& g, wire::PeerHello& hello) {
   hello.set_certain(g.is_certain);
   hello.set_address(g.address);
   hello.set_configured(g.configured.value());
+  hello.set_configured_term(g.configured_term.value());
   if (g.is_new) write_newcomer(*g.is_new, *hello.mutable_newcomer());
   hello.set_founding(std::string(g.founding.view()));
   hello.set_program(g.program);
@@ -71,6 +72,7 @@ peer_hello read_peer_hello(const wire::PeerHello& hello) {
   g.address = hello.address();
   g.features = {hello.features().begin(), hello.features().end()};
   g.configured = index_t{hello.configured()};
+  g.configured_term = term_t{hello.configured_term()};
   if (hello.has_newcomer()) g.is_new = read_newcomer(hello.newcomer());
   g.founding = shared_bytes{hello.founding()};
   g.program = hello.program();

@@ -51,6 +51,7 @@ struct peer_hello {
   bool is_stopping = false;
   balance_goal balance = {};
   bool is_in_memory = false;
+  term_t configured_term = {};  ///< none: a snapshot covers that entry, or the version is older
   friend bool operator==(const peer_hello&, const peer_hello&) = default;
 };
 

@@ -101,6 +101,7 @@ peer_hello own_hello(const membership& known, const raft::core& core) {
   const bool is_member = core.is_member();
   if (is_member) g.cluster = c.cluster;
   g.configured = core.configured_by().index;
+  g.configured_term = core.configured_by().term;
   g.is_certain = !core.is_cluster_tentative();
   if (g.configured == index_t{1}) g.founding = shared_bytes{raft::encode(c)};
   if (!is_member) {
