@@ -157,7 +157,8 @@ BANS = [
 ]
 # The functions of the Python tests that may sleep: the one that polls, those whose job is to delay, and that of a guest.
 MAY_SLEEP = {"tests/tools/cluster.py": "wait_until", "tests/tools/slow_link.py": "_write", "tests/tools/linked_cluster.py": "_write",
-             "tests/tools/distance_test.py": "throttle", "tests/sim/guest/peers.py": "pass_time", "tests/sim/guest/twins.py": "pass_time"}
+             "tests/tools/distance_test.py": "throttle", "tests/sim/guest/peers.py": "pass_time", "tests/sim/guest/twins.py": "pass_time",
+             "tests/sim/guest/log_store.py": "read"}
 
 # Lines: (warn, fail) by kind of file; functions separately; documents only warn.
 SIZES = {".cpp": (300, 400), ".hpp": (200, 300)}

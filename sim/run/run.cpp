@@ -248,7 +248,8 @@ class simulation {
   // A snapshot takes as long as its size needs. The operator checks that none is sent in vain.
   [[nodiscard]] sim_time limit_from(sim_time begin) {
     const sim_time unhindered = processes_.guests().shared<fault_history>().after_held_ports(begin);
-    return std::max({unhindered, operator_.last_long_transfer(), processes_.guests().last_due()})
+    return std::max(
+               {unhindered, operator_.last_long_transfer(), processes_.guests().last_progress()})
            + options_.calm_limit;
   }
 

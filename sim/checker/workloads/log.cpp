@@ -29,6 +29,7 @@ class log_check {
       note_records(each);
     for (const read& each : reads_)
       check_skips(each);
+    check_compactions();
     check_losses();
     return absl::OkStatus();
   }
@@ -141,6 +142,32 @@ class log_check {
       const std::string what = cat(" skips ", text_of(known.record, position), ".");
       return blame("skipped-record", r.operation, what, known.known_by);
     }
+  }
+
+  // A compaction excuses records, so it must be possible, and must leave something to judge.
+  void check_compactions() {
+    std::map<std::size_t, std::int64_t> lowest_from;  // by call: the lowest position from then on
+    for (const auto& [record, each] : records_)
+      if (each.position) lowest_from[each.call] = *each.position;
+    std::int64_t lowest = std::numeric_limits<std::int64_t>::max();
+    for (auto& [call, position] : std::views::reverse(lowest_from))
+      position = lowest = std::min(lowest, position);
+    bool has_compaction = false;
+    for (const read& r : reads_) {
+      if (!r.result.compacted_before) continue;
+      has_compaction = true;
+      const auto later = lowest_from.upper_bound(part_.at(r.operation).ret);
+      if (later == lowest_from.end() || later->second >= *r.result.compacted_before) continue;
+      const slot& known = slots_.at(later->second);
+      const std::string what =
+          cat(" has compacted ", text_of(known.record, later->second), " before it was appended.");
+      blame("impossible-compaction", r.operation, what, known.known_by);
+    }
+    const auto was_read = [](const auto& each) {
+      return each.second.was_read;
+    };
+    if (has_compaction && !slots_.empty() && std::ranges::none_of(slots_, was_read))
+      report_.doubt("All records were compacted before anybody read one.");
   }
 
   // The last read that reaches a position decides. An earlier one may be stale.

@@ -107,6 +107,8 @@ absl::StatusOr<std::vector<std::string>> words_of_command(
     std::string_view command, const std::vector<std::string>& environment) {
   auto words = word_splitter{command, environment}.split();
   if (words.ok() && !words->empty() && words->front() == "exec") words->erase(words->begin());
+  if (words.ok() && !words->empty() && words->front().find('=') != std::string::npos)
+    return absl::InvalidArgumentError("an assignment: use the key environment");
   return words;
 }
 

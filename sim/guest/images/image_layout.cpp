@@ -67,7 +67,9 @@ fs::path checked_file(
 
 fs::path blob_of(const fs::path& directory, const json& descriptor) {
   const std::string digest = descriptor.at("digest");
-  return checked_file(directory, "blobs/sha256/" + digest.substr(digest.find(':') + 1), digest);
+  // The directories of skopeo have the blobs at their top.
+  const char* const blobs = fs::exists(directory / "blobs") ? "blobs/sha256/" : "";
+  return checked_file(directory, blobs + digest.substr(digest.find(':') + 1), digest);
 }
 
 [[noreturn]] void refuse_several(std::size_t count) {

@@ -56,18 +56,39 @@ void layer_unpacker::add_entry(const tar_entry& entry, tar_reader& content) {
   for (fs::path each = path; each.native().size() > root_.size() && added_.insert(each).second;)
     each = each.parent_path();
   if (name == opaque_whiteout) return remove_older_files(path.parent_path());
-  if (name.starts_with(whiteout)) {
-    const std::string hidden = name.substr(whiteout.size());
-    if (hidden.empty() || hidden == "." || hidden == "..") refuse_name(entry.path);
-    if (!added_.contains(path.parent_path() / hidden)) fs::remove_all(path.parent_path() / hidden);
-    return;
-  }
-  if (S_ISDIR(entry.mode) && fs::is_directory(fs::symlink_status(path))) return;
-  fs::remove_all(path);
-  if (!entry.same_file.empty()) return fs::create_hard_link(place_of(entry.same_file), path);
+  if (name.starts_with(whiteout)) return apply_whiteout(path, entry);
+  if (!entry.same_file.empty()) return add_hard_link(path, entry);
+  if (!S_ISDIR(entry.mode) || !fs::is_directory(fs::symlink_status(path))) fs::remove_all(path);
   if (S_ISLNK(entry.mode)) return fs::create_symlink(entry.target, path);
   if (S_ISREG(entry.mode)) return write_file(path, entry, content);
-  if (S_ISDIR(entry.mode)) fs::create_directory(path);
+  if (S_ISDIR(entry.mode)) {
+    fs::create_directory(path);
+    return fs::permissions(path, static_cast<fs::perms>((entry.mode & 0755U) | S_IRWXU));
+  }
+  left_out_.insert(path);
+}
+
+// A whiteout applies only to older layers, wherever it stands in its own.
+void layer_unpacker::apply_whiteout(const fs::path& path, const tar_entry& entry) const {
+  const std::string name = path.filename().string().substr(whiteout.size());
+  if (name.empty() || name == "." || name == "..") refuse_name(entry.path);
+  const fs::path hidden = path.parent_path() / name;
+  if (!added_.contains(hidden)) {
+    fs::remove_all(hidden);
+  } else if (fs::is_directory(fs::symlink_status(hidden))) {
+    remove_older_files(hidden);
+  }
+}
+
+void layer_unpacker::add_hard_link(const fs::path& path, const tar_entry& entry) const {
+  const fs::path target = place_of(entry.same_file);
+  if (target != path) fs::remove_all(path);
+  const fs::file_status found = fs::symlink_status(target);
+  if (!fs::exists(found) && left_out_.contains(target)) return;
+  if (!fs::exists(found) || fs::is_directory(found))
+    throw std::runtime_error{
+        "its hard link " + entry.path + " leads to no file: " + entry.same_file};
+  if (target != path) fs::create_hard_link(target, path);
 }
 
 // Python's compiled files depend on the times of their sources.

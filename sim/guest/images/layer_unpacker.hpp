@@ -26,6 +26,8 @@ class layer_unpacker {
   /// Returns the path on the host. Its last part may be a link.
   [[nodiscard]] std::filesystem::path place_of(const std::string& name) const;
   void add_entry(const tar_entry& entry, tar_reader& content);
+  void apply_whiteout(const std::filesystem::path& path, const tar_entry& entry) const;
+  void add_hard_link(const std::filesystem::path& path, const tar_entry& entry) const;
   void write_file(const std::filesystem::path& path, const tar_entry& entry, tar_reader& content);
   void remove_older_files(const std::filesystem::path& directory) const;
   void count(std::uint64_t bytes);
@@ -34,6 +36,7 @@ class layer_unpacker {
   std::uint64_t bytes_max_;
   std::uint64_t bytes_ = 0;
   std::set<std::string> added_;  // by the present layer, with the directories above
+  std::set<std::string> left_out_;
 };
 
 }  // namespace atomix::guest

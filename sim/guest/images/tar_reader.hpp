@@ -27,6 +27,8 @@ class tar_reader {
  public:
   /// Errors call the file `subject`.
   tar_reader(const std::string& path, std::string subject);
+  tar_reader(const tar_reader&) = delete;
+  tar_reader& operator=(const tar_reader&) = delete;
 
   /// Returns nothing at the end of the file.
   [[nodiscard]] std::optional<tar_entry> next();
@@ -34,10 +36,18 @@ class tar_reader {
   [[nodiscard]] std::string_view read();
 
  private:
+  /// Returns the size of the next uncompressed bytes in `plain_`, or -1. Some tools omit the
+  /// padding and the end of a tar file, so it adds those.
+  [[nodiscard]] ssize_t fill_plain();
   [[noreturn]] void refuse() const;
 
   std::string subject_;
-  std::shared_ptr<archive> archive_;
+  std::shared_ptr<archive> compressed_;
+  std::string plain_;
+  std::uint64_t plain_bytes_ = 0;
+  bool has_plain_bytes_ = true;
+  bool is_padded_ = false;
+  std::shared_ptr<archive> archive_;  // reads `plain_`
   std::string buffer_;
 };
 

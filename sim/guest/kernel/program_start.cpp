@@ -8,12 +8,14 @@
 #include "sim/guest/tracing/processor.hpp"
 
 #include <absl/strings/ascii.h>
+#include <absl/strings/str_cat.h>
 #include <absl/strings/str_split.h>
 #include <elf.h>
 
 #include <array>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -59,13 +61,30 @@ void rewrite_auxiliary_vector(node_state& node, tracee& fresh, std::map<word, wo
   }
 }
 
+// Returns the path without its links, if it leads to something.
+std::optional<std::string> find_file(thread& caller, const std::string& path) {
+  try {
+    std::string resolved = caller.node.tree.resolve(*caller.owner->folder, path, true);
+    return caller.node.tree.status(resolved) ? std::optional{std::move(resolved)} : std::nullopt;
+  } catch (const call_error&) {
+    return std::nullopt;
+  }
+}
+
 // The real `execve` would take the host's loader, which does not fit the C library of a root.
 // Returns null if the real call can start the program by itself.
 std::shared_ptr<open_file> loader_in_root(thread& caller, open_file& program) {
   node_state& node = caller.node;
   const std::string path = node.setup.view.root.empty() ? "" : path_of_loader(program);
   if (path.empty()) return nullptr;
-  const std::string resolved = node.tree.resolve(*caller.owner->folder, path, true);
+  const std::optional<std::string> found = find_file(caller, path);
+  if (!found) {
+    node.setup.on_line(
+        output::errors,
+        absl::StrCat("(the root lacks ", path, ", the loader of ", program.path(), ")"));
+    throw call_error{ENOENT};
+  }
+  const std::string& resolved = *found;
   require(S_ISREG(node.tree.existing(resolved).mode), EACCES);
   std::shared_ptr<open_file> loader = node.tree.open(resolved, O_RDONLY, 0);
   require(
@@ -75,14 +94,10 @@ std::shared_ptr<open_file> loader_in_root(thread& caller, open_file& program) {
 
 std::string find_on_path(thread& caller, const std::string& name) {
   if (name.find('/') != std::string::npos) return name;
-  node_state& node = caller.node;
-  for (const auto directory : absl::StrSplit(value_in(node.setup.environment, "PATH"), ':')) {
+  const std::string directories = value_in(caller.node.setup.environment, "PATH");
+  for (const auto directory : absl::StrSplit(directories, ':')) {
     std::string path = child_of(std::string{directory}, name);
-    try {
-      if (node.tree.status(node.tree.resolve(*caller.owner->folder, path, true))) return path;
-    } catch (const call_error&) {
-      continue;  // that directory does not exist
-    }
+    if (find_file(caller, path)) return path;
   }
   throw call_error{ENOENT};
 }

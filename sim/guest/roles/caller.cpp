@@ -22,6 +22,8 @@ struct workloads_of_run {
   std::map<std::string, std::unique_ptr<workload>> by_name;
   std::uint64_t changes = 0;  // the calls that write
   bool has_changed = false;   // one of them has succeeded
+  std::optional<std::uint64_t> changes_before_last_calls;
+  std::map<std::size_t, std::uint64_t> last_calls;  // that have succeeded, by node
 };
 
 workload& workload_of(sim::guest_stage& stage, const testing::command_options& options) {
@@ -173,7 +175,16 @@ absl::Status caller::on_ok(open_call& ended, const value& told) {
   absl::Status last = ended.is_last ? calls_.on_last_result(link_.node, *result) : absl::OkStatus();
   if (absl::IsUnavailable(last)) return absl::OkStatus();
   if (*result) not_before_ = 0;
+  if (*result && ended.is_last) note_progress();
   return last;
+}
+
+// A correct system needs at most one last call for each change, and a few for each key.
+void caller::note_progress() {
+  workloads_of_run& all = link_.stage.shared<workloads_of_run>();
+  if (!all.changes_before_last_calls) all.changes_before_last_calls = all.changes;
+  if (++all.last_calls[link_.node] <= *all.changes_before_last_calls + 3 * role_.options.keys)
+    link_.stage.note_progress(link_.node, link_.parts.world.now());
 }
 
 void caller::on_end() {

@@ -46,6 +46,7 @@ class caller {
   [[nodiscard]] std::optional<guest_call> due_call();
   [[nodiscard]] std::string object_of(const guest_call& call) const;
   [[nodiscard]] absl::Status on_ok(open_call& ended, const value& told);
+  void note_progress();
   void settle();
   void add_possible(const std::optional<guest_call>& call);
 

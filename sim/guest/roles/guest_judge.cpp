@@ -83,7 +83,8 @@ std::string guest_judge::last_output(const std::string& claim) const {
   const bool may_blame_others = claim == recovery_check || claim == sim::guest_start_check;
   output_tail tail = of_.log.tail();
   if (of_.guest != nullptr) tail.add(of_.guest->unfinished_output());
-  return tail.text() + (may_blame_others ? of_.log.text_of_servers() : "");
+  return tail.text() + of_.log.text_of_commands()
+         + (may_blame_others ? of_.log.text_of_servers() : "");
 }
 
 // A program may refuse to go on with a disk that has failed, or with a damaged file.
@@ -240,7 +241,10 @@ void guest_judge::check_progress() {
     stage.reach(of_.link.node, calm && !of_.calls ? guest_phase::recovered : guest_phase::ready);
   const guest_phase phase = stage.phase_of(of_.link.node);
   const bool waits_for_others = phase == guest_phase::has_called && !stage.have_all_reached(phase);
-  const bool is_recovery_due = calm && at > faults_.after_held_ports(*calm) + time_to_recover;
+  const bool is_recovery_due =
+      calm
+      && at > std::max(faults_.after_held_ports(*calm), stage.progress_of(of_.link.node))
+                  + time_to_recover;
   if (phase == guest_phase::starting && at > faults_.after_held_ports(0) + time_to_start) {
     fail_to_start(
         absl::StrCat(

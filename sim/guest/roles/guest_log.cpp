@@ -15,8 +15,14 @@ std::string without_tabs(const std::string& line) {
 
 }  // namespace
 
-void guest_log::add(const std::string& line) const {
-  node_.log(without_tabs(line));
+void guest_log::on_line_of(const std::string& command, const std::string& line) {
+  const std::string shown = without_tabs(line);
+  tails_of_commands_[command].add(shown);
+  node_.log(command + ": " + shown);
+}
+
+output_tail guest_log::on_end_of(const std::string& command) {
+  return std::exchange(tails_of_commands_[command], {});
 }
 
 void guest_log::on_line(const std::string& line) {
@@ -32,8 +38,17 @@ void guest_log::on_line(const std::string& line) {
 }
 
 void guest_log::on_end() {
+  tails_of_commands_.clear();
   for (const std::string& tag : std::exchange(tags_, {}))
     node_.tag(tag, false);
+}
+
+std::string guest_log::text_of_commands() const {
+  constexpr std::size_t lines_of_each = 8;
+  std::string text;
+  for (const auto& [name, tail] : tails_of_commands_)
+    if (!tail.last_line().empty()) text += tail.text_of("its command " + name, lines_of_each);
+  return text;
 }
 
 std::string guest_log::text_of_servers() const {

@@ -21,8 +21,10 @@ class guest_log {
 
   void on_start() { is_ready_ = role_.options.ready.empty(); }
   void on_line(const std::string& line);
-  /// Adds a line of another command to the trace. It sets no tag, and makes nothing ready.
-  void add(const std::string& line) const;
+  /// For a line of a command that runs beside the guest. It sets no tag, and makes nothing ready.
+  void on_line_of(const std::string& command, const std::string& line);
+  /// The command has ended. Returns its last lines.
+  output_tail on_end_of(const std::string& command);
   /// The guest has ended, and loses its tags.
   void on_end();
 
@@ -31,6 +33,8 @@ class guest_log {
   [[nodiscard]] output_tail& tail() { return tails_[link_.node]; }
   /// Returns the last few lines of the other nodes that take no calls. It begins with a line break.
   [[nodiscard]] std::string text_of_servers() const;
+  /// The same for the commands beside the guest that have not ended.
+  [[nodiscard]] std::string text_of_commands() const;
 
  private:
   using tails_of_nodes = std::map<std::size_t, output_tail>;
@@ -39,6 +43,7 @@ class guest_log {
   const role_settings& role_;
   const sim::guest_link& link_;
   tails_of_nodes& tails_ = link_.stage.shared<tails_of_nodes>();
+  std::map<std::string, output_tail> tails_of_commands_;
   std::set<std::string> tags_;
   bool is_ready_ = false;
 };

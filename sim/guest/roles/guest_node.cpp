@@ -113,12 +113,16 @@ class guest_node {
         throw tracing_error{std::string{s.message()}};
     }
     kernel_setup setup = setup_of(role_, nodes, link_.node, rules_);
-    if (link_.stage.is_upgraded(link_.node)) setup.command = role_.options.upgrade;
+    if (link_.stage.is_upgraded(link_.node)) {
+      setup.command = role_.options.upgrade;
+      log_.tail().add("(it starts with the command of its upgrade)");
+    }
     setup.hosts = network_.names();
     setup.network = &stack_;
     setup.disk = &disk;
     setup.disk_calls = &node_.files();
     setup.scratch = link_.disk.scratch();
+    copy_temporary_files(role_, *setup.scratch);
     if (ids_.scratch.expired() || !rules_.continues_ids) ids_ = {setup.scratch};
     setup.last_id = ids_.last;
     if (rules_.has_exact_syncs) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/roles/node_setup.hpp"
 
+#include "sim/guest/base/root_path.hpp"
 #include "sim/guest/files/folder_alias.hpp"
 #include "sim/guest/roles/guests.hpp"
 #include "sim/guest/roles/output_tail.hpp"
@@ -23,6 +24,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <stdexcept>
 #include <system_error>
 
@@ -68,39 +70,46 @@ std::string content_of(const std::filesystem::directory_entry& entry) {
   throw std::filesystem::filesystem_error{"cannot read", entry, {errno, std::generic_category()}};
 }
 
-void load_tree(const std::filesystem::path& folder, sim::disk& to, const std::string& volume) {
-  for (const std::filesystem::directory_entry& each :
-       std::filesystem::recursive_directory_iterator{folder}) {
-    sim::file_attributes attributes{
-        0,
-        (static_cast<std::uint32_t>(each.symlink_status().permissions()) & ACCESSPERMS) | S_IRUSR
-            | S_IWUSR};
-    std::optional<std::string> content;
-    if (each.is_symlink()) {
-      attributes.target = std::filesystem::read_symlink(each);
-      content.emplace();
-    } else if (!each.is_directory()) {
-      content = content_of(each);
-    }
-    store_file(
-        to, child_of(volume, each.path().lexically_relative(folder).string()), attributes, content);
+// A root may have sockets and devices, which are left out.
+void load_entry(
+    const std::filesystem::directory_entry& from, sim::disk& to, const std::string& path) {
+  const auto rights = static_cast<std::uint32_t>(from.symlink_status().permissions());
+  sim::file_attributes attributes{0, (rights & ACCESSPERMS) | S_IRUSR | S_IWUSR};
+  std::optional<std::string> content;
+  if (from.is_symlink()) {
+    attributes.target = std::filesystem::read_symlink(from);
+    content.emplace();
+  } else if (from.is_other()) {
+    return;
+  } else if (!from.is_directory()) {
+    content = content_of(from);
   }
+  store_file(to, path, attributes, content);
 }
 
-// As in a container, a volume begins with the files that the root has there.
-void make_volume(const std::string& root, const std::string& volume, sim::disk& on) {
-  for (std::size_t end = 0; end != std::string::npos;) {
-    end = volume.find('/', end + 1);
-    on.make_directory(volume.substr(0, end)).IgnoreError();
-  }
-  if (!root.empty()
-      && std::filesystem::is_directory(std::filesystem::symlink_status(root + volume)))
-    load_tree(root + volume, on, volume);
+// The order of the host's directories must not decide the numbers of the files.
+void load_tree(const std::filesystem::path& folder, sim::disk& to, const std::string& path) {
+  const std::set<std::filesystem::directory_entry> sorted(
+      std::filesystem::recursive_directory_iterator{folder}, {});
+  for (const std::filesystem::directory_entry& each : sorted)
+    load_entry(each, to, child_of(path, each.path().lexically_relative(folder).string()));
+}
+
+// As in a container, a writable directory begins with the files that the root has there.
+void make_writable_directory(const std::string& root, const std::string& path, sim::disk& on) {
+  for (std::size_t end = 0; (end = path.find('/', end + 1)) != std::string::npos;)
+    on.make_directory(path.substr(0, end)).IgnoreError();
+  if (root.empty() || resolve_in_root(root, path) != path
+      || !std::filesystem::is_directory(root + path))
+    return on.make_directory(path).IgnoreError();
+  load_entry(std::filesystem::directory_entry{root + path}, on, path);
+  load_tree(root + path, on, path);
 }
 
 // Returns what has gone wrong. The command runs outside of any run, with a time of its own.
 // No other computer answers it.
-std::string run_preparation(kernel_setup setup, sim::disk& disk, moment day_ahead) {
+std::string run_preparation(const role_settings& role, kernel_setup setup, sim::disk& disk) {
+  const moment day_ahead = first_day + shift_of_date(role) - 3600 * second;
   constexpr moment patience = 600 * second;
   moment now = 0;
   output_tail tail;
@@ -109,6 +118,7 @@ std::string run_preparation(kernel_setup setup, sim::disk& disk, moment day_ahea
   setup.network = &network;
   setup.disk_calls = setup.disk = &disk;
   setup.scratch = std::make_shared<sim::disk>(prng{0});
+  copy_temporary_files(role, *setup.scratch);
   setup.chance = prng{number_of_path(setup.host_name)};
   setup.monotonic = [&now] {
     return now;
@@ -141,14 +151,11 @@ absl::StatusOr<std::unique_ptr<sim::disk>> make_data(
   auto disk = std::make_unique<sim::disk>(prng{0});
   try {
     for (const std::string& volume : setup.volumes)
-      make_volume(role.options.root, volume, *disk);
+      make_writable_directory(role.options.root, volume, *disk);
     if (!role.options.data.empty()) load_tree(role.options.data, *disk, data_folder);
     setup.command = role.options.prepare;
     const std::string wrong =
-        setup.command.empty()
-            ? ""
-            : run_preparation(
-                  std::move(setup), *disk, first_day + shift_of_date(role) - 3600 * second);
+        setup.command.empty() ? "" : run_preparation(role, std::move(setup), *disk);
     if (!wrong.empty()) return absl::InvalidArgumentError(subject + "its command " + wrong);
   } catch (const spinning_guest& where) {
     return absl::InvalidArgumentError(
@@ -240,6 +247,16 @@ absl::Status install_data(
   disk.sync_directory("/").IgnoreError();
   disk.complete_syncs();
   return absl::OkStatus();
+}
+
+void copy_temporary_files(const role_settings& role, sim::disk& scratch) {
+  if (role.options.root.empty() || scratch.facts_of("/run")) return;
+  try {
+    for (const char* path : {"/run", "/tmp", "/var/tmp"})
+      make_writable_directory(role.options.root, path, scratch);
+  } catch (const std::filesystem::filesystem_error& wrong) {
+    throw tracing_error{wrong.what()};
+  }
 }
 
 absl::Status prepare_data(

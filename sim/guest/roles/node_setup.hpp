@@ -28,6 +28,9 @@ namespace atomix::guest {
     std::size_t node,
     std::uint64_t kernel_version,
     sim::disk& disk);
+/// Gives a new `scratch` disk what the role's root has in /run, /tmp and /var/tmp.
+/// Throws `tracing_error`.
+void copy_temporary_files(const role_settings& role, sim::disk& scratch);
 /// Whether a shell ends with this status of `wait` if it cannot run a program.
 [[nodiscard]] bool is_missing_command(int status);
 /// Returns a text such as "exits with code 1", for a status of `wait`.

@@ -40,19 +40,18 @@ void side_commands::start_due() {
   const sim::guest_stage& stage = of_.link.stage;
   if (running_.empty() && stage.is_setup_due(of_.link.node) && now() >= next_setup_at_ && is_up())
     running_.push_back({purpose::setup, "setup", of_.role.options.setup});
-  if (running_.empty() && stage.is_check_due(of_.link.node) && is_up())
+  if (running_.empty() && stage.is_check_due(of_.link.node) && !of_.role.options.check.empty()
+      && is_up())
     running_.push_back({purpose::check, "check", of_.role.options.check});
   for (command& each : running_)
     if (each.id == 0) start(each);
 }
 
-// Processes in the background may print after `one` is gone.
 void side_commands::start(command& one) {
   one.since = now();
-  one.output = std::make_shared<line_output>(
-      "/dev/pts/0", [this, name = one.name, tail = one.tail](const std::string& line) {
-        tail->add(line);
-        of_.log.add(absl::StrCat(name, ": ", line));
+  one.output =
+      std::make_shared<line_output>("/dev/pts/0", [this, name = one.name](const std::string& line) {
+        of_.log.on_line_of(name, line);
         judge_.on_log_line(line);
       });
   one.id = of_.guest->start_beside(one.text, one.output);
@@ -61,20 +60,24 @@ void side_commands::start(command& one) {
 void side_commands::collect() {
   // Those that are killed because the guest has ended say nothing.
   if (running_.empty() || !is_up()) return;
+  for (command& each : running_) {
+    if (each.kind != purpose::action || now() <= each.since + time_for_action) continue;
+    each.is_overdue = !of_.guest->status_of(each.id);
+    of_.guest->kill(each.id);
+  }
   running_.remove_if([this](const command& each) {
     const std::optional<int> status = of_.guest->status_of(each.id);
     if (status) on_end(each, *status);
-    if (!status && each.kind == purpose::action && now() > each.since + time_for_action)
-      of_.guest->kill(each.id);
     return status.has_value();
   });
 }
 
 void side_commands::on_end(const command& one, int status) {
   one.output->finish_line();
-  const std::string words = words_of_status(status);
+  const output_tail tail = of_.log.on_end_of(one.name);
+  const std::string words = one.is_overdue ? "is killed after 10 s" : words_of_status(status);
   of_.node.log(absl::StrCat(one.name, " ", words));
-  const std::string failure = absl::StrCat(words, ".", one.tail->text());
+  const std::string failure = absl::StrCat(words, ".", tail.text());
   if (is_missing_command(status)) {
     const char* const subject = one.kind == purpose::action ? "its action " : "its ";
     return judge_.fail_briefly(
@@ -83,7 +86,7 @@ void side_commands::on_end(const command& one, int status) {
   switch (one.kind) {
     case purpose::action:
       ++counts_[status == 0 ? "actions that succeeded" : "actions that failed"];
-      if (status != 0) on_failed_action(one, status);
+      if (status != 0) on_failed_action(one, words);
       return;
     case purpose::setup:
       if (status == 0) return of_.link.stage.reach(of_.link.node, sim::guest_phase::set_up);
@@ -92,17 +95,17 @@ void side_commands::on_end(const command& one, int status) {
       return;
     case purpose::check:
       if (status == 0) return of_.link.stage.reach(of_.link.node, sim::guest_phase::settled);
-      return judge_.fail_briefly(claim_of_checks, "its check " + failure, one.tail->last_line());
+      return judge_.fail_briefly(claim_of_checks, "its check " + failure, tail.last_line());
   }
 }
 
-void side_commands::on_failed_action(const command& one, int status) const {
+void side_commands::on_failed_action(const command& one, const std::string& words) const {
   if (of_.link.stage.shared<sim::fault_history>().explains_wait(one.since, now())) return;
   of_.link.parts.system.on_warning(
       absl::Substitute(
           "without a fault to explain it, the action $0 $1. The trace shows its output",
           one.name,
-          words_of_status(status)));
+          words));
 }
 
 void side_commands::check_progress() {
@@ -110,6 +113,8 @@ void side_commands::check_progress() {
   const std::size_t node = of_.link.node;
   const bool is_setup = stage.is_setup_due(node);
   if (!is_setup && !stage.is_check_due(node)) return;
+  if (!is_setup && of_.role.options.check.empty() && (running_.empty() || !is_up()))
+    return stage.reach(node, sim::guest_phase::settled);
   if (now() <= stage.due_since(node, now()) + (is_setup ? time_for_setup : time_for_check)) return;
   const char* const claim = is_setup ? sim::guest_start_check : claim_of_checks;
   const std::string overdue = is_setup ? "its setup has not succeeded within 60 s."
@@ -118,8 +123,7 @@ void side_commands::check_progress() {
     return judge_.fail(
         claim, overdue + " It runs only while the node's command runs and is ready.");
   const bool has_failed = is_setup && !last_failure_.empty();
-  const std::string output = running_.empty() ? "" : running_.back().tail->text();
-  judge_.fail_briefly(claim, overdue + (has_failed ? last_failure_ : output));
+  judge_.fail_briefly(claim, overdue + (has_failed ? last_failure_ : of_.log.text_of_commands()));
 }
 
 std::map<std::string, std::uint64_t> side_commands::take_counts() {

@@ -4,7 +4,6 @@
 #pragma once
 
 #include "sim/guest/roles/guest_judge.hpp"
-#include "sim/guest/roles/output_tail.hpp"
 
 #include <cstdint>
 #include <list>
@@ -27,7 +26,7 @@ class side_commands {
   /// Judges the commands that have ended, and kills actions that take too long.
   void collect();
 
-  /// Fails the run if the setup or the check is overdue.
+  /// Notes that the node has settled, or fails the run if its setup or check is overdue.
   void check_progress();
   /// The guest has ended, and the commands with it. A setup or check runs again with the next one.
   void on_end_of_guest() { running_.clear(); }
@@ -43,14 +42,14 @@ class side_commands {
     pid_t id = 0;  // 0 until it has started
     sim::sim_time since = 0;
     std::shared_ptr<line_output> output = {};
-    std::shared_ptr<output_tail> tail = std::make_shared<output_tail>();
+    bool is_overdue = false;
   };
 
   [[nodiscard]] sim::sim_time now() const { return of_.link.parts.world.now(); }
   [[nodiscard]] bool is_up() const;
   void start(command& one);
   void on_end(const command& one, int status);
-  void on_failed_action(const command& one, int status) const;
+  void on_failed_action(const command& one, const std::string& words) const;
 
   guest_judge::subject of_;
   guest_judge& judge_;

@@ -15,29 +15,10 @@
 
 #include <algorithm>
 #include <cstring>
-#include <filesystem>
 #include <functional>
 #include <span>
 
 namespace atomix::guest {
-
-namespace {
-
-// Programs expect the directories that their packages have made in /run.
-void make_run_directory(const std::string& root, sim::disk& scratch) {
-  const std::filesystem::path real = root + "/run";
-  std::set<std::string> all{"/run"};
-  std::error_code error;
-  if (std::filesystem::is_directory(std::filesystem::symlink_status(real, error))) {
-    for (std::filesystem::recursive_directory_iterator each{real, error}, end; each != end;
-         each.increment(error))
-      if (each->is_directory(error)) all.insert(each->path().string().substr(root.size()));
-  }
-  for (const std::string& each : all)
-    scratch.make_directory(each).IgnoreError();
-}
-
-}  // namespace
 
 kernel::kernel(kernel_setup setup) : node_(std::move(setup)) {
   node_.assertions = output_for(output::assertions, path_of_assertions);
@@ -115,16 +96,13 @@ void kernel::mount_volumes() {
       disk_access{*setup.scratch, *setup.scratch, node_.clock, setup.rules, 3});
   node_.tree.mount("/", node_.host);
   if (setup.view.has_alias) node_.tree.mount(alias_of_folder, node_.host);
-  if (!setup.view.root.empty()) {
-    make_run_directory(setup.view.root, *setup.scratch);
-    node_.tree.mount("/run", scratch);
-  }
-  for (const std::string& each : setup.volumes)
-    node_.tree.mount(each, data_);
+  if (!setup.view.root.empty()) node_.tree.mount("/run", scratch);
   for (const char* folder : {"/tmp", "/var/tmp", "/dev/shm"}) {
     setup.scratch->make_directory(folder).IgnoreError();
     node_.tree.mount(folder, scratch);
   }
+  for (const std::string& each : setup.volumes)
+    node_.tree.mount(each, data_);
   mount_invented_files(node_);
   if (setup.view.root.empty()) node_.tree.mount(setup.view.folder, node_.host);
   for (const std::string& path : setup.view.shown)

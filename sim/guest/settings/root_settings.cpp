@@ -24,7 +24,7 @@ namespace atomix::guest {
 
 namespace {
 
-constexpr std::array paths_of_kernel{"/proc", "/sys", "/dev", "/tmp", "/var/tmp", "/up6"};
+constexpr std::array paths_of_kernel{"/proc", "/sys", "/dev", "/up6"};
 
 bool lies_in(const std::string& path, const std::string& folder) {
   return (path + "/").starts_with(folder + "/");
@@ -32,6 +32,12 @@ bool lies_in(const std::string& path, const std::string& folder) {
 
 bool belongs_to_kernel(const std::string& path) {
   return path == "/" || std::ranges::any_of(paths_of_kernel, std::bind_front(lies_in, path));
+}
+
+// The role's commands rely on these variables, so an image must not set them.
+bool names_the_node(const std::string& variable) {
+  constexpr std::array names{"NODE", "INDEX", "ADDRESS", "ADDRESS6", "FOLDER"};
+  return std::ranges::count(names, variable) != 0 || variable.starts_with("HOSTS_");
 }
 
 std::string text_of_words(const std::vector<std::string>& words) {
@@ -54,7 +60,8 @@ absl::Status take_from_image(role_settings& role) {
   }
   options.root = found->root;
   role.working_directory = resolve_in_root(options.root, found->working_directory);
-  options.environment.insert(found->environment.begin(), found->environment.end());
+  for (const auto& [name, text] : found->environment)
+    if (!names_the_node(name)) options.environment.try_emplace(name, text);
   for (const std::string& each : found->volumes)
     if (!belongs_to_kernel(resolve_in_root(options.root, each))) options.volumes.push_back(each);
   if (!role.command.empty()) return absl::OkStatus();

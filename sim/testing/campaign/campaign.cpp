@@ -119,8 +119,9 @@ void campaign::compare_host_files() {
     return line.substr(line.find(' ') + 1);
   };
   for (const auto& [present, lives] : result_.sums.host_files) {
-    const auto recorded = std::ranges::find(host_files_, path_in(present), path_in);
-    if (recorded != host_files_.end() && *recorded != present) {
+    // Roles with different roots have different files at one path.
+    if (std::ranges::count(host_files_, path_in(present), path_in) != 0
+        && std::ranges::count(host_files_, present) == 0) {
       result_.sums.warnings.insert(
           "the run may differ from the recorded one, because this file has changed: "
           + path_in(present));

@@ -48,7 +48,8 @@ class guest_stage {
   /// A node never goes back to an earlier phase. It passes those in which it has nothing to do.
   void reach(std::size_t node, guest_phase phase) {
     if (phase == guest_phase::ready && !nodes_[node].has_setup) phase = guest_phase::set_up;
-    if (phase == guest_phase::recovered && !nodes_[node].has_check) phase = guest_phase::settled;
+    if (phase == guest_phase::recovered && !nodes_[node].has_check && nodes_[node].actions.empty())
+      phase = guest_phase::settled;
     phases_[node] = std::max(phases_[node], phase);
   }
   [[nodiscard]] guest_phase phase_of(std::size_t node) const { return phases_[node]; }
@@ -68,11 +69,14 @@ class guest_stage {
   /// Returns since when the node's setup or check is due. The first call sets that to `now`.
   sim_time due_since(std::size_t node, sim_time now) {
     const auto [found, is_new] = due_since_.try_emplace({node, phases_[node]}, now);
-    if (is_new) last_due_ = now;
+    if (is_new) last_progress_ = now;
     return found->second;
   }
-  /// When the last setup or check became due; 0 if none has.
-  [[nodiscard]] sim_time last_due() const { return last_due_; }
+  /// One of the node's last calls has succeeded, so it gets more time for the next.
+  void note_progress(std::size_t node, sim_time now) { progress_[node] = last_progress_ = now; }
+  [[nodiscard]] sim_time progress_of(std::size_t node) const { return progress_[node]; }
+  /// When a node last made such progress, or its setup or check became due; 0 if never.
+  [[nodiscard]] sim_time last_progress() const { return last_progress_; }
 
   /// `starter` is null while the node is down.
   void take_actions(std::size_t node, action_starter starter) {
@@ -120,7 +124,8 @@ class guest_stage {
   std::set<std::size_t> upgraded_;
   bool have_setups_begun_ = false;
   std::map<std::pair<std::size_t, guest_phase>, sim_time> due_since_;
-  sim_time last_due_ = 0;
+  std::vector<sim_time> progress_ = std::vector<sim_time>(nodes_.size());
+  sim_time last_progress_ = 0;
   place_notes notes_;
   std::map<std::size_t, node_places> places_;
   std::optional<sim_time> calm_since_;

@@ -131,6 +131,7 @@ TEST(log, may_have_gaps_short_reads_stale_reads_and_compactions) {
       finding_of("log", appends + read_from(0, "{:compacted 7}") + read_from(7, "[[7 2]]")),
       "valid");
   EXPECT_EQ(finding_of("log", appends + read_from(0, "[[3 1]]")), "unknown");
+  EXPECT_EQ(finding_of("log", appends + read_from(0, "{:compacted 99}")), "unknown");
 }
 
 TEST(log, each_anomaly_has_its_name) {
@@ -148,6 +149,7 @@ TEST(log, each_anomaly_has_its_name) {
   EXPECT_EQ(finding(append(3, "nil", "fail") + read_from(8, "[[8 3]]")), "unexpected-record");
   EXPECT_EQ(finding(read_from(8, "[[8 3]]") + append(3, "nil", "info")), "unexpected-record");
   EXPECT_EQ(finding(read_from(7, "{:compacted 7}")), "needless-refusal");
+  EXPECT_EQ(finding(read_from(0, "{:compacted 9}") + append(3, "8")), "impossible-compaction");
 }
 
 TEST(log, a_record_that_was_only_read_must_stay) {

@@ -2,6 +2,8 @@
 // The scheduler under actors that know nothing of it.
 #include "sim/world/engine/process.hpp"
 
+#include "sim/world/engine/coordinator.hpp"
+
 #include "resources/handle/alarm_clock.hpp"
 
 #include <caf/all.hpp>
@@ -85,6 +87,28 @@ std::uint64_t run_chatters(std::uint64_t seed) {
   at.run_until(2 * second);
   EXPECT_GT(at.actor_steps(), 5'000U);
   return at.trace().hash();
+}
+
+caf::behavior metronome(caf::event_based_actor* self, int* beats) {
+  self->delayed_send(self, std::chrono::milliseconds{1}, tick::value);
+  return {[=](tick) {
+    ++*beats;
+    self->delayed_send(self, std::chrono::milliseconds{1}, tick::value);
+  }};
+}
+
+// Otherwise an applier falls ever further behind its log, and checks of promptness blame it.
+TEST(process, a_starved_actor_keeps_half_of_its_speed) {
+  int beats = 0;
+  world at{1};
+  process one{at, "one", local_clock{0, 1'000'000}};
+  const caf::actor late = one.system().spawn(metronome, &beats);
+  const auto& spawned =
+      dynamic_cast<caf::local_actor&>(*caf::actor_cast<caf::abstract_actor*>(late));
+  coordinator::of(one.system()).starve({spawned.name(), 64 * millisecond, prng{1}});
+  at.run_until(10 * second);
+  EXPECT_GT(beats, 4'500);
+  EXPECT_LT(beats, 6'000);
 }
 
 TEST(process, the_same_seed_gives_the_same_trace) {

@@ -53,11 +53,11 @@ class Actions(SystemTest):
         self.write(IDLE, 'actions.a = "exit 3"')
         self.assertIn("the action a exits with code 3", self.play(*plan))
         self.write(IDLE, 'actions.a = "sleep 100"')
-        self.assertIn("the action a is ended by SIGKILL", self.play(*plan))
+        self.assertIn("the action a is killed after 10 s", self.play(*self.plan('actions.a = "db1"')))
         self.write(IDLE, 'actions.a = "no-such-program"')
         self.assertRegex(self.play(*plan, code=INVALID), "(?s)its action a exits with code 127.*not found")
         self.write(IDLE, 'actions.a = "echo BAD"\nnever = "^BAD"')
-        self.assertIn("must never come", self.play(*plan, code=INVALID))
+        self.assertRegex(self.play(*plan, code=INVALID), r"(?s)must never come.*its command a:\s+BAD")
 
     def test_one_that_hangs_does_not_keep_its_node_alive(self):
         self.write("echo up; sleep 4; exit 1", 'actions.a = "sleep 100"')
@@ -120,6 +120,10 @@ class LogWorkload(SystemTest):
     def test_a_correct_log_passes(self):
         self.write_store("none")
         self.play("--seeds", "1..20", "--jobs", 2)
+
+    def test_last_reads_may_take_long_while_they_advance(self):
+        self.write(f"exec python3 {HERE}/log_store.py slow", 'ready = "^ready"\ncalls = "log"\nkeys = 1', 'time = "60s"\nfaults = "none"\n')
+        self.assertGreater(int(re.search(r"(\d+) simulated seconds", self.play())[1]), 100)
 
     def test_its_bugs_are_found_and_the_checker_agrees(self):
         for bug, anomaly in (("unsynced", "lost-record|conflicting-records"), ("skips", "skipped-record")):

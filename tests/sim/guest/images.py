@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Writes container images for tests. A layer is a list of entries, and the files of an image are a dictionary."""
+"""Writes container images for tests. A layer is a list of entries or a tar file, and the files of an image are a dictionary."""
 
 import gzip
 import hashlib
@@ -58,7 +58,7 @@ def oci_files(layers, process, architectures=("amd64",)):
         files[f"blobs/sha256/{digits_of(data)}"] = data
         return {"digest": f"sha256:{digits_of(data)}", "size": len(data)}
 
-    tars = [tar_of(each) for each in layers]
+    tars = [each if isinstance(each, bytes) else tar_of(each) for each in layers]
     stored = [blob(gzip.compress(each, 1, mtime=0)) for each in tars]
     manifests = [{**blob(json.dumps({"config": blob(configuration_of(tars, process, name)), "layers": stored}).encode()),
                   "platform": {"architecture": name, "os": "linux"}} for name in architectures]
@@ -68,7 +68,7 @@ def oci_files(layers, process, architectures=("amd64",)):
 
 def docker_files(layers, process, architecture="amd64"):
     """The format of `docker save` up to Docker 24."""
-    tars = [tar_of(each) for each in layers]
+    tars = [each if isinstance(each, bytes) else tar_of(each) for each in layers]
     configuration = configuration_of(tars, process, architecture)
     files = {f"{number}/layer.tar": each for number, each in enumerate(tars)}
     manifest = [{"Config": f"{digits_of(configuration)}.json", "Layers": list(files)}]

@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A guest for the workload log, with one file for each key. Its argument names a bug: unsynced or skips."""
+"""A guest for the workload log, with one file for each key. Its argument may name a flaw: unsynced, skips or slow."""
 
 import json
 import os
 import sys
+import time
 
 BUG = sys.argv[1]
 
@@ -29,7 +30,11 @@ def append(key, record):
 
 def read(key, position):
     first = position + 1 if BUG == "skips" and position else position
-    return [each for each in records_of(key) if each[0] >= first][:5]
+    found = [each for each in records_of(key) if each[0] >= first]
+    if BUG != "slow":
+        return found[:5]
+    time.sleep(0.2)
+    return found[:1]
 
 
 DIRECTORY = os.open("/data", os.O_RDONLY)

@@ -10,6 +10,7 @@ import shutil
 import subprocess
 import tarfile
 import unittest
+from pathlib import Path
 from unittest import mock
 
 from images import archive_of, docker_files, file, link, oci_files, programs, tar_of
@@ -69,7 +70,7 @@ class Roots(RootTest):
                 symbol = subprocess.check_output([*gdb, "-nx", "-batch", "-ex", "x/s &mark"], cwd=self.folder, text=True, stderr=subprocess.STDOUT)
                 self.assertIn('"real"', symbol)
         (root / "lib/only-here.so").unlink()
-        self.assertRegex(self.play(code=INVALID), "(?s)guests start.*cannot start real")
+        self.assertRegex(self.play(code=INVALID), "(?s)guests start.*the root lacks /lib/only-here.so, the loader of /lib/real")
 
     def test_mistakes_name_their_line(self):
         (self.folder / "root").mkdir()
@@ -87,7 +88,7 @@ class Roots(RootTest):
 class Images(RootTest):
     def test_each_format_runs_with_its_entry_point_variables_and_directory(self):
         process = {"Entrypoint": ["sh", "-c", 'echo "$0 $1 $A $B $PWD"; cat $FOLDER/own; echo END; sleep 1000'], "Cmd": ["a b", "$C"],
-                   "Env": ["PATH=/bin", "A=image", "B=image"], "WorkingDir": "/work"}
+                   "Env": ["PATH=/bin", "A=image", "B=image", "NODE=image", "FOLDER=image"], "WorkingDir": "/work"}
         (self.folder / "own").write_text("own file\n")
         oci = oci_files([SHELL], process, ("arm64", "amd64"))
         for name, content in oci.items():
@@ -108,6 +109,21 @@ class Images(RootTest):
         upper = [file("a/.wh.gone"), file("l/new", b"new\n"), link("a/same", "a/new", tarfile.LNKTYPE), file("b/c/ü"), file("b/.wh..wh..opq")]
         self.assertEqual(self.output_in([lower, upper], "ls -m /a; cat /a/same; ls /b; ls /b/c | cat; test -e /usr/bin/python3 || echo hidden"),
                          ["kept, new, same", "new", "c", "ü", "hidden"])
+
+    def test_a_whiteout_may_follow_the_new_files_of_its_directory(self):
+        self.assertEqual(self.output_in([[file("c/old")], [file("c/new"), file(".wh.c")]], "ls /c"), ["new"])
+
+    def test_layers_may_be_empty_lack_their_padding_or_link_to_a_pipe(self):
+        unpadded = tar_of([file("last", b"whole\n")])[:512 + 6]
+        links = [link("pipe", "", tarfile.FIFOTYPE), link("same", "pipe", tarfile.LNKTYPE), link("last", "last", tarfile.LNKTYPE)]
+        self.assertEqual(self.output_in([b"", unpadded, links], "cat /last"), ["whole"])
+
+    def test_a_replay_tells_the_files_of_an_image_from_those_of_the_host(self):
+        other_cat = file("usr/bin/cat", Path("/bin/ls").read_bytes())
+        self.write_image(oci_files([SHELL, [other_cat]], {"Cmd": ["/bin/sh", "-c", "/usr/bin/cat /; sleep 1000"]}),
+                         'check = "false"\n[role.other]\ncommand = "cat /dev/null; sleep 1000"')
+        self.play("--shrink", code=INVALID)
+        self.assertNotIn("has changed", self.play("--replay", *self.folder.glob("*_seed_*.json"), code=INVALID))
 
     def test_no_entry_lands_outside(self):
         outside = self.folder / "outside"
@@ -154,16 +170,16 @@ class Images(RootTest):
 
 class Volumes(RootTest):
     def test_they_begin_with_the_files_of_the_image_and_the_rest_is_read_only(self):
-        layer = [file("var/lib/db/first", b"first\n"), file("run/db/x"), link("var/run", "/run"), link("db", "var/lib/db")]
-        script = "cat /db/first; echo a > /var/lib/db/a; echo b > /var/run/db/pid; cat /db/a /run/db/pid; echo c > /var/lib/c"
+        layer = [file("var/lib/db/first", b"first\n"), file("run/db/x"), file("tmp/t", b"temporary\n"), link("var/run", "/run"), link("db", "var/lib/db")]
+        script = "cat /db/first /tmp/t; echo a > /var/lib/db/a; echo b > /var/run/db/pid; cat /db/a /run/db/pid; echo c > /var/lib/c"
         lines = self.output_in([layer], script, 'volumes = ["/db"]')
-        self.assertEqual(lines[:3], ["first", "a", "b"])
-        self.assertIn("Read-only file system", lines[3])
+        self.assertEqual(lines[:4], ["first", "temporary", "a", "b"])
+        self.assertIn("Read-only file system", lines[4])
 
     def test_a_power_cut_loses_only_what_was_not_synced(self):
-        script = "cd /var/db; test -e done && ! test -s file && echo LOST; echo a >> file; SYNC; : >> done; sync done .; sleep 1000"
+        script = "cd /tmp/db; test -e done && ! test -s file && echo LOST; echo a >> file; SYNC; : >> done; sync done .; sleep 1000"
         for sync, code in (("sync", 0), ("true", INVALID)):
-            process = {"Entrypoint": ["/bin/sh", "-c", script.replace("SYNC", sync)], "Volumes": {"/var/db": {}, "/tmp": {}}}
+            process = {"Entrypoint": ["/bin/sh", "-c", script.replace("SYNC", sync)], "Volumes": {"/tmp/db": {}, "/sys/fs/cgroup": {}}}
             self.write_image(oci_files([SHELL], process), 'never = "LOST"', 'faults = "power-loss"\ndisk = "posix"\n')
             self.play("--seeds", "1..20", code=code)
 

@@ -41,6 +41,20 @@ scenario tiny(std::uint64_t seed) {
   return s;
 }
 
+TEST(knobs, a_steady_long_link_has_the_usual_window) {
+  int runs = 0;
+  for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+    const scenario s = draw_scenario({seed, 6 * second, 3, 1, {fault_kind::long_link}, false});
+    if (s.distant_window_until(s.time).end == 0) continue;
+    if (s.faults.faults.front().start + s.faults.faults.front().duration != s.time) continue;
+    ++runs;
+    const auto values = values_of(s.cluster);
+    EXPECT_EQ(values.at("paced_window_bytes") + values.at("paced_idle_ms"), 0U) << seed;
+    EXPECT_EQ(s.cluster.frame_bytes_max, cluster_options{}.frame_bytes_max) << seed;
+  }
+  EXPECT_GT(runs, 10);
+}
+
 TEST(knobs, each_is_usual_in_many_runs_and_turned_in_many_others) {
   const auto usual = values_of({});
   std::map<std::string, int> as_usual;
