@@ -56,6 +56,10 @@ class attachment {
   /// `resume`.
   [[nodiscard]] bool accept_reply(session_reply& r);
 
+  /// The client has the replies up to `sequence`. The cluster now forgets those, so a repeated
+  /// command among them gets no reply. Returns true if that has ended any in flight.
+  [[nodiscard]] bool acknowledge(std::uint64_t sequence);
+
   /// Call this when the applier has sent the events that the client missed. Appends the held
   /// replies to `replies`.
   void resume(std::uint64_t timeout_ms, std::vector<session_reply>& replies);

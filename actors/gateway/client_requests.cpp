@@ -157,13 +157,10 @@ absl::Status admit_maintenance(
 }
 
 // Returns false if the keep-alive must be proposed at once.
-bool add_to_batch(gateway_self self, attachment& a, const wire::KeepAlive& r) {
+bool add_to_batch(gateway_self self, attachment& a, const log::KeepAlive& k) {
   auto& s = self->state;
-  if (!s.roster.features.contains(feature_keep_alives)) return false;
-  const auto entry = parse<log::Entry>(r.entry());
-  if (!entry) return false;
-  const log::KeepAlive& k = entry->keep_alive();
-  if (k.session() != r.session() || !a.may_delay_keep_alive(k.events_seen())) return false;
+  if (!s.roster.features.contains(feature_keep_alives) || !a.may_delay_keep_alive(k.events_seen()))
+    return false;
   if (const auto due = s.keep_alives.add(k, a.timeout_ms(), self->clock().now()))
     self->scheduled_send(gateway_actor{self}, *due, keep_alives_due{});
   return true;
@@ -174,7 +171,12 @@ absl::Status keep_alive(gateway_self self, const client_connection& client, wire
   attachment* const a = self->state.sessions.find(session, client.id);
   if (a == nullptr) return absl::OkStatus();
   if (auto ok = admit_maintenance(self->state.access, *a, session, r.entry()); !ok.ok()) return ok;
-  if (!add_to_batch(self, *a, r)) propose(self, std::move(*r.mutable_entry()));
+  const auto entry = parse<log::Entry>(r.entry());
+  const bool is_own = entry && entry->keep_alive().session() == r.session();
+  if (!is_own || !add_to_batch(self, *a, entry->keep_alive()))
+    propose(self, std::move(*r.mutable_entry()));
+  if (is_own && a->acknowledge(entry->keep_alive().replies_seen()))
+    propose_waiting(self, session, *a);
   return absl::OkStatus();
 }
 

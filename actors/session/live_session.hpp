@@ -43,8 +43,8 @@ class live_session {
   void acknowledge_events(std::uint64_t count_min, std::uint64_t now);
   /// Restarts the timers of the calls when a part of a large message was sent or has arrived,
   /// because they wait behind it.
-  /// `resend_overdue` reattaches if answers are overdue, else sends a keep-alive if one is due.
-  void on_progress(std::uint64_t now) { calls_.restart_timers(now); }
+  void on_progress(std::uint64_t now) { calls_.on_progress(now); }
+  /// Reattaches if answers are overdue, else sends a keep-alive if one is due.
   void resend_overdue(std::uint64_t now);
 
   /// Invalidates the session's grants. Call it first when the session ends.

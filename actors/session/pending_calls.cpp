@@ -105,6 +105,16 @@ void pending_calls::send(std::uint64_t id, const query& q, net::request_writer& 
           .query = q.content});
 }
 
+void pending_calls::restart_timers(std::uint64_t now) {
+  last_answered_ = 0;
+  on_progress(now);
+}
+
+void pending_calls::on_progress(std::uint64_t now) {
+  query_since_ms_ = now;
+  if (last_answered_ < first_unanswered()) command_since_ms_ = now;
+}
+
 void pending_calls::resend_all(std::uint64_t now, net::request_writer& out) {
   restart_timers(now);
   // Answered commands after an unanswered one are sent too, as the server expects no gaps. It does
@@ -137,6 +147,7 @@ void pending_calls::on_reply(const net::command_reply& reply, std::uint64_t now)
     query_since_ms_ = now;
   c.index = index_t{reply.index};
   c.result = take_outcome(reply);
+  last_answered_ = std::max(last_answered_, c.sequence);
 }
 
 std::optional<answered_query> pending_calls::on_reply(
@@ -146,6 +157,8 @@ std::optional<answered_query> pending_calls::on_reply(
   if (found == queries_.begin()) query_since_ms_ = now;
   const index_t index{reply.index};
   if (reply.code == 0) observe(index);
+  if (reply.code == 0 && found->second.level != consistency::local)
+    last_answered_ = std::max(last_answered_, found->second.after_sequence);
   const auto removed = queries_.extract(found);
   release_bytes(removed.mapped().content.size());
   return answered_query{index, std::move(removed.mapped().done), take_outcome(reply)};

@@ -46,7 +46,10 @@ class pending_calls {
   void add_query(session_call&& call, std::uint64_t now, net::request_writer* out);
   /// Sends all calls again that have no answer, and restarts their timers.
   void resend_all(std::uint64_t now, net::request_writer& out);
-  void restart_timers(std::uint64_t now) { command_since_ms_ = query_since_ms_ = now; }
+  void restart_timers(std::uint64_t now);
+  /// Restarts the timers because a large message is under way, behind which the calls may wait. A
+  /// command whose reply was overtaken does not: steady traffic would keep it waiting for ever.
+  void on_progress(std::uint64_t now);
   /// Resends the commands from `sequence` on. Returns false if that command is already completed.
   [[nodiscard]] bool resend_from(std::uint64_t sequence, net::request_writer& out);
 
@@ -112,6 +115,8 @@ class pending_calls {
   // When the oldest command or query became the oldest, or was sent again.
   std::uint64_t command_since_ms_ = 0;
   std::uint64_t query_since_ms_ = 0;
+  // The last command that the answers since the last resend show to be applied.
+  std::uint64_t last_answered_ = 0;
 };
 
 }  // namespace atomix::actors

@@ -48,6 +48,42 @@ TEST(attachments_test, a_close_that_waits_for_a_held_reply_outlives_the_connecti
   EXPECT_EQ(all.find(session_id{5})->take_closing().view(), "close");
 }
 
+// After a reconnect, the client has repeated the commands 4 to 6.
+struct repeated_commands : testing::Test {
+  attachments all;
+  attachment* a = nullptr;
+
+  void SetUp() override {
+    wire::Attach request;
+    request.set_session(5);
+    request.set_next_sequence(4);
+    ASSERT_TRUE(all.attach(first_client, request).value());
+    a = all.find(session_id{5}, first_client);
+    std::vector<session_reply> held;
+    a->resume(5'000, held);
+    for (const char* name : {"4", "5", "6"})
+      a->add_command(shared_bytes{std::string(name)});
+    a->mark_proposed({}, 1);
+  }
+};
+
+TEST_F(repeated_commands, are_proposed_although_a_later_one_has_its_reply) {
+  session_reply reply;
+  reply.reply.sequence = 6;
+  EXPECT_TRUE(a->accept_reply(reply));
+  ASSERT_NE(a->next_waiting(), nullptr);
+  EXPECT_EQ(a->next_waiting()->view(), "5");
+}
+
+TEST_F(repeated_commands, hold_back_nothing_once_the_client_has_their_replies) {
+  EXPECT_TRUE(a->acknowledge(7));
+  EXPECT_FALSE(a->has_proposed());
+  for (const char* name : {"7", "8"})
+    a->add_command(shared_bytes{std::string(name)});
+  ASSERT_NE(a->next_waiting(), nullptr);
+  EXPECT_EQ(a->next_waiting()->view(), "8");
+}
+
 TEST(session_openings_test, a_repeated_token_counts_for_the_last_connection_only) {
   session_openings openings;
   for (unsigned i = 0; i < openings_max; ++i)

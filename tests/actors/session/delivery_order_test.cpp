@@ -62,6 +62,19 @@ TEST_F(session_calls, complete_once_and_in_order_whatever_the_order_of_replies) 
   EXPECT_EQ(deliver(), (strings{"first OK", "second UNKNOWN"}));
 }
 
+TEST_F(session_calls, large_messages_do_not_put_off_the_resend_of_an_overtaken_command) {
+  command("lost");
+  command("overtaking");
+  calls.on_progress(50);
+  EXPECT_EQ(calls.waiting_since_ms(), 50U);
+  reply(2, 11);
+  calls.on_progress(90);
+  EXPECT_EQ(calls.waiting_since_ms(), 50U);
+  calls.resend_all(1'050, out);
+  calls.on_progress(1'100);
+  EXPECT_EQ(calls.waiting_since_ms(), 1'100U);
+}
+
 TEST_F(session_calls, are_sent_again_from_the_first_without_a_reply) {
   for (const char* name : {"answered", "lost", "overtaking"})
     command(name);
