@@ -220,13 +220,14 @@ class leading_program final : public library_program {
     began();
     lock{session(), "workers/" + name_of_shard(shard)}
         .state(consistency::atomic)
-        .then([this, shard](const absl::StatusOr<lock_state>& now) {
-          if (now.ok()) on_idle_shard(shard, now->holder.is_none());
+        .then([this, shard, asked = at().now()](const absl::StatusOr<lock_state>& now) {
+          if (now.ok()) on_idle_shard(shard, now->holder.is_none(), asked);
           finished(now.status());
         });
   }
 
-  void on_idle_shard(std::size_t shard, bool is_free) {
+  // An answer may be late because frames were lost. It says nothing of the time after `asked`.
+  void on_idle_shard(std::size_t shard, bool is_free, sim_time asked) {
     constexpr unsigned sightings_max = 4;
     role_table& table = turns_.table();
     const situation now{
@@ -235,8 +236,8 @@ class leading_program final : public library_program {
       idle_since_ = at().now();
       sightings_ = 0;
     }
-    if (++sightings_ > sightings_max && at().now() > idle_since_ + 1'500 * millisecond
-        && at().now() > table.unsettled_until) {
+    if (++sightings_ > sightings_max && asked > idle_since_ + 1'500 * millisecond
+        && asked > table.unsettled_until) {
       report(
           "roles have leaders",
           absl::StrCat(
