@@ -170,31 +170,31 @@ class log_check {
       report_.doubt("All records were compacted before anybody read one.");
   }
 
+  // `r` has found the end of the log before this position.
+  void note_absence(const read& r, std::int64_t position, const slot& known) {
+    if (part_.at(known.known_by).ret > part_.at(r.operation).call) {
+      unread_ += known.was_read ? 0 : 1;
+      return;
+    }
+    const std::string what = cat(" is the last, and lacks ", text_of(known.record, position), ".");
+    blame("lost-record", r.operation, what, known.known_by);
+  }
+
   // The last read that reaches a position decides. An earlier one may be stale.
   void check_losses() {
     constexpr std::int64_t no_end = std::numeric_limits<std::int64_t>::max();
     std::map<std::int64_t, slot> undecided = slots_;
-    std::size_t unread = 0;
     for (const read& r : std::views::reverse(reads_)) {
       const bool finds_end = r.result.finds_end();
       const std::int64_t last = finds_end ? no_end : r.result.last_position();
       auto each = undecided.lower_bound(r.from);
-      for (; each != undecided.end() && each->first <= last; each = undecided.erase(each)) {
-        if (!finds_end) continue;
-        const auto& [position, known] = *each;
-        if (part_.at(known.known_by).ret > part_.at(r.operation).call) {
-          unread += known.was_read ? 0 : 1;
-          continue;
-        }
-        const std::string what =
-            cat(" is the last, and lacks ", text_of(known.record, position), ".");
-        blame("lost-record", r.operation, what, known.known_by);
-      }
+      for (; each != undecided.end() && each->first <= last; each = undecided.erase(each))
+        if (finds_end) note_absence(r, each->first, each->second);
     }
-    unread += undecided.size();
-    if (unread == 0) return;
+    unread_ += undecided.size();
+    if (unread_ == 0) return;
     report_.doubt(
-        cat(unread,
+        cat(unread_,
             " acknowledged records were never read. End the test with reads from position 0 to the "
             "end of the log."));
   }
@@ -204,6 +204,7 @@ class log_check {
   std::vector<read> reads_;            // that succeeded, by their calls
   std::map<value, appended> records_;  // whose appends may have happened
   std::map<std::int64_t, slot> slots_;
+  std::size_t unread_ = 0;
 };
 
 }  // namespace

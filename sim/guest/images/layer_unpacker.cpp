@@ -85,9 +85,10 @@ void layer_unpacker::add_hard_link(const fs::path& path, const tar_entry& entry)
   if (target != path) fs::remove_all(path);
   const fs::file_status found = fs::symlink_status(target);
   if (!fs::exists(found) && left_out_.contains(target)) return;
-  if (!fs::exists(found) || fs::is_directory(found))
+  if (!fs::exists(found) || fs::is_directory(found)) {
     throw std::runtime_error{
         "its hard link " + entry.path + " leads to no file: " + entry.same_file};
+  }
   if (target != path) fs::create_hard_link(target, path);
 }
 

@@ -119,9 +119,10 @@ void side_commands::check_progress() {
   const char* const claim = is_setup ? sim::guest_start_check : claim_of_checks;
   const std::string overdue = is_setup ? "its setup has not succeeded within 60 s."
                                        : "its check has not ended within 25 s.";
-  if (!is_up())
+  if (!is_up()) {
     return judge_.fail(
         claim, overdue + " It runs only while the node's command runs and is ready.");
+  }
   const bool has_failed = is_setup && !last_failure_.empty();
   judge_.fail_briefly(claim, overdue + (has_failed ? last_failure_ : of_.log.text_of_commands()));
 }

@@ -130,9 +130,10 @@ absl::Status check_simple_commands(const role_settings& role) {
 
 absl::Status complete_or_throw(role_settings& role) {
   testing::command_options& options = role.options;
-  if (!options.arguments.empty() && (options.image.empty() || !role.command.empty()))
+  if (!options.arguments.empty() && (options.image.empty() || !role.command.empty())) {
     return wrong_option(
         "arguments", "they follow the entry point of an image: give an image, and no command");
+  }
   for (const std::string& each : options.volumes)
     if (!each.starts_with('/')) return wrong_option("volumes", "each path begins with /");
   absl::Status all = options.image.empty() ? absl::OkStatus() : take_from_image(role);
