@@ -123,6 +123,14 @@ result of_ids(plain_state& s, const operation& op) {
   return s.items.emplace_back(op.result);
 }
 
+// A read begins at position 0.
+result of_log(plain_state& s, const operation& op) {
+  if (op.f == "read") return value::of(s.items);
+  const value position = s.items.size();
+  s.items.push_back(value::of({position, op.argument}));
+  return position;
+}
+
 }  // namespace
 
 std::vector<plain_object> plain_objects() {
@@ -157,7 +165,8 @@ std::vector<plain_object> plain_objects() {
       {"set-full", {"add N"}, of_set, "read"},
       {"bank", of_banks, of_bank, "read", balances},
       {"bank:overdraft", of_banks, of_bank, "read", balances},
-      {"unique-ids", {"generate"}, of_ids}};
+      {"unique-ids", {"generate"}, of_ids},
+      {"log", {"append N"}, of_log, "read 0"}};
 }
 
 }  // namespace atomix::checker
