@@ -84,6 +84,8 @@ add_replay_that_counts(a_member_may_rejoin_with_its_first_uuid "[1-9][0-9]*  scr
 add_replay(a_relay_may_be_the_last_of_many_members)
 # A leader that was cut off had appended its own removal, at a higher index than the committed one.
 add_replay(a_deposed_leader_learns_of_its_removal)
+# A paused replica was stopped twice, and the simulator took its log for closed.
+add_replay(a_second_stop_closes_no_log)
 # The log ended a session, and the client got an answer one frame before it learnt of that.
 add_replay_that_counts(answers_may_come_after_the_last_event "[1-9][0-9]*  event-order")
 # A member had crashed while it fetched a snapshot, and the check still counted that transfer.

@@ -175,7 +175,7 @@ void cluster::start(std::size_t replica) {
   ATOMIX_CHECK(!m.box.is_running(), "only a replica that does not run is started");
   if (m.harm.forget_if_unused(*m.media)) durability_.set_damage(m.number, std::nullopt);
   excuse_unsealed_rot(m);
-  m.has_closed_log = false;
+  m.is_stopping = m.has_closed_log = false;
   if (options_.mends()) m.media->allow_mappings();
   m.observer->hide_rot_of(*m.media);
   interrupt_start(m);
@@ -308,7 +308,6 @@ void cluster::stop(std::size_t replica) {
     });
     after_if_alive(replica, time_to_stop, [this, replica] { end(replica, ending::killed); });
   };
-  m.is_stopping = false;
   m.box.announce(computer_event::stopping);
   m.actors->hand_over([this, leave](const absl::Status&) { world_.after(0, process_id{}, leave); });
   world_.after(time_to_hand_over, process_id{}, leave);
