@@ -126,7 +126,7 @@ result of_ids(plain_state& s, const operation& op) {
 // A read begins at position 0.
 result of_log(plain_state& s, const operation& op) {
   if (op.f == "read") return value::of(s.items);
-  const value position = s.items.size();
+  value position = s.items.size();
   s.items.push_back(value::of({position, op.argument}));
   return position;
 }
