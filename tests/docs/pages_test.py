@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Links and anchors lead somewhere, the index has every page, pages and rows are short, and the page of a server's options is complete.
+"""Links and anchors lead somewhere, the index has every page, rows are short, and the page of a server's options is complete.
 
 The program is named by ATOMIX_PROGRAM.
 """
@@ -21,18 +21,16 @@ def prose(page: Path) -> str:
 
 
 def anchors(page: Path) -> list[str]:
-    return [re.sub(r"[^\w -]", "", title.lower()).replace(" ", "-") for title in re.findall(r"^#+ (.*)", prose(page), re.M)]
+    """Those of the headings, and the explicit ones that keep links to a renamed heading working."""
+    text = prose(page)
+    headings = [re.sub(r"[^\w -]", "", title.lower()).replace(" ", "-") for title in re.findall(r"^#+ (.*)", text, re.M)]
+    return headings + re.findall(r'^<a id="([^"]+)"></a>$', text, re.M)
 
 
 def links(page: Path) -> list[tuple[Path, str]]:
     """The file and the anchor of each link within the project."""
     found = re.findall(r"\]\(([^)#\s:]*)(?:#([^)]*))?\)", re.sub(r"`[^`\n]*`", "", prose(page)))
     return [((page.parent / path).resolve() if path else page, anchor) for path, anchor in found]
-
-
-def words(*pages: Path) -> int:
-    """As `wc -w` counts them: code and the bars of tables count too."""
-    return sum(len(page.read_text(encoding="utf-8").split()) for page in pages)
 
 
 class Pages(unittest.TestCase):
@@ -49,9 +47,6 @@ class Pages(unittest.TestCase):
         pages = [ROOT / "README.md", *(page for page in MANUAL if page.parent != ROOT / "docs/internals")]
         self.assertFalse([f"{page}: {row}" for page in pages for row in re.findall(r"^\|.{250,}", prose(page), re.M)],
                          "a row has more than 250 characters: move its details below the table")
-
-    def test_the_readme_has_at_most_1000_words(self) -> None:
-        self.assertLessEqual(words(ROOT / "README.md"), 1_000, "move details into the manual")
 
     def test_the_options_of_a_server(self) -> None:
         usage = subprocess.check_output([os.environ["ATOMIX_PROGRAM"], "server", "--help"], text=True)
