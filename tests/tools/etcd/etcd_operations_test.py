@@ -62,6 +62,18 @@ class Operations(unittest.TestCase):
         wait_until(gateway.is_healthy, "the store has room")
         self.assertEqual((cluster.call("status").returncode, cluster.etcdctl("alarm", "list")), (0, ""))
 
+    def test_watchers_that_are_older_than_the_first_write_share_its_query(self):
+        [port] = free_ports(1)
+        cluster = SecureCluster(self.addCleanup, members=1, mode=None, flags=[f"--etcd-listen={port}"])
+        gateway = Gateway(self.addCleanup, port)
+        wait_until(gateway.is_healthy, "it serves")
+        watches = [gateway.watch({"create_request": EVERYTHING}) for _ in range(100)]
+        self.assertTrue(all(next(each)["created"] for each in watches))
+        before = cluster.metrics("n1")["atomix_reads_total"]
+        gateway.put("k", "v")
+        self.assertEqual({next(each)["events"][0]["kv"]["value"] for each in watches}, {b64("v")})
+        self.assertLess(cluster.metrics("n1")["atomix_reads_total"] - before, len(watches) // 2)
+
     def test_the_admin_port_counts_calls_and_watchers(self):
         [port] = free_ports(1)
         cluster = SecureCluster(self.addCleanup, members=1, mode=None, flags=[f"--etcd-listen={port}"])

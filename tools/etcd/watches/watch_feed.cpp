@@ -66,17 +66,18 @@ void watch_feed::ask() {
 void watch_feed::on_answer(absl::StatusOr<kv::Changed>& answer) {
   if (followers_.empty()) return cursor_.reset();
   if (resources::is_outage(answer.status())) return ask();
-  // A watcher that began before the store existed may name a revision of a deleted store. Its own
-  // query finds that out, and must do so before a compaction passes its start.
-  const bool is_store_new = answer.ok() && store_ == 0 && answer->store() != 0;
-  if (!answer.ok() || answer->compacted() != 0 || is_store_new) {
+  if (!answer.ok() || answer->compacted() != 0) {
     cursor_.reset();
     const std::int64_t reached = through_;
     for (const auto& [joined, each] : std::map{followers_})
       each.reader->on_gap(each.watcher, reached);
     return;
   }
-  store_ = answer->store();
+  if (store_ != answer->store()) {
+    store_ = answer->store();
+    for (const auto& [joined, each] : std::map{followers_})
+      each.reader->on_new_store(each.watcher);
+  }
   hand_out(cursor_->advance(*answer), answer->revision());
   through_ = cursor_->through();
   for (const std::uint64_t number : std::exchange(awaiting_, {}))

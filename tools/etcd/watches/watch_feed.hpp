@@ -28,6 +28,9 @@ class feed_reader {
   /// Called when the feed cannot continue. The watcher must leave it, and has received all events
   /// `through` that revision.
   virtual void on_gap(std::int64_t watcher, std::int64_t through) = 0;
+  /// Called when the store has come into being, before its first events. The watcher may leave the
+  /// feed during this call.
+  virtual void on_new_store(std::int64_t watcher) = 0;
   /// Called once after `await_progress`.
   virtual void on_progress() = 0;
   /// Called at the interval of progress notices.

@@ -268,6 +268,16 @@ class watch_stream final : public call_handler, private feed_reader {
     proceed();
   }
 
+  // A watcher that began before the store existed may name a revision of a deleted store. Its own
+  // query finds that out, and must do so before a compaction passes its start. All other watchers
+  // stay on the feed, where they share the events.
+  void on_new_store(std::int64_t id) override {
+    constexpr std::int64_t first_write = 2;  // the revision of an empty store is 1
+    const auto found = watchers_.find(id);
+    if (found != watchers_.end() && found->second.store == 0 && found->second.next > first_write)
+      on_gap(id, feed_.through());
+  }
+
   // Clients resume after the revision of their last event, so only fragments split a revision.
   void send_events(std::int64_t id, const event_refs& events, std::int64_t revision) {
     watcher& w = watchers_.at(id);
