@@ -115,8 +115,8 @@ class calls_of_session {
       const bool is_cut_short = call.code == absl::StatusCode::kAborted && !call.is_query;
       if (!is_closed || is_later || !is_cut_short || is_in_log) continue;
       is_exempt = true;
-      if (!around.has_gap(
-              s_.client, {direction::from_client, call.called, call.called, around.now}))
+      const sim_time since = start_of_open_commands(call);
+      if (!around.has_gap(s_.client, {direction::from_client, since, call.called, around.now}))
         return object("closing keeps order", position, "is overtaken by the close of its session");
     }
     count_case(conditional::close_order, is_exempt);
@@ -125,6 +125,17 @@ class calls_of_session {
   [[nodiscard]] std::vector<history_violation> take_violations() { return std::move(found_); }
 
  private:
+  // A server drops a command that follows a missing one. So the loss of any command that was still
+  // open also concerns `call`.
+  [[nodiscard]] sim_time start_of_open_commands(const recorded_call& call) const {
+    for (const std::size_t position : s_.calls) {
+      const recorded_call& earlier = book_.calls()[position];
+      if (!earlier.is_query && (!earlier.returned || earlier.return_order > call.call_order))
+        return earlier.called;
+    }
+    return call.called;
+  }
+
   void object(const char* check, std::size_t position, const std::string& reason) {
     found_.push_back(violation_by_call(book_, check, position, reason));
   }
