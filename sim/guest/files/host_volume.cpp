@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/files/host_volume.hpp"
 
+#include "sim/guest/base/folder_alias.hpp"
 #include "sim/guest/base/pattern.hpp"
 #include "sim/guest/base/real_file.hpp"
-#include "sim/guest/files/folder_alias.hpp"
 
 #include "raft/base/crc32c.hpp"
 

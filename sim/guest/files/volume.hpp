@@ -2,6 +2,7 @@
 /// \file A part of the tree of files. Paths are absolute, and have no links and no dots.
 #pragma once
 
+#include "sim/guest/base/root_path.hpp"
 #include "sim/guest/files/open_file.hpp"
 
 #include <algorithm>
@@ -45,20 +46,6 @@ class volume {
   /// The path follows the folder if that is renamed during the sync.
   virtual void sync_folder(const std::shared_ptr<const std::string>& /*folder*/) {}
 };
-
-[[nodiscard]] inline std::string parent_of(const std::string& path) {
-  return path.substr(0, std::max<std::size_t>(1, path.rfind('/')));
-}
-
-[[nodiscard]] inline std::string child_of(const std::string& folder, std::string_view name) {
-  return (folder == "/" ? folder : folder + "/") + std::string{name};
-}
-
-/// Whether `path` is `folder`, or inside it.
-[[nodiscard]] inline bool is_within(std::string_view path, std::string_view folder) {
-  return path.starts_with(folder)
-         && (folder == "/" || path.size() == folder.size() || path[folder.size()] == '/');
-}
 
 /// Returns the inode number of a file that has no other.
 [[nodiscard]] inline std::uint64_t number_of_path(std::string_view path) {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/roles/node_setup.hpp"
 
+#include "sim/guest/base/folder_alias.hpp"
 #include "sim/guest/base/root_path.hpp"
-#include "sim/guest/files/folder_alias.hpp"
 #include "sim/guest/roles/guests.hpp"
 #include "sim/guest/roles/output_tail.hpp"
 #include "sim/guest/scheduler/kernel.hpp"

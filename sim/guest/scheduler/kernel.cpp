@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/scheduler/kernel.hpp"
 
-#include "sim/guest/files/folder_alias.hpp"
+#include "sim/guest/base/folder_alias.hpp"
 #include "sim/guest/files/pipe.hpp"
 #include "sim/guest/kernel/invented_volume.hpp"
 #include "sim/guest/kernel/lifecycle.hpp"

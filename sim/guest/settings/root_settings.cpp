@@ -2,6 +2,7 @@
 #include "sim/guest/settings/root_settings.hpp"
 
 #include "sim/guest/base/command_words.hpp"
+#include "sim/guest/base/folder_alias.hpp"
 #include "sim/guest/base/root_path.hpp"
 #include "sim/guest/images/image.hpp"
 #include "sim/world/record/escape.hpp"
@@ -24,14 +25,10 @@ namespace atomix::guest {
 
 namespace {
 
-constexpr std::array paths_of_kernel{"/proc", "/sys", "/dev", "/up6"};
-
-bool lies_in(const std::string& path, const std::string& folder) {
-  return (path + "/").starts_with(folder + "/");
-}
+constexpr std::array paths_of_kernel{"/proc", "/sys", "/dev", top_of_alias};
 
 bool belongs_to_kernel(const std::string& path) {
-  return path == "/" || std::ranges::any_of(paths_of_kernel, std::bind_front(lies_in, path));
+  return path == "/" || std::ranges::any_of(paths_of_kernel, std::bind_front(is_within, path));
 }
 
 // The role's commands rely on these variables, so an image must not set them.
@@ -98,8 +95,8 @@ absl::Status separate_volumes(testing::command_options& options) {
   }
   options.volumes.clear();
   for (const std::string& path : all) {
-    if (!lies_in(path, "/data")
-        && std::ranges::none_of(options.volumes, std::bind_front(lies_in, path)))
+    if (!is_within(path, "/data")
+        && std::ranges::none_of(options.volumes, std::bind_front(is_within, path)))
       options.volumes.push_back(path);
   }
   return absl::OkStatus();

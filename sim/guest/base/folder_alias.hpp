@@ -5,7 +5,7 @@
 /// ".." works also in a program that resolves it without asking the kernel.
 #pragma once
 
-#include "sim/guest/files/volume.hpp"
+#include "sim/guest/base/root_path.hpp"
 
 #include <string>
 #include <string_view>
