@@ -157,6 +157,12 @@ void close_all(peers_self self) {
   }
 }
 
+// A snapshot hides the term of the configuration's entry. The others know that term already.
+bool tells_more(peer_hello now, const peer_hello& before) {
+  if (now.configured_term.is_none()) now.configured_term = before.configured_term;
+  return now != before;
+}
+
 void on_roster(peers_self self, roster& now) {
   auto& s = self->state;
   const peer_hello& before = s.roster.mine;
@@ -164,7 +170,7 @@ void on_roster(peers_self self, roster& now) {
   if (now.mine.id != before.id) close_all(self);
   if (before.is_new && before.is_new->is_blank) s.last_blank = self->clock().now();
   if (now.mine.configured != before.configured) s.links.forget_reported_members();
-  const bool has_new_hello = now.mine != before;
+  const bool has_new_hello = tells_more(now.mine, before);
   s.roster = std::move(now);
   s.links.update();
   if (has_new_hello) send_hellos(self);

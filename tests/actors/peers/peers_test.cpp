@@ -120,6 +120,17 @@ TEST_F(peers_test, nothing_is_sent_before_the_hello_on_any_connection) {
   EXPECT_EQ(sent(newest()), (words{"hello", "raft"}));
 }
 
+TEST_F(peers_test, a_snapshot_that_hides_the_term_of_the_configuration_causes_no_hello) {
+  open();
+  roster now = two_members();
+  now.mine.configured_term = term_t{3};
+  tell(now);
+  EXPECT_EQ(sent(newest()), (words{"hello", "hello"}));
+  now.mine.configured_term = {};
+  tell(now);
+  EXPECT_EQ(sent(newest()), (words{"hello", "hello"}));
+}
+
 TEST_F(peers_test, an_unreachable_peer_is_reported_once) {
   open();
   close();
