@@ -136,8 +136,11 @@ class disaster {
     const bool has_old_log = before.ok() && !before->recovered.entries.empty();
     if (!names.ok() || names->empty() || has_old_log || !trial.start().ok()) return;
     context_.wait(100 * millisecond);
-    if (trial.is_running() && trial.view().raft.last.index == index_t{2})
+    // An old directory that has only a snapshot may end at the same index, but has other members.
+    if (trial.is_running() && trial.view().raft.last.index == index_t{2}
+        && trial.view().members.size() == 1) {
       report("unfinished restores do not start", "has founded an empty cluster");
+    }
   }
 
   bool prepare_on_good_disk(const preparation& prepare) {

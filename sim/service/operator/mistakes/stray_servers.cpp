@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/service/operator/mistakes/stray_servers.hpp"
 
+#include "actors/rules/features.hpp"
 #include "actors/rules/replica_start.hpp"
 #include "sim/world/plans/fault_details.hpp"
 
@@ -44,6 +45,12 @@ void stray_servers::end_newcomer() {
 }
 
 void stray_servers::start_newcomer(const fault& f) {
+  // Beside an older program, a twin replaces its namesake at once if that one is away. The operator
+  // could not undo this by stopping the twin.
+  const bool replaces_at_once =
+      context_.cluster.options().has_upgrade()
+      && !context_.committed_members().features.contains(actors::feature_successors);
+  if (f.kind == fault_kind::twin && replaces_at_once) return;
   context_.when(
       [this] { return context_.is_settled(); }, f.start + f.duration / 2, [this, f] { join(f); });
 }

@@ -72,8 +72,9 @@ void admin_client::ask(std::size_t replica, const admin_request& request, listen
   open.request = request;
   open.done = std::move(done);
   note_state(open);
-  // The gateway answers, and the news of the election may still be on its way there.
-  if (views_[open.node].has_just_won) {
+  // The gateway answers, and the news of the election may still be on its way there. A process that
+  // has not stepped yet has no role.
+  if (const node_view& view = views_[open.node]; view.has_just_won || view.process != open.server) {
     server_state before = open.states.front();
     before.leads = false;
     open.states.insert(open.states.begin(), std::move(before));
@@ -99,6 +100,7 @@ void admin_client::stepped(const core_step& step) {
   view.has_just_won =
       step.now.role == raft::role_name::leader && view.status.role != raft::role_name::leader;
   view.status = step.now;
+  view.process = context_.world.running();
   const raft::entry_id by = step.after.configured_by();
   if (std::exchange(view.configured_by, by) != by) view.members = step.after.members();
   for (auto& [number, open] : open_)

@@ -39,6 +39,7 @@ class admin_client {
   /// A node's state after its last step.
   struct node_view {
     raft::status status;
+    process_id process;  // the one that has made the last step
     raft::entry_id configured_by;
     raft::configuration members;
     bool has_just_won = false;  // its last step has made it the leader
