@@ -59,4 +59,23 @@ void add_aimed_faults(prng rng, const plan_limits& limits, fault_plan& plan) {
   std::ranges::stable_sort(plan.faults, {}, &fault::start);
 }
 
+void add_resets_during_calls(
+    prng chance,
+    const plan_limits& limits,
+    const std::vector<planned_call>& calls,
+    fault_plan& to) {
+  constexpr std::uint64_t resets = 40;  // on average
+  if (!limits.kinds.contains(fault_kind::client_reset) || !chance.chance(1, 2)) return;
+  for (const planned_call& call : calls) {
+    const sim_time at = call.at + ((50 * microsecond) << chance.below(8));
+    if (chance.below(calls.size()) >= resets || at >= limits.duration) continue;
+    to.faults.push_back(
+        {.kind = fault_kind::client_reset,
+         .start = at,
+         .duration = millisecond,
+         .target = call.client});
+  }
+  std::ranges::stable_sort(to.faults, {}, &fault::start);
+}
+
 }  // namespace atomix::sim

@@ -1,13 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Faults that wait for whichever rare situation a run reaches. Unlike a focus, they need no
-/// list of moments, so they also strike at a probe that is added later.
+/// \file Faults that are aimed at calls, or at whichever rare situation a run reaches. Unlike a
+/// focus, they need no list of moments, so they also strike at a probe that is added later.
 #pragma once
 
+#include "sim/world/nodes/planned_call.hpp"
 #include "sim/world/plans/fault_plan.hpp"
+
+#include <vector>
 
 namespace atomix::sim {
 
 /// Adds faults that strike at a rare probe. For half of them, a second fault follows the first.
 void add_aimed_faults(prng rng, const plan_limits& limits, fault_plan& plan);
+
+/// In half of the runs, resets the connections of a client just after some of its calls begin. At
+/// a random time, a reset would seldom meet a call that is under way.
+void add_resets_during_calls(
+    prng chance, const plan_limits& limits, const std::vector<planned_call>& calls, fault_plan& to);
 
 }  // namespace atomix::sim

@@ -273,8 +273,12 @@ void draw_focus_knobs(prng chance, run_focus focus, cluster_options& drawn) {
     drawn.segment_bytes = segment_bytes_min;
   // Then a transfer is still under way when the next snapshots are taken.
   if (focus == run_focus::snapshots && prng{chance}.fork().chance(1, 2)) drawn.part_bytes = 256;
-  if (focus == run_focus::sessions || focus == run_focus::one_type)
-    drawn.session_timeout_ms = std::min<std::uint64_t>(drawn.session_timeout_ms, 2'500);
+  if (focus != run_focus::sessions && focus != run_focus::one_type) return;
+  drawn.session_timeout_ms = std::min<std::uint64_t>(drawn.session_timeout_ms, 2'500);
+  // A late applier still has replies and events under way when a client has reconnected.
+  constexpr std::size_t applier = 1;
+  static_assert(std::string_view{starvable_actors[applier]} == "applier");
+  if (drawn.slice_bytes == 0 && chance.chance(2, 3)) drawn.starved_actor = applier + 1;
 }
 
 fault_plan draw_focus_faults(
