@@ -52,6 +52,10 @@ set(CPACK_DEBIAN_RUN_PACKAGE_NAME atomix-server)
 set(CPACK_DEBIAN_RUN_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_RUN_PACKAGE_DEPENDS adduser)
 set(CPACK_DEBIAN_RUN_PACKAGE_SHLIBDEPS ON)
+# The simulator loads these libraries only when it runs guests. Debian 13 has renamed two of them.
+if(ATOMIX_HAS_GUESTS)
+  set(CPACK_DEBIAN_RUN_PACKAGE_RECOMMENDS "libarchive13t64 | libarchive13, libdw1t64 | libdw1, ${ATOMIX_ZYDIS_PACKAGE}")
+endif()
 set(CPACK_DEBIAN_RUN_DESCRIPTION
     "fault-tolerant coordination: server and command line
 Locks, elections, groups, maps, queues, messages and other resources that

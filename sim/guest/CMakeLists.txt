@@ -11,6 +11,8 @@ if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64" AND ATOMIX_ZYDIS_HEADERS AND ATOMIX_
   string(REGEX MATCH "libZydis\\.so\\.4\\.[0-9]+" zydis "${zydis}")
   if(zydis)
     set(has_guests ON)
+    string(REPLACE "libZydis.so." "libzydis" package "${zydis}")
+    set(ATOMIX_ZYDIS_PACKAGE ${package} CACHE INTERNAL "")
   endif()
 endif()
 set(ATOMIX_HAS_GUESTS ${has_guests} CACHE INTERNAL "")
