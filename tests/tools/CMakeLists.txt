@@ -80,6 +80,8 @@ add_replay_that_counts(a_close_may_overtake_a_command_behind_a_gap "[1-9][0-9]* 
 add_replay(no_twin_starts_beside_an_older_program)
 # A leader restarted and was asked before its first step. The check still knew it as the leader.
 add_replay(a_restarted_leader_does_not_lead)
+# A late offer of a snapshot that had arrived already counted as a further transfer, although the member ignored it.
+add_replay(a_late_offer_of_a_snapshot_is_no_transfer)
 # A login waited until the leader confirmed the member's old passwords, and the check expected a refusal.
 add_replay_that_counts(a_login_may_wait_for_confirmed_passwords "[1-9][0-9]*  old-passwords")
 # A watcher began before the store existed, heard of progress, and was then cancelled for a compaction.

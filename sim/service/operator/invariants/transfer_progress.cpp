@@ -12,6 +12,7 @@
 #include <absl/strings/substitute.h>
 
 #include <algorithm>
+#include <utility>
 #include <variant>
 
 namespace atomix::sim {
@@ -77,8 +78,9 @@ void transfer_progress::on_frame(const arriving_frame& frame) {
 void transfer_progress::on_request(transfer& running, const wire::SnapshotRequest& request) const {
   running.last_request = context_.world.now();
   const bool is_same = index_t{request.index()} == running.snapshot;
-  if (is_same && !request.without_data() && request.offset() < running.bytes)
-    running.has_begun = true;
+  const bool asks_for_data = is_same && !request.without_data() && request.offset() < running.bytes;
+  if (asks_for_data && !std::exchange(running.has_begun, true) && running.is_repetition)
+    count_waste(running);
   const bool is_last =
       request.offset() < running.bytes && request.offset() + running.part_bytes >= running.bytes;
   if (!is_same || is_last) running.is_requested = true;
@@ -105,21 +107,28 @@ void transfer_progress::begin_next(
   const bool is_in_vain = last.has_begun && (is_same || !is_complete);
   const bool is_wasted = is_in_vain && !is_excused(frame.sender, last);
   count_case(conditional::snapshot_transfer, is_in_vain && !is_wasted);
-  const unsigned wasted = is_wasted ? last.wasted_before + 1 : 0;
+  const unsigned wasted = is_wasted ? last.wasted_before : 0;
   last = {frame.from, frame.to, index_t{first.index()}, first.size(), first.part_bytes()};
   last.excuses = excuses_for(last);
   last.began = last.last_request = context_.world.now();
   last.wasted_before = wasted;
-  last.is_requested = is_same;  // this may be a late answer, which the receiver ignores
-  if (wasted <= wasted_max) return;
+  // An offer of the same snapshot may be a late answer, which the receiver ignores. So it counts
+  // only when the receiver asks for data.
+  last.is_requested = is_same;
+  last.is_repetition = is_wasted && is_same;
+  if (is_wasted && !is_same) count_waste(last);
+}
+
+void transfer_progress::count_waste(transfer& next) const {
+  if (++next.wasted_before <= wasted_max) return;
   context_.report(
       "work ends",
       absl::Substitute(
           "begins to fetch a snapshot from $0 again, after $1 transfers that were given up or "
           "repeated without a reason",
-          context_.cluster.computer_of(frame.from).name(),
-          wasted),
-      context_.cluster.computer_of(frame.to).name());
+          context_.cluster.computer_of(next.from).name(),
+          next.wasted_before),
+      context_.cluster.computer_of(next.to).name());
 }
 
 void transfer_progress::stepped(const core_step& step) {

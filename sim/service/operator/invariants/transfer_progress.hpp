@@ -42,6 +42,7 @@ class transfer_progress final : public frame_watcher {
     std::uint64_t arrived = 0;   // the end of the furthest part
     bool has_begun = false;      // data was asked for
     bool is_requested = false;   // the last part was asked for, or the receiver has given up
+    bool is_repetition = false;  // its snapshot has arrived before, and no event excuses that
     unsigned cuts = 0;           // cuts of the sender's log since the transfer began
     unsigned wasted_before = 0;  // wasted transfers in a row before this one
   };
@@ -51,6 +52,7 @@ class transfer_progress final : public frame_watcher {
   void on_request(transfer& running, const wire::SnapshotRequest& request) const;
   void on_part(const arriving_frame& frame, const wire::SnapshotPart& part);
   void begin_next(const arriving_frame& frame, const wire::SnapshotPart& first, transfer& last);
+  void count_waste(transfer& next) const;
   [[nodiscard]] std::uint64_t excuses_for(const transfer& one) const;
   [[nodiscard]] bool is_excused(process_id sender, const transfer& one) const;
 
