@@ -31,6 +31,10 @@ function showDuration(ns) {
 const capital = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 const showCount = (n) => String(n).replace(/\B(?=(\d{3})+$)/g, ',');
 
+function clipped(text, length) {
+  return text.length <= length ? text : text.slice(0, length - 1) + '…';
+}
+
 function plural(n, one, many) {
   return showCount(n) + ' ' + (n === 1 ? one : many);
 }

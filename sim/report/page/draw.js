@@ -51,11 +51,11 @@ function drawPicture() {
   drawCalls();
   markFound();
   markDropped();
-  labelArrows();
   record.impossible.forEach(drawContradiction);
   record.findings.forEach(drawFinding);
   if (place.clocks) drawClocks();
   drawCursor();
+  labelArrows();
   pen.restore();
   drawNames();
   drawExplanations();
@@ -97,7 +97,6 @@ function line(x0, y0, x1, y1, colour, width = 1) {
   pen.stroke();
 }
 
-// As much of `text` as fits, or nothing.
 // Writes with the pen's font, and remembers the place, so that labels of messages can keep clear of it.
 function putText(text, x, y) {
   const width = pen.measureText(text).width;
@@ -105,6 +104,14 @@ function putText(text, x, y) {
   pen.fillText(text, x, y);
 }
 
+// The first of these places where a label is in sight, and covers no text and no border of a lane.
+function freeSpot(spots, width) {
+  return spots.find(([x, y]) => x > GUTTER + 2 && x + width < view.width &&
+    !place.lanes.some((lane) => Math.abs(y - lane.y - lane.height) < 7) &&
+    !writtenTexts.some((t) => x < t.x + t.width + 8 && t.x < x + width + 2 && Math.abs(y - t.y) < 14));
+}
+
+// As much of `text` as fits, or nothing.
 function fitText(text, width) {
   if (width < 8) return '';
   if (pen.measureText(text).width <= width) return text;

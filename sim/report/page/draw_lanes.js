@@ -148,26 +148,26 @@ function drawContradiction(c) {
   if (c.edge !== '' && c.proof) return drawDependency(c);
   if (!c.after || c.after.ret < view.from || c.after.call > view.to) return;
   const [a, b] = [callBox(c.after), callBox(c)];
-  const [x0, y0, x1, y1] = [a.x + a.width, a.y + CALL.height, b.x, b.y + CALL.height / 2];
+  // The arrow runs below the rows of calls, where it crosses no text.
+  const below = place.lanes[c.after.lane].calls + view.rows[c.after.lane] * (CALL.height + CALL.gap) + 2;
+  const [x0, x1] = [a.x + a.width, b.x + 2];
+  const way = below > b.y ? -1 : 1;
+  const tip = way < 0 ? b.y + CALL.height + 1 : b.y - 1;
   pen.strokeStyle = pen.fillStyle = ink.bad;
   pen.lineWidth = 1.5;
   pen.strokeRect(a.x - 2, a.y - 2, a.width + 4, CALL.height + 4);
   pen.setLineDash([3, 3]);
   pen.beginPath();
-  pen.moveTo(x0, y0);
-  pen.bezierCurveTo(x0, (y0 + y1) / 2, x1 - 30, y1, x1 - 6, y1);
+  for (const [x, y] of [[x0, a.y + CALL.height], [x0, below], [x1, below], [x1, tip]]) pen.lineTo(x, y);
   pen.stroke();
   pen.setLineDash([]);
-  arrowHead(x1 - 2, y1, 0);
+  arrowHead(x1, tip, way * Math.PI / 2);
   pen.font = '600 10' + UI.slice(2);
-  const place = c.after.order === null ? '' : '#' + c.after.order + ' ';
-  const text = 'came first: ' + place + (c.proof ? c.after.resource + ' ' : '') + callText(c.after);
-  const width = pen.measureText(text).width + 8;
-  const left = clamp(a.x - width - 4, GUTTER + 2, view.width - width);
-  pen.fillStyle = ink['bad-soft'];
-  pen.fillRect(left, a.y, width, CALL.height);
-  pen.fillStyle = ink.bad;
-  putText(text, left + 4, a.y + CALL.height / 2 + 0.5);
+  const number = c.after.order === null ? '' : '#' + c.after.order + ' ';
+  const text = 'came first: ' + number + (c.proof ? c.after.resource + ' ' : '') + callText(c.after);
+  const width = pen.measureText(text).width + 6;
+  const spot = freeSpot([[a.x - width - 6, a.y + CALL.height / 2], [a.x - width, below + 8], [x0, below + 9]], width);
+  if (spot) drawTag(text, spot[0] + width / 2, spot[1], ink['bad-soft'], ink.bad);
 }
 
 // An arrow of a cycle. It bends to its left, so that the arrow back keeps clear of it.
@@ -299,14 +299,17 @@ const NOTE_CALL_MAX = 60; // characters; a transaction would make its note highe
 // One note for each call that nothing explains; for a finding if no call tells of it already.
 function notesOf() {
   const calls = record.impossibleKinds.map(([c, ...others]) => ({
-    id: 'call ' + c.i, from: c.call, to: Math.min(c.ret, record.duration), box: () => callBox(c), height: CALL.height,
+    id: 'call ' + c.i, from: c.call, to: Math.min(c.ret, record.duration), box: () => callBox(c),
+    // The note leaves room for the later rows of calls, and for the label of the arrow below them.
+    height: () => (view.rows[c.lane] - c.row + 1) * (CALL.height + CALL.gap),
     title: 'Impossible: ' + laneName(record, c.lane) + ' ' + c.resource + ' ' + clipped(callText(c), NOTE_CALL_MAX),
-    text: c.why + (others.length > 0 ? '. Likewise: ' + others.map((o) => o.resource + ' ' + clipped(callText(o), NOTE_CALL_MAX)).join(', ') : ''),
+    // The summary at the top has the long sentence of the first call.
+    text: (c === record.blamed[0] && plainSentence(record, c) || c.why) + (others.length > 0 ? ' Likewise: ' + others.map((o) => o.resource + ' ' + clipped(callText(o), NOTE_CALL_MAX)).join(', ') : ''),
   }));
   const told = (f) => f.check.startsWith('consistency') || record.isOfHistory || record.impossible.some((c) => (c.lane === f.lane || f.lane < 0) && f.at >= c.call && f.at <= c.ret);
   const findings = record.findings.filter((f, i) => !told(f) && (i === 0 || f.lane !== record.findings[i - 1].lane));
   return calls.concat(findings.map((f) => ({
-    id: 'finding ' + f.at + f.where, from: f.at, to: f.at, box: () => findingBox(f), height: REPLICA.barHeight,
+    id: 'finding ' + f.at + f.where, from: f.at, to: f.at, box: () => findingBox(f), height: () => REPLICA.barHeight,
     title: (f.where ? f.where + ': ' : '') + f.check, text: ((checkWords(f.check)[0] || '') + ' ' + (checkWords(f.check).length > 0 ? capital(f.sentence) : f.sentence)).trim(),
   })));
 }
@@ -320,7 +323,7 @@ function drawExplanations() {
   for (const n of shown) {
     const note = known.get(n.id) || box.appendChild(explanation(n));
     const {x, y, width} = n.box();
-    const below = y + n.height + 10;
+    const below = y + n.height() + 10;
     const fits = below + note.offsetHeight < view.height;
     const left = clamp(x + width / 2 - 40, GUTTER + 6, Math.max(GUTTER + 6, view.width - note.offsetWidth - 8));
     note.style.left = left + 'px';
@@ -330,7 +333,7 @@ function drawExplanations() {
     note.style.top = top + 'px';
     note.style.setProperty('--arrow', clamp(x + width / 2 - left, 12, note.offsetWidth - 12) + 'px');
     note.classList.toggle('above', !fits);
-    if (view.bringNote && n === shown[0]) bringIntoSight(Math.min(y, note.offsetTop), Math.max(y + n.height, note.offsetTop + note.offsetHeight));
+    if (view.bringNote && n === shown[0]) bringIntoSight(Math.min(y, note.offsetTop), Math.max(y + n.height(), note.offsetTop + note.offsetHeight));
   }
   view.bringNote = false;
 }

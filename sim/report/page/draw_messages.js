@@ -116,18 +116,16 @@ function labelArrows() {
   if (dropped.length > LABELS_MAX) return;
   pen.font = '10' + UI.slice(2);
   for (const [i, x0, y0, x1, y1] of [...dropped, ...others]) {
-    const text = fitText(record.texts[record.messages.label[i]], 190);
+    // An empty message opens each channel.
+    const text = fitText(record.texts[record.messages.label[i]].replace(/^\(empty\)(, |$)/, ''), 190);
     const size = pen.measureText(text).width + 6;
     const way = Math.sign(y1 - y0) || 1;
     const spots = [[x0 + 4, y0 + way * 9], [x1 + 4, y1 - way * 14], [(x0 + x1) / 2 + 4, (y0 + y1) / 2], [x0 - size - 4, y0 + way * 9]];
-    const spot = spots.find(([x, y]) => x > GUTTER + 2 && x + size < view.width &&
-      !writtenTexts.some((t) => x < t.x + t.width + 8 && t.x < x + size + 2 && Math.abs(y - t.y) < 14));
-    if (!spot) continue;
+    const spot = freeSpot(spots, size);
+    if (!spot || text === '') continue;
     const [x, y] = spot;
     pen.fillStyle = ink.card;
-    pen.globalAlpha = 0.88;
     pen.fillRect(x - 2, y - 6, size, 12);
-    pen.globalAlpha = 1;
     pen.fillStyle = ink['fate-' + FATES[record.messages.fate[i]]];
     putText(text, x + 1, y + 0.5);
   }

@@ -68,6 +68,10 @@ function drawRate() {
 }
 
 function startLoad() {
+  if (record.load.every((slice) => slice.ended.every((count) => count === 0))) {
+    $('load').remove();
+    return;
+  }
   watchers.push(drawLatency, drawRate);
   for (const plot of [$('latency'), $('rate')]) {
     plot.addEventListener('click', (event) =>

@@ -29,6 +29,7 @@ function readRecord(text) {
     })),
   };
   for (const c of record.calls) c.proof = c.proof === null ? null : record.calls[c.proof];
+  if (record.clocks.every((c) => c.offset === 0)) record.clocks = [];
   record.ended = record.duration;
   // A run ends at what was found: some room behind it, so that it is in sight.
   const room = clamp(record.duration / 40, Math.min(record.duration / 5, 0.02 * SECOND), 0.4 * SECOND);
@@ -164,9 +165,12 @@ function sortRecord(record) {
 // The first call of a cycle that is too long to show has no edge, and no sentence.
 const isInCycle = (c) => c.edge !== '' || c.impossible && c.label !== '' && c.why === '';
 
+// A client may begin a call in the moment when its last one returns.
+const precedes = (a, b) => a.ret < b.call || a.ret === b.call && a.lane === b.lane && a !== b;
+
 // The last call in the order found that was complete before `c` was called: `c` must come after it.
 function lastBefore(record, c) {
-  return record.calls.reduce((best, o) => (o.resource === c.resource && o.order !== null && o.ret < c.call &&
+  return record.calls.reduce((best, o) => (o.resource === c.resource && o.order !== null && precedes(o, c) &&
     (best === null || o.order > best.order) ? o : best), null);
 }
 
@@ -230,6 +234,24 @@ function callText(c) {
   // The result of a transaction repeats its steps.
   if (c.f === 'txn' && c.outcome === 'ok' && c.result.startsWith('[[')) return c.f + ' ' + c.result;
   return c.f + '(' + c.args + ')' + result;
+}
+
+// A fact to begin with, such as "user1 read 134 after the write of 585 was acknowledged."
+// Empty if no other kind of call on the same resource had returned before `c` began.
+function plainSentence(record, c) {
+  const before = record.calls.filter((o) => o.resource === c.resource && o.f !== c.f && o.outcome === 'ok' && precedes(o, c));
+  if (before.length === 0 || c.outcome !== 'ok' || c.result === '') return '';
+  const last = before.reduce((a, b) => (b.ret > a.ret ? b : a));
+  const seen = c.f === 'read' && c.args === '' ? 'read ' + c.result : 'got ' + callText(c);
+  const done = last.f === 'write' && last.args !== '' ? 'the write of ' + last.args : callText(last);
+  return laneName(record, c.lane) + ' ' + clipped(seen, 60) + ' after ' + clipped(done, 60) + ' was acknowledged.';
+}
+
+// Whether the summary at the top already has the sentence of this finding. The sentence about a
+// user's object has its name in front.
+function isInSummary(record, f) {
+  const [c] = record.blamed;
+  return c !== undefined && (c.why === f.sentence || f.check.startsWith('linearizability of ') && f.sentence.includes(c.why));
 }
 
 function laneName(record, i) {

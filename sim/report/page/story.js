@@ -19,7 +19,7 @@ function storyOf(record) {
   for (const c of record.impossible.filter((o) => o.edge !== '')) tell(c.call, 'impossible', c.why);
   for (const kind of record.impossibleKinds) tellImpossible(record, kind, tell);
   for (const [f, ...others] of record.causes)
-    tell(f.at, 'finding', 'The check “' + f.check + '” fails' + (f.where ? ' at ' + f.where : '') + ': ' + f.sentence +
+    tell(f.at, 'finding', 'The check “' + f.check + '” fails' + (f.where ? ' at ' + f.where : '') + (isInSummary(record, f) ? '.' : ': ' + f.sentence) +
       (others.length > 0 ? ' (and ' + others.length + ' more like it)' : ''));
   return told.sort((a, b) => a.at - b.at).slice(-STORY_MAX);
 }
@@ -85,12 +85,13 @@ function tellConflict(record, e, tell) {
 
 // The last calls on the same resource that were complete before it: what it should have seen.
 function tellImpossible(record, [c, ...others], tell) {
-  const last = record.calls.filter((o) => o !== c.proof && o.resource === c.resource && o.outcome === 'ok' && o.ret < c.call && !o.impossible)
+  const last = record.calls.filter((o) => o !== c.proof && o.resource === c.resource && o.outcome === 'ok' && precedes(o, c) && !o.impossible)
     .sort((a, b) => b.ret - a.ret);
   [...(c.proof ? [c.proof] : []), ...last.slice(0, 3)]
     .forEach((o) => tell(o.ret, 'call', laneName(record, o.lane) + ' is answered: ' + o.resource + ' ' + callText(o) + '.'));
   tell(c.call, 'call', laneName(record, c.lane) + ' calls ' + c.resource + ' ' + c.f + '(' + c.args + ').');
   if (c.ret < Infinity)
     tell(c.ret, 'impossible', laneName(record, c.lane) + ' is answered: ' + c.resource + ' ' + callText(c) +
-      '. Impossible: ' + c.why + (others.length > 0 ? ' (and ' + plural(others.length, 'call', 'calls') + ' like it)' : ''));
+      (c === record.blamed[0] ? '. This answer is impossible.' : '. Impossible: ' + c.why) +
+      (others.length > 0 ? ' (and ' + plural(others.length, 'call', 'calls') + ' like it)' : ''));
 }

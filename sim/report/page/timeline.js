@@ -34,16 +34,10 @@ function headline() {
   return broken || 'A claim of the program under test is violated: “' + f.check + '”.';
 }
 
-// The sentence about a user's object has its name in front.
-function isToldAbove(f) {
-  const [c] = record.blamed;
-  return c !== undefined && (c.why === f.sentence || f.check.startsWith('linearizability of ') && f.sentence.includes(c.why));
-}
-
 function findingLine([f, ...others]) {
   const [, promise] = checkWords(f.check);
   return element('p', {class: 'finding'}, element('b', {}, f.check), ' broken' + (f.where ? ' at ' + f.where : '') + ', ', jump(f.at), ': ',
-    isToldAbove(f) ? 'see above.' : f.sentence, others.length > 0 ? element('b', {}, ' (and ' + alsoAt(others) + ')') : null, promise ? element('em', {}, ' The rule: ' + promise) : null);
+    isInSummary(record, f) ? 'see above.' : f.sentence, others.length > 0 ? element('b', {}, ' (and ' + alsoAt(others) + ')') : null, promise ? element('em', {}, ' The rule: ' + promise) : null);
 }
 
 // The same of other calls: their resources, if these are told.
@@ -65,7 +59,7 @@ function clues() {
   if (cause) row('likely-cause', 'Likely cause', jump(cause.at, cause.words));
   const c = record.blamed[0];
   const jumpToCall = (o) => jump(o.ret < Infinity ? o.ret : o.call, laneName(record, o.lane) + ' ' + o.resource + ' ' + callText(o));
-  if (c && !isInCycle(c)) row('what-client-saw', 'What a client saw', jumpToCall(c), c.why);
+  if (c && !isInCycle(c)) row('what-client-saw', 'What a client saw', jumpToCall(c), (plainSentence(record, c) + ' ' + c.why).trim());
   // Who waits for a lock or an office knows its place in the order long before it has it.
   if (c && c.proof && !isInCycle(c)) row('seen-before', 'What came before it', jumpToCall(c.proof), c.proof.ret <= c.call
     ? 'answered ' + showDuration(c.call - c.proof.ret) + ' before that call began'
@@ -92,9 +86,6 @@ function clues() {
 }
 
 const LOSSES_MATTER = 5 * SECOND;  // by then somebody has asked again
-function clipped(text, length) {
-  return text.length <= length ? text : text.slice(0, length - 1) + '…';
-}
 
 // The last ones, and rather those that still go on.
 function faultsBefore(at) {
@@ -103,15 +94,17 @@ function faultsBefore(at) {
     .sort((a, b) => a.from - b.from);
 }
 
-const statistics = () => record.statistics.map(([key, value]) =>
+// A run without calls has no verdict on them.
+const statistics = () => record.statistics.filter(([key]) => key !== 'history' || record.calls.length > 0).map(([key, value]) =>
   [key === 'history' && !record.hasCluster ? 'each object by itself' : STATISTIC_WORDS[key] || key, value]);
 
 function figures() {
-  if (record.isOfHistory) return [...statistics(), ['faults', showCount(record.faults.length)]];
+  const isNotZero = ([, value]) => value !== '0';
+  if (record.isOfHistory) return [...statistics(), ['faults', showCount(record.faults.length)]].filter(isNotZero);
   const counted = (name, all) => [all.length === 1 ? name : name + 's', showCount(all.length)];
   return [['virtual time', showDuration(record.duration)], counted('message', record.messages),
     counted('call', record.calls), counted('fault', record.faults),
-    ...statistics().filter(([name]) => record.hasCluster || name !== 'events')].slice(0, 9);
+    ...statistics().filter(([name]) => record.hasCluster || name !== 'events')].filter(isNotZero).slice(0, 9);
 }
 
 function fillAbout() {
@@ -139,9 +132,10 @@ function fillToggles() {
     return made;
   };
   const swatch = (kind) => element('span', {class: 'swatch ' + kind, 'aria-hidden': 'true'});
-  $('toggles').replaceChildren(...FATES.map((f, i) => button(f, swatch('fate ' + f), 'Messages: ' + FATE_WORDS[f], record.messages.counts[i])));
-  $('layers').replaceChildren(button('disk', swatch('disk'), 'What disks do', null), button('faults', swatch('faults'), 'Faults as bands', null),
-    button('clocks', swatch('clocks'), 'How far clocks are from virtual time', null));
+  const fates = FATES.map((f, i) => [f, record.messages.counts[i]]).filter(([, count]) => count > 0);
+  $('toggles').replaceChildren(...fates.map(([f, count]) => button(f, swatch('fate ' + f), 'Messages: ' + FATE_WORDS[f], count)));
+  const layers = [['disk', 'What disks do'], ['faults', 'Faults as bands'], ['clocks', 'How far clocks are from virtual time']];
+  $('layers').replaceChildren(...layers.filter(([name]) => record[name].length > 0).map(([name, title]) => button(name, swatch(name), title, null)));
 }
 
 function fillLegends() {
@@ -253,7 +247,8 @@ function bindKeys() {
 
 // Only now, as the other parts of the start fill these elements too.
 function removeAbsentParts() {
-  const absent = [record.hasCluster ? null : '.of-cluster', record.lanesNode.length > 0 ? null : '.of-nodes', record.isOfHistory ? '.of-run' : null];
+  const absent = [record.hasCluster ? null : '.of-cluster', record.lanesNode.length > 0 ? null : '.of-nodes', record.isOfHistory ? '.of-run' : null,
+    record.messages.length > 0 ? null : '.toggles'];
   const longest = Math.max(0, ...record.lanesNode.map((l) => l.name.length));
   $('trace').style.setProperty('--name', clamp(7 * longest, 34, 110) + 'px');
   for (const kind of absent.filter((k) => k !== null)) document.querySelectorAll(kind).forEach((part) => part.remove());

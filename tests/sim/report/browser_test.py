@@ -76,7 +76,8 @@ class Report(unittest.TestCase):
         self.assertTrue(start < 32.31 < end)
         self.assertTrue(b.shown(".explanation"))
         self.assertIn("Impossible: c3 r1 get()", b.text(".explanation"))
-        self.assertIn("which nobody set again", b.text(".explanation"))
+        self.assertIn("c3 got get() → 337 after set(342) was acknowledged.", b.text(".explanation"))
+        self.assertEqual(b.script("return document.body.innerText").count("which nobody set again"), 1)
         b.click(".explanation button")
         self.assertEqual(b.script("return document.querySelectorAll('.explanation').length"), 0)
         b.click("#violation")
@@ -469,6 +470,12 @@ class OwnNodes(unittest.TestCase):
             return [labels, overlaps];""")
         self.assertGreater(labels, 20)
         self.assertEqual(overlaps, [])
+
+    def test_counters_of_zero_are_left_out(self):
+        b = self.show(self.lost)
+        self.assertIn("arrived", b.text("#toggles"))
+        self.assertNotIn("corrupted", b.text("#toggles"))
+        self.assertNotRegex(b.text("#figures"), r"(?m)^0 ")
 
     def test_nothing_speaks_of_a_cluster(self):
         text = self.show(self.lost).script("document.querySelectorAll('script').forEach((s) => s.remove());"
