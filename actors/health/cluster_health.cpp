@@ -126,7 +126,7 @@ class judge {
         return is_entry_of(entry, *s.status);
       };
       if (std::none_of(servers_.begin(), servers_.end(), is_it))
-        found_.problems.push_back(silence_of(entry, now_));
+        found_.problems.push_back(silence_of(entry, now_, latest_leader(now_)->first));
     }
     add_other_silence(now_, &leader_, found_);
     add_balance_findings(leader_, found_);

@@ -27,7 +27,10 @@ std::string own_words(const member_status& s) {
                            : absl::StrCat(" It says: ", escaped(s.trouble, sentence_bytes_max));
 }
 
-health_finding silence_of(const member_status::peer& entry, const member_answers& given) {
+health_finding silence_of(
+    const member_status::peer& entry,
+    const member_answers& given,
+    const std::string& leader_address) {
   const auto asked = given.find(entry.address);
   const bool is_silent_there = asked != given.end() && !asked->second.ok();
   std::string text = absl::StrCat("does not answer at ", escaped(entry.address), ". ");
@@ -48,7 +51,13 @@ health_finding silence_of(const member_status::peer& entry, const member_answers
   } else if (entry.kind != member_kind::active) {
     text += "It has no vote. Start it, or use: atomix member remove";
   } else {
-    text += "Start it, or replace it with: atomix server --join --replace";
+    absl::StrAppend(
+        &text,
+        "Start it, or replace it with: atomix server --id NEW --address HOST:PORT --data DIR "
+        "--join ",
+        escaped(leader_address),
+        " --replace ",
+        escaped(entry.name));
   }
   return {
       health_issue::silent,

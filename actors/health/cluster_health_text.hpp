@@ -18,7 +18,9 @@ struct server {
 [[nodiscard]] std::string own_words(const member_status& s);
 
 [[nodiscard]] health_finding silence_of(
-    const member_status::peer& entry, const member_answers& given);
+    const member_status::peer& entry,
+    const member_answers& given,
+    const std::string& leader_address);
 [[nodiscard]] health_finding lack_of_leader(const std::vector<server>& servers);
 [[nodiscard]] health_finding lack_of_link(const server& s, const server& unheard);
 [[nodiscard]] health_finding small_disk(const server& s);
