@@ -116,7 +116,9 @@ void snapshot_sender::answer(part_wanted what) {
     return port_.send(what.by, part_frame(what.by, none));
   }
   if (!continues) {
-    if (!begin_upload(what)) return;
+    const bool stays =
+        begun != uploads_.end() && !to.is_client && is_still_good(begun->second, what);
+    if (!stays && !begin_upload(what)) return;
     // A member may have asked for many parts of a snapshot that is gone.
     if (!what.snapshot.is_none() && what.bytes_max != 0) what.without_data = true;
     what.offset = 0;
@@ -125,6 +127,14 @@ void snapshot_sender::answer(part_wanted what) {
 }
 
 /// Returns false if the request is answered in another way.
+// A member repeats its first request on a slow link. If each repetition got the newest snapshot,
+// the member would never finish one while snapshots are frequent.
+bool snapshot_sender::is_still_good(const upload& up, const part_wanted& what) {
+  const bool keeps_log = up.age_at_rest <= catch_up_age_max;
+  return keeps_log && up.file != nullptr && !up.is_complete && !up.is_damaged
+         && up.last.index >= what.at_least;
+}
+
 bool snapshot_sender::begin_upload(const part_wanted& what) {
   const receiver to = receiver_of(what.by);
   const auto clients = std::distance(uploads_.lower_bound({true, node_id{}}), uploads_.end());

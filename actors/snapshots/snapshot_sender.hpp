@@ -75,6 +75,7 @@ class snapshot_sender {
   };
 
   [[nodiscard]] static receiver receiver_of(const snapshot_asker& asker);
+  [[nodiscard]] static bool is_still_good(const upload& up, const part_wanted& what);
   [[nodiscard]] bool begin_upload(const part_wanted& what);
   void await_snapshot(const part_wanted& what);
   void read(const part_wanted& what, upload& up);

@@ -184,6 +184,14 @@ TEST_F(snapshot_transfer, a_running_transfer_keeps_the_log_for_eight_snapshots) 
   EXPECT_EQ(sender.cut_point(wanted), wanted);
 }
 
+TEST_F(snapshot_transfer, a_repeated_first_request_does_not_turn_to_a_newer_snapshot) {
+  ask(0);
+  const raft::entry_id newer{term_t{1}, index_t{9}};
+  sender.on_snapshot(newer.index, newer);
+  ask(0);
+  EXPECT_EQ(sender.cut_point(newer), last);
+}
+
 TEST_F(snapshot_transfer, the_sender_requests_a_snapshot_if_its_own_is_too_old) {
   fetch(index_t{6});
   EXPECT_EQ(requested, index_t{6});
