@@ -74,8 +74,6 @@ add_replay_that_counts(a_forged_header_continues_no_log "[1-9][0-9]*  forged-ind
 add_replay_that_counts(a_relayed_client_keeps_its_place "[1-9][0-9]*  entry-keeps-its-place")
 # A partition swallowed an event between the leader and a relay, and the check of events did not know of that gap.
 add_replay_that_counts(a_gap_behind_a_relay_is_a_gap "client-relayed:.* [1-9][0-9]*  event-order")
-# A command was late, so the leader dropped the next one. Its request to send both again was lost, and the close came first.
-add_replay_that_counts(a_close_may_overtake_a_command_behind_a_gap "[1-9][0-9]*  close-order")
 # Beside an older program, a twin replaced a member that was restarting. The simulator expected that member to come back.
 add_replay(no_twin_starts_beside_an_older_program)
 # A leader restarted and was asked before its first step. The check still knew it as the leader.

@@ -80,10 +80,12 @@ class judged_history : public testing::Test {
     current.set_value(value);
     book.add_return(call, outcome{at, current.SerializeAsString()});
   }
-  /// `gap`: the client's connection has lost frames in that direction.
-  std::vector<std::string> history_violations(std::optional<direction> gap = {}) {
-    const auto has_gap = [gap](std::size_t, const gap_question& asked) {
-      return asked.way == gap;
+  /// `gap`: the client's connection has lost frames in that direction, for the last time at
+  /// `until`.
+  std::vector<std::string> history_violations(
+      std::optional<direction> gap = {}, sim_time until = ~sim_time{0}) {
+    const auto has_gap = [gap, until](std::size_t, const gap_question& asked) {
+      return asked.way == gap && asked.sent <= until;
     };
     std::vector<std::string> checks;
     for (const history_violation& o :

@@ -38,6 +38,19 @@ TEST_F(session_calls, a_close_overtakes_a_command_only_if_frames_get_lost) {
   EXPECT_EQ(history_violations(direction::from_client), checks{});
 }
 
+TEST_F(session_calls, a_close_may_overtake_a_command_that_followed_a_late_one) {
+  now_ = 2 * second;
+  const std::size_t late = call_add(1);
+  now_ = 3 * second;
+  const std::size_t dropped = call_add(1);
+  answer_add(late, commit_add(1, 1), 0, 1);
+  book.session_left(0);
+  end_session();
+  abort(dropped);
+  EXPECT_EQ(history_violations(direction::from_client, 2 * second), checks{});
+  EXPECT_EQ(history_violations(direction::from_client, second), checks{"closing keeps order"});
+}
+
 TEST_F(session_calls, no_command_is_carried_out_after_the_close) {
   book.session_left(0);
   answer_add(call_add(1), commit_add(1, 1), 0, 1);
