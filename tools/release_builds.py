@@ -1,8 +1,10 @@
+#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """Builds the programs of promised releases from the history of the repository, each once."""
 
 from __future__ import annotations
 
+import argparse
 import subprocess
 from pathlib import Path
 
@@ -29,3 +31,16 @@ def build_release(commit: str, name: str = "atomix") -> Path:
         stdout=subprocess.DEVNULL, check=True)
     subprocess.run(["cmake", "--build", str(build), "--target", name], check=True)
     return program
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description="Builds the program atomix of the newest promised release.")
+    parser.add_argument("--link", type=Path, required=True, metavar="PATH", help="becomes a symbolic link to that program")
+    link = parser.parse_args().link
+    program = build_release(list(RELEASES)[-1])
+    link.unlink(missing_ok=True)
+    link.symlink_to(program)
+
+
+if __name__ == "__main__":
+    main()

@@ -97,6 +97,16 @@ class Run:
         """rolling upgrades from earlier releases, which it builds"""
         self.phases.run("Upgrades", ["tools/check_upgrade", "--new", self._program()])
 
+    def search(self) -> None:
+        """ten minutes of search in our own server as a guest, half of them with an upgrade from a release that it builds"""
+        program = self._program()
+        self._suite.build("guest_client")
+        systems = self._suite.directory / "tests/sim/guest/own_server"
+        self.phases.run("Earlier release", ["tools/release_builds.py", "--link", str(systems / "earlier_atomix")])
+        for name in ("hunt", "upgrade"):
+            self.phases.run(f"Search {name}.toml", [program, "sim", "--system", str(systems / f"{name}.toml"), "--search",
+                                                    "--budget", "5m", "--jobs", str(CORES), "--out", str(systems)])
+
     def dev(self) -> None:
         """each source compiles alone, without a unity build"""
         self._suite_of("dev").build("all")
@@ -142,7 +152,7 @@ class Run:
 PARTS: dict[str, Callable[[Run], None]] = {
     part.__name__: part
     for part in (Run.style, Run.product, Run.bugs, Run.seeds, Run.compiler, Run.examples, Run.promise, Run.scripts,
-                 Run.kubernetes, Run.workflow, Run.upgrade, Run.dev, Run.asan, Run.tsan)}
+                 Run.kubernetes, Run.workflow, Run.upgrade, Run.search, Run.dev, Run.asan, Run.tsan)}
 
 
 def parse_arguments(root: Path, arguments: Sequence[str]) -> argparse.Namespace:

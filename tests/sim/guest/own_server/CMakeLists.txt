@@ -1,4 +1,4 @@
-# The shipped server and client library as guests: system.toml, and control.toml with --no-sync.
+# The shipped server and client library as guests: see README.md.
 add_executable(guest_client client.cpp)
 target_link_libraries(guest_client PRIVATE atomix::client nlohmann_json::nlohmann_json atomix_options)
 atomix_compile_as(guest_client test)
@@ -12,4 +12,25 @@ foreach(name system control)
   string(CONFIGURE "${template}" text @ONLY)
   file(GENERATE OUTPUT ${name}.toml CONTENT "${text}")
   set(flags --no-sync)
+endforeach()
+
+set(common [[
+prepare = "sh @CMAKE_CURRENT_SOURCE_DIR@/certificate.sh"
+show = ["@PROJECT_SOURCE_DIR@", "@PROJECT_BINARY_DIR@"]
+environment.ASAN_OPTIONS = "detect_leaks=0"
+environment.ATOMIX_TLS_CERT = "/data/own.pem"
+environment.ATOMIX_TLS_KEY = "/data/own.key"
+environment.ATOMIX_TLS_CA = "/data/ca.pem"
+environment.ATOMIX_CONNECT = "db1:7001,db2:7001,db3:7001"]])
+string(CONFIGURE "${common}" common @ONLY)
+set(admin "$<TARGET_FILE:atomix>")
+set(server "exec bash ${CMAKE_CURRENT_SOURCE_DIR}/server.sh")
+set(commands_of_hunt "command = \"${server} ${admin}\"")
+set(commands_of_upgrade "command = \"${server} ./earlier_atomix\"\nupgrade = \"${server} ${admin}\"")
+file(READ hunt.toml.in template)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS hunt.toml.in)
+foreach(name hunt upgrade)
+  set(commands "${commands_of_${name}}")
+  string(CONFIGURE "${template}" text @ONLY)
+  file(GENERATE OUTPUT ${name}.toml CONTENT "${text}")
 endforeach()

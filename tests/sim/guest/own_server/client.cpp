@@ -1,19 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
-// A client of a cluster of guests. It answers the calls of the workloads register, lock and queue.
+// A client of a cluster of guests. It answers the calls of the workloads register, lock and queue,
+// or takes turns as a leader.
 #include "actors/client.hpp"
 
+#include "resources/election/election.hpp"
+#include "resources/leadership/leadership.hpp"
 #include "resources/lock/lock.hpp"
 #include "resources/queue/queue.hpp"
 #include "resources/store/store.hpp"
+#include "resources/value/value.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <chrono>
+#include <cstdint>
 #include <cstdio>
 #include <cstdlib>
 #include <iostream>
 #include <optional>
+#include <stop_token>
 #include <string>
+#include <thread>
 #include <vector>
 
 namespace {
@@ -75,6 +82,34 @@ json use_queue(const atomix::queue<int>& queue, const json& call) {
   });
 }
 
+// Each leader writes its fencing token a few times. A fenced write never replaces a later token.
+void write_tokens(
+    const atomix::value<std::uint64_t>& last,
+    const std::stop_token& stop,
+    const atomix::fenced_grant& grant) {
+  const std::uint64_t token = grant.token().value();
+  const auto fenced = last.under(grant);
+  for (int round = 0; round < 10 && !stop.stop_requested(); ++round) {
+    const auto before = fenced.get_and_set(token).get();
+    if (!before.ok()) return;
+    if (*before > token)
+      std::cout << "WRONG: token " << token << " has replaced " << **before << std::endl;
+    std::this_thread::sleep_for(std::chrono::milliseconds{200});
+  }
+}
+
+int lead(atomix::client& client) {
+  atomix::leadership turns{
+      client.get<atomix::election>("leader"),
+      "a candidate",
+      [last = client.get<atomix::value<std::uint64_t>>("last token")](
+          const std::stop_token& stop, const atomix::fenced_grant& grant) {
+        write_tokens(last, stop, grant);
+      }};
+  std::cout << "WRONG: the leadership has ended: " << turns.ended().get() << std::endl;
+  return 1;
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -94,6 +129,7 @@ int main(int argc, char** argv) {
     if (state == atomix::session_state::expired && !options.reopen_session) std::_Exit(0);
   });
   std::puts("ready");
+  if (workload == "lead") return lead(*client);
   for (std::string line; std::getline(std::cin, line);) {
     const json call = json::parse(line);
     const std::string name = workload + "/" + call["key"].get<std::string>();
