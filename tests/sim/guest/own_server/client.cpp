@@ -10,17 +10,19 @@
 #include "resources/store/store.hpp"
 #include "resources/value/value.hpp"
 
+#include <absl/strings/str_cat.h>
 #include <nlohmann/json.hpp>
 
 #include <chrono>
+#include <condition_variable>
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
 #include <iostream>
+#include <mutex>
 #include <optional>
 #include <stop_token>
 #include <string>
-#include <thread>
 #include <vector>
 
 namespace {
@@ -89,12 +91,15 @@ void write_tokens(
     const atomix::fenced_grant& grant) {
   const std::uint64_t token = grant.token().value();
   const auto fenced = last.under(grant);
+  std::mutex mutex;
+  std::unique_lock lock{mutex};
+  std::condition_variable_any pause;  // a stop ends it
   for (int round = 0; round < 10 && !stop.stop_requested(); ++round) {
     const auto before = fenced.get_and_set(token).get();
     if (!before.ok()) return;
     if (*before > token)
-      std::cout << "WRONG: token " << token << " has replaced " << **before << std::endl;
-    std::this_thread::sleep_for(std::chrono::milliseconds{200});
+      std::puts(absl::StrCat("WRONG: token ", token, " has replaced ", **before).c_str());
+    pause.wait_for(lock, stop, std::chrono::milliseconds{200}, [] { return false; });
   }
 }
 
@@ -106,7 +111,7 @@ int lead(atomix::client& client) {
           const std::stop_token& stop, const atomix::fenced_grant& grant) {
         write_tokens(last, stop, grant);
       }};
-  std::cout << "WRONG: the leadership has ended: " << turns.ended().get() << std::endl;
+  std::puts(("WRONG: the leadership has ended: " + turns.ended().get().ToString()).c_str());
   return 1;
 }
 
