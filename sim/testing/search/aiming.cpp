@@ -128,7 +128,7 @@ class aimer {
     using traits = sim::instruction_traits;
     constexpr std::array classes{
         traits::is_atomic, traits::accesses_shared_mapping, traits::calls, traits::accesses_memory};
-    keep_ordinary_faults(1);
+    keep_ordinary_faults(2);
     for (const std::size_t node : targets_) {
       const auto all = places_of(node, place_kind::instruction);
       if (all.empty()) continue;
