@@ -90,6 +90,12 @@ struct busy_wait {
   bool is_parked = false;
 };
 
+/// A thread's busy waits that follow each other closely, also with system calls between them.
+struct busy_streak {
+  int waits = 0;
+  moment resumed = 0;  ///< when the thread went on after the last one
+};
+
 /// A thread is held, or its system call has had its effect and does not return yet. No signal ends
 /// that.
 struct late_return {
@@ -113,6 +119,7 @@ struct thread {
   std::uint64_t preempted_until = 0;     ///< other threads go first up to that stop of the node
   std::optional<futex_wait> futex = {};  ///< a wake-up resets it
   busy_wait spin = {};
+  busy_streak streak = {};
   address id_to_clear = 0;
   address robust_list = 0;
   moment cpu_time = 0;

@@ -60,6 +60,17 @@ int yields_of_idle_call(word number, word result) {
   return result == 0 && std::ranges::count(polls, number) != 0 ? yields_per_poll : 0;
 }
 
+// Two threads may wake each other while both spin, so that time hardly passes. After a long streak
+// of busy waits, each one therefore costs a pause. Returns its end, or `never` if there is none.
+moment end_of_pause(busy_streak& streak, moment now) {
+  constexpr int free_waits = 250;
+  constexpr int doublings_max = 7;
+  streak.waits = now <= streak.resumed + millisecond ? streak.waits + 1 : 1;
+  const int doublings = std::min(streak.waits - free_waits, doublings_max);
+  streak.resumed = doublings < 0 ? now : now + (millisecond << doublings);
+  return doublings < 0 ? never : streak.resumed;
+}
+
 std::string text_of_result(word result) {
   if (result <= call_waits) return "?";
   if (result < 0) return absl::StrCat("-1 ", ::strerrorname_np(static_cast<int>(-result)));
@@ -117,6 +128,7 @@ void scheduler::park(thread& t) {
   moment release = never;
   for (const std::shared_ptr<thread>& each : node_.threads)
     if (each->late && each->late->is_hold) release = std::min(release, each->late->until);
+  if (release == never) release = end_of_pause(t.streak, node_.clock.now());
   if (release != never) t.late = {node_.clock.now(), release};
 }
 
