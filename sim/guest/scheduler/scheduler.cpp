@@ -65,7 +65,8 @@ int yields_of_idle_call(word number, word result) {
 moment end_of_pause(busy_streak& streak, moment now) {
   constexpr int free_waits = 250;
   constexpr int doublings_max = 7;
-  streak.waits = now <= streak.resumed + millisecond ? streak.waits + 1 : 1;
+  const moment forgiven = (now - streak.resumed) / (10 * millisecond);
+  streak.waits = 1 + static_cast<int>(std::max<moment>(streak.waits - forgiven, 0));
   const int doublings = std::min(streak.waits - free_waits, doublings_max);
   streak.resumed = doublings < 0 ? now : now + (millisecond << doublings);
   return doublings < 0 ? never : streak.resumed;

@@ -100,6 +100,10 @@ class System(SystemTest):
         self.write(f"{PROGRAM} busy-wait; sleep 1000", 'ready = "has run"')
         self.play("--seeds", "1..5", "--twice")
 
+    def test_many_short_busy_waits_let_time_pass(self):
+        self.write(f"{PROGRAM} busy-waits; sleep 1000", 'ready = "has run"', 'faults = "none"\n')
+        self.assertRegex(self.play("--seed", "1"), r"busy waits [1-9]\d\d,")
+
     def test_a_run_in_which_no_write_succeeds_is_unknown(self):
         self.write("""while read call; do case $call in *read*) echo '{"type": "ok"}';; *) exit 1;; esac; done""", 'calls = "register"', 'time = "5s"\nfaults = "none"\n')
         self.assertRegex(self.play(code=UNKNOWN), r"exits with code 1 by itself(.|\n)*no call that writes has succeeded")

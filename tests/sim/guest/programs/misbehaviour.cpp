@@ -9,6 +9,8 @@
 #include <x86intrin.h>
 
 #include <atomic>
+#include <chrono>
+#include <condition_variable>
 #include <csignal>
 #include <cstdint>
 #include <cstdlib>
@@ -40,6 +42,25 @@ void wait_busily() {
   while (!is_done)
     const std::lock_guard lock{guard};
   other.join();
+  std::puts("the other thread has run");
+}
+
+// Each of the many busy waits ends at once, and a system call follows it.
+void wait_busily_and_often() {
+  constexpr int ticks = 10'000;
+  std::atomic<int> tick = 0;
+  std::thread ticker{[&tick] {
+    std::mutex guard;
+    std::condition_variable timer;
+    for (std::unique_lock lock{guard}; tick < ticks; ++tick)
+      timer.wait_for(lock, std::chrono::microseconds{50}, [] { return false; });
+  }};
+  for (int seen = 0; seen < ticks; seen = tick) {
+    while (tick == seen) {
+    }
+    syscall(SYS_getppid);
+  }
+  ticker.join();
   std::puts("the other thread has run");
 }
 
@@ -101,6 +122,7 @@ bool misbehave(const std::string& name) {
   const std::map<std::string, void (*)()> all{
       {"spin", spin_for_ever},
       {"busy-wait", wait_busily},
+      {"busy-waits", wait_busily_and_often},
       {"count", count_for_ever},
       {"deadlock", lock_twice},
       {"abort", std::abort},
