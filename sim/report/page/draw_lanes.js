@@ -333,7 +333,10 @@ function drawExplanations() {
     note.style.top = top + 'px';
     note.style.setProperty('--arrow', clamp(x + width / 2 - left, 12, note.offsetWidth - 12) + 'px');
     note.classList.toggle('above', !fits);
-    if (view.bringNote && n === shown[0]) bringIntoSight(Math.min(y, note.offsetTop), Math.max(y + n.height(), note.offsetTop + note.offsetHeight));
+    if (!view.bringNote || n !== shown[0]) continue;
+    // The call and its note, or only the note if the stage is too low for both.
+    bringIntoSight(Math.min(y, note.offsetTop), Math.max(y + n.height(), note.offsetTop + note.offsetHeight));
+    bringIntoSight(note.offsetTop, note.offsetTop + note.offsetHeight);
   }
   view.bringNote = false;
 }

@@ -77,7 +77,7 @@ class Report(unittest.TestCase):
         self.assertTrue(b.shown(".explanation"))
         self.assertIn("Impossible: c3 r1 get()", b.text(".explanation"))
         self.assertIn("c3 got get() → 337 after set(342) was acknowledged.", b.text(".explanation"))
-        self.assertEqual(b.script("return document.body.innerText").count("which nobody set again"), 1)
+        self.assertEqual([b.text(part).count("which nobody set again") for part in ("#summary", "#explanations", "#story")], [1, 0, 0])
         b.click(".explanation button")
         self.assertEqual(b.script("return document.querySelectorAll('.explanation').length"), 0)
         b.click("#violation")
