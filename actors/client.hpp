@@ -2,6 +2,7 @@
 /// \file The public interface of a client: a process of its own, stateless, with a session.
 #pragma once
 
+#include "actors/base/cluster_init.hpp"
 #include "actors/base/cluster_view.hpp"
 #include "actors/base/member_status.hpp"
 #include "actors/base/session_label.hpp"
@@ -28,7 +29,7 @@ namespace atomix {
 struct client_options {
   /// "host:port" of any members, at least one; the others are learned from them.
   std::vector<std::string> servers;
-  /// Name of the cluster; empty: whichever answers.
+  /// Name of the cluster; empty: that of the first cluster that answers.
   std::string cluster;
   /// The cluster expires this client's session after this long without contact. [500 ms, 1 h]
   std::chrono::milliseconds session_timeout{5000};
@@ -111,7 +112,7 @@ class client {
 
   /// Asks the server, which must lead, to hand leadership over to the member called `to`; empty: to
   /// the most up-to-date member. Returns the name of the new leader.
-  /// Errors: failed_precondition – it does not lead, or a member runs an older version; not_found –
+  /// Errors: failed_precondition – it does not lead; not_found –
   ///         no such member; unavailable – that member is not connected; deadline_exceeded – no
   ///         member took over, and the server still leads; aborted – another member than `to` has
   ///         won. May be repeated.
@@ -148,8 +149,8 @@ class client {
   /// Asks the server, which must lead, to change the kind of a member. Returns once that is
   /// committed; for `active`, once the member votes.
   /// Errors: not_found – no such member; failed_precondition – balancing is on, too few voters
-  ///         would be left, or a member runs an older version; unavailable – ask the next leader.
-  ///         May be repeated.
+  ///         would be left, or a member is not known to have kinds; unavailable – ask the next
+  ///         leader. May be repeated.
   [[nodiscard]] static absl::Status set_member_kind(
       const std::string& server,
       const std::string& name,
@@ -160,7 +161,7 @@ class client {
   /// Asks the server, which must lead, to turn on all features that the members have. From then on
   /// they cannot be rolled back to older versions. Returns the features that were not on before.
   /// Errors: failed_precondition – a member lacks one, and nothing was turned on; unavailable – the
-  ///         server does not lead; unimplemented – it runs an older version. May be repeated.
+  ///         server does not lead. May be repeated.
   [[nodiscard]] static absl::StatusOr<std::vector<std::string>> finish_upgrade(
       const std::string& server, std::chrono::milliseconds timeout, const tls_options& tls = {});
 
@@ -181,8 +182,7 @@ class client {
 
   /// Asks the server, which must lead, for all sessions, oldest first. `timeout` applies to each
   /// page of 1,000 sessions.
-  /// Errors: permission_denied – this needs an administrator; unavailable – it does not lead;
-  ///         unimplemented – it runs a version before 0.11.0.
+  /// Errors: permission_denied – this needs an administrator; unavailable – it does not lead.
   [[nodiscard]] static absl::StatusOr<std::vector<session_info>> list_sessions(
       const std::string& server, std::chrono::milliseconds timeout, const tls_options& tls = {});
 
@@ -248,8 +248,7 @@ class client {
       const std::string& after, std::size_t count, const std::string& prefix = {}) const;
   /// Returns the labels of those `sessions` that use the resource `name`. Without `sessions`: the
   /// labels of its holder or leader, of the members of a group, or of the first six sessions that
-  /// hold it or wait at a barrier. At most 10,000. Empty if this client may not read it, or the
-  /// leader is older than 0.11.0.
+  /// hold it or wait at a barrier. At most 10,000. Empty if this client may not read it.
   [[nodiscard]] future<std::vector<labelled_session>> labels_at(
       const std::string& name, const std::vector<session_id>& sessions = {}) const;
 
@@ -261,8 +260,8 @@ class client {
   [[nodiscard]] session_state state() const;
   /// Why the cluster refuses this client; ok if there was no refusal since the client was last
   /// connected. unauthenticated: the leader rejects its certificate, or TLS fails with most
-  /// servers; permission_denied: it has no access rule. Calls that wait for the next session fail
-  /// with this error.
+  /// servers; permission_denied: it has no access rule; failed_precondition: its addresses lead to
+  /// a cluster of another name. Calls that wait for the next session fail with this error.
   [[nodiscard]] absl::Status last_refusal() const;
   /// The last session of this client that an administrator has closed; none if the client knows of
   /// no such session. Such a session counts as expired here. The cluster keeps what it holds until

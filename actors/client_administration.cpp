@@ -1,16 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 // Calls of `client` that ask one server, without a session.
+#include "actors/base/init_plan.hpp"
 #include "actors/base/member_question.hpp"
+#include "actors/base/oldest_peer.hpp"
 #include "actors/base/refusal.hpp"
 #include "actors/base/status_reply.hpp"
 #include "actors/client.hpp"
 #include "actors/page_question.hpp"
+#include "actors/runtime/reactor.hpp"
 #include "actors/runtime/runtime.hpp"
 
 #include "resources/handle/consistency.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/time/clock.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace atomix {
@@ -55,11 +60,72 @@ absl::StatusOr<wire::Response> ask_for(
 
 absl::StatusOr<member_status> status_in(const absl::StatusOr<wire::Response>& r) {
   if (!r.ok()) return r.status();
-  if (r->has_status()) return actors::read_status(r->status());
-  return absl::InternalError("the server answered another question");
+  if (!r->has_status()) return absl::InternalError("the server answered another question");
+  // The status of an older server lacks fields, which would read as zero.
+  if (auto ok = actors::check_member_version("the server", r->status().version()); !ok.ok())
+    return ok;
+  return actors::read_status(r->status());
 }
 
+// One attempt of `init_cluster`.
+struct init_round {
+  std::chrono::milliseconds patience;
+  const tls_options& tls;
+  wire::InitCluster order;
+
+  [[nodiscard]] absl::StatusOr<wire::InitState> ask(const std::string& server, bool orders) const {
+    wire::Request what;
+    *what.mutable_init_cluster() = order;
+    what.mutable_init_cluster()->set_only_asks(!orders);
+    const auto answer = ask_for(server, std::move(what), patience, tls);
+    if (!answer.ok()) return answer.status();
+    return answer->init_state();
+  }
+
+  [[nodiscard]] actors::init_plan plan(const std::vector<std::string>& servers) const {
+    actors::init_answers given;
+    actors::init_plan found{.to_ask = servers};
+    while (!found.to_ask.empty()) {
+      for (const std::string& server : found.to_ask)
+        given.emplace(server, ask(server, false));
+      found = actors::plan_init(given);
+    }
+    return found;
+  }
+};
+
 }  // namespace
+
+absl::StatusOr<init_outcome> init_cluster(
+    const std::vector<std::string>& servers,
+    std::chrono::milliseconds timeout,
+    const tls_options& tls,
+    const std::string& cluster) {
+  if (servers.empty()) return absl::InvalidArgumentError("the list of servers is empty");
+  const auto deadline = actors::time_of_day() + timeout;
+  init_round round{std::min(timeout, std::chrono::milliseconds{2'000}), tls, {}};
+  round.order.set_cluster(cluster);
+  const promise<void> pause;  // never set
+  // As after a restore: no earlier cluster has written more than one entry per microsecond.
+  const std::int64_t clock_us = absl::ToUnixMicros(absl::Now());
+  round.order.set_begins_behind(static_cast<std::uint64_t>(std::max<std::int64_t>(clock_us, 0)));
+  // A member that restarts forgets its order, so each round gives it again.
+  for (init_outcome outcome = init_outcome::existed;;) {
+    const actors::init_plan plan = round.plan(servers);
+    if (plan.has_leader) return outcome;
+    if (!plan.obstacle.ok() && !absl::IsUnavailable(plan.obstacle)) return plan.obstacle;
+    absl::Status why = plan.obstacle;
+    for (const std::string& server : plan.to_order) {
+      outcome = init_outcome::created;
+      why.Update(round.ask(server, true).status());
+    }
+    why.Update(
+        absl::UnavailableError(
+            "all members have the order, but there is no cluster yet: atomix status says why"));
+    if (actors::time_of_day() >= deadline) return absl::UnavailableError(why.message());
+    static_cast<void>(pause.get_future().get_for(std::chrono::milliseconds{50}));
+  }
+}
 
 absl::StatusOr<member_status> client::status_of(
     const std::string& server, std::chrono::milliseconds timeout, const tls_options& tls) {
@@ -158,10 +224,6 @@ absl::Status client::set_member_kind(
   what.mutable_set_kind()->set_name(name);
   what.mutable_set_kind()->set_kind(static_cast<std::uint32_t>(kind));
   const auto answer = ask_for(server, std::move(what), timeout, tls);
-  if (absl::IsUnimplemented(answer.status())) {
-    return absl::FailedPreconditionError(
-        "the leader runs a version before 0.7.0, which has no kinds of members");
-  }
   if (!answer.ok() || answer->kind_set().code() == 0) return answer.status();
   return actors::status_from_wire(answer->kind_set().code(), answer->kind_set().error());
 }

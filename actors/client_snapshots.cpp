@@ -11,7 +11,9 @@
 
 #include <absl/strings/str_cat.h>
 
+#include <algorithm>
 #include <deque>
+#include <optional>
 #include <utility>
 
 namespace atomix {
@@ -26,13 +28,17 @@ absl::Status pass_part(const part_consumer& take, std::string_view part, std::ui
   return thrown.ok() ? taken : thrown;
 }
 
+bool says_it_is_coming(const absl::StatusOr<wire::Response>& answer) {
+  return answer.ok() && answer->snapshot().is_coming();
+}
+
 class snapshot_download {
  public:
   snapshot_download(
       const actors::route& server,
       std::shared_ptr<net::tls_credentials> tls,
       std::chrono::milliseconds timeout)
-      : server_(server.to_string()), timeout_(timeout), runtime_(std::move(tls)) {
+      : server_(server), timeout_(timeout), runtime_(std::move(tls)) {
     runtime_.call([&](caf::actor_system&, const actors::world& world) {
       connection_ = std::make_unique<actors::member_connection>(*world.network, server);
       request_.set_client(world.seed | 1U);
@@ -42,12 +48,16 @@ class snapshot_download {
   snapshot_download(const snapshot_download&) = delete;
   snapshot_download& operator=(const snapshot_download&) = delete;
   ~snapshot_download() {
-    runtime_.call([this](caf::actor_system&, const actors::world&) { connection_.reset(); });
+    runtime_.call([this](caf::actor_system&, const actors::world&) {
+      connection_.reset();
+      progress_connection_.reset();
+    });
   }
 
   absl::Status run(std::uint64_t at_least, const part_consumer& take) {
     request_.set_at_least(at_least);
     ask();
+    if (auto s = await_snapshot(); !s.ok()) return s;
     for (;;) {
       const auto part = next_part();
       if (!part.ok()) return part.status();
@@ -76,6 +86,49 @@ class snapshot_download {
     });
   }
 
+  // The server answers this once it has written another piece of the snapshot, or has all of it.
+  // Answers come in order on a connection, so the question needs one of its own.
+  future<wire::Response> ask_for_progress() {
+    const promise<wire::Response> answer;
+    wire::Request what;
+    wire::SnapshotRequest& question = *what.mutable_snapshot();
+    question = request_;
+    question.set_client(request_.client() ^ 2U);  // the server keeps one transfer for each id
+    question.set_without_data(true);
+    runtime_.call([&](caf::actor_system&, const actors::world& world) {
+      if (progress_connection_ == nullptr)
+        progress_connection_ = std::make_unique<actors::member_connection>(*world.network, server_);
+      progress_connection_->ask(std::move(what), [answer](const auto& r) { answer.set(r); });
+    });
+    return answer.get_future();
+  }
+
+  // The first part comes only when the snapshot is complete, which may take longer than the
+  // timeout. So the timeout applies to each piece that the server writes.
+  absl::Status await_snapshot() {
+    const auto step = std::min(timeout_, std::chrono::milliseconds{250});
+    std::optional<future<wire::Response>> news;
+    std::chrono::milliseconds silence{0};
+    while (!answers_.front().get_for(step)) {
+      if (news && !news->is_ready()) {
+        silence += step;
+        if (silence >= timeout_) return timed_out();
+        continue;
+      }
+      if (news && !says_it_is_coming(news->get())) break;
+      news = ask_for_progress();
+      silence = {};
+    }
+    runtime_.call(
+        [this](caf::actor_system&, const actors::world&) { progress_connection_.reset(); });
+    return absl::OkStatus();
+  }
+
+  [[nodiscard]] absl::Status timed_out() const {
+    return absl::DeadlineExceededError(
+        absl::StrCat(server_.to_string(), " did not answer within ", timeout_.count(), " ms"));
+  }
+
   // Every part but the last has the size of the first.
   void ask_ahead(const wire::SnapshotPart& latest) {
     request_.set_index(latest.index());
@@ -91,10 +144,7 @@ class snapshot_download {
     if (answers_.empty()) return absl::InternalError("the server sent parts of different sizes");
     auto answer = answers_.front().get_for(timeout_);
     answers_.pop_front();
-    if (!answer) {
-      return absl::DeadlineExceededError(
-          absl::StrCat(server_, " did not answer within ", timeout_.count(), " ms"));
-    }
+    if (!answer) return timed_out();
     if (!answer->ok()) return answer->status();
     return std::move(*(*answer)->mutable_snapshot());
   }
@@ -123,11 +173,12 @@ class snapshot_download {
         absl::StrCat(why.message(), ". The server was asked to check its file and replace it"));
   }
 
-  const std::string server_;
+  const actors::route server_;
   const std::chrono::milliseconds timeout_;
   actors::runtime runtime_;
-  std::unique_ptr<actors::member_connection> connection_;  // used on the runtime's thread
-  wire::SnapshotRequest request_;                          // the last request that was sent
+  std::unique_ptr<actors::member_connection> connection_;           // used on the runtime's thread
+  std::unique_ptr<actors::member_connection> progress_connection_;  // likewise; may be null
+  wire::SnapshotRequest request_;  // the last request that was sent
   std::deque<future<wire::Response>> answers_;
   raft::snapshot_stream_check check_;
 };

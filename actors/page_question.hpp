@@ -11,7 +11,7 @@ namespace atomix::actors {
 
 /// Fetches the cluster's overview from the leader, like `client::overview_of`, but with the access
 /// rights of `reader`: see `status_scope`.
-/// Errors: also failed_precondition – the leader is older, or does not accept `tls` as a member's
+/// Errors: also failed_precondition – the leader does not accept `tls` as a member's
 ///         certificate.
 [[nodiscard]] absl::StatusOr<member_status> overview_for_page(
     const std::string& leader,

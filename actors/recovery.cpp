@@ -97,7 +97,7 @@ absl::StatusOr<std::uint64_t> restore(const restore_options& options) {
   }
   const actors::restored_member as{
       options.directory,
-      options.cluster,
+      actors::restored_cluster_name(options.cluster, *found),
       options.name,
       options.address,
       random_uuid(),

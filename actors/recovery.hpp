@@ -62,8 +62,10 @@ struct restore_options {
   std::string directory;  ///< absent, empty, or left by a restore that failed
   std::string name;       ///< of the only member
   std::string address;    ///< "host:port" where others reach it
-  std::string cluster = "atomix";  ///< the name of the new cluster
-  std::uint64_t above = 0;         ///< the new log begins above this index at least
+  /// The name of the new cluster. Empty: that in the backup, or "atomix" for a backup from before
+  /// 0.14.0, which records none.
+  std::string cluster = {};
+  std::uint64_t above = 0;  ///< the new log begins above this index at least
   /// As in `replica_options`. Null: only the built-in types.
   std::shared_ptr<const resources::machine_registry> machines = nullptr;
   /// True: every resource is loaded first as a check, which takes as much memory as a replica.

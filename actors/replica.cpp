@@ -94,6 +94,32 @@ void warn_of_loopback(
           bound.port));
 }
 
+void warn_of_insecure(const actors::replica_setup& setup, const actors::log_sink& log) {
+  if (setup.tls == tls_mode::require) return;
+  log(actors::severity::warning,
+      absl::Substitute(
+          "$0 runs with --insecure: whoever reaches it needs no certificate. To require TLS, see "
+          "atomix cert --help.",
+          setup.name));
+}
+
+void watch_directory(
+    caf::actor_system& system,
+    const actors::world& world,
+    const actors::replica_setup& setup,
+    actors::replica_actors& member,
+    std::optional<actors::directory_watch>& watch) {
+  watch.emplace(
+      system,
+      world,
+      setup.directory,
+      [&member](bool is_gone) { member.note_directory(is_gone); },
+      [&member, on_failure = setup.on_failure](const absl::Status& why) {
+        member.stop();
+        on_failure(why);
+      });
+}
+
 }  // namespace
 
 replica::replica(std::unique_ptr<parts> p) : parts_(std::move(p)) {}
@@ -147,6 +173,7 @@ absl::StatusOr<replica> replica::start(const replica_options& options) {
   auto tls = credentials_of(options, *setup);
   if (!tls.ok()) return tls.status();
   p->tls = *std::move(tls);
+  if (auto s = actors::check_exposure(options, setup->listen); !s.ok()) return s;
   setup->on_failure = [over = p->over, is_leaving = p->is_leaving](const absl::Status& why) {
     if (*is_leaving && is_permanent(why)) return over.set(absl::OkStatus());
     if (absl::IsFailedPrecondition(why) || absl::IsUnknown(why)) return over.set(why);
@@ -167,11 +194,9 @@ absl::StatusOr<replica> replica::start(const replica_options& options) {
         [member = p->actors.get()](const std::exception_ptr& thrown) { member->abort(thrown); });
     p->watch = std::make_shared<parts::watches>();
     p->watch->leader.emplace(system, world, p->what_to_watch(*setup));
-    p->watch->directory.emplace(
-        system, world, setup->directory, [member = p->actors.get()](bool is_gone) {
-          member->note_directory(is_gone);
-        });
+    watch_directory(system, world, *setup, *p->actors, p->watch->directory);
     if (only_here) warn_of_loopback(*setup, p->actors->listening_on(), world.log);
+    if (options.insecure) warn_of_insecure(*setup, world.log);
   });
   if (!started.ok()) return started;
   p->runtime->keep(p->actors);
@@ -306,6 +331,11 @@ void replica::stop() {
 }
 
 // A leader that leaves hands over first, so the request may have to be repeated.
+absl::StatusOr<init_outcome> replica::init(std::chrono::milliseconds patience) const {
+  if (parts_->origin.is_inherited()) return inherited_by_fork();
+  return init_cluster(servers(), patience, parts_->options.tls, parts_->options.cluster);
+}
+
 absl::Status replica::leave(std::chrono::milliseconds patience) {
   auto& p = *parts_;
   if (p.origin.is_inherited()) return inherited_by_fork();

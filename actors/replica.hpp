@@ -60,8 +60,8 @@ struct replica_options {
   std::string address;  ///< "host:port" where others reach it; empty: as `members` say, or `listen`
   tls_options tls = {};                         ///< the certificate must have the name `name`
   std::chrono::milliseconds slow_request{250};  ///< requests that take longer are logged; 0: none
-  /// With an empty directory, never founds a cluster: waits until the other members take it in. Set
-  /// it once the cluster exists. Otherwise members that lose their disks may found a second one.
+  /// Members with empty directories wait for `replica::init`, or until a cluster takes them in.
+  /// Only members that are all on loopback create a cluster by themselves, unless this is set.
   bool no_new_cluster = false;
   /// Compare the state with the other members, and stop if it differs from that of a majority.
   /// False: only for a machine whose replicas are known to differ, until that is corrected.
@@ -82,8 +82,8 @@ struct replica_options {
   /// long. At least two election timeouts. The leader's value applies.
   std::chrono::milliseconds replace_after{300'000};
   storage_kind storage = storage_kind::disk;  ///< with `memory`, `directory` must be empty
-  /// Members with `memory` storage found a cluster only if this is set. Set it for the first start
-  /// only.
+  /// Members with empty directories create a cluster without `replica::init`, at any address. For
+  /// tests: if it is set at a later start, members without their data create a second cluster.
   bool new_cluster = false;
   /// This replica answers the `sequential` and `local` queries of its own handles. False: the
   /// leader does.
@@ -93,6 +93,9 @@ struct replica_options {
   std::string cluster_alias = {};
   /// The pause between two passes that read all files again, to find damage. 0: there are none.
   std::chrono::milliseconds scrub_interval{300'000};
+  /// Allows listening on an address that is not loopback although TLS is off, or only allowed.
+  /// Whoever reaches that address can then read, change and delete all data.
+  bool insecure = false;
 };
 
 /// Reads a configuration file as `atomix server --config` does, on top of `defaults`. The keys
@@ -106,9 +109,9 @@ struct replica_options {
 class replica {
  public:
   /// Recovers the data directory, listens and joins the others. Does not wait for a leader.
-  /// Errors: invalid_argument – options that contradict themselves; failed_precondition – data
-  /// directory locked, another cluster's, or of other members; already_exists – port in use;
-  /// data_loss – damaged log.
+  /// Errors: invalid_argument – options that contradict themselves, or an address that needs TLS or
+  /// `insecure`; failed_precondition – data directory locked, another cluster's, or of other
+  /// members; already_exists – port in use; data_loss – damaged log.
   [[nodiscard]] static absl::StatusOr<replica> start(const replica_options& options);
 
   /// Takes over the running member. The source may then only be destroyed or assigned to.
@@ -169,6 +172,11 @@ class replica {
       std::chrono::milliseconds patience, const status_scope& scope = {}) const;
   /// The addresses at which a client in this process finds the cluster, this member's first.
   [[nodiscard]] std::vector<std::string> servers() const;
+
+  /// Creates the cluster of `replica_options::members`: see `init_cluster`. Call it on one
+  /// member, when the user asks for a new cluster, and not at every start.
+  [[nodiscard]] absl::StatusOr<init_outcome> init(
+      std::chrono::milliseconds patience = std::chrono::seconds{30}) const;
 
   /// Shuts down gracefully: closes its own session, hands leadership over if it leads, and closes
   /// its connections; then the log. The data is kept. Tasks that its workers are doing get 10 s to

@@ -72,6 +72,7 @@ std::map<std::string, option_setter> setters_of(replica_options& o) {
       {"etcd-progress-interval", ignored},
       {"heartbeat", parsed_into(o.heartbeat, parse_duration)},
       {"id", text_into(o.name)},
+      {"insecure", flag_into(o.insecure)},
       {"join", parsed_into(o.join, split_list)},
       {"kind",
        word_into(
@@ -111,7 +112,7 @@ absl::StatusOr<replica_options> read_replica_options(
   const auto take = [&setters](const std::string& name, const std::string& value) {
     return setters.contains(name) ? setters.at(name)(value) : absl::NotFoundError(name);
   };
-  if (auto ok = for_each_setting(*text, path, defaults.directory, take); !ok.ok()) return ok;
+  if (auto ok = for_each_setting(*text, path, take); !ok.ok()) return ok;
   return defaults;
 }
 

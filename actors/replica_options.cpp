@@ -4,11 +4,16 @@
 #include "actors/base/name_check.hpp"
 #include "actors/rules/features.hpp"
 
+#include "net/tcp/tcp_errors.hpp"
+#include "net/tcp/tcp_lookup.hpp"
 #include "resources/access/machine.hpp"
+
+#include "raft/base/permanent_error.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/substitute.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace atomix::actors {
@@ -85,7 +90,6 @@ absl::Status read_storage(const replica_options& options, replica_setup& setup) 
   setup.directory = options.directory;
   setup.segment_bytes = setup.snapshot_bytes = options.segment_bytes;
   setup.durability = options.sync ? raft::durability::disk : raft::durability::memory;
-  setup.no_new_cluster = options.no_new_cluster;
   if (!setup.is_in_memory) return absl::OkStatus();
   if (options.members.size() == 1 && options.join.empty() && !options.new_cluster
       && !options.no_new_cluster) {
@@ -96,8 +100,16 @@ absl::Status read_storage(const replica_options& options, replica_setup& setup) 
   setup.directory = "memory";
   setup.segment_bytes =
       std::min<std::uint64_t>(setup.segment_bytes, 1U << 20U);  // each segment is preallocated
-  setup.no_new_cluster = !options.new_cluster;
   return absl::OkStatus();
+}
+
+// Clients of other computers would take an empty cluster for the one whose volumes are missing.
+bool founds_by_itself(const replica_options& options, const replica_setup& setup) {
+  if (options.new_cluster) return true;
+  if (options.no_new_cluster || setup.is_in_memory || !options.join.empty()) return false;
+  return net::is_loopback(setup.listen.host)
+         && std::ranges::all_of(
+             setup.members, [](const member& m) { return net::is_loopback(m.address.host); });
 }
 
 absl::Status read_kind(const replica_options& options, replica_setup& setup) {
@@ -137,6 +149,7 @@ absl::StatusOr<replica_setup> setup_from(const replica_options& options) {
     setup.members.push_back(std::move(*m));
   }
   if (auto ok = read_addresses(options, setup); !ok.ok()) return ok;
+  setup.no_new_cluster = !founds_by_itself(options, setup);
   if (options.machines != nullptr) setup.registry = *options.machines;
   setup.registry = resources::access::with_rules(std::move(setup.registry));
   if (options.tls.is_on()) setup.tls = options.tls.mode.value_or(tls_mode::require);
@@ -147,12 +160,34 @@ absl::StatusOr<replica_setup> setup_from(const replica_options& options) {
   setup.machine_thread = options.machine_thread;
   if (options.scrub_interval.count() < 0 || options.scrub_interval > std::chrono::days{365})
     return absl::InvalidArgumentError("--scrub-interval must be between 0 and 365 days");
-  setup.mending.scrub_every = options.scrub_interval;
+  setup.scrub.every = options.scrub_interval;
   setup.slow_request = options.slow_request;
   const auto tick = static_cast<std::int64_t>(setup.timing.tick_ms);
   setup.timing.election_ticks = static_cast<unsigned>(options.election_timeout.count() / tick);
   setup.timing.heartbeat_ticks = static_cast<unsigned>(options.heartbeat.count() / tick);
   return setup;
+}
+
+absl::Status check_exposure(const replica_options& options, const net::address& local) {
+  const bool requires_tls = options.tls.is_on() && options.tls.mode != tls_mode::allow;
+  if (requires_tls || options.insecure || net::is_loopback(local.host)) return absl::OkStatus();
+  // A name server may be down for a moment, so that error is not permanent.
+  if (const std::error_code error = net::look_up(local.host).error)
+    return net::listen_error(error, local);
+  return permanent(
+      absl::InvalidArgumentError(
+          absl::Substitute(
+              "$0 does not listen at $1 $2, because whoever reaches that address could read, "
+              "change and delete all data. $3. To accept the risk, set --insecure "
+              "(ATOMIX_INSECURE=true; in C++, replica_options::insecure).",
+              options.name,
+              local.to_string(),
+              options.tls.is_on() ? "with --tls allow" : "without TLS",
+              options.tls.is_on()
+                  ? "Give all members and clients certificates from atomix cert, and set --tls "
+                    "require"
+                  : "Make certificates with atomix cert, and set --tls-cert, --tls-key and "
+                    "--tls-ca")));
 }
 
 }  // namespace atomix::actors

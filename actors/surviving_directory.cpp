@@ -170,6 +170,7 @@ absl::Status surviving_directory::recover(const recovered_cluster& as) && {
       files_->remove(member_notes{*files_, directory_, {}}.path_of(note::cluster));
   if (!forgotten.ok() && !absl::IsNotFound(forgotten)) return forgotten;
   if (auto s = raft::write_origin(*files_, directory_, from); !s.ok()) return s;
+  state->start.cluster_name = owner_.cluster;
   snapshot_writing file{*files_, directory_, *std::move(state), true};
   for (;;) {
     const auto is_complete = file.write_next();

@@ -22,7 +22,7 @@ install(EXPORT atomix NAMESPACE atomix:: DESTINATION "${ATOMIX_INSTALL_PACKAGE}"
 configure_package_config_file("${PROJECT_SOURCE_DIR}/cmake/atomixConfig.cmake.in"
                               "${PROJECT_BINARY_DIR}/atomixConfig.cmake"
                               INSTALL_DESTINATION "${ATOMIX_INSTALL_PACKAGE}")
-# Programs that were written against an earlier version keep working: find_package(atomix 0.1) accepts every later one.
+# The version in find_package is a minimum. A release breaks few programs, and the change log has the upgrade steps.
 write_basic_package_version_file("${PROJECT_BINARY_DIR}/atomixConfigVersion.cmake" COMPATIBILITY AnyNewerVersion)
 install(
   FILES "${PROJECT_BINARY_DIR}/atomixConfig.cmake"

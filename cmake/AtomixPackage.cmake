@@ -65,7 +65,7 @@ with the Raft protocol.
 This package contains the server with its systemd unit, the command line
 atomix, and a simulator that tests clusters under faults.")
 set(CPACK_DEBIAN_RUN_PACKAGE_CONTROL_EXTRA
-    "${files}/debian/conffiles;${files}/debian/postinst;${files}/debian/postrm;${files}/debian/prerm")
+    "${files}/debian/conffiles;${files}/debian/preinst;${files}/debian/postinst;${files}/debian/postrm;${files}/debian/prerm")
 
 set(CPACK_DEBIAN_BUILD_PACKAGE_NAME libatomix-dev)
 set(CPACK_DEBIAN_BUILD_PACKAGE_SECTION libdevel)
@@ -77,7 +77,7 @@ if(absl_VERSION MATCHES "^[0-9]+")
 endif()
 set(CPACK_DEBIAN_BUILD_PACKAGE_DEPENDS
     "${abseil}, libasio-dev, libcaf-dev (>= 0.17), libcaf-dev (<< 0.18), \
-libisal-dev, libprotobuf-dev (>= 3.21), libprotobuf-dev (<< 3.22), libssl-dev (>= 3)")
+libicu-dev, libisal-dev, libprotobuf-dev (>= 3.21), libprotobuf-dev (<< 3.22), libssl-dev (>= 3)")
 set(CPACK_DEBIAN_BUILD_PACKAGE_RECOMMENDS "cmake, protobuf-compiler")
 set(CPACK_DEBIAN_BUILD_PACKAGE_SUGGESTS "atomix-server, librapidcheck-dev")
 set(CPACK_DEBIAN_BUILD_DESCRIPTION

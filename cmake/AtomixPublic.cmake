@@ -6,6 +6,7 @@ set(ATOMIX_INCLUDE_DIR "${PROJECT_BINARY_DIR}/include")
 # show Protobuf; the CTest `examples.headers` compiles each alone.
 set(ATOMIX_PUBLIC_HEADERS
     actors/asio_operations.hpp
+    actors/base/cluster_init.hpp
     actors/base/cluster_view.hpp
     actors/base/member_status.hpp
     actors/base/session_label.hpp
@@ -48,6 +49,7 @@ set(ATOMIX_PUBLIC_HEADERS
     resources/handle/consistency.hpp
     resources/handle/direct_port.hpp
     resources/handle/fenced_grant.hpp
+    resources/handle/fencing/held_guards.hpp
     resources/handle/future.hpp
     resources/handle/future_state.hpp
     resources/handle/handle.hpp
@@ -157,49 +159,14 @@ foreach(header IN LISTS ATOMIX_PUBLIC_HEADERS)
   endif()
 endforeach()
 
-# Writes <atomix/NAME>, which only includes HEADER.
-set(forwarding_headers "")
-macro(atomix_forward name header)
-  string(REGEX REPLACE "[^/]+$" "" forwarded "${name}")
-  string(REGEX REPLACE "[^/]+" ".." forwarded "${forwarded}")
-  set(remark "")
-  if(NOT forwarded STREQUAL "")
-    set(remark "${internal_path}")
-  endif()
-  string(APPEND forwarded "${header}")
-  configure_file("${PROJECT_SOURCE_DIR}/cmake/forward.hpp.in" "${ATOMIX_INCLUDE_DIR}/atomix/${name}" @ONLY)
-  list(APPEND forwarding_headers ${name})
-endmacro()
-
-# Earlier releases had no such subfolders: resources/future.hpp leads to resources/handle/future.hpp.
-foreach(header IN LISTS ATOMIX_PUBLIC_HEADERS)
-  if(header MATCHES "^(actors|resources|sim/checker)/(base|state|machine|host|handle|local|history|models|search)/(.*)")
-    atomix_forward(${CMAKE_MATCH_1}/${CMAKE_MATCH_3} ${header})
-  endif()
-endforeach()
-
-atomix_forward(raft/base/callback_site.hpp resources/handle/callbacks/callback_site.hpp)
-foreach(header callback_guard.hpp callback_queue.hpp callback_site.hpp off_loop.hpp)
-  atomix_forward(resources/${header} resources/handle/callbacks/${header})
-  atomix_forward(resources/handle/${header} resources/handle/callbacks/${header})
-endforeach()
-
-atomix_forward(sim/guest/command.hpp sim/testing/command.hpp)
-atomix_forward(sim/resources/user_type.hpp sim/service/resources/user_type.hpp)
-
-# Values belonged to the checker.
-foreach(header shared.hpp value.hpp)
-  atomix_forward(sim/checker/${header} actors/history/${header})
-  atomix_forward(sim/checker/history/${header} actors/history/${header})
-endforeach()
-
-# Umbrella headers, <atomix/lock.hpp> and so on: what users write.
+# Umbrella headers, <atomix/lock.hpp> and so on: what users write. Each only includes HEADER.
 set(ATOMIX_UMBRELLAS "")  # NAME:HEADER
 macro(atomix_umbrella name header)
   list(APPEND ATOMIX_UMBRELLAS ${name}.hpp:${header})
-  atomix_forward(${name}.hpp ${header})
+  set(included ${header})
+  configure_file("${PROJECT_SOURCE_DIR}/cmake/umbrella.hpp.in" "${ATOMIX_INCLUDE_DIR}/atomix/${name}.hpp" @ONLY)
   # For tests here that include examples/: leads to the sources.
-  configure_file("${PROJECT_SOURCE_DIR}/cmake/forward.hpp.in" "${PROJECT_BINARY_DIR}/umbrellas/atomix/${name}.hpp" @ONLY)
+  configure_file("${PROJECT_SOURCE_DIR}/cmake/umbrella.hpp.in" "${PROJECT_BINARY_DIR}/umbrellas/atomix/${name}.hpp" @ONLY)
 endmacro()
 foreach(header actors/client actors/recovery actors/replica actors/base/version resources/handle/codec
                resources/handle/consistency resources/handle/future resources/handle/handle resources/handle/reply
@@ -221,20 +188,18 @@ atomix_umbrella(testing_rapidcheck sim/testing/rapidcheck.hpp)
 
 # Nothing is left of a header that is no longer one of these.
 file(GLOB_RECURSE old_headers RELATIVE "${ATOMIX_INCLUDE_DIR}/atomix" "${ATOMIX_INCLUDE_DIR}/atomix/*")
-list(REMOVE_ITEM old_headers ${ATOMIX_PUBLIC_HEADERS} ${forwarding_headers})
+list(TRANSFORM ATOMIX_UMBRELLAS REPLACE ":.*" "" OUTPUT_VARIABLE umbrellas)
+list(REMOVE_ITEM old_headers ${ATOMIX_PUBLIC_HEADERS} ${umbrellas})
 foreach(header IN LISTS old_headers)
   file(REMOVE "${ATOMIX_INCLUDE_DIR}/atomix/${header}")
 endforeach()
 
-# `#include "resources/lock/lock.hpp"` works too, after everything else has been searched: a resources/ or a lock.hpp
-# of the user's comes first. Where `include` is our folder of headers, as INTERFACE says it.
+# `include` is our folder of headers, as INTERFACE says it.
 function(atomix_show_headers target interface include)
   if(NOT IS_ABSOLUTE "${include}")
     string(PREPEND include "$<INSTALL_PREFIX>/")
   endif()
   target_include_directories(${target} SYSTEM INTERFACE "$<${interface}:${include}>")
-  target_compile_options(
-    ${target} INTERFACE "$<${interface}:$<$<COMPILE_LANGUAGE:CXX>:-idirafter${include}/atomix>>")
 endfunction()
 
 # NAME:LIBRARIES:WORLD. atomix::NAME only links the libraries. CMake refuses a program that links both worlds.

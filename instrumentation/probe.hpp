@@ -164,6 +164,7 @@
   X(log_sealed, "a finished batch of the log is sealed") \
   X(damage_mended, "a running replica has replaced a damaged file") \
   X(damaged_member_admitted, "a replica sets its damaged files aside") \
+  X(read_error_passes, "a replica that could not read its log goes on with it") \
   X(unsealed_damage_excused, "damage of a batch without an intact seal is undone") \
   X(element_returned_during_close, "an element goes back to its queue while a close waits") \
   X(client_relayed, "a leader accepts a client that a member relays") \

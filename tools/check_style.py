@@ -50,6 +50,7 @@ LAYERS = {
     "instrumentation/": (("instrumentation/",), ("std", "absl/")),
     "raft/base/": (("raft/base/",), ("std", "absl/")),
     "raft/base/crc32c.cpp": (("raft/base/",), ("std", "absl/", "isa-l/", "nmmintrin.h")),
+    **{f"raft/base/{name}": (("raft/base/",), ("std", "absl/", "unicode/")) for name in ("text.cpp", "utf8.hpp")},
     **{f"raft/base/{name}.cpp": (("raft/base/",), ("std", "absl/", "posix")) for name in ("forks", "threads")},
     "raft/core/": (("instrumentation/", "raft/base/", "raft/core/"), ("std", "absl/")),
     "raft/storage/": (("instrumentation/", "raft/base/", "raft/core/", "raft/storage/"), ("std", "absl/", "posix", "zstd.h")),

@@ -22,6 +22,6 @@ def system_file(program: Path, name: str, has_bug: bool) -> str:
     """The nodes of the partitions keep their state in memory, so they must not crash."""
     arguments = f"{name} {'bug' if has_bug else 'correct'}"
     if name in PARTITIONS:
-        return 'faults = "halves,isolated,one-way"\n' + role("node", program, arguments, "count = 2")
+        return 'faults = "halves,isolate,one-way"\n' + role("node", program, arguments, "count = 2")
     client = role("client", program, "counter-client correct", "faults = false") if name in WITH_CLIENT else ""
     return role("node", program, arguments, "") + client

@@ -76,20 +76,20 @@ int run_program(int argc, char** argv) {
     say(*unknown);
     return exit_usage;
   }
-  if (const auto stray = find_stray_duration(app, argc, argv)) {
+  const std::vector<std::string> words = protect_command(app, argc, argv);
+  std::vector<const char*> given(words.size());
+  std::ranges::transform(words, given.begin(), [](const std::string& w) { return w.c_str(); });
+  const auto count = static_cast<int>(given.size());
+  if (const auto stray = find_stray_duration(app, count, given.data())) {
     say(stray->sentence);
     if (stray->has_unit) return exit_usage;
   }
-  const std::vector<std::string> marked = mark_lists(argc, argv);
   try {
-    app.parse(argc, argv);
+    app.parse(count, given.data());
   } catch (const CLI::ParseError& error) {
-    if (const auto mistake = find_help_in_command(app)) {
-      say(*mistake);
-      return exit_usage;
-    }
     exit_code = app.exit(error) == 0 ? static_cast<int>(exit_ok) : static_cast<int>(exit_usage);
-    const auto hint = exit_code == exit_ok ? std::nullopt : explain_dashes(app, argc, argv);
+    const auto hint =
+        exit_code == exit_ok ? std::nullopt : explain_dashes(app, count, given.data());
     if (hint) say(*hint);
   }
   return check_output(exit_code);

@@ -29,7 +29,6 @@ jobs:
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0  # tests read earlier releases from the history
           persist-credentials: false
       # Results of the compiler and of lint, by the hash of their inputs. No result of a test is kept.
       - uses: actions/cache@v4

@@ -18,9 +18,13 @@ namespace {
 using store_commands = resources::store::operations::commands;
 using store_limits = resources::store::proto::Configure;
 
-std::string describe_rule(const resources::access::proto::Rule& rule) {
+std::string describe_rule(const resources::access::proto::Set& op) {
+  const resources::access::proto::Rule& rule = resources::access::rule_in(op);
+  const char* kind = resources::access::sets_exact_rule(op) ? "the name " : "the prefix ";
+  // A revocation removes a rule of either kind.
+  if (rule.level() == 0 && !resources::access::looks_like_prefix(rule.prefix())) kind = "";
   const std::string whose =
-      absl::StrCat(in_quotes(rule.principal()), " for the prefix ", in_quotes(rule.prefix()));
+      absl::StrCat(in_quotes(rule.principal()), " for ", kind, in_quotes(rule.prefix()));
   if (rule.level() == 0) return "revoked the rule of " + whose;
   const std::string level{to_string(static_cast<access_level>(rule.level()))};
   return absl::StrCat("set the rule of ", whose, " to ", level);
@@ -31,7 +35,7 @@ std::string describe_access(std::string_view operation) {
   namespace proto = resources::access::proto;
   using commands = resources::access::machine::commands;
   if (const auto op = resources::decode_as<commands, proto::Set>(operation))
-    return describe_rule(op->rule());
+    return describe_rule(*op);
   if (resources::decode_as<commands, proto::Clear>(operation)) return "removed all access rules";
   const auto op = resources::decode_as<commands, proto::SetPassword>(operation);
   if (!op) return {};

@@ -67,6 +67,9 @@ void log_applier::plan_run() {
   for (std::size_t i = 0; i < count; ++i, backlog_.pop_front()) {
     const raft::entry& entry = backlog_.front();
     if ((checked_ && entry.id.index > *checked_) || needs_next_run(entry)) break;
+    const bool is_command = entry.kind == raft::entry_kind::command;
+    std::optional<command_view> flat = is_command ? command_view::in(entry.data) : std::nullopt;
+    if (is_command && !clock_.empty() && reads_machine(entry, flat)) break;
     // Sessions go by log time, so they end at the same entry on every replica.
     const clock_mark at{entry.id.index, entry.time};
     clock_.push_back(at);
@@ -81,7 +84,11 @@ void log_applier::plan_run() {
       table_.announce_restore(at.index);
       revisions_.restore(reached_.members, at.index);
     }
-    if (entry.kind == raft::entry_kind::command) plan_entry(entry.data, at);
+    if (flat) {
+      plan_command(*std::move(flat), at);
+    } else if (is_command) {
+      plan_entry(entry.data, at);
+    }
     if (entry.kind == raft::entry_kind::configuration) plan_configuration(entry);
   }
   table_.wake(reached_.time);
@@ -103,7 +110,6 @@ bool log_applier::needs_next_run(const raft::entry& entry) const {
 }
 
 void log_applier::plan_entry(const shared_bytes& data, clock_mark at) {
-  if (auto c = command_view::in(data)) return plan_command(*std::move(c), at);
   const auto e = parse<log::Entry>(data.view());
   if (!e) return;
   switch (e->body_case()) {
@@ -152,11 +158,13 @@ void log_applier::plan_command(command_view c, clock_mark at) {
   if (!tenant && deny_command(c, level, at.index)) return;
   const bool is_writer = level >= access_level::write || tenant || planted(bug::reader_claims_name);
   if (is_writer && directory.has_provisional()) claim_name(c, at.index);
-  resources::command_plan plan = planner_.plan(
-      directory,
-      {c.resource, c.type},
-      {resources::task_kind::command, at.index, c.session, c.sequence, std::move(c.operation)},
-      at.time);
+  const bool is_refused = is_deletion_refused(c);
+  const resources::call_target target{c.resource, c.type};
+  resources::task work{
+      resources::task_kind::command, at.index, c.session, c.sequence, std::move(c.operation)};
+  resources::command_plan plan = is_refused
+                                     ? resources::command_planner::refuse_deletion(target, work)
+                                     : planner_.plan(directory, target, std::move(work), at.time);
   plan.work.tenant = tenant;
   if (revisions_.concerns(c.type)) revisions_.complete(c, sessions, plan.work);
   if (plan.created != nullptr && !is_writer) directory.set_provisional(plan.resource, true);
@@ -240,6 +248,7 @@ void log_applier::use_configuration(const raft::configuration& c, index_t index)
   rules_.use_version(version_in_force(c, resources::access::system_name), index);
   if (format_1::is_in_use(c)) return;
   tells_of_deletions_ = c.features.contains(feature_deletion_notices);
+  protects_grants_ = c.features.contains(feature_protected_grants);
   snapshots_are_on_ = c.features.contains(feature_snapshots);
   tables_->sessions.use(resources::session_limits::from(c.limits));
 }

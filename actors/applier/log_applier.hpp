@@ -133,6 +133,7 @@ class log_applier {
   };
 
   [[nodiscard]] bool needs_next_run(const raft::entry& entry) const;
+  /// For an entry that `command_view::in` does not read.
   void plan_entry(const shared_bytes& data, clock_mark at);
   void plan_command(command_view c, clock_mark at);
   void plan_keep_alive(const log::KeepAlive& k, log_time now);
@@ -153,6 +154,10 @@ class log_applier {
   /// deleted if its type differs.
   void claim_name(const command_view& c, index_t index);
   void delete_provisional(resource_number number, index_t index);
+  /// `flat` is the result of `command_view::in`.
+  [[nodiscard]] bool reads_machine(
+      const raft::entry& entry, const std::optional<command_view>& flat) const;
+  [[nodiscard]] bool is_deletion_refused(const command_view& c) const;
   /// Adds the command to the audit trail, unless it is replayed.
   void audit(const command_view& c, std::string_view operation, index_t index);
   void follow_rules(std::string_view operation, index_t index);
@@ -172,6 +177,7 @@ class log_applier {
   kept_revisions revisions_{planner_.registry()};
   bool snapshots_are_on_ = false;
   bool tells_of_deletions_ = false;
+  bool protects_grants_ = false;
   run_budget budget_;
   std::deque<raft::entry> backlog_;
   std::optional<index_t> checked_;  // no run goes beyond it; absent: no entry needs a check

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the access rules do to the commands, resources and events of a run.
+// What the access rules, and the protection of grants, do to the commands, resources and events of
+// a run.
 #include "actors/applier/log_applier.hpp"
+#include "actors/base/parse.hpp"
 #include "actors/rules/session_token.hpp"
 
 #include "resources/access/machine.hpp"
+#include "resources/session.pb.h"
 
 #include "instrumentation/planted.hpp"
 
@@ -32,6 +35,22 @@ void log_applier::claim_name(const command_view& c, index_t index) {
   if (directory().at(*number).type == c.type)
     return tables_->directory.set_provisional(*number, false);
   if (planner_.make(c.type) != nullptr) delete_provisional(*number, index);
+}
+
+// Such an entry must begin a run: only then has the machine applied all earlier entries.
+bool log_applier::reads_machine(
+    const raft::entry& entry, const std::optional<command_view>& flat) const {
+  if (!protects_grants_) return false;
+  if (flat) return flat->unless_held;
+  const auto e = parse<log::Entry>(entry.data.view());
+  return e && e->command().unless_held();
+}
+
+bool log_applier::is_deletion_refused(const command_view& c) const {
+  if (!c.unless_held || !protects_grants_ || !c.operation.view().empty()) return false;
+  const auto number = directory().find(c.resource);
+  return number && directory().at(*number).type == c.type
+         && table_.slots().at(*number).host->has_grants();
 }
 
 void log_applier::delete_provisional(resource_number number, index_t index) {

@@ -39,6 +39,7 @@ std::string denial_text(const std::string& principal, const char* what, std::str
 }  // namespace
 
 void rule_enforcer::use_version(resources::type_version version, index_t index) {
+  version_ = version;
   if (version == 0) return since_.reset();
   if (!since_ || index.is_none()) since_ = index;
 }
@@ -82,10 +83,10 @@ absl::Status rule_enforcer::check_query(
 bool rule_enforcer::follow(std::string_view operation, index_t index) {
   namespace proto = resources::access::proto;
   if (const auto op = resources::decode_as<rule_machine::commands, proto::Set>(operation)) {
-    const std::string& principal = op->rule().principal();
+    const std::string& principal = resources::access::rule_in(*op).principal();
     rule_change made{index, std::nullopt, {}};
     if (rules_.are_on()) made = {index, principal, rules_.of(principal)};
-    if (!resources::access::change(rules_, *op).value_or(false) || !since_) return false;
+    if (!resources::access::change(rules_, *op, version_).value_or(false) || !since_) return false;
     changes_.push_back(std::move(made));
     return true;
   }

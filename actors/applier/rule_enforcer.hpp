@@ -83,6 +83,7 @@ class rule_enforcer {
 
   [[nodiscard]] bool is_enforcing() const { return since_ && rules_.are_on(); }
 
+  resources::type_version version_ = 0;
   std::optional<index_t> since_;
   resources::access::rules rules_;
   // These two belong to the current run.

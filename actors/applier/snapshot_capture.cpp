@@ -36,7 +36,8 @@ void snapshot_capture::on_portion_taken(bool wants_rest, const log_applier& stat
 }
 
 void snapshot_capture::add(part_encoded part) {
-  if (part.label.empty()) return;
+  // The taker of a portion may have given the snapshot up while this part was encoded.
+  if (part.label.empty() || !active_) return;
   add_state(std::move(part.label), resources::sliced_state{std::move(part.state)});
 }
 

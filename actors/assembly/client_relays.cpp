@@ -24,8 +24,6 @@ absl::Status too_much_waits() {
 // As for the links between members, the operator's address comes before the recorded one.
 absl::StatusOr<net::address> client_relays::address_of(const std::string& member) const {
   if (!view_.heard.contains(member)) return absl::UnavailableError("it is not connected");
-  if (!view_.take_relays.contains(member))
-    return absl::UnavailableError("it runs an older program");
   if (relays_.size() >= relays_max) return absl::UnavailableError("it relays too many clients");
   const auto listed = std::ranges::find(setup_.members, member, &actors::member::name);
   const auto known = std::ranges::find(view_.members, member, &known_member::name);

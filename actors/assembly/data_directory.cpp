@@ -73,6 +73,7 @@ absl::Status load_snapshot(const world& world, const replica_setup& setup, opene
   auto loaded = load_state(*world.files, path, setup.registry);
   if (absl::IsDataLoss(loaded.status()))
     return raft::damaged(raft::cause_of_damage(loaded.status()));
+  if (absl::IsUnavailable(loaded.status())) return raft::as_read_error(loaded.status());
   if (!loaded.ok()) return loaded.status();
   to.snapshot = *std::move(loaded);
   return absl::OkStatus();
@@ -94,6 +95,11 @@ absl::StatusOr<opened_directory> open_directory(const world& world, const replic
   if (auto ok = check_list_is_given(setup, made.found, made.known); !ok.ok()) return ok;
   if (const std::string differs = compare_lists(setup, made.known); !differs.empty())
     world.log(severity::warning, absl::StrCat(differs, "."));
+  if (!made.known.last && setup.no_new_cluster && !setup.members.empty()) {
+    world.log(
+        severity::info,
+        absl::StrCat(setup.name, " has no data, and waits for its cluster, or for atomix init."));
+  }
   made.notes = {*world.files, setup.directory, made.found.uuid};
   auto members = members_to_begin_with(setup, made.found, made.known, made.notes, world.log);
   if (!members.ok()) return members.status();

@@ -4,6 +4,7 @@
 #include "raft/storage/file_system.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <sys/stat.h>
 
 #include <chrono>
 #include <utility>
@@ -19,24 +20,51 @@ directory_watch::directory_watch(
     caf::actor_system& system,
     world world,
     std::string directory,
-    std::function<void(bool is_gone)> on_change)
+    std::function<void(bool is_gone)> on_change,
+    std::function<void(const absl::Status& why)> on_replaced)
     : world_(std::move(world)),
       directory_(std::move(directory)),
       on_change_(std::move(on_change)),
+      on_replaced_(std::move(on_replaced)),
       next_look_(system, [this] { look(); }) {
   next_look_.set(next_look_.now() + between_directory_looks);
 }
 
+std::optional<directory_watch::device_and_inode> directory_watch::identify(
+    const std::string& path) {
+  struct stat found{};
+  if (::stat(path.c_str(), &found) != 0) return std::nullopt;
+  return device_and_inode{found.st_dev, found.st_ino};
+}
+
 void directory_watch::look() {
-  const auto is_gone = std::make_shared<bool>(false);
+  struct sight {
+    bool is_gone = false;
+    bool is_other = false;
+  };
+  const auto seen = std::make_shared<sight>();
   world_.disk->run(
       disk_lane::background,
-      [files = world_.files, path = directory_ + "/identity", is_gone] {
-        *is_gone = absl::IsNotFound(files->open(path, raft::open_mode::existing).status());
+      [files = world_.files, directory = directory_, own = own_, seen] {
+        const auto identity = files->open(directory + "/identity", raft::open_mode::existing);
+        seen->is_gone = absl::IsNotFound(identity.status());
+        const auto now = identify(directory);
+        seen->is_other = identity.ok() && own && now && own != now;
       },
-      [this, life = std::weak_ptr{is_alive_}, is_gone] {
-        if (!life.expired()) note_result(*is_gone);
+      [this, life = std::weak_ptr{is_alive_}, seen] {
+        if (life.expired()) return;
+        if (seen->is_other) return note_replacement();
+        note_result(seen->is_gone);
       });
+}
+
+void directory_watch::note_replacement() {
+  const std::string why = absl::StrCat(
+      directory_,
+      " is another data directory than at the start: was a volume mounted there? Start this "
+      "member again to use it");
+  world_.log(severity::error, why + ". It stops.");
+  on_replaced_(absl::UnknownError(why));
 }
 
 void directory_watch::note_result(bool is_gone) {
@@ -48,9 +76,9 @@ void directory_watch::note_result(bool is_gone) {
       severity::error,
       absl::StrCat(
           directory_,
-          " is no data directory any more: it was deleted or moved. This member would not have its "
-          "data after a restart. Before you stop it, create an empty directory there and save a "
-          "backup: atomix snapshot save FILE."));
+          " is no data directory any more: it was deleted or moved. This member takes no entries "
+          "until it is back, and has its data only while it runs. Unless a majority of the members "
+          "is healthy, save a backup before you stop it: atomix snapshot save FILE --stale."));
 }
 
 }  // namespace atomix::actors

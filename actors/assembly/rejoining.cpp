@@ -60,12 +60,13 @@ absl::Status cannot_rejoin(
   const bool is_irreplaceable = found.known && found.known->voters < voters_to_rejoin;
   return absl::DataLossError(
       absl::Substitute(
-          "$0 The member does not mend itself, because $1.$2",
+          "$0$3 The member does not mend itself, because $1.$2",
           is_irreplaceable ? raft::cause_of_damage(damage) : std::string{damage.message()},
           why,
           is_irreplaceable ? " Keep its data directory. Recover the member with the most data, or "
                              "restore a backup: see atomix recover --help"
-                           : ""));
+                           : "",
+          raft::is_unreadable(damage) ? " A read error may pass: first start it again." : ""));
 }
 
 bool belongs_to_old_identity(const std::string& name) {

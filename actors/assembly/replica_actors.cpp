@@ -8,6 +8,7 @@
 #include "actors/assembly/node_log.hpp"
 #include "actors/assembly/rejoining.hpp"
 #include "actors/base/exceptions.hpp"
+#include "actors/base/reading_again.hpp"
 #include "actors/base/repeated_warnings.hpp"
 #include "actors/base/timer.hpp"
 #include "actors/gateway/gateway.hpp"
@@ -96,7 +97,7 @@ class running_replica final : public replica_actors {
     caf::anon_send_exit(end_actors(), caf::exit_reason::user_shutdown);
   }
   void close(std::function<void()> done) override {
-    if (all_.log_writer && setup_.mending.is_on) {
+    if (all_.log_writer) {
       is_stopped_ = true;
       return caf::anon_send(end_actors(), closing_order{std::move(done)});
     }
@@ -179,8 +180,7 @@ void running_replica::on_node_failure(const absl::Status& why) {
   constexpr std::chrono::minutes period{10};
   const auto now = system_.clock().now();
   std::erase_if(failures_, [&](const auto& then) { return now - then > period; });
-  if (!absl::IsDataLoss(why) || !setup_.mending.is_on || failures_.size() >= failures_max)
-    return give_up(why);
+  if (!absl::IsDataLoss(why) || failures_.size() >= failures_max) return give_up(why);
   failures_.push_back(now);
   const std::string plan = "This member gives up its role, and reads its directory again.";
   view_->damage->found_again(plain_log_, raft::cause_of_damage(why), plan);
@@ -231,10 +231,13 @@ absl::StatusOr<opened_directory> running_replica::become_applicant(const absl::S
   auto begun = applicant::begin(*world_.files, setup_, damage, world_of_actors().seed);
   if (!begun.ok()) return begun.status();
   applicant_.emplace(*std::move(begun));
+  // After about a minute and a half, the operator must learn what to do if the error stays.
+  const bool may_pass = raft::is_unreadable(damage) && reading_pause_ < std::chrono::minutes{1};
   if (raft::is_unreadable(damage)) plan_reading_again();
-  const std::string plan =
+  std::string plan =
       "This member has no vote now, and changes no file until a leader of its cluster admits it as "
       "a new member of the same name. That needs a majority of the voters without it.";
+  if (may_pass) plan.insert(0, std::string{reading_again} + " ");
   view_->damage->found_again(plain_log_, raft::cause_of_damage(damage), plan);
   return open_directory(world_of_actors(), applicant_->adapt(setup_));
 }
@@ -242,7 +245,7 @@ absl::StatusOr<opened_directory> running_replica::become_applicant(const absl::S
 absl::Status running_replica::launch() {
   auto opened = open_directory(world_of_actors(), setup_);
   const bool is_damaged = absl::IsDataLoss(opened.status()) || raft::is_unreadable(opened.status());
-  if (is_damaged && setup_.mending.is_on) opened = become_applicant(opened.status());
+  if (is_damaged) opened = become_applicant(opened.status());
   if (!opened.ok()) return opened.status();
   if (opened->was_admitted) {
     view_->damage->change_plan(
@@ -278,7 +281,6 @@ node_parts running_replica::parts_of_node(opened_directory& from) {
   parts.options =
       core_options(world_of_actors(), setup_, from.found, from.known, parts.members.self);
   parts.mapped = std::make_shared<raft::mapped_entries>(std::move(from.found.mapped));
-  parts.mends = setup_.mending.is_on;
   parts.is_rejoining = from.was_admitted;
   parts.cluster_name = setup_.cluster;
   parts.cluster_noted = from.notes.read(note::cluster).value_or(note_values{});
@@ -299,10 +301,11 @@ snapshot_keeper_parts running_replica::parts_of_keeper(const opened_directory& f
   parts.newest = from.found.recovered.start.id;
   parts.newest_bytes = from.found.snapshot_bytes;
   parts.older = from.found.older_snapshot;
-  parts.mending = setup_.mending;
-  parts.mending.is_on = setup_.mending.is_on && !applicant_;
+  parts.scrub = setup_.scrub;
+  if (applicant_) parts.scrub.every = {};  // its files are in memory
   parts.notes = from.notes;
   parts.damage = view_->damage;
+  parts.cluster_name = setup_.cluster;
   parts.has_damaged_snapshot = from.found.has_damaged_snapshot;
   return parts;
 }
@@ -324,11 +327,14 @@ void running_replica::spawn_actors(opened_directory from) {
   const snapshot_keeper_parts keeper = parts_of_keeper(from);
   auto recovered = std::make_shared<raft::recovered_state>(std::move(from.found.recovered));
   log_ = from.log;
-  const mends mode = setup_.mending.is_on ? mends::yes : mends::no;
-  all_.log_writer = system_.spawn(
-      log_writer,
-      log_writer_parts{
-          around.disk, from.log, raft::prepare_distance(from.options), around.log, mode});
+  log_writer_parts writer{around.disk, from.log, raft::prepare_distance(from.options), around.log};
+  // An applicant's log is in memory, and its directory may lack files.
+  if (!applicant_) {
+    writer.is_directory_gone = [view = view_] {
+      return view->directory_is_gone;
+    };
+  }
+  all_.log_writer = system_.spawn(log_writer, writer);
   // `acceptor_` exists before the first connection is accepted.
   const auto hang_up = [this](net::connection_id connection) {
     acceptor_->close(connection);

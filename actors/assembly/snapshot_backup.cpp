@@ -31,6 +31,7 @@ raft::log_start beginning_of(raft::log_start old, const restored_member& as) {
       id_of(as.uuid),
       {as.uuid, as.name, as.address},
       as.begins_behind);
+  old.cluster_name = as.cluster_name;
   old.id.index = old.configured = as.begins_behind;
   return old;
 }
@@ -119,6 +120,11 @@ absl::Status restore_identity_first(
 
 }  // namespace
 
+std::string restored_cluster_name(const std::string& chosen, const snapshot_summary& backup) {
+  if (!chosen.empty()) return chosen;
+  return backup.start.cluster_name.empty() ? "atomix" : backup.start.cluster_name;
+}
+
 raft::configuration cluster_of_one(
     raft::configuration old,
     const std::string& uuid,
@@ -130,7 +136,7 @@ raft::configuration cluster_of_one(
   old.learners.clear();
   old.successors.clear();
   old.spares.clear();
-  old.cluster = uuid;
+  old.restored_from = std::exchange(old.cluster, uuid);
   old.restored_at = begins_behind;
   old.members = {{id, member}};
   return old;

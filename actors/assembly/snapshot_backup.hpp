@@ -29,6 +29,10 @@ struct snapshot_summary {
 [[nodiscard]] absl::StatusOr<snapshot_summary> inspect_snapshot(
     raft::file_system& files, const std::string& path);
 
+/// The name of a restored cluster: `chosen`, or else that in the backup, or else the default.
+[[nodiscard]] std::string restored_cluster_name(
+    const std::string& chosen, const snapshot_summary& backup);
+
 /// The configuration of a new cluster, with the features and limits of the old one.
 [[nodiscard]] raft::configuration cluster_of_one(
     raft::configuration old,

@@ -20,6 +20,7 @@ struct command_content {
   std::uint64_t replies_seen = 0;
   std::uint64_t events_seen = 0;
   std::string_view caller = {};
+  std::uint64_t unless_held = 0;
 
   static auto fields(auto& m) {
     return std::tie(
@@ -30,7 +31,8 @@ struct command_content {
         m.operation,
         m.replies_seen,
         m.events_seen,
-        m.caller);
+        m.caller,
+        m.unless_held);
   }
 };
 

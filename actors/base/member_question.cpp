@@ -26,7 +26,9 @@ void member_connection::ask(wire::Request what, member_answer done) {
 
 void member_connection::opened(net::connection_id, const std::string&) {
   is_open_ = true;
-  send_questions(greeting_on(route_, {}));
+  wire::ClientHello hello;
+  hello.set_hears_denials(true);  // `ask` may carry the requests of a session, too
+  send_questions(greeting_on(route_, hello));
 }
 
 void member_connection::send_questions(std::string bytes) {

@@ -190,7 +190,7 @@ struct distance_status {
   static constexpr std::int64_t clock_error_ms_max = 5'000;
 
   std::uint64_t majority_round_trip_ms = 0;  ///< to the nearest majority; 0 if it is not known
-  std::uint64_t election_timeout_ms = 0;     ///< its own setting; 0: an older version
+  std::uint64_t election_timeout_ms = 0;     ///< its own setting
   /// How far its time of day is ahead of the majority's. Empty if no other voter has told its own.
   std::optional<std::int64_t> clock_ahead_ms = {};
   std::uint64_t leader_round_trip_ms = 0;  ///< 0 if it is not known
@@ -230,7 +230,7 @@ struct member_status {
   local_figures local = {};                   ///< filled only by `replica::status`
   std::uint64_t id = 0;                       ///< its Raft node id; a replacement gets a new one
   std::uint64_t leader_id = 0;                ///< 0: it knows no leader
-  std::string cluster_uuid = {};   ///< empty: it is in no cluster yet, or runs an older version
+  std::string cluster_uuid = {};   ///< empty: it is in no cluster yet, or its log is of format 1
   std::string trouble = {};        ///< why it is not a member or has no leader, if known
   bool members_change = false;     ///< it leads, and a change of members is not committed yet
   bool directory_is_gone = false;  ///< its data directory was deleted or moved while it runs
@@ -247,8 +247,7 @@ struct member_status {
   std::vector<resource_summary> summaries = {};
   full_stores full = {};           ///< as far as the member has applied
   std::string cluster_alias = {};  ///< a second name for `cluster`; empty: none
-  /// Free space on the disk of the data directory. Empty if the member has no directory, or runs an
-  /// older version.
+  /// Free space on the disk of the data directory. Empty if the member has no directory.
   std::optional<std::uint64_t> disk_free_bytes = {};
   /// Size of a snapshot that does not fit in the free space; 0: none.
   std::uint64_t unfit_snapshot_bytes = 0;
@@ -260,7 +259,6 @@ struct member_status {
   balance_status balance = {};    ///< as this member sees it; ask the leader
   damage_status damage = {};      ///< of its own files
   distance_status distance = {};  ///< from the other voters
-  bool relays = false;            ///< it can relay clients to other members
   /// The name of a store that refuses calls, because an import is unfinished; empty: none.
   std::string unfinished_import = {};
 };

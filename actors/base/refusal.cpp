@@ -10,6 +10,7 @@ std::string refusal_frame(const absl::Status& why, refusal_kind kind) {
   wire::Refusal refusal;
   refusal.set_removed(kind == refusal_kind::removed);
   refusal.set_is_copy(kind == refusal_kind::copy);
+  refusal.set_is_second_restore(kind == refusal_kind::second_restore);
   refusal.set_code(static_cast<std::uint32_t>(why.code()));
   refusal.set_message(std::string(why.message()));
   std::string bytes;

@@ -9,8 +9,8 @@
 
 namespace atomix::actors {
 
-/// With `removed` or `copy`, the refused member stops permanently.
-enum class refusal_kind : std::uint8_t { plain, removed, copy };
+/// With any kind but `plain`, the refused member stops permanently.
+enum class refusal_kind : std::uint8_t { plain, removed, copy, second_restore };
 
 /// Encodes why a connection is refused, as a frame.
 [[nodiscard]] std::string refusal_frame(

@@ -119,7 +119,6 @@ member_status read_status(const wire::StatusReply& r) {
   if (r.knows_disk()) s.disk_free_bytes = r.disk_free_bytes();
   s.unfit_snapshot_bytes = r.unfit_snapshot_bytes();
   s.damage = read_damage(r.damage());
-  s.relays = r.relays();
   s.distance = {r.majority_round_trip_ms(), r.election_timeout_ms(), {}, r.leader_round_trip_ms()};
   if (r.has_clock_ahead_ms()) s.distance.clock_ahead_ms = r.clock_ahead_ms();
   return s;

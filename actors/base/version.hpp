@@ -3,10 +3,10 @@
 /// here. It rises whenever a format or a feature is added: docs/operate/versions.md.
 #pragma once
 
-/// The first number of `atomix::version`. Releases before 0.12.0 lack these macros.
+/// The first number of `atomix::version`.
 #define ATOMIX_VERSION_MAJOR 0
 /// The second number of `atomix::version`.
-#define ATOMIX_VERSION_MINOR 13
+#define ATOMIX_VERSION_MINOR 14
 /// The third number of `atomix::version`.
 #define ATOMIX_VERSION_PATCH 0
 /// For `#if`: whether these headers are of that release, or of a later one.
@@ -17,6 +17,6 @@
 namespace atomix {
 
 /// The release of these headers, as "major.minor.patch".
-inline constexpr const char* version = "0.13.0";
+inline constexpr const char* version = "0.14.0";
 
 }  // namespace atomix

@@ -61,10 +61,18 @@ absl::StatusOr<config_entry> read_ini_line(absl::string_view text, std::size_t l
   entry.value = *value;
   const absl::string_view whole = trimmed(rest.substr(0, rest.find('#')));
   if (!begins_with_quote(rest) && whole != *value) entry.with_comment = std::string{whole};
+  entry.is_unclear = !begins_with_quote(rest)
+                     && (absl::StartsWith(rest.substr(value->size()), "#")
+                         || absl::StrContains(*value, "; ") || absl::StrContains(*value, " //"));
   // A value such as "[::1]:7001" is an address, not a list.
   if (!absl::StartsWith(rest, "[") || (absl::StrContains(rest, "]:") && !value->ends_with(']')))
     return entry;
-  if (!value->ends_with(']')) return error_in_line(line, "has an array that is not closed.");
+  if (!value->ends_with(']')) {
+    return error_in_line(
+        line,
+        "has an array that is not closed. One of several lines needs TOML in the whole file: "
+        "values in quotes, and comments after #.");
+  }
   std::vector<std::string> elements;
   const std::string inner = value->substr(1, value->size() - 2);
   for (const absl::string_view each : absl::StrSplit(inner, ',', absl::SkipWhitespace{}))

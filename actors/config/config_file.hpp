@@ -16,6 +16,9 @@ struct config_entry {
   std::size_t line = 0;  ///< the first is 1
   /// The value with the comment that follows it after a semicolon; empty if there is none.
   std::string with_comment = {};
+  /// The value has no quotes, and a sign in it may or may not begin a comment: `a#b`, `a; b`,
+  /// `a // b`.
+  bool is_unclear = false;
 };
 
 /// Returns the entries in file order. A file that is valid TOML is read as TOML. In other files, a

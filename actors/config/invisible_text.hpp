@@ -9,9 +9,8 @@
 
 namespace atomix {
 
-/// Describes the first such character: "line 3, column 5 has a no-break space (U+00A0)." It skips
-/// comments, which begin with #, or with ; at the start of a line. A byte order mark at the very
-/// beginning counts too.
+/// Describes the first such character, with its line and column. It skips comments, which begin
+/// with #, or with ; at the start of a line.
 [[nodiscard]] std::optional<std::string> find_invisible(std::string_view text);
 
 }  // namespace atomix

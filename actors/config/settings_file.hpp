@@ -17,13 +17,9 @@ using setting_sink =
 
 /// Errors: not_found.
 [[nodiscard]] absl::StatusOr<std::string> read_settings_file(const std::string& path);
-/// Passes each option of `text`, the content of `path`, to `take`. `directory` is the data
-/// directory that was given elsewhere, or empty.
+/// Passes each option of `text`, the content of `path`, to `take`.
 /// Errors: invalid_argument, with the path and the line.
 [[nodiscard]] absl::Status for_each_setting(
-    const std::string& text,
-    const std::string& path,
-    const std::string& directory,
-    setting_sink take);
+    const std::string& text, const std::string& path, setting_sink take);
 
 }  // namespace atomix

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/gateway/admin_requests.hpp"
 
+#include "actors/base/cluster_names.hpp"
 #include "actors/base/escaped_text.hpp"
 #include "actors/gateway/session_requests.hpp"
 
@@ -188,8 +189,6 @@ void set_balance(gateway_self self, requester by, balance_goal goal) {
     outcome = absl::InvalidArgumentError("a goal with passive members needs voters, too");
   } else if (!s.leads()) {
     outcome = absl::UnavailableError(absl::StrCat(s.setup.name, " does not lead: ask the leader"));
-  } else if (!s.roster.mine.features.contains(feature_balance_goal)) {
-    outcome = absl::FailedPreconditionError(why_not_on(feature_balance_goal, {s.setup.name}));
   } else if (!refusal.empty()) {
     outcome = absl::FailedPreconditionError(refusal);
   } else if (!is_committed) {
@@ -255,6 +254,29 @@ absl::Status administer(
   } else {
     send_snapshot_part(self, client.id, r.snapshot());
   }
+  return absl::OkStatus();
+}
+
+absl::Status answer_init(
+    gateway_self self, const client_connection& client, const wire::InitCluster& r) {
+  const auto& s = self->state;
+  const cluster_names own{s.setup.cluster, s.setup.cluster_alias};
+  if (auto ok = check_wanted_cluster(own, r.cluster()); !ok.ok()) return ok;
+  if (r.begins_behind() >= std::uint64_t{1} << 62U)
+    return absl::InvalidArgumentError("a log begins below 2^62: check the clock of atomix init");
+  const std::optional<newcomer>& is_new = s.roster.mine.is_new;
+  wire::InitState& state = *respond(self, client.id).mutable_init_state();
+  state.set_name(s.setup.name);
+  state.set_has_data(!is_new || !is_new->is_blank || !is_new->log_of.empty());
+  state.set_knows_leader(!s.announced.leader.is_none());
+  if (!s.setup.replaces.empty()) return absl::OkStatus();
+  for (const member& m : s.setup.members) {
+    wire::Member& listed = *state.add_listed();
+    listed.set_name(m.name);
+    listed.set_address(m.address.to_string());
+  }
+  if (!r.only_asks() && !state.has_data() && !s.setup.members.empty())
+    self->send(s.actors.node, init_wanted{index_t{r.begins_behind()}});
   return absl::OkStatus();
 }
 

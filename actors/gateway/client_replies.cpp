@@ -51,8 +51,7 @@ void send_reply(gateway_self self, net::connection_id to, session_reply& r) {
 bool must_end_at(gateway_state& s, const attachment& a, const resources::session_event& e) {
   if (!s.access.guard().checks_events) {
     if (!e.resource.starts_with(resources::denial_mark)) return false;
-    return !s.clients.at(a.connection()).hears_denials
-           || resources::denial_notice::decode(e.event.view()).ends_session;
+    return resources::denial_notice::decode(e.event.view()).ends_session;
   }
   // A notice goes only to sessions that have used the resource, and has no content.
   if (!s.access.guard().rules.are_on() || resources::is_deletion_notice(e.resource, e.event.view()))

@@ -2,6 +2,7 @@
 #include "actors/gateway/client_requests.hpp"
 
 #include "actors/base/cluster_names.hpp"
+#include "actors/base/oldest_peer.hpp"
 #include "actors/base/parse.hpp"
 #include "actors/base/session_label.hpp"
 #include "actors/gateway/admin_requests.hpp"
@@ -52,7 +53,7 @@ absl::Status accept_hello(gateway_self self, client_connection& client, const ne
   client.face = std::make_shared<const client_face>(
       client_face{one_line_label(hello->label()), client.principal, client.remote});
   client.takes_parts = hello->takes_parts();
-  client.hears_denials = hello->hears_denials();
+  client.may_use_sessions = check_client_flags(*hello);
   client.calls_for_others = hello->calls_for_others();
   send_hello(self, client.id);
   return absl::OkStatus();
@@ -61,6 +62,7 @@ absl::Status accept_hello(gateway_self self, client_connection& client, const ne
 absl::Status open_session(
     gateway_self self, const client_connection& client, wire::OpenSession& r) {
   auto& s = self->state;
+  if (!client.may_use_sessions.ok()) return client.may_use_sessions;
   if (auto ok = check_size(r.token().size(), token_bytes_max); !ok.ok()) return ok;
   if (auto ok = check_size(r.entry().size(), small_entry_bytes_max); !ok.ok()) return ok;
   const bool needs_rule = !client.calls_for_others || !may_name_callers(s, client);
@@ -73,6 +75,7 @@ absl::Status open_session(
 absl::Status attach(gateway_self self, const client_connection& client, const wire::Attach& r) {
   auto& s = self->state;
   const session_id session{r.session()};
+  if (!client.may_use_sessions.ok()) return client.may_use_sessions;
   // Pacing starts only now, because a client ignores what arrives on a spare connection.
   if (client.takes_parts) s.responses.begin_pacing(client.id);
   // Only its owner learns that a session exists.
@@ -238,6 +241,8 @@ absl::Status handle_request(
     case wire::Request::kSetBalance:
     case wire::Request::kListSessions:
       return administer(self, client, r);
+    case wire::Request::kInitCluster:
+      return answer_init(self, client, r.init_cluster());
     case wire::Request::kEndSession:
       if (!r.end_session().is_own()) return administer(self, client, r);
       release_closed_session(self, client, session_id{r.end_session().session()});
@@ -298,9 +303,10 @@ void send_hello(gateway_self self, net::connection_id to) {
   wire::ServerHello hello;
   hello.set_cluster(s.setup.cluster);
   hello.set_cluster_uuid(s.roster.cluster);
+  // Clients of 0.13.0 use these parts of the protocol only if the flags are set.
   hello.set_serves_reads(true);
   hello.set_takes_parts(true);
-  hello.set_relays(!s.setup.withheld.contains(feature_relays));
+  hello.set_relays(true);
   hello.set_id(s.roster.mine.id.value());
   write_leadership(s.announced, *hello.mutable_leadership());
   for (const known_member& m : s.roster.members) {

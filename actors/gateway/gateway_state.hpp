@@ -24,7 +24,7 @@ struct client_connection {
   std::string remote;
   std::string principal;  ///< empty without TLS
   bool has_hello = false;
-  bool hears_denials = false;
+  absl::Status may_use_sessions = {};  ///< not ok: the client is too old
   bool calls_for_others = false;
   bool takes_parts = false;
   mutable std::optional<bool> is_member = {};    ///< cached until the members change

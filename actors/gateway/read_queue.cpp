@@ -19,7 +19,7 @@ read_lease::read_lease(std::uint64_t asked_ms, index_t granted)
 bool read_queue::renew_lease(std::uint64_t now_ms) {
   if (!lease_.is_due(now_ms) || now_ms < next_renewal_ms_) return false;
   next_renewal_ms_ = now_ms + 500;
-  // Drop old renewals, because a leader with an older version never grants them.
+  // Drop old renewals, because a request or its grant may be lost.
   std::erase_if(reads_, [now_ms](const auto& each) {
     return each.second.queries.empty() && read_lease{each.second.asked_ms, {}}.end_ms() < now_ms;
   });

@@ -11,7 +11,7 @@ space_budget::limit space_budget::limit_of(data_room room, std::uint64_t in_flig
   return {room, spent_ - std::min(spent_, in_flight) + room.bytes};
 }
 
-// Members that are down, or run an older version, are not counted on.
+// Members that are down are not counted on.
 void space_budget::note_disk(
     node_id member, data_room room, std::uint64_t in_flight, std::uint64_t now_ms) {
   constexpr std::uint64_t valid_ms = 5'000;

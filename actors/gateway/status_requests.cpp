@@ -43,7 +43,7 @@ std::string labels_of(const session_faces& faces, const std::vector<session_id>&
   return is_known ? text : "";
 }
 
-// A page without TLS has no reader, and so does not count as an administrator once there are rules.
+// A page without TLS has no principal, and so is no administrator once there are rules.
 void add_for_administrator(
     const gateway_state& s,
     const status_scope& scope,
@@ -213,7 +213,7 @@ wire::StatusReply status_of(
   // A log of format 1 has no UUID, and no entry that names its members.
   const bool changes = !s.roster.cluster.empty() && s.roster.settled.is_none();
   out.set_members_change(changes && raft.role == raft::role_name::leader);
-  out.set_relays(!s.setup.withheld.contains(feature_relays));
+  out.set_relays(true);  // for clients of 0.13.0
   if (node.distance.clock_ahead_ms) out.set_clock_ahead_ms(*node.distance.clock_ahead_ms);
   out.set_majority_round_trip_ms(node.distance.majority_round_trip_ms);
   out.set_leader_round_trip_ms(node.distance.leader_round_trip_ms);

@@ -119,8 +119,10 @@ class judge {
 
   [[nodiscard]] cluster_health verdict() && {
     std::size_t working = 0;
-    for (const server& s : servers_)
+    for (const server& s : servers_) {
+      if (s.status->directory_is_gone) continue;  // see `add_lost_directories`
       if (has_room(s) && works(s) && s.status->damage.mended == s.status->damage.found) ++working;
+    }
     for (const listed_member& entry : leader_.members) {
       const auto is_it = [&](const server& s) {
         return is_entry_of(entry, *s.status);
@@ -199,14 +201,6 @@ class judge {
 
   bool has_good_disk(const server& s) {
     const std::uint64_t sync_ms = s.status->activity.recent_sync_ms;
-    if (s.status->directory_is_gone) {
-      found_.problems.push_back(about(
-          s,
-          health_issue::directory_gone,
-          "has lost its data directory, and holds its data only while it runs. Create an empty "
-          "directory there and save a backup; then restart such members one at a time."));
-      return false;
-    }
     if (sync_ms < static_cast<std::uint64_t>(slow_sync.count())) return true;
     found_.problems.push_back(about(
         s,
@@ -376,6 +370,7 @@ cluster_health judge_health(
   }
   for (health_finding& f : health_rules::faults_of_machines(health_rules::servers_in(now)))
     found.problems.push_back(std::move(f));
+  health_rules::add_lost_directories(now, found);
   health_rules::add_damage_findings(now, found);
   health_rules::add_distance_findings(now, found);
   for (const auto& [endpoint, answer] : now)

@@ -2,12 +2,15 @@
 #include "actors/health/cluster_health_text.hpp"
 
 #include "actors/base/escaped_text.hpp"
+#include "actors/base/reading_again.hpp"
 #include "actors/health/distance_findings.hpp"
 
+#include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
 #include <absl/strings/substitute.h>
 
+#include <algorithm>
 #include <set>
 
 namespace atomix::actors {
@@ -23,8 +26,8 @@ health_finding about(const server& s, health_issue issue, const std::string& pre
 }
 
 std::string own_words(const member_status& s) {
-  return s.trouble.empty() ? ""
-                           : absl::StrCat(" It says: ", escaped(s.trouble, sentence_bytes_max));
+  if (s.trouble.empty() || is_reading_again(s.damage)) return "";
+  return absl::StrCat(" It says: ", escaped(s.trouble, sentence_bytes_max));
 }
 
 health_finding silence_of(
@@ -71,12 +74,18 @@ health_finding lack_of_leader(const std::vector<server>& servers) {
   for (const server& s : servers)
     given.emplace(s.endpoint, *s.status);
   std::string text = sentences_without_leader(given);
+  // A member that cannot read its files looks like one that has lost them, also to the others. A
+  // recovery would lose writes that may be back in a moment.
+  const bool may_pass = std::ranges::any_of(
+      servers, [](const server& s) { return is_reading_again(s.status->damage); });
+  if (may_pass) text += " Wait for the members that read their files again.";
   std::set<std::string> said;
   for (const server& s : servers) {
     if (s.status->log_lacks_room) {
       text += absl::StrCat(
           " ", escaped(s.status->name), " has a full disk, so it cannot vote: free space there.");
     }
+    if (may_pass && absl::StrContains(s.status->trouble, "atomix recover")) continue;
     if (s.status->trouble.empty() || !said.insert(s.status->trouble).second) continue;
     text += absl::StrCat(
         " ", escaped(s.status->name), " says: ", escaped(s.status->trouble, sentence_bytes_max));

@@ -31,4 +31,17 @@ void add_damage_findings(const member_answers& given, cluster_health& to) {
   }
 }
 
+void add_lost_directories(const member_answers& given, cluster_health& to) {
+  std::set<std::uint64_t> seen;
+  for (const auto& [endpoint, answer] : given) {
+    if (!answer.ok() || !answer->directory_is_gone || !seen.insert(answer->id).second) continue;
+    const std::string sentence = absl::StrCat(
+        escaped(answer->name),
+        " has lost its data directory, and takes no entries. Move the directory back, or restart "
+        "the member if a majority is healthy without it. Otherwise first save a backup: atomix "
+        "snapshot save FILE --stale.");
+    to.problems.push_back({health_issue::directory_gone, answer->name, endpoint, sentence});
+  }
+}
+
 }  // namespace atomix::actors::health_rules

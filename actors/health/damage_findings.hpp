@@ -10,4 +10,7 @@ namespace atomix::actors::health_rules {
 /// is a note.
 void add_damage_findings(const member_answers& given, cluster_health& to);
 
+/// A member without its data directory is a problem, and may be the reason that there is no leader.
+void add_lost_directories(const member_answers& given, cluster_health& to);
+
 }  // namespace atomix::actors::health_rules

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/history/history_file.hpp"
 
+#include "raft/base/utf8.hpp"
+
 #include <absl/strings/ascii.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/substitute.h>
@@ -28,7 +30,7 @@ std::string text_of_function(const std::string& f) {
 
 absl::StatusOr<std::unique_ptr<history_file>> history_file::open(
     const std::string& path, const std::string& caller, error_listener on_error) {
-  const int descriptor = ::open(path.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0644);
+  const int descriptor = ::open(path.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0600);
   if (descriptor >= 0) {
     return std::unique_ptr<history_file>{
         new history_file{descriptor, path, caller, std::move(on_error)}};
@@ -80,12 +82,14 @@ void history_file::append(
     const std::string& call, std::string_view type, const checker::value& content) {
   if (has_failed_) return;
   const std::chrono::nanoseconds now = std::chrono::system_clock::now().time_since_epoch();
-  const std::string line = absl::Substitute(
+  const std::string event = absl::Substitute(
       "{$0, :value $1, :type $2, :time $3}\n",
       call,
       checker::to_text(content),
       std::string{type},
       now.count());
+  // A history is text. The reader turns these lone surrogates back into bytes.
+  const std::string line = escape_invalid_utf8(event, "\\udc");
   const ssize_t written = TEMP_FAILURE_RETRY(::write(descriptor_, line.data(), line.size()));
   if (written == std::ssize(line)) return;
   has_failed_ = true;

@@ -25,8 +25,14 @@ namespace {
 using std::chrono::milliseconds;
 using steady = std::chrono::steady_clock;
 
-absl::StatusOr<std::string> temporary_directory() {
-  std::string path = std::filesystem::current_path() / "atomix-local-XXXXXX";
+// The parent may hold the data of real members under the same names, so only a directory that did
+// not exist before is used.
+absl::StatusOr<std::string> fresh_directory_in(const std::string& parent) {
+  const std::filesystem::path place =
+      parent.empty() ? std::filesystem::current_path() : std::filesystem::path{parent};
+  std::error_code ignored;  // `mkdtemp` reports the failure
+  std::filesystem::create_directories(place, ignored);
+  std::string path = place / "atomix-local-XXXXXX";
   if (::mkdtemp(path.data()) == nullptr)
     return absl::ErrnoToStatus(errno, absl::StrCat("Cannot make '", path, "'; give --dir DIR"));
   return path;
@@ -76,26 +82,20 @@ absl::StatusOr<std::vector<std::string>> free_addresses(std::size_t count) {
 
 absl::StatusOr<std::unique_ptr<local_cluster>> local_cluster::start(
     const local_cluster_options& options) {
+  const absl::StatusOr<std::string> made = fresh_directory_in(options.directory);
+  if (!made.ok()) return made.status();
   auto cluster = std::make_unique<local_cluster>();
   cluster->options_ = options;
-  if (options.directory.empty()) {
-    absl::StatusOr<std::string> made = temporary_directory();
-    if (!made.ok()) return made.status();
-    cluster->options_.directory = *made;
-    cluster->directory_is_ours_ = true;
-  }
+  cluster->options_.directory = *made;
+  cluster->keeps_logs_ = !options.directory.empty();
   const absl::StatusOr<std::vector<std::string>> addresses = free_addresses(2 * options.members);
   if (!addresses.ok()) return addresses.status();
   for (std::size_t i = 0; i < options.members; ++i) {
     cluster->members_.push_back(
         {absl::StrCat("n", i + 1), (*addresses)[i], 0, {}, (*addresses)[options.members + i]});
   }
-  std::error_code ignored;
-  std::filesystem::create_directories(cluster->options_.directory, ignored);
-  for (member& m : cluster->members_) {
-    std::filesystem::remove_all(absl::StrCat(cluster->options_.directory, "/", m.name), ignored);
+  for (member& m : cluster->members_)
     if (absl::Status started = cluster->launch(m); !started.ok()) return started;
-  }
   for (const std::string& name : options.others)
     cluster->members_.push_back({name, {}, 0, {}});
   return cluster;
@@ -107,7 +107,7 @@ local_cluster::~local_cluster() {
   std::error_code ignored;
   for (const member& m : members_)
     std::filesystem::remove_all(absl::StrCat(options_.directory, "/", m.name), ignored);
-  if (directory_is_ours_) std::filesystem::remove_all(options_.directory, ignored);
+  if (!keeps_logs_) std::filesystem::remove_all(options_.directory, ignored);
 }
 
 void local_cluster::stop() {

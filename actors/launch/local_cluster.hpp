@@ -21,7 +21,9 @@ namespace atomix::launch {
 
 struct local_cluster_options {
   std::size_t members = 3;
-  std::string directory;  ///< for data and logs; empty: a temporary one below the current directory
+  /// Data and logs go into a new subdirectory of this one, and the logs stay there. Empty: of the
+  /// current directory, and nothing stays.
+  std::string directory;
   std::shared_ptr<process_launcher> launcher;
   /// The names of processes for users' programs. Their indices follow those of the members. They do
   /// not run until `restart`.
@@ -37,8 +39,7 @@ struct local_cluster_options {
 
 class local_cluster {
  public:
-  /// Starts the servers on free ports; does not wait for a leader. Data of an earlier run are
-  /// removed.
+  /// Starts the servers on free ports; does not wait for a leader.
   [[nodiscard]] static absl::StatusOr<std::unique_ptr<local_cluster>> start(
       const local_cluster_options& options);
 
@@ -52,6 +53,7 @@ class local_cluster {
   void stop();
   /// Keeps the data and logs after this object is destroyed.
   void keep_files() { keeps_files_ = true; }
+  /// The subdirectory that was made for this cluster.
   [[nodiscard]] const std::string& directory() const { return options_.directory; }
   [[nodiscard]] std::string data_of(std::size_t place) const;
 
@@ -94,7 +96,7 @@ class local_cluster {
   [[nodiscard]] absl::StatusOr<std::size_t> leader_in_sync(member_status& goal) const;
 
   local_cluster_options options_;
-  bool directory_is_ours_ = false;
+  bool keeps_logs_ = false;
   bool keeps_files_ = false;
   std::vector<member> members_;
 };

@@ -42,6 +42,8 @@ using snapshots_actor = caf::typed_actor<
     caf::reacts_to<state_encoded>,
     caf::reacts_to<snapshot_written>,
     caf::reacts_to<snapshot_wanted>,
+    caf::reacts_to<first_snapshot_wanted>,
+    caf::reacts_to<first_snapshot_written>,
     caf::reacts_to<snapshot_said>,
     caf::reacts_to<part_wanted>,
     caf::reacts_to<part_read>,
@@ -116,6 +118,7 @@ using node_actor = caf::typed_actor<
     caf::reacts_to<peer_down>,
     caf::reacts_to<peer_greeted>,
     caf::reacts_to<expelled>,
+    caf::reacts_to<list_agrees>,
     caf::reacts_to<number_renewed>,
     caf::reacts_to<removal>,
     caf::reacts_to<kind_change>,
@@ -126,6 +129,7 @@ using node_actor = caf::typed_actor<
     caf::reacts_to<features_wanted>,
     caf::reacts_to<quota_wanted>,
     caf::reacts_to<balance_wanted>,
+    caf::reacts_to<init_wanted>,
     caf::reacts_to<member_room>,
     caf::reacts_to<hashed_slice>,
     caf::reacts_to<peer_hashes>,
@@ -161,7 +165,8 @@ struct replica_refs {
   X(state_installed) X(states_compared) X(status_wanted) X(tick_due) X(turn_away) X(turn_ends) \
   X(view_request) X(write_done) X(batch_done) X(member_room) X(query_done) X(quota_wanted) \
   X(runs_due) X(space_due) X(space_measured) X(write_due) X(write_postponed) X(waits_due) \
-  X(balance_wanted) X(hashes_wanted) \
+  X(balance_wanted) X(hashes_wanted) X(init_wanted) X(first_snapshot_wanted) \
+  X(first_snapshot_written) X(list_agrees) \
   X(absent_members) X(kind_change) X(kind_changed) X(lease_due) X(peer_said) X(retirement) \
   X(closing_order) X(damage_found) X(mend_due) X(mend_impossible) X(scrub_due) X(scrub_step) \
   X(seal_due) X(segment_left) X(download_due) X(portion_taken)

@@ -100,6 +100,10 @@ struct quota_wanted {
 struct balance_wanted {
   balance_goal goal;
 };
+/// The order of `atomix init` to found a cluster with the listed members.
+struct init_wanted {
+  index_t begins_behind;  ///< see `configuration::founded_at`
+};
 /// How much more data a member can take. The node passes its own on to the others.
 struct member_room {
   node_id member;
@@ -115,6 +119,8 @@ struct peer_greeted {
   peer_hello said;
   bool knows_us = true;  ///< the peer dialled this member, not a predecessor at its address
 };
+/// A majority of the operator's list belongs to no other cluster: see `waits_for_list`.
+struct list_agrees {};
 /// This member must stop: it was removed from the cluster, or occupies another member's place.
 struct expelled {
   std::string why = "this member was removed from the cluster";
@@ -166,6 +172,8 @@ struct roster {
   balance_status balance = {};
   /// With `settled`: the term of that entry, or of a later one that is committed.
   term_t settled_term = {};
+  std::string restored_from = {};  ///< as in `raft::configuration`
+  bool asks_list = false;          ///< see `waits_for_list`
   friend bool operator==(const roster&, const roster&) = default;
 };
 /// Tells the peers actor to refuse a newcomer.

@@ -107,6 +107,14 @@ struct states_compared {
 struct snapshot_wanted {
   node_id from;
 };
+/// Asks for the empty snapshot with which the log of a new cluster begins.
+struct first_snapshot_wanted {
+  raft::configuration members;
+};
+/// That snapshot is durable and in place, unless there is an error.
+struct first_snapshot_written {
+  absl::StatusOr<std::shared_ptr<raft::snapshot_reader>> state;
+};
 /// A client, or another member, that wants a snapshot.
 struct snapshot_asker {
   node_id member;             ///< the id of a member; for a client, an id that it has chosen itself
@@ -117,7 +125,7 @@ struct part_wanted {
   index_t snapshot;  ///< none: the newest
   std::uint64_t offset = 0;
   index_t at_least;
-  std::size_t bytes_max = 0;  ///< 0: the request is from an older version
+  std::size_t bytes_max = 0;  ///< of a part; a request with 0 is refused
   bool without_data = false;
   index_t damaged;        ///< this snapshot arrived damaged
   std::string remote;     ///< of a client, for the log

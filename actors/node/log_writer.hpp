@@ -7,17 +7,18 @@
 
 #include "raft/storage/log.hpp"
 
-namespace atomix::actors {
+#include <functional>
 
-/// Whether the log writer seals batches, and reports damage to the snapshot keeper.
-enum class mends : std::uint8_t { no, yes };
+namespace atomix::actors {
 
 struct log_writer_parts {
   disk_worker* disk = nullptr;
   std::shared_ptr<raft::log> log;
   std::uint64_t prepare_distance = 0;
   log_sink say;
-  mends mode = mends::no;
+  std::function<bool()> is_directory_gone = [] {
+    return false;
+  };
 };
 
 struct log_writer_state {
@@ -26,6 +27,8 @@ struct log_writer_state {
   replica_refs actors;
   disk_worker* disk = nullptr;
   log_sink say;
+  std::function<bool()> is_directory_gone;
+  bool awaits_directory = false;  // it was gone, and no write has succeeded since
   std::shared_ptr<raft::log> log;
   std::vector<raft::save_batch> waiting;  // batches that arrived during a write
   bool writing = false;
@@ -38,16 +41,16 @@ struct log_writer_state {
   bool preparing = false;
   std::uint64_t prepare_distance = 0;
   std::uint64_t bytes_since_prepare = 0;
-  mends mode = mends::no;
   caf::actor_clock::time_point write_began;
   caf::actor_clock::time_point seal_at;  // unless another write begins before
   bool is_seal_timer_set = false;
+  std::shared_ptr<bool> life = std::make_shared<bool>();  // disk work may end after the actor
 };
 
 /// Answers to the node: `log_saved` in the order of the save orders, `log_loaded`, or, once,
-/// `log_failed`, after which nothing more is saved. Waits while the disk is full. Preallocates the
-/// log once every `prepare_distance` bytes, because the request is not free. Seals the log when no
-/// write has followed for a while.
+/// `log_failed`, after which nothing more is saved. Waits while the disk is full, or the directory
+/// is gone. Preallocates the log once every `prepare_distance` bytes, because the request is not
+/// free. Seals the log when no write has followed for a while.
 log_writer_actor::behavior_type log_writer(
     log_writer_actor::stateful_pointer<log_writer_state> self, const log_writer_parts& parts);
 

@@ -91,6 +91,11 @@ void use_snapshot(node_self self, snapshot_ready& ready) {
     flush(self);
     if (begins_anew || planted(bug::old_snapshot_installed))
       self->send(s.actors.applier, state_installed{std::move(ready.state)});
+    // The snapshot is durable, so others may learn of the cluster.
+    if (s.standing.finish_founding()) {
+      s.saves.note_log();
+      s.standing.look_again();
+    }
   }
   if (ready.log_begins.index.is_none()) return;
   // From here on the core asks for nothing that may be gone.
@@ -181,11 +186,15 @@ std::uint64_t ticks_per_wake(node_self self) {
   return std::min<std::uint64_t>(s.core->quiet_ticks(), s.parts.options.heartbeat_ticks - 1) + 1;
 }
 
+// The only voter elects itself at its first tick.
+void give_ticks(node_self self, std::uint64_t count) {
+  const auto& s = self->state;
+  step(self, raft::tick{now_ms(self), waits_for_list(*s.members, *s.core) ? 0 : count});
+}
+
 void count_ticks(node_self self, alarm::time_point until) {
   auto& s = self->state;
-  if (!s.ticks.is_due(until)) return;
-  const std::uint64_t count = s.ticks.take(until, ticks_per_wake(self));
-  step(self, raft::tick{now_ms(self), count});
+  if (s.ticks.is_due(until)) give_ticks(self, s.ticks.take(until, ticks_per_wake(self)));
 }
 
 void set_alarm(node_self self) {
@@ -266,7 +275,7 @@ void share_room(node_self self, const member_room& own) {
   wire::Room message;
   message.set_bytes(own.on_disk.bytes);
   message.set_may_grow(own.on_disk.may_grow);
-  for (const node_id peer : s.members->peers.peers_with(*s.core, feature_reports_room))
+  for (const node_id peer : s.members->peers.members_in(*s.core))
     send_to_peer(self, peer, net::frame_type::room, message);
 }
 
@@ -279,7 +288,7 @@ void on_peer_frame(node_self self, const peer_said& in) {
 void begin(node_self self, replica_refs& actors) {
   auto& s = self->state;
   s.actors = std::move(actors);
-  step(self, raft::tick{now_ms(self)});
+  give_ticks(self, 1);
 }
 
 }  // namespace
@@ -348,6 +357,7 @@ node_actor::behavior_type node(
       [=](const kind_change& order) { after_ticks(self, [&] { change_kind(self, order); }); },
       [=](const retirement& order) { after_ticks(self, [&] { retire(self, order); }); },
       [=](const expelled& e) { fail(self, permanent(absl::FailedPreconditionError(e.why))); },
+      [=](const list_agrees&) { after_ticks(self, [&] { on_list_agrees(self); }); },
       [=](const number_renewed& now) { after_ticks(self, [&] { finish_renewal(self, now); }); },
       [=](const hand_over& order) { after_ticks(self, [&] { on_transfer(self, order); }); },
       [=](snapshot_ready& ready) { after_ticks(self, [&] { use_snapshot(self, ready); }); },
@@ -358,6 +368,7 @@ node_actor::behavior_type node(
         after_ticks(self, [&] { self->state.members->wanted.want_quota(q.bytes); });
       },
       [=](const balance_wanted& in) { after_ticks(self, [&] { want_balance(self, in); }); },
+      [=](const init_wanted& order) { after_ticks(self, [&] { want_init(self, order); }); },
       [=](const member_room& own) { share_room(self, own); },
       [=](const view_request&) {
         after_ticks(self, [] {});

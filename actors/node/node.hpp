@@ -67,7 +67,6 @@ struct node_parts {
   /// Also for the log: a member sent an impossible message, which was ignored.
   std::function<void(node_id from, const absl::Status& why)> on_contradiction;
   std::shared_ptr<raft::mapped_entries> mapped;  ///< shared with the applier; null: there are none
-  bool mends = false;                            ///< see `mending_setup::is_on`
   bool is_rejoining = false;  ///< it has set damaged files aside, and is no full member yet
   std::string cluster_name;
   note_values cluster_noted;  ///< the last values of `note::cluster`

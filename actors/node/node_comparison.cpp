@@ -23,21 +23,9 @@ std::vector<node_id> comparing_peers(const node_state& s) {
   return s.members->peers.peers_with(*s.core, feature_compares);
 }
 
-// An older version closes the connection at a frame that it does not know.
-std::vector<node_id> quietly_comparing_peers(const node_state& s) {
-  std::vector<node_id> found = comparing_peers(s);
-  const std::vector<node_id> able = s.members->peers.peers_with(*s.core, feature_compares_quietly);
-  std::erase_if(found, [&able](node_id peer) { return std::ranges::count(able, peer) == 0; });
-  return found;
-}
-
-std::vector<node_id> peers_in_round(const node_state& s, const state_hashes& hashes) {
-  return hashes.quiet ? quietly_comparing_peers(s) : comparing_peers(s);
-}
-
 void request_quiet_round(node_self self) {
   auto& s = self->state;
-  if (!s.comparing.has_rested(self->clock().now()) || quietly_comparing_peers(s).empty()) return;
+  if (!s.comparing.has_rested(self->clock().now())) return;
   if (auto round = s.comparison.take_quiet_round(s.parts.compared_bytes))
     self->send(s.actors.applier, hashes_wanted{*std::move(round), {}});
 }
@@ -135,14 +123,14 @@ void on_own_slice(node_self self, hashed_slice own) {
   other_voters.erase(s.parts.options.self);
   const state_hashes told = s.comparison.announce(own, other_voters);
   const std::string frame = frame_of_hashes(told);
-  for (const node_id peer : peers_in_round(s, told))
+  for (const node_id peer : comparing_peers(s))
     self->send(s.actors.peers, peer_frames{peer, frame});
   judge_round(self, told, s.comparison.add_own(std::move(own)));
 }
 
 void on_peer_hashes(node_self self, peer_hashes in) {
   auto& s = self->state;
-  const std::vector<node_id> peers = peers_in_round(s, in.said);
+  const std::vector<node_id> peers = comparing_peers(s);
   if (std::ranges::find(peers, in.from) == peers.end()) return;
   if (in.said.quiet && in.from == s.told.who_leads().leader)
     self->send(s.actors.applier, hashes_wanted{*in.said.quiet, in.said.index});

@@ -95,7 +95,7 @@ void await_admission(node_self self, const peer_messages& in) {
 void note_cluster(node_self self) {
   auto& s = self->state;
   const raft::configuration& c = s.core->members();
-  if (!s.parts.mends || c.cluster.empty() || !s.core->is_member() || !s.core->is_settled()) return;
+  if (c.cluster.empty() || !s.core->is_member() || !s.core->is_settled()) return;
   if (s.parts.is_rejoining && !c.successors.contains(s.parts.options.self)) {
     s.parts.is_rejoining = false;
     s.parts.view->damage->mended_all(

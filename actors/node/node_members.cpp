@@ -7,6 +7,7 @@
 #include "actors/node/node_damage.hpp"
 #include "actors/node/node_kinds.hpp"
 #include "actors/rules/format_1.hpp"
+#include "actors/rules/member_lists.hpp"
 #include "actors/rules/members/admission.hpp"
 #include "actors/rules/members/goal.hpp"
 #include "actors/rules/members/reports.hpp"
@@ -21,6 +22,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <variant>
 
 namespace atomix::actors {
 namespace {
@@ -74,18 +76,11 @@ void announce_balance(node_self self, const balance_status& now) {
                                  now.backup_count));
 }
 
-std::set<std::string> takers_of_relays(const connected_members& peers) {
-  std::set<std::string> names;
-  for (const auto& [peer, hello] : peers.hellos())
-    if (hello.features.contains(feature_relays)) names.insert(hello.name);
-  return names;
-}
-
 void tell(node_self self) {
   auto& s = self->state;
   // A cluster that a power cut could undo must not be known to others: it would be formed twice.
   const bool is_founded = !s.core->configured_by().index.is_none();
-  if (is_founded && !s.saves.has_log()) return;
+  if ((is_founded && !s.saves.has_log()) || s.standing.is_founding()) return;
   if (auto values = s.members->reserve.update_note(*s.core))
     s.parts.notes.write_later(*s.parts.disk, note::reserve, *std::move(values), [](const auto&) {});
   note_cluster(self);
@@ -101,8 +96,10 @@ void tell(node_self self) {
   now.features = is_settled ? s.core->members().features : s.told.last_roster().features;
   now.quota_bytes = is_settled ? quota_of(s.core->members()) : s.told.last_roster().quota_bytes;
   s.parts.view->missing = now.trouble = what_is_missing(*s.members, *s.core);
+  now.restored_from = s.core->members().restored_from;
+  now.asks_list = waits_for_list(*s.members, *s.core);
+  if (now.asks_list && !s.told.last_roster().asks_list) s.parts.log(severity::info, now.trouble);
   s.parts.view->heard = s.members->peers.names();
-  s.parts.view->take_relays = takers_of_relays(s.members->peers);
   now.kind = s.members->reserve.newest(*s.core).kind_of(s.parts.options.self);
   if (now.kind == member_kind::reserve) now.cluster = s.members->reserve.newest(*s.core).cluster;
   now.pending = find_pending_features(*s.members, *s.core);
@@ -160,10 +157,30 @@ void announce_admissions(node_self self, const raft::configuration& before) {
   }
 }
 
+void announce_cluster(node_self self, const raft::configuration& first) {
+  self->state.parts.log(
+      severity::info,
+      absl::Substitute(
+          "created the new, empty cluster $0 with the members $1.",
+          first.cluster,
+          names_of(first)));
+}
+
+void found_cluster(node_self self, const raft::found& in) {
+  auto& s = self->state;
+  const auto first = raft::decode_configuration(in.configuration.view());
+  if (!first.ok() || !s.core->view().last.index.is_none() || s.standing.is_founding()) return;
+  announce_cluster(self, *first);
+  if (first->founded_at.is_none()) return step(self, in);
+  s.standing.begin_founding();
+  self->send(s.actors.snapshots, first_snapshot_wanted{*first});
+}
+
 /// A learner that has no entry yet cannot learn from the log that it is removed. It would ask to
 /// join again.
 void change_members(node_self self, const raft::input& change) {
   auto& s = self->state;
+  if (const auto* first = std::get_if<raft::found>(&change)) return found_cluster(self, *first);
   const raft::configuration before = s.core->members();
   step(self, change);
   announce_admissions(self, before);
@@ -278,6 +295,22 @@ void on_peer_hello(node_self self, peer_greeted greeted) {
         [](const auto&) {});
   }
   s.standing.look_again();
+}
+
+void want_init(node_self self, const init_wanted& order) {
+  auto& s = self->state;
+  const membership_setup& own = s.members->peers.own();
+  const bool is_empty =
+      s.core->view().last.index.is_none() && own.own_cluster.empty() && !s.parts.on_admitted;
+  if (!is_empty || own.has_init_order) return;
+  s.parts.log(severity::info, "atomix init asks to create a new cluster.");
+  s.members->peers.order_init(order.begins_behind);
+  s.standing.look_again();
+}
+
+void on_list_agrees(node_self self) {
+  self->state.members->has_list_agreed = true;
+  self->state.standing.look_again();
 }
 
 void want_features(node_self self, const features_wanted& order) {

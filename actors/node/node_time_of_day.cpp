@@ -18,18 +18,14 @@
 namespace atomix::actors {
 namespace {
 
-// A voter of an older version counts with this member's clock.
 std::optional<std::uint64_t> time_of_majority(node_self self) {
   const auto& s = self->state;
   const std::uint64_t own_ms = s.parts.time_of_day_ms();
-  if (!s.members->peers.own().features.contains(feature_tells_time)) return own_ms;
-  std::set<node_id> alike{s.parts.options.self};
-  for (const auto& [peer, hello] : s.members->peers.hellos())
-    if (!hello.features.contains(feature_tells_time)) alike.insert(peer);
+  const node_id own = s.parts.options.self;
   const raft::configuration& c = s.core->members();
-  const auto reached = s.clocks.reached_by_majority({c.voters, alike}, own_ms, now_ms(self));
+  const auto reached = s.clocks.reached_by_majority({c.voters, own}, own_ms, now_ms(self));
   if (c.outgoing.empty()) return reached;
-  return std::min(reached, s.clocks.reached_by_majority({c.outgoing, alike}, own_ms, now_ms(self)));
+  return std::min(reached, s.clocks.reached_by_majority({c.outgoing, own}, own_ms, now_ms(self)));
 }
 
 void warn_of_own_clock(node_self self) {
@@ -69,7 +65,7 @@ void write_time_of_day(node_self self) {
 void tell_time_of_day(node_self self) {
   auto& s = self->state;
   if (!s.parts.time_of_day_ms || !s.clocks.may_tell(now_ms(self))) return;
-  for (const node_id peer : s.members->peers.peers_with(*s.core, feature_tells_time)) {
+  for (const node_id peer : s.members->peers.members_in(*s.core)) {
     const auto due = s.clocks.take_due(peer, s.parts.time_of_day_ms(), now_ms(self));
     if (!due) continue;
     wire::Clock message;

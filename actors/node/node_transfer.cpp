@@ -30,12 +30,6 @@ absl::Status start_hand_over(node_self self, node_id to) {
     return absl::FailedPreconditionError("leadership is being handed over already");
   if (s.core->members().spares.contains(to))
     return absl::FailedPreconditionError(name(to) + " cannot lead: it is not an active member");
-  // An older member would refuse its vote, and could keep the successor from being elected.
-  if (const std::string old = s.members->peers.who_lacks(feature_takes_over); !old.empty()) {
-    return absl::FailedPreconditionError(
-        absl::StrCat(
-            old, " runs an older program that cannot hand over leadership: upgrade it first"));
-  }
   step(self, raft::transfer{planted(bug::transfer_ignores_name) ? node_id{} : to});
   if (!s.core->view().successor.is_none()) return absl::OkStatus();
   return absl::UnavailableError(

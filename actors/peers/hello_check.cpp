@@ -2,6 +2,7 @@
 #include "actors/peers/hello_check.hpp"
 
 #include "actors/base/escaped_text.hpp"
+#include "actors/base/oldest_peer.hpp"
 #include "actors/rules/format_1.hpp"
 
 #include "net/wire.pb.h"
@@ -21,6 +22,11 @@ absl::Status hello_error(const std::string& me, const peer_hello& hello, const s
 // Returns the cluster whose entries the node holds, whether or not it is a member.
 const std::string& cluster_of(const peer_hello& hello) {
   return hello.is_new ? hello.is_new->log_of : hello.cluster;
+}
+
+// A log from `atomix init` does not begin with 1. A restored or recovered one has no founding.
+bool has_first_members(const peer_hello& hello) {
+  return hello.configured == index_t{1} || !hello.founding.view().empty();
 }
 
 bool is_on_roster(const roster& roster, node_id id) {
@@ -45,12 +51,9 @@ absl::Status check_hello(
             me,
             cluster_name));
   }
-  if (format_1::is_old_program(hello)) {
-    const char* const why = format_1::refusal_of_old_program(
-        roster.mine, node_id{raw.to()}, is_on_roster(roster, hello.id));
-    return why == nullptr ? absl::OkStatus()
-                          : hello_error(me, hello, absl::StrCat(why, " This is "));
-  }
+  if (auto ok = check_member_version("node " + escaped(hello.name), hello.program); !ok.ok())
+    return ok;
+  if (hello.uuid.empty()) return absl::InvalidArgumentError("malformed hello: it has no UUID");
   if (!raw.to_name().empty() && raw.to_name() != me) {
     return hello_error(
         me,
@@ -90,6 +93,20 @@ absl::Status check_alias(
           alias));
 }
 
+absl::Status check_restore(
+    const roster& roster, const std::string& cluster_name, const wire::PeerHello& raw) {
+  const bool has_same_source = raw.cluster() == cluster_name && !raw.restored_from().empty()
+                               && raw.restored_from() == roster.restored_from;
+  if (!has_same_source || raw.cluster_uuid() == cluster_of(roster.mine)) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      absl::Substitute(
+          "$0 and $1 come from two restores or recoveries of one cluster, and would be separate "
+          "clusters. Choose ONE of all the restored directories, and start its member. Move the "
+          "others away, and start their members with --join and its address",
+          escaped(raw.name()),
+          roster.mine.name));
+}
+
 bool shows_second_cluster(
     const roster& roster,
     const std::string& cluster_name,
@@ -97,9 +114,8 @@ bool shows_second_cluster(
     const peer_hello& hello,
     bool just_now) {
   const peer_hello& mine = roster.mine;
-  // The log of a restored or recovered cluster does not begin with 1.
-  if (mine.configured != index_t{1} || mine.is_new) return false;
-  const bool has_grown = hello.configured > index_t{1};
+  if (!has_first_members(mine) || mine.is_new) return false;
+  const bool has_grown = !hello.configured.is_none() && !has_first_members(hello);
   if (roster.members.size() > 1 && !(just_now && has_grown)) return false;
   const bool means_predecessor =
       raw.to_name() == mine.name && raw.to() != 0 && node_id{raw.to()} != mine.id;

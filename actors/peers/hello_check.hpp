@@ -14,7 +14,9 @@ class PeerHello;
 
 namespace atomix::actors {
 
-/// Errors: failed_precondition – the message is meant for the operator of either side.
+/// Refuses members before 0.13.0, so all other code may rely on what that release sends and reads.
+/// Errors: failed_precondition – the message is meant for the operator of either side;
+///         invalid_argument – the hello is malformed.
 [[nodiscard]] absl::Status check_hello(
     const roster& roster,
     const std::string& cluster_name,
@@ -25,6 +27,11 @@ namespace atomix::actors {
 /// have been restarted yet.
 [[nodiscard]] absl::Status check_alias(
     const roster& roster, const std::string& alias, const wire::PeerHello& raw);
+
+/// Refuses a caller that has not led yet, if this cluster is another restore or recovery of the
+/// same cluster. The message is for the caller, which stops.
+[[nodiscard]] absl::Status check_restore(
+    const roster& roster, const std::string& cluster_name, const wire::PeerHello& raw);
 
 /// Whether this member lost its disk and founded a second cluster by mistake: its cluster has never
 /// changed, and the caller's cluster has a member with this name at this address. If it founded the

@@ -115,8 +115,8 @@ void accept_caller(
   // A founder that goes on waiting may have missed the hello that tells it of the new cluster.
   const bool still_waits = hello.is_new && s.callers.find(connection) != nullptr;
   if (still_waits && !s.roster.mine.is_new) s.links.send_hellos();
-  s.callers.accept(connection, {hello, knows_us, is_member, raw.confirms_hellos()});
-  if (raw.confirms_hellos()) confirm_hello(s, connection);
+  s.callers.accept(connection, {hello, knows_us, is_member});
+  confirm_hello(s, connection);
   if (!knows_us) answer_caller(s, connection, {});
   if (hello.is_new || has_older_members(s.roster, hello)) report_members(s, connection);
   if (hello.is_new) probe_predecessors(s, hello);
@@ -134,11 +134,17 @@ void on_hello(peers_self self, net::connection_id connection, const net::frame& 
   if (auto ok = check_alias(s.roster, s.setup.cluster_alias, *raw); !ok.ok())
     return refuse_caller(self, connection, ok);
   peer_hello hello = read_peer_hello(*raw);
-  if (auto ok = check_identity(s, connection, hello); !ok.ok())
+  if (auto ok = check_identity(s, connection, hello); !ok.ok()) {
+    // With TLS, a server that joins and this member accept each other only once it leads.
+    if (absl::IsUnavailable(ok) && hello.is_new && hello.is_new->joins)
+      note_agreement(self, hello.id);
     return refuse_caller(self, connection, ok);
+  }
   // This member has dialled itself. It closes the connection when it gets the answer.
   if (hello.id == s.roster.mine.id && hello.address == s.roster.mine.address)
     return confirm_hello(s, connection);
+  if (auto ok = check_restore(s.roster, s.setup.cluster, *raw); !ok.ok())
+    return refuse_caller(self, connection, ok, refusal_kind::second_restore);
   stop_if_second_cluster(self, *raw, hello);
   if (auto ok = check_hello(s.roster, s.setup.cluster, *raw, hello); !ok.ok())
     return refuse_caller(self, connection, ok);
@@ -188,6 +194,17 @@ void recheck_identities(peers_self self) {
     if (auto ok = check_identity(s, connection, s.callers.find(connection)->hello); !ok.ok())
       refuse_caller(self, connection, ok);
   }
+}
+
+void note_agreement(peers_self self, node_id server) {
+  auto& s = self->state;
+  if (!s.roster.asks_list || s.is_stopping) return;
+  s.agreeing.insert(server);
+  // A list names this member. Of the addresses to join, only an answer shows which leads to it.
+  const bool has_list = s.setup.members.size() > 1;
+  if (has_list) s.agreeing.insert(s.roster.mine.id);
+  const std::size_t asked = has_list ? s.setup.members.size() : s.setup.join.size();
+  if (s.agreeing.size() > asked / 2) self->send(s.actors.node, list_agrees{});
 }
 
 void stop_permanently(

@@ -21,6 +21,10 @@ void recheck_membership(peers_self self);
 /// Checks the callers again. Call it after the access rules have changed.
 void recheck_identities(peers_self self);
 
+/// Counts a server that belongs to no other cluster, while this member asks its list. Tells the
+/// node when they are a majority.
+void note_agreement(peers_self self, node_id server);
+
 /// Stops this member. It writes a note that stops it again after each restart.
 void stop_permanently(
     peers_self self, note which, const std::string& value, const std::string& why);

@@ -90,13 +90,6 @@ bool peer_callers::is_connected(node_id peer) const {
       accepted_, [&](const auto& each) { return each.second.caller.hello.id == peer; });
 }
 
-bool peer_callers::has_older_program(node_id peer) const {
-  return std::ranges::any_of(accepted_, [&](const auto& each) {
-    const peer_caller& caller = each.second.caller;
-    return !caller.confirms_hellos && (peer.is_none() || caller.hello.id == peer);
-  });
-}
-
 std::vector<net::connection_id> peer_callers::connections() const {
   std::vector<net::connection_id> all;
   all.reserve(accepted_.size());

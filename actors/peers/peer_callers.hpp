@@ -15,7 +15,6 @@ struct peer_caller {
   peer_hello hello;
   bool knows_us = false;   ///< it has dialled this member, not a predecessor at the same address
   bool is_member = false;  ///< a list of members named it when it sent the hello
-  bool confirms_hellos = false;  ///< false for an older version
 };
 
 /// What to do, in this order, if a new caller and an accepted one cannot both stay.
@@ -38,9 +37,6 @@ class peer_callers {
   /// Returns null if no caller was accepted on this connection.
   [[nodiscard]] const peer_caller* find(net::connection_id connection) const;
   [[nodiscard]] bool is_connected(node_id peer) const;
-  /// Whether `peer` is connected with an older version that does not confirm hellos. If `peer` is
-  /// none, whether any caller is.
-  [[nodiscard]] bool has_older_program(node_id peer) const;
   [[nodiscard]] std::vector<net::connection_id> connections() const;
 
  private:

@@ -122,8 +122,12 @@ void peer_links::update() {
     list_member(m);
   for (const known_member& m : roster_.members)
     list_member(m);
-  for (const net::address& at : setup_.join)
-    if (roster_.mine.is_new && roster_.kind != member_kind::reserve) list_address(at);
+  for (const member& m : setup_.members)
+    if (roster_.asks_list) list_member({{}, m.name, {}});
+  for (const net::address& at : setup_.join) {
+    if (roster_.asks_list || (roster_.mine.is_new && roster_.kind != member_kind::reserve))
+      list_address(at);
+  }
   remove_unused();
 }
 
@@ -155,7 +159,7 @@ void peer_links::dial(link& l) {
 
 void peer_links::dial_again(node_id peer, redial_cause cause, time_point now) {
   link* const l = find_if([&](const link& each) { return each.id == peer && each.up_since; });
-  if (l == nullptr || !l->next.id.is_none() || callers_.has_older_program(peer)) return;
+  if (l == nullptr || !l->next.id.is_none()) return;
   l->next = {world_.network->dial(l->address(), *handler_), now + 2 * answer_time};
   l->cause_of_next = cause;
 }
@@ -170,9 +174,10 @@ void peer_links::send_hello(const link& l, net::connection_id connection) const 
   write(roster_.mine, hello);
   hello.set_cluster(setup_.cluster);
   hello.set_cluster_alias(setup_.cluster_alias);
+  if (roster_.asks_list) hello.set_restored_from(roster_.restored_from);
   hello.set_to(l.id.value());
   hello.set_to_name(l.name);
-  hello.set_confirms_hellos(true);
+  hello.set_confirms_hellos(true);  // 0.13.0 answers only a hello that has this flag
   hello.set_hears_nothing(connection == l.next.id && l.cause_of_next == redial_cause::silence);
   std::string bytes;
   net::append_message_frame(bytes, net::frame_type::peer_hello, hello);
@@ -272,10 +277,8 @@ link_effects peer_links::on_answer(net::connection_id connection, node_id id, ti
 }
 
 absl::Status peer_links::check_other_end(const link& l) const {
-  if (l.answered_by.is_none()) {
-    if (callers_.has_older_program(l.id)) return absl::OkStatus();
+  if (l.answered_by.is_none())
     return absl::UnavailableError("the server there does not answer as a member");
-  }
   if (l.answered_by == roster_.mine.id) {
     return absl::UnavailableError(
         "that address leads to this member itself: the DNS is out of date, or the address is "

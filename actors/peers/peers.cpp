@@ -46,6 +46,8 @@ void on_server_hello(peers_self self, net::connection_id connection, const net::
   std::vector<known_member> members;
   for (const wire::Member& m : hello->members())
     members.push_back({node_id{m.id()}, m.name(), m.address()});
+  if (self->state.roster.asks_list && self->state.links.connections().contains(connection))
+    note_agreement(self, id);
   perform(self, self->state.links.on_answer(connection, id, self->clock().now()));
   if (!hello->only_confirms()) self->state.links.on_members(connection, id, std::move(members));
 }
@@ -60,6 +62,9 @@ void on_refusal(peers_self self, net::connection_id connection, const net::frame
   };
   if (refusal->removed()) {
     self->send(s.actors.node, is(absl::StatusCode::kAlreadyExists) ? expelled{why} : expelled{});
+  } else if (refusal->is_second_restore() && s.roster.asks_list) {
+    s.is_stopping = true;
+    self->send(s.actors.node, expelled{why});
   } else if (refusal->is_copy()) {
     stop_permanently(
         self, note::copy, escaped(s.roster.mine.cluster), copy_text(s.setup.name, s.notes));

@@ -25,6 +25,7 @@ struct peers_state {
   link_silence silence;
   std::vector<inbound> before_roster;
   std::optional<peer_links::time_point> last_blank;  ///< when the log was last seen empty
+  std::set<node_id> agreeing;                        ///< see `note_agreement`
   bool is_hello_timer_set = false;
   bool is_stopping = false;
 

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/program/context.hpp"
 
-#include <stdexcept>
-
 namespace atomix {
 namespace {
 
@@ -126,35 +124,6 @@ callback_handle context::on_accept(
 callback_handle context::on_datagram(
     std::shared_ptr<datagram_socket> at, std::function<void(datagram)> act) {
   return pass_arrivals(std::move(at), &datagram_socket::receive, unless_error(std::move(act)));
-}
-
-// The following defaults serve contexts that users have written for earlier releases.
-
-std::vector<node_address> context::hosts(std::string_view /*role*/) {
-  return {};
-}
-
-observed context::call(std::string_view, const std::string&, const checker::value&) {
-  return observed{nullptr};
-}
-
-raft::file_system& context::files() {
-  throw std::logic_error("this context has no blocking file calls");
-}
-
-absl::StatusOr<std::shared_ptr<datagram_socket>> context::open_datagrams(std::string_view) {
-  return absl::UnimplementedError("this context has no datagrams");
-}
-
-std::function<void()> context::at_time(
-    std::chrono::nanoseconds duration, std::function<void()> act) {
-  return at_timeout(duration, std::move(act));
-}
-
-std::function<void()> context::spawn_revocable(task<> work) {
-  spawn(std::move(work));
-  return [] {
-  };
 }
 
 future<std::string> context::read_file(const std::string& file) {

@@ -46,9 +46,9 @@ class context {
   /// The name of this process; the same after a restart.
   [[nodiscard]] virtual const std::string& name() const = 0;
   /// This node. Its role and address are empty if `run_options::hosts` does not list it.
-  [[nodiscard]] virtual node_address self() const { return {name(), {}, {}}; }
+  [[nodiscard]] virtual node_address self() const = 0;
   /// The nodes of that role, in the same order on every node.
-  [[nodiscard]] virtual std::vector<node_address> hosts(std::string_view role);
+  [[nodiscard]] virtual std::vector<node_address> hosts(std::string_view role) = 0;
 
   /// Returns a handle, as `client::get` does. After an outage the handle continues in the next
   /// session.
@@ -166,17 +166,17 @@ class context {
   /// a short text that does not vary; `detail` says what was seen.
   virtual void require(bool holds, std::string_view claim, std::string_view detail = {}) = 0;
   /// A test fails unless `holds` is true in at least one of its runs. Does nothing in production.
-  virtual void sometimes(bool /*holds*/, std::string_view /*claim*/) {}
+  virtual void sometimes(bool holds, std::string_view claim) = 0;
   /// False in production. In some simulated runs it is true now and then, while faults last. Use it
   /// to take a path that is legal but rare.
-  [[nodiscard]] virtual bool rarely(std::string_view /*name*/) { return false; }
+  [[nodiscard]] virtual bool rarely(std::string_view name) = 0;
   /// Gives this node a tag, such as "primary", or takes it away. Faults aim at tags, and reports
   /// show them. Tags end with the process.
-  virtual void tag(std::string_view /*name*/, bool /*is_set*/ = true) {}
+  virtual void tag(std::string_view name, bool is_set = true) = 0;
   /// Records the start of a call for the model of `object`, in the model's terms, such as "write",
   /// 7. See `testing::experiment::linearizable` and `run_options::history`.
   [[nodiscard]] virtual observed call(
-      std::string_view object, const std::string& f, const checker::value& argument = {});
+      std::string_view object, const std::string& f, const checker::value& argument = {}) = 0;
 
   /// The directory for the files of this process. It is created on first use.
   [[nodiscard]] virtual const std::string& directory() const = 0;
@@ -187,7 +187,7 @@ class context {
       std::function<absl::Status(raft::file_system&)> work) = 0;
   /// File calls that block the program's thread. Paths begin with `directory`. In the simulator
   /// they take virtual time, and the power can fail at each of them.
-  [[nodiscard]] virtual raft::file_system& files();
+  [[nodiscard]] virtual raft::file_system& files() = 0;
   /// The whole file of that name in `directory`. Errors: not_found; those of the disk.
   [[nodiscard]] future<std::string> read_file(const std::string& file);
   /// Replaces the file, by way of "FILE.new". After a crash it has the old content or the new one;
@@ -204,7 +204,7 @@ class context {
   [[nodiscard]] virtual future<std::shared_ptr<channel>> connect(std::string_view address) = 0;
   /// Opens a socket for datagrams at "host:port". Errors: as `listen`.
   [[nodiscard]] virtual absl::StatusOr<std::shared_ptr<datagram_socket>> open_datagrams(
-      std::string_view address);
+      std::string_view address) = 0;
 
 #ifdef ATOMIX_OWN_CAF
  private:  // this build of Atomix has a copy of CAF that programs cannot use
@@ -228,9 +228,9 @@ class context {
       std::chrono::nanoseconds duration, std::function<void()> act) = 0;
   /// Calls `act` after `duration`. Unlike with `at_timeout`, a stop request does not end the wait.
   virtual std::function<void()> at_time(
-      std::chrono::nanoseconds duration, std::function<void()> act);
+      std::chrono::nanoseconds duration, std::function<void()> act) = 0;
   /// Starts `work`, like `spawn`. Returns a function that cancels and destroys the task.
-  virtual std::function<void()> spawn_revocable(task<> work);
+  virtual std::function<void()> spawn_revocable(task<> work) = 0;
   callback_handle repeat(std::chrono::nanoseconds period, std::function<void()> act);
   template <class Source, class T>
   callback_handle pass_arrivals(

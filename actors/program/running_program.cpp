@@ -63,7 +63,7 @@ task<> running_program::run_main() {
 }
 
 node_address running_program::self() const {
-  return setup_.self.name.empty() ? context::self() : setup_.self;
+  return setup_.self.name.empty() ? node_address{name(), {}, {}} : setup_.self;
 }
 
 std::vector<node_address> running_program::hosts(std::string_view role) {

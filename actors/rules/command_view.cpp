@@ -21,7 +21,8 @@ std::optional<command_view> command_view::in(const shared_bytes& entry) {
       entry.slice(offset, c.operation.size()),
       c.replies_seen,
       c.events_seen,
-      c.caller};
+      c.caller,
+      c.unless_held != 0};
 }
 
 command_view command_view::of(const log::Command& parsed) {
@@ -33,7 +34,8 @@ command_view command_view::of(const log::Command& parsed) {
       shared_bytes{parsed.operation()},
       parsed.replies_seen(),
       parsed.events_seen(),
-      parsed.caller()};
+      parsed.caller(),
+      parsed.unless_held()};
 }
 
 }  // namespace atomix::actors

@@ -25,6 +25,7 @@ struct command_view {
   std::uint64_t replies_seen = 0;
   std::uint64_t events_seen = 0;
   std::string_view caller = {};
+  bool unless_held = false;
 
   /// Returns nothing unless `entry` is a command in its shortest encoding. Protobuf decides what
   /// all other bytes mean, so that every release reads a log alike.

@@ -10,7 +10,22 @@
 #include <absl/strings/str_join.h>
 #include <absl/strings/substitute.h>
 
+#include <array>
+
 namespace atomix::actors {
+namespace {
+
+// Parts of the protocol that every member has. A member of 0.13.0 uses them only with peers whose
+// hello names them. The log does not record them.
+constexpr std::array protocol_features{
+    "takes over leadership",
+    "compares quiet states",
+    "reports room",
+    "grants reads",
+    "relays clients",
+    "tells its time"};
+
+}  // namespace
 
 std::string feature_of_type(const std::string& type) {
   return "type " + type;
@@ -33,20 +48,16 @@ bool is_version_feature(const std::string& feature) {
 
 std::set<std::string> features_of(const resources::machine_registry& machines) {
   std::set<std::string> features{
-      feature_takes_over,
       feature_compares,
-      feature_compares_quietly,
-      feature_reports_room,
-      feature_grants_reads,
-      feature_relays,
-      feature_tells_time,
       feature_kinds,
       feature_balance_goal,
       feature_deletion_notices,
+      feature_protected_grants,
       feature_format_2,
       feature_keep_alives,
       feature_snapshots,
       feature_successors};
+  features.insert(protocol_features.begin(), protocol_features.end());
   for (const std::string& type : machines.type_names()) {
     const resources::type_version newest = machines.make(type)->own_version();
     for (resources::type_version version = 0; version <= newest; ++version)
@@ -56,13 +67,9 @@ std::set<std::string> features_of(const resources::machine_registry& machines) {
 }
 
 std::set<std::string> logged_features(std::set<std::string> features) {
-  features.erase(feature_takes_over);
   features.erase(feature_compares);
-  features.erase(feature_compares_quietly);
-  features.erase(feature_reports_room);
-  features.erase(feature_grants_reads);
-  features.erase(feature_relays);
-  features.erase(feature_tells_time);
+  for (const char* feature : protocol_features)
+    features.erase(feature);
   return features;
 }
 

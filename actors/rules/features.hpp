@@ -20,20 +20,16 @@ class machine_registry;
 
 namespace atomix::actors {
 
-// Features of the protocol between members. The log does not record these.
-inline constexpr const char* feature_takes_over = "takes over leadership";
+/// The member takes part in comparisons of states. An option withholds this feature, and the log
+/// does not record it.
 inline constexpr const char* feature_compares = "compares states";
-inline constexpr const char* feature_compares_quietly = "compares quiet states";
-inline constexpr const char* feature_reports_room = "reports room";
-inline constexpr const char* feature_grants_reads = "grants reads";
-inline constexpr const char* feature_relays = "relays clients";
-inline constexpr const char* feature_tells_time = "tells its time";
 
 inline constexpr const char* feature_format_2 = "format 2";
 inline constexpr const char* feature_keep_alives = "keep-alives of several sessions";
 inline constexpr const char* feature_snapshots = "snapshots";
 inline constexpr const char* feature_successors = "learners replace voters";
 inline constexpr const char* feature_deletion_notices = "notices of deletions";
+inline constexpr const char* feature_protected_grants = "protects grants";
 inline constexpr const char* feature_kinds = "kinds of members";
 inline constexpr const char* feature_balance_goal = "goal of balancing";
 

@@ -6,19 +6,11 @@
 
 namespace atomix::actors::format_1 {
 
-const char* refusal_of_old_program(const peer_hello& mine, node_id to, bool is_listed) {
-  if (mine.is_new || !is_in_use(mine))
-    return " runs an older program, which cannot tell members apart: upgrade it.";
-  if (to != mine.id) return " expects another member: the lists of members differ.";
-  return is_listed ? nullptr : " is not in the list of members: start both with the same list.";
-}
-
 std::optional<raft::configuration> begin_format_2(
     raft::configuration c,
     const membership_setup& own,
     const std::map<node_id, peer_hello>& connected,
     absl::FunctionRef<bool(const std::string& name)> may_be_absent) {
-  if (!own.features.contains(feature_format_2)) return std::nullopt;
   for (const known_member& m : own.listed) {
     if (m.id == own.self) {
       c.members[m.id] = {own.uuid, own.name, own.address};
@@ -31,7 +23,6 @@ std::optional<raft::configuration> begin_format_2(
       continue;
     }
     const peer_hello& hello = there->second;
-    if (!hello.features.contains(feature_format_2)) return std::nullopt;
     c.members[m.id] = {hello.uuid, hello.name, hello.address};
     std::erase_if(c.features, [&](const std::string& f) { return !hello.features.contains(f); });
   }

@@ -24,19 +24,10 @@ namespace atomix::actors::format_1 {
 [[nodiscard]] constexpr bool has_created(unsigned made_in) {
   return made_in == 1;
 }
-/// Whether the sender's program knows no other format.
-[[nodiscard]] inline bool is_old_program(const peer_hello& hello) {
-  return hello.uuid.empty();
-}
-
-/// Returns why a caller with an old version, which dialled the member `to`, is refused; null if it
-/// is accepted.
-[[nodiscard]] const char* refusal_of_old_program(
-    const peer_hello& mine, node_id to, bool is_listed);
 
 /// Adds the members to `c`, the first configuration of format 2, as they describe themselves. Keeps
 /// the features that all of them have, except for versions of types. Returns nothing if a member
-/// has an old version, or is absent and needed.
+/// is absent and needed.
 [[nodiscard]] std::optional<raft::configuration> begin_format_2(
     raft::configuration c,
     const membership_setup& own,

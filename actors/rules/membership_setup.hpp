@@ -35,7 +35,9 @@ struct membership_setup {
   std::string new_cluster;                      ///< the UUID to use for a new cluster
   std::vector<known_member> listed;  ///< the operator's list; has ids in a log of format 1
   bool joins = false;
-  bool may_found = true;  ///< whether it may found a new cluster
+  bool may_found = true;        ///< whether it founds a new cluster without `atomix init`
+  bool has_init_order = false;  ///< `atomix init` has told this process to found one
+  index_t begins_behind;        ///< from that order: see `configuration::founded_at`
   std::string replaces;
   /// The addresses recorded in the log, which may belong to the cluster that this one is a copy of.
   std::set<std::string> former_addresses;

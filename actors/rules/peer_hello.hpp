@@ -28,7 +28,7 @@ struct newcomer {
   bool joins = false;    ///< it wants to join an existing cluster
   std::string replaces;  ///< the member that it replaces; empty: the one of its own name
   bool is_blank = true;  ///< its log is empty
-  /// The nodes that have dialled it; sent with `feature_successors`.
+  /// The nodes that have dialled it.
   std::set<node_id> reached_by = {};
   std::string log_of = {};                 ///< UUID of the cluster whose entries it holds
   member_kind kind = member_kind::active;  ///< the kind that it asks for
@@ -39,7 +39,7 @@ struct newcomer {
 struct peer_hello {
   node_id id;
   std::string name;
-  std::string uuid;         ///< of its data directory; empty: an older version
+  std::string uuid;         ///< of its data directory
   std::string cluster;      ///< its cluster's UUID; empty: it has no cluster, or a log of format 1
   bool is_certain = false;  ///< `cluster` is final, as far as the sender knows
   std::string address;
@@ -47,11 +47,11 @@ struct peer_hello {
   index_t configured;  ///< the entry with the newest configuration in its log
   std::optional<newcomer> is_new;
   shared_bytes founding;     ///< the first configuration, as long as it is the only one
-  std::string program = {};  ///< its version; empty: before 0.3.0
+  std::string program = {};  ///< its version
   bool is_stopping = false;
   balance_goal balance = {};
   bool is_in_memory = false;
-  term_t configured_term = {};  ///< none: a snapshot covers that entry, or the version is older
+  term_t configured_term = {};  ///< none: a snapshot covers that entry
   friend bool operator==(const peer_hello&, const peer_hello&) = default;
 };
 

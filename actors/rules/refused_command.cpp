@@ -35,8 +35,8 @@ std::string explain(lack_of_space what) {
   return what == lack_of_space::on_disks
              ? "the cluster takes no more data: the disks of a majority of its members could not "
                "hold the next snapshot. Delete data, or make room on the disks"
-             : "the cluster takes no more data: its state would exceed the quota. Delete data, or "
-               "raise the quota with: atomix quota set";
+             : "the cluster takes no more data: its state would exceed the quota. Delete data or "
+               "resources, or raise the quota with: atomix quota set";
 }
 
 bool is_refused_type(std::string_view type) {

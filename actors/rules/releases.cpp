@@ -36,7 +36,10 @@ std::string oldest_release_with(const std::set<std::string>& features) {
       {feature_of_version("tasks", 3), 12},
       {feature_of_version("tasks", 4), 12},
       {feature_of_version("atomix.store", 2), 12},
-      {feature_of_version("atomix.store", 3), 13}};
+      {feature_of_version("atomix.store", 3), 13},
+      {feature_of_version("counter", 1), 14},
+      {feature_of_version("$access", 3), 14},
+      {feature_protected_grants, 14}};
   int minor = 1;
   for (const auto& [feature, since] : minor_versions)
     if (features.contains(feature)) minor = std::max(minor, since);

@@ -44,12 +44,9 @@ struct connection_limits {
   std::size_t bytes_max = 128U << 20U;
 };
 
-struct mending_setup {
-  /// False, as in versions before 0.12.0: batches are not sealed, and damage stops the replica.
-  /// Stored scenarios of the simulator need that.
-  bool is_on = true;
-  std::chrono::milliseconds scrub_every{300'000};  ///< see `replica_options::scrub_interval`
-  std::size_t scrub_bytes = 1U << 20U;             ///< read at once
+struct scrub_setup {
+  std::chrono::milliseconds every{300'000};  ///< see `replica_options::scrub_interval`
+  std::size_t step_bytes = 1U << 20U;        ///< read at once
 };
 
 struct replica_setup {
@@ -59,7 +56,7 @@ struct replica_setup {
   std::vector<net::address> join;  ///< of members of a cluster that this one is to join
   std::string replaces;  ///< the member that it replaces there; empty: at most its former self
   std::string address;   ///< where others reach it; empty: as `members` say
-  bool no_new_cluster = false;  ///< see `replica_options`
+  bool no_new_cluster = false;  ///< with an empty directory, it waits for `atomix init`
   net::address listen;          ///< where peers and clients connect
   std::string directory;        ///< data directory
   std::string uuid;             ///< for a new data directory; empty: random
@@ -67,7 +64,8 @@ struct replica_setup {
   raft::durability durability = raft::durability::disk;
   /// The types of resources this replica knows: the same on every member.
   resources::machine_registry registry = resources::builtin_machines();
-  /// Features that this member does not tell others of, as if its program were an older one.
+  /// Features that this member does not tell others of, as if its program lacked them:
+  /// `feature_compares`, and in tests logged features.
   std::set<std::string> withheld;
   /// Must be the same on every member, and never change: with other limits the same log gives
   /// another state.
@@ -93,7 +91,7 @@ struct replica_setup {
   bool is_in_memory = false;
   bool machine_thread = false;
   std::string cluster_alias;  ///< a second name for `cluster`; empty: none
-  mending_setup mending;
+  scrub_setup scrub;
   /// Called once with the reason why the replica cannot go on: failed_precondition – it was
   /// removed, or must not run; unknown – an exception; others – its disk failed.
   std::function<void(const absl::Status& why)> on_failure;
@@ -110,7 +108,6 @@ struct replica_view {
   std::string missing;
   bool directory_is_gone = false;
   std::shared_ptr<damage_record> damage = std::make_shared<damage_record>();
-  std::set<std::string> take_relays = {};  ///< those of `heard` that take relayed clients
 };
 
 }  // namespace atomix::actors

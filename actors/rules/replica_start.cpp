@@ -215,7 +215,8 @@ std::string copy_text(const std::string& name, const member_notes& notes) {
   return absl::Substitute(
       "this data directory is a copy: $0 runs elsewhere with the original, and this server has "
       "reached its cluster. To make the copy a cluster of its own, use: atomix recover --copy. To "
-      "run it among other copies, let --cluster name only their addresses, and delete $1",
+      "run it among other copies, let --cluster name only their addresses, and delete $1. If this "
+      "is the original, and a copy has taken its place, stop that server and delete the same file",
       name,
       notes.path_of(note::copy));
 }
@@ -301,7 +302,7 @@ absl::StatusOr<membership_setup> members_to_begin_with(
 }
 
 std::string compare_lists(const replica_setup& setup, const log_of_members& known) {
-  if (!known.last || setup.members.empty()) return {};
+  if (!known.last || setup.members.empty() || !setup.join.empty()) return {};
   std::set<std::string> listed;
   for (const auto& m : setup.members)
     listed.insert(m.name);

@@ -6,6 +6,11 @@
 namespace atomix::actors {
 namespace {
 
+// A resource takes 2 to 3 KiB of memory beside its data, which no snapshot shows. A member has 3.5
+// times the quota in memory, and a fixed amount that covers the first resources.
+constexpr std::uint64_t bytes_per_resource = 1024;
+constexpr std::uint64_t uncounted_resources = 1024;
+
 std::uint64_t less_by(std::uint64_t a, std::uint64_t b) {
   return a - std::min(a, b);
 }
@@ -15,6 +20,10 @@ std::uint64_t less_by(std::uint64_t a, std::uint64_t b) {
 std::uint64_t quota_of(const raft::configuration& c) {
   const auto found = c.limits.find(quota_limit);
   return found == c.limits.end() ? 0 : found->second;
+}
+
+std::uint64_t space_facts::counted_bytes() const {
+  return snapshot_bytes + less_by(resources, uncounted_resources) * bytes_per_resource;
 }
 
 space_verdict judge_space(const space_facts& now) {
@@ -27,9 +36,9 @@ space_verdict judge_space(const space_facts& now) {
   found.is_nearly_full = disk < 4 * next_snapshot + now.margin_bytes;
   if (now.quota_bytes == 0) return found;
   // Writes that replace data must go on just below the quota. So the state may exceed it a little.
-  const bool is_above = now.snapshot_bytes > now.quota_bytes;
+  const bool is_above = now.counted_bytes() > now.quota_bytes;
   const std::uint64_t most = now.quota_bytes + now.quota_bytes / 16;
-  found.in_quota.bytes = is_above ? 0 : less_by(most, next_snapshot);
+  found.in_quota.bytes = is_above ? 0 : less_by(most, now.counted_bytes() + now.grown_bytes);
   found.needs_snapshot |= !is_above && now.grown_bytes >= 3 * found.in_quota.bytes;
   found.is_nearly_full |= found.in_quota.bytes < 4 * next_snapshot;
   return found;

@@ -40,6 +40,10 @@ struct space_facts {
   std::uint64_t quota_bytes = 0;     ///< 0: none
   std::uint64_t snapshot_bytes = 0;  ///< the size of the newest snapshot
   std::uint64_t grown_bytes = 0;     ///< how much the log has grown since that snapshot
+  std::uint64_t resources = 0;       ///< how many there are now
+
+  /// What counts against the quota, without the growth since the newest snapshot.
+  [[nodiscard]] std::uint64_t counted_bytes() const;
 };
 
 struct space_verdict {

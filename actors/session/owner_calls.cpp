@@ -13,21 +13,14 @@ future<std::vector<resource_name>> query_catalog(
     invoker& session, const std::string& name, const log::CatalogPart& part = {}) {
   const promise<std::vector<resource_name>> p{session.callbacks()};
   session.query(
-      {name, ""},
-      part.SerializeAsString(),
-      consistency::atomic,
-      [p, part](absl::StatusOr<outcome> r) {
+      {name, ""}, part.SerializeAsString(), consistency::atomic, [p](absl::StatusOr<outcome> r) {
         if (!r.ok()) return p.set(r.status());
         const auto catalog = parse<log::Catalog>(r->result);
         if (!catalog)
           return p.set(absl::InternalError("the server's list of resources is malformed"));
         std::vector<resource_name> names;
-        // Older servers ignore the range and list all resources, so filter here.
-        for (const auto& entry : catalog->resources()) {
-          if (entry.name() <= part.after() || !entry.name().starts_with(part.prefix())) continue;
-          if (part.limit() == 0 || names.size() < part.limit())
-            names.push_back({entry.name(), entry.type()});
-        }
+        for (const auto& entry : catalog->resources())
+          names.push_back({entry.name(), entry.type()});
         p.set(std::move(names));
       });
   return p.get_future();

@@ -4,6 +4,7 @@
 #include "actors/base/call_contents.hpp"
 #include "actors/base/refusal.hpp"
 #include "actors/session/complete_call.hpp"
+#include "actors/session/session_options.hpp"
 #include "actors/session/withdrawable.hpp"
 
 #include "net/flat_message.hpp"
@@ -60,7 +61,8 @@ void pending_calls::add_command(
       .operation = call.operation,
       .replies_seen = last_completed(),
       .events_seen = events_seen,
-      .caller = caller_of(call)};
+      .caller = caller_of(call),
+      .unless_held = call.unless_held ? 1U : 0U};
   command& c = commands_.emplace_back(++last_sequence_, std::move(call.done));
   net::protobuf_wire::append_flat<command_content::field>(c.entry, content);
   bytes_ += c.entry.size();
@@ -68,7 +70,7 @@ void pending_calls::add_command(
 }
 
 void pending_calls::add_query(session_call&& call, std::uint64_t now, net::request_writer* out) {
-  if (queries_.empty()) query_since_ms_ = now;
+  if (queries_.empty()) restart_query_timer(now);
   query made{last_sequence_, call.level, encode_query(call, own_after_), std::move(call.done)};
   const query& q = queries_.emplace_hint(queries_.end(), ++last_query_, std::move(made))->second;
   bytes_ += q.content.size();
@@ -107,11 +109,21 @@ void pending_calls::send(std::uint64_t id, const query& q, net::request_writer& 
 
 void pending_calls::restart_timers(std::uint64_t now) {
   last_answered_ = 0;
+  restart_query_timer(now);
   on_progress(now);
 }
 
-void pending_calls::on_progress(std::uint64_t now) {
+void pending_calls::restart_query_timer(std::uint64_t now) {
   query_since_ms_ = now;
+  oldest_query_ = {.since_ms = now};
+}
+
+void pending_calls::on_progress(std::uint64_t now) {
+  if (now >= oldest_query_.since_ms + resend_after_ms) {
+    oldest_query_.last_query = std::min(oldest_query_.last_query, last_query_);
+    oldest_query_.last_sequence = std::min(oldest_query_.last_sequence, last_sequence_);
+  }
+  if (!oldest_query_.is_overtaken) query_since_ms_ = now;
   if (last_answered_ < first_unanswered()) command_since_ms_ = now;
 }
 
@@ -145,6 +157,7 @@ void pending_calls::on_reply(const net::command_reply& reply, std::uint64_t now)
   // The server answers a query only after the commands before it, so their replies are progress.
   if (!queries_.empty() && c.sequence <= queries_.begin()->second.after_sequence)
     query_since_ms_ = now;
+  if (c.sequence > oldest_query_.last_sequence) oldest_query_.is_overtaken = true;
   c.index = index_t{reply.index};
   c.result = take_outcome(reply);
   last_answered_ = std::max(last_answered_, c.sequence);
@@ -154,7 +167,8 @@ std::optional<answered_query> pending_calls::on_reply(
     const net::query_reply& reply, std::uint64_t now) {
   const auto found = queries_.find(reply.id);
   if (found == queries_.end()) return std::nullopt;
-  if (found == queries_.begin()) query_since_ms_ = now;
+  if (reply.id > oldest_query_.last_query) oldest_query_.is_overtaken = true;
+  if (found == queries_.begin()) restart_query_timer(now);
   const index_t index{reply.index};
   if (reply.code == 0) observe(index);
   if (reply.code == 0 && found->second.level != consistency::local)

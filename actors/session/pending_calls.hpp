@@ -48,7 +48,7 @@ class pending_calls {
   void resend_all(std::uint64_t now, net::request_writer& out);
   void restart_timers(std::uint64_t now);
   /// Restarts the timers because a large message is under way, behind which the calls may wait. A
-  /// command whose reply was overtaken does not: steady traffic would keep it waiting for ever.
+  /// call whose reply was overtaken does not: steady traffic would keep it waiting for ever.
   void on_progress(std::uint64_t now);
   /// Resends the commands from `sequence` on. Returns false if that command is already completed.
   [[nodiscard]] bool resend_from(std::uint64_t sequence, net::request_writer& out);
@@ -98,6 +98,16 @@ class pending_calls {
     completion done;
   };
 
+  /// An answer may overtake that of an earlier query, but not by seconds.
+  struct oldest_query {
+    std::uint64_t since_ms = 0;  // progress does not change this
+    // The last calls that were made before it had waited for long.
+    std::uint64_t last_query = ~std::uint64_t{0};
+    std::uint64_t last_sequence = ~std::uint64_t{0};
+    bool is_overtaken = false;  // by a call after those
+  };
+
+  void restart_query_timer(std::uint64_t now);
   void send(command& c, net::request_writer& out) const;
   /// Sends the substitute if the command was withdrawn meanwhile.
   void send_late(command& c, net::request_writer& out);
@@ -115,6 +125,7 @@ class pending_calls {
   // When the oldest command or query became the oldest, or was sent again.
   std::uint64_t command_since_ms_ = 0;
   std::uint64_t query_since_ms_ = 0;
+  oldest_query oldest_query_;
   // The last command that the answers since the last resend show to be applied.
   std::uint64_t last_answered_ = 0;
 };

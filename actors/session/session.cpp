@@ -153,6 +153,7 @@ class session_proxy final : public session {
     if (is_inherited()) return complete_call(done, inherited_by_fork());
     session_call call{false, resource, std::move(operation), consistency::atomic, std::move(done)};
     call.is_withdrawable = how.is_withdrawn != nullptr;
+    call.unless_held = how.unless_held;
     add(std::move(call), how.condition);
   }
   [[nodiscard]] std::shared_ptr<callback_queue> callbacks() const override {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/session/session_lifecycle.hpp"
 
+#include "actors/base/oldest_peer.hpp"
 #include "actors/base/parse.hpp"
 #include "actors/base/refusal.hpp"
 
@@ -96,7 +97,9 @@ void session_lifecycle::on_frame(
     on_responses(connection, frame.payload.view(), now);
   } else if (frame.type == net::frame_type::server_hello) {
     const auto hello = parse<wire::ServerHello>(frame);
-    if (hello && link_.on_hello(*hello, now)) attach(now);
+    if (!hello) return;
+    if (auto ok = check_server_flags(*hello); !ok.ok()) return on_closed(connection, ok, now);
+    if (link_.on_hello(*hello, now)) attach(now);
   } else if (frame.type == net::frame_type::refusal) {
     if (const auto refusal = parse<wire::Refusal>(frame))
       on_closed(connection, status_from_wire(refusal->code(), refusal->message()), now);

@@ -27,6 +27,7 @@ struct session_call {
   completion done;
   std::shared_ptr<const std::string> caller = {};  ///< see `log::Command`; null: none
   bool is_withdrawable = false;  ///< `done` is a `withdrawable`; spares other calls a type check
+  bool unless_held = false;      ///< see `withdrawal`
 
   [[nodiscard]] std::size_t bytes() const {
     return operation.size() + resource.name.size() + resource.type.size();

@@ -28,7 +28,8 @@ void act_on_space(snapshots_self self, const space_measured& disk, const applier
       s.parts.margin_bytes,
       s.quota_bytes,
       s.parts.newest_bytes,
-      applier.bytes_applied - std::min(covered, applier.bytes_applied)};
+      applier.bytes_applied - std::min(covered, applier.bytes_applied),
+      applier.resources};
   now.has_changed = applier.changed > s.parts.newest.index;
   now.can_snapshot = s.snapshots_are_on && !s.is_unsavable;
   now.is_taking = s.taking != snapshot_keeper_state::stage::idle;

@@ -105,6 +105,7 @@ void begin_file(snapshots_self self) {
   }
   const bool durable = s.parts.durable && !planted(bug::log_cut_too_early);
   raft::file_system& files = draft.copy ? *draft.copy : *s.world.files;
+  draft.held->start.cluster_name = s.parts.cluster_name;
   draft.file = std::make_shared<snapshot_writing>(
       files, s.parts.directory, *std::exchange(draft.held, std::nullopt), durable);
 }
@@ -143,6 +144,7 @@ void take_portion(snapshots_self self, encoded_snapshot& portion) {
 bool continue_writing(snapshots_self self, const snapshot_written& done) {
   auto& s = self->state;
   s.draft.failure = done.is_complete.status();
+  if (done.is_complete.ok() && !*done.is_complete) s.sender->on_piece_written();
   if (!done.is_complete.ok() && done.what->has_last_portion()) {
     on_write_failed(self);
     return false;

@@ -25,7 +25,7 @@ namespace {
 constexpr std::uint64_t sync_distance = 1U << 20U;
 // Heartbeats and appends wait behind a part on the same connection.
 constexpr std::uint32_t fetched_part_bytes = 64U << 10U;
-// Older versions answer each repetition of the first request with data.
+// The first request is repeated if it has no answer after this time.
 constexpr std::chrono::milliseconds first_answer_time{400};
 // The pause after a failed transfer grows by this much with each failure in a row.
 constexpr std::chrono::milliseconds failure_pause{250};
@@ -164,7 +164,7 @@ void snapshot_fetcher::receive(node_id from, wire::SnapshotPart& part) {
 void snapshot_fetcher::begin(const wire::SnapshotPart& first) {
   auto& t = *download_;
   t.index = index_t{first.index()};
-  const std::uint64_t part_bytes = first.data().empty() ? first.part_bytes() : first.data().size();
+  const std::uint64_t part_bytes = first.part_bytes();
   if (first.size() == 0 || part_bytes == 0) return fail(absl::DataLossError("the file is empty"));
   t.number = ++downloads_;
   t.window.emplace(first.size(), part_bytes);

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/snapshots/snapshot_keeper.hpp"
 
+#include "actors/base/on_disk.hpp"
 #include "actors/base/parse.hpp"
 #include "actors/snapshots/keeper_mending.hpp"
 #include "actors/snapshots/keeper_space.hpp"
 #include "actors/snapshots/keeper_writing.hpp"
+#include "actors/state/first_snapshot.hpp"
 
 #include "instrumentation/planted.hpp"
 #include "instrumentation/probe.hpp"
@@ -76,16 +78,19 @@ void plan_next(snapshots_self self) {
 
 /// Removes the snapshots that no start will use: all before `newest` except `older`. A snapshot
 /// between the two is damaged, or was fetched while this member took a newer one.
-void remove_unneeded(
+absl::Status remove_unneeded(
     raft::file_system& files, const std::string& directory, index_t older, index_t newest) {
-  if (planted(bug::old_snapshots_stay)) return;
+  if (planted(bug::old_snapshots_stay)) return absl::OkStatus();
   const auto names = files.list(directory);
-  if (!names.ok()) return;
-  // A file that cannot be removed now is removed at the next start.
+  if (!names.ok()) return names.status();
+  // A file that cannot be removed now is tried again after the next snapshot, and at a start.
+  absl::Status removed;
   for (const index_t index : raft::snapshots_among(*names)) {
-    if (index < newest && index != older)
-      (void)files.remove(absl::StrCat(directory, "/", raft::snapshot_name(index)));
+    if (index >= newest || index == older) continue;
+    const auto s = files.remove(absl::StrCat(directory, "/", raft::snapshot_name(index)));
+    if (!absl::IsNotFound(s)) removed.Update(s);
   }
+  return removed;
 }
 
 /// Takes note of a snapshot that is in place and durable. `state` reads it, if this member is to
@@ -178,6 +183,35 @@ void on_fetched(snapshots_self self, snapshot_fetched& done) {
   if (!is_installed) distrust_copy(self->state);
 }
 
+void begin_first_snapshot(snapshots_self self, const raft::configuration& members) {
+  const auto& s = self->state;
+  // The leader's snapshot may have come sooner.
+  if (!s.parts.newest.index.is_none()) return;
+  on_disk(
+      *s.world.disk,
+      disk_lane::snapshots,
+      snapshots_actor{self},
+      [files = s.world.files,
+       log = s.parts.log,
+       directory = s.parts.directory,
+       members,
+       durable = s.parts.durable] {
+        // A volume with data may have been mounted at this path since the start.
+        if (const auto own = log->repair_identity(); !own.ok())
+          return first_snapshot_written{own.status()};
+        return first_snapshot_written{write_empty_snapshot(*files, directory, members, durable)};
+      });
+}
+
+void on_first_snapshot(snapshots_self self, const first_snapshot_written& done) {
+  auto& s = self->state;
+  if (!s.parts.newest.index.is_none()) return;
+  if (!done.state.ok()) return self->send(s.actors.node, log_failed{done.state.status()});
+  const std::shared_ptr<raft::snapshot_reader>& state = *done.state;
+  s.bytes_in_newest.reset();
+  adopt(self, state->start().id, state->bytes(), state);
+}
+
 void on_compared(snapshot_keeper_state& s, const states_compared& now) {
   s.states_differ = now.differ;
   distrust_copy(s);
@@ -263,12 +297,19 @@ void remove_old_files(
   auto& s = self->state;
   s.parts.older = older;
   if (older == s.parts.newest) s.trimmed_to = older.index;
+  const auto result = std::make_shared<absl::Status>();
   s.world.disk->run(
       disk_lane::snapshots,
-      [files = s.world.files, directory = s.parts.directory, older, newest = s.parts.newest] {
-        remove_unneeded(*files, directory, older.index, newest.index);
-      },
-      [] {});
+      [files = s.world.files,
+       directory = s.parts.directory,
+       older,
+       newest = s.parts.newest,
+       result] { *result = remove_unneeded(*files, directory, older.index, newest.index); },
+      [self, life = std::weak_ptr{s.life}, result] {
+        if (result->ok() || life.expired()) return;
+        self->state.world.log(
+            severity::warning, absl::StrCat("old snapshots stay on the disk: ", result->message()));
+      });
   raft::entry_id log_begins =
       s.sender->cut_point(planted(bug::log_cut_to_newest_snapshot) ? s.parts.newest : older);
   // A member that is away may have the right state. It needs entries, not this member's snapshot.
@@ -298,6 +339,8 @@ snapshots_actor::behavior_type snapshot_keeper(
       [=](const snapshot_wanted& w) {
         self->state.fetcher->fetch(w.from, index_t{}, snapshot_use::install);
       },
+      [=](const first_snapshot_wanted& w) { begin_first_snapshot(self, w.members); },
+      [=](const first_snapshot_written& done) { on_first_snapshot(self, done); },
       [=](const snapshot_said& in) { on_frame(self->state, in); },
       [=](part_wanted& what) { on_client_request(self, std::move(what)); },
       [=](const space_due& due) {

@@ -44,10 +44,11 @@ struct snapshot_keeper_parts {
   std::uint64_t newest_bytes = 0;
   raft::entry_id older;
   std::uint64_t margin_bytes = 0;  ///< see `space_facts`
-  mending_setup mending = {.is_on = false};
+  scrub_setup scrub = {};
   member_notes notes = {};
   std::shared_ptr<damage_record> damage = std::make_shared<damage_record>();
   bool has_damaged_snapshot = false;  ///< the start has passed over it
+  std::string cluster_name = {};      ///< each snapshot records it, because any may become a backup
 };
 
 /// See keeper_mending.hpp.
@@ -90,6 +91,7 @@ struct snapshot_keeper_state {
   unsigned failed_attempts = 0;  // consecutive failures
   index_t newest_own;            // the last snapshot that this process has taken itself
   bool states_differ = false;    // then copies of other members' snapshots are not trusted
+  std::shared_ptr<bool> life = std::make_shared<bool>();  // disk work may end after the actor
   std::unique_ptr<transfer_port> port;
   std::optional<snapshot_fetcher> fetcher;
   std::optional<snapshot_sender> sender;

@@ -16,8 +16,6 @@
 namespace atomix::actors {
 namespace {
 
-// For members of older versions, which ask for one part at a time and name no size.
-constexpr std::size_t member_part_bytes_max = 256U << 10U;
 constexpr std::size_t backups_max = 100;  // at once
 // The most pending reads for one receiver: several times what members and clients ask for at once.
 constexpr unsigned member_reads_max = 1024;
@@ -104,6 +102,8 @@ bool snapshot_sender::is_sending_to_member() const {
 }
 
 void snapshot_sender::answer(part_wanted what) {
+  if (what.bytes_max == 0)
+    return refuse(what.by, "the request names no size of parts: use a client of 0.13.0 or later");
   if (!what.damaged.is_none()) on_damage_report(what);
   what.damaged = {};
   const receiver to = receiver_of(what.by);
@@ -120,7 +120,7 @@ void snapshot_sender::answer(part_wanted what) {
         begun != uploads_.end() && !to.is_client && is_still_good(begun->second, what);
     if (!stays && !begin_upload(what)) return;
     // A member may have asked for many parts of a snapshot that is gone.
-    if (!what.snapshot.is_none() && what.bytes_max != 0) what.without_data = true;
+    if (!what.snapshot.is_none()) what.without_data = true;
     what.offset = 0;
   }
   read(what, uploads_.at(to));
@@ -157,8 +157,7 @@ bool snapshot_sender::begin_upload(const part_wanted& what) {
   up.copy = copy;
   up.name =
       to.is_client ? absl::StrCat("client ", what.remote) : port_.name_of(to.id, "another member");
-  up.can_report = what.bytes_max != 0;
-  if (up.can_report) up.connection = what.by.client;
+  up.connection = what.by.client;
   return true;
 }
 
@@ -182,7 +181,7 @@ void snapshot_sender::read(const part_wanted& what, upload& up) {
     // An open file stays readable when its name is gone.
     up.file = std::make_shared<transferred_file>();
     up.file->path = directory_.path_of(up.last.index);
-    watch_files();
+    if (!to.is_client) watch_files();
   }
   up.is_idle = false;
   if (!what.without_data && !std::exchange(up.has_begun, true)) {
@@ -191,9 +190,7 @@ void snapshot_sender::read(const part_wanted& what, upload& up) {
         severity::info,
         absl::StrCat("sending snapshot ", up.last.index.value(), " to ", up.name, "."));
   }
-  std::size_t bytes = part_bytes_;
-  if (!to.is_client) bytes = std::min(bytes, member_part_bytes_max);
-  if (what.bytes_max != 0) bytes = std::min(bytes, what.bytes_max);
+  std::size_t bytes = std::min(part_bytes_, what.bytes_max);
   wire::SnapshotPart part;
   part.set_index(up.last.index.value());
   part.set_offset(what.offset);
@@ -231,9 +228,6 @@ void snapshot_sender::complete(const receiver& to, std::uint64_t bytes) {
       severity::info,
       absl::StrCat(
           "sent snapshot ", up.last.index.value(), " (", bytes, " bytes) to ", up.name, "."));
-  if (up.can_report) return;
-  check_file(up.last.index, {});
-  if (to.is_client) uploads_.erase(to);
 }
 
 // The upload ends here, so a repeated report changes nothing.
@@ -293,6 +287,18 @@ void snapshot_sender::on_snapshot(index_t placed, raft::entry_id newest) {
   answer_waiting();
 }
 
+void snapshot_sender::on_piece_written() {
+  wire::SnapshotPart later;
+  later.set_is_coming(true);
+  for (part_wanted& what : std::exchange(waiting_, {})) {
+    if (what.without_data && !what.cuts_log) {
+      port_.send(what.by, part_frame(what.by, later));
+    } else {
+      waiting_.push_back(std::move(what));
+    }
+  }
+}
+
 void snapshot_sender::on_failure(const std::string& why) {
   take_again_at_ = port_.now() + pause_after_failure;
   for (const part_wanted& what : std::exchange(waiting_, {}))
@@ -339,15 +345,13 @@ void snapshot_sender::watch_files() {
   if (!std::exchange(is_watching_, true)) port_.set_idle_timer(idle_file_time);
 }
 
-// Members and older clients do not say when they give up.
+// Members do not say when they give up. A client's file is closed with its connection.
 void snapshot_sender::close_idle_files() {
   is_watching_ = false;
-  std::erase_if(
-      uploads_, [](const auto& each) { return each.first.is_client && each.second.is_idle; });
   for (auto& [to, up] : uploads_) {
-    if (!up.connection.is_none()) continue;
+    if (to.is_client) continue;
     if (std::exchange(up.is_idle, true)) up.file.reset();
-    if (up.file != nullptr || to.is_client) watch_files();
+    if (up.file != nullptr) watch_files();
   }
 }
 

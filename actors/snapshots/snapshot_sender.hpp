@@ -32,6 +32,9 @@ class snapshot_sender {
   void replace(index_t snapshot);
   /// Reports that the snapshot `placed` is in place. It may be older than the newest one.
   void on_snapshot(index_t placed, raft::entry_id newest);
+  /// Reports that one more piece of an unfinished snapshot is written. Clients that have only asked
+  /// which snapshot they would get are told that it is coming.
+  void on_piece_written();
   /// Reports that no snapshot could be taken.
   void on_failure(const std::string& why);
   /// Whether a waiting backup may be sent from memory. Only one such copy is sent at a time.
@@ -64,10 +67,9 @@ class snapshot_sender {
     std::string name;                         // of the receiver, for the log
     std::shared_ptr<transferred_file> file;   // null: closed
     std::shared_ptr<raft::file_system> copy;  // null: the file is on the disk
-    net::connection_id connection;            // set for a client that uses only this connection
+    net::connection_id connection;            // of a client; none for a member
     unsigned age = 0;                         // the number of snapshots taken since it began
     unsigned age_at_rest = 0;  // the number of snapshots taken since it was last seen running
-    bool can_report = false;   // older versions do not report damage
     bool has_begun = false;
     bool is_complete = false;
     bool is_damaged = false;

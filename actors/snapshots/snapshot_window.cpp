@@ -51,8 +51,6 @@ bool snapshot_window::add(std::uint64_t offset, std::string data, time_point now
   if (const auto asked = asked_.find(offset); asked != asked_.end()) {
     adapt(now - asked->second.sent);
     asked_.erase(asked);
-  } else if (offset == 0 && next_ == 0) {
-    next_ = part_bytes_;  // older versions answer the first request with data
   } else if (lost_.erase(offset) == 0) {
     return false;
   }

@@ -27,7 +27,7 @@ space_watch::decision space_watch::decide(situation now, time_point at) {
   }
   const bool makes_room = (next.takes_snapshot || now.is_taking) && !is_checking_;
   next.on_disk.may_grow = makes_room || next.trims;
-  next.in_quota.may_grow = makes_room && now.facts.snapshot_bytes <= now.facts.quota_bytes;
+  next.in_quota.may_grow = makes_room && now.facts.counted_bytes() <= now.facts.quota_bytes;
   const bool has_plenty = std::min(verdict.on_disk.bytes, verdict.in_quota.bytes) > 1U << 30U;
   next.next_look = milliseconds{has_plenty ? 2'000 : 100};
   return next;

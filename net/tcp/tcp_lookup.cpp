@@ -43,6 +43,8 @@ bool is_name_of_loopback(const std::string& host) {
 bool is_loopback(const std::string& host) {
   const auto found = look_up(host).addresses;
   return !found.empty() && std::all_of(found.begin(), found.end(), [](const auto& address) {
+    if (address.is_v6() && address.to_v6().is_v4_mapped())
+      return asio::ip::make_address_v4(asio::ip::v4_mapped, address.to_v6()).is_loopback();
     return address.is_loopback();
   });
 }

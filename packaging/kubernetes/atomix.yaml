@@ -1,5 +1,6 @@
-# A cluster of three members. See docs/operate/kubernetes.md: the first start needs the ConfigMap atomix-bootstrap.
-# A test keeps this file equal to what the Helm chart in packaging/helm renders by default.
+# A cluster of three members. See docs/operate/kubernetes.md: they need the Secret atomix-tls, and for the first start
+# the Job in init.yaml.
+# A test keeps this file equal to what the Helm chart in packaging/helm renders with that Secret.
 apiVersion: v1
 kind: Service
 metadata:
@@ -24,6 +25,30 @@ spec:
   selector:
     matchLabels:
       app.kubernetes.io/name: atomix
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: atomix
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: atomix
+  policyTypes: [Ingress, Egress]
+  # Probes and kubectl port-forward need no rule. For Prometheus, add one with the port 7080.
+  ingress:
+    - from:  # the members, and the jobs of the chart
+        - podSelector: {matchLabels: {app.kubernetes.io/name: atomix}}
+        - podSelector: {matchLabels: {app.kubernetes.io/instance: atomix, app.kubernetes.io/part-of: atomix}}
+      ports: [{port: 7001}]
+    - from:  # the clients: every pod of this namespace
+        - podSelector: {}
+      ports: [{port: 7001}]
+  egress:
+    - to:
+        - podSelector: {matchLabels: {app.kubernetes.io/name: atomix}}
+      ports: [{port: 7001}]
+    - ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -71,14 +96,12 @@ spec:
             - |
               # The alias is for clients. The server keeps the name that its volume records.
               [ "$ATOMIX_CLUSTER_NAME" != "$ATOMIX_CLUSTER_ALIAS" ] || unset ATOMIX_CLUSTER_NAME
-              case "$NEW_CLUSTER:,$FOUNDERS" in
-                yes:*",$ATOMIX_ID="*) exec atomix server --cluster "$FOUNDERS" ;;
+              # With empty volumes, the first pods join a cluster that exists, or wait for atomix init.
+              case ",$FOUNDERS" in
+                *",$ATOMIX_ID="*) exec atomix server --cluster "$FOUNDERS" --join "$ATOMIX_CONNECT" ;;
               esac
-              exec atomix server --join "$ATOMIX_CONNECT" --no-new-cluster
+              exec atomix server --join "$ATOMIX_CONNECT"
           env:
-            - name: NEW_CLUSTER
-              valueFrom:
-                configMapKeyRef: {name: atomix-bootstrap, key: new-cluster, optional: true}
             - name: NAMESPACE
               valueFrom:
                 fieldRef: {fieldPath: metadata.namespace}
@@ -92,6 +115,10 @@ spec:
               value: atomix.$(NAMESPACE)
             - name: ATOMIX_CLUSTER_NAME
               value: $(ATOMIX_CLUSTER_ALIAS)
+            - {name: ATOMIX_TLS, value: require}
+            - {name: ATOMIX_TLS_CERT, value: /etc/atomix/tls/tls.crt}
+            - {name: ATOMIX_TLS_KEY, value: /etc/atomix/tls/tls.key}
+            - {name: ATOMIX_TLS_CA, value: /etc/atomix/tls/ca.crt}
             - name: ATOMIX_ID
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
@@ -105,17 +132,19 @@ spec:
               value: "true"
             - name: ATOMIX_DATA  # not the root of the volume, which may hold lost+found
               value: /var/lib/atomix/data
+            - name: ATOMIX_TLS_SHARED_NAME  # the members share one certificate
+              value: atomix-member
           ports:
             - {name: atomix, containerPort: 7001}
             - {name: admin, containerPort: 7080}
           # It also passes during a long start, so there is no startup probe.
           livenessProbe:
-            httpGet: {path: /livez, port: admin}
+            httpGet: {path: /livez, port: admin, scheme: HTTPS}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
-            httpGet: {path: /readyz, port: admin}
+            httpGet: {path: /readyz, port: admin, scheme: HTTPS}
             periodSeconds: 5
             timeoutSeconds: 5  # a lagging member may take 4 s to answer
             failureThreshold: 2
@@ -129,6 +158,10 @@ spec:
               drop: [ALL]
           volumeMounts:
             - {name: data, mountPath: /var/lib/atomix}
+            - {name: tls, mountPath: /etc/atomix/tls, readOnly: true}
+      volumes:
+        - name: tls
+          secret: {secretName: atomix-tls, defaultMode: 288}  # 0440
   volumeClaimTemplates:
     - metadata:
         name: data

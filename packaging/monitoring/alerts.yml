@@ -184,8 +184,8 @@ groups:
           summary: "The disk of {{ $labels.instance }} is nearly full"
           description: Add room. The cluster refuses more data when a majority has no room for a snapshot.
       - alert: AtomixQuotaNearlyUsed
-        # A quota of 0 means none.
-        expr: max by (job) (atomix_state_bytes / (atomix_quota_bytes > 0)) > 0.8
+        # A quota of 0 means none. Beyond the first 1,024, each resource counts 1 KiB.
+        expr: max by (job) ((atomix_state_bytes + 1024 * clamp_min(atomix_resources - 1024, 0)) / (atomix_quota_bytes > 0)) > 0.8
         for: 5m
         labels: {severity: warning}
         annotations:

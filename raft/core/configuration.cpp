@@ -11,6 +11,8 @@ namespace {
 constexpr char who_counts = 1;
 constexpr char all_facts = 2;
 constexpr const char* restored_at_name = "restored at";
+constexpr const char* founded_at_name = "founded at";
+constexpr std::string_view source_prefix = "restored from ";
 constexpr const char* offer_prefix = "offer ";
 
 std::string name_of_successor(node_id learner) {
@@ -28,6 +30,9 @@ std::string prefix_of_offers(node_id member) {
 std::map<std::string, std::uint64_t> named_numbers_of(const configuration& c) {
   auto numbers = c.limits;
   if (!c.restored_at.is_none()) numbers[restored_at_name] = c.restored_at.value();
+  if (!c.founded_at.is_none()) numbers[founded_at_name] = c.founded_at.value();
+  if (!c.restored_from.empty())
+    numbers[std::string{source_prefix} + c.restored_from] = c.restored_at.value();
   for (const auto& [learner, voter] : c.successors)
     numbers[name_of_successor(learner)] = voter.value();
   for (const auto& [learner, kind] : c.spares)
@@ -49,6 +54,14 @@ void take_offers(configuration& c) {
       if (i->first.starts_with(prefix)) facts.offers.insert(i->first.substr(prefix.size()));
     }
   }
+}
+
+/// Moves the source of a restore out of the limits. A restore by an older version keeps the source
+/// of the previous one, which its index reveals.
+void take_source(configuration& c) {
+  auto i = c.limits.lower_bound(std::string{source_prefix});
+  for (; i != c.limits.end() && i->first.starts_with(source_prefix); i = c.limits.erase(i))
+    if (i->second == c.restored_at.value()) c.restored_from = i->first.substr(source_prefix.size());
 }
 
 /// Removes the named number from the limits and returns it; 0 if it is not there.
@@ -171,6 +184,8 @@ class reader {
     c.features = texts();
     c.limits = named_numbers();
     c.restored_at = index_t{take_number(c, restored_at_name)};
+    c.founded_at = index_t{take_number(c, founded_at_name)};
+    take_source(c);
     take_offers(c);
     for (const node_id learner : c.learners) {
       const node_id voter{take_number(c, name_of_successor(learner))};

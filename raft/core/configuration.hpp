@@ -12,8 +12,8 @@
 ///     count, node, value = varint                    ; 7 bits a byte, low bits first
 ///
 /// More fields are stored among the limits, so that older versions carry them along: "restored at",
-/// "successor N" and "spare N" for the learner with the decimal number N, and "offer N FEATURE" for
-/// member N.
+/// "restored from UUID" with the same value, "founded at", "successor N" and "spare N" for the
+/// learner with the decimal number N, and "offer N FEATURE" for member N.
 #pragma once
 
 #include "raft/core/entry.hpp"

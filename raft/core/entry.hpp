@@ -71,6 +71,10 @@ struct configuration {
   index_t restored_at;  ///< where the log began after a restore or recovery; none: there was none
   /// Learners that never become voters by themselves: passive or reserve. Needs `cluster`.
   std::map<node_id, member_kind> spares = {};
+  /// The index of the empty snapshot with which the cluster was created; none: it had entry 1.
+  index_t founded_at = {};
+  /// With `restored_at`: the UUID of the cluster that the data came from. Empty: not known.
+  std::string restored_from = {};
 
   [[nodiscard]] member_kind kind_of(node_id member) const {
     const auto found = spares.find(member);
@@ -100,6 +104,8 @@ struct log_start {
   /// The entry that holds the configuration at that point; none: there was none.
   index_t configured;
   configuration members;  ///< meaningful only if `configured` is set
+  /// For a restore of the snapshot; the protocol does not read it. Empty: not recorded.
+  std::string cluster_name = {};
   friend bool operator==(const log_start&, const log_start&) = default;
 };
 

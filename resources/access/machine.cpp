@@ -10,6 +10,7 @@ namespace atomix::resources::access {
 namespace {
 
 constexpr std::size_t text_bytes_max = 1024;
+constexpr auto own_level = static_cast<std::uint32_t>(access_level::own);
 
 absl::Status check_change(const rules& all, const proto::SetPassword& op) {
   constexpr std::uint32_t iterations_max = 10'000'000;
@@ -26,16 +27,9 @@ absl::Status check_change(const rules& all, const proto::SetPassword& op) {
 }
 
 absl::Status check_change(const rules& all, const proto::Set& op) {
-  constexpr auto own = static_cast<std::uint32_t>(access_level::own);
-  const proto::Rule& rule = op.rule();
+  if (absl::Status valid = check_form(op); !valid.ok()) return valid;
+  const proto::Rule& rule = rule_in(op);
   const std::string& name = rule.principal();
-  if (name.empty() || name.size() > text_bytes_max || rule.prefix().size() > text_bytes_max
-      || rule.level() > own) {
-    return absl::InvalidArgumentError(
-        absl::Substitute(
-            "A rule needs a name and a level. Name and prefix have at most $0 bytes.",
-            text_bytes_max));
-  }
   if (op.by().empty()) {
     return absl::FailedPreconditionError(
         "Access rules need TLS: run all servers with --tls require.");
@@ -43,7 +37,7 @@ absl::Status check_change(const rules& all, const proto::Set& op) {
   // Checked again in log order: the gateway does not see changes that are still in flight.
   if (!all.is_administrator(op.by()))
     return absl::PermissionDeniedError("Only administrators may change rules.");
-  const bool makes_administrator = rule.prefix().empty() && rule.level() == own;
+  const bool makes_administrator = rule.prefix().empty() && rule.level() == own_level;
   if (!all.are_on()) {
     if (rule.level() == 0 || (makes_administrator && name == op.by())) return absl::OkStatus();
     return absl::FailedPreconditionError(
@@ -68,14 +62,24 @@ bool cover(const std::vector<key_range>& given, const std::vector<key_range>& ne
 
 }  // namespace
 
-absl::StatusOr<bool> change(rules& all, const proto::Set& op) {
+absl::StatusOr<bool> change(rules& all, const proto::Set& op, type_version version) {
+  if (sets_exact_rule(op) && version < 3) return exact_rules_are_off();
   if (absl::Status valid = check_change(all, op); !valid.ok()) return valid;
-  const auto level = static_cast<access_level>(op.rule().level());
-  auto& granted = all.by_principal[op.rule().principal()];
-  const bool has_changed = std::exchange(granted[op.rule().prefix()], level) != level;
-  if (level == access_level::none) granted.erase(op.rule().prefix());
-  if (granted.empty()) all.by_principal.erase(op.rule().principal());
-  return has_changed;
+  const std::string& principal = rule_in(op).principal();
+  const std::string& text = rule_in(op).prefix();
+  const auto level = static_cast<access_level>(rule_in(op).level());
+
+  auto& granted = all.by_principal[principal];
+  const bool has_other_level = std::exchange(granted[text], level) != level;
+  if (level == access_level::none) granted.erase(text);
+  if (granted.empty()) all.by_principal.erase(principal);
+
+  auto& exact = all.exact[principal];
+  const bool has_other_kind = sets_exact_rule(op) && level != access_level::none
+                                  ? exact.insert(text).second
+                                  : exact.erase(text) > 0;
+  if (exact.empty()) all.exact.erase(principal);
+  return has_other_level || has_other_kind;
 }
 
 absl::StatusOr<bool> change(rules& all, const proto::Clear& op) {
@@ -100,9 +104,16 @@ bool permits_keys(
   if (!used || own == all.by_principal.end() || resource == system_name) return false;
   const std::string start = std::string{resource} + ':';
   used_keys granted;
-  for (const auto& [prefix, level] : own->second) {
-    if (!prefix.starts_with(start) && !start.starts_with(prefix)) continue;
-    granted.read.push_back(key_range::prefix(prefix.substr(std::min(start.size(), prefix.size()))));
+  for (const auto& [text, level] : own->second) {
+    const bool is_exact = all.is_exact(principal, text);
+    if (text.starts_with(start)) {
+      const std::string key = text.substr(start.size());
+      granted.read.push_back(is_exact ? key_range{key} : key_range::prefix(key));
+    } else if (is_exact ? text == resource : start.starts_with(text)) {
+      granted.read.push_back(key_range::all());
+    } else {
+      continue;
+    }
     if (level >= access_level::write) granted.written.push_back(granted.read.back());
   }
   if ((least == access_level::read ? granted.read : granted.written).empty()) return false;
@@ -110,7 +121,7 @@ bool permits_keys(
 }
 
 void machine::apply(commit_context& c, const proto::Set& op) {
-  answer(c, change(rules_, op));
+  answer(c, change(rules_, op, c.version()));
 }
 
 void machine::apply(commit_context& c, const proto::Clear& op) {
@@ -165,6 +176,8 @@ void machine::query(query_context& c, const proto::List& op) const {
   proto::Rules reply;
   for (const auto& [principal, granted] : rules_.by_principal) {
     for (const auto& [prefix, level] : granted) {
+      if (rules_.is_exact(principal, prefix))
+        reply.add_exact(static_cast<std::uint32_t>(reply.rules_size()));
       proto::Rule& rule = *reply.add_rules();
       rule.set_principal(principal);
       rule.set_prefix(prefix);

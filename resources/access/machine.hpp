@@ -17,7 +17,8 @@ class machine {
  public:
   static constexpr std::string_view type_name = system_name;
   using commands = op_list<proto::Set, proto::Deny, proto::Clear, proto::SetPassword>;
-  static constexpr type_version version = 2;
+  /// Version 3 has exact rules.
+  static constexpr type_version version = 3;
   using added = op_list<added_in<1, proto::Clear>, added_in<2, proto::SetPassword>>;
   using freeing_commands = commands;  // rules can be changed at all times
   using queries = op_list<proto::List>;
@@ -30,7 +31,7 @@ class machine {
   void query(query_context& c, const proto::List& op) const;
   void on_session_closed(commit_context&, session_id) {}
   void on_timer(commit_context&, timer_key) {}
-  auto state() { return fields(rules_, changed_, since<2>(passwords_)); }
+  auto state() { return fields(rules_, changed_, since<2>(passwords_), since<3>(rules_.exact)); }
 
   [[nodiscard]] const rules& current() const { return rules_; }
   [[nodiscard]] index_t changed() const { return changed_; }
@@ -52,9 +53,22 @@ class machine {
   std::map<std::string, password> passwords_;  // by principal
 };
 
-/// Applies a change to `all`. Returns false if it changed nothing.
+/// Whether `op` sets a rule for one name.
+[[nodiscard]] inline bool sets_exact_rule(const proto::Set& op) {
+  return op.has_exact_rule() && !op.has_rule();
+}
+/// The rule that `op` sets, of either kind.
+[[nodiscard]] inline const proto::Rule& rule_in(const proto::Set& op) {
+  return sets_exact_rule(op) ? op.exact_rule() : op.rule();
+}
+/// Errors: invalid_argument.
+[[nodiscard]] absl::Status check_form(const proto::Set& op);
+/// The error for an exact rule before version 3. Its code is that of programs without the version.
+[[nodiscard]] absl::Status exact_rules_are_off();
+
+/// Applies a change to `all`, while `version` is in force. Returns false if it changed nothing.
 /// Errors: as `access_control::allow`; `all` is then unchanged.
-[[nodiscard]] absl::StatusOr<bool> change(rules& all, const proto::Set& op);
+[[nodiscard]] absl::StatusOr<bool> change(rules& all, const proto::Set& op, type_version version);
 [[nodiscard]] absl::StatusOr<bool> change(rules& all, const proto::Clear& op);
 
 /// Whether `level` is enough for a command to a resource. `sample` is a machine of its type, or

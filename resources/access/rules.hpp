@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -21,9 +22,21 @@ inline constexpr std::string_view type_with_callers = "atomix.store";
 /// certificate has this name.
 inline constexpr std::string_view member_principal{"\0member", 7};
 
+/// Whether a new rule with this text is for a prefix, even if its author does not say so.
+[[nodiscard]] inline bool looks_like_prefix(std::string_view text) {
+  return text.empty() || text.ends_with('/') || text.ends_with(':');
+}
+
 struct rules {
-  /// By principal, then by prefix.
+  /// By principal, then by prefix or name.
   std::map<std::string, std::map<std::string, access_level>> by_principal;
+  /// By principal, those of its rules that are for one name. The machine saves them separately.
+  std::map<std::string, std::set<std::string>> exact = {};
+
+  [[nodiscard]] bool is_exact(const std::string& principal, const std::string& text) const {
+    const auto found = exact.find(principal);
+    return found != exact.end() && found->second.contains(text);
+  }
 
   [[nodiscard]] bool are_on() const { return !by_principal.empty(); }
   /// The highest level of all rules that match. Without any rule everybody owns everything.
@@ -33,8 +46,10 @@ struct rules {
     access_level highest = access_level::none;
     const auto found = by_principal.find(principal);
     if (found == by_principal.end()) return highest;
-    for (const auto& [prefix, granted] : found->second)
-      if (resource.starts_with(prefix)) highest = std::max(highest, granted);
+    for (const auto& [text, granted] : found->second) {
+      if (resource.starts_with(text) && (resource == text || !is_exact(principal, text)))
+        highest = std::max(highest, granted);
+    }
     return highest;
   }
   [[nodiscard]] bool is_administrator(const std::string& principal) const {
@@ -50,6 +65,7 @@ struct rules {
     rules own;
     auto& granted = own.by_principal[principal];
     if (by_principal.contains(principal)) granted = by_principal.at(principal);
+    if (exact.contains(principal)) own.exact[principal] = exact.at(principal);
     return own;
   }
   auto state() { return std::tie(by_principal); }

@@ -50,7 +50,8 @@ class barrier : public handle {
   /// Errors: cancelled – by the future; aborted – the barrier was deleted, or the session ended;
   ///         resource_exhausted – 40,000 calls wait.
   [[nodiscard]] future<void> wait() const;
-  /// Like `wait`, for at most `patience` of log time. Returns false on timeout.
+  /// Like `wait`, for at most `patience`. Returns false on timeout.
+  /// Errors: deadline_exceeded – the cluster has not answered 2 s after the timeout.
   [[nodiscard]] future<bool> try_wait(std::chrono::milliseconds patience) const;
 
   /// Waits until `parties` calls wait here, this one included; then the next meeting begins. A call
@@ -59,7 +60,9 @@ class barrier : public handle {
   /// Errors: invalid_argument – `parties` is outside [1, 40,000]; failed_precondition – the others
   ///         wait for another number; and those of `wait`.
   [[nodiscard]] future<index_t> meet(std::uint64_t parties) const;
-  /// Like `meet`, for at most `patience` of log time. Returns nothing on timeout.
+  /// Like `meet`, for at most `patience`. Returns nothing on timeout.
+  /// Errors: deadline_exceeded – the cluster has not answered 2 s after the timeout. The
+  ///         meeting may still count this call.
   [[nodiscard]] future<std::optional<index_t>> try_meet(
       std::uint64_t parties, std::chrono::milliseconds patience) const;
 

@@ -20,8 +20,9 @@ struct counter_change {
   std::int64_t new_value = 0;  ///< after the change
 };
 
-/// A number that is 0 at first and wraps around at the ends of 64 bits. All arithmetic is done by
-/// the cluster, so concurrent calls never lose an update. Thread-safe.
+/// A number that is 0 at first. All arithmetic is done by the cluster, so concurrent calls never
+/// lose an update. An addition or subtraction whose result does not fit into 64 bits fails with
+/// out_of_range, and changes nothing. Thread-safe.
 ///
 /// Certainty: after a failed write, `certainty_of` tells whether it may have taken effect.
 class counter : public handle {

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/counter/machine.hpp"
 
+#include <absl/status/status.h>
+#include <absl/strings/substitute.h>
+
 namespace atomix::resources::counter {
 
 void machine::apply(commit_context& c, const proto::Set& op) {
@@ -15,11 +18,16 @@ void machine::apply(commit_context& c, const proto::CompareAndSet& op) {
 }
 
 void machine::apply(commit_context& c, const proto::Add& op) {
-  // Signed overflow is undefined in C++, and every replica must do the same: unsigned wraps.
-  move_to(
-      c,
-      static_cast<std::int64_t>(
-          static_cast<std::uint64_t>(value_) + static_cast<std::uint64_t>(op.delta())));
+  std::int64_t sum = 0;  // wraps around on an overflow, which is the result in version 0
+  if (__builtin_add_overflow(value_, op.delta(), &sum) && c.version() >= 1) {
+    return c.fail(
+        absl::OutOfRangeError(
+            absl::Substitute(
+                "The counter is $0, and adding $1 does not fit into 64 bits. It is unchanged.",
+                value_,
+                op.delta())));
+  }
+  move_to(c, sum);
 }
 
 void machine::query(query_context& c, const proto::Get&) const {

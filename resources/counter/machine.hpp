@@ -5,6 +5,7 @@
 #include "resources/counter/counter.pb.h"
 #include "resources/machine/listeners.hpp"
 #include "resources/machine/machine.hpp"
+#include "resources/machine/versions.hpp"
 
 #include <cstdint>
 #include <string_view>
@@ -15,6 +16,8 @@ namespace atomix::resources::counter {
 class machine {
  public:
   static constexpr std::string_view type_name = "counter";
+  /// Version 1 refuses an addition whose sum does not fit.
+  static constexpr type_version version = 1;
   static constexpr bool events_only_inform = true;
   using commands =
       op_list<proto::Set, proto::CompareAndSet, proto::Add, proto::Listen, proto::Unlisten>;

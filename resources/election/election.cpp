@@ -270,15 +270,17 @@ future<void> election::enter(
       operation,
       [one = candidacy_,
        entered,
-       with = candidacy::entry{
-           operation,
-           resources::kept_off_loop(callbacks(), std::move(elected)),
-           std::move(won)}](const absl::StatusOr<outcome>& reply) {
+       with =
+           candidacy::entry{
+               operation,
+               resources::kept_off_loop(callbacks(), std::move(elected)),
+               std::move(won)}](const absl::StatusOr<outcome>& reply) {
         const auto answer = parse_reply<election_proto::Entered>(reply);
         if (answer.ok()) one->on_entered(*answer, with);
         entered.set(answer.status());  // before `elected` is called
         if (answer.ok() && answer->epoch() != 0) one->on_elected(index_t{answer->epoch()});
-      });
+      },
+      after_loss::send);
   return entered.get_future();
 }
 
@@ -298,7 +300,8 @@ future<bool> election::resign() const {
         if (!answer.ok() && !resources::is_outage(answer.status())) return resigned.set(answer);
         // The handle's own entry may still be under way, and would make the next `run` fail.
         one->after_restoring([resigned, answer] { resigned.set(answer); });
-      });
+      },
+      after_loss::send);
   return resigned.get_future();
 }
 

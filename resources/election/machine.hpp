@@ -40,6 +40,7 @@ class machine {
   void query(query_context& c, const proto::IsLeader& op) const;
   void query(query_context& c, const proto::GetCandidates& op) const;
   [[nodiscard]] std::optional<holder_view> holder() const;
+  [[nodiscard]] bool has_grants() const { return !candidates_.empty(); }
   void on_session_closed(commit_context& c, session_id session);
   void on_revoked(commit_context& c, session_id session);
   void settle(commit_context& c);

@@ -163,7 +163,8 @@ future<group_member> group::send_join(group_membership as, async_handler handler
         here->joined(op, *answer, handler);
         const std::string& data = op.data().empty() ? answer->kept_data() : op.data();
         joined.set(group_member{answer->member(), data, index_t{answer->joined()}, false});
-      });
+      },
+      after_loss::send);
   return joined.get_future();
 }
 
@@ -179,7 +180,8 @@ future<bool> group::leave() const {
         doubt->cancel();
         if (!answer.ok()) return has_left.set(answer);
         here->after_restoring([has_left, answer] { has_left.set(answer); });
-      });
+      },
+      after_loss::send);
   return has_left.get_future();
 }
 
@@ -187,23 +189,28 @@ future<bool> group::update(std::string data) const {
   group_proto::Update op;
   op.set_handle(presence_->number());
   op.set_data(data);
-  return command<group_machine>(op, [here = presence_, data = std::move(data)](const auto& reply) {
-    absl::StatusOr<bool> answer = resources::yes_or_no<group_proto::Answer>(reply);
-    if (answer.ok() && *answer) here->updated(data);
-    return answer;
-  });
+  return command<group_machine>(
+      op,
+      [here = presence_, data = std::move(data)](const auto& reply) {
+        absl::StatusOr<bool> answer = resources::yes_or_no<group_proto::Answer>(reply);
+        if (answer.ok() && *answer) here->updated(data);
+        return answer;
+      },
+      after_loss::send);
 }
 
 future<bool> group::resign() const {
   group_proto::Resign op;
   op.set_handle(presence_->number());
   return command<group_machine>(
-      op, [here = presence_, doubt = presence_->lost->doubt()](const auto& reply) {
+      op,
+      [here = presence_, doubt = presence_->lost->doubt()](const auto& reply) {
         absl::StatusOr<bool> answer = resources::yes_or_no<group_proto::Answer>(reply);
         if (answer.ok() && *answer) here->resigned(reply->index);
         doubt->cancel();
         return answer;
-      });
+      },
+      after_loss::send);
 }
 
 fenced_grant group::leadership(index_t term) const {

@@ -74,6 +74,7 @@ class machine {
   void query(query_context& c, const proto::GetMembers& op) const;
   void query(query_context& c, const proto::GetTerm& op) const;
   [[nodiscard]] std::optional<holder_view> holder() const;
+  [[nodiscard]] bool has_grants() const { return !leader_.empty(); }
   void on_session_closed(commit_context& c, session_id session);
   void on_revoked(commit_context& /*c*/, session_id session) { closed_.insert(session); }
   void settle(commit_context& c);

@@ -18,26 +18,17 @@ namespace atomix::resources {
 /// Thread-safe. Its functions run on the user's thread, and must neither wait nor throw.
 class call_control {
  public:
-  /// Says when a call is abandoned if its last future is destroyed unread.
-  enum class abandons : std::uint8_t {
-    always,
-    after_timeout,  ///< only if a `get_for` has run out
-  };
-
   /// `abandon` runs if the last future is destroyed and the result was never requested. It may be
   /// null. If it is not null, `cancel` must withdraw the call: see `withdrawn_by`.
-  explicit call_control(
-      std::function<void()> cancel,
-      std::function<void()> abandon = nullptr,
-      abandons when = abandons::always)
-      : cancel_(std::move(cancel)), abandon_(std::move(abandon)), when_(when) {}
+  explicit call_control(std::function<void()> cancel, std::function<void()> abandon = nullptr)
+      : cancel_(std::move(cancel)), abandon_(std::move(abandon)) {}
   call_control(const call_control&) = delete;
   call_control& operator=(const call_control&) = delete;
   ~call_control() {
     if (is_claimed_ || is_given_up_ || made_.is_inherited()) return;
     if (is_forwarded_) {
       if (has_timed_out_) withdraw();
-    } else if (abandon_ && (when_ == abandons::always || has_timed_out_)) {
+    } else if (abandon_) {
       abandon_();
     }
   }
@@ -93,7 +84,6 @@ class call_control {
   std::function<void()> poll_;
   std::function<void()> check_;
   std::function<void()> withdraw_;
-  const abandons when_;
   const fork_mark made_;
   std::atomic<bool> is_claimed_ = false;
   std::atomic<bool> is_given_up_ = false;

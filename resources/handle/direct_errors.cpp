@@ -15,9 +15,7 @@ constexpr absl::string_view service_mark = "error of service";
 
 bool is_refusal_of_request(const absl::Status& status) {
   const absl::Status plain{status.code(), status.message()};
-  // Clients of earlier releases also send the last one.
-  return plain == no_such_service() || plain == too_many_requests()
-         || plain == absl::NotFoundError("The consumer has stopped.");
+  return plain == no_such_service() || plain == too_many_requests();
 }
 
 }  // namespace

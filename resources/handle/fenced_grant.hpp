@@ -3,6 +3,7 @@
 #pragma once
 
 #include "resources/handle/future.hpp"
+#include "resources/handle/listening.hpp"
 
 #include "raft/base/ids.hpp"
 
@@ -48,7 +49,8 @@ class fenced_grant {
 };
 
 /// Releases a grant of any type at the end of a scope, and does not wait for the answer. It keeps
-/// the grant's session open. Move-only.
+/// the grant's session open. If the grant is lost, the client's unfenced writes fail until this is
+/// released or destroyed: see `is_fenced_off`. Move-only.
 class grant_guard {
  public:
   /// Guards `held`. It is safe to release the grant earlier.
@@ -78,6 +80,7 @@ class grant_guard {
  private:
   fenced_grant held_;
   std::shared_ptr<void> session_;
+  listening counted_;  // among the guards of the session
 };
 
 /// The argument of `under`: a `fenced_grant`, a `grant_guard` or a `lock_hold`.
@@ -94,7 +97,8 @@ struct grant_fence {
   fenced_grant grant;  ///< commands are sent only while it is held
 };
 
-/// Whether a fenced handle has refused a command, because its grant is lost or released.
+/// Whether a command was refused because of a grant: that of its fenced handle is lost or released,
+/// or its handle is unfenced, and the client has a `lock_hold` or `grant_guard` that is lost.
 [[nodiscard]] bool is_fenced_off(const absl::Status& status);
 
 }  // namespace atomix

@@ -51,7 +51,7 @@ class future {
   }
   /// Waits for the result for at most `patience`, and returns nothing after that. The call itself
   /// then goes on, and its outcome is unknown. A wait for a lock, permits or an element is
-  /// withdrawn if its future is then dropped.
+  /// withdrawn if its future is dropped unread.
   [[nodiscard]] std::optional<result> get_for(std::chrono::milliseconds patience) const {
     if (!wait(patience)) return std::nullopt;
     return get();
@@ -81,8 +81,8 @@ class future {
   }
   /// Cancels the call. A wait for a lock or an element is withdrawn and ends with cancelled, unless
   /// the lock or element came first: so check the result. Any other call continues in the cluster,
-  /// but this future fails at once with cancelled and an unknown outcome. The element that a
-  /// cancelled `poll` removes goes back to its queue.
+  /// but this future fails at once with cancelled and an unknown outcome. A `poll` counts as a
+  /// wait for an element.
   void cancel() const {
     if (control_ != nullptr) return control_->cancel();
     const std::shared_ptr<shared> s = shared_;

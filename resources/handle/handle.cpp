@@ -17,6 +17,13 @@ void tell_denial(
   resources::run_callback({"An on_denied listener", resource, log}, [&] { listener(why); });
 }
 
+// A conditional deletion makes the servers wait for earlier commands, so other types do not send
+// it.
+bool has_holders(std::string_view type) {
+  return type == "lock" || type == "election" || type == "group" || type == "atomix.semaphore"
+         || type == "atomix.shared_lock";
+}
+
 }  // namespace
 
 void handle::add_fence(const fenced_grant& grant) {
@@ -25,6 +32,21 @@ void handle::add_fence(const fenced_grant& grant) {
 }
 
 future<void> handle::destroy() const {
+  if (!has_holders(type())) return force_destroy();
+  withdrawal how;
+  how.unless_held = true;
+  how.condition = [this] {
+    return session_->guards().check();
+  };
+  const promise<void> deleted{callbacks()};
+  const auto done = [deleted](const absl::StatusOr<outcome>& reply) {
+    deleted.set(reply.status());
+  };
+  session_->withdrawable_command(resource_, {}, done, how);
+  return deleted.get_future();
+}
+
+future<void> handle::force_destroy() const {
   // An empty operation deletes the resource, whatever its machine.
   return command<void>({}, [](const absl::StatusOr<outcome>& reply) { return reply.status(); });
 }
@@ -50,13 +72,7 @@ future<void> handle::events_handled() const {
         by.query(
             {}, std::string(until_events_are_handled), consistency::sequential, std::move(done));
       },
-      [handled](const absl::StatusOr<outcome>& reply) {
-        // Older servers list their resources instead.
-        const bool is_understood = !reply.ok() || reply->result.empty();
-        handled.set(
-            is_understood ? reply.status()
-                          : absl::UnimplementedError("The servers are older than this call."));
-      });
+      [handled](const absl::StatusOr<outcome>& reply) { handled.set(reply.status()); });
   return handled.get_future();
 }
 

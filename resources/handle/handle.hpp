@@ -14,6 +14,7 @@
 
 #include <chrono>
 #include <concepts>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -38,7 +39,7 @@ using freshness = std::optional<consistency>;
 class handle;
 
 /// Returns a copy of any handle whose commands are sent only while `grant` is held. So the cluster
-/// applies none of them outside the grant, unless another client ends that by a deletion,
+/// applies none of them outside the grant, unless another client ends that by a forced deletion,
 /// `group::remove_member` or an access rule. Queries, listeners, workers, calls that wait for a
 /// grant or an element, and the bus are not fenced.
 /// Errors of its commands: failed_precondition – see `is_fenced_off`; invalid_argument – the grant
@@ -57,16 +58,16 @@ class handle {
 
   /// Deletes the resource and its listeners, which get events for the removed content, then
   /// `on_deleted`. Waiting calls end. The next use, by any client, creates a new resource.
+  /// Errors: failed_precondition – a session holds this lock or permits of this semaphore, or leads
+  ///         this election or group.
   [[nodiscard]] future<void> destroy() const;
-  /// An old name of `destroy`: it deletes the whole resource, with the listeners of all clients.
-  /// To remove only the content, use `unset` of a value, or `clear` of a collection.
-  /// With `ATOMIX_WARN_DEPRECATED` defined, the compiler warns of each use.
-#ifdef ATOMIX_WARN_DEPRECATED
-  [[deprecated("this deletes the whole resource: use destroy(), or unset() or clear()")]]
-#endif
-  [[nodiscard]] future<void> remove() const {
-    return destroy();
-  }
+  /// Does not compile: in other libraries, `remove()` takes one element. Compilers show the next
+  /// line with their error.
+  void remove() const = delete;  // call destroy() to delete the whole resource, for all clients
+
+  /// Like `destroy`, but also if the resource is held. The holder learns of that late, so another
+  /// client may get a grant of the same name while it still works.
+  [[nodiscard]] future<void> force_destroy() const;
 
   /// Ready when all other clients have handled the events caused by this client's changes so far,
   /// in any resource: their listeners have returned. A client that is out of reach is waited for
@@ -91,14 +92,21 @@ class handle {
   handle(std::shared_ptr<invoker> session, std::string name, std::string_view type)
       : session_(std::move(session)), resource_{std::move(name), std::string(type)} {}
 
+  /// What becomes of a command of an unfenced handle while the client has a lost guard.
+  enum class after_loss : std::uint8_t {
+    refuse,  ///< it is a write, which may rely on the lost grant
+    send,    ///< it only acquires, renews or releases something of the client's own
+  };
+
   // NOLINTBEGIN(performance-unnecessary-value-param): the calls depend on types that are not known
   // yet, so clang-tidy does not see that they take the operation over.
 
   /// Sends a command. `decode` converts the reply, an `absl::StatusOr<outcome>`, to `result_t<T>`.
   template <class T, class Decode>
-  [[nodiscard]] future<T> command(std::string operation, Decode decode) const {
+  [[nodiscard]] future<T> command(
+      std::string operation, Decode decode, after_loss rule = after_loss::refuse) const {
     const promise<T> p{callbacks()};
-    session_->command(resource_, std::move(operation), completing(p, std::move(decode)));
+    pass_command(std::move(operation), completing(p, std::move(decode)), rule);
     return p.get_future();
   }
   /// Sends a query, which changes nothing. `decode` is as for `command`.
@@ -111,8 +119,9 @@ class handle {
   }
   /// Encodes and sends a command of `Machine`: `command<machine>(op, decode)`.
   template <class Machine, class Message, class Decode, class List = typename Machine::commands>
-  [[nodiscard]] auto command(const Message& op, Decode decode) const {
-    return command<decoded_by<Decode>>(resources::encode_op<List>(op), std::move(decode));
+  [[nodiscard]] auto command(
+      const Message& op, Decode decode, after_loss rule = after_loss::refuse) const {
+    return command<decoded_by<Decode>>(resources::encode_op<List>(op), std::move(decode), rule);
   }
   /// Encodes and sends a query of `Machine`: `query<machine>(op, level, decode)`.
   template <class Machine, class Message, class Decode, class List = typename Machine::queries>
@@ -124,13 +133,13 @@ class handle {
   /// thread.
   /// It is a template so that the guard around `done` needs no allocation of its own.
   template <class Done = completion>
-  void send_command(std::string operation, Done done) const {
-    session_->command(
-        resource_,
+  void send_command(std::string operation, Done done, after_loss rule = after_loss::refuse) const {
+    pass_command(
         std::move(operation),
         [log = callbacks(), done = std::move(done)](absl::StatusOr<outcome>&& reply) mutable {
           resources::run_callback({"A completion", {}, log.get()}, [&] { done(std::move(reply)); });
-        });
+        },
+        rule);
   }
 
   /// The session that carries this handle's calls.
@@ -172,6 +181,11 @@ class handle {
   friend struct resources::handle_access;
 
   void add_fence(const fenced_grant& grant);
+  void pass_command(std::string&& operation, completion&& done, after_loss rule) const {
+    if (rule == after_loss::send)
+      return session_->command(resource_, std::move(operation), std::move(done));
+    session_->guarded_command(resource_, std::move(operation), std::move(done));
+  }
 
   template <class Decode>
   using decoded_by =

@@ -34,6 +34,10 @@ class holding : public std::enable_shared_from_this<holding> {
   void lose() { end(stage::lost); }
   /// Ends the holding without a loss. Returns false if it had already ended.
   bool give_up() { return end(stage::given_up); }
+  /// Records that the user no longer relies on the grant, even if it is lost already.
+  void dismiss() { is_dismissed_ = true; }
+  /// Whether `dismiss` was called, or the grant was given up.
+  [[nodiscard]] bool is_dismissed() const { return is_dismissed_ || stage_ == stage::given_up; }
   /// Registers `listener` to be called inside `lose`. Returns false, and drops it, if the grant is
   /// already lost.
   [[nodiscard]] bool on_lost(std::function<void()> listener);
@@ -48,6 +52,7 @@ class holding : public std::enable_shared_from_this<holding> {
   std::shared_ptr<grant_deadline> deadline_;
   std::atomic<stage> stage_ = stage::held;
   std::atomic<int> doubts_ = 0;
+  std::atomic<bool> is_dismissed_ = false;
   std::mutex mutex_;  // guards all below, and changes of `stage_`
   listening alarm_;
   std::vector<std::function<void()>> listeners_;
@@ -72,6 +77,8 @@ struct grant_access {
   [[nodiscard]] static const std::shared_ptr<const grant_parts>& parts(const fenced_grant& of) {
     return of.parts_;
   }
+  /// Counts a guard of this grant among the `held_guards` of its session, while the result lives.
+  [[nodiscard]] static listening guard(const fenced_grant& of);
 };
 
 }  // namespace atomix::resources

@@ -5,6 +5,7 @@
 
 #include "resources/handle/callbacks/callback_queue.hpp"
 #include "resources/handle/consistency.hpp"
+#include "resources/handle/fencing/held_guards.hpp"
 #include "resources/handle/shared_observers.hpp"
 
 #include "raft/base/ids.hpp"
@@ -70,6 +71,8 @@ struct withdrawal {
   /// An error refuses the command. Must not block, or call the session. Null: there is no
   /// condition.
   std::function<absl::Status()> condition = nullptr;
+  /// For a deletion: the cluster refuses it if the resource has a holder.
+  bool unless_held = false;
 };
 
 /// Identifies a listener of one `invoker`, for `invoker::forget`.
@@ -158,9 +161,22 @@ class invoker {
   [[nodiscard]] virtual std::shared_ptr<alarm_clock> clock() const { return nullptr; }
   /// The state that the library's handles of this session share.
   [[nodiscard]] resources::shared_observers& observers() { return observers_; }
+  /// The guards whose grants came through this object. So a fenced session has none.
+  [[nodiscard]] resources::held_guards& guards() { return *guards_; }
+  /// Like `command`, but the command is refused while one of `guards` is lost.
+  void guarded_command(const resource_name& resource, std::string&& operation, completion&& done) {
+    if (guards_->is_empty()) return command(resource, std::move(operation), std::move(done));
+    withdrawal how;
+    how.condition = [this] {
+      return guards_->check();
+    };
+    withdrawable_command(resource, std::move(operation), std::move(done), how);
+  }
 
  private:
   resources::shared_observers observers_;
+  const std::shared_ptr<resources::held_guards> guards_ =
+      std::make_shared<resources::held_guards>();
 };
 
 }  // namespace atomix

@@ -84,6 +84,15 @@ command_plan command_planner::plan(
   return {std::nullopt, *number, std::move(command), std::move(created)};
 }
 
+command_plan command_planner::refuse_deletion(call_target target, const task& command) {
+  return {reply_with(
+      command,
+      absl::FailedPreconditionError(
+          "'" + std::string(target.name)
+          + "' is held, so deleting it could make two holders: stop the holder first, or use "
+            "--force (in C++, force_destroy)"))};
+}
+
 std::variant<resource_number, query_result> command_planner::plan_query(
     const directory& names,
     call_target target,

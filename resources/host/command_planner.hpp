@@ -49,6 +49,8 @@ class command_planner {
   /// Records creation, use and deletion in `names`. An empty operation deletes the resource.
   [[nodiscard]] command_plan plan(
       directory& names, call_target target, task command, log_time now) const;
+  /// The plan for a deletion that a holder of the resource prevents.
+  [[nodiscard]] static command_plan refuse_deletion(call_target target, const task& command);
   /// Returns the resource that must run the query, or else the answer itself. A resource that does
   /// not exist answers like a new one.
   [[nodiscard]] std::variant<resource_number, query_result> plan_query(

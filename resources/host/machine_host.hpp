@@ -186,6 +186,8 @@ class machine_host {
   /// Whether the resource is temporary and holds nothing, and so must be removed: see
   /// `may_be_temporary`.
   [[nodiscard]] virtual bool is_obsolete() const { return false; }
+  /// Whether a session holds a lock, permits or a leadership of this resource.
+  [[nodiscard]] virtual bool has_grants() const { return false; }
   /// Whether the resource may be obsolete after a task with this operation.
   [[nodiscard]] virtual bool may_become_obsolete(std::string_view /*operation*/) const {
     return false;

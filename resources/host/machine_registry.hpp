@@ -27,13 +27,10 @@ class machine_registry {
   /// Adds a user's machine under its `type_name`, replacing any machine of that name.
   template <class M>
   machine_registry& add() {
-    return add_machine<M>();
-  }
-  /// `add` for a machine with a hash table in its state. The compiler warns, because the order of
-  /// iteration may differ between replicas.
-  template <has_unordered_state M>
-  ATOMIX_WARN_OF_UNORDERED_STATE machine_registry& add() {
-    return add_machine<M>();
+    // After a mistake nothing more is compiled, so the message stays short.
+    if constexpr (check_machine<M>())
+      add(std::string(M::type_name), [] { return std::make_unique<typed_machine_host<M>>(); });
+    return *this;
   }
   /// Adds a type with a custom host, for tests.
   machine_registry& add(std::string type_name, factory make_one) {
@@ -66,14 +63,6 @@ class machine_registry {
   }
 
  private:
-  template <class M>
-  machine_registry& add_machine() {
-    // After a mistake nothing more is compiled, so the message stays short.
-    if constexpr (check_machine<M>())
-      add(std::string(M::type_name), [] { return std::make_unique<typed_machine_host<M>>(); });
-    return *this;
-  }
-
   std::map<std::string, factory, std::less<>> factories_;
 };
 

@@ -105,6 +105,7 @@ class typed_machine_host : public machine_facts<M>, private batch_target {
     });
   }
   [[nodiscard]] bool is_full() const override { return is_machine_full(machine()); }
+  [[nodiscard]] bool has_grants() const override { return machine_has_grants(machine()); }
   [[nodiscard]] bool is_importing() const override { return is_machine_importing(machine()); }
   [[nodiscard]] const M& machine() const { return machine_.newest(); }
 

@@ -24,10 +24,15 @@ absl::Status ended_status() {
 }  // namespace
 
 void local_invoker::command(const resource_name& resource, std::string operation, completion done) {
-  replica_->enqueue(
-      [this, c = local_replica::call{this, resource, std::move(operation), std::move(done)}] {
-        replica_->command(c);
-      });
+  withdrawable_command(resource, std::move(operation), std::move(done), {});
+}
+
+void local_invoker::withdrawable_command(
+    const resource_name& resource, std::string operation, completion done, const withdrawal& how) {
+  if (absl::Status met = how.condition ? how.condition() : absl::OkStatus(); !met.ok())
+    return done(std::move(met));
+  local_replica::call made{this, resource, std::move(operation), std::move(done), how.unless_held};
+  replica_->enqueue([this, c = std::move(made)] { replica_->command(c); });
 }
 
 void local_invoker::query(
@@ -248,11 +253,15 @@ absl::StatusOr<outcome> local_replica::apply(const call& c) {
   if (sessions_.admit(from.id_, sequence, index_, now_).verdict != resources::admission::fresh)
     return ended_status();
   const std::string& name = c.resource.name;
-  resources::command_plan plan = planner_.plan(
-      directory_,
-      {name, c.resource.type},
-      {resources::task_kind::command, index_, from.id_, sequence, shared_bytes{c.operation}},
-      now_);
+  const resources::call_target target{name, c.resource.type};
+  const resources::task work{
+      resources::task_kind::command, index_, from.id_, sequence, shared_bytes{c.operation}};
+  const auto host = c.unless_held && c.operation.empty() ? hosts_.find(name) : hosts_.end();
+  const bool is_refused = host != hosts_.end() && host->second->type_name() == target.type
+                          && host->second->has_grants();
+  resources::command_plan plan = is_refused
+                                     ? resources::command_planner::refuse_deletion(target, work)
+                                     : planner_.plan(directory_, target, work, now_);
   plan.work.used_revision = used_revision_;
   if (plan.created != nullptr) hosts_.emplace(name, std::move(plan.created));
   if (plan.work.kind == resources::task_kind::deleted) {

@@ -36,6 +36,11 @@ class wait_table;
 class local_invoker final : public invoker {
  public:
   void command(const resource_name& resource, std::string operation, completion done) override;
+  void withdrawable_command(
+      const resource_name& resource,
+      std::string operation,
+      completion done,
+      const withdrawal& how) override;
   void query(
       const resource_name& resource,
       std::string operation,
@@ -112,6 +117,7 @@ class local_replica {
     resource_name resource;
     std::string operation;
     completion done;
+    bool unless_held = false;
   };
 
   void enqueue(std::function<void()> work);

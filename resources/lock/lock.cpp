@@ -7,6 +7,7 @@
 #include "resources/handle/reply.hpp"
 #include "resources/handle/retry_when_full.hpp"
 #include "resources/handle/waiting/pending_requests.hpp"
+#include "resources/handle/waiting/timed_wait.hpp"
 #include "resources/lock/machine.hpp"
 #include "resources/lock/session_turns.hpp"
 
@@ -231,9 +232,11 @@ future<optional_grant> lock::ask(std::optional<std::chrono::milliseconds> patien
   const auto abandon = [all = requests_, one] {
     all->abandon(*one);
   };
-  return one->result.get_future().controlled_by(
-      std::make_shared<resources::call_control>(
-          cancel, abandon, resources::call_control::abandons::after_timeout));
+  return resources::limit_wait(
+      unfenced_session(),
+      patience,
+      one->result.get_future().controlled_by(
+          std::make_shared<resources::call_control>(cancel, abandon)));
 }
 
 future<bool> lock::prune() const {
@@ -241,7 +244,8 @@ future<bool> lock::prune() const {
 }
 
 future<bool> lock::cancel() const {
-  return command<lock_machine>(lock_proto::Withdraw{}, resources::yes_or_no<lock_proto::Answer>);
+  return command<lock_machine>(
+      lock_proto::Withdraw{}, resources::yes_or_no<lock_proto::Answer>, after_loss::send);
 }
 
 future<bool> lock::release() const {
@@ -258,13 +262,15 @@ future<bool> lock::release_token(std::optional<index_t> token) const {
                            : requests_->lost->doubt();
   const auto any = token ? std::make_shared<listening>() : requests_->releases->begin();
   return command<lock_machine>(
-      requests_->release_of(token), [requests = requests_, token, doubt, any](const auto& reply) {
+      requests_->release_of(token),
+      [requests = requests_, token, doubt, any](const auto& reply) {
         auto answer = requests->on_release_answered(token.value_or(index_t{}), reply);
         if (answer.value_or(false)) requests->releases->record(reply->index);
         doubt->cancel();
         any->cancel();
         return answer;
-      });
+      },
+      after_loss::send);
 }
 
 future<bool> lock::release_with_retry(lock_grant grant) const {

@@ -50,8 +50,8 @@ class lock : public handle {
   /// A handle to the resource `name`, as from `client::get`. Does not create the resource.
   lock(const std::shared_ptr<invoker>& session, const std::string& name);
 
-  /// Asks for the lock. The future is ready when it is granted. The wait goes on if the future is
-  /// dropped, unless its `get_for` has timed out: then it is withdrawn.
+  /// Asks for the lock. The future is ready when it is granted. Dropping the future unread
+  /// withdraws the wait, and releases a grant that has come.
   /// Errors: failed_precondition – the session holds the lock or waits already; cancelled –
   ///         `cancel`, of the lock or of the future, ended the wait; aborted – the lock was deleted
   ///         meanwhile.
@@ -59,19 +59,18 @@ class lock : public handle {
   [[nodiscard]] future<lock_grant> acquire() const;
   /// Takes the lock if it is free. Absent if another session holds it.
   [[nodiscard]] future<std::optional<lock_grant>> try_acquire() const;
-  /// Waits for the lock for `patience` of log time, and returns nothing on timeout.
-  /// Errors: as `acquire`; invalid_argument – `patience` is negative.
+  /// Waits for the lock for `patience`, and returns nothing on timeout.
+  /// Errors: as `acquire`; invalid_argument – `patience` is negative; deadline_exceeded – the
+  ///         cluster has not answered 2 s after the timeout. A late grant is then released.
   [[nodiscard]] future<std::optional<lock_grant>> try_acquire(
       std::chrono::milliseconds patience) const;
   /// Blocks until the lock is granted, and holds it until the result is destroyed.
   /// Errors: as `acquire`.
   [[nodiscard]] absl::StatusOr<lock_hold> hold() const;
-  /// Like `hold()`, but gives up after `patience` of log time.
-  /// Errors: as `try_acquire`; deadline_exceeded – another session holds the lock.
+  /// Like `hold()`, but gives up after `patience` of real time, also during an outage. A late
+  /// grant is released. With 0, it takes the lock only if it is free.
+  /// Errors: as `try_acquire`; deadline_exceeded – the time has passed.
   [[nodiscard]] absl::StatusOr<lock_hold> hold(std::chrono::milliseconds patience) const;
-  /// Like `hold()`, but gives up after `patience` of real time, also during an outage.
-  /// Errors: as `acquire`; deadline_exceeded; invalid_argument – `patience` is not positive.
-  [[nodiscard]] absl::StatusOr<lock_hold> hold_within(std::chrono::milliseconds patience) const;
 
   /// Converts a result of `acquire` to the `fenced_grant` that all types share:
   /// `grant_guard guard{lock.grant_of(granted)}`. The result counts as lost if the lock is no
@@ -116,6 +115,7 @@ class lock : public handle {
  private:
   friend class lock_hold;
   struct requests;
+  void hold_within(std::chrono::milliseconds) const = delete;  // call hold(timeout) instead
   /// The handle of this session that holds `granted`, or else this one.
   [[nodiscard]] lock holder_of(lock_grant granted) const;
   /// Returns false once the grant is lost or released, even before `on_lost` reports it.
@@ -131,7 +131,8 @@ class lock : public handle {
   std::shared_ptr<requests> requests_;
 };
 
-/// Holds a lock, and releases it on destruction. Move-only. Thread-safe.
+/// Holds a lock, and releases it on destruction. If the lock is lost, the client's unfenced writes
+/// fail until this is released or destroyed: see `is_fenced_off`. Move-only. Thread-safe.
 class lock_hold {
  public:
   /// Takes over what `acquire` has granted.

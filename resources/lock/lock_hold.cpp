@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/handle/callbacks/callback_guard.hpp"
+#include "resources/handle/holding.hpp"
 #include "resources/handle/loss_notifier.hpp"
 #include "resources/handle/waiting/blocking_hold.hpp"
 #include "resources/lock/lock.hpp"
@@ -17,8 +18,10 @@ struct lock_hold::body {
   fork_mark made;
   listening source;
   listening listener;
+  listening counted;  // among the guards of the session
 
-  body(const lock& l, lock_grant g) : held(l), grant(g) {}
+  body(const lock& l, lock_grant g)
+      : held(l), grant(g), counted(resources::grant_access::guard(l.grant_of(g))) {}
 };
 
 lock_hold::lock_hold(const lock& held, lock_grant grant)
@@ -88,15 +91,8 @@ absl::StatusOr<lock_hold> lock::hold() const {
 }
 
 absl::StatusOr<lock_hold> lock::hold(std::chrono::milliseconds patience) const {
-  const absl::StatusOr<std::optional<lock_grant>> grant = try_acquire(patience).get();
-  if (!grant.ok()) return grant.status();
-  if (*grant) return lock_hold{*this, **grant};
-  return resources::not_free_within("lock '" + name() + "'", patience);
-}
-
-absl::StatusOr<lock_hold> lock::hold_within(std::chrono::milliseconds patience) const {
   const absl::StatusOr<lock_grant> grant =
-      resources::grant_within([this] { return acquire(); }, "lock '" + name() + "'", patience);
+      resources::wait_for_grant(try_acquire(patience), "lock '" + name() + "'", patience);
   if (!grant.ok()) return grant.status();
   return lock_hold{*this, *grant};
 }

@@ -37,6 +37,7 @@ class machine {
   void query(query_context& c, const proto::GetState& op) const;
   void query(query_context& c, const proto::Check& op) const;
   [[nodiscard]] std::optional<holder_view> holder() const;
+  [[nodiscard]] bool has_grants() const { return holder_.has_value(); }
   void on_session_closed(commit_context& c, session_id session);
   void on_revoked(commit_context& c, session_id session);
   void settle(commit_context& c);

@@ -35,6 +35,19 @@ concept has_holder = requires(const M& m) {
   { m.holder() } -> std::same_as<std::optional<holder_view>>;
 };
 
+/// For built-in types: `bool has_grants() const`. While it is true, only a forced deletion
+/// succeeds.
+template <class M>
+concept gives_grants = requires(const M& m) {
+  { m.has_grants() } -> std::same_as<bool>;
+};
+/// False for a type without grants.
+template <class M>
+[[nodiscard]] bool machine_has_grants([[maybe_unused]] const M& machine) {
+  if constexpr (gives_grants<M>) return machine.has_grants();
+  return false;
+}
+
 /// What a machine's `summary()` returns: one line of `atomix top`. It has no stored data, because
 /// the web page of a server may be open to more readers than the resource is.
 struct summary_view {

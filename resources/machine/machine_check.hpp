@@ -112,7 +112,7 @@ constexpr bool check_machine() {
         "A hook is private, or has other parameters than on_session_closed(commit_context&, "
         "session_id), on_revoked(commit_context&, session_id), "
         "on_timer(commit_context&, timer_key) or on_upgrade(commit_context&).");
-    return found::fault <= detail::state_fault::unordered && detail::has_handlers<M> && is_in_order
+    return found::fault == detail::state_fault::none && detail::has_handlers<M> && is_in_order
            && detail::check_earlier<M>();
   }
   return false;
@@ -138,16 +138,4 @@ constexpr bool detail::check_earlier() {
   return true;
 }
 
-/// Whether the state of M contains a hash table.
-template <class M>
-concept has_unordered_state =
-    decltype(detail::examine_state<M>())::fault == detail::state_fault::unordered;
-
 }  // namespace atomix::resources
-
-/// For the overload that takes a machine with `has_unordered_state`. Compilers hide warnings in
-/// installed headers, so it must be a function that the user calls.
-#define ATOMIX_WARN_OF_UNORDERED_STATE                                                            \
-  [[deprecated(                                                                                   \
-      "the machine's state has an unordered container. Its order differs between replicas, so a " \
-      "loop over it may make them differ. Use std::map or std::set.")]]

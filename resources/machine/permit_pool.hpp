@@ -25,6 +25,7 @@ class permit_pool {
   void settle(commit_context& c);
   void on_deleted(commit_context& c);
   void on_timer(commit_context& c, timer_key key);
+  [[nodiscard]] bool has_grants() const { return !held_.empty(); }
 
   auto state() { return std::tie(permits_, held_, waiting_); }
 

@@ -28,7 +28,7 @@ class map : public map_base {
  public:
   using event = map_event<K, V>;                       ///< what listeners get
   using listener = std::function<void(const event&)>;  ///< called in the order of the log
-  using handle::remove;                                // removes the whole resource
+  using handle::remove;                                // for its error message
 
   /// A handle to the resource `name`, as from `client::get`. Does not create the resource.
   map(std::shared_ptr<invoker> session, std::string name)

@@ -27,7 +27,7 @@ class multimap : public multimap_base {
   using entry = std::pair<K, V>;                       ///< a key with one of its values
   using event = multimap_event<K, V>;                  ///< what listeners get
   using listener = std::function<void(const event&)>;  ///< called in the order of the log
-  using handle::remove;                                // removes the whole resource
+  using handle::remove;                                // for its error message
 
   /// A handle to the resource `name`, as from `client::get`. Does not create the resource.
   multimap(const std::shared_ptr<invoker>& session, const std::string& name)

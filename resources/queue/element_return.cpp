@@ -7,13 +7,10 @@
 #include "resources/queue/queue_base.hpp"
 #include "resources/queue/removal_pause.hpp"
 
-#include "raft/base/crc32c.hpp"
-
 #include <absl/strings/cord.h>
 #include <absl/strings/str_cat.h>
 
 #include <chrono>
-#include <map>
 #include <mutex>
 
 namespace atomix::resources::queue {
@@ -25,45 +22,7 @@ namespace {
 constexpr std::uint64_t place_of_refused = 2;
 constexpr std::uint64_t place_at_end = 0;
 
-// The checksums of the elements that one client has put at the head of queues. The reply to a poll
-// has no place, so only they tell it that an element was refused before. Thread-safe.
-class refusals {
- public:
-  static std::shared_ptr<refusals> find(invoker& session) {
-    return std::static_pointer_cast<refusals>(
-        session.observers().find_or_add(key, [] { return nullptr; }));
-  }
-  static std::shared_ptr<refusals> find_or_add(invoker& session) {
-    std::shared_ptr<void> made;
-    const auto found = session.observers().find_or_add(
-        key, [&made] { return made = std::make_shared<refusals>(); });
-    if (made) session.watch_state([made](session_state) {});  // so it outlives the handles
-    return std::static_pointer_cast<refusals>(found);
-  }
-  void add(const std::string& queue, std::uint32_t checksum) {
-    const std::lock_guard lock{mutex_};
-    by_queue_[queue] = checksum;
-  }
-  std::optional<std::uint32_t> take(const std::string& queue) {
-    const std::lock_guard lock{mutex_};
-    const auto found = by_queue_.extract(queue);
-    return found ? std::optional{found.mapped()} : std::nullopt;
-  }
-
- private:
-  static constexpr const char* key = "refusals";
-
-  std::mutex mutex_;
-  std::map<std::string, std::uint32_t> by_queue_;
-};
-
 }  // namespace
-
-std::optional<std::uint32_t> element_return::take_refusal(
-    invoker& session, const std::string& queue) {
-  const auto all = refusals::find(session);
-  return all == nullptr ? std::nullopt : all->take(queue);
-}
 
 absl::Status element_return::begin_removal() {
   const auto by = session_.lock();
@@ -109,12 +68,7 @@ void element_return::send(const std::string& operation) {
 absl::Status element_return::after_error(const std::string& element, const absl::Status& error) {
   const auto by = session_.lock();
   if (by != nullptr && !has_started_) {
-    const std::uint32_t checksum = crc32c(element);
-    const bool is_second_time =
-        place_ == place_of_refused || (place_ == unknown_place && refused_ == checksum);
-    // Only a poll needs the checksum: a take knows its element by the place.
-    if (!is_second_time && place_ == unknown_place)
-      refusals::find_or_add(*by)->add(queue_, checksum);
+    const bool is_second_time = place_ == place_of_refused;
     if (is_second_time) removal_pause::begin(*by, queue_);
     place_ = is_second_time ? place_at_end : place_of_refused;
   }

@@ -9,7 +9,6 @@
 #include <cstdint>
 #include <memory>
 #include <mutex>
-#include <optional>
 #include <string>
 
 namespace atomix::resources::queue {
@@ -18,11 +17,7 @@ namespace atomix::resources::queue {
 class element_return : public std::enable_shared_from_this<element_return> {
  public:
   element_return(const std::shared_ptr<invoker>& session, std::string queue)
-      : session_(session), queue_(std::move(queue)), refused_(take_refusal(*session, queue_)) {}
-
-  /// Call it when a call begins that may remove an element. Returns the checksum of the element
-  /// that this client has put at the head since its last such call.
-  static std::optional<std::uint32_t> take_refusal(invoker& session, const std::string& queue);
+      : session_(session), queue_(std::move(queue)) {}
 
   /// Call it before the command that removes an element. An orderly close then waits until the
   /// element is back, or until `settle`. Errors: the session is closing, so do not send it.
@@ -36,6 +31,8 @@ class element_return : public std::enable_shared_from_this<element_return> {
   /// Puts the element back; only the first call counts. If the session ends before the command is
   /// sent, it is sent in the next one.
   void start(const std::string& element);
+  /// The outcome of `start`.
+  [[nodiscard]] future<void> returned() const { return returned_.get_future(); }
   /// Puts back an element that the codec has refused, and waits briefly for the outcome if this
   /// thread may block. Returns the codec's `error` with that outcome.
   [[nodiscard]] absl::Status after_error(const std::string& element, const absl::Status& error);
@@ -48,7 +45,6 @@ class element_return : public std::enable_shared_from_this<element_return> {
 
   const std::weak_ptr<invoker> session_;
   const std::string queue_;
-  const std::optional<std::uint32_t> refused_;
   const promise<void> returned_{nullptr};
   std::atomic<std::uint64_t> place_ = unknown_place;
   std::atomic<bool> has_started_ = false;

@@ -31,13 +31,7 @@ class queue : public queue_base {
   using event = queue_event<T>;                        ///< what listeners get
   using listener = std::function<void(const event&)>;  ///< called in the order of the log
   using maybe = std::optional<T>;  ///< an element, or none if the queue was empty
-  /// Deprecated: it deletes the whole queue. Use `destroy`, or `poll` for the first element.
-  // NOLINTNEXTLINE(bugprone-derived-method-shadowing-base-method): only to add the warning
-  [[deprecated("this deletes the whole queue: use destroy(), or poll() for the head")]]
-  [[nodiscard]] future<void>
-  remove() const {
-    return destroy();
-  }
+  using handle::remove;            // for its error message
 
   /// A handle to the resource `name`, as from `client::get`. Does not create the resource.
   queue(const std::shared_ptr<invoker>& session, const std::string& name)
@@ -52,8 +46,9 @@ class queue : public queue_base {
   [[nodiscard]] future<void> offer(const T& element) const {
     return offer_bytes(codec<T>::encode(element));
   }
-  /// Removes and returns the first element; absent if the queue is empty. If the future is
-  /// cancelled before the answer has come, the element goes back to the head.
+  /// Removes and returns the first element; absent if the queue is empty. It is `take` without a
+  /// wait, and with the fence of `under`: a call that is cancelled or never read removes nothing.
+  /// It needs two commands, so a later call may overtake it unless you await its result.
   [[nodiscard]] future<maybe> poll() const { return removed(begin_poll()); }
   /// Removes and returns the first element, or waits for one. Waiting calls are served in order.
   /// The wait ends when the future is cancelled, or when its last copy is destroyed without a
@@ -65,8 +60,9 @@ class queue : public queue_base {
           return *element;
         });
   }
-  /// Like `take()`, but returns nothing after `patience` of log time.
-  /// Errors: invalid_argument – `patience` is negative.
+  /// Like `take()`, but returns nothing after `patience`.
+  /// Errors: invalid_argument – `patience` is negative; deadline_exceeded – the cluster has not
+  ///         answered 2 s after the timeout. A late element then returns to the queue.
   [[nodiscard]] future<maybe> take(std::chrono::milliseconds patience) const {
     return removed(begin_take(patience));
   }

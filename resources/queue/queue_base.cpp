@@ -4,9 +4,8 @@
 #include "resources/handle/listen_operations.hpp"
 #include "resources/handle/reply.hpp"
 #include "resources/handle/resource_names.hpp"
+#include "resources/handle/waiting/timed_wait.hpp"
 #include "resources/queue/machine.hpp"
-#include "resources/queue/poll_call.hpp"
-#include "resources/queue/removal_pause.hpp"
 #include "resources/queue/takes.hpp"
 
 #include <utility>
@@ -48,7 +47,6 @@ future<std::uint64_t> queue_base::size(freshness level) const {
 }
 
 future<void> queue_base::clear() const {
-  element_return::take_refusal(*unfenced_session(), name());
   return command<queue_machine>(queue_proto::Clear{}, resources::no_reply);
 }
 
@@ -72,21 +70,10 @@ future<void> queue_base::offer_bytes(std::string element) const {
   return command<queue_machine>(op, resources::no_reply);
 }
 
-future<optional_bytes> queue_base::poll_bytes() const {
-  return begin_poll().element;
-}
-
 queue_base::removal queue_base::begin_poll() const {
   const auto back = std::make_shared<element_return>(unfenced_session(), name());
-  const auto call = std::make_shared<resources::queue::poll_call>(callbacks(), back);
-  const future<bytes> element = call->result();
-  resources::queue::removal_pause::after(*unfenced_session(), name(), [self = *this, call] {
-    if (!call->begin()) return;
-    resources::when_ready(
-        self.command<queue_machine>(queue_proto::Poll{}, reading<queue_proto::Found>(value_in)),
-        [call](const absl::StatusOr<bytes>& reply) { call->on_reply(reply); });
-  });
-  return removal_with(element, back);
+  const auto fenced_by = session() == unfenced_session() ? nullptr : session();
+  return removal_with(waiting_->poll(unfenced_session(), fenced_by, back), back);
 }
 
 queue_base::removal queue_base::removal_with(
@@ -95,11 +82,6 @@ queue_base::removal queue_base::removal_with(
       element,
       std::bind_front(&element_return::after_error, back),
       std::bind_front(&element_return::settle, back)};
-}
-
-future<optional_bytes> queue_base::take_bytes(
-    std::optional<std::chrono::milliseconds> patience) const {
-  return begin_take(patience).element;
 }
 
 queue_base::removal queue_base::begin_take(
@@ -113,8 +95,9 @@ queue_base::removal queue_base::begin_take(
   if (patience) op.set_wait_ms(static_cast<std::uint64_t>(patience->count()));
   op.set_accepts(true);
   const auto back = std::make_shared<element_return>(unfenced_session(), name());
-  return removal_with(
-      waiting_->ask(unfenced_session(), encode_op<queue_machine::commands>(op), back), back);
+  const future<bytes> taken =
+      waiting_->ask(unfenced_session(), encode_op<queue_machine::commands>(op), back);
+  return removal_with(resources::limit_wait(unfenced_session(), patience, taken), back);
 }
 
 future<optional_bytes> queue_base::peek_bytes(freshness level) const {
@@ -123,7 +106,6 @@ future<optional_bytes> queue_base::peek_bytes(freshness level) const {
 }
 
 future<bool> queue_base::remove_bytes(std::string element) const {
-  element_return::take_refusal(*unfenced_session(), name());
   queue_proto::Remove op;
   op.set_value(std::move(element));
   return command<queue_machine>(op, resources::yes_or_no<queue_proto::Answer>);

@@ -86,12 +86,9 @@ class queue_base : public handle {
   queue_base(const std::shared_ptr<invoker>& session, const std::string& name);
 
   [[nodiscard]] future<void> offer_bytes(std::string element) const;
-  [[nodiscard]] future<bytes> poll_bytes() const;
   [[nodiscard]] removal begin_poll() const;
   /// Without `patience` it waits forever.
   [[nodiscard]] removal begin_take(std::optional<std::chrono::milliseconds> patience) const;
-  /// Without `patience` it waits forever.
-  [[nodiscard]] future<bytes> take_bytes(std::optional<std::chrono::milliseconds> patience) const;
   [[nodiscard]] future<bytes> peek_bytes(freshness level) const;
   [[nodiscard]] future<bool> remove_bytes(std::string element) const;
   [[nodiscard]] future<bool> contains_bytes(std::string element, freshness level) const;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/queue/takes.hpp"
 
+#include "resources/handle/fenced_grant.hpp"
 #include "resources/handle/reply.hpp"
 #include "resources/handle/retry_when_full.hpp"
 #include "resources/queue/machine.hpp"
@@ -14,17 +15,20 @@
 
 namespace atomix::resources::queue {
 
-/// One `take` call. Thread-safe, because users cancel it on their own threads.
-class takes::call {
+/// One `take` or `poll`. Thread-safe, because users cancel it on their own threads.
+class takes::call : public std::enable_shared_from_this<call> {
  public:
+  enum class kind : std::uint8_t { take, poll };
   enum class wish : std::uint8_t { element, cancelled, abandoned };
 
   call(
+      kind what,
       const std::shared_ptr<invoker>& by,
       const std::shared_ptr<takes>& owner,
       const std::string& queue,
       std::shared_ptr<element_return> back)
-      : result_(by->callbacks()),
+      : kind_(what),
+        result_(by->callbacks()),
         session_(by),
         owner_(owner),
         queue_{queue, std::string{machine::type_name}},
@@ -32,6 +36,15 @@ class takes::call {
 
   [[nodiscard]] const promise<element>& result() const { return result_; }
   [[nodiscard]] element_return& back() const { return *back_; }
+  [[nodiscard]] bool is_poll() const { return kind_ == kind::poll; }
+  /// Returns the future for the caller. Call it once.
+  [[nodiscard]] future<element> controlled_result() {
+    const auto self = shared_from_this();
+    return result_.get_future().controlled_by(
+        std::make_shared<call_control>(
+            [self] { self->give_up(wish::cancelled); },
+            [self] { self->give_up(wish::abandoned); }));
+  }
 
   void give_up(wish how) {
     std::unique_lock lock{mutex_};
@@ -50,12 +63,11 @@ class takes::call {
     withdrawable_ = {};
     return !is_withdrawn_;
   }
-  void deliver(const proto::Accepted& accepted) {
+  void deliver(const std::string& value) {
     std::unique_lock lock{mutex_};
-    back_->set_place(accepted.place());
-    unread_ = accepted.value();
+    unread_ = value;
     follow_wish(lock);
-    result_.set(element{accepted.value()});
+    result_.set(element{value});
   }
 
  private:
@@ -80,6 +92,7 @@ class takes::call {
     if (const auto by = session_.lock()) command_with_retry(by, queue_, operation, done);
   }
 
+  const kind kind_;
   const promise<element> result_;
   const std::weak_ptr<invoker> session_;
   const std::weak_ptr<takes> owner_;
@@ -97,63 +110,102 @@ future<takes::element> takes::ask(
     std::string operation,
     std::shared_ptr<element_return> back) {
   const auto self = std::static_pointer_cast<takes>(shared_from_this());
-  const auto one = std::make_shared<call>(by, self, name(), std::move(back));
+  const auto one = std::make_shared<call>(call::kind::take, by, self, name(), std::move(back));
   removal_pause::after(*by, name(), [by, self, one, operation = std::move(operation)] {
-    by->command(
-        {self->name(), std::string{machine::type_name}},
-        operation,
-        [self, one](const absl::StatusOr<outcome>& reply) { self->on_asked(one, reply); });
+    self->send_request(*by, nullptr, one, operation);
   });
-  const auto cancel = [one] {
-    one->give_up(call::wish::cancelled);
-  };
-  const auto abandon = [one] {
-    one->give_up(call::wish::abandoned);
-  };
-  return one->result().get_future().controlled_by(std::make_shared<call_control>(cancel, abandon));
+  return one->controlled_result();
 }
 
-void takes::on_asked(const std::shared_ptr<call>& one, const absl::StatusOr<outcome>& reply) {
+future<takes::element> takes::poll(
+    const std::shared_ptr<invoker>& by,
+    const std::shared_ptr<invoker>& fence,
+    std::shared_ptr<element_return> back) {
+  const auto self = std::static_pointer_cast<takes>(shared_from_this());
+  const auto one = std::make_shared<call>(call::kind::poll, by, self, name(), std::move(back));
+  removal_pause::after(*by, name(), [by, fence, self, one] {
+    // Before version 1 of the queue, the request itself removes the element.
+    const absl::Status is_open = one->back().begin_removal();
+    if (!is_open.ok()) return one->result().set(is_open);
+    proto::Take op;
+    op.set_accepts(true);
+    self->send_request(fence ? *fence : *by, fence, one, encode_op<machine::commands>(op));
+  });
+  return one->controlled_result();
+}
+
+// Only the commands under way own `fence`. It owns the session, which a future must not keep alive.
+void takes::send_request(
+    invoker& by,
+    const std::shared_ptr<invoker>& fence,
+    const std::shared_ptr<call>& one,
+    std::string operation) {
+  const auto self = std::static_pointer_cast<takes>(shared_from_this());
+  const resource_name queue{name(), std::string{machine::type_name}};
+  completion done = [self, one, fence](const absl::StatusOr<outcome>& reply) {
+    self->on_asked(one, fence, reply);
+  };
+  // A poll is a write, which a lost guard stops. A wait goes on.
+  if (one->is_poll()) return by.guarded_command(queue, std::move(operation), std::move(done));
+  by.command(queue, std::move(operation), std::move(done));
+}
+
+void takes::on_asked(
+    const std::shared_ptr<call>& one,
+    const std::shared_ptr<invoker>& fence,
+    const absl::StatusOr<outcome>& reply) {
   const absl::StatusOr<proto::Taken> answer = parse_reply<proto::Taken>(reply);
+  if (answer.ok() && answer->has_value()) return one->deliver(answer->value());
+  one->back().settle();
   if (!answer.ok()) return one->result().set(answer.status());
   const index_t request{answer->request()};
-  if (request.is_none())
-    return one->result().set(answer->has_value() ? element{answer->value()} : std::nullopt);
+  if (request.is_none()) return one->result().set(element{});
   if (open_.empty()) pin();
   open_.emplace(request, one);
   if (answer->accepts()) one->begin_waiting(request);
-  if (answer->is_ready()) accept(request);
+  // A request without a wait is always ready here, so no event accepts it without its fence.
+  if (answer->is_ready()) accept(request, fence);
 }
 
-void takes::accept(index_t request) {
+void takes::accept(index_t request, const std::shared_ptr<invoker>& fence) {
   const auto found = open_.find(request);
   if (found == open_.end() || !found->second->end_waiting()) return;
   if (!found->second->back().begin_removal().ok()) return;  // the close ends the request
+  const std::shared_ptr<invoker> by = fence ? fence : session();
+  if (by == nullptr) return;
   proto::Accept op;
   op.set_request(request.value());
-  send_with_retry(
+  const auto self = std::static_pointer_cast<takes>(shared_from_this());
+  command_with_retry(
+      by,
+      {name(), std::string{machine::type_name}},
       encode_op<machine::commands>(op),
-      [this, request](const absl::StatusOr<outcome>& reply) { on_accepted(request, reply); },
-      [this, request] { return open_.contains(request); });
+      // A retry needs `fence` alive.
+      [self, request, fence](const absl::StatusOr<outcome>& reply) {
+        self->on_accepted(request, reply);
+      },
+      [self, request] { return self->open_.contains(request); });
 }
 
 void takes::on_accepted(index_t request, const absl::StatusOr<outcome>& reply) {
   const absl::StatusOr<proto::Accepted> answer = parse_reply<proto::Accepted>(reply);
   if (!open_.contains(request)) return;
-  if (!answer.ok() || !answer->has_value()) open_.at(request)->back().settle();
+  const std::shared_ptr<call> one = open_.at(request);
+  if (!answer.ok() || !answer->has_value()) one->back().settle();
   if (!answer.ok()) {
     // Any other error precedes the end of the session, or the event of a deletion.
-    const bool is_final = reply.ok() || absl::IsPermissionDenied(reply.status());
+    const bool is_final =
+        reply.ok() || absl::IsPermissionDenied(reply.status()) || is_fenced_off(reply.status());
     if (!is_final) return;
-    const std::shared_ptr<call> one = open_.at(request);
     one->result().set(answer.status());
     one->give_up(call::wish::cancelled);
     return one->begin_waiting(request);
   }
-  if (const std::shared_ptr<call> one = open_.at(request); answer->waits())
-    return one->begin_waiting(request);
+  if (answer->waits()) return one->begin_waiting(request);
   if (!answer->has_value() || planted(bug::take_drops_element)) return end(request, element{});
-  remove(request)->deliver(*answer);
+  static_cast<void>(remove(request));
+  one->back().set_place(answer->place());
+  one->deliver(answer->value());
 }
 
 void takes::on_event(index_t /*at*/, std::string_view event) {
@@ -162,10 +214,16 @@ void takes::on_event(index_t /*at*/, std::string_view event) {
     end(index_t{e->request()}, element{e->value()});
   if (const auto e = decode_as<machine::events, proto::TimedOut>(event))
     end(index_t{e->request()}, element{});
-  if (const auto e = decode_as<machine::events, proto::Deleted>(event)) {
-    end(index_t{e->request()},
-        absl::AbortedError("The queue was deleted while this request waited for an element."));
-  }
+  if (const auto e = decode_as<machine::events, proto::Deleted>(event))
+    on_deleted(index_t{e->request()});
+}
+
+void takes::on_deleted(index_t request) {
+  const auto found = open_.find(request);
+  // The deletion has emptied the queue, which is an answer to a poll.
+  if (found != open_.end() && found->second->is_poll()) return end(request, element{});
+  end(request,
+      absl::AbortedError("The queue was deleted while this request waited for an element."));
 }
 
 void takes::on_state(session_state state) {

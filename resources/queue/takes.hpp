@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The `take` calls of one session on one queue. Each asks, is told that an element is
-/// ready, and accepts it:
+/// \file The `take` and `poll` calls of one session on one queue. Each asks, is told that an
+/// element is ready, and accepts it:
 ///
 ///   asking --> waiting <--> accepting --> has the element
 ///
@@ -29,14 +29,29 @@ class takes final : public resource_observer {
       const std::shared_ptr<invoker>& by,
       std::string operation,
       std::shared_ptr<element_return> back);
+  /// Asks without a wait. Unless `fence` is null, it is `by` with a fence, and carries the request
+  /// and the acceptance. Any thread may call it.
+  [[nodiscard]] future<element> poll(
+      const std::shared_ptr<invoker>& by,
+      const std::shared_ptr<invoker>& fence,
+      std::shared_ptr<element_return> back);
 
  private:
   class call;
 
-  void on_asked(const std::shared_ptr<call>& one, const absl::StatusOr<outcome>& reply);
-  void accept(index_t request);
+  void send_request(
+      invoker& by,
+      const std::shared_ptr<invoker>& fence,
+      const std::shared_ptr<call>& one,
+      std::string operation);
+  void on_asked(
+      const std::shared_ptr<call>& one,
+      const std::shared_ptr<invoker>& fence,
+      const absl::StatusOr<outcome>& reply);
+  void accept(index_t request, const std::shared_ptr<invoker>& fence = nullptr);
   void on_accepted(index_t request, const absl::StatusOr<outcome>& reply);
   void on_event(index_t at, std::string_view event) override;
+  void on_deleted(index_t request);
   void on_state(session_state state) override;
   void on_denied(const denial_notice& notice) override { fail_all(notice.error()); }
   void fail_all(const absl::Status& why);

@@ -80,11 +80,4 @@ future<bool> semaphore::check(index_t token) const {
       op, consistency::atomic, resources::yes_or_no<resources::waiting::proto::Answer>);
 }
 
-absl::StatusOr<grant_guard> semaphore::hold_within(
-    std::chrono::milliseconds patience, std::uint64_t permits) const {
-  return resources::guard_of(
-      resources::grant_within(
-          [&] { return acquire(permits); }, "semaphore '" + name() + "'", patience));
-}
-
 }  // namespace atomix

@@ -44,7 +44,9 @@ class semaphore : public handle {
   ///         cancelled – by the future; aborted – the semaphore was deleted, or the session ended;
   ///         resource_exhausted – 40,000 calls wait.
   [[nodiscard]] future<fenced_grant> acquire(std::uint64_t permits = 1) const;
-  /// Like `acquire`, but returns nothing after `patience` of log time.
+  /// Like `acquire`, but returns nothing after `patience`.
+  /// Errors: deadline_exceeded – the cluster has not answered 2 s after the timeout. Late
+  ///         permits are then released.
   [[nodiscard]] future<std::optional<fenced_grant>> try_acquire(
       std::chrono::milliseconds patience = {}, std::uint64_t permits = 1) const;
 
@@ -60,13 +62,10 @@ class semaphore : public handle {
   /// Removes the semaphore if no call holds or waits, and no total was set. False if it stays.
   [[nodiscard]] future<bool> prune() const;
   /// Blocks until the permits are granted, and holds them until the result is destroyed.
-  /// Errors: as `acquire`; deadline_exceeded – `patience` of log time has passed.
+  /// Errors: as `acquire`; deadline_exceeded – `patience` of real time has passed.
   [[nodiscard]] absl::StatusOr<grant_guard> hold(
       std::chrono::milliseconds patience = std::chrono::milliseconds::max(),
       std::uint64_t permits = 1) const;
-  /// Like `hold`, but `patience` is real time, which also passes during an outage.
-  [[nodiscard]] absl::StatusOr<grant_guard> hold_within(
-      std::chrono::milliseconds patience, std::uint64_t permits = 1) const;
 
   /// How many permits exist and are held, and how many calls wait.
   [[nodiscard]] future<semaphore_state> state(freshness level = {}) const;

@@ -26,7 +26,7 @@ class set : public set_base {
  public:
   using event = set_event<T>;                          ///< what listeners get
   using listener = std::function<void(const event&)>;  ///< called in the order of the log
-  using handle::remove;                                // removes the whole resource
+  using handle::remove;                                // for its error message
 
   /// A handle to the resource `name`, as from `client::get`. Does not create the resource.
   set(const std::shared_ptr<invoker>& session, const std::string& name) : set_base(session, name) {}

@@ -78,15 +78,4 @@ future<bool> shared_lock::check(index_t token) const {
       op, consistency::atomic, resources::yes_or_no<resources::waiting::proto::Answer>);
 }
 
-absl::StatusOr<grant_guard> shared_lock::hold_within(std::chrono::milliseconds patience) const {
-  return resources::guard_of(
-      resources::grant_within([&] { return acquire(); }, "lock '" + name() + "'", patience));
-}
-
-absl::StatusOr<grant_guard> shared_lock::hold_shared_within(
-    std::chrono::milliseconds patience) const {
-  return resources::guard_of(
-      resources::grant_within([&] { return acquire_shared(); }, "lock '" + name() + "'", patience));
-}
-
 }  // namespace atomix

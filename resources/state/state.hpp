@@ -83,9 +83,6 @@ bool defer_entries(const T& entries, state_walk& walk) {
   return false;
 }
 
-template <class T>
-void walk_sorted(const T& entries, state_walk& walk);
-
 }  // namespace detail
 
 /// Passes `value` to `walk`, member by member.
@@ -116,11 +113,9 @@ void walk_state(const T& value, state_walk& walk) {
     walk.number(value.value());
   } else {
     static_assert(detail::container<T>, "a member of this type needs a state() of its own");
+    static_assert(!detail::unordered<T>, "the order of a hash table differs between replicas");
     walk.number(value.size());
     if (detail::defer_entries(value, walk)) return;
-    if constexpr (detail::unordered<T>) {
-      if (!walk.takes_all()) return detail::walk_sorted(value, walk);
-    }
     for (const auto& item : value) {
       if (walk.has_stopped()) return;
       walk_state(item, walk);
@@ -163,19 +158,6 @@ class state_writer final : public state_walk {
   std::string written_;  // numbers are varints: seven bits per byte, lowest first
   scope scope_ = scope::saved;
 };
-
-/// Walks the entries of a hash table in an order that depends on their values alone.
-template <class T>
-void detail::walk_sorted(const T& entries, state_walk& walk) {
-  std::multimap<std::string, const typename T::value_type*> sorted;
-  state_writer writer{walk.version(), state_writer::scope::compared};
-  for (const auto& item : entries) {
-    walk_state(item, writer);
-    sorted.emplace(writer.take(), &item);
-  }
-  for (const auto& [bytes, item] : sorted)
-    walk_state(*item, walk);
-}
 
 /// Loads `value` from the reader. Malformed input shows afterwards in `from.ok()`.
 template <class T>

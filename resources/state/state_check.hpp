@@ -16,7 +16,7 @@ namespace atomix::resources::detail {
 
 enum class state_fault : std::uint8_t {
   none,
-  unordered,  // only a warning
+  unordered,
   copies,
   pointer,
   fraction,
@@ -33,14 +33,13 @@ struct state_problem {
 };
 using no_state_problem = state_problem<state_fault::none>;
 
-/// The first error, else a warning, else `no_state_problem`.
+/// The first problem, else `no_state_problem`.
 template <class First = no_state_problem, class... Rest>
-constexpr auto worst_of() {
-  if constexpr (sizeof...(Rest) == 0 || First::fault > state_fault::unordered) {
+constexpr auto first_problem() {
+  if constexpr (sizeof...(Rest) == 0 || First::fault != state_fault::none) {
     return First{};
   } else {
-    using of_rest = decltype(worst_of<Rest...>());
-    return std::conditional_t<of_rest::fault == state_fault::none, First, of_rest>{};
+    return first_problem<Rest...>();
   }
 }
 
@@ -75,7 +74,7 @@ constexpr auto examine();
 
 template <type_version Newest, class... Outer, class... Fields>
 constexpr auto examine_all(std::type_identity<std::tuple<Fields...>>) {
-  return worst_of<decltype(examine<std::remove_cvref_t<Fields>, Newest, Outer...>())...>();
+  return first_problem<decltype(examine<std::remove_cvref_t<Fields>, Newest, Outer...>())...>();
 }
 
 template <class T, type_version Newest, class... Outer>
@@ -114,18 +113,23 @@ constexpr auto examine() {
     return examine<typename T::value_type, Newest, Outer...>();
   } else if constexpr (pair<T>) {
     return examine<std::tuple<first_of<T>, second_of<T>>, Newest, Outer...>();
+  } else if constexpr (unordered<T>) {
+    return state_problem<state_fault::unordered, T>{};
   } else if constexpr (container<T>) {
-    using of_order = state_problem<unordered<T> ? state_fault::unordered : state_fault::none, T>;
-    return worst_of<decltype(examine<typename element<T>::type, Newest, Outer...>()), of_order>();
+    return examine<typename element<T>::type, Newest, Outer...>();
   } else {
     return state_problem<state_fault::no_state, T>{};
   }
   // NOLINTEND(bugprone-branch-clone)
 }
 
-/// Does not compile if `Fault` is an error. The compiler names the `Type` that has it.
+/// Does not compile if there is a `Fault`. The compiler names the `Type` that has it.
 template <state_fault Fault, class Type>
 struct state_report {
+  static_assert(
+      Fault != state_fault::unordered,
+      "state() names an unordered container, whose order differs between replicas. Use std::map, "
+      "std::set or large_map.");
   static_assert(
       Fault != state_fault::copies,
       "state() returns copies or constants, so a snapshot could not be loaded. Write "

@@ -84,8 +84,7 @@ namespace detail {
 
 /// A sorted container with unique keys.
 template <class T>
-concept keyed =
-    !unordered<T> && ((freezes<T> && mapping<T>) || requires { typename T::insert_return_type; });
+concept keyed = (freezes<T> && mapping<T>) || requires { typename T::insert_return_type; };
 
 template <class... Fields>
 bool slice_fields(const std::tuple<Fields...>& all, state_slice& slice) {
@@ -164,7 +163,7 @@ bool slice_parts(const T& value, state_slice& slice) {
     return !value.has_value() || walk_slice(*value, slice);
   } else if constexpr (keyed<T>) {
     return slice_entries(value, slice);
-  } else if constexpr (container<T> && !unordered<T> && !std::same_as<T, std::string>) {
+  } else if constexpr (container<T> && !std::same_as<T, std::string>) {
     return slice_elements(value, slice);
   } else {
     walk_state(value, slice);

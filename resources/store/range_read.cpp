@@ -73,12 +73,8 @@ class range_read : public std::enable_shared_from_this<range_read> {
     const std::int64_t packed_before = packed_entries();
     count_ += slice.count();
     for (proto::Entry& entry : *slice.mutable_kvs()) {
-      if (scan_.packs()) {
-        pack_entry(entry, *slice.mutable_packed());  // an older server does not pack entries
-      } else {
-        bytes_ += sizeof entry + entry.key().size() + entry.value().size();
-        chosen_->add(std::move(entry));
-      }
+      bytes_ += sizeof entry + entry.key().size() + entry.value().size();
+      chosen_->add(std::move(entry));
     }
     if (slice.packed().empty()) return;
     // Count the bytes as if unpacked, so that the same limit holds for both forms.

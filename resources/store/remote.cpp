@@ -18,4 +18,14 @@ void remote::call(std::string operation, std::optional<consistency> level, compl
   call_with_retry(session, ask, done);
 }
 
+void remote::send_write(std::string operation, const completion& done) const {
+  const auto session = session_.lock();
+  if (session == nullptr) return done(absl::FailedPreconditionError("The session is closed."));
+  const auto send = [to = resource_, operation = std::move(operation)](
+                        invoker& by, completion ended) {
+    by.guarded_command(to, std::string{operation}, std::move(ended));
+  };
+  call_with_retry(session, send, done);
+}
+
 }  // namespace atomix::resources::store

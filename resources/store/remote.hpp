@@ -32,6 +32,11 @@ class remote {
   void command(const Command& op, Done done) const {
     call(encode_op<operations::commands>(op), std::nullopt, parsing<Reply>(std::move(done)));
   }
+  /// Sends a user's write, which is refused while a guard is lost. It waits for room.
+  template <class Reply, class Command, class Done>
+  void write(const Command& op, Done done) const {
+    send_write(encode_op<operations::commands>(op), parsing<Reply>(std::move(done)));
+  }
   template <class Reply, class Query, class Done>
   void query(const Query& op, consistency level, Done done) const {
     call(encode_op<operations::queries>(op), level, parsing<Reply>(std::move(done)));
@@ -50,6 +55,7 @@ class remote {
   }
   /// Sends a query at `level`, or a command if `level` is absent.
   void call(std::string operation, std::optional<consistency> level, completion done) const;
+  void send_write(std::string operation, const completion& done) const;
 
   std::weak_ptr<invoker> session_;
   resource_name resource_;

@@ -40,6 +40,7 @@ class store_base : public handle {
   /// Identifies the type in the log.
   static constexpr std::string_view type_name = "atomix.store";
 
+  using handle::remove;  // for its error message
   /// Removes a key or a range in one revision. Returns how many keys there were.
   /// Errors: resource_exhausted – there are more than 100,000.
   [[nodiscard]] future<std::uint64_t> remove(const key_range& keys) const;

@@ -195,21 +195,22 @@ future<store_lease> store_base::keep(std::chrono::milliseconds ttl) const {
     made.keeping_ = std::make_shared<listening>([keeper] { keeper->give_up(); });
     return made;
   };
-  return command<stores::operations>(stores::grant_for(ttl), begin);
+  return command<stores::operations>(stores::grant_for(ttl), begin, after_loss::send);
 }
 
 future<lease_id> store_base::grant(std::chrono::milliseconds ttl) const {
   if (ttl.count() <= 0) return ready_future<lease_id>(stores::ttl_not_positive());
-  return command<stores::operations>(stores::grant_for(ttl), stores::granted_in);
+  return command<stores::operations>(stores::grant_for(ttl), stores::granted_in, after_loss::send);
 }
 
 future<bool> store_base::renew(lease_id id) const {
   stores::proto::Renew op;
   op.add_ids(id);
   return command<stores::operations>(
-      op, resources::reading<stores::proto::Leases>([](const auto& reply) {
-        return !reply.leases().empty();
-      }));
+      op,
+      resources::reading<stores::proto::Leases>(
+          [](const auto& reply) { return !reply.leases().empty(); }),
+      after_loss::send);
 }
 
 future<bool> store_base::revoke(lease_id id) const {

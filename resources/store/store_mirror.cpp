@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "resources/store/store_mirror.hpp"
 
+#include "resources/handle/listening.hpp"
 #include "resources/store/change_cursor.hpp"
 #include "resources/store/conversions.hpp"
 #include "resources/store/range_read.hpp"
@@ -26,6 +27,17 @@ class store_mirror_base::copy : public std::enable_shared_from_this<copy> {
       each.set(absl::CancelledError("The mirror was destroyed."));
   }
 
+  // The end of the session bounds how far the copy can be behind, as for a cache of a map.
+  void watch(const std::shared_ptr<invoker>& session) {
+    const auto on_state = [weak = weak_from_this()](session_state state) {
+      const auto self = weak.lock();
+      if (self == nullptr || state != session_state::expired) return;
+      const std::lock_guard lock{self->mutex_};
+      self->is_stale_ = true;
+    };
+    states_ = {session, session->watch_state(on_state)};
+  }
+
   void load() {
     read_range(
         from_,
@@ -44,6 +56,10 @@ class store_mirror_base::copy : public std::enable_shared_from_this<copy> {
     if (!end_.ok()) return end_;
     if (revision_ == 0)
       return absl::UnavailableError("The mirror is not loaded: wait for ready().");
+    if (is_stale_) {
+      return absl::UnavailableError(
+          "The session has expired, so the mirror is out of date: wait for ready().");
+    }
     store_range<> found{{}, revision_};
     for (auto i = entries_.lower_bound(keys.begin());
          i != entries_.end() && keys.contains(i->first);
@@ -74,13 +90,16 @@ class store_mirror_base::copy : public std::enable_shared_from_this<copy> {
     std::unique_lock lock{mutex_};
     entries_.swap(loaded);
     revision_ = all.result.header().revision();
+    is_stale_ = false;
     release(std::move(lock));
     follow();
   }
 
-  void follow() {
+  void follow(bool waits = true) {
+    stores::proto::Changes next = cursor_->next();
+    next.set_waits(waits);
     from_.query<stores::proto::Changed>(
-        cursor_->next(),
+        next,
         consistency::sequential,
         [weak = weak_from_this()](absl::StatusOr<stores::proto::Changed> answer) {
           if (const auto self = weak.lock())
@@ -97,6 +116,7 @@ class store_mirror_base::copy : public std::enable_shared_from_this<copy> {
       if (event.is_removal) entries_.erase(event.key);
     }
     revision_ = cursor_->through();
+    if (revision_ >= answer.revision()) is_stale_ = false;
     release(std::move(lock));
     follow();
   }
@@ -105,7 +125,8 @@ class store_mirror_base::copy : public std::enable_shared_from_this<copy> {
     const bool has_gap = is_error_for(stores::refusal::compacted, why)
                          || is_error_for(stores::refusal::deleted, why);
     if (has_gap) cursor_.reset();
-    if (has_gap || resources::is_outage(why)) return cursor_ ? follow() : load();
+    // After an outage, even an answer without changes is needed at once: it ends the staleness.
+    if (has_gap || resources::is_outage(why)) return cursor_ ? follow(false) : load();
     std::unique_lock lock{mutex_};
     end_ = why;
     release(std::move(lock));
@@ -115,7 +136,10 @@ class store_mirror_base::copy : public std::enable_shared_from_this<copy> {
   void release(std::unique_lock<std::mutex> lock) {
     const absl::Status result = end_;
     std::vector<promise<void>> due;
-    while (!waiting_.empty() && (!result.ok() || waiting_.begin()->first <= revision_))
+    const auto is_reached = [this](store_revision goal) {
+      return !is_stale_ && goal <= revision_;
+    };
+    while (!waiting_.empty() && (!result.ok() || is_reached(waiting_.begin()->first)))
       due.push_back(waiting_.extract(waiting_.begin()).mapped());
     lock.unlock();
     for (const promise<void>& each : due)
@@ -125,10 +149,12 @@ class store_mirror_base::copy : public std::enable_shared_from_this<copy> {
   const stores::remote from_;
   const key_range keys_;
   const fork_mark made_;
+  listening states_;
   std::optional<stores::change_cursor> cursor_;  // none while it loads
   mutable std::mutex mutex_;                     // guards all below
   std::map<std::string, store_entry<>> entries_;
   store_revision revision_ = 0;
+  bool is_stale_ = false;  // a session has expired, and the copy has not caught up since
   absl::Status end_;
   std::multimap<store_revision, promise<void>> waiting_;
 };
@@ -137,6 +163,7 @@ store_mirror_base::store_mirror_base(
     std::shared_ptr<invoker> session, const std::string& name, const key_range& keys)
     : session_(std::move(session)),
       copy_(std::make_shared<copy>(stores::remote{session_, name}, keys)) {
+  copy_->watch(session_);
   copy_->load();
 }
 

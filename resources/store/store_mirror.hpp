@@ -12,7 +12,7 @@ namespace atomix {
 /// The part of `store_mirror` that does not depend on the type of the values.
 class store_mirror_base {
  public:
-  /// Ready when the range is loaded. It waits through outages.
+  /// Ready when the range is loaded, or has caught up after an expiry. It waits through outages.
   /// Errors: permission_denied; failed_precondition – the client is closed.
   [[nodiscard]] future<void> ready() const { return reached(1); }
   /// Ready when the copy has all changes up to `revision`, such as that of a put. If the revision
@@ -36,13 +36,14 @@ template <class V>
 class store;
 
 /// Follows a range, and answers reads from memory. It always shows one revision, never half a
-/// transaction. During an outage it keeps its last state. After a compaction that it has missed,
-/// or a deletion of the store, it loads the range again. Thread-safe; copies share the data.
+/// transaction. During an outage it keeps its last state until the session expires. Then reads fail
+/// until it has caught up. After a compaction that it has missed, or a deletion of the store, it
+/// loads the range again. Thread-safe; copies share the data.
 template <class V = std::string>
 class store_mirror : public store_mirror_base {
  public:
   /// Returns the key's entry in the local copy, or nothing.
-  /// Errors: unavailable – the mirror is not `ready` yet; out_of_range – the key is outside its
+  /// Errors: unavailable – the mirror is not `ready` now; out_of_range – the key is outside its
   ///         range; the errors of `ready`, also later; those of the codec.
   [[nodiscard]] absl::StatusOr<std::optional<store_entry<V>>> get(const std::string& key) const {
     const auto found = read(key);

@@ -124,8 +124,7 @@ class key_update : public std::enable_shared_from_this<key_update> {
       *txn.add_compare() = message_for(stored_key(key_).value() == before->value);
     if (written_)
       txn.mutable_success(0)->mutable_request_put()->set_ignore_lease(before != nullptr);
-    store_.patient().command<proto::TxnResult>(
-        txn, std::bind_front(&key_update::on_reply, shared_from_this()));
+    store_.write<proto::TxnResult>(txn, std::bind_front(&key_update::on_reply, shared_from_this()));
   }
 
   const std::shared_ptr<callback_queue> queue_;

@@ -55,19 +55,21 @@ absl::StatusOr<submission> encode_submission(
   const std::optional<time_of_day> now = options.at ? session.time_of_day() : std::nullopt;
   if (options.every.count() != 0 || (options.at && !now))
     return planned(submitting<proto::Plan>(std::move(content), reports));
+  // This clock may be wrong, so `at` is sent also if it seems to have passed. Only version 1, which
+  // knows no time of day, goes by the time that is left.
   const std::uint64_t left_ms = now ? at_ms - std::min(at_ms, ms_since_1970(*now)) : 0;
-  if (delay_ms == 0 && left_ms == 0 && options.key.text().empty()) {
+  if (delay_ms == 0 && !options.at && options.key.text().empty()) {
     const auto plain = submitting<proto::Submit>(std::move(content), reports);
     return submission{encode_op<machine::commands>(plain)};
   }
   auto op = submitting<proto::Schedule>(std::move(content), reports);
   op.set_delay_ms(std::max(delay_ms, left_ms));
   op.set_key(options.key.text());
-  if (left_ms != 0) {
+  if (options.at) {
     op.set_at_ms(at_ms);
     op.set_own_delay_ms(delay_ms);
   }
-  return submission{encode_op<machine::commands>(op), left_ms != 0};
+  return submission{encode_op<machine::commands>(op), options.at.has_value()};
 }
 
 absl::StatusOr<submitted_task> decode_submission(

@@ -3,4 +3,4 @@ atomix_find_sources(sources *.cpp)
 atomix_simulation_library(
   atomix_checker
   SOURCES ${sources}
-  DEPENDS atomix_history atomix_resources absl::flat_hash_map absl::hash absl::int128 absl::strings absl::status absl::statusor)
+  DEPENDS atomix_history atomix_resources atomix_text absl::flat_hash_map absl::hash absl::int128 absl::strings absl::status absl::statusor)

@@ -27,5 +27,5 @@ add_custom_command(
 
 atomix_simulation_library(
   atomix_report
-  SOURCES check_names.cpp history.cpp history_record.cpp load.cpp record_json.cpp store.cpp text_sink.cpp timeline.cpp "${page_code}"
+  SOURCES history.cpp history_record.cpp load.cpp record_json.cpp store.cpp text_sink.cpp timeline.cpp "${page_code}"
   DEPENDS atomix_record atomix_history absl::status)

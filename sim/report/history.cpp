@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/report/history.hpp"
 
-#include "sim/report/check_names.hpp"
 #include "sim/world/record/escape.hpp"
+
+#include "raft/base/utf8.hpp"
 
 #include <algorithm>
 #include <tuple>
@@ -82,14 +83,11 @@ void write_finding(const reported_violation& f, text_sink& out) {
 void write_checks(const run_record& record, text_sink& out) {
   std::map<std::string, std::vector<const reported_violation*>> checks;
   for (const reported_violation& f : record.findings)
-    checks[edn_keyword(std::string(first_name_of(f.check)))].push_back(&f);
+    checks[edn_keyword(f.check)].push_back(&f);
   out.write(" :checks {");
   const char* between = "";
   for (const auto& [check, findings] : checks) {
-    out.write(between + check + " {:valid? false, ");
-    const std::string& name = findings.front()->check;
-    if (first_name_of(name) != name) out.write(":name " + edn_string(name) + ", ");
-    out.write(":findings [");
+    out.write(between + check + " {:valid? false, :findings [");
     for (const reported_violation* f : findings) {
       if (f != findings.front()) out.write(" ");
       write_finding(*f, out);

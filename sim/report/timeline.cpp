@@ -8,9 +8,10 @@
 namespace atomix::sim {
 namespace {
 
-#define ATOMIX_FAULT_KIND(kind, shortest, longest, traits, meaning) #kind ": '" meaning "',\n"
+#define ATOMIX_FAULT_KIND(kind, name, shortest, longest, traits, meaning) \
+  "'" name "': '" meaning "',\n"
 constexpr const char* fault_words = "'use strict';\nconst FAULT_WORDS = {\n" ATOMIX_FAULT_KINDS(
-    ATOMIX_FAULT_KIND) "left_out: 'the others must do without it from now on'};\n";
+    ATOMIX_FAULT_KIND) "'left-out': 'the others must do without it from now on'};\n";
 #undef ATOMIX_FAULT_KIND
 
 void write_lines(std::span<const std::string_view> lines, text_sink& out) {

@@ -30,8 +30,6 @@ scenario scenario_of(const run_options& options) {
     limits.user_nodes = about->nodes;
   }
   scenario drawn = with_calls_of_guests(draw_scenario(limits));
-  if (options.about != nullptr && options.about->has_guests)
-    drawn.cluster.guest_kernel = newest_guest_kernel;
   if (options.plan) return drawn;
   return with_crash_in_first_start(
       with_commands_of_roles(std::move(drawn)), options.faults, options.crashes_first_starts);

@@ -55,12 +55,6 @@ class experiment {
     if constexpr (resources::check_machine<M>()) static_cast<void>(type_of<M>());
     return *this;
   }
-  /// `machine` for a machine with a hash table in its state. The compiler warns about it.
-  template <resources::has_unordered_state M>
-  ATOMIX_WARN_OF_UNORDERED_STATE experiment& machine() {
-    if constexpr (resources::check_machine<M>()) static_cast<void>(type_of<M>());
-    return *this;
-  }
   /// Tests a rolling upgrade of a type. In each run the replicas begin with `Old`, and are
   /// restarted with `New` during the faults; some are rolled back while that is allowed. The
   /// version of `New` is turned on when a call needs it or the operator finishes the upgrade. Until

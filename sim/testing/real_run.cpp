@@ -3,7 +3,6 @@
 
 #include "sim/real/forking_launcher.hpp"
 #include "sim/real/torture_run.hpp"
-#include "sim/report/check_names.hpp"
 #include "sim/testing/campaign/chosen_faults.hpp"
 #include "sim/testing/campaign/repro_file.hpp"
 #include "sim/testing/campaign/running_test.hpp"
@@ -57,8 +56,7 @@ absl::Status prepare(sim::real::torture_options& real, const experiment& what, c
 }  // namespace
 
 finding finding_of(const sim::violation& v) {
-  const std::string claim{sim::first_name_of(v.property)};
-  return {claim, v.sentence, v.where, std::chrono::nanoseconds{v.moment()}, v.property};
+  return {v.property, v.sentence, v.where, std::chrono::nanoseconds{v.moment()}};
 }
 
 absl::Status check_options(const options& how) {

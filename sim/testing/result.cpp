@@ -106,11 +106,7 @@ std::string result::text() const {
   } else if (found) {
     text = cause;
     absl::SubstituteAndAppend(
-        &text,
-        "\"$0\" is violated with seed $1:\n$2",
-        found->check.empty() ? found->claim : found->check,
-        seed,
-        show(*found));
+        &text, "\"$0\" is violated with seed $1:\n$2", found->claim, seed, show(*found));
     if (smallest)
       absl::StrAppend(&text, "shrunk to:\n", smallest->to_string(), "which shows:\n", show(*shown));
     if (happens_on_ext4) text += show_other_disk(*happens_on_ext4);

@@ -23,13 +23,10 @@ inline constexpr const char* sometimes_claim = "sometimes";
 
 /// A violation of a claim or of a check.
 struct finding {
-  /// The claim, or one of the simulator's own checks: "linearizability". For a renamed check this
-  /// is the original name, so that programs can go on comparing it.
-  std::string claim;
+  std::string claim;               ///< or one of the simulator's own checks: "linearizability"
   std::string sentence;            ///< what was seen
   std::string where;               ///< replica or client
   std::chrono::nanoseconds at{0};  ///< since the start of the run
-  std::string check = {};          ///< the present name of a check that was renamed, for people
 };
 
 /// Sums over all runs.

@@ -3,13 +3,13 @@
 
 #include "actors/base/toml_text.hpp"
 #include "actors/config/quantities.hpp"
-#include "sim/checker/formats/text_stream.hpp"
 #include "sim/guest/base/pattern.hpp"
 #include "sim/testing/campaign/chosen_faults.hpp"
 #include "sim/testing/guest_role.hpp"
 #include "sim/testing/user_subject.hpp"
 #include "sim/world/plans/node_fault_plan.hpp"
 
+#include "raft/base/text.hpp"
 #include "raft/base/visible_text.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -32,9 +32,9 @@ namespace atomix::guest {
 
 namespace {
 
-constexpr const char* usual_faults = "killed,stopped,paused,power-loss,blackout,struck";
+constexpr const char* usual_faults = "kill,stop,pause,power-cut,blackout,struck";
 constexpr const char* network_faults =
-    ",halves,isolated,isolated-leader,one-way,bridge,ring,chain,star,leader-sees-few,partial,"
+    ",halves,isolate,isolated-leader,one-way,bridge,ring,chain,star,leader-sees-few,partial,"
     "half-open,clogged,lossy,corrupting,slow-link,hunted-leader";
 constexpr const char* damage_faults = ",bit-rot,stray-write,bad-sector,emptied-disk,lost-disk";
 
@@ -294,10 +294,15 @@ absl::StatusOr<system_file> read_system_file(const std::string& path, const debu
   text.resize(static_cast<std::size_t>(file.gcount()));
   if (text.size() > bytes_max)
     return absl::InvalidArgumentError(visible(path) + " has more than 64 KiB");
+  const auto decoded = decode_text(text);
+  if (!decoded.ok()) {
+    return absl::InvalidArgumentError(
+        absl::StrCat(visible(path), ", ", decoded.status().message()));
+  }
   role_settings common{{}, {}, debug};
   common.options.folder = std::filesystem::absolute(path).parent_path();
   try {
-    return read_system(parse_toml(checker::text_stream{text}.rest()), std::move(common));
+    return read_system(parse_toml(*decoded), std::move(common));
   } catch (const toml::parse_error& wrong) {
     return absl::InvalidArgumentError(
         absl::StrCat(

@@ -168,7 +168,7 @@ TEST_F(cluster, refuses_what_it_does_not_know) {
   EXPECT_NE(std::string(other.message()).find("is a counter, not a value"), std::string::npos);
   EXPECT_EQ(certainty_of(other), certainty::not_done);
   EXPECT_FALSE(await(c.get<value<>>("typed").get()).ok());
-  const auto removed = await(c.get<value<>>("typed").remove());
+  const auto removed = await(c.get<value<>>("typed").destroy());
   EXPECT_TRUE(absl::IsFailedPrecondition(removed)) << removed;
   EXPECT_EQ(*await(c.get<counter>("typed").get()), 1);
   const auto nameless = await(c.get<counter>("").set(1));
@@ -200,7 +200,7 @@ TEST_F(cluster, refuses_an_answer_that_is_too_large_and_lives) {
   ASSERT_EQ(some->size(), 10U);
   EXPECT_EQ(await(m.entries_after(some->back().first, 10))->size(), 2U);
   EXPECT_EQ(*await(m.size()), 12U);
-  EXPECT_TRUE(await(m.remove()).ok());
+  EXPECT_TRUE(await(m.destroy()).ok());
 }
 
 TEST_F(cluster, names_are_bytes) {
@@ -224,7 +224,7 @@ TEST_F(cluster, deleted_resources_start_afresh) {
   const auto n = c.get<counter>("deleted");
   for (int i = 0; i < 3; ++i) {
     EXPECT_EQ(*await(n.add_and_get(7)), 7);
-    EXPECT_TRUE(await(n.remove()).ok());
+    EXPECT_TRUE(await(n.destroy()).ok());
   }
   EXPECT_EQ(*await(c.exists("deleted")), false);
 }
@@ -233,10 +233,10 @@ TEST_F(cluster, an_undo_command_creates_no_resource) {
   const auto c = shared->connect();
   const auto gone = c.get<counter>("taken.back");
   subscription heard = gone.on_change([](const counter_change&) {});
-  EXPECT_TRUE(await(gone.remove()).ok());
+  EXPECT_TRUE(await(gone.destroy()).ok());
   heard.cancel();
   EXPECT_EQ(*await(c.get<lock>("taken.back").release()), false);
-  EXPECT_TRUE(await(c.get<map<>>("taken.back").remove()).ok());
+  EXPECT_TRUE(await(c.get<map<>>("taken.back").destroy()).ok());
   EXPECT_EQ(*await(c.exists("taken.back")), false);
 }
 

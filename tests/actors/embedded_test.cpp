@@ -40,10 +40,13 @@ TEST(embedded, a_replica_has_the_calls_of_a_client) {
   const auto first = member.create<lock>("door");
   const auto second = member.create<lock>("door");
   ASSERT_TRUE(first.ok() && second.ok());
-  ASSERT_TRUE(await(first->acquire()).ok());
+  const future<lock_grant> granted = first->acquire();
+  const future<void> refused = first->destroy();  // it may be applied together with the grant
+  ASSERT_TRUE(await(granted).ok());
   EXPECT_FALSE(await(second->try_acquire())->has_value());
   EXPECT_EQ(await(member.resources())->size(), 1U);
-  EXPECT_TRUE(await(first->destroy()).ok());
+  EXPECT_TRUE(absl::IsFailedPrecondition(await(refused)));
+  EXPECT_TRUE(await(first->force_destroy()).ok());
   EXPECT_FALSE(*await(member.exists("door")));
   EXPECT_EQ(member.state(), session_state::connected);
   cluster.at(0).stop();

@@ -3,6 +3,8 @@
 #include "actors/runtime/runtime.hpp"
 #include "actors/session/session.hpp"
 
+#include <filesystem>
+
 #include "tests/actors/running_cluster.hpp"
 
 namespace atomix {
@@ -162,6 +164,19 @@ TEST(stopped_replica, may_be_stopped_by_its_own_completion) {
   });
   EXPECT_TRUE(await(stopped.get_future()).ok());
   EXPECT_TRUE(servers.at(0).wait().ok());
+}
+
+TEST(replica_start, needs_tls_or_insecure_on_other_addresses_than_loopback) {
+  running_cluster servers{1};
+  auto options = servers.options(0);
+  options.directory += "/new";
+  options.listen = "192.0.2.1:0";  // reserved for documentation, so no computer has it
+  const std::string refusal{replica::start(options).status().message()};
+  EXPECT_NE(refusal.find("replica_options::insecure"), std::string::npos) << refusal;
+  EXPECT_FALSE(std::filesystem::exists(options.directory));
+  options.insecure = true;
+  const std::string failure{replica::start(options).status().message()};
+  EXPECT_NE(failure.find("assign"), std::string::npos) << "it tries to listen: " << failure;
 }
 
 TEST(replica_start, says_what_is_wrong) {

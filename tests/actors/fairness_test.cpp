@@ -96,7 +96,7 @@ TEST(fairness, thousands_of_free_locks_are_listed_in_pages_and_keep_their_tokens
   const index_t first = await(user.get<lock>("job/0").acquire()).value().token;
   for (int i = 0; i < count; ++i) {
     const auto one = user.get<lock>(absl::StrCat("job/", i));
-    if (i != 0) static_cast<void>(one.acquire());
+    if (i != 0) one.acquire().then([](const auto&) {});
     ASSERT_TRUE(await(one.release()).value());
   }
   const auto page = await(user.resources_after("job/1", 2, "job/")).value();

@@ -129,7 +129,7 @@ struct given_up_calls : testing::TestWithParam<std::tuple<way, then>> {
     const auto session = std::make_shared<slow_session>(taker.session());
     const Handle handle{session, "it"};
     auto call = take(handle);
-    // A `take` needs a second command.
+    // A `take` or `poll` needs a second command.
     for (; wait_until([&] { return session->holds_reply(); }) && is_there(); session->pass_one()) {
     }
     ASSERT_FALSE(is_there());
@@ -161,7 +161,7 @@ struct given_up_calls : testing::TestWithParam<std::tuple<way, then>> {
 };
 
 TEST_P(given_up_calls, poll) {
-  check_queue(dropping::keeps, [](const queue<int>& it) { return it.poll(); });
+  check_queue(dropping::gives_up, [](const queue<int>& it) { return it.poll(); });
 }
 
 TEST_P(given_up_calls, take) {
@@ -170,7 +170,7 @@ TEST_P(given_up_calls, take) {
 
 TEST_P(given_up_calls, acquire_of_a_lock) {
   check<lock>(
-      dropping::keeps,
+      dropping::gives_up,
       [](const lock& it) { return it.acquire(); },
       [this] { return await(other.get<lock>("it").state()).value().holder.is_none(); });
 }

@@ -113,12 +113,15 @@ TEST_F(host_thread, a_client_starts_before_its_cluster_and_logs_to_its_hook) {
 TEST_F(host_thread, a_wait_in_real_time_ends_during_an_outage_and_leaves_no_grant) {
   const client c = servers.connect();
   servers.stop(0);
-  EXPECT_TRUE(absl::IsDeadlineExceeded(c.get<lock>("l").hold_within(milliseconds{20}).status()));
+  EXPECT_TRUE(absl::IsDeadlineExceeded(c.get<lock>("l").hold(milliseconds{20}).status()));
+  const auto tried = c.get<lock>("tried").try_acquire(milliseconds{20});
+  EXPECT_TRUE(absl::IsDeadlineExceeded(await(tried).status()));
   const auto n = c.get<counter>("n");
   EXPECT_TRUE(absl::IsDeadlineExceeded(await(n.within(milliseconds{20}, n.get())).status()));
   servers.start(0);
   ASSERT_TRUE(await(n.get()).ok());
   EXPECT_TRUE(await(servers.connect().get<lock>("l").acquire()).ok());
+  EXPECT_TRUE(await(servers.connect().get<lock>("tried").acquire()).ok());
 }
 
 TEST_F(host_thread, the_end_of_a_scope_waits_for_its_listener) {

@@ -6,6 +6,7 @@
 #include "sim/world/disk/disk.hpp"
 
 #include "instrumentation/planted.hpp"
+#include "raft/base/crc32c.hpp"
 #include "raft/core/configuration.hpp"
 #include "raft/storage/log.hpp"
 #include "raft/storage/snapshots/snapshot_file.hpp"
@@ -15,6 +16,7 @@
 
 #include <set>
 #include <string>
+#include <vector>
 
 namespace atomix::actors::restore_test {
 namespace {
@@ -49,7 +51,7 @@ std::string bytes_of(raft::file_system& files, const std::string& path) {
 }
 
 void write_backup(raft::file_system& files, std::size_t size) {
-  ASSERT_TRUE(files.make_directory("backups").ok());
+  ASSERT_TRUE(files.make_directory("backups").ok() && files.sync_directory(".").ok());
   const raft::log_start start{{term_t{2}, index_t{7}}, {}, {}, {}};
   const auto writer = raft::snapshot_writer::create(files, "backups/b", start, true).value();
   ASSERT_TRUE(writer->add(std::string(size, 'x')).ok());
@@ -75,7 +77,7 @@ struct restore : testing::Test {
       EXPECT_TRUE(restore_to(media).ok());
       media.crash();
       if (seed % 2 == 1 && restore_to(media).ok()) media.crash();
-      if (media.list(directory)->empty()) continue;
+      if (media.list(directory).value_or(std::vector<std::string>{}).empty()) continue;
       const std::string outcome = start_from(media);
       outcomes.insert(outcome);
       if (outcome != "asks to repeat") continue;
@@ -122,6 +124,24 @@ TEST_F(restore, never_replaces_a_directory_that_was_in_use) {
     ASSERT_TRUE(media.remove("data/" + name).ok());
     EXPECT_TRUE(absl::IsAlreadyExists(restore_to(media))) << name;
   }
+}
+
+TEST_F(restore, ignores_a_name_that_an_older_program_has_carried_into_another_cluster) {
+  const auto written = [this](const raft::log_start& start) {
+    EXPECT_TRUE(
+        raft::snapshot_writer::create(backups, "backups/n", start, true).value()->finish().ok());
+    return raft::check_snapshot(backups, "backups/n").value().start;
+  };
+  const std::string uuid = uuid_of(1, 1);
+  raft::log_start start{{term_t{2}, index_t{7}}, {}, index_t{1}, {}, "production"};
+  start.members = cluster_of_one({}, uuid_of(3, 3), id_of(uuid), {uuid, "n1", "a:1"}, {});
+  EXPECT_EQ(written(start), start);
+  // An older program sees the name as a limit.
+  start.cluster_name.clear();
+  start.members.limits["cluster name production"] = crc32c(start.members.cluster);
+  EXPECT_EQ(written(start).cluster_name, "production");
+  start.members.cluster = uuid_of(4, 4);
+  EXPECT_EQ(written(start).cluster_name, "");
 }
 
 void write_old_log(sim::disk& media) {

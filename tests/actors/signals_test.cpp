@@ -98,7 +98,7 @@ TEST_P(signals, each_kind_of_callback_has_the_mask_of_its_registration) {
   ASSERT_TRUE(await(jobs.submit("job")).ok());
   on_thread_of(mine, [&] { later.set(absl::OkStatus()); });
   ASSERT_TRUE(await(count.increment_and_get()).ok());
-  ASSERT_TRUE(await(cluster.connect().get<election>("leaders").destroy()).ok());
+  ASSERT_TRUE(await(cluster.connect().get<election>("leaders").force_destroy()).ok());
   for (const char* each :
        {"plain ",
         "listener USR1",

@@ -133,7 +133,7 @@ TEST_F(stalled_client, has_no_listener_hidden_by_one_that_blocks) {
       block();
     });
   }
-  ASSERT_TRUE(await(rival.get<lock>("lock").destroy()).ok());
+  ASSERT_TRUE(await(rival.get<lock>("lock").force_destroy()).ok());
   EXPECT_TRUE(wait_until([&] { return told == count; })) << told;
 }
 

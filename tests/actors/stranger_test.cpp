@@ -40,7 +40,11 @@ class stranger {
   void say(net::frame_type type, const Message& message) {
     say_frame(type, message.SerializeAsString());
   }
-  void say_hello() { say(net::frame_type::client_hello, wire::ClientHello{}); }
+  void say_hello() {
+    wire::ClientHello hello;
+    hello.set_hears_denials(true);
+    say(net::frame_type::client_hello, hello);
+  }
   /// The next frame; nothing at the end of the connection, or when patience has run out.
   std::optional<net::frame> hear() {
     while (heard_.empty()) {
@@ -165,7 +169,11 @@ TEST_F(strangers, nodes_of_another_cluster_are_refused) {
   hello.set_cluster("atomix");
   stranger old{server.port(0)};
   old.say(net::frame_type::peer_hello, hello);
-  EXPECT_EQ(has(old.refusal(), "n7 runs an older program"), "");
+  EXPECT_EQ(has(old.refusal(), "n7 runs a version before 0.13.0: stop all members"), "");
+  hello.set_program("0.13.0");
+  stranger nameless{server.port(0)};
+  nameless.say(net::frame_type::peer_hello, hello);
+  EXPECT_EQ(has(nameless.refusal(), "it has no UUID"), "");
   hello.set_uuid("7");
   hello.set_from(7);
   hello.set_to_name("n9");

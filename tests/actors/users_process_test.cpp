@@ -181,7 +181,7 @@ TEST_F(users_process, gets_its_callbacks_after_a_moment_without_threads) {
         holder.get<counter>("count").on_change([&](const counter_change&) { told.add("changed"); });
     ASSERT_TRUE(await(changes.ready()).ok());
     ASSERT_TRUE(await(other.get<counter>("count").increment_and_get()).ok());
-    ASSERT_TRUE(await(other.get<lock>("lock").destroy()).ok());
+    ASSERT_TRUE(await(other.get<lock>("lock").force_destroy()).ok());
     EXPECT_TRUE(wait_until([&] { return !held.is_held(); }));
     EXPECT_TRUE(absl::IsResourceExhausted(client::connect(cluster.how_to_connect()).status()));
     EXPECT_TRUE(told.all().empty());

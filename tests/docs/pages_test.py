@@ -21,10 +21,8 @@ def prose(page: Path) -> str:
 
 
 def anchors(page: Path) -> list[str]:
-    """Those of the headings, and the explicit ones that keep links to a renamed heading working."""
-    text = prose(page)
-    headings = [re.sub(r"[^\w -]", "", title.lower()).replace(" ", "-") for title in re.findall(r"^#+ (.*)", text, re.M)]
-    return headings + re.findall(r'^<a id="([^"]+)"></a>$', text, re.M)
+    """Those of the headings."""
+    return [re.sub(r"[^\w -]", "", title.lower()).replace(" ", "-") for title in re.findall(r"^#+ (.*)", prose(page), re.M)]
 
 
 def links(page: Path) -> list[tuple[Path, str]]:
@@ -38,6 +36,10 @@ class Pages(unittest.TestCase):
         broken = [f"{page}: {target}#{anchor}" for page in PAGES for target, anchor in links(page)
                   if not target.exists() or anchor and anchor not in anchors(target)]
         self.assertFalse(broken)
+
+    def test_only_headings_are_anchors(self) -> None:
+        explicit = [f"{page}: {tag}" for page in PAGES for tag in re.findall(r"<a\s[^>]*\b(?:id|name)\s*=[^>]*>", prose(page), re.I)]
+        self.assertFalse(explicit, "remove the anchor, and point its links at a heading")
 
     def test_every_page_is_in_an_index(self) -> None:
         listed = {target for index in MANUAL if index.name == "README.md" for target, _ in links(index)}

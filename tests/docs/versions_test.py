@@ -40,6 +40,8 @@ class Versions(unittest.TestCase):
 
     def test_features(self):
         features = found(r' feature_\w+ =\s+"(.*)"', "actors/**/*.hpp")
+        (of_protocol,) = found(r" protocol_features\{([^}]*)\}", "actors/rules/features.cpp")
+        features += re.findall(r'"(.*)"', of_protocol)
         for name in (*names_in(TYPES), "$access"):
             for newest in found(r"static constexpr \w+ version = (\d+);", f"resources/{name.lstrip('$')}/machine.hpp"):
                 features += [f"version {number} of {name}" for number in range(1, int(newest) + 1)]

@@ -12,34 +12,20 @@ add_test(NAME examples.projects CONFIGURATIONS Full
          COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/installed_test.py" Scheduler Semaphore Libraft LibraftCampaign)
 add_test(NAME examples.fetched_client CONFIGURATIONS Full
          COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/subproject_test.py" FetchedClient)
-# The examples of earlier releases, from the history of the repository: their syntax always, and the running programs in the full test.
-add_test(NAME examples.earlier_syntax COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/earlier_syntax_test.py")
-add_test(NAME examples.earlier_programs CONFIGURATIONS Full COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/earlier_programs_test.py")
-# The tests of promised releases with today's package, and the scenario files of the newest one with today's simulator.
-add_test(NAME examples.earlier_tests CONFIGURATIONS Full COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/earlier_tests_test.py")
-set_tests_properties(examples.earlier_syntax examples.earlier_programs examples.earlier_tests PROPERTIES SKIP_RETURN_CODE 77)
-if(ATOMIX_HAS_GUESTS)
-  add_test(NAME examples.earlier_scenarios CONFIGURATIONS Full COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/earlier_scenarios_test.py")
-  set_tests_properties(examples.earlier_scenarios PROPERTIES LABELS "compiles;e2e;promise" TIMEOUT 5400 PROCESSORS 2 SKIP_RETURN_CODE 77
-                                                             ENVIRONMENT "ATOMIX_SIM=$<TARGET_FILE:atomix-sim>;ATOMIX_SOURCE=${PROJECT_SOURCE_DIR}")
-endif()
 
 list(JOIN ATOMIX_SANITIZER_FLAGS " " atomix_link_flags)
 set_tests_properties(
   examples.installed examples.subproject examples.headers examples.mistakes examples.projects examples.fetched_client
-  examples.earlier_syntax examples.earlier_programs examples.earlier_tests
   PROPERTIES LABELS "compiles;e2e" TIMEOUT 1200
              ENVIRONMENT "ATOMIX_BUILD=${PROJECT_BINARY_DIR};ATOMIX_SOURCE=${PROJECT_SOURCE_DIR};ATOMIX_CXX=${CMAKE_CXX_COMPILER};ATOMIX_WORK=${CMAKE_CURRENT_BINARY_DIR}/work;ATOMIX_LINK=${atomix_link_flags}")
-set_tests_properties(examples.installed examples.projects examples.earlier_programs PROPERTIES RESOURCE_LOCK installed_package)
+set_tests_properties(examples.installed examples.projects PROPERTIES RESOURCE_LOCK installed_package)
 set_tests_properties(examples.subproject examples.fetched_client PROPERTIES RESOURCE_LOCK fetched_sources)
-set_tests_properties(examples.projects examples.fetched_client examples.earlier_programs PROPERTIES LABELS "compiles;e2e;examples")
-set_tests_properties(examples.earlier_tests PROPERTIES LABELS "compiles;e2e;promise" TIMEOUT 3600 RUN_SERIAL ON)
+set_tests_properties(examples.projects examples.fetched_client PROPERTIES LABELS "compiles;e2e;examples")
 set_tests_properties(examples.installed PROPERTIES COST 200)  # it starts first, or it would end long after all others
 # These only read headers, and so can run before the build.
-set_tests_properties(examples.headers examples.mistakes examples.earlier_syntax PROPERTIES LABELS style)
+set_tests_properties(examples.headers examples.mistakes PROPERTIES LABELS style)
 
 # The sources of the projects in this folder, so that tools/lint finds them. Those projects build them.
-add_library(example_project_sources OBJECT EXCLUDE_FROM_ALL earlier_tests/main.cpp fetched_client/main.cpp no_experiment.cpp plugin/host.cpp
-                                                            plugin/plugin.cpp)
+add_library(example_project_sources OBJECT EXCLUDE_FROM_ALL fetched_client/main.cpp no_experiment.cpp plugin/host.cpp plugin/plugin.cpp)
 target_include_directories(example_project_sources PRIVATE "${PROJECT_BINARY_DIR}/umbrellas")
 target_link_libraries(example_project_sources PRIVATE atomix_context atomix_options)

@@ -28,14 +28,13 @@ FOR_MACHINES = ("machine", "machine_host", "machine_registry", "typed_machine_ho
                 "testing", "testing_rapidcheck", "command_planner", "versions", "temporary", "machine_check", "machine_contexts",
                 "versioned_machine", "batch_order", "migration_context", "revocation", "generated_operations",
                 "linearizability", "search", "contexts", "machine_facts", "time_of_day")
-OLD_NAME = """
-#include <atomix/value.hpp>
+VERSION = """
 #include <atomix/version.hpp>
 #if !ATOMIX_VERSION_AT_LEAST(0, 12, 0) || !ATOMIX_VERSION_AT_LEAST(0, 9, 99) || ATOMIX_VERSION_AT_LEAST(ATOMIX_VERSION_MAJOR + 1, 0, 0)
 #error wrong version
 #endif
-auto forget(const atomix::value<>& v) { return v.remove(); }
 """
+HANDLES = ("value<>", "counter", "lock", "queue<>", "map<>", "multimap<>", "set<>", "store<>")
 
 
 class Headers(unittest.TestCase):
@@ -45,10 +44,7 @@ class Headers(unittest.TestCase):
             os.path.relpath(os.path.join(folder, name), include)
             for folder, _, names in os.walk(os.path.join(include, "atomix")) for name in names)
         self.assertIn("atomix/lock.hpp", headers)
-        for earlier in ("actors/version.hpp", "resources/future.hpp", "resources/machine.hpp", "sim/checker/model.hpp"):
-            self.assertIn(f"atomix/{earlier}", headers)
         # <atomix/lock.hpp> is one line: with it, what it includes is compiled alone.
-        # So is each path of an earlier release. Of several ways to one header, the first is compiled.
         ways = {}
         for header in sorted(headers, key=lambda path: path.count("/")):
             target = self.behind(include, header)
@@ -56,7 +52,7 @@ class Headers(unittest.TestCase):
             ways.setdefault(target, header)
         headers = sorted(ways.values())
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        compiler = Precompiled((CXX, *STRICT, "-I", include, "-I", os.path.join(include, "atomix")), PRECOMPILED, folder)
+        compiler = Precompiled((CXX, *STRICT, "-I", include), PRECOMPILED, folder)
 
         def compile_alone(header):
             source = folder / f"{header.replace('/', '-')}.cpp"
@@ -73,6 +69,12 @@ class Headers(unittest.TestCase):
                 for library in hidden:
                     self.assertNotIn(library, reached, header)
 
+    def test_only_umbrellas_forward_to_another_header(self):
+        include = os.path.join(BUILD, "include")
+        internal = [str(path.relative_to(include)) for path in Path(include).glob("atomix/*/**/*.hpp")]
+        self.assertIn("atomix/resources/handle/future.hpp", internal)
+        self.assertEqual([header for header in internal if self.behind(include, header) != header], [])
+
     def test_all_but_the_umbrellas_say_that_they_are_internal(self):
         root = Path(BUILD, "include/atomix")
         for path in root.rglob("*.hpp"):
@@ -81,12 +83,19 @@ class Headers(unittest.TestCase):
             self.assertEqual(is_marked, path.parent != root, path)
 
     def test_macros(self):
-        source = Path(self.enterContext(tempfile.TemporaryDirectory()), "old_name.cpp")
-        source.write_text(OLD_NAME, encoding="utf-8")
-        compiler = [CXX, *STRICT, "-fsyntax-only", "-I", os.path.join(BUILD, "include"), str(source)]
-        run(*compiler)
-        warned = subprocess.run([*compiler, "-DATOMIX_WARN_DEPRECATED"], capture_output=True, text=True, check=False)
-        self.assertIn("this deletes the whole resource", warned.stderr)
+        source = Path(self.enterContext(tempfile.TemporaryDirectory()), "version.cpp")
+        source.write_text(VERSION, encoding="utf-8")
+        run(CXX, *STRICT, "-fsyntax-only", "-I", os.path.join(BUILD, "include"), str(source))
+
+    def test_remove_without_an_argument_is_an_error_that_names_destroy(self):
+        text = "".join(f"#include <atomix/{each.removesuffix('<>')}.hpp>\n" for each in HANDLES)
+        text += "".join(f"void forget(const atomix::{each}& it) {{ (void)it.remove(); }}\n" for each in HANDLES)
+        said = subprocess.run([CXX, "-std=c++20", "-fsyntax-only", "-isystem", os.path.join(BUILD, "include"), "-x", "c++", "-"],
+                              input=text, capture_output=True, text=True, check=False).stderr
+        errors = said.split("error:")[1:]
+        self.assertEqual(len(errors), len(HANDLES), said)
+        for each in errors:
+            self.assertIn("call destroy()", each)
 
     @staticmethod
     def behind(include, header):

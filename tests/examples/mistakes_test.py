@@ -34,6 +34,8 @@ MISTAKES = {
     "pointer": ("std::map<int, int*> c; auto state() { return std::tie(c); }", "names a pointer"),
     "smart pointer": ("std::shared_ptr<int> c; auto state() { return std::tie(c); }", "names a pointer"),
     "double": ("std::map<int, std::vector<double>> c; auto state() { return std::tie(a, c); }", "floating-point"),
+    "hash table": ("std::unordered_map<int, int> c; auto state() { return std::tie(c); }", "unordered container"),
+    "nested hash table": ("std::map<int, std::unordered_map<int, int>> c; auto state() { return std::tie(a, c); }", "unordered container"),
     "class": ("struct point { int x; } c; auto state() { return std::tie(c); }", "a state() of its own"),
     "no state": ("", "A machine needs"),
     "no query": ("using queries = op_list<Get>;" + STATE, "needs 'void query"),
@@ -69,11 +71,6 @@ class Mistakes(unittest.TestCase):
                 self.assertEqual(len(errors), 1, said)
                 self.assertIn(words, errors[0])
                 self.assertLessEqual(len(said.splitlines()), 14, said)
-
-    def test_a_hash_table_is_a_warning(self):
-        done = self.compile("std::unordered_map<int, int> c; auto state() { return std::tie(c); }")
-        self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertIn("unordered container", done.stderr)
 
     def test_queries_events_and_hooks_may_be_left_out(self):
         for members in (STATE, "using queries = op_list<>; using events = op_list<>;" + STATE,

@@ -83,7 +83,8 @@ class Subproject(unittest.TestCase):
         with open(os.path.join(FETCHED, "CMakeCache.txt"), encoding="utf-8") as file:
             names = re.findall(r"^(\w+):(?!INTERNAL|STATIC)", file.read(), re.M)
         # CMake's own, and those of the packages that find_package(atomix) looks for as well. A replica has toml++ compiled in.
-        known = r"ATOMIX_|atomix_DIR|CMAKE_|FETCHCONTENT_|GIT_|OPENSSL_|PKG_CONFIG_|pkgcfg_lib__OPENSSL|Protobuf_|protobuf_|absl_DIR|nlohmann_json_DIR|tomlplusplus_DIR"
+        known = r"ATOMIX_|atomix_DIR|CMAKE_|FETCHCONTENT_|GIT_|ICU_|OPENSSL_|PKG_CONFIG_|pkgcfg_lib__OPENSSL|Protobuf_|protobuf_|absl_DIR"
+        known += "|nlohmann_json_DIR|tomlplusplus_DIR"
         self.assertEqual([name for name in names if not re.match(known, name)], [])
         self.assertNotIn("CMAKE_INSTALL_LIBDIR", names)
 

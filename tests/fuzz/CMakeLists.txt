@@ -59,7 +59,7 @@ atomix_fuzz_target(quantities DEPENDS atomix_command_line atomix_net)
 if(ATOMIX_SANITIZER MATCHES fuzzer)
   # Of the simulator only its world, and what reads scenarios: all of it would take clang another quarter of an hour.
   set(simulator "${PROJECT_SOURCE_DIR}/sim")
-  set(scenario_files knobs.cpp scenario_fields.cpp scenario_file.cpp)
+  set(scenario_files format_1.cpp knobs.cpp scenario_fields.cpp scenario_file.cpp)
   list(TRANSFORM scenario_files PREPEND "${simulator}/run/scenario/")
   atomix_fuzz_target(scenario SOURCES few_programs.cpp ${scenario_files}
                      DEPENDS atomix_world atomix_checker atomix_core_sim nlohmann_json::nlohmann_json)

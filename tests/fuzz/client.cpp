@@ -113,6 +113,11 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     if (f.type == net::frame_type::client_hello) {
       client = net::connection_id{client.value() + 1};
       subject.tell_gateway(actors::connection_opened{client, "somebody"});
+      // Without this flag, no input would get a session. The input's own fields come later, and
+      // win.
+      wire::ClientHello flags;
+      flags.set_hears_denials(true);
+      f.payload = shared_bytes{flags.SerializeAsString().append(f.payload.view())};
     }
     subject.tell_gateway(actors::inbound{client, {std::move(f)}});
   }

@@ -26,7 +26,9 @@ inline std::unique_ptr<sim::disk> disk_with(const std::map<std::string, std::str
     ATOMIX_CHECK(file.ok() && (*file)->write(0, bytes).ok(), "a fresh disk takes files");
     ATOMIX_CHECK((*file)->sync().ok(), "a fresh disk syncs files");
   }
-  ATOMIX_CHECK(made->sync_directory(directory).ok(), "a fresh disk syncs names");
+  ATOMIX_CHECK(
+      made->sync_directory(directory).ok() && made->sync_directory("/").ok(),
+      "a fresh disk syncs names");
   made->complete_syncs();
   return made;
 }

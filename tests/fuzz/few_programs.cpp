@@ -4,6 +4,6 @@
 #include "sim/service/workload/system_under_test.hpp"
 
 const atomix::sim::system_description& atomix::sim::catalog_description() {
-  static const system_description some{{"counter", "lock", "various"}, {{"solo", "various"}}, {}};
+  static const system_description some{{"counter", "lock", "various"}, {}};
   return some;
 }

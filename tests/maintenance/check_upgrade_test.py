@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""tools/check_upgrade, from the present program to itself. `tools/test --full` upgrades from earlier releases."""
+"""tools/check_upgrade, from the present program to itself. `tools/test --full upgrade` upgrades from the last release."""
 
 import contextlib
 import os
@@ -30,7 +30,10 @@ def servers_in(folder):
 class CheckUpgrade(unittest.TestCase):
     def test_each_member_is_replaced_and_goes_back_under_load(self):
         said = output_of("check_upgrade", "--old", PROGRAM, "--new", PROGRAM)
-        self.assertEqual(re.findall(r"^(\w+ n\d): ", said, re.M), [f"{step} n{n}" for step in ("upgrade", "back") for n in (1, 2, 3)])
+        self.assertEqual(re.findall(r"^([\w ]+ n\d): ", said, re.M),
+                         [f"{step} n{n}" for step in ("upgrade", "back", "upgrade again") for n in (1, 2, 3)])
+        self.assertIn("n3 is old, and follows\nn3 is old, and leads\n", said)
+        self.assertIn("the upgrade is finished; new features: none\n", said)
         self.assertRegex(said, r"\n[1-9]\d* additions acknowledged, .* the lock is held\nnothing was lost\n$")
 
     def test_a_program_that_does_not_start_is_reported_with_its_log(self):

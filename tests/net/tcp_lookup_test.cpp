@@ -171,6 +171,8 @@ TEST_F(TcpLookup, KnowsNamesThatOnlyThisMachineCanUse) {
   EXPECT_FALSE(is_name_of_loopback("unknown.invalid"));
   EXPECT_FALSE(is_name_of_loopback("localhost")) << "whoever writes that knows";
   EXPECT_FALSE(is_name_of_loopback("127.0.0.1"));
+  EXPECT_TRUE(is_loopback("::ffff:127.0.0.1"));
+  EXPECT_FALSE(is_loopback("::ffff:192.0.2.1"));
 }
 
 }  // namespace

@@ -2,6 +2,11 @@
 add_test(NAME packaging.notify COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/notify_test.py")
 set_tests_properties(packaging.notify PROPERTIES LABELS e2e TIMEOUT 120 ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>")
 
+# The check before an upgrade of the Debian package.
+add_test(NAME packaging.preinst COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/preinst_test.py")
+set_tests_properties(packaging.preinst PROPERTIES LABELS e2e TIMEOUT 120 SKIP_RETURN_CODE 77
+                                                  ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>")
+
 # The Debian packages: unpacked, and, with `ctest -C Debian` only, installed in a clean system.
 if(NOT ATOMIX_SANITIZER)
   add_test(NAME packaging.unpacked COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/unpacked_package_test.py")

@@ -377,8 +377,11 @@ tests:
   - name: AtomixQuotaNearlyUsed, but not at 80% or without a quota
     interval: 1m
     input_series:
-      - {series: 'atomix_state_bytes{job="a",instance="n1"}', values: 97x9}
-      - {series: 'atomix_quota_bytes{job="a",instance="n1"}', values: 100x9}
+      - {series: 'atomix_resources{job="a",instance="n1"}', values: 1114x9}
+      - {series: 'atomix_resources{job="b",instance="n1"}', values: 1024x9}
+      - {series: 'atomix_resources{job="c",instance="n1"}', values: 1x9}
+      - {series: 'atomix_state_bytes{job="a",instance="n1"}', values: 7168x9}
+      - {series: 'atomix_quota_bytes{job="a",instance="n1"}', values: 102400x9}
       - {series: 'atomix_state_bytes{job="b",instance="n1"}', values: 80x9}
       - {series: 'atomix_quota_bytes{job="b",instance="n1"}', values: 100x9}
       - {series: 'atomix_state_bytes{job="c",instance="n1"}', values: 97x9}

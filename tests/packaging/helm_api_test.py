@@ -6,7 +6,7 @@ import unittest
 
 from api_server import ApiServer
 from cluster import wait_until
-from kubernetes_programs import ALL_OPTIONS, CHART, MANIFEST, helm
+from kubernetes_programs import ALL_OPTIONS, AS_MANIFEST, CHART, MANIFEST, chosen, helm
 
 CLAIMS = [f"data-atomix-{number}" for number in range(3)]
 
@@ -23,31 +23,29 @@ class Chart(ApiServer):
         return done.stdout
 
     def upgrade(self, values=None, refusal=None, chart=CHART):
-        return self.helm("upgrade", "--install", "--reset-values", "atomix", chart, values=values, refusal=refusal)
+        return self.helm("upgrade", "--install", "--reset-values", "atomix", chart, values=chosen(values), refusal=refusal)
 
     def wait_until_ready(self):
         self.make_ready(self.wait_for_pods(3))
         wait_until(lambda: self.field("statefulset/atomix", ".status.readyReplicas") == "3", "three ready pods")
 
     def may_found(self):
-        return "atomix-bootstrap" in self.names("configmaps")
+        return any("-init-" in name for name in self.names("jobs"))
 
     def pod_ids(self):
         return [self.field(f"pod/atomix-{number}", ".metadata.uid") for number in range(3)]
 
     def test_the_life_of_a_release(self):
-        notes = self.upgrade()
-        self.assertIn("delete configmap atomix-bootstrap", notes)
+        notes = self.upgrade({"newCluster": True})
+        self.assertIn("A job creates the cluster", notes)
         self.assertIn("port-forward pod/atomix-0 7080", notes)
-        self.upgrade()
-        self.assertTrue(self.may_found(), "no pod was ready yet")
+        self.assertTrue(self.may_found())
         self.wait_until_ready()
         pods = self.pod_ids()
         newer = shutil.copytree(CHART, self.folder / "newer")
         (newer / "Chart.yaml").write_text((CHART / "Chart.yaml").read_text().replace("version: 0.", "version: 9."))
-        self.assertNotIn("configmap", self.upgrade({"replicas": 5}, chart=newer))
-        self.assertFalse(self.may_found())
-        wait_until(lambda: not self.names("jobs"), "no job changes the quota of a running cluster")
+        self.assertNotIn("A job creates", self.upgrade({"replicas": 5}, chart=newer))
+        wait_until(lambda: not self.names("jobs"), "no job creates a cluster, or changes the quota of a running one")
         self.wait_for_pods(5)
         self.upgrade(refusal="Shrink by one pod at a time")
         for count in (4, 3):
@@ -71,9 +69,9 @@ class Chart(ApiServer):
         self.assertEqual(self.field("pvc", ".items[*].metadata.uid"), volumes)
 
     def test_all_options_and_a_restore(self):
-        self.upgrade(ALL_OPTIONS)
+        self.upgrade(ALL_OPTIONS | {"newCluster": True})
         self.kubectl("create", "job", "now", "--from=cronjob/atomix-backup")
-        wait_until(lambda: len(self.names("pods", "--selector=app.kubernetes.io/component")) == 4, "the pods of four jobs")
+        wait_until(lambda: len(self.names("pods", "--selector=app.kubernetes.io/component")) == 5, "the pods of five jobs")
         self.wait_until_ready()
         wait_until(lambda: self.field("pdb/atomix", ".status.disruptionsAllowed") == "1", "the budget ignores the jobs")
         (job,) = (name for name in self.names("jobs") if "access" in name)
@@ -100,12 +98,19 @@ class Chart(ApiServer):
         self.wait_until_ready()
         pods = self.pod_ids()
         is_helm_3 = self.helm("version", "--short").startswith("v3")
-        self.helm("install", "atomix", CHART, "--take-ownership", *([] if is_helm_3 else ["--server-side=false"]))
+        self.helm("install", "atomix", CHART, "--take-ownership", *([] if is_helm_3 else ["--server-side=false"]), values=AS_MANIFEST)
         self.helm("install", "1." + "x" * 51, CHART, values=ALL_OPTIONS)
         (name,) = set(self.names("statefulsets")) - {"atomix"}
         self.wait_for_pods(3, name)
         self.assertEqual((self.pod_ids(), self.may_found()), (pods, False))
-        self.upgrade({"image": "atomix:next", "replicas": 4})
+        self.upgrade(AS_MANIFEST | {"image": "atomix:next", "replicas": 4})
+
+    def test_running_members_get_a_network_policy_only_by_choice(self):
+        self.upgrade({"networkPolicy": {"enabled": False}})
+        self.upgrade(refusal="set networkPolicy.enabled=true")
+        self.upgrade({"networkPolicy": {"enabled": True}})
+        self.upgrade()
+        self.assertIn("atomix", self.names("networkpolicies"))
 
 
 if __name__ == "__main__":

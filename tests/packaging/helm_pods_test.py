@@ -23,7 +23,7 @@ class Pods(unittest.TestCase):
         self.dns = local_pods.Dns()
 
     def release(self, values=None, name="atomix"):
-        return local_pods.Installation(self, self.dns, render(values, name))
+        return local_pods.Installation(self, self.dns, render({"newCluster": True} | (values or {}), name))
 
     def add_secret(self, pods):
         self.authority = Authority(self.addCleanup)
@@ -163,8 +163,9 @@ class Pods(unittest.TestCase):
         def apply(wanted):
             pods.objects = render(ALL_OPTIONS | RUNNING | {"access": {"enabled": True, "rules": wanted}})
             pods.run_job("access")
+            expected = [{"name": "atomix-member", "level": "own", "prefix": ""}, *wanted]
             self.assertCountEqual(json.loads(pods.execute("access", "list", "-o", "json").stdout),
-                                  [{"name": "atomix-member", "level": "own", "prefix": ""}, *wanted])
+                                  [rule | {"match": "prefix"} for rule in expected])
 
         apply(rules)
         pods.objects = render(ALL_OPTIONS | RUNNING | {"quota": "100MiB"})

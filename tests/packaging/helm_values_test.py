@@ -10,7 +10,7 @@ from pathlib import Path
 
 import yaml
 
-from kubernetes_programs import ALL_OPTIONS, CHART, MANIFEST, ROOT, helm, objects_in, render, skip_without_helm
+from kubernetes_programs import ALL_OPTIONS, AS_MANIFEST, CHART, MANIFEST, ROOT, chosen, helm, objects_in, render, skip_without_helm
 
 RULES = ROOT / "packaging/monitoring/alerts.yml"
 
@@ -24,7 +24,7 @@ def pods_in(objects):
 
 
 def quota_of(values):
-    commands = [pod["spec"]["containers"][0]["command"] for pod in pods_in(render(values))]
+    commands = [pod["spec"]["containers"][0]["command"] for pod in pods_in(render({"newCluster": True} | values))]
     return next((command[-2] for command in commands if "quota" in command), None)
 
 
@@ -35,20 +35,35 @@ def member_pod(values):
 class Values(unittest.TestCase):
     def test_lint(self):
         for values in (None, ALL_OPTIONS, {"replicas": 0, "restore": "latest"}):
-            done = helm("lint", "--strict", CHART, values=values)
+            done = helm("lint", "--strict", CHART, values=chosen(values))
             self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
     def test_the_manifest_is_the_chart_with_its_defaults(self):
         def specs(objects):
-            return {kind: (each["metadata"]["name"], each["spec"]) for kind, (each,) in objects.items() if kind not in ("ConfigMap", "Job")}
+            return {(each["kind"], each["metadata"]["name"]): each["spec"] for each in sum(objects.values(), [])
+                    if each["kind"] != "Job" and each["metadata"]["name"] != "atomix-jobs"}
 
         self.maxDiff = None
-        self.assertEqual(specs(render()), specs(objects_in(MANIFEST.read_text())))
+        self.assertEqual(specs(render(AS_MANIFEST)), specs(objects_in(MANIFEST.read_text())))
+
+    def test_only_an_explicit_value_creates_a_cluster(self):
+        self.assertNotIn("Job", render())
+        self.assertIn("atomix init", str(render({"newCluster": True})["Job"]))
+        for values in ({"newCluster": "auto"}, {"newCluster": True, "replicas": 0, "restore": "latest"}):
+            self.assertIn("newCluster", helm("template", "atomix", CHART, values=chosen(values)).stderr)
+
+    def test_members_run_without_tls_only_by_choice(self):
+        allowing = {"tls": {"secret": "s", "mode": "allow"}}
+        for values, saying in ((None, "atomix cert.*insecure=true"), (allowing, "needs insecure=true"),
+                               (AS_MANIFEST | {"insecure": True}, "tls.mode=allow first")):
+            self.assertRegex(helm("template", "atomix", CHART, "--is-upgrade", values=values).stderr, saying)
+        for values, is_insecure in (({"insecure": True}, True), (allowing | {"insecure": True}, True), (AS_MANIFEST, False)):
+            self.assertEqual({"name": "ATOMIX_INSECURE", "value": "true"} in member_pod(values)["spec"]["containers"][0]["env"], is_insecure)
 
     def test_scaling_rules_and_backups_restart_no_member(self):
         tls = {"tls": {"secret": "members"}}
-        for values in ({"replicas": 0}, {"replicas": 5}, {"newCluster": False}, {"backup": {"enabled": True}}, {"access": {"enabled": True}},
-                       {"quota": "100MiB"}, {"networkPolicy": {"enabled": True}}):
+        for values in ({"replicas": 0}, {"replicas": 5}, {"newCluster": True}, {"backup": {"enabled": True}}, {"access": {"enabled": True}},
+                       {"quota": "100MiB"}, {"networkPolicy": {"enabled": False}}):
             self.assertEqual(member_pod(tls | values), member_pod(tls), values)
 
     def test_long_and_odd_names_stay_short_and_distinct(self):
@@ -78,12 +93,12 @@ class Values(unittest.TestCase):
                 ({"podLabels": {"app.kubernetes.io/name": "x"}}, "decides the label"),
                 ({"serviceAccount": {"annotations": {"a": "b"}}}, "serviceAccount.create=true"),
                 ({"service": {"ipFamilyPolicy": "Both"}}, "ipFamilyPolicy"),
-                ({"networkPolicy": {"enabled": True}, "monitoring": {"podMonitor": True}}, "would block Prometheus"),
+                ({"monitoring": {"podMonitor": True}}, "would block Prometheus"),
                 ({"options": {"election-timout": "1s"}}, "no option of the server"),
                 ({"tls": {"secret": "s"}, "access": {"enabled": True, "rules": [{"name": "atomix-member", "level": "read", "prefix": ""}]}},
                  "must stay an administrator"),
                 ({"tls": {"secret": "s"}, "monitoring": {"podMonitor": True}}, "monitoring.clientSecret")):
-            done = helm("template", "atomix", CHART, values=values)
+            done = helm("template", "atomix", CHART, values=chosen(values))
             self.assertNotEqual(done.returncode, 0, values)
             self.assertIn(saying, done.stderr)
 
@@ -123,7 +138,7 @@ class Values(unittest.TestCase):
     def test_affinity_adds_to_one_pod_per_node(self):
         required = "requiredDuringSchedulingIgnoredDuringExecution"
         affinity = {"nodeAffinity": NODES, "podAntiAffinity": {required: [{"topologyKey": "zone"}]}}
-        members, job = (pod["spec"]["affinity"] for pod in pods_in(render({"affinity": affinity})))
+        members, job = (pod["spec"]["affinity"] for pod in pods_in(render({"affinity": affinity, "quota": "100MiB"})))
         self.assertEqual([rule["topologyKey"] for rule in members["podAntiAffinity"][required]], ["zone", "kubernetes.io/hostname"])
         self.assertEqual((members["nodeAffinity"], job), (NODES, {"nodeAffinity": NODES}))
         self.assertEqual(member_pod({"affinity": affinity, "onePodPerNode": False})["spec"]["affinity"], affinity)
@@ -146,7 +161,8 @@ class Values(unittest.TestCase):
             rules = [rule for rule in policy["ingress"] if not rule["from"] or any(selects(each["podSelector"], labels) for each in rule["from"])]
             return {each["port"] for rule in rules for each in rule["ports"]}
 
-        self.assertNotIn("NetworkPolicy", render())
+        self.assertIn("NetworkPolicy", render())
+        self.assertNotIn("NetworkPolicy", render({"networkPolicy": {"enabled": False}}))
         client, scraper = {"app": "client"}, {"app": "prometheus"}
         named = {"clients": [{"podSelector": {"matchLabels": client}}], "admin": [{"podSelector": {"matchLabels": scraper}}]}
         for values, wanted in (({}, [{7001, 2379}] * 3), ({"clients": []}, [set()] * 3), (named, [{7001, 2379}, {7080}, set()])):
@@ -164,7 +180,7 @@ class Values(unittest.TestCase):
         self.assertEqual(quota_of({}), "256MiB")
         for memory, quota in (("1.5Gi", "402MiB"), ("2G", "508MiB"), (1 << 30, "256MiB"), ("1e9", "235MiB"), ("128Mi", "8MiB"), ("8Gi", None)):
             self.assertEqual(quota_of({"resources": {"limits": {"memory": memory}}}), quota, memory)
-        for values in ({"newCluster": False}, {"quota": ""}, {"replicas": 0}, {"resources": {"requests": None}}):
+        for values in ({"newCluster": False}, {"quota": ""}, {"replicas": 0, "newCluster": False, "quota": "100MiB"}, {"resources": {"requests": None}}):
             self.assertIsNone(quota_of(values), values)
         self.assertEqual(quota_of({"quota": "4Gi", "newCluster": False, "resources": {"requests": {"memory": "16Gi"}}}), "4096MiB")
 
@@ -173,11 +189,11 @@ class Values(unittest.TestCase):
         with tempfile.TemporaryDirectory() as folder:
             chart = shutil.copytree(CHART, Path(folder, "atomix"))
             values = yaml.safe_load((chart / "values.yaml").read_text())
-            for key in "extraEnv extraEnvFrom quota affinity serviceAccount commonLabels podLabels jobPodLabels service networkPolicy".split():
+            for key in "extraEnv extraEnvFrom quota affinity serviceAccount commonLabels podLabels jobPodLabels service networkPolicy insecure".split():
                 del values[key]
             (chart / "values.yaml").write_text(yaml.safe_dump(values))
             for more in ({"newCluster": False}, ALL_OPTIONS | {"newCluster": False}):
-                done = helm("template", "atomix", chart, "--namespace=test", values=more)
+                done = helm("template", "atomix", chart, "--namespace=test", values=chosen(more))
                 self.assertEqual(objects_in(done.stdout), render(more), done.stderr)
 
     def test_a_large_number_stays_a_number(self):
@@ -185,7 +201,8 @@ class Values(unittest.TestCase):
         self.assertIn({"name": "ATOMIX_SEGMENT_SIZE", "value": "4194304"}, variables)
 
     def test_the_chart_and_its_package_have_the_alert_rules(self):
-        objects = render({"monitoring": {"rules": True, "podMonitor": True, "labels": {"release": "prometheus"}}})
+        objects = render({"monitoring": {"rules": True, "podMonitor": True, "labels": {"release": "prometheus"}},
+                          "networkPolicy": ALL_OPTIONS["networkPolicy"]})
         self.assertEqual(objects["PrometheusRule"][0]["spec"], yaml.safe_load(RULES.read_text()))
         self.assertEqual(objects["PodMonitor"][0]["metadata"]["labels"]["release"], "prometheus")
         self.assertEqual(objects["PodMonitor"][0]["spec"]["selector"], objects["StatefulSet"][0]["spec"]["selector"])

@@ -6,7 +6,7 @@ import unittest
 
 from api_server import ApiServer
 from cluster import wait_until
-from kubernetes_programs import MANIFEST
+from kubernetes_programs import INIT_JOB, MANIFEST
 
 MANIFESTS = MANIFEST.read_text()
 APPLY = ("apply", "--validate=strict", "--warnings-as-errors", "-f", "-")
@@ -20,7 +20,7 @@ class Manifest(ApiServer):
             self.assertIn(message, done.stderr)
 
     def test_pods_claims_and_budget(self):
-        self.kubectl("create", "configmap", "atomix-bootstrap", "--from-literal=new-cluster=yes")
+        self.kubectl(*APPLY, "--dry-run=server", text=INIT_JOB.read_text())
         self.kubectl(*APPLY, text=MANIFESTS)
         pods = self.wait_for_pods(3)
         self.assertEqual(self.field("pod/atomix-0", ".spec.subdomain"), "atomix")

@@ -6,14 +6,17 @@ import socket
 import unittest
 
 import local_pods
-from cluster import wait_until
-from kubernetes_programs import MANIFEST, objects_in
-
-BOOTSTRAP = {"ConfigMap": [{"metadata": {"name": "atomix-bootstrap"}, "data": {"new-cluster": "yes"}}]}
+from cluster import call, wait_until
+from kubernetes_programs import INIT_JOB, MANIFEST, objects_in
 
 
 def manifest():
-    return objects_in(MANIFEST.read_text())
+    """Without TLS, so that only the alias tells two installations apart."""
+    objects = objects_in(MANIFEST.read_text().replace(", scheme: HTTPS", ""))
+    (container,) = objects["StatefulSet"][0]["spec"]["template"]["spec"]["containers"]
+    container["env"] = [each for each in container["env"] if not each["name"].startswith("ATOMIX_TLS")]
+    container["env"].append({"name": "ATOMIX_INSECURE", "value": "true"})
+    return objects
 
 
 def manifest_without_alias():
@@ -29,7 +32,19 @@ class Names(unittest.TestCase):
         self.dns = local_pods.Dns()
 
     def install(self, namespace, objects=None):
-        return local_pods.Installation(self, self.dns, (objects or manifest()) | BOOTSTRAP, namespace).found()
+        return local_pods.Installation(self, self.dns, objects or manifest(), namespace).found()
+
+    def test_the_manifest_runs_with_the_certificates_of_the_manual(self):
+        pods = local_pods.Installation(self, self.dns, objects_in(MANIFEST.read_text()) | objects_in(INIT_JOB.read_text()))
+        certs = pods.folder / "certs"
+        made = call("cert", "--cluster", f"atomix-member=*.{pods.domain},atomix-member=localhost", "--client", "root", "--dir", certs)
+        self.assertEqual(made.returncode, 0, made.stderr)
+        for file, key in (("atomix-member.crt", "tls.crt"), ("atomix-member.key", "tls.key"), ("ca.crt", "ca.crt")):
+            shutil.copy(certs / file, pods.volume("atomix-tls") / key)
+        root = {"ATOMIX_TLS_CERT": f"{certs}/root.crt", "ATOMIX_TLS_KEY": f"{certs}/root.key"}
+        self.assertEqual(pods.found().execute("value", "get", "who", env=root).stdout, "test\n")
+        without_tls = dict.fromkeys(("ATOMIX_TLS", "ATOMIX_TLS_CERT", "ATOMIX_TLS_KEY", "ATOMIX_TLS_CA"), "")
+        self.assertIn("TLS", pods.execute("value", "get", "who", env=without_tls, check=False).stderr)
 
     def test_commands_are_not_answered_by_another_installation(self):
         prod, test = self.install("prod"), self.install("test")

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The procedures of docs/operate/kubernetes.md, with local processes in place of pods.
 
-Command, environment and probes come from the manifest. Only addresses and the volume's path are replaced.
+Command, environment and probes come from the manifest. Only addresses and the volumes' paths are replaced.
+On loopback the admin port has no TLS; kubernetes_dns_test.py probes it with TLS.
 """
 
 import contextlib
@@ -20,7 +21,7 @@ import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests/tools"))
-from cluster import PATIENCE, PROGRAM, Process, environment, free_ports, wait_until  # noqa: E402
+from cluster import PATIENCE, PROGRAM, Process, call, environment, free_ports, wait_until  # noqa: E402
 
 OBJECTS = {each["kind"]: each for each in yaml.safe_load_all((ROOT / "packaging/kubernetes/atomix.yaml").read_text())}
 SET = OBJECTS["StatefulSet"]
@@ -36,14 +37,18 @@ class Pods(unittest.TestCase):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="atomix-test-")))
         places = [(pod, port) for pod in PODS for port in PORTS.values()]
         self.ports = dict(zip(places, free_ports(len(places))))
-        self.config_maps = {}
         self.running = {}
+        secret = self.folder / "secret"
+        self.assertEqual(call("cert", "--cluster", "atomix-member=127.0.0.1", "--dir", secret).returncode, 0)
+        for suffix in ("crt", "key"):
+            (secret / f"atomix-member.{suffix}").rename(secret / f"tls.{suffix}")
 
     def localized(self, pod, value):
         """Fails for an address that neither the service nor the pod has."""
         hosts = {f"{each}.{DOMAIN}": each for each in PODS} | {"[::]": pod}
         value = re.sub(r"([\w.-]+|\[::\]):(\d+)", lambda m: f"127.0.0.1:{self.ports[hosts[m[1]], int(m[2])]}", value)
-        return value.replace(CONTAINER["volumeMounts"][0]["mountPath"], str(self.folder / pod))
+        data, secret = (each["mountPath"] for each in CONTAINER["volumeMounts"])
+        return value.replace(data, str(self.folder / pod)).replace(secret, str(self.folder / "secret"))
 
     def variables(self, pod):
         found = {}
@@ -53,8 +58,6 @@ class Pods(unittest.TestCase):
                     value = re.sub(r"\$\((\w+)\)", lambda m: found[m[1]], text)
                 case {"valueFrom": {"fieldRef": {"fieldPath": field}}}:
                     value = {"metadata.name": pod, "metadata.namespace": "test"}[field]
-                case {"valueFrom": {"configMapKeyRef": {"name": name, "key": key, "optional": True}}}:
-                    value = self.config_maps.get(name, {}).get(key, "")
                 case _:
                     self.fail(f"unknown source of a variable: {each}")
             found[each["name"]] = value
@@ -101,13 +104,12 @@ class Pods(unittest.TestCase):
         self.assertEqual(self.execute("value", "get", "greeting").stdout, b"hello\n")
 
     def bootstrap(self):
-        self.config_maps["atomix-bootstrap"] = {"new-cluster": "yes"}
         self.start(*FOUNDERS)
+        self.execute("init")
         self.wait_until_ready()
-        self.config_maps.clear()
         self.execute("value", "set", "greeting", "hello")
 
-    def test_empty_volumes_wait_for_the_bootstrap(self):
+    def test_empty_volumes_wait_for_init(self):
         self.start(*FOUNDERS)
         self.assertNotEqual(self.execute("value", "set", "greeting", "early", "--timeout", "2s", check=False).returncode, 0)
         self.assertEqual({self.probe(pod, "readiness") for pod in FOUNDERS}, {503})
@@ -123,12 +125,6 @@ class Pods(unittest.TestCase):
             self.assert_healthy()
         self.stop(*FOUNDERS)
         self.start(*FOUNDERS)
-        self.assert_healthy()
-
-    def test_a_pod_joins_although_the_bootstrap_was_not_deleted(self):
-        self.bootstrap()
-        self.config_maps["atomix-bootstrap"] = {"new-cluster": "yes"}
-        self.start(ADDED)
         self.assert_healthy()
 
     def test_scaling(self):

@@ -13,9 +13,11 @@ import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
 MANIFEST = ROOT / "packaging/kubernetes/atomix.yaml"
+INIT_JOB = ROOT / "packaging/kubernetes/init.yaml"
 CHART = ROOT / "packaging/helm/atomix"
 SEARCHED = f"{ROOT}/build/kubernetes/bin:{os.environ.get('PATH', '')}"
 SKIPPED = 77
+AS_MANIFEST = {"tls": {"secret": "atomix-tls"}}
 ALL_OPTIONS = {"tls": {"secret": "members", "crl": True}, "access": {"enabled": True}, "backup": {"enabled": True},
                "etcd": {"enabled": True, "clientCerts": "optional"}, "options": {"log-format": "json"},
                "networkPolicy": {"enabled": True, "admin": [{"namespaceSelector": {}}]},
@@ -56,8 +58,14 @@ def objects_in(text):
     return found
 
 
+def chosen(values):
+    """Adds `insecure` to values that do not require TLS."""
+    tls = (values or {}).get("tls", {})
+    return ({} if tls.get("secret") and tls.get("mode") != "allow" else {"insecure": True}) | (values or {})
+
+
 def render(values=None, release="atomix", namespace="test"):
-    done = helm("template", release, CHART, f"--namespace={namespace}", values=values)
+    done = helm("template", release, CHART, f"--namespace={namespace}", values=chosen(values))
     if done.returncode != 0:
         raise AssertionError(done.stderr)
     return objects_in(done.stdout)

@@ -113,8 +113,6 @@ class Installation:
                     variables[each["name"]] = expanded(text, variables)
                 case {"valueFrom": {"fieldRef": {"fieldPath": field}}}:
                     variables[each["name"]] = {"metadata.name": pod, "metadata.namespace": self.namespace}[field]
-                case {"valueFrom": {"configMapKeyRef": {"name": name, "key": key, "optional": True}}}:
-                    variables |= {each["name"]: m["data"][key] for m in self.objects.get("ConfigMap", []) if m["metadata"]["name"] == name}
                 case _:
                     self.test.fail(f"unknown source of a variable: {each}")
 
@@ -196,10 +194,13 @@ class Installation:
         wait_until(has_all_members, "the running pods are the members")
 
     def found(self):
-        """Starts the pods, deletes the ConfigMap, and stores the namespace as the value "who"."""
+        """Starts the pods, creates the cluster, and stores the namespace as the value "who"."""
         self.start(*reversed(range(self.objects["StatefulSet"][0]["spec"]["replicas"])))
+        if "Job" in self.objects:
+            self.run_job("init")
+        else:
+            self.execute("init")
         self.wait_until_healthy()
-        del self.objects["ConfigMap"]
         self.execute("value", "set", "who", self.namespace)
         return self
 

@@ -51,11 +51,14 @@ def field(package: Path, name: str) -> str:
 class Contents(unittest.TestCase):
     def test_the_libraries_bring_what_their_cmake_package_looks_for(self) -> None:
         wanted = field(LIBRARY, "Depends")
-        for library in ("absl", "asio", "caf", "isal", "protobuf", "ssl"):
+        for library in ("absl", "asio", "caf", "icu", "isal", "protobuf", "ssl"):
             self.assertIn(f"lib{library}-dev", wanted)
         config = (LIBRARY / "usr/lib/cmake/atomix/atomixConfig.cmake").read_text(encoding="utf-8")
         # One for each of those, and Threads, which is the C library's.
-        self.assertEqual(config.count("find_dependency("), 7)
+        self.assertEqual(config.count("find_dependency("), 8)
+
+    def test_the_server_checks_before_an_upgrade(self) -> None:
+        self.assertTrue(os.access(SERVER / "DEBIAN/preinst", os.X_OK))
 
     def test_the_archive_has_all_but_the_c_library(self) -> None:
         (archive,) = FOLDER.glob("atomix-*.tar.gz")

@@ -13,7 +13,8 @@ atomix_test(
           script_input.cpp
           script_test.cpp
           snapshot_rules_test.cpp
-  DEPENDS atomix_core)
+          text_test.cpp
+  DEPENDS atomix_core atomix_text)
 
 # Tests of raft/storage. The simulated disk is where most of them run.
 add_library(atomix_storage_lab STATIC storage_lab.cpp)

@@ -121,6 +121,19 @@ TEST(successors, are_stored_among_the_limits) {
   EXPECT_EQ(encode(older), encode(c));
 }
 
+TEST(source_of_a_restore, is_stored_among_the_limits_and_ends_with_the_next_restore) {
+  configuration c = with_successor();
+  c.restored_at = index_t{77};
+  c.restored_from = "source";
+  EXPECT_EQ(decode_configuration(encode(c)).value(), c);
+  // An older program restores this cluster again, and carries the unknown name along.
+  c.restored_at = index_t{99};
+  c.restored_from.clear();
+  configuration older = c;
+  older.limits["restored from source"] = 77;
+  EXPECT_EQ(decode_configuration(encode(older)).value(), c);
+}
+
 TEST(successors, take_the_place_of_their_voter_once_they_have_caught_up) {
   options o = of_three(one);
   o.initial = with_successor();

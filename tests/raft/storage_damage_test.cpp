@@ -269,7 +269,7 @@ TEST(damage, of_a_read_entry_is_an_error_not_a_wrong_entry) {
 }
 
 TEST(damage, of_the_prepared_segment_loses_no_later_write) {
-  constexpr const char* prepared = "data/n1/0000000000000002.log";
+  constexpr const char* prepared = "data/0000000000000002.log";
   for (const bool is_scrubbed : {false, true}) {
     sim::disk d(prng(1));
     model expected;
@@ -338,6 +338,25 @@ TEST(recovery, goes_on_behind_a_damaged_seal) {
   contents flipped = h.files.back();
   flipped[first_segment][h.ends[1]] ^= 1;
   EXPECT_EQ(entries_up_to_damage(flipped), h.models.back().entries);
+}
+
+TEST(recovery, goes_on_behind_a_damaged_vote) {
+  save_batch vote_and_entry = state_of(3, 1);
+  vote_and_entry.entries = entries_of(3, 6, 6).entries;
+  const written_log h = run(
+      {entries_of(1, 1, 3, 24),
+       state_of(2, 1),
+       entries_of(2, 4, 5, 24),
+       vote_and_entry,
+       entries_of(3, 7, 8)});
+  constexpr std::size_t vote_bytes = 48;
+  for (const std::size_t vote : {h.ends[1], h.ends[3]}) {
+    for (std::size_t at = vote; at < vote + vote_bytes; ++at) {
+      contents flipped = h.files.back();
+      flipped[first_segment][at] ^= 0x11;
+      EXPECT_EQ(entries_up_to_damage(flipped), h.models.back().entries) << "at " << at;
+    }
+  }
 }
 
 TEST(stale_data, of_another_directory_is_not_taken_for_records) {

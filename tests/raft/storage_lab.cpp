@@ -89,7 +89,8 @@ std::unique_ptr<sim::disk> disk_with(const contents& files, std::uint64_t seed) 
     ATOMIX_CHECK(created.ok() && (*created)->write(0, bytes).ok(), "a fresh disk takes files");
     ATOMIX_CHECK((*created)->sync().ok(), "a fresh disk syncs files");
   }
-  ATOMIX_CHECK(d->sync_directory(directory).ok(), "a fresh disk syncs names");
+  ATOMIX_CHECK(
+      d->sync_directory(directory).ok() && d->sync_directory("/").ok(), "a fresh disk syncs names");
   d->complete_syncs();
   return d;
 }

@@ -24,7 +24,7 @@ inline void PrintTo(const entry& e, std::ostream* out) {
 
 namespace atomix::raft::lab {
 
-inline constexpr const char* directory = "data/n1";
+inline constexpr const char* directory = "data";
 
 [[nodiscard]] log_options options_for_tests();
 

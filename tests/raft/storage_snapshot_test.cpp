@@ -32,7 +32,7 @@ absl::StatusOr<std::vector<std::string>> parts_in(file_system& files, const std:
 
 TEST(snapshot_files, give_back_their_parts) {
   sim::disk d(prng(1));
-  ASSERT_TRUE(d.make_directory(directory).ok());
+  ASSERT_TRUE(d.make_directory(directory).ok() && d.sync_directory("/").ok());
   const std::vector<std::string> parts{"", "a", std::string(3'000'000, 'x'), std::string(8, '\0')};
   ASSERT_TRUE(take(d, start_at(20), parts).ok());
   EXPECT_EQ(*parts_in(d, path_of(20)), parts);
@@ -50,7 +50,7 @@ void add_open_part(snapshot_writer& writer, std::string_view part) {
 
 TEST(snapshot_files, give_back_parts_that_got_their_size_last) {
   sim::disk d(prng(1));
-  ASSERT_TRUE(d.make_directory(directory).ok());
+  ASSERT_TRUE(d.make_directory(directory).ok() && d.sync_directory("/").ok());
   // The sizes end before, at and after the end of a block. The last one needs several steps.
   constexpr std::size_t block = 1U << 20U;
   std::vector<std::string> parts;
@@ -68,7 +68,7 @@ TEST(snapshot_files, give_back_parts_that_got_their_size_last) {
 
 TEST(snapshot_files, with_a_byte_altered_or_missing_are_refused) {
   sim::disk d(prng(1));
-  ASSERT_TRUE(d.make_directory(directory).ok());
+  ASSERT_TRUE(d.make_directory(directory).ok() && d.sync_directory("/").ok());
   ASSERT_TRUE(take(d, start_at(20), {"sessions", "", "a counter"}).ok());
   const contents whole = contents_of(d);
   const std::string name = snapshot_name(index_t{20});

@@ -15,7 +15,7 @@ BUILD = Path(os.environ["ATOMIX_BUILD"])
 ROOT = (BUILD / "tests/source_directory.txt").read_text(encoding="utf-8").removesuffix("\n")
 COMMANDS = json.loads((BUILD / "compile_commands.json").read_text(encoding="utf-8"))
 # ccache makes these paths relative. It leaves a path in any other argument, such as a definition, as it is.
-REWRITTEN = re.compile(rf"(-I|-idirafter)?{re.escape(ROOT)}(/|$)")
+REWRITTEN = re.compile(rf"(-I)?{re.escape(ROOT)}(/|$)")
 
 
 class SharedCache(unittest.TestCase):

@@ -26,6 +26,7 @@ add_subdirectory(checker)
 add_subdirectory(drills)
 add_subdirectory(planted)
 add_subdirectory(report)
+add_subdirectory(scenarios)
 
 # What `--shrink` writes of a failure is a test that compiles, and is red.
 set(written_test "${CMAKE_CURRENT_BINARY_DIR}/seed_1_test.cpp")

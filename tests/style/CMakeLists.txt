@@ -1,21 +1,21 @@
-# What a compiler does not see: layers, bans, sizes, documents, format, and types of Python. None of these tests needs
-# a build.
+# What a compiler does not see: layers, bans, sizes, documents, format, types of Python, and lint of scripts.
+# None of these tests needs a build.
 add_test(NAME style.rules COMMAND python3 tools/check_style.py WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}")
 add_test(NAME style.self_test COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/self_test.py")
 add_test(NAME style.format COMMAND tools/format --check WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}")
 # New Python scripts belong here; older ones have no annotations yet.
 add_test(NAME style.types COMMAND mypy --strict --scripts-are-modules --cache-dir "${PROJECT_BINARY_DIR}/mypy" packaging/reference
+                                  tools/lint_scripts
                                   tools/project_files.py tools/draw_order.py tools/source_batches.py tools/doc_tables.py tools/bench_tables tools/restart_times.py tools/snapshot_memory.py tools/check_upgrade
                                   tools/transfer_times.py tools/compare_peers tools/peer_systems.py tools/machine_floor.py
                                   tools/sim_coverage tests/examples/commands.py tests/docs/write_examples.py
                                   cmake/doxygen/build.py tools/screenshots tests/docs/pages_test.py tools/count_costs tools/testing
-                                  tests/tools/cluster.py tests/tools/slow_link.py tools/fuzz tools/bug_zoo tests/examples/earlier_examples.py
-                                  tools/release_builds.py tests/examples/precompiled.py tests/examples/earlier_tests/with_own_flags.py
-                                  tests/examples/earlier_tests/with_repeated_deletion.py
+                                  tests/tools/cluster.py tests/tools/slow_link.py tools/fuzz tools/bug_zoo
+                                  tools/release_builds.py tests/examples/precompiled.py
                                   tools/bench_checker tools/bench_search tools/site tests/sim/guest/twins.py examples/systems --exclude "examples/systems/.*/client.py"
          WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}")
-add_test(NAME style.gate_types COMMAND mypy --strict --allow-untyped-calls --follow-imports=silent --cache-dir "${PROJECT_BINARY_DIR}/mypy-gate"
-                                       gate/record.py gate/promise.py gate/public_names.py cluster.py
+add_test(NAME style.output_types COMMAND mypy --strict --allow-untyped-calls --follow-imports=silent --cache-dir "${PROJECT_BINARY_DIR}/mypy-output"
+                                         output/session.py output/transcript.py cluster.py
          WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}/tests/tools")
 add_test(NAME style.client_types COMMAND mypy --strict --namespace-packages --explicit-package-bases --cache-dir "${PROJECT_BINARY_DIR}/mypy-clients"
                                          systems/etcd systems/postgres systems/redis
@@ -26,8 +26,12 @@ add_test(NAME style.platform_types COMMAND mypy --strict --cache-dir "${PROJECT_
 add_test(NAME style.lint_test COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/lint_test.py")
 add_test(NAME style.doc_tables_test COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/doc_tables_test.py")
 add_test(NAME style.sim_coverage_test COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/sim_coverage_test.py")
-set_tests_properties(style.rules style.self_test style.format style.types style.gate_types style.client_types style.platform_types style.lint_test style.doc_tables_test style.sim_coverage_test
+set_tests_properties(style.rules style.self_test style.format style.types style.output_types style.client_types style.platform_types style.lint_test style.doc_tables_test style.sim_coverage_test
                      PROPERTIES LABELS style TIMEOUT 120)
+
+add_test(NAME style.scripts COMMAND python3 -B tools/lint_scripts WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}")
+add_test(NAME style.scripts_test COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/lint_scripts_test.py")
+set_tests_properties(style.scripts style.scripts_test PROPERTIES LABELS style TIMEOUT 120)
 
 if(PROJECT_IS_TOP_LEVEL)
   list(JOIN ATOMIX_RESOURCE_TYPES "," types)

@@ -6,7 +6,7 @@ import unittest
 from pathlib import Path
 
 from cluster import free_ports, wait_until
-from raw_client import CLIENT_HELLO, REFUSAL, RESPONSES, RawClient, encode
+from raw_client import CLIENT_HELLO, REFUSAL, RESPONSES, SESSION_FLAGS, RawClient, encode
 from secure_cluster import SecureCluster
 
 ATTACH, COMMAND, QUERY, KEEP_ALIVE, CLOSE = 2, 3, 4, 5, 6  # fields of a Request
@@ -30,6 +30,32 @@ class Access(unittest.TestCase):
         self.assertNotIn("unknown whether", done.stderr)
         self.assertNotEqual(done.returncode, 0)
 
+    def test_a_rule_opens_only_what_it_names(self):
+        self.start()
+        names, keys = ("app1", "app10"), ("/pg", "/pgadmin")
+        for name, key in zip(names, keys):
+            self.ok("root", "value", "set", name, "secret")
+            self.ok("root", "store", "put", "s", key, "secret")
+
+        def opened():
+            reads = [("value", "get", name) for name in names] + [("store", "get", "s", key) for key in keys]
+            return [read[-1] for read in reads if self.cluster.call(*read, by="bob").stdout == "secret\n"]
+
+        for text in ("app1", "s:/pg"):
+            self.ok("root", "access", "allow", "bob", "read", text)
+        self.assertEqual(opened(), ["app1", "/pg"])
+        self.refused("permission denied", "bob", "store", "list", "s", "/pg")
+        for text in ("app1", "s:/pg"):
+            self.cluster.output("access", "allow", "bob", "read", text, "--prefix")
+        self.assertEqual(opened(), [*names, *keys])
+        self.ok("root", "access", "allow", "bob", "read", "app1")
+        self.ok("root", "snapshot", "take")
+        self.cluster.restart("n1")
+        self.assertIn("bob\tread\tapp1\texact\nbob\tread\ts:/pg\tprefix\n", self.ok("root", "access", "list", "--no-header"))
+        self.assertEqual(opened(), ["app1", *keys])
+        self.ok("root", "access", "revoke", "bob", "app1")
+        self.assertEqual(opened(), [*keys])
+
     def session_holding(self, lock, by):
         self.cluster.process("lock", "run", lock, "--", "sh", "-c", "echo held; cat", by=by).line_with("held")
         return json.loads(self.ok("root", "lock", "state", lock, "-o", "json"))[0]["holder"]
@@ -47,7 +73,7 @@ class Access(unittest.TestCase):
         self.refused("last administrator", "root", "access", "allow", "root", "write", "")
         self.ok("root", "access", "allow", "alice", "own", "")
         self.ok("root", "access", "revoke", "root", "")
-        self.assertEqual(self.ok("alice", "access", "list", "--no-header"), "alice\town\t\n")
+        self.assertEqual(self.ok("alice", "access", "list", "--no-header"), "alice\town\t\tprefix\n")
 
     def test_levels_and_prefixes(self):
         self.start()
@@ -108,7 +134,7 @@ class Access(unittest.TestCase):
         def attached_to(session, attempt):
             raw = RawClient(self.cluster.ports["n1"], self.cluster.authority.context("alice"))
             self.addCleanup(raw.close)
-            raw.send(CLIENT_HELLO, {})
+            raw.send(CLIENT_HELLO, SESSION_FLAGS)
             raw.request({ATTACH: {1: session, 2: 100, 4: attempt}})
             return raw
 

@@ -46,6 +46,27 @@ class Admin(unittest.TestCase):
         cluster.authority.revoke("bob")
         self.assertEqual(overview("bob"), (0, ""))
 
+    def test_with_rules_the_plain_port_names_no_resource(self):
+        cluster = SecureCluster(self.addCleanup)
+        cluster.process("election", "run", "secret-election", "--candidate", "secret-leader")
+        cluster.process("lock", "run", "secret-lock", "--", "sh", "-c", "echo held; cat").line_with("held")
+        cluster.output("store", "put", "secret-store", "k", "x" * 100_000)
+        cluster.output("store", "configure", "secret-store", "--quota", "100KiB")
+
+        def shows(name, *words):
+            text = cluster.get(name, "/overview")[1]
+            return all(word in text for word in words)
+
+        for name in cluster.names:
+            wait_until(lambda name=name: shows(name, "secret-leader", "secret-lock", "The store 'secret-store'"), "no rules hide anything")
+        cluster.output("access", "allow", "root", "own", "")
+        for name in cluster.names:
+            cluster.output("access", "allow", name, "own", "")  # as the Helm chart does
+        for name in cluster.names:
+            wait_until(lambda name=name: shows(name, "A resource has the problem 'store_full'"), "the page shows the health")
+            for path in ("/", "/overview", "/metrics", "/readyz?verbose"):
+                self.assertNotIn("secret-", cluster.get(name, path)[1], path)
+
     def test_a_slow_write_names_the_member_that_it_waited_for(self):
         cluster = SecureCluster(self.addCleanup, mode=None, flags=("--log-format=json", "--slow-request=1ms"))
         leader = cluster.leader()

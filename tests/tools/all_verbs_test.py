@@ -16,7 +16,7 @@ from collections.abc import Iterable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from cluster import PATIENCE, PROGRAM, Cluster, call, environment, free_ports, wait_until
+from cluster import PATIENCE, PROGRAM, Cluster, Process, call, environment, free_ports, wait_until
 
 NOBODY = f"127.0.0.1:{free_ports(1)[0]}"
 LONG = "x" * 1025
@@ -27,10 +27,12 @@ RESTORE = f"f --data d --id a --address {NOBODY}"
 # Options with a number, duration, size or address are also tried with a word: that needs no entry.
 ROWS: dict[str, tuple[str, int | None, *tuple[str, ...]]] = {
     "server": (f"--id a --cluster a={NOBODY} --data d", None, "--id a"),
-    "status": ("", 1, "--timeout 0"), "top": ("", 1, "--timeout 0"),
+    "cert": ("--cluster a=h", None, "", "--cluster a", "--cluster a=", "--cluster a=0.0.0.0:1", "--cluster a=h:x",
+             "--client ca", "--client ../a", "--cluster a=h --client a", "--client a --days 0"),
+    "init": ("", 1, "--timeout 0"), "status": ("", 1, "--timeout 0"), "top": ("", 1, "--timeout 0"),
     "access allow": ("a read p", 1, "a all p", "'' read p", f"a read {LONG}"), "access revoke": ("a p", 3, "'' p"),
     "access password set": ("a", None, "''", LONG), "access password remove": ("a", 3, "''"), "access password list": ("", 1),
-    "access clear": ("", 1), "access list": ("", 1), "leader transfer": ("", 1),
+    "access clear": ("", 1), "access list": ("", 1), "leader transfer": ("", 1, "''"),
     "member list": ("", 1), "member remove": ("a", 1, "''"), "member set": ("a passive", 1, "a idle", "'' passive"),
     "balance show": ("", 1), "balance set": ("3 1", 1, "", "1001", "3 many"),
     "upgrade status": ("", 1), "upgrade finish": ("", 1), "quota show": ("", 1), "quota set": ("1GiB", 1, "0", "1KiB"),
@@ -57,7 +59,8 @@ ROWS: dict[str, tuple[str, int | None, *tuple[str, ...]]] = {
     "topic delete": ("t", 1),
     "tasks submit": ("t x", 1, "t x --at noon", "t x --every 0", "t x --replace"), "tasks work": ("t -- true", 1, "t --concurrency 0 -- true"),
     "tasks status": ("t", 1, LONG), "tasks list": ("t", 1), "tasks failed": ("t", 1), "tasks cancel": ("t 1", 3, "t 1 --key k"),
-    "tasks rewind": ("t", 1), "tasks retry": ("t", 1), "tasks discard": ("t", 1), "tasks configure": ("t", 1, "t --tries 0"),
+    "tasks rewind": ("t", 1), "tasks configure": ("t", 1, "t --tries 0"),
+    "tasks retry": ("t --all", 1, "t", "t 0", "t ''", "t 7 --all"), "tasks discard": ("t 7", 1, "t", "t 0", "t ''", "t 0 --all"),
     "tasks reconfigure": ("t", 1, "t --tries 0"), "tasks scheduled": ("t", 1), "tasks delete": ("t", 1),
     "queue offer": ("q x", 3, f"{LONG} x"), "queue poll": ("q", 3), "queue remove": ("q x", 3), "queue clear": ("q", 1),
     "queue configure": ("q", 1, "q --limit 0", "q --limit 1000001"), "queue take": ("q", 3), "queue peek": ("q", 3),
@@ -77,12 +80,14 @@ ROWS: dict[str, tuple[str, int | None, *tuple[str, ...]]] = {
     "barrier set": ("b 1", 1), "barrier count-down": ("b", 1), "barrier wait": ("b", 3),
     "barrier meet": ("b 2", 3, "b 0", "b 40001"), "barrier state": ("b", 1), "barrier delete": ("b", 1),
     "store get": ("s k", 3, "s ''", "s k --revision -1"), "store put": ("s k v", 1, "s '' v", "s k v --lease ''"),
-    "store remove": ("s '' --prefix", 3, "s ''"), "store list": ("s", 1), "store watch": ("s", 1, "s --from -1"),
-    "store txn": ("s {}", 3, "s [", """s '{"then": [{"put": "a", "value": "1"}, {"remove": "a"}]}'"""),
+    "store remove": ("s --all", 3, "s ''", "s '' --prefix", "s --prefix", "s k --all"),
+    "store list": ("s", 1), "store watch": ("s", 1, "s --from -1"),
+    "store txn": ("s {}", 3, "s [", """s '{"then": [{"put": "a", "value": "1"}, {"remove": "a"}]}'""",
+                  """s '{"then": [{"remove": "", "prefix": true}]}'""", """s '{"then": [{"remove": "a", "all": true}]}'"""),
     "store history": ("s", 1), "store status": ("s", 1), "store compact": ("s 1", 1, "s", "s 1 --all"),
     "store lease grant": ("s --ttl 1s", 1, "s --ttl 0s", "s --ttl 9000000001s"), "store lease renew": ("s 1", 3),
     "store lease revoke": ("s 1", 3), "store lease show": ("s 1", 3), "store lease list": ("s", 1, LONG),
-    "store configure": ("s", 1, "s --quota 0"), "store export": ("s", 1), "store delete": ("s", 1),
+    "store configure": ("s --quota 1GiB", 1, "s", "s --quota 0"), "store export": ("s", 1), "store delete": ("s", 1),
     "store import": ("s /dev/null", 1, "s missing", "s /dev/null --etcd-ca large", f"s --from-etcd ftp://{NOBODY}",
                      "s /dev/null --catch-up", "s /dev/null --etcd-user root", "s --from-etcd missing.db",
                      f"s --from-etcd https://{NOBODY} --etcd-ca missing"),
@@ -101,9 +106,9 @@ CODES_OF_JEPSEN = {"sim", "check", "torture"}
 # A word behind these flags is meant as an argument, though other verbs have an option of that name.
 FLAGS_BEFORE_ARGUMENTS = {("store lease show", "--keys"), ("check", "--order"), ("tasks submit", "--replace")}
 
-# Two calls of each `configure`: the second changes nothing.
+# Two configurations of each type, of which only the first counts. The limits of a store can be changed.
 CONFIGURATIONS = {"queue": ("--limit 5", "--limit 6"), "multimap": ("--order natural", "--order insertion"),
-                  "tasks": ("--tries 2", "--tries 3"), "store": ("--quota 1GiB", "--quota 1GiB")}
+                  "tasks": ("--tries 2", "--tries 3")}
 # What makes a verb start its command, if anything is needed.
 TRIGGERS = {"tasks work": ("waiting", "tasks submit {} x"), "bus serve": ("serving", "bus send {} t x")}
 # type: (calls that use it, calls that go on, the rest of its line in `top`). Each resource is named after its type.
@@ -195,6 +200,15 @@ class WithoutCluster(unittest.TestCase):
     def test_wrong_arguments(self):
         self.expect((verb, wrong, 254 if verb in CODES_OF_JEPSEN else 2, "") for verb, row in ROWS.items() for wrong in row[2:])
 
+    def test_an_oversized_input_is_not_read_to_its_end(self):
+        for verb, how in ((("value", "set"), "--stdin"), (("value", "set"), "--file=/dev/stdin"), (("store", "txn"), "--stdin")):
+            with self.subTest(verb=verb, how=how), Process(PROGRAM, *verb, "name", how, "--connect", NOBODY) as reader:
+                with self.assertRaises(BrokenPipeError):
+                    for _ in range(64):
+                        os.write(reader.process.stdin.fileno(), bytes(1 << 20))
+                reader.line_with("exceeds the limit")
+                self.assertEqual(reader.wait(), 2)
+
     def test_wrong_options(self):
         cases = []
         # The verbs of a type share their options, so each is tried once. Each verb still gets one.
@@ -230,13 +244,17 @@ class WithCluster(unittest.TestCase):
         (cls.admin,) = free_ports(1)
         cls.cluster = cls.enterClassContext(Cluster(1, ["--admin", str(cls.admin)]))
 
-    def test_a_configure_that_changes_nothing_says_so(self):
-        self.assertEqual({verb.split()[0] for verb in help_by_verb() if verb.endswith(" configure")}, set(CONFIGURATIONS))
-        for noun, both in CONFIGURATIONS.items():
-            first, second = (self.cluster.call(noun, "configure", f"configured-{noun}", *each.split()) for each in both)
+    def test_a_configure_may_be_repeated_but_fails_with_other_values(self):
+        self.assertEqual({verb.split()[0] for verb in help_by_verb() if verb.endswith(" configure")}, {*CONFIGURATIONS, "store"})
+        for noun, (one, other) in CONFIGURATIONS.items():
+            first, second, again = (self.cluster.call(noun, "configure", f"configured-{noun}", *each.split()) for each in (one, other, one))
             self.assertEqual((first.returncode, first.stderr), (0, ""), noun)
-            self.assertEqual((second.returncode, second.stdout), (0, first.stdout), noun)
+            self.assertEqual((second.returncode, second.stdout), (1, ""), noun)
             self.assertIn("Nothing was changed", second.stderr, noun)
+            self.assertEqual((again.returncode, again.stdout), (0, first.stdout), noun)
+        first, again = (self.cluster.call("store", "configure", "configured-store", "--quota", "1GiB") for _ in range(2))
+        self.assertEqual((first.returncode, first.stderr, again.returncode, again.stdout), (0, "", 0, first.stdout))
+        self.assertIn("Nothing was changed", again.stderr)
 
     def test_an_argument_that_only_the_call_finds_wrong_gives_2(self):
         done = self.cluster.call("map", "put", "m", "k" * 1000, "--stdin", input="x" * (4 << 20))
@@ -269,6 +287,24 @@ class WithCluster(unittest.TestCase):
                 if verb in TRIGGERS:
                     started.signal(signal.SIGTERM)
                 self.assertEqual(started.wait(), 0)
+
+    def test_everything_after_a_command_belongs_to_it(self):
+        own = ["--label", "test", "-h", "--timeout", "soon", "-o", "json", "--", "--wait", "5s", "[a,b]"]
+        script = "import sys; print('found', sys.argv[1:], file=sys.stderr)"
+        verbs = [verb for verb, text in help_by_verb().items() if "COMMAND..." in text]
+        self.assertLessEqual({"lock run", *TRIGGERS}, set(verbs))
+        for verb in verbs:
+            name = "options-" + verb.split()[0]
+            ours = ["--label", "ours", name, *ROWS[verb][0].split()[1:-2], "--timeout=20s", "-o", "table"]
+            with self.subTest(verb), self.cluster.process(*verb.split(), *ours, "python3", "-Sc", script, *own) as started:
+                if verb in TRIGGERS:
+                    started.line_with(TRIGGERS[verb][0])
+                    self.cluster.output(*TRIGGERS[verb][1].format(name).split())
+                self.assertEqual(started.line_with("found"), f"found {own}")
+                if verb in TRIGGERS:
+                    started.signal(signal.SIGTERM)
+                self.assertEqual(started.wait(), 0)
+        self.assertIn("COMMAND...", self.cluster.output("lock", "run", "name", "-h"))
 
     def test_top_and_the_page_show_every_type(self):
         types = {verb.split()[0] for verb, text in help_by_verb().items() if "Name of the resource" in text} - {"resource"}

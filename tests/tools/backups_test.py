@@ -8,6 +8,7 @@ import pty
 import re
 import resource
 import shlex
+import shutil
 import signal
 import stat
 import subprocess
@@ -95,6 +96,20 @@ class Targets(WithCluster):
         self.assertIn(b"is a terminal", refused.communicate(timeout=PATIENCE)[1])
         self.assertEqual(refused.returncode, 1)
 
+    def test_only_the_owner_may_read_data_and_backups(self):
+        self.addCleanup(os.umask, os.umask(0))
+        self.start()
+        os.close(os.open(self.path("again.part"), os.O_CREAT, 0o666))  # as a killed command leaves it
+        for name in ("backup", "again"):
+            self.succeed("snapshot", "save", self.path(name))
+        self.cluster.kill("n1")
+        restored = call("snapshot", "restore", self.file, "--data", self.path("new", "r"), "--id", "r", "--address", f"127.0.0.1:{free_ports(1)[0]}")
+        self.assertEqual(restored.returncode, 0, restored.stderr)
+        folders = [self.path("n1"), self.path("new"), self.path("new", "r")]
+        files = [self.file, self.path("again"), *glob.glob(self.path("n1", "*")), *glob.glob(self.path("new", "r", "*"))]
+        self.assertEqual({path: oct(stat.S_IMODE(os.stat(path).st_mode)) for path in folders + files},
+                         dict.fromkeys(folders, "0o700") | dict.fromkeys(files, "0o600"))
+
     def test_links_pipes_and_modes_stay(self):
         self.start()
         os.symlink("backup", self.path("link"))
@@ -144,6 +159,29 @@ class Targets(WithCluster):
             os.close(terminal)
             self.assertEqual(saving.wait(PATIENCE), 0)
         self.assertIn(b"of 2.0 MB", os.read(outside, 4096))
+
+
+class SlowDisk(WithCluster):
+    def delay_syncs(self, delay):
+        if not shutil.which("strace"):
+            self.skipTest("strace is missing")
+        tracer = self.enterContext(Process("strace", "-f", "-o", os.devnull, "-e", "trace=fdatasync,fsync", "-e",
+                                           f"inject=fdatasync,fsync:delay_exit={delay}", "-p", self.cluster.processes["n1"].pid))
+        if "attached" not in (line := tracer.line_with("strace:")):
+            self.skipTest(line)
+
+    def test_a_save_outlasts_its_timeout_while_the_snapshot_grows(self):
+        self.start(megabytes=16)
+        self.delay_syncs("250ms")
+        self.succeed("snapshot", "save", self.file, "--timeout", "2s")
+        self.assertGreater(os.path.getsize(self.file), 16_000_000)
+
+    def test_a_save_gives_up_if_the_disk_hangs(self):
+        self.start(megabytes=3)
+        self.succeed("snapshot", "save", self.file)  # the first one writes to the log, to turn snapshots on
+        self.succeed("value", "set", "v", "newer")
+        self.delay_syncs("60s")
+        self.assertIn("did not answer within 1000 ms", self.refusal("snapshot", "save", self.file, "--timeout", "1s"))
 
 
 class Sources(WithCluster):
@@ -196,20 +234,6 @@ class Sources(WithCluster):
         self.assertIn("Acknowledged writes may be missing", done.stderr)
         self.assertTrue(json.loads(done.stdout)["stale"])
         self.assertEqual(json.loads(self.succeed("snapshot", "inspect", self.file, "-o", "json").stdout)[0]["resources"], 1)
-
-    def test_an_older_client_may_use_a_connection_for_each_part(self):
-        self.start(megabytes=2)
-        self.succeed("snapshot", "save", self.file)
-        index, size = int(os.path.basename(self.newest_snapshot()).split(".")[0]), os.path.getsize(self.file)
-        plain = types.SimpleNamespace(wrap_socket=lambda connection, **_: connection)
-        with open(self.file, "rb") as expected:
-            for offset in range(0, size, 1 << 20):
-                client = RawClient(self.cluster.ports["n1"], plain)
-                client.send(CLIENT_HELLO, {})
-                client.request({11: {1: index if offset else 0, 2: offset}})
-                self.assertIn(expected.read(1 << 20), client.receive(RESPONSES))
-                client.close()
-        wait_until(lambda: not self.open_snapshots(), "the server closes the file")
 
 
 class Damage(WithCluster):
@@ -272,6 +296,24 @@ class Distance(WithCluster):
         self.assertLessEqual(link.round_trips, 30, "one part at a time would take 245")
 
 
+class ClusterName(WithCluster):
+    def test_a_restore_keeps_it_unless_another_is_chosen(self):
+        self.start(flags=("--cluster-name", "production"))
+        self.succeed("snapshot", "save", self.file)
+        self.assertEqual(json.loads(self.succeed("snapshot", "inspect", self.file, "-o", "json").stdout)[0]["cluster_name"], "production")
+        for name, flags, words in (("production", (), "keeps its name 'production'"),
+                                   ("test", ("--cluster-name", "test"), "refuses clients of 'production'")):
+            address = f"127.0.0.1:{free_ports(1)[0]}"
+            member = ("--id", "r", "--address", address, "--data", self.path(name))
+            said = self.succeed("snapshot", "restore", self.file, *member, *flags).stderr
+            self.assertIn(words, said)
+            self.assertIn(f"--cluster-name {name}", said)
+            self.serve(*member, "--cluster-name", name)
+            self.assertEqual(self.succeed("value", "get", "v", "--connect", address, "--cluster-name", name).stdout, "saved\n")
+            self.succeed("snapshot", "save", self.path("again"), "--connect", address)
+            self.assertIn(f"from the cluster '{name}'", self.succeed("snapshot", "inspect", self.path("again")).stderr)
+
+
 class Restore(WithCluster):
     def setUp(self):
         self.start(megabytes=2)
@@ -306,6 +348,7 @@ class Restore(WithCluster):
         self.assertIn("not a data directory", self.refusal("recover", "--data", self.data))
         said = self.succeed(*self.restore, "--cluster-name", "the test").stderr
         self.assertIn("ONE machine only", said)
+        self.assertRegex(said, "has the name 'the test', and refuses clients of 'atomix'")
         start, join = re.findall(r"^  atomix (server .* --no-new-cluster.*)$", said, re.M)
         for word, value in (("NAME", "j"), ("DIR", self.path("joiner")), ("HOST:PORT", f"127.0.0.1:{free_ports(1)[0]}")):
             join = join.replace(word, value)
@@ -314,6 +357,50 @@ class Restore(WithCluster):
         wait_until(lambda: call("leader", "transfer", "j", "--connect", self.address).returncode == 0, "j leads")
         self.assertEqual(self.succeed("value", "get", "v", "--connect", self.address).stdout, "saved\n")
         self.assertEqual(os.listdir(os.path.join(self.data, "lost+found")), [])
+
+
+class RestoreOnEachHost(WithCluster):
+    def test_only_one_becomes_a_cluster(self):
+        self.start(members=3)
+        cluster = self.cluster
+        self.succeed("snapshot", "save", self.file)
+        for name in cluster.names:
+            cluster.kill(name)
+            shutil.rmtree(self.path(name))
+            os.remove(self.path(name + ".log"))
+            self.succeed("snapshot", "restore", self.file, "--id", name, "--address", f"127.0.0.1:{cluster.ports[name]}",
+                         "--data", self.path(name))
+        cluster.start("n1")
+        wait_until(lambda: "waits for a majority of its list" in cluster.log("n1"), "n1 asks the others")
+        self.assertNotEqual(cluster.call("value", "get", "v", "--timeout", "500ms").returncode, 0)
+        cluster.kill("n1", signal.SIGSTOP)  # so that n2 and n3 meet only each other
+        cluster.start("n2")
+        cluster.start("n3")
+        stopped = wait_until(lambda: [name for name in ("n2", "n3") if cluster.processes[name].poll()], "a restored member stops")
+        self.assertIn("two restores or recoveries", cluster.log(stopped[0]))
+        for name in cluster.names:
+            cluster.kill(name)
+            self.assertNotIn(f"leader is {name}", cluster.log(name))
+
+        for name in ("n2", "n3"):
+            shutil.rmtree(self.path(name))
+        cluster.start("n1")
+        for name in ("n2", "n3"):
+            self.serve(*cluster.command(name)[2:], "--join", f"127.0.0.1:{cluster.ports['n1']}")
+        wait_until(lambda: cluster.call("leader", "transfer", "n3").returncode == 0, "n3 has joined")
+        self.assertEqual(self.succeed("value", "get", "v").stdout, "saved\n")
+
+    def test_addresses_to_join_are_asked_too(self):
+        self.start()
+        self.succeed("snapshot", "save", self.file)
+        a, b = (f"127.0.0.1:{port}" for port in free_ports(2))
+        members = [("--id", name, "--address", address, "--data", self.path(name)) for name, address in (("a", a), ("b", b))]
+        for member in members:
+            self.succeed("snapshot", "restore", self.file, *member)
+        self.serve(*members[0], "--join", a).line_with("leader is a")
+        second = self.serve(*members[1], "--join", f"{a},{b}")
+        second.line_with("two restores or recoveries")
+        self.assertNotEqual(second.wait(), 0)
 
 
 if __name__ == "__main__":

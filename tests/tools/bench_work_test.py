@@ -3,6 +3,7 @@
 
 import signal
 import unittest
+from pathlib import Path
 
 from cluster import Cluster, wait_until
 
@@ -31,6 +32,13 @@ class Work(unittest.TestCase):
         done = self.cluster.call("bench", "write", *SMALL, "--size", "3MiB", "--keys", 1, "--time", "1ms")
         self.assertEqual(done.returncode, 1)
         self.assertIn("give a longer --time", done.stderr)
+
+    def test_local_servers_leave_the_files_of_a_real_member_alone(self):
+        parent = Path(self.cluster.directory)
+        identity = (parent / "n1/identity").read_bytes()
+        self.cluster.output("bench", "write", *SMALL, "--keys", 1, "--time", "500ms", "--local", 1, "--dir", parent)
+        self.assertEqual((parent / "n1/identity").read_bytes(), identity)
+        self.assertEqual([left.name for left in parent.glob("atomix-local-*/*")], ["n1.log"])
 
     def test_wrong_arguments(self):
         for wrong in (("lock", "--clients", 1, "--outstanding", 2), ("renew", "--pids", 99_999_999)):

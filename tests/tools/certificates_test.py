@@ -2,13 +2,17 @@
 """Certificates as people have them, on real servers: purposes, names, chains, renewals and revocation lists."""
 
 import datetime
+import json
+import os
 import shutil
 import socket
 import ssl
+import tempfile
 import threading
 import unittest
+from pathlib import Path
 
-from cluster import call, free_ports, wait_until
+from cluster import Cluster, call, free_ports, wait_until
 from secure_cluster import Authority, SecureCluster
 
 
@@ -180,6 +184,83 @@ class Certificates(unittest.TestCase):
         wait_until(lambda: cluster.call("lock", "state", "lapsed").returncode == 1, "the other session would have ended too")
         holders["renewed"].close_input()
         self.assertEqual(holders["renewed"].wait(), 0)
+
+
+class CertifiedCluster(Cluster):
+    """Members with the files of `atomix cert`. Calls are made as "root" unless they say `by`."""
+
+    def files(self, name):
+        certs = Path(self.directory, "certs")
+        if not certs.exists():
+            call("cert", "--cluster", self.members, "--client", "root", "--dir", certs).check_returncode()
+        return {"cert": f"{certs}/{name}.crt", "key": f"{certs}/{name}.key", "ca": f"{certs}/ca.crt"}
+
+    def command(self, name):
+        return [*super().command(name), *(f"--tls-{what}={file}" for what, file in self.files(name).items())]
+
+    def call(self, *arguments, by="root", **options):
+        return super().call(*arguments, env={f"ATOMIX_TLS_{what.upper()}": file for what, file in self.files(by).items()}, **options)
+
+
+class CertCommand(unittest.TestCase):
+    def setUp(self):
+        self.certs = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="atomix-test-")), "certs")
+
+    def cert(self, *arguments):
+        return call("cert", "--dir", self.certs, *arguments)
+
+    def contents(self):
+        return {path.name: path.read_bytes() for path in self.certs.iterdir()}
+
+    def test_a_cluster_with_rules_runs_on_its_files(self):
+        cluster = self.enterContext(CertifiedCluster())
+        self.assertEqual(call("cert", "--client", "alice,bob", "--dir", Path(cluster.directory, "certs")).returncode, 0)
+        cluster.output("access", "allow", "root", "own", "")
+        cluster.output("access", "allow", "alice", "read", "v")
+        cluster.output("value", "set", "v", "1")
+        self.assertEqual(cluster.output("value", "get", "v", by="alice"), "1\n")
+        self.assertIn("'alice' may not write", cluster.call("value", "set", "v", "2", by="alice").stderr)
+        wait_until(lambda: cluster.call("status").returncode == 0, "all members are connected")
+
+    def test_strict_peers_accept_each_host_of_a_member_and_no_client_as_server(self):
+        hosts = "m=[::1]:7001,m=10.0.0.1,m=db.invalid.:7001,m=*.pods.test.invalid"
+        self.assertEqual(self.cert("--cluster", hosts, "--client", "c").returncode, 0)
+
+        def handshake(server_name, host):
+            client, server = ssl.create_default_context(cafile=self.certs / "ca.crt"), ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            client.verify_flags |= ssl.VERIFY_X509_STRICT
+            server.load_cert_chain(self.certs / f"{server_name}.crt", self.certs / f"{server_name}.key")
+            up, down = ssl.MemoryBIO(), ssl.MemoryBIO()
+            ends = client.wrap_bio(down, up, server_hostname=host), server.wrap_bio(up, down, server_side=True)
+            for end in ends:
+                self.assertRaises(ssl.SSLWantReadError, end.do_handshake)
+            ends[0].do_handshake()
+
+        for host in ("::1", "10.0.0.1", "db.invalid", "a.pods.test.invalid"):
+            handshake("m", host)
+        self.assertRaises(ssl.SSLCertVerificationError, handshake, "m", "127.0.0.1")
+        self.assertRaises(ssl.SSLCertVerificationError, handshake, "c", "c")
+
+    def test_files_are_private_and_never_overwritten(self):
+        self.addCleanup(os.umask, os.umask(0))
+        self.assertIn("There is no CA", self.cert("--client", "c").stderr)
+        self.assertEqual(self.cert("--cluster", "m=h", "--client", "c").returncode, 0)
+        self.assertEqual([path.stat().st_mode & 0o777 for path in (self.certs, *self.certs.iterdir())], [0o700] + [0o600] * 6)
+        before = self.contents()
+        again = self.cert("--client", "b,c")
+        self.assertEqual((again.returncode, "c.crt exists" in again.stderr, self.contents()), (1, True, before))
+        shutil.copy(self.certs / "c.key", self.certs / "ca.key")
+        self.assertIn("holds no CA with the key", self.cert("--client", "b").stderr)
+        (self.certs / "ca.key").unlink()
+        self.assertIn("ca.key: No such file", self.cert("--cluster", "n=h").stderr)
+        self.assertEqual(set(self.contents()), set(before) - {"ca.key"})
+        (self.certs / "ca.crt").unlink()
+        self.assertIn("has certificates, but not their CA", self.cert("--cluster", "n=h").stderr)
+
+    def test_no_certificate_outlives_its_ca(self):
+        authority = Authority(self.addCleanup, days=30)
+        [row] = json.loads(call("cert", "--dir", authority.folder, "--client", "c", "-o", "json").stdout)
+        self.assertAlmostEqual((datetime.date.fromisoformat(row["expires"]) - datetime.date.today()).days, 30, delta=1)
 
 
 if __name__ == "__main__":

@@ -34,7 +34,8 @@ class Files(unittest.TestCase):
                 ("admin = 7080", "admin", "7080"),
                 ('\ufeffid = "n1"\r\nno-sync = true\r\n', "no-sync", True),
                 ('id = "n\u00e9"\r\n'.encode("utf-16"), "id", "n\u00e9"),
-                (b'# caf\xe9\nid = "n1" # caf\xe9', "id", "n1"),
+                ('# the first member\rid = "n1"\r', "id", "n1"),
+                ("; the first member\rid = n1\rno-sync", "id", "n1"),
                 ("[default]\n; comment\nElection_Timeout = 900ms # comment", "election-timeout", "900ms"),
                 ("data = state ; on the fast disk", "data", "state"),
                 ("data = a;b\t;comment", "data", "a;b"),
@@ -48,33 +49,21 @@ class Files(unittest.TestCase):
             self.assertEqual(done.stderr, "", content)
             self.assertEqual(tomllib.loads(done.stdout)[key], value)
 
-    def test_a_comment_that_has_become_a_part_of_a_name_stays_one(self):
+    def test_a_path_that_exists_with_its_comment_must_be_quoted(self):
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()), "state ; fast")
         folder.mkdir()
-        (folder / "identity").write_text("cluster prod ; ours\nnode n1\n", encoding="ascii")
-        read = tomllib.loads(self.read(f"id = n1 ; first\ncluster-name = prod ; ours\ndata = {folder}").stdout)
-        self.assertEqual((read["id"], read["cluster-name"], read["data"]), ("n1", "prod ; ours", str(folder)))
-
-    def test_help_after_a_command_is_no_success(self):
-        for verb in (("lock", "run"), ("tasks", "work")):
-            self.assertEqual(call(*verb, "name", "-h").returncode, 0, verb)
-            for command in ("psql -h db1", "ssh host -- psql -h db1"):
-                done = call(*verb, "name", *command.split())
-                self.assertEqual((done.returncode, done.stdout), (2, ""), command)
-                self.assertIn("write -- before it", done.stderr)
-
-    def test_an_option_that_a_command_does_not_get_is_named(self):
-        with Cluster(1) as cluster:
-            done = cluster.call("lock", "run", "name", "echo", "pods", "-o", "json")
-            self.assertEqual((done.returncode, done.stdout), (0, "pods\n"))
-            self.assertIn("--output is read as an option of atomix", done.stderr)
-            self.assertEqual(cluster.call("lock", "run", "name", "-o", "json", "echo", "pods").stderr, "")
+        done = self.read(f"id = n1\ndata = {folder}")
+        self.assertEqual(done.returncode, 2)
+        self.assertRegex(done.stderr, "line 2, .* Put the value in quotes")
+        self.assertEqual(tomllib.loads(self.read(f'id = n1\ndata = "{folder}"').stdout)["data"], str(folder))
 
     def test_wrong_files(self):
         for content, words in (('id = "a"\nid = "b"', "line 2, was given in line 1"),
                                ("heartbeat = 50ms\n\nHEARTBEAT = 60ms", "line 3, was given in line 1"),
+                               *((f"data = {path}", "Put the value in quotes") for path in ("vol#1/n1", "e; fast", "e // fast")),
                                ('id = "a', "line 1 has a quote"), ('id = ["a", "b"]', "only one value"),
                                ('[server]\nid = "a"', "'server.id'"), ("tls.cert = 'a'", "has a table"),
+                               (b'id = "n1"\n# caf\xe9', "server.toml', line 2, column 6: byte 16 is not valid UTF-8"),
                                ('\nheartbeat = "soon"', "line 2, has a wrong value")):
             done = self.read(content)
             self.assertEqual(done.returncode, 2, content)

@@ -2,6 +2,7 @@
 """Bits flip in the files of real servers. No other member gets the damage, and no acknowledged write is lost."""
 
 import os
+import re
 import shutil
 import signal
 import unittest
@@ -267,6 +268,48 @@ class Damage(unittest.TestCase):
             self.start_with_read_error(name, "0000000000000001.log")
         wait_until(lambda: self.read("n1") == WRITTEN, "the value is there")
         self.assertIn("The files were intact when they were read again", self.cluster.log("n2"))
+
+    def fill_segments_and_take_a_snapshot(self):
+        for _ in range(3):
+            self.cluster.output("value", "set", "filler", "x" * 12_000)
+        self.cluster.output("snapshot", "take")
+
+    def test_members_read_again_if_a_majority_could_not_read_its_snapshots(self):
+        self.begin(3, ("--segment-size", "16KiB"))
+        for _ in range(2):
+            self.fill_segments_and_take_a_snapshot()
+        for name in ("n1", "n2"):
+            wait_until(lambda: not (self.folder(name) / "0000000000000001.log").exists(), f"{name} needs a snapshot")
+        self.stop("n1", "n2", "n3")
+        tracers = []
+        for name in ("n1", "n2"):
+            snapshots = [f"--trace-path={path}" for path in self.folder(name).glob("*.snapshot")]
+            self.cluster.wrapper = ["strace", "-D", "-I1", "-f", "-o", os.devnull, *snapshots, "-e", "trace=pread64", "-e", "inject=pread64:error=EIO"]
+            self.cluster.start(name)
+            self.logs(name, "Input/output error")
+            process = Path(f"/proc/{self.cluster.processes[name].pid}/status").read_text(encoding="utf-8")
+            tracers.append(int(re.search(r"TracerPid:\s+([1-9]\d*)", process)[1]))
+        self.cluster.wrapper = []
+        self.cluster.start("n3")
+        wait_until(lambda: self.row("n3").get("last"), "n3 answers")
+        advice = wait_until(lambda: (said := self.cluster.call("status").stderr).count("reads its files again") == 2 and said, "both wait")
+        self.assertNotIn("atomix recover", advice)
+        for tracer in tracers:
+            os.kill(tracer, signal.SIGTERM)  # the server goes on, and its reads work again
+        self.is_whole()
+
+    def test_files_that_cannot_be_removed_are_logged(self):
+        self.begin(1, ("--segment-size", "16KiB"))
+        self.cluster.output("snapshot", "take")
+        self.stop("n1")
+        kept = [min(self.folder("n1").glob(pattern)) for pattern in ("*.log", "*.snapshot")]
+        self.cluster.wrapper = ["strace", "-D", "-f", "--seccomp-bpf", "-o", os.devnull, *(f"--trace-path={path}" for path in kept),
+                                "-e", "trace=/^unlink", "-e", "inject=/^unlink:error=EPERM"]
+        self.cluster.start("n1")
+        for _ in range(3):
+            self.fill_segments_and_take_a_snapshot()
+        self.logs("n1", f"old log segments stay on the disk: Cannot remove {kept[0]}")
+        self.logs("n1", f"old snapshots stay on the disk: Cannot remove {kept[1]}")
 
     def test_a_stale_backup_advises_the_intact_member(self):
         self.begin()

@@ -30,6 +30,8 @@ class Kinds(unittest.TestCase):
             return cluster.call("value", "get", "v", "--consistency", level, "--timeout", "3s",
                                 "--read-from", f"127.0.0.1:{cluster.ports[name]}")
 
+        rows = cluster.output("member", "list", "--no-header").splitlines()
+        self.assertEqual([row.split("\t")[3:] for row in rows], 3 * [["active"]])
         for name, kind in (("n2", "passive"), ("n3", "reserve")):
             self.assertEqual(cluster.call("member", "set", name, kind).stderr, "")
         self.assertIn("last voter", cluster.call("member", "set", "n1", "passive").stderr)

@@ -3,10 +3,11 @@
 
 import json
 import signal
+import subprocess
 import unittest
 from pathlib import Path
 
-from cluster import Cluster, wait_until
+from cluster import PATIENCE, Cluster, wait_until
 
 
 class Limits(unittest.TestCase):
@@ -45,6 +46,20 @@ class Limits(unittest.TestCase):
         wait_until(lambda: "would exceed the quota" in self.cluster.call("status").stderr, "status reports it")
         self.assertFalse(self.quota()["takes_data"])
         self.expect("queue offer q element", code=1)
+
+    def test_a_poll_works_above_the_quota_and_loses_no_element_that_it_cannot_print(self):
+        self.expect("queue offer q first", "ok")
+        self.expect("queue offer q second", "ok")
+        self.put("one")
+        self.expect("quota set 64KiB", "ok")
+        wait_until(lambda: not self.quota()["takes_data"], "the cluster is full")
+        with open("/dev/full", "wb") as full:
+            for verb in ("poll", "take"):
+                done = subprocess.run([self.cluster.program, "queue", verb, "q", "--connect", self.cluster.servers],
+                                      stdout=full, stderr=subprocess.PIPE, timeout=PATIENCE, check=False)
+                self.assertEqual(done.returncode, 3, done.stderr)
+                self.expect("queue values q --no-header", "first\nsecond")
+        self.expect("queue poll q", "first")
 
     def test_a_snapshot_on_request_frees_the_log(self):
         for _ in range(35):

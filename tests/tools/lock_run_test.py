@@ -52,6 +52,15 @@ class LockRun(unittest.TestCase):
         self.assertGreater(int(second.stdout), int(first.stdout))
         self.assertEqual(self.run_under("l", "sh", "-c", "kill -9 $$").returncode, 128 + 9)
 
+    def test_a_held_lock_is_deleted_only_by_force(self):
+        run, _ = self.start_under("l", "exec sleep 60")
+        refused = self.cluster.call("resource", "delete", "l")
+        self.assertNotEqual(refused.returncode, 0)
+        self.assertIn("--force", refused.stderr)
+        self.assertNotEqual(self.run_under("l", "true", flags=("--wait", "0s")).returncode, 0)
+        self.assertEqual(self.cluster.call("resource", "delete", "l", "--force").returncode, 0)
+        self.assertEqual(run.wait(), 75)
+
     def test_a_command_that_cannot_start_is_named(self):
         directory = self.cluster.directory
         for command, code in (("no-such-program", 127), (directory + "/no/such/program", 127), ("", 127),
@@ -78,7 +87,7 @@ class LockRun(unittest.TestCase):
         for argument in ("[a,b]", "{}", ""):
             self.assertEqual(self.run_under("l", "printf", "<%s>", argument).stdout, f"<{argument}>")
         self.assertEqual(self.run_under("[l,m]", "true").returncode, 0)
-        without_dashes = self.cluster.call("lock", "run", "l", "printf", "%s|", "[a,b]", "c", "--wait", "0s")
+        without_dashes = self.cluster.call("lock", "run", "l", "--wait", "0s", "printf", "%s|", "[a,b]", "c")
         self.assertEqual(without_dashes.stdout, "[a,b]|c|")
 
     def test_the_command_gets_no_connection_of_its_guardian(self):

@@ -133,7 +133,8 @@ class Membership(unittest.TestCase):
             self.assertEqual((done.stdout, done.returncode), ("", 1))
             return done.stderr
 
-        again = self.cluster.call("member", "remove", "n9")
+        self.assertIn("add --if-exists", refused("member", "remove", "n9"))
+        again = self.cluster.call("member", "remove", "n9", "--if-exists")
         self.assertEqual((again.stdout, again.returncode), ("", 0), "a removal may be repeated")
         self.assertIn("Nothing to remove: there is no member 'n9'; there are n1, n2, n3.", again.stderr)
         gone = next(n for n in self.cluster.names if n != self.cluster.leader())

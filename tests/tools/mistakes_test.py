@@ -93,6 +93,55 @@ class Mistakes(unittest.TestCase):
         self.assertEqual(self.succeed("value", "get", "x", to=[1]), "kept\n")
         self.goes_on_without("n2")
 
+    def test_only_init_creates_a_cluster(self):
+        def start(*names):
+            for name in names:
+                self.serve(name, "--cluster", self.listed(), "--no-new-cluster")
+                self.logs(name, "waits for its cluster, or for atomix init")
+
+        def refusal(words):
+            wait_until(lambda: words in (done := self.call("init", "--timeout", "300ms", to=[1])).stderr and done.returncode == 1, words)
+
+        start("n1", "n2")
+        refusal("needs every member, but n3")
+        start("n3")
+        wait_until(lambda: "run atomix init" in self.call("status").stderr, "status names the command")
+        self.assertNotIn("init asks", self.log("n1"))
+        self.assertIn("Created", self.call("init", to=[2]).stderr)
+        self.logs("n1", "created the new, empty cluster")
+        self.succeed("value", "set", "x", "kept")
+        self.assertIn("exists already", self.call("init").stderr)
+        self.assertEqual(self.succeed("value", "get", "x"), "kept\n")
+
+        self.kill("n1", "n2", "n3")
+        for name in ("n1", "n2"):
+            shutil.rmtree(self.directory / name)
+        start("n1", "n2")
+        self.serve("n3", "--cluster", self.listed())
+        refusal("n3 belongs to a cluster already")
+        self.assertNotIn("init asks", self.log("n1") + self.log("n2"))
+
+    def test_fencing_tokens_grow_after_a_wipe(self):
+        tokens = []
+        for _ in range(2):
+            self.serve("n1", "--cluster", f"n1={self.at(1)}", "--no-new-cluster")
+            self.succeed("init", to=[1])
+            tokens += [int(self.succeed("lock", "run", "l", "--", "sh", "-c", "echo $ATOMIX_FENCE", to=[1])) for _ in range(2)]
+            self.kill("n1")
+            shutil.rmtree(self.directory / "n1")
+        self.assertEqual(tokens, sorted(set(tokens)))
+
+    def test_a_second_cluster_from_init_stops(self):
+        self.grow_and_empty_the_founder()
+        for name in ("n2", "n3"):
+            self.servers[name].send_signal(signal.SIGSTOP)
+        founder = self.serve("n1", "--cluster", f"n1={self.at(1)}", "--no-new-cluster")
+        self.succeed("init", to=[1])
+        for name in ("n2", "n3"):
+            self.servers[name].send_signal(signal.SIGCONT)
+        self.assertEqual(founder.wait(PATIENCE), 2)
+        self.assertIn("has founded a new cluster", self.log("n1"))
+
     def test_a_second_cluster_stops_and_stays_stopped(self):
         self.grow_and_empty_the_founder()
         for _ in range(2):
@@ -132,6 +181,21 @@ class Mistakes(unittest.TestCase):
         self.assertNotIn("listens at", self.log("c3"))
         self.goes_on_without("n2")
 
+    def test_an_original_gets_its_place_back_from_a_clone(self):
+        self.three()
+        self.kill("n3")
+        shutil.copytree(self.directory / "n3", self.directory / "c3")
+        self.serve("c3", "--address", self.at(6), name="n3")
+        wait_until(lambda: self.at(6) in self.call("member", "list").stdout, "the clone has the place of n3")
+        self.succeed("value", "set", "z", "meanwhile")
+        self.assertEqual(self.serve("n3", "--cluster", self.listed()).wait(PATIENCE), 2)
+        self.assertIn("If this is the original", self.log("n3"))
+        self.kill("c3")
+        (self.directory / "n3" / "copy").unlink()
+        self.serve("n3", "--cluster", self.listed())
+        self.goes_on_without("n2")
+        self.assertEqual(self.succeed("value", "get", "z"), "meanwhile\n")
+
     def test_three_founders_of_five_stop_their_second_cluster(self):
         self.three()
         for i in (4, 5):
@@ -160,9 +224,65 @@ class Mistakes(unittest.TestCase):
         wait_until(lambda: all(deleted(self.directory / name) for name in ("n1", "n2", "n3")), "the directories are gone")
         wait_until(lambda: self.call("status").stdout.count("directory_gone") == 3, "status reports it")
         self.logs("n1", "is no data directory any more")
-        for name in ("n1", "n2", "n3"):
-            (self.directory / name).mkdir()
-        self.succeed("snapshot", "save", self.directory / "backup")
+        self.assertNotEqual(self.call("value", "set", "x", "lost", "--timeout", "1s").returncode, 0)
+        self.succeed("snapshot", "save", self.directory / "backup", "--stale")
+        self.succeed("snapshot", "restore", self.directory / "backup", "--id", "m", "--address", self.at(4), "--data", self.directory / "m")
+        self.serve("m", "--cluster", f"m={self.at(4)}")
+        self.assertEqual(self.succeed("value", "get", "x", to=[4]), "kept\n")
+
+    def test_writes_wait_until_the_members_own_directory_is_back(self):
+        def is_reported():
+            return "directory_gone" in self.call("status", to=[1]).stdout
+
+        def takes_writes():
+            return self.call("value", "set", "x", "early", "--timeout", "1s", to=[1]).returncode == 0
+
+        self.serve("n1", "--cluster", f"n1={self.at(1)}")
+        self.succeed("value", "set", "x", "old", to=[1])
+        own, away = self.directory / "n1", self.directory / "away"
+        own.rename(away)
+        wait_until(is_reported, "status reports it")
+        self.assertFalse(takes_writes())
+        away.rename(own)
+        self.succeed("value", "set", "x", "new", to=[1])
+        self.kill("n1")
+        self.serve("n1", "--cluster", f"n1={self.at(1)}")
+        self.assertEqual(self.succeed("value", "get", "x", to=[1]), "new\n")
+
+    def test_a_volume_that_is_mounted_late_keeps_its_data(self):
+        command = ("n1", "--cluster", f"n1={self.at(1)}", "--no-new-cluster")
+        own, volume = self.directory / "n1", self.directory / "volume"
+        self.serve(*command)
+        self.succeed("init", to=[1])
+        self.succeed("value", "set", "x", "kept", to=[1])
+        for runs_init in (True, False):
+            self.kill("n1")
+            own.rename(volume)
+            server = self.serve(*command)
+            self.logs("n1", "waits for its cluster, or for atomix init")
+            own.rename(self.directory / f"hidden {runs_init}")
+            volume.rename(own)
+            if runs_init:
+                self.assertEqual(self.call("init", "--timeout", "1s", to=[1]).returncode, 1)
+            self.assertEqual(server.wait(PATIENCE), 1)
+            self.serve(*command)
+            self.assertEqual(self.succeed("value", "get", "x", to=[1]), "kept\n")
+
+    def test_a_client_keeps_the_name_of_its_first_cluster(self):
+        def serve_cluster(name, *flags):
+            self.serve(name, "--cluster", f"n1={self.at(1)}", "--cluster-name", name, *flags, name="n1")
+            self.succeed("value", "set", "x", name, to=[1])
+
+        serve_cluster("test")
+        watcher = self.enterContext(Process(PROGRAM, "value", "watch", "x", "--resume", "--connect", self.at(1)))
+        watcher.line_with("watching")
+        self.kill("test")
+        serve_cluster("successor", "--cluster-alias", "test")
+        watcher.line_with("Watching again")
+        self.kill("successor")
+        serve_cluster("production")
+        watcher.line_with("this is cluster 'production', not 'test'")
+        self.assertEqual(watcher.wait(), 1)
 
     def test_backups_refuse_what_would_mislead(self):
         self.serve("n1", "--cluster", f"n1={self.at(1)}")
@@ -251,7 +371,7 @@ class Mistakes(unittest.TestCase):
     def test_all_interfaces_are_no_address(self):
         for host in ("0.0.0.0", "[::]"):
             done = call("server", "--id", "n4", "--data", self.directory / "n4", "--join", self.at(1), "--listen",
-                        f"{host}:{self.ports[4]}")
+                        f"{host}:{self.ports[4]}", "--insecure")
             self.assertNotEqual(done.returncode, 0)
             self.assertIn("with --address HOST:PORT", done.stderr)
 

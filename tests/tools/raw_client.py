@@ -9,6 +9,7 @@ import struct
 from cluster import PATIENCE
 
 PEER_HELLO, CLIENT_HELLO, SERVER_HELLO, REQUESTS, RESPONSES, REFUSAL = 1, 16, 17, 18, 19, 20
+SESSION_FLAGS = {3: 1}  # what the hello of a client needs for a session: hears_denials
 CRC_OF_BYTE = [functools.reduce(lambda crc, _: crc >> 1 ^ 0x82F63B78 * (crc & 1), range(8), byte) for byte in range(256)]
 
 
@@ -86,7 +87,7 @@ class RawSession(RawClient):
     def __init__(self, port):
         super().__init__(port)
         token, self.sequence = os.urandom(16), 0
-        self.send(CLIENT_HELLO, {})
+        self.send(CLIENT_HELLO, SESSION_FLAGS)
         self.request({1: {1: token, 2: {1: {1: token, 2: 60_000}}}})
         self.session = self.response(1)[2]
         self.request({2: {1: self.session, 2: 1, 4: 1}})

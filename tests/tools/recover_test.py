@@ -10,7 +10,7 @@ import signal
 import tempfile
 import unittest
 
-from cluster import PROGRAM, Cluster, Process, call, free_ports, wait_until
+from cluster import PATIENCE, PROGRAM, Cluster, Process, call, free_ports, wait_until
 
 FORMATS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "formats")
 
@@ -40,18 +40,37 @@ class Recover(unittest.TestCase):
             done = call("recover", "--data", data, "--accept-data-loss", "-o", "json")
             self.assertGreater(json.loads(done.stdout)["index"], highest)
             cluster.start("n1")
-            self.assertEqual(cluster.call("value", "get", "v").stdout, "kept\n")
-            token = cluster.call("lock", "run", "l", "--", "printenv", "ATOMIX_FENCE").stdout
-            self.assertGreater(int(token), json.loads(done.stdout)["index"])
-
             cluster.start("n2")
             wait_until(lambda: "another cluster" in cluster.log("n1"), "a member of the old cluster is refused")
             cluster.kill("n2")
+            self.assertIn("waits for a majority of its list", cluster.log("n1"))
+            self.assertFalse(any(m["leader"] for m in cluster.status()))
+
             joiner = Process(PROGRAM, "server", "--id", "n4", "--address", f"127.0.0.1:{free_ports(1)[0]}", "--join",
                              cluster.servers, "--data", os.path.join(cluster.directory, "n4"))
             self.addCleanup(joiner.end)
             wait_until(lambda: cluster.call("leader", "transfer", "n4").returncode == 0, "n4 leads")
             self.assertEqual(cluster.call("value", "get", "v").stdout, "kept\n")
+            token = cluster.call("lock", "run", "l", "--", "printenv", "ATOMIX_FENCE").stdout
+            self.assertGreater(int(token), json.loads(done.stdout)["index"])
+
+    def test_a_second_recovery_stops(self):
+        with Cluster() as cluster:
+            cluster.output("value", "set", "v", "kept")
+            first = cluster.leader()
+            second = next(name for name in cluster.names if name != first)
+            wait_until(lambda: all(m["commit"] for m in cluster.status()), "all members have a log")
+            for name in cluster.names:
+                cluster.kill(name)
+            for name in (first, second):
+                cluster.output("recover", "--data", os.path.join(cluster.directory, name), "--accept-data-loss")
+            with Process(PROGRAM, "server", "--id", first, "--cluster", f"{first}=127.0.0.1:{cluster.ports[first]}",
+                         "--data", os.path.join(cluster.directory, first)) as alone:
+                alone.line_with(f"leader is {first}")
+                cluster.start(second)
+                self.assertNotEqual(cluster.processes[second].wait(PATIENCE), 0)
+                self.assertIn("two restores or recoveries", cluster.log(second))
+                self.assertEqual(cluster.output("value", "get", "v"), "kept\n")
 
     def test_a_copy_gets_its_own_identity_while_the_original_runs(self):
         with Cluster(flags=("--cluster-name", "the original")) as cluster:

@@ -8,7 +8,8 @@ import unittest
 from pathlib import Path
 
 from cluster import call, wait_until
-from raw_client import CLIENT_HELLO, RESPONSES, RawClient
+from raw_client import CLIENT_HELLO, RESPONSES, SESSION_FLAGS, RawClient
+from releases.make import start_etcd
 from secure_cluster import SecureCluster
 
 RELEASES = Path(__file__).resolve().parent / "releases"
@@ -58,7 +59,7 @@ class Releases(unittest.TestCase):
             self.assertEqual(self.rows(f"tasks status {p}.tasks", "waiting", "failed"), [(1, 1)])
             self.assertIn("fails", self.answer(f"tasks failed {p}.tasks"))
             self.assertEqual(self.rows(f"group members {p}.group", "member", "data"), [("ann", "here")])
-            self.assertIn(f"{p}\tread\t{p}.\n", self.answer("access list --no-header"))
+            self.assertIn(f"{p}\tread\t{p}.\tprefix\n", self.answer("access list --no-header"))
             self.assertEqual(self.cluster.call("value", "get", f"{p}.value", by=p).stdout, "kept\n")
             self.assertIn("may not", self.cluster.call("counter", "get", "parts", by=p).stderr)
 
@@ -78,7 +79,7 @@ class Releases(unittest.TestCase):
     def check_map_is_followed(self, release, p):
         session = int((RELEASES / release / f"{p}.session").read_text(encoding="utf-8"))
         with contextlib.closing(RawClient(self.cluster.ports["n1"], self.cluster.authority.context("root"))) as raw:
-            raw.send(CLIENT_HELLO, {})
+            raw.send(CLIENT_HELLO, SESSION_FLAGS)
             raw.request({ATTACH: {1: session, 2: 4, 4: 2}})
             self.answer(f"map put {p}.map key followed")
             while b"followed" not in raw.receive(RESPONSES):  # fails after a timeout
@@ -116,6 +117,7 @@ class Releases(unittest.TestCase):
             done = call("snapshot", "restore", RELEASES / "21483d5/backup.snapshot", "--id", "n1", "--address", address,
                         "--data", folder)
             self.assertIn("atomix server --id n1", done.stderr)
+            self.assertRegex(done.stderr, "does not record the name .* has the name 'atomix'.* --cluster-name NAME")
 
         self.cluster = Reopened(self.addCleanup, restore)
         self.check_data(["snapshot"], FIRST_TYPES + LATER_TYPES)
@@ -129,7 +131,7 @@ class Releases(unittest.TestCase):
         """Returns a new revision."""
         self.assertEqual(self.answer("store export etcd"), (RELEASES / "d13935c8/etcd.jsonl").read_text(encoding="utf-8"))
         self.assertEqual(len(self.rows("store lease list etcd", "id")), 1)
-        self.assertIn("bob\twrite\tetcd:bob/\n", self.answer("access list --no-header"))
+        self.assertIn("bob\twrite\tetcd:bob/\tprefix\n", self.answer("access list --no-header"))
         self.answer("store put etcd later x")
         self.answer("store remove etcd later")
         return self.rows("store status etcd", "revision")[0][0]
@@ -222,6 +224,21 @@ class Releases(unittest.TestCase):
 
     def test_the_backup_of_3736c825(self):
         self.check_backup("3736c825", self.check_data_of_3736c825)
+
+    def check_sources_are_known(self, parts):
+        with contextlib.ExitStack() as ends:
+            other = start_etcd(ends)
+            for p in parts:
+                refused = self.cluster.call("store", "import", f"{p}.imported", "--from-etcd", other, "--overwrite")
+                self.assertIn("a copy of another etcd", refused.stderr)
+
+    def test_the_snapshot_and_log_of_50cddc0a(self):
+        self.check_snapshot_and_log("50cddc0a", self.check_data_of_3736c825)
+        self.check_sources_are_known(["snapshot", "log"])
+
+    def test_the_backup_of_50cddc0a(self):
+        self.check_backup("50cddc0a", self.check_data_of_3736c825)
+        self.check_sources_are_known(["snapshot"])
 
 
 if __name__ == "__main__":

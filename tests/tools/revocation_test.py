@@ -90,7 +90,7 @@ class Revocation(unittest.TestCase):
         holder = self.started("held", "lock", "run", "app/lock", *HOLD)
         self.ok("access", "revoke", "bob", "app/")
         self.ok("lock", "state", "app/lock")
-        self.ok("resource", "delete", "app/lock")
+        self.ok("resource", "delete", "app/lock", "--force")
         self.assert_ends(holder, 75, "as it was deleted")
 
     def test_a_reader_claims_no_name(self):

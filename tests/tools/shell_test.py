@@ -175,7 +175,7 @@ class WithoutCluster(unittest.TestCase):
         self.assertIn('election-timeout = "2s"', done.stdout)
         done = said("id = n1\ncluster-name =\u00a0x\n")
         self.assertEqual(done.returncode, USAGE)
-        self.assertIn("line 2, column 15 has a no-break space (U+00A0)", done.stderr)
+        self.assertIn("line 2, column 15 has an invisible character: no-break space (U+00A0)", done.stderr)
 
 
 if __name__ == "__main__":

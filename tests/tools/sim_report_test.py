@@ -56,7 +56,7 @@ class Reports(SimTest):
         self.assertIn("one-type", self.atomix("sim", "--focus", "weather", code=254).stderr)
 
     def test_a_campaign_counts_the_runs_of_each_conditional_check(self):
-        said = self.atomix("sim", "--seeds", "1..2", "--time", "1s", "--nodes", 3, "--clients", 2, "--faults", "none", code=0).stderr
+        said = self.atomix("sim", "--seeds", "1..2", "--time", "1s", "--nodes", 3, "--clients", 2, "--faults", "none", code=0).stdout
         self.assertRegex(said, r"checked runs event-order 2, .*; never: .*changed-state")
 
     def test_a_named_fault_that_never_happens_gets_a_warning(self):
@@ -140,8 +140,13 @@ class Reports(SimTest):
             said = run.stdout.read()
         self.assertEqual(run.returncode, 1)
         self.assertIn(f"continue with atomix sim --replay ./seed_{seed}.json --shrink", said)
-        replayed = self.atomix("sim", "--replay", f"seed_{seed}.json", "--nodes", "3", code=1)
-        self.assertIn("--nodes is ignored with --replay", replayed.stderr)
+        self.atomix("sim", "--replay", f"seed_{seed}.json", code=1)
+
+    def test_a_flag_without_effect_is_refused(self):
+        for flags, error in ((("--replay", "any.json", "--nodes", 3), "--nodes has no effect with --replay"),
+                             (("--seeds", "1..2", "--trace"), "--trace has no effect with --seeds"),
+                             (("--progress", "place"), "--progress has no effect without --seeds")):
+            self.assertIn(error, self.atomix("sim", *flags, code=254).stderr)
 
     def test_a_damaged_progress_file_is_called_damaged(self):
         (self.folder / "place").write_text("x")

@@ -69,6 +69,11 @@ class Store(unittest.TestCase):
         for encoding in ("utf-8-sig", "utf-16"):
             (self.folder / "in").write_bytes(lines.encode(encoding))
             self.assertEqual(self.ok("import", encoding, self.folder / "in"), "2")
+        (self.folder / "in").write_bytes(lines.replace("\n", "").encode())
+        self.assertEqual(self.ok("import", "carriage-returns", self.folder / "in"), "2")
+        (self.folder / "in").write_bytes(lines.encode("latin-1"))
+        refused = self.cluster.call("store", "import", "s", self.folder / "in")
+        self.assertIn("in, line 1, column 10: byte 10 is not valid UTF-8", refused.stderr)
         exported = self.ok("export", "utf-16")
         self.assertEqual(json.loads(exported.splitlines()[1])["key_base64"], "/wA=")
         self.ok("import", "copy", input=exported)
@@ -81,6 +86,15 @@ class Store(unittest.TestCase):
         for when in ('"if": []', '"when": [], "when": []', '"when": [{"key": "a"}]', '"when": [{"key": "a", "version": 0, "lease": 1}]', '"when": ['):
             self.assertEqual(self.cluster.call("store", "txn", "s", f'{{{when}, "then": [{{"put": "a", "value": ""}}]}}').returncode, 2, when)
         self.assertEqual(self.ok("export", "s"), "")
+
+    def test_all_keys_are_removed_on_request(self):
+        self.start()
+        for removal in (("remove", "s", "--all"), ("remove", "s", "--all", "--in-parts"),
+                        ("txn", "s", '{"then": [{"remove": "", "all": true}]}')):
+            for key in ("a", "b"):
+                self.ok("put", "s", key, "v")
+            self.ok(*removal)
+            self.assertEqual(self.ok("export", "s"), "", removal)
 
     def test_more_keys_than_a_transaction_takes_are_removed_in_parts(self):
         self.start()

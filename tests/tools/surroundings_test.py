@@ -105,5 +105,57 @@ class Surroundings(unittest.TestCase):
         self.assertIn(f"looks for c at 127.0.0.1:{wrong}, and it listens at 127.0.0.1:{ports[2]}:", said)
 
 
+class Exposure(unittest.TestCase):
+    """Each server has a network of its own, which nobody else can reach."""
+
+    ISOLATED = ("unshare", "--map-root-user", "--net", "sh", "-c", 'PATH=$PATH:/usr/sbin; ip link set lo up && exec "$@"', "sh")
+    ETCD = ("--etcd-listen=0.0.0.0:2379", "--etcd-advertise=localhost:2379")
+
+    def setUp(self):
+        if subprocess.run([*self.ISOLATED, "true"], check=False).returncode != 0:
+            self.skipTest("needs a namespace of its own")
+        self.directory = self.enterContext(tempfile.TemporaryDirectory(prefix="atomix-test-"))
+        self.data = os.path.join(self.directory, "data")
+        self.assertEqual(call("cert", "--cluster=a=127.0.0.1", "--dir", self.directory).returncode, 0)
+        self.tls = [f"--tls-{flag}={self.directory}/{file}" for flag, file in (("cert", "a.crt"), ("key", "a.key"), ("ca", "ca.crt"))]
+
+    def server(self, *flags, env=None):
+        return Process(*self.ISOLATED, PROGRAM, "server", "--id=a", "--cluster=a=127.0.0.1:7001", "--data", self.data, *flags, env=env)
+
+    def test_other_addresses_than_loopback_are_refused_without_tls(self):
+        hosts = ("0.0.0.0", "[::]", "0x0", "[::ffff:0.0.0.0]", "192.0.2.1", "[::ffff:192.0.2.1]")
+        allowing = (*self.tls, "--tls=allow")
+        for flags in (*([f"--listen={host}:7001"] for host in hosts), ["--address=192.0.2.1:7001"], self.ETCD,
+                      [*allowing, "--listen=0.0.0.0:7001"], [*allowing, *self.ETCD]):
+            with self.subTest(flags), self.server(*flags, env={"ATOMIX_INSECURE": "false"}) as server:
+                self.assertRegex(server.line_with("listen"), "does not listen at .* atomix cert.* --insecure")
+                self.assertEqual(server.wait(), 2)
+                self.assertFalse(os.path.exists(self.data))
+
+    def warnings_of(self, *flags, env=None):
+        with self.server(*flags, env=env) as server:
+            server.line_with("listens at")
+            server.signal(signal.SIGTERM)
+            server.line_with("info: stopped")
+            return sum("--insecure" in line for line in server.seen)
+
+    def test_loopback_tls_and_the_admin_port_need_no_option(self):
+        for flags in (["--listen=localhost:7001", "--etcd-listen=2379"], ["--listen=127.8.9.1:7001", "--admin=0.0.0.0:7080"],
+                      [*self.tls, "--tls=allow"], [*self.tls, "--listen=0.0.0.0:7001", *self.ETCD]):
+            self.assertEqual(self.warnings_of(*flags), 0, flags)
+
+    def test_beyond_loopback_an_empty_member_waits_for_init(self):
+        quick = ("--listen=0.0.0.0:7001", "--insecure", "--election-timeout=50ms", "--heartbeat=20ms")
+        with self.server(*quick) as server:
+            self.assertIn("run atomix init", server.line_with("a has an empty data directory"))
+        with self.server(*quick, "--new-cluster") as server:
+            server.line_with("created the new, empty cluster")
+
+    def test_insecure_is_logged_once(self):
+        self.assertEqual(self.warnings_of("--listen=0.0.0.0:7001", *self.ETCD, "--insecure"), 1)
+        self.assertEqual(self.warnings_of(*self.ETCD, env={"ATOMIX_INSECURE": "true"}), 1)
+        self.assertEqual(self.warnings_of("--listen=0.0.0.0:7001", *self.tls, "--tls=allow", "--insecure"), 1)
+
+
 if __name__ == "__main__":
     unittest.main()

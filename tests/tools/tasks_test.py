@@ -111,7 +111,8 @@ class Tasks(unittest.TestCase):
         self.assertEqual(self.tasks("submit", "again", "--key", "k"), first)
         self.tasks("submit", "b", "--at", "2000-01-01T00:00:00+02:00")
         self.tasks("submit", "c", "--delay", "1h")
-        self.assertEqual(self.listed("value", "stage"), [("a", "delayed"), ("b", "waiting"), ("c", "delayed")])
+        stages = [("a", "delayed"), ("b", "waiting"), ("c", "delayed")]
+        wait_until(lambda: self.listed("value", "stage") == stages, "the cluster's clock has made only b due")
         self.assertEqual(self.listed("value", flags=("--after", first, "--limit", "1")), [("b",)])
         self.tasks("submit", "d", "--at", "tomorrow", code=2)
         self.tasks("reconfigure", "--pause", "soon", code=2)
@@ -144,7 +145,7 @@ class Tasks(unittest.TestCase):
         self.assertEqual(again(), (0, number, f"{known} is waiting."))
         self.tasks("work", "--count", "1", "--", "false")
         self.assertEqual(again("--wait"), (1, "", f"{known} has failed (last failure: exit code 1).\natomix: exit code 1"))
-        self.tasks("retry")
+        self.tasks("retry", "--all")
         self.tasks("work", "--count", "1", "--", "true")
         self.assertEqual(again("--wait"), (0, "ok", f"{known} is done."))
         self.assertEqual(json.loads(again("-o", "json")[1]), {"value": int(number), "known": True, "state": "done"})
@@ -156,10 +157,20 @@ class Tasks(unittest.TestCase):
                       ("submit", "a", "--key", "k" * 257), ("submit", "a", "--at", "1960-01-01T06:00:00Z"), ("submit", "a", "--wait", "--every", "often")):
             self.tasks(*wrong, code=2)
 
-    def test_a_configure_that_changes_nothing_says_so(self) -> None:
-        for flags, is_ignored in ((("--tries", "3"), False), (("--tries", "3"), False), (("--tries", "4"), True), (("--pause", "5s"), True)):
-            done = self.cluster.call("tasks", "configure", "jobs", *flags)
-            self.assertEqual((done.returncode, done.stdout, "Nothing was changed" in done.stderr), (0, "3\n", is_ignored))
+    def test_a_configure_fails_only_if_a_given_value_differs(self) -> None:
+        for flags in (("--tries", "3", "--pause", "2s"), ("--tries", "3"), ("--pause", "2s")):
+            self.assertEqual(self.tasks("configure", *flags), "3")
+        for flags in (("--tries", "4"), ("--pause", "5s")):
+            self.tasks("configure", *flags, code=1)
+
+    def test_retry_and_discard_fail_for_a_task_that_has_not_failed(self) -> None:
+        self.tasks("configure", "--tries", "1")
+        number = self.tasks("submit", "a")
+        for verb in ("retry", "discard"):
+            self.tasks(verb, number, code=1)
+            self.assertEqual(self.tasks(verb, "--all"), "0")
+            self.tasks("work", "--count", "1", "--", "false")
+            self.assertEqual(self.tasks(verb, number), "1")
 
 
 if __name__ == "__main__":

@@ -100,7 +100,7 @@ class Tls(unittest.TestCase):
         shutil.rmtree(cluster.directory + "/n3")
         cluster.start("n3")
         wait_until(lambda: cluster.call("leader", "transfer", "n3").returncode == 0, "n3 leads")
-        self.assertEqual(cluster.call("access", "list", "--no-header").stdout, "root\town\t\n")
+        self.assertEqual(cluster.call("access", "list", "--no-header").stdout, "root\town\t\tprefix\n")
 
     def test_certificates_and_ca_change_without_a_lost_session(self):
         cluster = SecureCluster(self.addCleanup, members=1)

@@ -23,6 +23,7 @@ PLANS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "ex
 def torture(*arguments, directory=None):
     command = [PROGRAM, "torture", *map(str, arguments)]
     done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=PATIENCE, cwd=directory)
+    assert "list-append" not in done.stderr, "the summary belongs on standard output"
     return done.returncode, done.stdout + done.stderr
 
 
@@ -40,8 +41,8 @@ class Torture(unittest.TestCase):
         return said
 
     def test_members_that_are_killed(self):
-        said = self.check_valid("--seed", 1, "--time", "10s", "--faults", "killed")
-        self.assertRegex(said, r"\d killed")
+        said = self.check_valid("--seed", 1, "--time", "10s", "--faults", "kill")
+        self.assertRegex(said, r"\d kill\b")
         self.assertRegex(said, r"list-append +\d+ transactions committed, [1-9]\d* of them through etcd's port")
 
     def test_all_kinds_of_faults(self):
@@ -52,8 +53,11 @@ class Torture(unittest.TestCase):
         plan = authority.folder / "plan.toml"
         plan.write_text('time = "6s"\n[[step]]\nat = "1s"\nisolate = "leader"\nfor = "3s"\n')
         logs = authority.folder / "logs"
+        (logs / "n1").mkdir(parents=True)
+        (logs / "n1/identity").write_text("of a real member")
         self.check_valid("--plan", plan, "--dir", logs, *authority.flags("all"))
-        leaders = [log.name for log in logs.glob("*.log") if "is leader)" in log.read_text()]
+        self.assertEqual((logs / "n1/identity").read_text(), "of a real member")
+        leaders = [log.name for log in logs.glob("atomix-local-*/*.log") if "is leader)" in log.read_text()]
         self.assertGreater(len(leaders), 1)
         authority.issue("client", usage="clientAuth")
         code, said = torture(*authority.flags("client"))
@@ -96,7 +100,7 @@ class Torture(unittest.TestCase):
             link.round_trip = 0.06  # A question on a new connection takes two of them.
             code, said = run.result()
         self.assertEqual(code, VALID, said)
-        self.assertIn("1 paused", said)
+        self.assertIn("1 pause", said)
 
     def test_a_reserve_is_no_violation(self):
         with mock.patch.dict(os.environ, ATOMIX_QUORUM_HINT="3"):
@@ -105,7 +109,7 @@ class Torture(unittest.TestCase):
         self.assertIn("is a reserve, and has no log", said)
 
     def test_a_server_that_applies_retries_again_is_found_out(self):
-        flags = ["--time", "15s", "--bug", "retry-applied-twice", "--faults", "lossy,killed,isolated-leader"]
+        flags = ["--time", "15s", "--bug", "retry-applied-twice", "--faults", "lossy,kill,isolated-leader"]
         for seed in (1, 2, 3):
             code, said = torture("--seed", seed, *flags, directory=self.place)
             if code == INVALID:
@@ -120,7 +124,7 @@ class Torture(unittest.TestCase):
             {"history.edn", "plan", "results.edn", "timeline.html", "trace"})
 
     def test_a_plan(self):
-        self.assertIn("3 stopped", self.check_valid("--plan", f"{PLANS}/rolling_restart.toml"))
+        self.assertIn("3 stop", self.check_valid("--plan", f"{PLANS}/rolling_restart.toml"))
         code, said = torture("--plan", f"{PLANS}/power_cut.toml")
         self.assertEqual(code, BAD_ARGUMENTS)
         self.assertIn("line 2: only the simulator can inject 'power-cut'", said)
@@ -144,7 +148,7 @@ class Torture(unittest.TestCase):
             file.write('time = "3s"\n[[step]]\nat = "1s"\nkill = "n1"\n[[step]]\nat = "2s"\npause = "n1"\nfor = "500ms"\n')
         for command in (["sim"], ["sim", "--seeds", "1..2"], ["torture"]):
             said = subprocess.check_output([PROGRAM, *command, "--plan", plan], text=True, cwd=self.place)
-            self.assertRegex(said, r"a step did nothing: paused at 2\.\d+s: n1 was down")
+            self.assertRegex(said, r"a step did nothing: pause at 2\.\d+s: n1 was down")
         for fault in ("isolate", "slow-link", "full-disk"):
             with open(plan, "w", encoding="utf-8") as file:
                 file.write(f'[[step]]\nat = "1s"\nkill = "n1"\n[[step]]\nat = "2s"\n{fault} = "n1"\nfor = "500ms"\n')

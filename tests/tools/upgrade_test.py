@@ -61,6 +61,20 @@ class Upgrade(unittest.TestCase):
             metrics = cluster.metrics(name)
             self.assertEqual((metrics["atomix_machine_exceptions_total"], metrics["atomix_state_differences"]), (0, 0))
 
+    def test_a_counter_stops_wrapping_around_only_when_the_upgrade_is_finished(self):
+        call = self.cluster.call
+        self.assertEqual(call("counter", "add", "c", str(2**63 - 8)).stdout, f"{-2**63}\n")
+        self.assertEqual(self.cluster.pending()["version 1 of counter"], "ready")
+        self.assertEqual(call("upgrade", "finish").returncode, 0)
+        self.assertIn("does not fit into 64 bits", call("counter", "decrement", "c").stderr)
+        self.assertEqual(call("counter", "get", "c").stdout, f"{-2**63}\n")
+
+    def test_an_exact_rule_is_refused_and_does_not_turn_its_version_on(self):
+        refused = self.cluster.call("access", "allow", "ann", "read", "app1")
+        self.assertEqual(refused.returncode, 1)
+        self.assertIn("--prefix", refused.stderr)
+        self.assertEqual(self.cluster.pending()["version 3 of $access"], "ready")
+
     def test_in_format_1_all_members_must_run(self):
         away = next(name for name in self.cluster.names if name != self.cluster.leader())
         self.cluster.kill(away)

@@ -65,6 +65,7 @@ class Verbs(unittest.TestCase):
         self.expect("counter cas c 8 1", "false", code=1)
         self.expect("counter cas c 9 1", "true")
         self.expect("counter set c 9223372036854775807", "ok")
+        self.expect("counter increment c", code=1)
         self.expect("counter get c -o json", '{"value":9223372036854775807}')
         self.expect("counter delete c", "ok")
         self.expect("counter get c", "0")
@@ -85,7 +86,8 @@ class Verbs(unittest.TestCase):
         self.expect("map replace m z 5", code=1)
         self.expect("map replace m a 6 --if 4", "false", code=1)
         self.expect("map replace m a 6 --if 5", "true")
-        for unconditional in ("put m a 7", "get-and-put m a 7", "put-if-absent m c 7", "clear m", "delete m"):
+        for unconditional in ("put m a 7", "get-and-put m a 7", "put-if-absent m c 7", "clear m", "delete m",
+                              "get m a", "contains m a", "size m", "keys m", "entries m"):
             refused = self.cluster.call("map", *unconditional.split(), "--if", "4")
             self.assertIn("--if", refused.stderr)
             self.assertNotEqual(refused.returncode, 0)

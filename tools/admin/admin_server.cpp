@@ -72,6 +72,20 @@ bool is_addressed_to(const std::string& own, const request_head& in) {
   return host == own || host == "localhost" || host == "127.0.0.1" || host == "::1";
 }
 
+// The findings come from the answers to this member, which may read more than the page's reader.
+void hide_resources(std::vector<actors::health_finding>& findings) {
+  using enum actors::health_issue;
+  for (actors::health_finding& f : findings) {
+    const bool names_resource = f.issue == states_differ || f.issue == not_migrated
+                                || f.issue == store_full || f.issue == importing;
+    if (!names_resource) continue;
+    f.sentence = absl::StrCat(
+        "A resource has the problem '",
+        std::string{actors::name_of_issue(f.issue)},
+        "'. For details, run atomix status as an administrator.");
+  }
+}
+
 bool is_port_of_member(const net::address& admin, const replica_options& options) {
   const auto setup = actors::setup_from(options);
   if (!setup.ok() || admin.port == 0 || admin.port != setup->listen.port) return false;
@@ -115,9 +129,7 @@ struct admin_server::parts {
 
   // Only the leader knows the clients of sessions. Without its answer, the page has no labels.
   [[nodiscard]] member_status with_labels(
-      const member_status& own,
-      const member_answers& members,
-      const std::optional<std::string>& reader) const {
+      const member_status& own, const member_answers& members, const std::string& reader) const {
     std::string endpoint;
     const member_status* const leader = leader_in(members, &endpoint);
     if (leader == nullptr || leader->id == own.id || !actors::is_same_cluster(own, *leader))
@@ -161,12 +173,14 @@ struct admin_server::parts {
     return reply(std::move(text), http::exposition::content_type);
   }
 
-  response serve_overview(const std::string& principal) {
-    const auto reader = tls ? std::optional{principal} : std::nullopt;
+  // Without TLS, `reader` is empty, and no access rule admits it.
+  response serve_overview(const std::string& reader) {
     const auto own = status({true, reader});
     if (!own.ok()) return reply_text(503, std::string(own.status().message()));
     if (own->members.empty()) return reply_text(503, "this member has not joined a cluster yet");
-    const examination found = cluster_health.examine([this] { return ask_all(); });
+    examination found = cluster_health.examine([this] { return ask_all(); });
+    // Only a reader who may read all resources gets their counts.
+    if (own->resource_counts.empty()) hide_resources(found.health.problems);
     const auto labelled = with_labels(*own, found.answers, reader);
     const std::lock_guard lock{mutex};
     return reply(overviews.next(found, labelled).json(), "application/json; charset=utf-8");

@@ -62,8 +62,8 @@ void add_findings(const actors::cluster_health& health, std::vector<readiness_ch
   for (const actors::health_finding& f : findings) {
     if (f.endpoint != this_server && f.issue != health_issue::several_clusters) continue;
     // The member still serves. These issues may hit all members, and then none would be ready.
-    if (f.issue == health_issue::slow_disk || f.issue == health_issue::directory_gone
-        || f.issue == health_issue::states_differ || f.issue == health_issue::damaged)
+    if (f.issue == health_issue::slow_disk || f.issue == health_issue::states_differ
+        || f.issue == health_issue::damaged)
       continue;
     if (f.issue == health_issue::several_clusters || f.issue == health_issue::not_a_member
         || f.issue == health_issue::duplicate) {

@@ -229,7 +229,8 @@ void add_local(CLI::App& command, arguments& a) {
           "Start this many servers here, at most 9, and stop them after")
       ->type_name("MEMBERS")
       ->check(in_range(0, 9));
-  command.add_option("--dir,--data", a.local.directory, "Where local servers keep their data")
+  command
+      .add_option("--dir,--data", a.local.directory, "Local servers use a new subdirectory of it")
       ->type_name("DIR");
   command.add_option("--server-flag", a.server_flags, "One more argument for local servers")
       ->type_name("FLAG")

@@ -66,10 +66,11 @@ std::chrono::milliseconds watch_crowd(
   return std::chrono::duration_cast<std::chrono::milliseconds>(longest);
 }
 
-void remove_locks(const crowd_arguments& a, const std::vector<lock_holder>& crowd) {
+void remove_locks(const crowd_arguments& a, std::vector<lock_holder>& crowd) {
   std::vector<future<void>> removals;
   removals.reserve(crowd.size());
-  for (const lock_holder& one : crowd) {
+  for (lock_holder& one : crowd) {
+    one.held.release();  // a lost hold would stop the deletion
     removals.push_back(one.session.get<lock>(lock_name(removals.size())).destroy());
   }
   for (const future<void>& each : removals)

@@ -14,8 +14,9 @@ namespace atomix::tools {
 /// `X(noun)` for each command, in the order of `atomix --help`.
 // clang-format off
 #define ATOMIX_FOR_EACH_COMMAND(X)                             \
-  X(server) X(status) X(top) X(access) X(leader) X(member)     \
-  X(balance) X(upgrade) X(quota) X(session)                    \
+  X(server) X(cert) X(init) X(status) X(top) X(access)         \
+  X(leader) X(member) X(balance) X(upgrade) X(quota)           \
+  X(session)                                                   \
   ATOMIX_FOR_EACH_RESOURCE_TYPE(X)                             \
   X(resource) X(snapshot) X(recover) X(log) X(bench)
 // clang-format on

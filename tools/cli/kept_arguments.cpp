@@ -2,7 +2,10 @@
 #include "tools/cli/kept_arguments.hpp"
 
 #include <cstddef>
+#include <optional>
 #include <string_view>
+
+#include "tools/cli/strict_arguments.hpp"
 
 namespace atomix::tools {
 namespace {
@@ -14,28 +17,17 @@ bool needs_mark(std::string_view argument) {
   return argument.starts_with(mark) || (argument.starts_with('[') && argument.ends_with(']'));
 }
 
-bool runs_command(std::string_view noun, std::string_view verb) {
-  return verb == "run" || (noun == "group" && verb == "join") || (noun == "tasks" && verb == "work")
-         || (noun == "bus" && verb == "serve");
-}
-
 }  // namespace
 
-std::vector<std::string> mark_lists(int argc, char** argv) {
-  std::vector<std::string> marked;
-  constexpr int first = 3;  // after `atomix lock run`
-  if (argc <= first || !runs_command(argv[1], argv[2])) return marked;
-  // The strings must not move, because `argv` points into them.
-  marked.reserve(static_cast<std::size_t>(argc));
-  bool is_after_dashes = false;
-  for (int i = first; i < argc; ++i) {
-    const std::string_view previous = argv[i - 1];
-    is_after_dashes = is_after_dashes || (i > first && previous == "--");
-    // Before `--`, a word after a flag may be the flag's value, and not an argument of the command.
-    if (!needs_mark(argv[i]) || (!is_after_dashes && previous.starts_with('-'))) continue;
-    argv[i] = marked.emplace_back(mark + std::string{argv[i]}).data();
-  }
-  return marked;
+std::vector<std::string> protect_command(const CLI::App& app, int argc, const char* const* argv) {
+  std::vector<std::string> words{argv, argv + argc};
+  const std::optional<command_start> start = find_command_start(app, argc, argv);
+  if (!start) return words;
+  const auto first = words.begin() + start->index;
+  for (auto word = first; word != words.end(); ++word)
+    if (needs_mark(*word)) word->insert(word->begin(), mark);
+  if (!start->follows_dashes) words.insert(first, "--");
+  return words;
 }
 
 std::string without_mark(const std::string& argument) {

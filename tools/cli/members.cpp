@@ -76,13 +76,13 @@ member_answers one_of_each(const member_answers& given) {
   return kept;
 }
 
-// Returns a route through a relay to each member that has answered nowhere. Of the members that
-// relay, the leader knows best who is alive.
+// Returns a route through a relay to each member that has answered nowhere. The leader knows best
+// who is alive.
 std::vector<std::string> relayed_routes(const member_answers& given) {
   std::map<std::string, std::string> by_name;
   const member_status* const leader = leader_in(given);
   for (const auto& [endpoint, answer] : given) {
-    if (!answer.ok() || !answer->relays || endpoint.find('/') != std::string::npos) continue;
+    if (!answer.ok() || endpoint.find('/') != std::string::npos) continue;
     for (const member_status::peer& entry : (leader == nullptr ? *answer : *leader).members) {
       if (entry.active && !has_answered(entry, *answer, given))
         by_name.try_emplace(entry.name, endpoint + "/" + entry.name);
@@ -182,7 +182,7 @@ std::string endpoint_of(const member_status& member, const std::string& endpoint
   const member_status::peer* const entry = actors::entry_of(member, member);
   const bool is_certain =
       entry == nullptr || entry->address == endpoint || endpoint.find('/') != std::string::npos;
-  return is_certain || !member.relays ? endpoint : endpoint + "/" + member.name;
+  return is_certain ? endpoint : endpoint + "/" + member.name;
 }
 
 std::string name_at(const member_answers& given, const std::string& endpoint) {

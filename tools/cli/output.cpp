@@ -44,6 +44,8 @@ std::atomic<int>& output_error() {
 }
 
 void flush_output() {
+  // An earlier write that did not fit into the buffer has failed. One more finds the reason.
+  if (std::ferror(stdout) != 0) std::fputc('\n', stdout);
   errno = 0;
   if (std::fflush(stdout) == 0 && std::ferror(stdout) == 0) return;
   const int error = errno == 0 ? -1 : errno;

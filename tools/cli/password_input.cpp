@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/cli/password_input.hpp"
 
+#include "raft/base/text.hpp"
 #include "raft/base/utf8.hpp"
 
+#include <absl/strings/str_cat.h>
 #include <termios.h>
 #include <unistd.h>
 
@@ -16,13 +18,21 @@ namespace {
 
 constexpr std::size_t password_bytes_max = 1'024;
 
-// Reads a line, and drops its line end and any byte order mark.
-std::string read_line() {
-  std::string line;
-  for (char next = 0; line.size() <= 2 * password_bytes_max && std::cin.get(next) && next != '\n';)
-    line += next;
-  if (line.ends_with('\r')) line.pop_back();
-  return line.starts_with("\xef\xbb\xbf") ? line.substr(3) : line;
+// Returns the first line, without its end. It does not wait for more, because a pipe may stay open.
+absl::StatusOr<std::string> read_line() {
+  text_decoder decoder;
+  std::string text;
+  std::size_t end = std::string::npos;
+  while (end == std::string::npos && text.size() <= password_bytes_max && std::cin) {
+    char next = 0;
+    const bool is_last = !std::cin.get(next);
+    if (const auto s = decoder.append({&next, is_last ? 0U : 1U}, is_last, text); !s.ok()) {
+      return absl::InvalidArgumentError(
+          absl::StrCat("The password is not in UTF-8: in standard input, ", s.message(), "."));
+    }
+    end = text.find_first_of("\r\n");
+  }
+  return text.substr(0, end);
 }
 
 // Ctrl-C ends the line instead of the process, which would leave the terminal without its echo.
@@ -48,7 +58,9 @@ std::string ask_unseen(const char* prompt) {
 
 absl::StatusOr<std::string> read_password(bool asks_twice) {
   const bool is_typed = ::isatty(STDIN_FILENO) != 0;
-  std::string password = is_typed ? ask_unseen("Password: ") : read_line();
+  const absl::StatusOr<std::string> line = is_typed ? ask_unseen("Password: ") : read_line();
+  if (!line.ok()) return line.status();
+  std::string password = *line;
   if (password.empty() || password.size() > password_bytes_max)
     return absl::InvalidArgumentError("Give a password of 1 to 1024 bytes on standard input.");
   if (!is_utf8(password) || password.find('\0') != std::string::npos)

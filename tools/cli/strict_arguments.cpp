@@ -3,12 +3,13 @@
 
 #include "actors/config/quantities.hpp"
 
+#include "raft/base/edit_distance.hpp"
+
 #include <absl/strings/str_format.h>
 #include <absl/strings/str_join.h>
 
 #include <algorithm>
 #include <cctype>
-#include <numeric>
 #include <string_view>
 
 #include "tools/cli/text_checks.hpp"
@@ -25,32 +26,19 @@ std::string rewrite(const absl::StatusOr<T>& number, std::string& text) {
   return {};
 }
 
-std::size_t distance(std::string_view one, std::string_view other) {
-  std::vector<std::size_t> row(other.size() + 1);
-  std::iota(row.begin(), row.end(), std::size_t{0});
-  for (std::size_t i = 0; i < one.size(); ++i) {
-    std::size_t diagonal = std::exchange(row[0], i + 1);
-    for (std::size_t j = 0; j < other.size(); ++j) {
-      const std::size_t replaced = diagonal + (one[i] == other[j] ? 0 : 1);
-      diagonal = row[j + 1];
-      row[j + 1] = std::min({replaced, row[j] + 1, row[j + 1] + 1});
-    }
-  }
-  return row.back();
-}
-
 std::string describe_unknown(const std::string& word, const CLI::App& app) {
   std::vector<std::string> known;
   for (const CLI::App* const command : app.get_subcommands({}))
     if (!command->get_group().empty()) known.push_back(command->get_name());
   const auto nearest =
       std::min_element(known.begin(), known.end(), [&](const auto& a, const auto& b) {
-        return distance(word, a) < distance(word, b);
+        return edit_distance(word, a) < edit_distance(word, b);
       });
   constexpr std::size_t typing_errors_max = 2;
-  const std::string hint = nearest != known.end() && distance(word, *nearest) <= typing_errors_max
-                               ? absl::StrCat(" Did you mean '", *nearest, "'?")
-                               : "";
+  const std::string hint =
+      nearest != known.end() && edit_distance(word, *nearest) <= typing_errors_max
+          ? absl::StrCat(" Did you mean '", *nearest, "'?")
+          : "";
   const std::string where =
       app.get_parent() == nullptr ? "atomix" : absl::StrCat("atomix ", app.get_name());
   return absl::StrFormat(
@@ -90,15 +78,23 @@ bool takes_duration_somewhere(const CLI::App& app, const std::string& flag) {
   });
 }
 
+// A negative number is a value.
+bool looks_like_option(const std::string& word) {
+  return word.size() > 1 && word.front() == '-'
+         && std::isdigit(static_cast<unsigned char>(word[1])) == 0;
+}
+
+// Whether `word` is an option of `verb` whose value is the next word.
+bool has_value_behind(const CLI::App& verb, const std::string& word) {
+  const CLI::Option* const option = verb.get_option_no_throw(word);
+  return option != nullptr && option->get_items_expected_min() > 0;
+}
+
 word_iterator find_unknown_option(const CLI::App& command, word_iterator word, word_iterator end) {
   for (; word != end; ++word) {
-    const bool is_number = word->size() > 1 && std::isdigit(static_cast<unsigned char>((*word)[1]));
-    if (!word->starts_with('-') || *word == "-" || is_number) continue;
-    const auto equals = word->find('=');
-    const CLI::Option* const option = command.get_option_no_throw(word->substr(0, equals));
-    if (option == nullptr) return word;
-    const bool has_value_behind = option->get_items_expected_min() > 0 && equals == word->npos;
-    if (has_value_behind && word + 1 != end) ++word;
+    if (!looks_like_option(*word)) continue;
+    if (command.get_option_no_throw(word->substr(0, word->find('='))) == nullptr) return word;
+    if (has_value_behind(command, *word) && word + 1 != end) ++word;
   }
   return end;
 }
@@ -188,21 +184,26 @@ std::optional<stray_duration> find_stray_duration(
   return std::nullopt;
 }
 
-std::optional<std::string> find_help_in_command(const CLI::App& app) {
-  if (const auto chosen = app.get_subcommands(); !chosen.empty())
-    return find_help_in_command(*chosen.front());
-  const std::vector<CLI::Option*>& given = app.parse_order();
-  const auto command = std::ranges::find(given, app.get_option_no_throw("COMMAND"));
-  if (command == given.end()) return std::nullopt;
-  bool has_help = std::find(command, given.end(), app.get_help_ptr()) != given.end();
-  // CLI11 gives the outer commands what follows a `--` inside the command.
-  for (const CLI::App* outer = app.get_parent(); outer != nullptr; outer = outer->get_parent())
-    has_help = has_help || outer->count("--help") != 0;
-  if (!has_help) return std::nullopt;
-  return absl::StrFormat(
-      "Nothing was run: an option of the command, such as -h, was read as one of `%s`. To pass "
-      "options to the command, write -- before it.",
-      full_name(app));
+std::optional<command_start> find_command_start(
+    const CLI::App& app, int argc, const char* const* argv) {
+  const std::vector<std::string> words{argv + 1, argv + argc};
+  auto word = words.begin();
+  const CLI::App& verb = find_verb(app, word, words.end());
+  if (verb.get_option_no_throw("COMMAND") == nullptr) return std::nullopt;
+  // COMMAND is the last positional argument, and each of the others takes one word.
+  std::size_t positionals =
+      verb.get_options([](const CLI::Option* option) { return option->get_positional(); }).size();
+  bool follows_dashes = false;
+  for (; word != words.end(); ++word) {
+    if (follows_dashes || !looks_like_option(*word)) {
+      if (--positionals == 0) return command_start{word - words.begin() + 1, follows_dashes};
+    } else if (*word == "--") {
+      follows_dashes = true;
+    } else if (has_value_behind(verb, *word) && word + 1 != words.end()) {
+      ++word;
+    }
+  }
+  return std::nullopt;
 }
 
 std::optional<std::string> explain_dashes(const CLI::App& app, int argc, const char* const* argv) {

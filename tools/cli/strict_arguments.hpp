@@ -6,6 +6,7 @@
 #include <CLI/CLI.hpp>
 #include <absl/strings/str_cat.h>
 
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <utility>
@@ -62,9 +63,14 @@ struct stray_duration {
 [[nodiscard]] std::optional<stray_duration> find_stray_duration(
     const CLI::App& app, int argc, const char* const* argv);
 
-/// For parsed arguments that ask for help: returns an error message if the request follows the
-/// first word of a command to run, and so may be an option of that command.
-[[nodiscard]] std::optional<std::string> find_help_in_command(const CLI::App& app);
+/// The first word of the command that `lock run` or a similar verb starts.
+struct command_start {
+  std::ptrdiff_t index = 0;  ///< in `argv`
+  bool follows_dashes = false;
+};
+/// Returns nothing if the verb runs no command, or if none is given.
+[[nodiscard]] std::optional<command_start> find_command_start(
+    const CLI::App& app, int argc, const char* const* argv);
 
 /// For refused arguments: returns a hint on how to write a value that begins with a dash, if such a
 /// value may be the cause.

@@ -11,10 +11,11 @@
 namespace atomix::tools {
 namespace {
 
-std::string read_argument_file(int file, const std::string& flag, const std::string& name) {
+std::string read_argument_file(
+    int file, const std::string& flag, const std::string& name, std::size_t bytes_max) {
   std::string bytes;
   std::array<char, 65'536> part{};
-  while (true) {
+  while (bytes.size() <= bytes_max) {
     const auto size = file < 0 ? -1 : ::read(file, part.data(), part.size());
     if (size == 0) return bytes;
     if (size > 0) {
@@ -23,18 +24,21 @@ std::string read_argument_file(int file, const std::string& flag, const std::str
       throw CLI::ValidationError(flag, name + " cannot be read: " + std::strerror(errno) + ".");
     }
   }
+  throw CLI::ValidationError(
+      flag, name + " exceeds the limit of " + std::to_string(bytes_max) + " bytes.");
 }
 
-std::string read_file(const std::string& path) {
+std::string read_file(const std::string& path, std::size_t bytes_max) {
   const int file = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  std::string bytes = read_argument_file(file, "--file", "'" + path + "'");
+  std::string bytes = read_argument_file(file, "--file", "'" + path + "'", bytes_max);
   ::close(file);
   return bytes;
 }
 
 }  // namespace
 
-void add_value(CLI::App& verb, std::string& into, const std::string& description) {
+void add_value(
+    CLI::App& verb, std::string& into, const std::string& description, std::size_t bytes_max) {
   const CLI::Option* const argument =
       verb.add_option("VALUE", into, description + "; or --stdin or --file instead");
   const CLI::Option* const input = verb.add_flag("--stdin")->description(
@@ -47,8 +51,9 @@ void add_value(CLI::App& verb, std::string& into, const std::string& description
     if (given == 0) throw CLI::RequiredError("VALUE, --stdin or --file");
     if (given > 1)
       throw CLI::ValidationError("VALUE", "Give one of VALUE, --stdin and --file, not several.");
-    if (input->count() > 0) into = read_argument_file(STDIN_FILENO, "--stdin", "Standard input");
-    if (file->count() > 0) into = read_file(file->as<std::string>());
+    if (input->count() > 0)
+      into = read_argument_file(STDIN_FILENO, "--stdin", "Standard input", bytes_max);
+    if (file->count() > 0) into = read_file(file->as<std::string>(), bytes_max);
   });
 }
 

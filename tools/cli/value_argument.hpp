@@ -4,12 +4,15 @@
 
 #include <CLI/CLI.hpp>
 
+#include <cstddef>
 #include <string>
 
 namespace atomix::tools {
 
 /// Adds `VALUE`, `--stdin` and `--file PATH`, of which exactly one must be given. The bytes are
-/// used unchanged, including a final line end.
-void add_value(CLI::App& verb, std::string& into, const std::string& description);
+/// used unchanged, including a final line end. An input is refused, and not read any further,
+/// once it exceeds `bytes_max`.
+void add_value(
+    CLI::App& verb, std::string& into, const std::string& description, std::size_t bytes_max);
 
 }  // namespace atomix::tools

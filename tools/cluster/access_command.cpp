@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix access allow|revoke|clear|list|password`
 #include "resources/access/access.hpp"
+#include "resources/access/rules.hpp"
 
 #include <absl/strings/substitute.h>
 
@@ -23,6 +24,7 @@ struct arguments : call_arguments {
 // A rule that was meant for resources such as "app:jobs" opens the store "app" too.
 void tell_of_stores(const access_rule& rule) {
   const std::string& prefix = rule.prefix;
+  if (!rule.is_prefix && !resources::access::looks_like_prefix(prefix)) return;
   for (std::size_t colon = prefix.find(':', 1); colon != std::string::npos;
        colon = prefix.find(':', colon + 1)) {
     const std::string start = prefix.substr(colon + 1);
@@ -58,9 +60,10 @@ int list(const client& c, const arguments& a) {
     lines.push_back(
         {{"name", rule.principal},
          {"level", std::string(to_string(rule.level))},
-         {"prefix", needs_quotes ? "''" : rule.prefix}});
+         {"prefix", needs_quotes ? "''" : rule.prefix},
+         {"match", std::string(rule.is_prefix ? "prefix" : "exact")}});
   }
-  print_table(a.output, {"name", "level", "prefix"}, lines);
+  print_table(a.output, {"name", "level", "prefix", "match"}, lines);
   return exit_ok;
 }
 
@@ -72,7 +75,10 @@ void add_name(CLI::App& verb, access_rule& rule) {
 }
 
 void add_prefix(CLI::App& verb, access_rule& rule) {
-  verb.add_option("PREFIX", rule.prefix, "Of names of resources; '' matches all")
+  verb.add_option(
+          "RESOURCE",
+          rule.prefix,
+          "A name, or STORE:KEY. It is a prefix if it is '', or ends in / or :")
       ->required()
       ->check(must_be::bytes(rule_text_bytes_max));
 }
@@ -86,7 +92,7 @@ void add_to(CLI::App& app, int& exit_code) {
       "Access rules, by the names in certificates. Off until the first rule, which must be\n"
       "your own name, own, and the empty prefix: that makes an administrator");
   auto a = std::make_shared<arguments>();
-  CLI::App& allowing = add_question(noun, "allow", "Add a rule, or change its level", *a);
+  CLI::App& allowing = add_question(noun, "allow", "Add a rule, or replace it", *a);
   add_name(allowing, a->rule);
   add_choice<access_level>(
       allowing,
@@ -96,6 +102,7 @@ void add_to(CLI::App& app, int& exit_code) {
       "read: queries and events; write: commands too; own: deleting too")
       ->required();
   add_prefix(allowing, a->rule);
+  allowing.add_flag("--prefix", a->rule.is_prefix, "All names that begin with RESOURCE");
   on_call<arguments>(allowing, a, exit_code, allow);
 
   a = std::make_shared<arguments>();

@@ -90,7 +90,7 @@ absl::Status backup_target::open_draft() {
   const std::string draft = path_ + ".part";
   struct stat old{};
   const bool replaces = ::stat(path_.c_str(), &old) == 0;
-  fd_ = ::open(draft.c_str(), O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, replaces ? 0600 : 0640);
+  fd_ = ::open(draft.c_str(), O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
   if (fd_ < 0) return target_error("create", draft);
   // A draft that a killed program has left is reused, but not that of a running one.
   const bool is_in_use = ::flock(fd_, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK;
@@ -105,8 +105,9 @@ absl::Status backup_target::open_draft() {
   draft_ = draft;
   remove_draft_on_signals(draft_.c_str());
   if (::ftruncate(fd_, 0) != 0) return target_error("write to", draft_);
-  if (!replaces) return absl::OkStatus();
   // Only root may give a file away, and some file systems have neither owners nor modes.
+  ::fchmod(fd_, 0600);  // a reused draft may have another mode
+  if (!replaces) return absl::OkStatus();
   [[maybe_unused]] const bool has_group = ::fchown(fd_, old.st_uid, old.st_gid) == 0
                                           || ::fchown(fd_, static_cast<uid_t>(-1), old.st_gid) == 0;
   ::fchmod(fd_, old.st_mode & 07777U);

@@ -4,7 +4,6 @@
 #include "actors/rules/balancing.hpp"
 
 #include <cstdint>
-#include <cstdlib>
 #include <memory>
 #include <string>
 #include <vector>
@@ -21,19 +20,9 @@ struct arguments : call_arguments {
   std::uint64_t passive = 0;
 };
 
-bool predates_goals(const std::string& version) {
-  return version.starts_with("0.") && std::strtoul(version.c_str() + 2, nullptr, 10) < 11;
-}
-
-absl::Status older_leader() {
-  return absl::FailedPreconditionError(
-      "The leader runs a version before 0.11.0, which follows its own options: upgrade it first.");
-}
-
 int show_goal(const arguments& a) {
   const auto leader = find_leader(a.servers, a.timeout, a.tls, a.cluster);
   if (!leader.ok()) return fail(leader.status());
-  if (predates_goals(leader->status.version)) return fail(older_leader());
   const balance_status& goal = leader->status.balance;
   const std::vector<record> lines{
       {{"voters", goal.quorum_hint},
@@ -49,9 +38,7 @@ int set_goal(const arguments& a) {
   return show(a, retry_for(a.timeout, [&] {
                 const auto leader = find_leader(a.servers, a.timeout, a.tls, a.cluster);
                 if (!leader.ok()) return leader.status();
-                absl::Status done =
-                    client::set_balance(leader->endpoint, a.voters, a.passive, a.timeout, a.tls);
-                return absl::IsUnimplemented(done) ? older_leader() : done;
+                return client::set_balance(leader->endpoint, a.voters, a.passive, a.timeout, a.tls);
               }));
 }
 

@@ -17,11 +17,6 @@ int transfer(const arguments& a) {
   const auto leader = find_leader(a.servers, a.timeout, a.tls, a.cluster);
   if (!leader.ok()) return fail(leader.status());
   const auto successor = client::transfer_leadership(leader->endpoint, a.to, a.timeout, a.tls);
-  if (absl::IsUnimplemented(successor.status())) {
-    return fail(
-        leader->status.name
-        + " leads and runs an older program that cannot hand over leadership: upgrade it first");
-  }
   if (!successor.ok()) return fail(successor.status());
   print_record(a.output, {{"leader", *successor}});
   return exit_ok;
@@ -35,7 +30,8 @@ void add_to(CLI::App& app, int& exit_code) {
   CLI::App* const verb = noun.add_subcommand(
       "transfer",
       "Hand leadership over to another member, as before maintenance; print who leads now");
-  verb->add_option("NAME", a->to, "The next leader; without it the best prepared member");
+  verb->add_option("NAME", a->to, "The next leader; without it the best prepared member")
+      ->check(must_be::not_empty());
   add_request_options(*verb, *a);
   on_request(*verb, a, exit_code, transfer);
 }

@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <memory>
-#include <utility>
 
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/commands.hpp"
@@ -25,45 +24,42 @@ const char* role_of(const member_status::peer& member, const member_status& lead
 int list(const call_arguments& a) {
   const auto leader = find_leader(a.servers, a.timeout, a.tls, a.cluster);
   if (!leader.ok()) return fail(leader.status());
-  // Scripts that predate member kinds expect three columns.
-  const bool shows_kinds = std::ranges::any_of(
-      leader->status.members, [](const auto& m) { return m.kind != member_kind::active; });
-  std::vector<std::string> columns{"name", "address", "role"};
-  if (shows_kinds) columns.emplace_back("kind");
   std::vector<record> lines;
   lines.reserve(leader->status.members.size());
   for (const member_status::peer& member : leader->status.members) {
     lines.push_back(
         {{"name", member.name},
          {"address", unless_empty(member.address)},
-         {"role", std::string(role_of(member, leader->status))}});
-    if (shows_kinds || a.output == output_format::json)
-      lines.back().push_back({"kind", std::string{to_string(member.kind)}});
+         {"role", std::string(role_of(member, leader->status))},
+         {"kind", std::string{to_string(member.kind)}}});
   }
-  print_table(a.output, columns, lines);
+  print_table(a.output, {"name", "address", "role", "kind"}, lines);
   return exit_ok;
 }
 
-absl::Status ask_leader(const call_arguments& a, bool& was_sent) {
-  const auto leader = find_leader(a.servers, a.timeout, a.tls, a.cluster);
-  if (!leader.ok()) return leader.status();
-  was_sent = true;
-  return actors::repeatable_if_leader_changed(
-      client::remove_member(leader->endpoint, a.name, a.timeout, a.tls));
-}
+struct removal_arguments : call_arguments {
+  bool if_exists = false;
+};
 
 // A leader that is removed transfers its leadership first, so the next leader is asked for the
-// outcome.
-int remove(const call_arguments& a) {
-  bool is_repeated = false;
+// outcome. It may not know the name any more, but neither does it know a mistyped one.
+int remove(const removal_arguments& a) {
   bool was_sent = false;
+  bool was_member = false;
   const absl::Status outcome = retry_for(a.timeout, [&] {
-    const absl::Status answer = ask_leader(a, was_sent);
-    return std::exchange(is_repeated, true) && absl::IsNotFound(answer) ? absl::OkStatus() : answer;
+    const auto leader = find_leader(a.servers, a.timeout, a.tls, a.cluster);
+    if (!leader.ok()) return leader.status();
+    was_sent = true;
+    const auto& members = leader->status.members;
+    was_member = was_member || std::ranges::count(members, a.name, &member_status::peer::name) > 0;
+    const absl::Status answer = actors::repeatable_if_leader_changed(
+        client::remove_member(leader->endpoint, a.name, a.timeout, a.tls));
+    return was_member && absl::IsNotFound(answer) ? absl::OkStatus() : answer;
   });
-  // This succeeds, so that a script may repeat it. The message reveals a mistyped name.
   if (absl::IsNotFound(outcome)) {
-    say(absl::StrCat("Nothing to remove: ", outcome.message(), "."));
+    const std::string sentence = absl::StrCat("Nothing to remove: ", outcome.message(), ".");
+    if (!a.if_exists) return fail(sentence + " To accept that, add --if-exists.");
+    say(sentence);
     return exit_ok;
   }
   if (was_sent && absl::IsUnavailable(outcome))
@@ -100,13 +96,15 @@ void add_to(CLI::App& app, int& exit_code) {
   add_request_options(list_verb, *listed);
   add_no_header(list_verb, listed->output);
   on_request(list_verb, listed, exit_code, list);
-  const auto removed = std::make_shared<call_arguments>();
-  CLI::App& remove_verb = *noun.add_subcommand(
-      "remove", "Remove a member, running or not; returns once it is removed. May be repeated");
+  const auto removed = std::make_shared<removal_arguments>();
+  CLI::App& remove_verb =
+      *noun.add_subcommand("remove", "Remove a member, running or not; returns once it is removed");
   add_request_options(remove_verb, *removed);
   remove_verb.add_option("NAME", removed->name, "The member")
       ->required()
       ->check(must_be::not_empty());
+  remove_verb.add_flag(
+      "--if-exists", removed->if_exists, "Also succeed if there is no such member");
   on_request(remove_verb, removed, exit_code, remove);
   const auto changed = std::make_shared<kind_arguments>();
   CLI::App& set_verb = *noun.add_subcommand(

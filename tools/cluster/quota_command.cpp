@@ -36,10 +36,7 @@ int set_quota(const arguments& a) {
   return show(a, retry_for(a.timeout, [&] {
                 const auto leader = find_leader(a.servers, a.timeout, a.tls, a.cluster);
                 if (!leader.ok()) return leader.status();
-                absl::Status done = client::set_quota(leader->endpoint, bytes, a.timeout, a.tls);
-                if (!absl::IsUnimplemented(done)) return done;
-                return absl::FailedPreconditionError(
-                    "The leader runs a program without quotas: upgrade it first.");
+                return client::set_quota(leader->endpoint, bytes, a.timeout, a.tls);
               }));
 }
 

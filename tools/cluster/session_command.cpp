@@ -21,10 +21,7 @@ absl::Status at_leader(
   return retry_for(a.timeout, [&] {
     const auto leader = find_leader(a.servers, a.timeout, a.tls, a.cluster);
     if (!leader.ok()) return leader.status();
-    absl::Status done = ask(leader->endpoint);
-    if (!absl::IsUnimplemented(done)) return done;
-    return absl::FailedPreconditionError(
-        "The leader runs a version before 0.11.0: upgrade it, or use: atomix leader transfer");
+    return ask(leader->endpoint);
   });
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix snapshot take`, `save FILE`, `inspect FILE` and `restore FILE --data DIR`.
 #include "actors/assembly/snapshot_backup.hpp"
+#include "actors/base/escaped_text.hpp"
 #include "actors/base/name_check.hpp"
 #include "actors/recovery.hpp"
 #include "actors/rules/missing_features.hpp"
@@ -115,11 +116,14 @@ int inspect(const inspect_arguments& a) {
   const std::string date = date_of(a.file);
   const std::string version = actors::oldest_release_with(found->start.members.features);
   const bool is_json = a.output == output_format::json;
+  const std::string& name = found->start.cluster_name;
   if (is_json) lines[0].insert(lines[0].end(), {{"modified", date}, {"needs_version", version}});
+  if (is_json && !name.empty()) lines[0].push_back({"cluster_name", name});
   print_table(a.output, keys_of(lines.front()), lines);
   if (!is_json) {
     say(absl::StrCat(
         "The file was last written at ", date, ". It needs version ", version, " or later."));
+    if (!name.empty()) say(absl::StrCat("It is from the cluster '", actors::escaped(name), "'."));
   }
   if (found->rules.are_on()) say(note_on_rules(found->rules));
   if (const auto missing = missing_in(found->start); !missing.empty()) {
@@ -143,8 +147,25 @@ std::string complaint_about(const restore_options& a) {
   if (a.above >= actors::first_index_max)
     return "--above: the log must begin below 2^53. Give a lower number.";
   absl::Status names = actors::check_name("member", a.name);
-  names.Update(actors::check_name("cluster", a.cluster));
+  if (!a.cluster.empty()) names.Update(actors::check_name("cluster", a.cluster));
   return std::string{names.message()};
+}
+
+std::string note_on_name(const restore_options& a, const actors::snapshot_summary& backup) {
+  const std::string name = actors::escaped(actors::restored_cluster_name(a.cluster, backup));
+  const std::string old = actors::escaped(backup.start.cluster_name);
+  if (name == old) return absl::StrCat("The cluster keeps its name '", name, "'.");
+  if (!old.empty()) {
+    return absl::Substitute(
+        "The cluster has the name '$0', and refuses clients of '$1' unless that is its alias.",
+        name,
+        old);
+  }
+  return absl::Substitute(
+      "The backup does not record the name of its cluster, so the new one has the name '$0'. It "
+      "refuses clients of a cluster with another name. To choose the name, restore into an empty "
+      "directory with --cluster-name NAME.",
+      name);
 }
 
 int restore_backup(const restore_options& a) {
@@ -156,12 +177,14 @@ int restore_backup(const restore_options& a) {
   const auto index = restore(a);
   if (!index.ok()) return fail(index.status());
   print_record(output_format::table, {{"directory", a.directory}, {"index", *index}});
+  const std::string cluster = actors::restored_cluster_name(a.cluster, *backup);
   say_lines(
       absl::StrCat(
           "This is a new cluster of one member. Restore the backup on ONE machine only: each "
           "restore "
           "makes a separate cluster. ",
-          start_commands({a.name, a.address, a.directory, a.cluster, missing_in(backup->start)})));
+          start_commands({a.name, a.address, a.directory, cluster, missing_in(backup->start)})));
+  say(note_on_name(a, *backup));
   if (backup->rules.are_on()) {
     say(a.drop_rules ? "The access rules of the backup are dropped: every client may do everything."
                      : note_on_rules(backup->rules));
@@ -256,7 +279,8 @@ void add_restore(CLI::App& noun, int& exit_code) {
       "restore",
       "Make the data directory of a new cluster of one member from a saved file.\n"
       "Do it on one machine only; the others join. A restore that failed can be repeated.\n"
-      "Sessions of the old cluster end, and its clients and members are refused");
+      "Members of the old cluster are refused. Its clients lose their sessions, and go on\n"
+      "in the new cluster if that has the old name: see --cluster-name");
   verb->add_option("FILE", a->backup, "The saved file")->required()->check(must_be::not_empty());
   const auto needed =
       [verb](const char* name, std::string& value, const char* form, const char* what) {
@@ -268,9 +292,9 @@ void add_restore(CLI::App& noun, int& exit_code) {
   verb->add_option(
           "--cluster-name",
           a->cluster,
-          "Name of the cluster; members and clients of others are refused")
+          "Name of the new cluster; by default that in the backup, or else atomix")
       ->type_name("NAME")
-      ->capture_default_str();
+      ->check(must_be::not_empty());
   verb->add_option(
       "--above", a->above, "The log begins behind this number at least, if clocks were wrong");
   verb->add_flag("--drop-rules", a->drop_rules, "Leave out the access rules of the backup");

@@ -2,7 +2,6 @@
 // `atomix upgrade status` and `atomix upgrade finish`.
 #include "actors/health/cluster_health.hpp"
 
-#include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
 
 #include <memory>
@@ -16,18 +15,8 @@
 namespace atomix::tools::upgrade_command {
 namespace {
 
-// Programs before 0.3.0 turn features on by themselves, and do not report them.
-absl::StatusOr<leading_member> find_current_leader(const call_arguments& a) {
-  auto leader = find_leader(a.servers, a.timeout, a.tls, a.cluster);
-  if (!leader.ok()) return leader;
-  const member_status& s = leader->status;
-  if (!s.version.starts_with("0.1.") && !s.version.starts_with("0.2.")) return leader;
-  return absl::FailedPreconditionError(
-      absl::StrCat("The leader ", s.name, " runs version ", s.version, ": upgrade it first."));
-}
-
 int status(const call_arguments& a) {
-  const auto leader = find_current_leader(a);
+  const auto leader = find_leader(a.servers, a.timeout, a.tls, a.cluster);
   if (!leader.ok()) return fail(leader.status());
   std::vector<record> lines;
   for (const pending_feature& f : leader->status.pending_features) {
@@ -46,7 +35,7 @@ int status(const call_arguments& a) {
 absl::Status await_migrations(const call_arguments& a) {
   std::optional<std::uint64_t> committed;
   return retry_for(a.timeout, [&] {
-    const auto leader = find_current_leader(a);
+    const auto leader = find_leader(a.servers, a.timeout, a.tls, a.cluster);
     if (!leader.ok()) return leader.status();
     const member_status& s = leader->status;
     if (!committed) committed = s.commit;
@@ -62,7 +51,7 @@ absl::Status await_migrations(const call_arguments& a) {
 int finish(const call_arguments& a) {
   std::vector<std::string> features;
   const absl::Status outcome = retry_for(a.timeout, [&] {
-    const auto leader = find_current_leader(a);
+    const auto leader = find_leader(a.servers, a.timeout, a.tls, a.cluster);
     if (!leader.ok()) return leader.status();
     auto turned_on = client::finish_upgrade(leader->endpoint, a.timeout, a.tls);
     if (turned_on.ok()) features = *turned_on;

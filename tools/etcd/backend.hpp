@@ -53,6 +53,8 @@ struct cluster_access {
   std::function<void(const std::string& sentence)> warn = nullptr;
   /// See `applied_writes::member`. If null, a follower needs a query to confirm each write.
   std::function<bool(index_t)> has_applied = nullptr;
+  /// Callers need a certificate or a password, even while there are no rules and no passwords.
+  bool needs_credentials = false;
 };
 
 struct member_identity {

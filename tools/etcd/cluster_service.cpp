@@ -138,10 +138,7 @@ void cluster_service::send_status(call& c) {
   backend_.respond(c, response, std::max(usage.revision(), backend_.reported()));
 }
 
-// The transfer must run with the caller's access rights. A leader of an older version would use
-// this member's rights instead, so a caller could move the leader without permission. The call is
-// therefore refused until this member has published its URL in the store (`is_serving`), which such
-// a leader does not support.
+// The transfer runs with the caller's access rights, not with this member's.
 void cluster_service::move_leader(call& c, const api::MoveLeaderRequest& request) {
   constexpr std::size_t transfers_max = 16;
   if (!is_serving()) return c.finish(no_leader());
@@ -221,13 +218,26 @@ void cluster_service::liveness(call& c, const api::Empty& /*request*/) {
   c.send_text(200, "ok\n");
 }
 
-void cluster_service::readiness(call& c, const api::Empty& /*request*/) {
+void cluster_service::readiness(call& c, const api::Empty& request) {
   if (!is_serving())
     return c.send_text(503, "[-]linearizable_read failed: etcdserver: no leader\n");
+  if (known_.leader().is_stalled())
+    return c.send_text(503, "[-]commits failed: the leader commits nothing\n");
+  readiness_for_local_reads(c, request);
+}
+
+void cluster_service::readiness_for_local_reads(call& c, const api::Empty& /*request*/) {
   if (known_.usage().has_unfinished_import())
     return c.send_text(503, "[-]import failed: an import into the store is unfinished\n");
-  known_.leader().is_stalled() ? c.send_text(503, "[-]commits failed: the leader commits nothing\n")
-                               : c.send_text(200, "ok\n");
+  c.send_text(200, "ok\n");
+}
+
+void cluster_service::readiness_as_voter(call& c, const api::Empty& /*request*/) {
+  const bool votes = std::ranges::any_of(backend_.cluster().members(), [this](const auto& each) {
+    return each.name == backend_.self().name && !is_learner(each);
+  });
+  if (!votes) return c.send_text(503, "[-]non_learner failed: this member has no vote\n");
+  c.send_text(200, "ok\n");
 }
 
 api::Serving cluster_service::serving() const {

@@ -33,6 +33,8 @@ class cluster_service {
   void health_without_leader(call& c, const api::Empty& request);
   void liveness(call& c, const api::Empty& request);
   void readiness(call& c, const api::Empty& request);
+  void readiness_for_local_reads(call& c, const api::Empty& request);
+  void readiness_as_voter(call& c, const api::Empty& request);
   void check_serving(call& c, const api::ServiceName& request);
   void watch_serving(call& c, const api::ServiceName& request);
 

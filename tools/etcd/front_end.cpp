@@ -129,6 +129,12 @@ void front_end::add_member_routes() {
   add_probe(own_health_path, single(members_, &members::health_without_leader));
   add_probe("/livez", single(members_, &members::liveness));
   add_probe("/readyz", single(members_, &members::readiness));
+  add_probe("/livez/serializable_read", single(members_, &members::liveness));
+  add_probe("/readyz/serializable_read", single(members_, &members::readiness_for_local_reads));
+  add_probe("/readyz/linearizable_read", single(members_, &members::readiness));
+  add_probe("/readyz/non_learner", single(members_, &members::readiness_as_voter));
+  // In etcd this is the alarm CORRUPT. Here, a member whose state is known to be wrong stops.
+  add_probe("/readyz/data_corruption", single(members_, &members::liveness));
   if (backend_.cluster().dial_member == nullptr) return;
   add_route("Maintenance/Snapshot", {"maintenance/snapshot"}, [this](call& c) {
     c.serve_by(open_backup(backend_, c), true);

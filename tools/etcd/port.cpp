@@ -3,6 +3,7 @@
 
 #include "actors/base/member_question.hpp"
 #include "actors/base/refusal.hpp"
+#include "actors/replica_options.hpp"
 #include "actors/runtime/runtime.hpp"
 #include "actors/session/session.hpp"
 
@@ -161,6 +162,9 @@ class port::parts {
       cluster_access access = access_by(sessions_, *world.network, member_.tls.is_on());
       access.dial_member = std::bind_front(dial, world.network, servers.front());
       access.warn = warn;
+      // With `--tls allow`, a caller could avoid the check by leaving TLS out.
+      access.needs_credentials = settings_.certificates == client_certificates::optional
+                                 && member_.tls.is_on() && member_.tls.mode != tls_mode::allow;
       // The leader announces a commit just before it answers, so the member is often about to
       // apply the entry. A short wait for that costs less than a query.
       access.has_applied = [&member](index_t index) {
@@ -175,7 +179,8 @@ class port::parts {
       listener_ = std::make_shared<http::listener>(
           std::move(sockets_),
           *services_,
-          http::port_rules{.requires_certificate = settings_.requires_certificates},
+          http::port_rules{
+              .requires_certificate = settings_.certificates == client_certificates::required},
           member_.tls.loaded,
           warn);
       tick();
@@ -299,7 +304,7 @@ class port::parts {
 
 absl::StatusOr<std::unique_ptr<port>> port::open(
     const replica_options& member, const port_settings& settings) {
-  const auto& [listen, advertise, requires_certificates, limits] = settings;
+  const auto& [listen, advertise, certificates, limits] = settings;
   if (absl::Status usable = check(limits); !usable.ok()) return usable;
   if (listen.empty()) return wrong_option("--etcd-advertise", "it needs --etcd-listen.");
   const auto local = parse_endpoint("--etcd-listen", listen, member.tls);
@@ -312,6 +317,7 @@ absl::StatusOr<std::unique_ptr<port>> port::open(
     return wrong_option(
         "--etcd-advertise", "give the URL where clients reach this member, not all interfaces.");
   }
+  if (absl::Status safe = actors::check_exposure(member, local->address); !safe.ok()) return safe;
   auto made = std::make_unique<parts>(member, settings);
   if (absl::Status bound = made->bind(local->address, *advertised); !bound.ok()) return bound;
   return std::unique_ptr<port>{new port{std::move(made)}};

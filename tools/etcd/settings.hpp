@@ -19,10 +19,17 @@ struct service_limits {
   std::uint64_t fragment_bytes = 2U << 20U;  ///< splits the events of one revision into fragments
 };
 
+/// What a client must show on a port with TLS.
+enum class client_certificates : std::uint8_t {
+  required,
+  optional,  ///< a certificate or a password
+  none,      ///< nothing, until there are access rules or passwords
+};
+
 struct port_settings {
   std::string listen;     ///< "[HOST:]PORT" or a URL; empty: there is no port
   std::string advertise;  ///< empty: the same as `listen`
-  bool requires_certificates = true;
+  client_certificates certificates = client_certificates::required;
   service_limits limits;
 };
 

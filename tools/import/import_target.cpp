@@ -13,6 +13,11 @@ using resources::store::operations;
 import_target::import_target(const client& c, const call_arguments& a)
     : handle(c.session(), a.name, operations::type_name), timeout_(a.timeout) {}
 
+absl::StatusOr<kv::Usage> import_target::usage() const {
+  return await(
+      query<operations>(kv::GetUsage{}, consistency::atomic, parse_reply<kv::Usage>), timeout_);
+}
+
 absl::StatusOr<kv::Usage> import_target::begin(const etcd_source& from, other_source rule) {
   part_.set_revision(from.revision());
   part_.set_source(from.cluster_id());

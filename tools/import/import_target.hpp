@@ -18,6 +18,9 @@ class import_target : private handle {
   /// `a` names the store, and the time that each call may take.
   import_target(const client& c, const call_arguments& a);
 
+  /// Also answers while an import is unfinished.
+  [[nodiscard]] absl::StatusOr<kv::Usage> usage() const;
+
   enum class other_source : std::uint8_t { refuse, replace };
   /// Begins an import. From here to `finish`, the store refuses other calls.
   [[nodiscard]] absl::StatusOr<kv::Usage> begin(const etcd_source& from, other_source rule);

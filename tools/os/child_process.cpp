@@ -50,7 +50,7 @@ prepared prepare(const child_setup& setup) {
 }
 
 bool redirect(const char* path) {
-  const int file = ::open(path, O_WRONLY | O_CREAT | O_APPEND, 0644);
+  const int file = ::open(path, O_WRONLY | O_CREAT | O_APPEND, 0600);
   if (file < 0 || ::dup2(file, STDOUT_FILENO) < 0 || ::dup2(file, STDERR_FILENO) < 0) return false;
   ::close(file);
   const int nothing = ::open("/dev/null", O_RDONLY);

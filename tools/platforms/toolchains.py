@@ -11,8 +11,8 @@ from pathlib import Path
 from commands import SOURCE, Failed, run
 from workplace import Cluster, Workplace, trace_hashes
 
-CONDA_PACKAGES = ("gxx_linux-64", "libprotobuf", "libabseil", "asio", "cli11", "cpp-httplib", "isa-l", "libnghttp2", "nlohmann_json",
-                  "openssl", "tomlplusplus", "pkg-config")
+CONDA_PACKAGES = ("gxx_linux-64", "libprotobuf", "libabseil", "asio", "cli11", "cpp-httplib", "icu", "isa-l", "libnghttp2",
+                  "nlohmann_json", "openssl", "tomlplusplus", "pkg-config")
 CLIENT = SOURCE / "tests/examples/fetched_client"
 JOBS = str(os.cpu_count())
 

@@ -9,7 +9,6 @@
 #include <atomic>
 
 #include "tools/cli/bench_operation.hpp"
-#include "tools/cli/kept_arguments.hpp"
 #include "tools/cli/service_end.hpp"
 #include "tools/jobs/message_commands.hpp"
 #include "tools/resources/resource_verbs.hpp"
@@ -24,9 +23,7 @@ struct arguments : verb_arguments {
 };
 
 text_check topic_check() {
-  return [](const std::string& topic) {
-    return must_be::text(resources::bus::machine::topic_bytes_max)(without_mark(topic));
-  };
+  return must_be::text(resources::bus::machine::topic_bytes_max);
 }
 
 int print_routes(const bus& b, const arguments& a) {
@@ -51,8 +48,8 @@ int serve(const client& c, const arguments& a, const stop_signals& signals) {
   const absl::StatusOr<std::string> address = await(here.open(a.listen), a.timeout);
   if (!address.ok()) return fail(a, address.status());
   const auto commands = std::make_shared<message_commands>(a.command);
-  const bus_consumer consumer = here.consume(
-      without_mark(a.topic), [commands](const std::string& message) -> absl::StatusOr<std::string> {
+  const bus_consumer consumer =
+      here.consume(a.topic, [commands](const std::string& message) -> absl::StatusOr<std::string> {
         const promise<std::string> answer;
         commands->add(message, [answer](absl::StatusOr<std::string> printed) {
           answer.set(std::move(printed));

@@ -195,7 +195,7 @@ void add_to(CLI::App& app, int& exit_code) {
        takes::no_header,
        takes::no_as_answer},
       send);
-  verbs.add_delete();
+  verbs.add_delete_unless_held();
   verbs.add_follow("watch", "Print each change: log index, kind, member, data", print_changes);
 }
 

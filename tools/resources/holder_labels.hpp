@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The column "label" of verbs that show holders and leaders. The leader knows the labels. If
-/// it does not answer at once, or is older, the verb prints its answer without them.
+/// it does not answer at once, the verb prints its answer without them.
 #pragma once
 
 #include "resources/machine/holder.hpp"

@@ -21,14 +21,9 @@ verb_option take_key() {
   return takes::required("KEY", &arguments::key, "Key");
 }
 
-verb_option take_if(const takes::style& how = {.type_name = "VALUE"}) {
-  return takes::option("--if", &arguments::expect, "Only if the value is this now", how);
-}
-
-// Queries accept `--if` without effect. A write must not ignore it, because it would overwrite what
-// the caller protects.
-verb_option ignored_if() {
-  return take_if({.is_hidden = true});
+verb_option take_if() {
+  return takes::option(
+      "--if", &arguments::expect, "Only if the value is this now", {.type_name = "VALUE"});
 }
 
 int put_if_absent(const table& m, const arguments& a) {
@@ -74,26 +69,25 @@ void add_queries(map_verbs& verbs) {
   verbs.add(
       "get",
       "Print the value of a key; exit code 1 if there is none",
-      {take_key(), takes::level, takes::no_as_answer, ignored_if()},
+      {take_key(), takes::level, takes::no_as_answer},
       [](auto& m, auto& a) { return finish(a, m.get(a.key, a.level)); });
   verbs.add(
       "contains",
       "Whether a key is there; exit code 1 if not",
-      {take_key(), takes::level, takes::no_as_answer, ignored_if()},
+      {take_key(), takes::level, takes::no_as_answer},
       [](auto& m, auto& a) { return finish(a, m.contains_key(a.key, a.level)); });
-  verbs.add(
-      "size", "Print the number of entries", {takes::level, ignored_if()}, [](auto& m, auto& a) {
-        return finish(a, m.size(a.level));
-      });
+  verbs.add("size", "Print the number of entries", {takes::level}, [](auto& m, auto& a) {
+    return finish(a, m.size(a.level));
+  });
   verbs.add(
       "keys",
       "Print all keys, in the order of their bytes",
-      {takes::level, takes::no_header, ignored_if()},
+      {takes::level, takes::no_header},
       [](auto& m, auto& a) { return show_column(a, await(m.keys(a.level), a.timeout), "key"); });
   verbs.add(
       "entries",
       "Print all keys with their values",
-      {takes::level, takes::no_header, ignored_if()},
+      {takes::level, takes::no_header},
       print_entries);
 }
 

@@ -54,7 +54,8 @@ int configure(const strings& m, const arguments& a) {
   if (!now.ok()) return show(a, now.status());
   const std::string present = now->order == value_order::natural ? "natural" : "insertion";
   if (now->order != order) {
-    say("Nothing was changed: the order stays '" + present
+    return fail(
+        "Nothing was changed: the order stays '" + present
         + "', because only the first `configure` of a multimap counts.");
   }
   print_record(a.output, {{"order", present}});
@@ -94,7 +95,7 @@ void add_writes(multimap_verbs& verbs) {
       "clear", "Remove all entries", {}, [](auto& m, auto& a) { return finish(a, m.clear()); });
   verbs.add(
       "configure",
-      "Set the order of a key's values, unless that was done before; print the order",
+      "Set the order of a key's values, and print it; fails if another one was set before",
       {takes::option(
           "--order",
           &arguments::order,

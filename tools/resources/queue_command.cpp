@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix queue VERB NAME ...`
 #include "resources/machine/backlog_limit.hpp"
+#include "resources/queue/element_return.hpp"
 #include "resources/queue/queue.hpp"
 
 #include <absl/strings/substitute.h>
@@ -48,18 +49,21 @@ int wait_for_element(const future<bytes>& taken, const stop_signals& signals, co
   return exit_ok;
 }
 
-// Offers an element again if it cannot be printed.
+// Gives an element back if it cannot be printed. Unlike an offer, that works above the quota and
+// above the limit of the queue.
 int print_removed(const std::string& element, const arguments& a) {
   const int code = is_reader_gone()
                        ? 128 + SIGPIPE
                        : check_output(show(a, absl::StatusOr<bytes>{element}), a.failed);
   if (code == exit_ok) return code;
-  const int offered = with_client(a, [&](const client& c) {
-    const absl::Status how = await(c.get<strings>(a.name).offer(element), a.timeout);
+  const int returned = with_client(a, [&](const client& c) {
+    const auto back = std::make_shared<resources::queue::element_return>(c.session(), a.name);
+    back->start(element);
+    const absl::Status how = await(back->returned(), a.timeout);
     return how.ok() ? exit_ok : fail(a, how);
   });
-  say(offered == exit_ok ? "The element was not printed, and is now at the end of the queue."
-                         : "The element was not printed, and may be lost. It is: " + element);
+  say(returned == exit_ok ? "The element was not printed, and is back in the queue."
+                          : "The element was not printed, and may be lost. It is: " + element);
   return code;
 }
 
@@ -111,10 +115,12 @@ int configure(const strings& q, const arguments& a) {
   const auto now = await(q.configure({a.limit}), a.timeout);
   if (!now.ok()) return show(a, now.status());
   if (now->elements_max != a.limit) {
-    say(absl::Substitute(
-        "Nothing was changed: the limit stays $0, because only the first `configure` of a queue "
-        "counts.",
-        now->elements_max));
+    return fail(
+        absl::Substitute(
+            "Nothing was changed: the limit stays $0, because only the first `configure` of a "
+            "queue "
+            "counts.",
+            now->elements_max));
   }
   return show(a, absl::StatusOr<std::uint64_t>{now->elements_max});
 }
@@ -146,7 +152,7 @@ void add_writes(resource_verbs<strings, arguments>& verbs) {
       "clear", "Remove all elements", {}, [](auto& q, auto& a) { return finish(a, q.clear()); });
   verbs.add(
       "configure",
-      "Limit the number of elements, unless that was done before; print the limit",
+      "Limit the number of elements, and print the limit; fails if another one was set before",
       {takes::option(
           "--limit",
           &arguments::limit,

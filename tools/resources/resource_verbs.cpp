@@ -57,7 +57,6 @@ verb_option option(
     CLI::Option* added = std::visit(option_adder{verb, name, description, how.choices}, into(all));
     if (how.check) added->check(how.check);
     if (how.is_required) added->required();
-    if (how.is_hidden) added->group("");
     if (how.shows_default) added->capture_default_str();
     if (how.type_name == nullptr) return;
     read_number_strictly(*added);
@@ -67,17 +66,14 @@ verb_option option(
 
 verb_option value(const char* description) {
   return [description](CLI::App& verb, verb_arguments& into) {
-    add_value(verb, into.value, description);
-    into.rules.emplace_back([&into] {
-      const std::string wrong = must_be::bytes(value_bytes_max)(into.value);
-      return wrong.empty() ? wrong : "VALUE: " + wrong;
-    });
+    add_value(verb, into.value, description, value_bytes_max);
   };
 }
 
 verb_option document(const char* description) {
   return [description](CLI::App& verb, verb_arguments& into) {
-    add_value(verb, into.value, description);
+    // JSON needs up to six bytes for one.
+    add_value(verb, into.value, description, 8 * value_bytes_max);
   };
 }
 
@@ -101,7 +97,8 @@ void follow_options(CLI::App& verb, verb_arguments& into) {
 }
 
 void command(CLI::App& verb, verb_arguments& into) {
-  verb.add_option("COMMAND", into.command, "After `--`: the program and its arguments; no shell")
+  verb.add_option(
+          "COMMAND", into.command, "The program; all that follows are its arguments. No shell")
       ->required();
 }
 
@@ -128,18 +125,6 @@ std::string complaint_about_name(const CLI::App& noun, const std::string& name) 
   return wrong.empty() ? wrong : "NAME: " + wrong;
 }
 
-// They stay options of the verb, because existing scripts rely on that.
-void warn_of_options_behind(const CLI::Option& command, const CLI::App& verb) {
-  const std::vector<CLI::Option*>& given = verb.parse_order();
-  const auto stray =
-      std::find_if(std::ranges::find(given, &command), given.end(), [](const CLI::Option* option) {
-        return !option->get_positional();
-      });
-  if (stray == given.end()) return;
-  say((*stray)->get_name()
-      + " is read as an option of atomix. To pass options to the command, write -- before it.");
-}
-
 int run_if_valid(const verb_arguments& a, const std::function<int()>& run) {
   for (const auto& rule : a.rules)
     if (const std::string wrong = rule(); !wrong.empty()) return refuse_usage(wrong);
@@ -163,10 +148,8 @@ void verb_list::add_verb(
   for (const verb_option& add : options)
     add(verb, *into);
   const CLI::Option* command = verb.get_option_no_throw("COMMAND");
-  verb.callback([into, command, &verb, &exit_code = exit_code_, run = std::move(run)] {
+  verb.callback([into, command, &exit_code = exit_code_, run = std::move(run)] {
     if (command != nullptr) {
-      warn_of_options_behind(*command, verb);
-      into->name = without_mark(into->name);
       // Use the raw arguments, because CLI11's conversion takes "{}" for an empty list.
       into->command.clear();
       for (const std::string& argument : command->results())

@@ -25,9 +25,13 @@ struct verb_arguments : follow_arguments {
   std::string value;
   std::chrono::milliseconds ttl{0};
   consistency level = consistency::atomic;
+  bool deletes_if_held = false;
   std::vector<std::string> command;
   std::vector<std::function<std::string()>> rules;  ///< see `takes::rule`
 };
+
+inline constexpr const char* force_deletion_help =
+    "Delete it even if it is held. The holder may go on working beside the next one";
 
 /// Adds one option to a verb.
 using verb_option = std::function<void(CLI::App& verb, verb_arguments& into)>;
@@ -37,7 +41,7 @@ namespace takes {
 
 /// Adds `VALUE`, `--stdin` and `--file`, for a value of at most `value_bytes_max`.
 [[nodiscard]] verb_option value(const char* description);
-/// Like `value`, but without a size limit. For a text that is not sent as it is.
+/// Like `value`, but with a higher limit. For a text that is not sent as it is.
 [[nodiscard]] verb_option document(const char* description);
 void ttl(CLI::App& verb, verb_arguments& into);
 /// Adds `--consistency` and `--read-from`.
@@ -45,7 +49,7 @@ void level(CLI::App& verb, verb_arguments& into);
 void no_header(CLI::App& verb, verb_arguments& into);
 /// Adds `--count` and `--resume`.
 void follow_options(CLI::App& verb, verb_arguments& into);
-/// Adds `-- COMMAND...`. The verb must be listed in tools/cli/kept_arguments.cpp.
+/// Adds `COMMAND...`, which takes all remaining words. It must be the last positional argument.
 void command(CLI::App& verb, verb_arguments& into);
 /// Makes exit code 1 mean the answer "no", and gives a failed call another code.
 void no_as_answer(CLI::App& verb, verb_arguments& into);
@@ -54,7 +58,6 @@ void new_sessions(CLI::App& verb, verb_arguments& into);
 
 struct style {
   bool is_required = false;
-  bool is_hidden = false;
   bool shows_default = false;
   const char* type_name = nullptr;     ///< null: CLI11's default
   std::vector<std::string> choices{};  ///< for a string; empty: any text
@@ -177,6 +180,15 @@ class resource_verbs : public verb_list {
     add("delete", "Delete the resource with its listeners", {}, [](auto& resource, auto& a) {
       return finish(a, resource.destroy());
     });
+  }
+  /// `add_delete` for a type that has holders.
+  void add_delete_unless_held() {
+    add("delete",
+        "Delete the resource with its listeners, unless it is held",
+        {takes::option("--force", &verb_arguments::deletes_if_held, force_deletion_help)},
+        [](auto& resource, auto& a) {
+          return finish(a, a.deletes_if_held ? resource.force_destroy() : resource.destroy());
+        });
   }
 };
 

@@ -84,7 +84,7 @@ void add_to(CLI::App& app, int& exit_code) {
       "Print the permits, how many are held, how many calls wait, and the labels of holders",
       {takes::no_header, takes::level},
       print_state);
-  verbs.add_delete();
+  verbs.add_delete_unless_held();
 }
 
 bench_operation bench_write(const client& c) {

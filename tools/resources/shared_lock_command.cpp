@@ -48,7 +48,7 @@ void add_to(CLI::App& app, int& exit_code) {
       "Print who holds the lock, and how many calls wait",
       {takes::no_header, takes::level},
       print_state);
-  verbs.add_delete();
+  verbs.add_delete_unless_held();
 }
 
 bench_operation bench_write(const client& c) {

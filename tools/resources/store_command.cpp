@@ -16,8 +16,8 @@ namespace {
 text_check revision_check() {
   return must_be::number(0, INT64_MAX);
 }
-verb_option take_key(const text_check& check = must_be::not_empty()) {
-  return takes::required("KEY", &arguments::key, "Key", check);
+verb_option take_key() {
+  return takes::required("KEY", &arguments::key, "Key", must_be::not_empty());
 }
 verb_option take_prefix() {
   return takes::option("PREFIX", &arguments::key, "Only keys that begin with this");
@@ -110,8 +110,10 @@ absl::StatusOr<std::uint64_t> remove_in_parts(const store<>& s, const arguments&
   }
 }
 
+// An unset variable of a shell must not select all keys.
 std::string check_removal(const arguments& a) {
-  return a.key.empty() && !a.is_prefix ? "A key must not be empty." : "";
+  if (a.drops_all) return a.key.empty() ? "" : "Give either a KEY or --all.";
+  return a.key.empty() ? "KEY is missing or empty. To remove all keys, give --all." : "";
 }
 
 int remove(const store<>& s, const arguments& a) {
@@ -183,6 +185,10 @@ int compact(const store<>& s, const arguments& a) {
   return show(a, now.status());
 }
 
+std::string check_limits(const arguments& a) {
+  return a.history || a.quota ? "" : "Give --history, --quota or both.";
+}
+
 int configure(const store<>& s, const arguments& a) {
   store_limits limits;
   if (a.history) limits.history_bytes = parse_size(*a.history).value();
@@ -192,8 +198,7 @@ int configure(const store<>& s, const arguments& a) {
   const auto now = await(s.configure(limits), a.timeout);
   if (now.ok() && now->limits.history_bytes == before->limits.history_bytes
       && now->limits.quota_bytes == before->limits.quota_bytes) {
-    say(a.history || a.quota ? "Nothing was changed: the store had these limits already."
-                             : "Nothing was changed: give --history or --quota.");
+    say("Nothing was changed: the store had these limits already.");
   }
   return show_usage(a, now);
 }
@@ -218,8 +223,9 @@ void add_keys(store_verbs& verbs) {
   verbs.add(
       "remove",
       "Remove keys, and print their number; exit code 1 if there was none",
-      {take_key({}),
+      {takes::option("KEY", &arguments::key, "Key"),
        take_prefix_flag(),
+       takes::option("--all", &arguments::drops_all, "All keys of the store, in place of KEY"),
        takes::rule(check_removal),
        takes::option(
            "--in-parts", &arguments::in_parts, "In several revisions, for more than 100,000 keys"),
@@ -271,47 +277,6 @@ void add_changes(store_verbs& verbs) {
       history);
 }
 
-void add_import(store_verbs& verbs) {
-  verbs.add_program(
-      "import",
-      "Copy an etcd, or write the keys of a JSON Lines file, except those with a lease",
-      {takes::option(
-           "FILE",
-           &arguments::file,
-           "A snapshot of etcd, or what `export` writes; by default standard input"),
-       takes::option(
-           "--from-etcd",
-           &arguments::etcd_url,
-           "Copy this etcd, with its revisions and leases",
-           {.type_name = "URL"}),
-       takes::option(
-           "--catch-up",
-           &arguments::catches_up,
-           "Bring an earlier copy up to date, also by removing keys"),
-       takes::option(
-           "--replace-source",
-           &arguments::replaces_source,
-           "Accept an etcd with another cluster id than the earlier copy had"),
-       takes::option(
-           "--etcd-user",
-           &arguments::etcd_user,
-           "Log in there; the password comes from standard input",
-           {.type_name = "NAME"}),
-       takes::option(
-           "--etcd-ca", &arguments::etcd_ca, "The CA of that etcd", {.type_name = "FILE"}),
-       takes::option(
-           "--etcd-cert",
-           &arguments::etcd_certificate,
-           "A client certificate for it",
-           {.type_name = "FILE"}),
-       takes::option(
-           "--etcd-key",
-           &arguments::etcd_key,
-           "The key of that certificate",
-           {.type_name = "FILE"})},
-      import_keys);
-}
-
 void add_maintenance(store_verbs& verbs) {
   const takes::style size{.type_name = "SIZE", .check = must_be::positive_size()};
   verbs.add("status", "Print the revision, sizes and limits", {takes::no_header}, status);
@@ -328,7 +293,8 @@ void add_maintenance(store_verbs& verbs) {
       "configure",
       "Set the limits",
       {takes::option("--history", &arguments::history, "Compact beyond this size", size),
-       takes::option("--quota", &arguments::quota, "Refuse puts beyond this size", size)},
+       takes::option("--quota", &arguments::quota, "Refuse puts beyond this size", size),
+       takes::rule(check_limits)},
       configure);
   verbs.add(
       "export",

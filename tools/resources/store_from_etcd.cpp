@@ -113,14 +113,33 @@ int import_values_only(
               : "The cluster cannot keep etcd's revisions before `version 2 of store` is on; see "
                 "`atomix upgrade status`.";
   if (a.catches_up) return fail(cause + " --catch-up has changed nothing.");
+  if (is_used && !a.overwrites) {
+    return fail(
+        cause
+        + " Nothing was imported. To put the values of etcd over newer ones, add --overwrite.");
+  }
   say(cause
       + " This import writes only keys and values, also over newer ones. Revisions, versions, the order of creation, "
         "leases and their keys are lost.");
   return put_values(from, c.get<store<>>(a.name), a);
 }
 
+// An unfinished import may be repeated, because the store has refused all other calls since.
+absl::Status check_is_empty(const etcd_import::import_target& to) {
+  const auto usage = to.usage();
+  if (!usage.ok()) return usage.status();
+  if (usage->keys() == 0 || usage->has_unfinished_import()) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      "The store has keys already. To bring an earlier copy up to date, add --catch-up. To put the "
+      "values of etcd over those of the store, also over newer ones, add --overwrite.");
+}
+
 int copy(etcd_source& from, const client& c, const arguments& a) {
   etcd_import::import_target to{c, a};
+  if (!a.catches_up && !a.overwrites) {
+    if (const absl::Status empty = check_is_empty(to); !empty.ok())
+      return fail_before_writing(a, empty);
+  }
   using enum etcd_import::import_target::other_source;
   const auto before = to.begin(from, a.replaces_source ? replace : refuse);
   if (!before.ok()) return import_values_only(from, c, a, before.status());
@@ -163,6 +182,51 @@ int import_from_etcd(const arguments& a) {
   const auto from = open_source(a);
   if (!from.ok()) return fail_before_writing(a, from.status());
   return with_client(a, [&](const client& c) { return copy(**from, c, a); });
+}
+
+void add_import(store_verbs& verbs) {
+  verbs.add_program(
+      "import",
+      "Copy an etcd, or write the keys of a JSON Lines file, except those with a lease",
+      {takes::option(
+           "FILE",
+           &arguments::file,
+           "A snapshot of etcd, or what `export` writes; by default standard input"),
+       takes::option(
+           "--from-etcd",
+           &arguments::etcd_url,
+           "Copy this etcd, with its revisions and leases",
+           {.type_name = "URL"}),
+       takes::option(
+           "--catch-up",
+           &arguments::catches_up,
+           "Bring an earlier copy up to date, also by removing keys"),
+       takes::option(
+           "--overwrite",
+           &arguments::overwrites,
+           "Put the values of etcd into a store that is in use, also over newer ones"),
+       takes::option(
+           "--replace-source",
+           &arguments::replaces_source,
+           "Accept an etcd with another cluster id than the earlier copy had"),
+       takes::option(
+           "--etcd-user",
+           &arguments::etcd_user,
+           "Log in there; the password comes from standard input",
+           {.type_name = "NAME"}),
+       takes::option(
+           "--etcd-ca", &arguments::etcd_ca, "The CA of that etcd", {.type_name = "FILE"}),
+       takes::option(
+           "--etcd-cert",
+           &arguments::etcd_certificate,
+           "A client certificate for it",
+           {.type_name = "FILE"}),
+       takes::option(
+           "--etcd-key",
+           &arguments::etcd_key,
+           "The key of that certificate",
+           {.type_name = "FILE"})},
+      import_keys);
 }
 
 }  // namespace atomix::tools::store_command

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The verbs of `atomix store` that read or write JSON: txn, export and import.
-#include "actors/base/byte_order_mark.hpp"
 #include "actors/config/json_shape.hpp"
 
 #include "resources/store/requests.hpp"
+
+#include "raft/base/text.hpp"
 
 #include <absl/strings/ascii.h>
 #include <absl/strings/escaping.h>
@@ -100,6 +101,14 @@ key_range keys_in(const json& object, const std::string& name) {
   return flag_in(object, "prefix") ? key_range::prefix(key) : key;
 }
 
+// An unset variable in the text must not select all keys.
+key_range keys_to_remove(const json& step) {
+  const bool is_all = flag_in(step, "all");
+  if (is_all != text_in(step, "remove").empty())
+    reject(R"("remove" needs a key that is not empty; for all keys: {"remove": "", "all": true})");
+  return is_all ? key_range::prefix("") : keys_in(step, "remove");
+}
+
 store_condition condition_in(const json& object) {
   // These names are in the order of their enumerations.
   const std::vector<std::string> fields{"version", "created", "modified", "value", "lease"};
@@ -138,8 +147,8 @@ void add_step(const json& step, txn_plan& to, txn_proto::Step& outline) {
     outline.mutable_request_put()->set_key(key);
     to.calls.emplace_back([=](store_txn<>& txn) { txn.put(key, value, lease); });
   } else if (has(step, "remove")) {
-    expect_fields(step, {"remove", "prefix"});
-    const key_range keys = keys_in(step, "remove");
+    expect_fields(step, {"remove", "prefix", "all"});
+    const key_range keys = keys_to_remove(step);
     *outline.mutable_request_delete_range() = request_for<txn_proto::Remove>(keys);
     to.calls.emplace_back([=](store_txn<>& txn) { txn.remove(keys); });
   } else if (has(step, "get")) {
@@ -166,8 +175,10 @@ void add_to_list(const std::string& list, const json& item, txn_plan& to) {
   }
 }
 
-void read_txn(const std::string& text, txn_plan& into) {
-  const json all = parse_json(without_byte_order_mark(text));
+void read_txn(const std::string& bytes, txn_plan& into) {
+  const auto text = decode_text(bytes);
+  if (!text.ok()) reject(std::string{text.status().message()});
+  const json all = parse_json(*text);
   expect_fields(all, {"when", "then", "otherwise"});
   for (const auto& list : all.items()) {
     if (!list.value().is_array() || list.key().ends_with("_base64"))
@@ -185,7 +196,7 @@ absl::StatusOr<std::string> read_input(const std::string& path) {
     text.append(part.data(), std::fread(part.data(), 1, part.size(), file));
   const int error = file == nullptr || std::ferror(file) != 0 ? errno : 0;
   if (file != nullptr) std::fclose(file);
-  if (error == 0) return without_byte_order_mark(std::move(text));
+  if (error == 0) return text;
   return absl::InvalidArgumentError(
       absl::StrCat("'", path, "' cannot be read: ", std::strerror(error), "."));
 }
@@ -202,12 +213,18 @@ void read_line(absl::string_view line, imported_keys& into) {
 }
 
 absl::Status read_lines(const std::string& path, imported_keys& into) {
-  const auto text = read_input(path);
+  auto text = read_input(path);
   if (!text.ok()) return text.status();
   if (etcd_import::bolt_file::begins_like_one(*text))
     return absl::InvalidArgumentError("A snapshot of etcd must be a file, not a pipe.");
   if (text->starts_with("\x1f\x8b") || text->starts_with("PK\x03\x04"))
     return absl::InvalidArgumentError("The input is compressed: unpack it first.");
+  const std::string name = path == "-" ? "Standard input" : path;
+  text = decode_text(*text);
+  if (!text.ok()) {
+    return absl::InvalidArgumentError(
+        absl::StrCat(name, ", ", text.status().message(), ". Nothing was imported."));
+  }
   if (text->empty()) say("The input is empty. The arguments are the name of the store, then FILE.");
   std::size_t number = 0;
   try {
@@ -217,11 +234,7 @@ absl::Status read_lines(const std::string& path, imported_keys& into) {
     }
   } catch (const std::invalid_argument& e) {
     return absl::InvalidArgumentError(
-        absl::Substitute(
-            "$0, line $1: $2. Nothing was imported.",
-            path == "-" ? "Standard input" : path,
-            number,
-            e.what()));
+        absl::Substitute("$0, line $1: $2. Nothing was imported.", name, number, e.what()));
   }
   return absl::OkStatus();
 }

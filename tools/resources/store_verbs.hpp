@@ -22,6 +22,7 @@ struct arguments : verb_arguments {
   std::string file = "-";
   std::string etcd_url;
   bool catches_up = false;
+  bool overwrites = false;
   bool replaces_source = false;
   std::string etcd_user;
   std::string etcd_ca;
@@ -69,5 +70,6 @@ void add_leases(const store_verbs& parent);
 // These are defined in store_from_etcd.cpp.
 [[nodiscard]] bool is_from_etcd(const arguments& a);
 [[nodiscard]] int import_from_etcd(const arguments& a);
+void add_import(store_verbs& verbs);
 
 }  // namespace atomix::tools::store_command

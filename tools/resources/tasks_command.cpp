@@ -93,8 +93,19 @@ int cancel(const arguments& a) {
   });
 }
 
+// An unset variable of a shell must not select all tasks.
+std::string check_selection(const arguments& a) {
+  return a.takes_all == (a.number != 0) ? "Give either the number of a TASK or --all." : "";
+}
+
 std::optional<index_t> one_or_all(const arguments& a) {
-  return a.number == 0 ? std::nullopt : std::optional{index_t{a.number}};
+  return a.takes_all ? std::nullopt : std::optional{index_t{a.number}};
+}
+
+int show_count(const arguments& a, const future<std::uint64_t>& pending) {
+  const absl::StatusOr<std::uint64_t> count = await(pending, a.timeout);
+  if (!count.ok() || *count != 0 || a.takes_all) return show(a, count);
+  return fail(absl::StrCat("There is no failed task ", a.number, "; see `atomix tasks failed`."));
 }
 
 // Passes the options of a configuration to `call`.
@@ -130,10 +141,11 @@ int configure(const strings& t, const arguments& a, const tasks_changes& given) 
   const auto differs = [](const auto& asked, const auto& present) {
     return asked && *asked != present;
   };
-  if (wanted.tries_max != now->tries_max || differs(given.pause, now->pause)
+  if (differs(given.tries_max, now->tries_max) || differs(given.pause, now->pause)
       || differs(given.pause_max, now->pause_max) || differs(given.time_limit, now->time_limit)
       || differs(given.key_lifetime, now->key_lifetime)) {
-    say("Nothing was changed, because only the first `configure` of a list of tasks counts. Use "
+    return fail(
+        "Nothing was changed, because only the first `configure` of a list of tasks counts. Use "
         "`reconfigure` to change the configuration.");
   }
   return show(a, absl::StatusOr<std::uint64_t>{now->tries_max});
@@ -197,7 +209,7 @@ void add_configuration(task_verbs& verbs) {
           duration)};
   verbs.add_program(
       "configure",
-      "Set the configuration, unless that was done before; print how often a task is tried",
+      "Set the configuration, and print how often a task is tried; fails if other values were set",
       options,
       [](const arguments& a) { return with_changes(a, configure); });
   options.emplace_back(takes::no_header);
@@ -211,8 +223,14 @@ void add_configuration(task_verbs& verbs) {
 }  // namespace
 
 void add_to(CLI::App& app, int& exit_code) {
-  const verb_option take_number =
-      takes::option("TASK", &arguments::number, "Its number; without it: all of them");
+  const verb_options selection{
+      takes::option(
+          "TASK",
+          &arguments::number,
+          "Its number",
+          {.check = must_be::number(1, std::numeric_limits<std::uint64_t>::max())}),
+      takes::option("--all", &arguments::takes_all, "All failed tasks, in place of TASK"),
+      takes::rule(check_selection)};
   const verb_options page{
       takes::option("--after", &arguments::after, "Only tasks with a higher number"),
       takes::option("--limit", &arguments::limit, "At most this many; 0: all"),
@@ -251,11 +269,11 @@ void add_to(CLI::App& app, int& exit_code) {
       {},
       [](auto& t, auto& a) { return finish(a, t.rewind(std::chrono::system_clock::now())); });
   verbs.add(
-      "retry", "Let failed tasks start over, print how many", {take_number}, [](auto& t, auto& a) {
-        return finish(a, t.retry(one_or_all(a)));
+      "retry", "Let failed tasks start over, print how many", selection, [](auto& t, auto& a) {
+        return show_count(a, t.retry(one_or_all(a)));
       });
-  verbs.add("discard", "Forget failed tasks, print how many", {take_number}, [](auto& t, auto& a) {
-    return finish(a, t.discard(one_or_all(a)));
+  verbs.add("discard", "Forget failed tasks, print how many", selection, [](auto& t, auto& a) {
+    return show_count(a, t.discard(one_or_all(a)));
   });
   add_configuration(verbs);
   verbs.add_delete();

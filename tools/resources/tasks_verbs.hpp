@@ -16,12 +16,13 @@ using text = std::optional<std::string>;
 struct arguments : work_arguments {
   bool wait = false;
   bool replace = false;
+  bool takes_all = false;
   std::chrono::milliseconds delay{0};
   std::chrono::milliseconds every{0};
   text at;
   text task;
   std::string key;
-  std::uint64_t number = 0;  // 0: all
+  std::uint64_t number = 0;  // 0: none was given
   std::uint64_t after = 0;
   std::uint64_t limit = 0;  // 0: all
   // Absent: the default, or no change.

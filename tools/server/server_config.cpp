@@ -70,7 +70,8 @@ void add_kind_and_storage(CLI::App& command, replica_options& o) {
   command.add_flag(
       "--new-cluster",
       o.new_cluster,
-      "With --storage memory, at the first start only: found an empty cluster");
+      "With an empty data directory, create a cluster without atomix init. At the first start "
+      "only");
 }
 
 void add_monitoring(CLI::App& command, server_settings& a) {
@@ -122,12 +123,15 @@ void add_etcd(CLI::App& command, server_settings& a) {
           a.etcd.advertise,
           "Where etcd's clients reach this member, if not at --etcd-listen")
       ->type_name("URL");
-  add_choice<bool>(
+  add_choice<etcd::client_certificates>(
       command,
       "--etcd-client-certs",
-      a.etcd.requires_certificates,
-      {{"required", true}, {"optional", false}},
-      "With TLS: required, or optional, so that etcd's clients can use passwords")
+      a.etcd.certificates,
+      {{"required", etcd::client_certificates::required},
+       {"optional", etcd::client_certificates::optional},
+       {"none", etcd::client_certificates::none}},
+      "With TLS: required; optional: a certificate or a password;\n"
+      "none: everybody is admitted until there is an access rule or a password")
       ->type_name("MODE");
   etcd::service_limits& limits = a.etcd.limits;
   add_size(
@@ -195,8 +199,7 @@ void add_server_options(CLI::App& command, server_arguments& a) {
   command.add_flag(
       "--no-new-cluster",
       a.options.no_new_cluster,
-      "With an empty data directory, wait for the other members; never found a cluster.\n"
-      "Set it once the cluster exists");
+      "With an empty data directory, wait for atomix init or the other members, also on loopback");
   command.add_flag(
       "--machine-thread",
       a.options.machine_thread,
@@ -227,6 +230,11 @@ void add_server_options(CLI::App& command, server_arguments& a) {
   command.add_flag(
       "--no-sync", a.no_sync, "Do not wait for the disk: a power cut loses acknowledged writes");
   add_member_tls(command, a.options.tls);
+  command.add_flag(
+      "--insecure",
+      a.options.insecure,
+      "Listen on addresses other than loopback without TLS, or with --tls allow.\n"
+      "Whoever reaches them can read, change and delete all data");
   add_kind_and_storage(command, a.options);
   add_monitoring(command, a);
   add_etcd(command, a);
@@ -243,7 +251,7 @@ absl::Status apply_config(CLI::App& command, server_arguments& a, const std::str
   const auto take = [&](const std::string& name, const std::string& value) {
     return apply_setting(command, a, name, value);
   };
-  return for_each_setting(text, a.config, a.options.directory, take);
+  return for_each_setting(text, a.config, take);
 }
 
 }  // namespace atomix::tools

@@ -83,8 +83,7 @@ int campaign::carry_out() {
   stop_signals::let_next_one_kill();
   show_progress(true);
   std::cout << show_totals(sums_, watch_.seconds(), speeds_);
-  // Scripts know the lines of the standard output.
-  if (!flags_.checks) std::cerr << show_checks(sums_);
+  if (!flags_.checks) std::cout << show_checks(sums_);
   std::cout << show_absent_faults(flags_.faults, sums_);
   if (flags_.probes) std::cout << table_of_probes(sums_);
   if (flags_.checks) std::cout << table_of_checks(sums_);
@@ -129,16 +128,15 @@ bool campaign::reached_all_probes() const {
 }
 
 void campaign::play_seeds(const stop_signals& signals) {
-  const auto seed_of = [left = unfinished_, first = next_](std::uint64_t i) {
-    return i < left.size() ? left[i] : first + i - left.size();
+  const auto seed_of = [first = next_](std::uint64_t i) {
+    return first + i;
   };
   std::mutex mutex;
   std::condition_variable has_ended;
   std::map<std::uint64_t, played_seed> ended;
   std::map<std::uint64_t, std::jthread> threads;
   const std::uint64_t left = range_.size() - std::min(range_.size(), next_ - range_.first);
-  sim::campaign_loop<played_seed> all{
-      unfinished_.size() + left, std::max(flags_.jobs, 1U), {}, {}, {}};
+  sim::campaign_loop<played_seed> all{left, std::max(flags_.jobs, 1U), {}, {}, {}};
   all.start = [&](std::uint64_t i) {
     is_interrupted_ = is_interrupted_ || signals.take() || is_reader_gone();
     if (is_interrupted_) return absl::CancelledError();  // runs in progress finish first
@@ -189,7 +187,7 @@ bool campaign::add(std::uint64_t seed, played_seed played) {
   const bool is_bad = !report.ok() || played.parted;
   const bool ends = is_bad && flags_.stop_at_first;
   if (ends) save_progress();  // a campaign that continues begins with this seed
-  unfinished_.empty() ? void(++next_) : unfinished_.pop_front();
+  ++next_;
   testing::totals one = totals_of(report);
   if (played.parted) {
     one.found = 1;
@@ -253,18 +251,14 @@ std::string campaign::settings() const {
       checksum_of_plan(flags_.plan));
 }
 
-// The file has the settings, the totals, the next seed, and the earlier seeds that were in progress
-// and must be repeated.
+// The file has the settings, the totals and the next seed.
 void campaign::save_progress() const {
   if (flags_.progress_file.empty()) return;
   testing::totals until_now = sums_;
   until_now.wall_ms += static_cast<std::uint64_t>(watch_.seconds() * 1e3);
   const std::string fresh = flags_.progress_file + ".new";
   std::ofstream file{fresh};
-  file << settings() << "\n" << nlohmann::json(until_now).dump() << "\n" << next_;
-  for (const std::uint64_t seed : unfinished_)
-    file << " " << seed;
-  file << "\n";
+  file << settings() << "\n" << nlohmann::json(until_now).dump() << "\n" << next_ << "\n";
   file.close();
   if (!file || std::rename(fresh.c_str(), flags_.progress_file.c_str()) != 0)
     std::cerr << "atomix sim: cannot write " << flags_.progress_file << "\n";
@@ -301,8 +295,6 @@ bool campaign::read_progress(std::istream& file) {
     std::cerr << "atomix sim: " << flags_.progress_file << " is damaged. ";
     return false;
   }
-  for (std::uint64_t seed = 0; file >> seed;)
-    unfinished_.push_back(seed);
   return true;
 }
 

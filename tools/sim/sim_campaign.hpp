@@ -6,7 +6,6 @@
 #include "sim/run/run.hpp"
 
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <iosfwd>
 #include <optional>
@@ -78,8 +77,6 @@ class campaign {
   testing::totals sums_;
   std::vector<double> speeds_;  // see `show_totals`
   std::uint64_t next_;
-  // Seeds before `next_` that an earlier release left unfinished; they come first.
-  std::deque<std::uint64_t> unfinished_;
   bool is_interrupted_ = false;  // a signal has ended the campaign
   std::optional<sim::run_report> failure_;
 };

@@ -104,6 +104,8 @@ int replay(const sim_flags& flags, const sim::run_options& options) {
   const auto found = sim::parse_repro(*text);
   if (!found.ok())
     return refuse_sim(absl::StrCat(flags.replay, ": ", std::string{found.status().message()}));
+  if (const std::string note = sim::note_on_version(*found); !note.empty())
+    std::cout << note << "\n";
   if (!flags.bug.empty()) return play_one(flags, found->what, options);
   if (!found->bug.empty() && !plant_bug(found->bug))
     return refuse_sim(absl::StrCat(flags.replay, ": it needs the bug '", found->bug, "'"));
@@ -112,15 +114,15 @@ int replay(const sim_flags& flags, const sim::run_options& options) {
   return play_one(with_bug, found->what, options);
 }
 
-void warn_of_unused_flags(const CLI::App& command) {
-  const auto ignore = [&command](std::initializer_list<const char*> flags, const char* when) {
-    for (const char* flag : flags) {
-      if (command.count(flag) != 0)
-        std::cerr << "atomix sim: " << flag << " is ignored " << when << ".\n";
-    }
+// Returns why a flag that was given would have no effect; empty if all have one.
+std::string complaint_about_flags(const CLI::App& command) {
+  const auto refuse = [&command](std::initializer_list<const char*> flags, const char* when) {
+    for (const char* flag : flags)
+      if (command.count(flag) != 0) return absl::StrCat(flag, " has no effect ", when);
+    return std::string{};
   };
   if (command.count("--replay") != 0) {
-    ignore(
+    return refuse(
         {"--seed",
          "--seeds",
          "--time",
@@ -130,11 +132,10 @@ void warn_of_unused_flags(const CLI::App& command) {
          "--focus",
          "--progress"},
         "with --replay: edit the file instead");
-  } else if (command.count("--seeds") != 0) {
-    ignore({"--seed", "--until", "--trace"}, "with --seeds");
-  } else {
-    ignore({"--progress"}, "without --seeds");
   }
+  if (command.count("--seeds") != 0)
+    return refuse({"--seed", "--until", "--trace"}, "with --seeds: leave out one of the two");
+  return refuse({"--progress"}, "without --seeds");
 }
 
 int run_many(const sim_flags& flags, const sim::run_options& options, seed_range range) {
@@ -204,8 +205,10 @@ int run_service(const sim_flags& flags, std::optional<seed_range> seeds) {
 }
 
 int sim_command(const sim_flags& flags, const CLI::App& command) {
+  if (const std::string wrong = complaint_about_flags(command); !wrong.empty())
+    return refuse_sim(wrong);
   std::optional<seed_range> seeds;
-  if (!flags.seeds.empty() && flags.replay.empty()) {
+  if (!flags.seeds.empty()) {
     const auto range = parse_range(flags.seeds);
     if (!range.ok()) return refuse_sim(range.status());
     seeds = *range;
@@ -275,7 +278,6 @@ void add_sim_command(CLI::App& app, int& exit_code) {
   command->add_flag("--lying-disks", flags->disks_lie, "Run with disks that lose synced data");
   add_system_options(*command, *flags);
   command->callback([flags, command, &exit_code] {
-    warn_of_unused_flags(*command);
     if (!flags->plan.empty() && command->count("--time") == 0) flags->time.clear();
     exit_code = sim_command(*flags, *command);
   });

@@ -5,6 +5,7 @@
 #include "sim/run/bug_zoo.hpp"
 #include "sim/world/record/escape.hpp"
 
+#include "raft/base/utf8.hpp"
 #include "raft/base/visible_text.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -47,7 +48,7 @@ absl::StatusOr<std::string> read_scenario_file(const std::string& path) {
 }
 
 void print_trace_line(const std::string& line) {
-  std::cout << sim::escape_invalid_utf8(line, "\\x") << "\n";
+  std::cout << escape_invalid_utf8(line, "\\x") << "\n";
 }
 
 const char* verdict_name(checker::verdict v) {
@@ -115,7 +116,7 @@ std::string show_violations(const std::vector<sim::violation>& found) {
         "  audit        follows the run, with a cluster, calls and faults of its own. A report has "
         "its messages, but not its calls and faults\n";
   }
-  return sim::escape_invalid_utf8(text, "\\x");
+  return escape_invalid_utf8(text, "\\x");
 }
 
 std::string show_faults(const std::map<sim::fault_kind, std::uint64_t>& fired) {

@@ -73,9 +73,9 @@ void print_trace_line(const std::string& line);
 [[nodiscard]] std::string show_sentence(const std::string& sentence);
 /// Returns one line per violation.
 [[nodiscard]] std::string show_violations(const std::vector<sim::violation>& found);
-/// Returns a text such as "7 killed, 2 halves".
+/// Returns a text such as "7 kill, 2 halves".
 [[nodiscard]] std::string show_faults(const std::map<sim::fault_kind, std::uint64_t>& fired);
-/// Returns a text such as "7 killed (5 mattered), 2 halves (2 mattered)".
+/// Returns a text such as "7 kill (5 mattered), 2 halves (2 mattered)".
 [[nodiscard]] std::string show_faults(
     const std::map<sim::fault_kind, std::uint64_t>& fired,
     const std::map<sim::fault_kind, std::uint64_t>& mattered);

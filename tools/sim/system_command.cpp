@@ -177,7 +177,7 @@ int run_system(const sim_flags& flags, const CLI::App& command, std::optional<se
   if (asks_for_search(flags, *file)) return search_system(flags, *file, seeds);
   for (const char* flag : {"--shrink-time", "--shrink-tries", "--out"}) {
     if (command.count(flag) != 0 && !flags.shrink)
-      std::cerr << "atomix sim: " << flag << " is ignored without --shrink.\n";
+      return refuse_sim(absl::StrCat(flag, " has no effect without --shrink"));
   }
   const stopwatch watch;
   const testing::result r = testing::simulate(file->experiment, how, *chosen);

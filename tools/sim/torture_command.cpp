@@ -95,6 +95,7 @@ std::string show(const torture_flags& flags, const torture_report& report) {
       seconds(report.silent_from),
       report.longest_stall.count());
   absl::StrAppend(&text, "  checked      ", show_checks(report), "\n");
+  text += show_transactions(report.counts.transactions, report.counts.port_transactions);
   text += show_warnings(report.idle_steps);
   text += show_violations(report.violations);
   for (const std::string& doubt : report.doubts)
@@ -229,8 +230,6 @@ int torture_command(torture_flags& flags, const CLI::App& given) {
   }
   const torture_report report = torture(flags.options);
   std::cout << show(flags, report) << std::flush;
-  // Scripts rely on the lines of the standard output.
-  std::cerr << show_transactions(report.counts.transactions, report.counts.port_transactions);
   return verdict_code(report.answer());
 }
 
@@ -255,7 +254,9 @@ void add_torture_command(CLI::App& app, int& exit_code) {
       ->capture_default_str();
   command->add_option("--faults", flags->faults, faults_help)->capture_default_str();
   command->add_option(
-      "--dir", o.directory, "Directory for data and logs; default: a temporary one here");
+      "--dir",
+      o.directory,
+      "Use a new subdirectory of this one, and keep the logs; default: a temporary one here");
   command->add_option("--plan", flags->plan, "Play the faults of this TOML file")
       ->excludes("--faults");
   command->add_option("--report", o.report, "Write the report of the run below this directory");

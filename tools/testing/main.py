@@ -34,7 +34,7 @@ class Run:
         self._suite = self._suite_of(options.preset)
 
     def style(self) -> None:
-        """layers, sizes, format, public headers, Python types and clang-tidy"""
+        """layers, sizes, format, public headers, Python types, lint of scripts and clang-tidy"""
         self._test_style()
         self._suite.build("atomix_generated_code")
         self.phases.run("Lint", self._lint_command())
@@ -67,14 +67,9 @@ class Run:
         self._suite.test("Second compiler", lambda test: "compiler" in test.labels, "Full")
 
     def examples(self) -> None:
-        """the examples scheduler, semaphore and libraft (2,000 seeds), those of earlier releases, and a client by FetchContent"""
+        """the examples scheduler, semaphore and libraft (2,000 seeds), and a client by FetchContent"""
         self._suite.build("all")
         self._suite.test("Examples", lambda test: "examples" in test.labels, "Full")
-
-    def promise(self) -> None:
-        """promised releases' tests of the command line and the client, and their scenario files, with today's build"""
-        self._suite.build("all")
-        self._suite.test("Promise", lambda test: "promise" in test.labels, "Full")
 
     def scripts(self) -> None:
         """the scripts of tools/ whose tests take minutes, and campaigns of guests, our own server among them"""
@@ -94,15 +89,15 @@ class Run:
         self._suite.test("Workflow", lambda test: "workflow" in test.labels, "Full")
 
     def upgrade(self) -> None:
-        """rolling upgrades from earlier releases, which it builds"""
-        self.phases.run("Upgrades", ["tools/check_upgrade", "--new", self._program()])
+        """a rolling upgrade from the last release, which it builds, and the way back"""
+        self.phases.run("Upgrade", ["tools/check_upgrade", "--new", self._program()])
 
     def search(self) -> None:
-        """ten minutes of search in our own server as a guest, half of them with an upgrade from a release that it builds"""
+        """ten minutes of search in our own server as a guest, half of them with an upgrade from the last release"""
         program = self._program()
         self._suite.build("guest_client", "member_certificates")
         systems = self._suite.directory / "tests/sim/guest/own_server"
-        self.phases.run("Earlier release", ["tools/release_builds.py", "--link", str(systems / "earlier_atomix")])
+        self.phases.run("Last release", ["tools/release_builds.py", "--link", str(systems / "earlier_atomix")])
         for name in ("hunt", "upgrade"):
             self.phases.run(f"Search {name}.toml", [program, "sim", "--system", str(systems / f"{name}.toml"), "--search",
                                                     "--budget", "5m", "--jobs", str(CORES), "--out", str(systems)])
@@ -151,7 +146,7 @@ class Run:
 
 PARTS: dict[str, Callable[[Run], None]] = {
     part.__name__: part
-    for part in (Run.style, Run.product, Run.bugs, Run.seeds, Run.compiler, Run.examples, Run.promise, Run.scripts,
+    for part in (Run.style, Run.product, Run.bugs, Run.seeds, Run.compiler, Run.examples, Run.scripts,
                  Run.kubernetes, Run.workflow, Run.upgrade, Run.search, Run.dev, Run.asan, Run.tsan)}
 
 

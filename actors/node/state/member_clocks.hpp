@@ -23,10 +23,10 @@ class member_clocks {
     std::uint64_t sent_ms = 0;
     std::optional<std::uint64_t> echo_ms = {};
   };
-  /// A set of voters. Those that are `alike` count with this member's clock.
+  /// A set of voters. If `self` is among them, it counts with this member's clock.
   struct voters {
     const std::set<node_id>& all;
-    std::set<node_id> alike;
+    node_id self;
   };
 
   /// Whether it is time to ask `take_due`.
@@ -115,7 +115,7 @@ class member_clocks {
     std::vector<std::uint64_t> times;
     for (const node_id each : v.all) {
       const auto of = clocks_.find(each);
-      if (v.alike.contains(each)) {
+      if (each == v.self) {
         times.push_back(own_ms);
       } else if (of != clocks_.end() && is_fresh(of->second, now_ms)) {
         times.push_back(of->second.heard->time_of_day_ms + now_ms - of->second.heard_ms);

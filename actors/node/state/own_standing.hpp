@@ -40,6 +40,12 @@ class own_standing {
   void note_membership() { was_member_ = true; }
   [[nodiscard]] bool was_member() const { return was_member_; }
 
+  /// Records that the first snapshot of a new cluster is being written.
+  void begin_founding() { is_founding_ = true; }
+  /// Returns whether it had begun.
+  [[nodiscard]] bool finish_founding() { return std::exchange(is_founding_, false); }
+  [[nodiscard]] bool is_founding() const { return is_founding_; }
+
   /// Starts a renewal. Returns false if a new id is already being written to the disk.
   [[nodiscard]] bool begin_renewal() { return !std::exchange(is_renewing_, true); }
   void finish_renewal() {
@@ -53,6 +59,7 @@ class own_standing {
   time_point next_review_;
   bool was_member_ = false;
   bool is_renewing_ = false;
+  bool is_founding_ = false;
 };
 
 }  // namespace atomix::actors

@@ -158,16 +158,11 @@ absl::Status admit_newcomer(
         absl::StrCat(
             place, " is still connected with another data directory: ", g.name, " has to wait"));
   }
-  // A voter without the log would reduce fault tolerance, so the newcomer is a learner first. Older
-  // leaders would promote it beside the member that it replaces, so with them it takes the place at
-  // once.
+  // A voter without the log would reduce fault tolerance, so the newcomer is a learner first. The
+  // feature may still be off in an old data directory. Every member that can connect has it, so the
+  // offers of absent members do not matter.
   const node_id voter = voter_of(c, holders);
-  const auto offers_it = [&](const auto& member) {
-    return peers.offers_of(c, member.first).contains(feature_successors);
-  };
-  const bool is_needed = !voter.is_none() && g.features.contains(feature_successors);
-  if (is_needed && std::ranges::all_of(c.members, offers_it)) c.features.insert(feature_successors);
-  const bool learns = voter.is_none() || c.features.contains(feature_successors);
+  if (!voter.is_none()) c.features.insert(feature_successors);
   const member_kind kind =
       voter.is_none() ? kind_of_newcomer(peers, g, c, holders) : member_kind::active;
   if (kind != member_kind::active) {
@@ -175,29 +170,28 @@ absl::Status admit_newcomer(
     c.spares[g.id] = kind;
   }
   for (const node_id id : holders)
-    if (id != voter || !learns) erase_member(c, id);
-  (learns ? c.learners : c.voters).insert(g.id);
+    if (id != voter) erase_member(c, id);
+  c.learners.insert(g.id);
   const bool is_added = place != g.name && planted(bug::replaced_member_stays);
-  if (learns && !voter.is_none() && !is_added) c.successors[g.id] = voter;
+  if (!voter.is_none() && !is_added) c.successors[g.id] = voter;
   c.members[g.id] = {g.uuid, g.name, g.address};
   return absl::OkStatus();
 }
 
 // A newcomer that the leader cannot dial would never get an entry. One that replaces a voter must
-// serve the next leader too. Older versions do not say who has dialled them.
+// serve the next leader too.
 std::string who_cannot_reach(
     const connected_members& peers, const raft::core& core, const peer_hello& g) {
   const membership_setup& own = peers.own();
-  if (!g.features.contains(feature_successors) || planted(bug::unreachable_newcomer_admitted))
-    return {};
+  if (planted(bug::unreachable_newcomer_admitted)) return {};
   const std::set<node_id>& callers = g.is_new->reached_by;
   if (!callers.contains(own.self)) return own.name;
   const raft::configuration& c = core.members();
   const node_id replaced = voter_of(c, holders_of(c, place_wanted_by(g, c)));
   if (replaced.is_none()) return {};
   for (const node_id id : c.voters) {
-    if (id == replaced || callers.contains(id) || !peers.is_running(core, id)) continue;
-    if (peers.offers_of(c, id).contains(feature_successors)) return c.members.at(id).name;
+    if (id != replaced && !callers.contains(id) && peers.is_running(core, id))
+      return c.members.at(id).name;
   }
   return {};
 }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/rules/members/connected_members.hpp"
 
-#include "actors/rules/format_1.hpp"
-
 #include "raft/base/check.hpp"
 
 #include <algorithm>
@@ -17,11 +15,9 @@ void connected_members::greeted(peer_hello g) {
   greeted_[g.id] = std::move(g);
 }
 
-// An older leader would make a spare a voter. It admits no newcomer that it has not reached.
 void connected_members::reached_by(node_id peer) {
   ATOMIX_CHECK(is_connected(peer), "a caller has greeted");
-  if (own_.kind == member_kind::active || greeted_.at(peer).features.contains(feature_kinds))
-    reached_by_.insert(peer);
+  reached_by_.insert(peer);
 }
 
 void connected_members::left(node_id peer) {
@@ -65,21 +61,19 @@ bool connected_members::has_newcomer(const raft::configuration& c) const {
   });
 }
 
-std::string connected_members::who_lacks(const std::string& feature) const {
+std::vector<node_id> connected_members::members_in(const raft::core& core) const {
+  std::vector<node_id> found;
+  const raft::configuration& c = core.members();
   for (const auto& [id, g] : greeted_)
-    if (!g.features.contains(feature)) return g.name;
-  return {};
+    if (c.voters.contains(id) || c.members.contains(id)) found.push_back(id);
+  return found;
 }
 
 std::vector<node_id> connected_members::peers_with(
     const raft::core& core, const std::string& feature) const {
-  std::vector<node_id> found;
-  if (!own_.features.contains(feature)) return found;
-  const raft::configuration& c = core.members();
-  for (const auto& [id, g] : greeted_) {
-    const bool is_member = c.voters.contains(id) || c.members.contains(id);
-    if (is_member && g.features.contains(feature)) found.push_back(id);
-  }
+  if (!own_.features.contains(feature)) return {};
+  std::vector<node_id> found = members_in(core);
+  std::erase_if(found, [&](node_id id) { return !greeted_.at(id).features.contains(feature); });
   return found;
 }
 
@@ -99,8 +93,7 @@ std::set<std::string> connected_members::offers_of(
   } else if (const auto recorded = c.members.find(member); recorded != c.members.end()) {
     all = &recorded->second.offers;
   }
-  // Every further feature needs a log that can name it.
-  if (all == nullptr || (format_1::is_in_use(c) && !all->contains(feature_format_2))) return {};
+  if (all == nullptr) return {};
   std::set<std::string> offers;
   for (const std::string& feature : *all)
     if (!is_on(c, feature)) offers.insert(offers.end(), feature);

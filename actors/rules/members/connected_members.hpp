@@ -28,6 +28,11 @@ class connected_members {
   void left(node_id peer);
   /// Gives this member a new id and UUID, with which it continues as a newcomer.
   void renew(node_id self, std::string uuid);
+  /// Records the order of `atomix init`. It is never stored, so it ends with the process.
+  void order_init(index_t begins_behind) {
+    own_.has_init_order = true;
+    own_.begins_behind = begins_behind;
+  }
   /// Records that this member is about to stop, so that a spare should replace it.
   void begin_stop() { stopping_.insert(own_.self); }
 
@@ -47,8 +52,8 @@ class connected_members {
   /// Whether a newcomer is connected that `c` does not name.
   [[nodiscard]] bool has_newcomer(const raft::configuration& c) const;
 
-  /// The name of a connected peer whose program lacks `feature`; empty: all have it.
-  [[nodiscard]] std::string who_lacks(const std::string& feature) const;
+  /// The other members of the core's configuration that are connected.
+  [[nodiscard]] std::vector<node_id> members_in(const raft::core& core) const;
   /// The members that are connected and have `feature`. The list is empty unless this member has it
   /// too.
   [[nodiscard]] std::vector<node_id> peers_with(
@@ -56,7 +61,7 @@ class connected_members {
   /// A feature that the cluster uses and this program does not have; empty: none.
   [[nodiscard]] std::string lacks(const raft::configuration& c) const;
   /// The features that `member` has and that are not on in `c`: as the member says now, or else as
-  /// the log has recorded.
+  /// the log has recorded. Empty if neither is known.
   [[nodiscard]] std::set<std::string> offers_of(const raft::configuration& c, node_id member) const;
 
  private:

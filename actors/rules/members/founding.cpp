@@ -40,6 +40,7 @@ raft::configuration first_configuration(const connected_members& peers) {
     if (g.is_new->kind != member_kind::active) raft::make_spare(c, id, g.is_new->kind);
   }
   if (own.kind != member_kind::active) raft::make_spare(c, own.self, own.kind);
+  if (c.features.contains(feature_snapshots)) c.founded_at = own.begins_behind;
   return c;
 }
 
@@ -63,7 +64,8 @@ std::map<std::string, std::string> blank_newcomers(const connected_members& peer
 std::set<std::string> expected_founders(const connected_members& peers) {
   const membership_setup& own = peers.own();
   std::set<std::string> names;
-  if (!own.may_found && !planted(bug::founds_although_forbidden)) return names;
+  if (!own.may_found && !own.has_init_order && !planted(bug::founds_although_forbidden))
+    return names;
   for (const known_member& m : own.listed)
     names.insert(m.name);
   return names;
@@ -75,8 +77,7 @@ std::string why_kinds_prevent_founding(const connected_members& peers) {
     kinds.insert(g.is_new ? g.is_new->kind : member_kind::active);
   if (!kinds.contains(member_kind::active))
     return "A new cluster needs an active member: start one with --kind active.";
-  const std::string old = peers.who_lacks(feature_kinds);
-  return kinds.size() == 1 || old.empty() ? "" : why_not_on(feature_kinds, {old}) + ".";
+  return {};
 }
 
 /// The server with the lowest UUID writes the first entry once all founders see each other. The
@@ -90,10 +91,11 @@ std::optional<raft::input> form_cluster(const connected_members& peers) {
   const std::set<std::string> names = expected_founders(peers);
   const auto seen = blank_newcomers(peers);
   const auto others = possible_founders(peers);
-  const bool all_are_here =
-      !own.joins && names.size() == seen.size() && names.size() == others.size() + 1
-      && std::all_of(
-          seen.begin(), seen.end(), [&](const auto& n) { return names.contains(n.first); });
+  const bool all_are_here = (!own.joins || own.has_init_order) && names.size() == seen.size()
+                            && names.size() == others.size() + 1
+                            && std::all_of(seen.begin(), seen.end(), [&](const auto& n) {
+                                 return names.contains(n.first);
+                               });
   if (!all_are_here) return std::nullopt;
   const bool all_agree = std::all_of(others.begin(), others.end(), [&](const auto& other) {
     const auto& n = other.second.is_new;

@@ -44,19 +44,10 @@ bool are_all_heard(const connected_members& peers, const raft::configuration& c)
   });
 }
 
-bool all_know_goals(const connected_members& peers, const raft::configuration& c) {
-  return c.features.contains(feature_balance_goal)
-         || std::ranges::all_of(c.members, [&](const auto& member) {
-              return peers.offers_of(c, member.first).contains(feature_balance_goal);
-            });
-}
-
 /// Returns the goal that the configuration should hold, or nothing if it should hold none.
 std::optional<balance_goal> goal_to_record(
     const connected_members& peers, const raft::configuration& c) {
   if (is_goal_set(c)) return recorded_goal(c);
-  // An older leader keeps a goal and does not bring it up to date.
-  if (!all_know_goals(peers, c)) return std::nullopt;
   if (!are_all_heard(peers, c) || !have_equal_options(heard_options(peers, c)))
     return recorded_goal(c);
   return peers.own().balance.is_on() ? std::optional{peers.own().balance} : std::nullopt;

@@ -68,6 +68,14 @@ void refresh_facts(const connected_members& peers, raft::configuration& c) {
 
 }  // namespace
 
+bool waits_for_list(const membership& known, const raft::core& core) {
+  const index_t restored_at = core.members().restored_at;
+  if (restored_at.is_none() || known.has_list_agreed) return false;
+  const membership_setup& own = known.peers.own();
+  return (own.listed.size() > 1 || own.joins) && core.view().last.index == restored_at
+         && core.is_member();
+}
+
 void review_wanted(membership& known, const raft::core& core) {
   if (core.view().role != raft::role_name::leader) return known.wanted.forget_all();
   if (!known.wanted.is_empty())
@@ -118,12 +126,6 @@ absl::Status check_removal(
   const membership_setup& own = known.peers.own();
   raft::configuration next = core.members();
   if (format_1::is_in_use(next)) {
-    const std::string old = known.peers.who_lacks(feature_format_2);
-    if (!old.empty()) {
-      return absl::FailedPreconditionError(
-          absl::StrCat(
-              old, " runs an older program, with which members cannot change: upgrade it first"));
-    }
     for (const known_member& m : own.listed)
       next.members[m.id].name = m.name;
   }

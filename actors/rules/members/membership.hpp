@@ -40,7 +40,14 @@ struct membership {
   waiting_newcomers newcomers;
   leaving_members removals;
   wanted_settings wanted;
+  bool has_list_agreed = false;
 };
+
+/// Whether a restored or recovered member must not lead yet. The other servers of its list may have
+/// been restored too, so before its first term a majority of the list must accept its hello. An
+/// empty server accepts the members of only one cluster at a time.
+/// Without a list that names others, the addresses to join are the list.
+[[nodiscard]] bool waits_for_list(const membership& known, const raft::core& core);
 
 /// Forgets the wanted settings that are in the log or cannot be met. A member that does not lead
 /// forgets all of them.

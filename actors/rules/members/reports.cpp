@@ -48,11 +48,17 @@ std::string why_not_taken_in(const connected_members& peers) {
   const bool knows_cluster =
       std::ranges::any_of(peers.hellos(), [](const auto& g) { return !g.second.is_new; });
   if (own.is_in_memory && !own.joins && !knows_cluster) {
-    return own.name + " keeps its data in memory, and finds no member with data. To found an empty cluster, start all members with --new-cluster, once.";
+    return own.name + " keeps its data in memory, and finds no member with data. To found an empty cluster, run atomix init, or start all members with --new-cluster, once.";
   }
-  if (const std::string old = peers.who_lacks(feature_kinds);
-      !old.empty() && own.kind != member_kind::active)
-    return why_not_on(feature_kinds, {old}) + ".";
+  if (!knows_cluster && !own.listed.empty() && own.replaces.empty()) {
+    return absl::Substitute(
+        "$0 has an empty data directory, and no member of its cluster has connected to it at $1. "
+        "If the cluster exists, check that the members run and can reach this address; if a volume "
+        "is not mounted, mount it and restart its member. To create a new cluster, start all "
+        "members and run atomix init.",
+        own.name,
+        own.address);
+  }
   if (!peers.callers().empty()) {
     return absl::StrCat(
         own.name, " waits to be taken in. That needs a leader, and its log says what is missing.");
@@ -62,7 +68,19 @@ std::string why_not_taken_in(const connected_members& peers) {
       "Check that the members run, and that they can reach this address$2",
       own.name,
       own.address,
-      own.joins ? " (--address)." : ". To found a new cluster, start it without --no-new-cluster.");
+      own.joins ? " (--address)." : ".");
+}
+
+std::string who_waits_for_init(const connected_members& peers) {
+  for (const auto& [id, g] : peers.hellos()) {
+    if (!g.is_new || !g.is_new->is_blank || !g.is_new->expected.empty()) continue;
+    if (!expected_founders(peers).contains(g.name)) continue;
+    return absl::Substitute(
+        "$0 is ready to create a new cluster, but $1 waits for atomix init.",
+        peers.own().name,
+        g.name);
+  }
+  return {};
 }
 
 // A founder counts as connected when it has dialled this member.
@@ -72,7 +90,10 @@ std::string why_not_founded(const connected_members& peers) {
   std::vector<std::string> names;
   for (const std::string& name : expected_founders(peers))
     if (name != own.name && !connected.contains(name)) names.push_back(name);
-  if (names.empty()) return why_kinds_prevent_founding(peers);
+  if (names.empty()) {
+    const std::string kinds = why_kinds_prevent_founding(peers);
+    return kinds.empty() ? who_waits_for_init(peers) : kinds;
+  }
   return absl::Substitute(
       "$0 has an empty data directory and waits for $1 to connect to it at $2. If they run, check "
       "that this address is right in the list of each member. Otherwise start them. If one will "
@@ -80,6 +101,15 @@ std::string why_not_founded(const connected_members& peers) {
       "not if it has ever held data.",
       own.name,
       absl::StrJoin(names, ", "),
+      own.address);
+}
+
+std::string why_restored_member_waits(const membership_setup& own) {
+  return absl::Substitute(
+      "$0 was restored or recovered, and waits for a majority of its list, because other servers "
+      "may have been restored too. Start the others with empty data directories. To run it alone, "
+      "start it with --cluster $0=$1, and without --join.",
+      own.name,
       own.address);
 }
 
@@ -103,7 +133,8 @@ peer_hello own_hello(const membership& known, const raft::core& core) {
   g.configured = core.configured_by().index;
   g.configured_term = core.configured_by().term;
   g.is_certain = !core.is_cluster_tentative();
-  if (g.configured == index_t{1}) g.founding = shared_bytes{raft::encode(c)};
+  if (g.configured == std::max(c.founded_at, index_t{1}))
+    g.founding = shared_bytes{raft::encode(c)};
   if (!is_member) {
     const bool is_blank = core.view().last.index.is_none();
     g.is_new = newcomer{
@@ -160,10 +191,8 @@ pending_features find_pending_features(const membership& known, const raft::core
 
 std::string programs_of(const connected_members& peers) {
   std::set<std::string> all{absl::StrCat(peers.own().name, " runs ", version)};
-  for (const auto& [id, g] : peers.hellos()) {
-    all.insert(
-        absl::StrCat(g.name, " runs ", g.program.empty() ? "0.2.0 or older" : escaped(g.program)));
-  }
+  for (const auto& [id, g] : peers.hellos())
+    all.insert(absl::StrCat(g.name, " runs ", escaped(g.program)));
   return absl::StrJoin(all, ", ");
 }
 
@@ -171,9 +200,10 @@ std::string what_is_missing(const membership& known, const raft::core& core) {
   const membership_setup& own = known.peers.own();
   const raft::configuration& c = known.reserve.newest(core);
   if (c.voters.empty()) {
-    const bool founds = own.may_found && !own.joins;
+    const bool founds = (own.may_found && !own.joins) || own.has_init_order;
     return founds ? why_not_founded(known.peers) : why_not_taken_in(known.peers);
   }
+  if (waits_for_list(known, core)) return why_restored_member_waits(own);
   std::vector<std::string> names;
   for (const auto& [id, facts] : c.members) {
     if (id == own.self || known.peers.is_connected(id) || c.spares.contains(id)) continue;

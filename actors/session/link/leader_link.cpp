@@ -246,12 +246,25 @@ void leader_link::look_up_members() {
 void leader_link::send_hello(net::connection_id connection, const route& way) {
   wire::ClientHello hello;
   hello.set_takes_parts(true);
-  hello.set_cluster(options_.cluster);
+  hello.set_cluster(insists_on_name_ ? first_cluster_name_ : options_.cluster);
   hello.set_hears_denials(true);
   hello.set_label(options_.label);
   hello.set_calls_for_others(options_.calls_for_others);
   if (search_.has_session()) hello.set_cluster_uuid(search_.cluster());
   network_.send(connection, greeting_on(way, hello));
+}
+
+void leader_link::keep_cluster_name() {
+  if (options_.cluster.empty() && first_cluster_name_.empty())
+    first_cluster_name_ = at_.cluster_name;
+}
+
+// Only the server knows whether the name is its alias, so it gets a new hello with that name.
+void leader_link::insist_on_cluster_name(std::uint64_t now) {
+  insists_on_name_ = true;
+  spares_.close_open_ones();  // their hellos lack the name
+  at_.is_spent = true;
+  move_to(at_.server, now);
 }
 
 // A server sends another hello when the members change.
@@ -263,6 +276,12 @@ bool leader_link::on_hello(const wire::ServerHello& hello, std::uint64_t now) {
     abandon_address(at_.way().to_string() + " is no member of the cluster that named it", now);
     return false;
   }
+  if (!insists_on_name_ && !first_cluster_name_.empty() && hello.cluster() != first_cluster_name_) {
+    insist_on_cluster_name(now);
+    return false;
+  }
+  at_.cluster_name = hello.cluster();
+  if (options_.read_from) keep_cluster_name();  // such a client reads without a session too
   if (is_first) at_.server_id = node_id{hello.id()};
   search_.learn_members(hello, at_.relayed_to.empty() ? at_.server_id : node_id{}, at_.server);
   at_.members = members_in(hello);
@@ -276,7 +295,6 @@ bool leader_link::on_hello(const wire::ServerHello& hello, std::uint64_t now) {
   if (!is_first) return false;
   enter(link_phase::awaiting_leader, now);
   at_.takes_parts = hello.takes_parts();
-  at_.relays = hello.relays();
   search_.on_answer(at_.server);
   entry_.on_answer(at_.server, now);
   on_pong(at_.greeted_ms, now);
@@ -298,7 +316,7 @@ void leader_link::on_renewal(std::uint64_t sent_ms, std::uint64_t expiry_ms, std
 void leader_link::note_offer(node_id leader, std::uint64_t now) {
   const net::address* const direct = search_.address_of(leader);
   const auto name = at_.names.find(leader);
-  if (direct == nullptr || name == at_.names.end() || !at_.relays || options_.calls_for_others)
+  if (direct == nullptr || name == at_.names.end() || options_.calls_for_others)
     return relay_.on_offer(std::nullopt, now);
   relay_.on_offer(relay_choice::offer{*direct, {at_.server, name->second}}, now);
 }
@@ -340,6 +358,8 @@ leader_link::outcome leader_link::on_closed(const absl::Status& why, std::uint64
   const bool is_final = absl::IsFailedPrecondition(why) || (is_rejected && ends_if_rejected_);
   const bool ends = is_refused && (options_.ends_if_refused || (is_opening && ends_if_rejected_));
   if (ends || (is_final && is_opening && search_.on_refusal(at_.server))) {
+    // The user has given no name, and gets no other hint why the client ends.
+    if (insists_on_name_ && !is_rejected) mailbox_.record_refusal({why.code(), text});
     mailbox_.record_error(at_.server, text);
     return outcome::ended;
   }
@@ -347,6 +367,11 @@ leader_link::outcome leader_link::on_closed(const absl::Status& why, std::uint64
   if (!is_rejected) relay_.on_unreachable(at_.server, now);
   abandon(std::string(why.message()), now);
   return is_refused ? outcome::refused : outcome::goes_on;
+}
+
+void leader_link::on_session_confirmed() {
+  search_.on_session_confirmed();
+  keep_cluster_name();
 }
 
 void leader_link::on_session_expired(std::uint64_t now) {

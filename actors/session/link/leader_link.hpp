@@ -88,7 +88,7 @@ class leader_link {
   [[nodiscard]] bool is_leader_slow(std::uint64_t now) const {
     return patience_.doublings(now) != 0;
   }
-  void on_session_confirmed() { search_.on_session_confirmed(); }
+  void on_session_confirmed();
   /// Reconnects, because frames that are still in flight belong to the old session.
   void on_session_expired(std::uint64_t now);
 
@@ -111,12 +111,12 @@ class leader_link {
     net::address server;
     std::string relayed_to;
     node_id server_id;
+    std::string cluster_name;
     cluster_tracker::member_map members;  // according to that server
     std::map<node_id, std::string> names;
     cluster_leader as_leader;
     bool names_cluster = false;  // our hello asked for the cluster of an open session
     bool takes_parts = false;
-    bool relays = false;
     std::uint64_t greeted_ms = 0;
     bool is_spent = false;         // it has failed or carried a session, and cannot be a spare
     std::uint64_t useless_ms = 0;  // its deadline if it becomes a spare
@@ -138,6 +138,8 @@ class leader_link {
   void dial(net::address server, std::uint64_t now);
   void use(const spare_connection& spare, std::uint64_t now);
   void send_hello(net::connection_id connection, const route& way);
+  void keep_cluster_name();
+  void insist_on_cluster_name(std::uint64_t now);
   [[nodiscard]] spare_connection connection_on(const route& way, std::uint64_t now);
   [[nodiscard]] bool is_worth_a_switch(const spare_connection& spare, const net::frame& answer);
   void note_offer(node_id leader, std::uint64_t now);
@@ -164,8 +166,10 @@ class leader_link {
   session_mailbox& mailbox_;
   const session_options& options_;
   leader_search search_;
-  bool ends_if_rejected_;          // only until the first session expires
-  std::uint64_t dial_due_ms_ = 0;  // `no_deadline` while there is a connection
+  bool ends_if_rejected_;           // only until the first session expires
+  std::uint64_t dial_due_ms_ = 0;   // `no_deadline` while there is a connection
+  std::string first_cluster_name_;  // stays empty if the options name a cluster
+  bool insists_on_name_ = false;    // our hellos ask for `first_cluster_name_`
   attempt at_;
   std::optional<net::paced_connection> line_;  // set unless the phase is idle
   spare_connections spares_;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/session/link/member_link.hpp"
 
+#include "actors/base/oldest_peer.hpp"
 #include "actors/base/parse.hpp"
 
 namespace atomix::actors {
@@ -42,7 +43,12 @@ absl::StatusOr<std::string_view> member_link::read(
     return absl::UnavailableError(parse<wire::Refusal>(frame).value_or(wire::Refusal{}).message());
   if (frame.type == net::frame_type::server_hello) {
     const auto hello = parse<wire::ServerHello>(frame);
-    if (!hello || !hello->serves_reads()) return absl::UnavailableError("it runs an older program");
+    if (!hello) return absl::UnavailableError("its hello is malformed");
+    if (auto ok = check_server_flags(*hello); !ok.ok()) return absl::UnavailableError(ok.message());
+    if (first_cluster_name_.empty()) first_cluster_name_ = hello->cluster();
+    // With a name in the options the member checks it, and the session's UUID is checked below.
+    if (options_.cluster.empty() && cluster.empty() && hello->cluster() != first_cluster_name_)
+      return absl::UnavailableError("it is no member of this client's first cluster");
     its_cluster_ = hello->cluster_uuid();
   }
   if (its_cluster_ && !its_cluster_->empty() && !cluster.empty() && *its_cluster_ != cluster) {

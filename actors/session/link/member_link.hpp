@@ -42,6 +42,7 @@ class member_link {
   std::optional<net::connection_id> connection_;
   bool is_open_ = false;
   std::optional<std::string> its_cluster_;  // the member's cluster; none before its hello
+  std::string first_cluster_name_;
   net::request_writer out_;
 };
 

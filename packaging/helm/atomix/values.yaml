@@ -1,13 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 # The manual is docs/operate/helm.md.
 
-image: atomix:local  # the image that you have built, of version 0.11.0 or later
+image: atomix:local  # the image that you have built, of version 0.14.0 or later
 imagePullSecrets: []  # such as [{name: registry}]
 replicas: 3  # 3 or more; 1 for a trial; 0 stops all members and keeps their volumes
 clusterDomain: cluster.local
-# Whether pods with empty volumes may found a cluster. "auto" allows it until an upgrade finds a ready pod.
-# `helm template` cannot see pods: with it, set false after the first start.
-newCluster: auto
+# true runs `atomix init` in a job, which creates a cluster if the first pods' volumes are empty. Set it for the installation only.
+newCluster: false
 # Further options of `atomix server`, such as {election-timeout: 1s, log-format: json}.
 options: {}
 # Further variables of the members, as in a container's `env` and `envFrom`.
@@ -52,14 +51,17 @@ service:
   ipFamilies: []  # such as [IPv6, IPv4]. Kubernetes does not let an upgrade change the first
 
 networkPolicy:
-  enabled: false  # members and jobs may then reach only the members and DNS
+  # Members and jobs may reach only the members and DNS. "auto" is true, but refuses to upgrade members that have no policy yet.
+  enabled: auto
   # Other pods that may connect, as in a NetworkPolicy's `from`. An empty list admits none.
   clients: [{podSelector: {}}]  # ports 7001 and 2379. The default is every pod of this namespace
   admin: []  # port 7080, for Prometheus. Probes and `kubectl port-forward` need no entry
   extraEgress: []  # further rules, for example for a sidecar, or for DNS on another port than 53
 
+# Allows an empty tls.secret, or tls.mode=allow. Every pod that reaches the members then has full access.
+insecure: false
 tls:
-  secret: ""  # a Secret with tls.crt, tls.key and ca.crt; turns TLS on
+  secret: ""  # required: a Secret with tls.crt, tls.key and ca.crt, which `atomix cert` makes
   name: atomix-member  # the common name in that certificate
   mode: require  # "allow" is the step between no TLS and "require"
   crl: false  # whether the Secret also has revocation lists, as ca.crl
@@ -70,7 +72,7 @@ access:
 
 etcd:
   enabled: false  # etcd's API on port 2379, with a Service of its own
-  clientCerts: required  # with TLS, "optional" also admits clients with a password
+  clientCerts: required  # with TLS, "optional" asks for a certificate or a password, and "none" for neither
 
 backup:
   enabled: false

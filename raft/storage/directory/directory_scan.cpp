@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "raft/storage/directory/directory_scan.hpp"
 
+#include "raft/storage/damage.hpp"
 #include "raft/storage/log/end_mark.hpp"
 #include "raft/storage/log/segment.hpp"
 #include "raft/storage/snapshots/snapshot_file.hpp"
@@ -19,14 +20,17 @@ std::string path_of(const std::string& directory, index_t snapshot) {
   return absl::StrCat(directory, "/", snapshot_name(snapshot));
 }
 
-/// Takes the snapshot as the newest one if it is intact.
+/// Takes the snapshot as the newest one if it is intact. A lack of rights or of descriptors is no
+/// damage.
 absl::Status take_newest(absl::StatusOr<snapshot_facts> facts, found_snapshots& found) {
-  if (absl::IsFailedPrecondition(facts.status())) return facts.status();
+  if (absl::IsFailedPrecondition(facts.status()) || absl::IsPermissionDenied(facts.status())
+      || absl::IsResourceExhausted(facts.status()))
+    return facts.status();
   if (facts.ok()) {
     found.newest = std::move(facts->start);
     found.newest_bytes = facts->bytes;
   } else {
-    found.damaged.push_back(absl::StrCat(std::string(facts.status().message()), "."));
+    found.damaged.push_back(cause_of_damage(facts.status()));
   }
   return absl::OkStatus();
 }
@@ -50,10 +54,12 @@ absl::Status end_is_lost(
           written));
 }
 
-}  // namespace
-
-absl::StatusOr<found_snapshots> find_snapshots(
-    file_system& files, const std::string& directory, const std::vector<std::string>& names) {
+/// Sets `had_read_error` if the device has failed for a snapshot, which may yet be intact.
+absl::StatusOr<found_snapshots> read_snapshots(
+    file_system& files,
+    const std::string& directory,
+    const std::vector<std::string>& names,
+    bool& had_read_error) {
   found_snapshots found;
   for (const index_t index : snapshots_among(names)) {
     const std::string path = path_of(directory, index);
@@ -62,9 +68,19 @@ absl::StatusOr<found_snapshots> find_snapshots(
       if (older.ok()) found.older = (*older)->start();
       break;
     }
-    if (auto s = take_newest(check_snapshot(files, path), found); !s.ok()) return s;
+    auto facts = check_snapshot(files, path);
+    had_read_error = had_read_error || is_unreadable(as_read_error(facts.status()));
+    if (auto s = take_newest(std::move(facts), found); !s.ok()) return s;
   }
   return found;
+}
+
+}  // namespace
+
+absl::StatusOr<found_snapshots> find_snapshots(
+    file_system& files, const std::string& directory, const std::vector<std::string>& names) {
+  bool had_read_error = false;
+  return read_snapshots(files, directory, names, had_read_error);
 }
 
 absl::StatusOr<scanned_directory> scan_directory(
@@ -80,7 +96,8 @@ absl::StatusOr<scanned_directory> scan_directory(
         absl::StrCat(
             directory, "/", segment_name(std::max(owner.first, *last + 1)), " is missing."));
   }
-  auto snapshots = find_snapshots(files, directory, names);
+  bool had_read_error = false;
+  auto snapshots = read_snapshots(files, directory, names, had_read_error);
   if (!snapshots.ok()) return snapshots.status();
   // The mark is read first, because a running member may append meanwhile.
   const bool has_mark = std::ranges::find(names, end_mark_name) != names.end();
@@ -93,8 +110,12 @@ absl::StatusOr<scanned_directory> scan_directory(
   }
   if (!log.ok()) {
     // Also report damaged snapshots, which may be why the log is unusable.
-    snapshots->damaged.emplace_back(log.status().message());
-    return as_read_error({log.status().code(), absl::StrJoin(snapshots->damaged, " ")});
+    const bool may_pass = had_read_error && absl::IsDataLoss(log.status());
+    snapshots->damaged.push_back(
+        may_pass ? cause_of_damage(log.status()) : std::string{log.status().message()});
+    return as_read_error(
+        {may_pass ? absl::StatusCode::kUnavailable : log.status().code(),
+         absl::StrJoin(snapshots->damaged, " ")});
   }
   return scanned_directory{*std::move(snapshots), *std::move(log)};
 }

@@ -94,7 +94,7 @@ class descriptor {
 descriptor open_descriptor(const std::string& path, int flags) {
   int fd = -1;
   do {
-    fd = ::open(path.c_str(), flags | O_CLOEXEC, 0640);
+    fd = ::open(path.c_str(), flags | O_CLOEXEC, 0600);
   } while (fd < 0 && errno == EINTR);
   return descriptor(fd);
 }
@@ -284,7 +284,7 @@ class posix final : public file_system {
   absl::Status make_directory(const std::string& directory) override {
     for (std::size_t slash = directory.find('/', 1);; slash = directory.find('/', slash + 1)) {
       const std::string part = directory.substr(0, slash);
-      if (::mkdir(part.c_str(), 0750) == 0) {
+      if (::mkdir(part.c_str(), 0700) == 0) {
         if (auto status = sync_directory(parent_of(part)); !status.ok()) return status;
       } else if (errno != EEXIST) {
         return failure("create directory", part, errno);

@@ -6,6 +6,7 @@
 #include "instrumentation/probe.hpp"
 #include "raft/base/zeros.hpp"
 #include "raft/storage/files/chunk_reader.hpp"
+#include "raft/storage/log/mended_record.hpp"
 #include "raft/storage/log/record.hpp"
 #include "raft/storage/log/recovery_errors.hpp"
 #include "raft/storage/log/segment.hpp"
@@ -203,7 +204,10 @@ class log_scanner {
     auto head = reader.look_at(offset, record_header_bytes);
     if (!head.ok()) return head.status();
     record.offset = offset;
-    if (!decode_header(*head, salt, offset, record.header)) return false;
+    const bool has_header =
+        decode_header(*head, salt, offset, record.header)
+        || (range_.ends_at_damage && mend_state_record(*head, salt, offset, record.header));
+    if (!has_header) return false;
     if (record.header.batch != out_.next_batch) return false;
     const std::uint64_t begin = offset + record_header_bytes;
     auto data = reader.look_at(begin, padded(record.header.data_bytes));

@@ -44,13 +44,34 @@ std::string file_header() {
   return header;
 }
 
+// The name is stored among the limits, where older versions accept it. They carry it along, also
+// through a restore under another name, so its value ties it to the cluster's UUID.
+constexpr std::string_view name_prefix = "cluster name ";
+
+/// Removes all names from the limits, and returns that of this cluster; empty if there is none.
+std::string take_cluster_name(configuration& c) {
+  std::string name;
+  auto i = c.limits.lower_bound(std::string{name_prefix});
+  for (; i != c.limits.end() && i->first.starts_with(name_prefix); i = c.limits.erase(i))
+    if (i->second == crc32c(c.cluster)) name = i->first.substr(name_prefix.size());
+  return name;
+}
+
+configuration with_cluster_name(configuration c, const std::string& name) {
+  if (name.empty()) return c;
+  take_cluster_name(c);
+  c.limits[std::string{name_prefix} + name] = crc32c(c.cluster);
+  return c;
+}
+
 std::string encode_start(const log_start& start) {
   std::string bytes(start_numbers * number_bytes, '\0');
   put(bytes.data(), start.id.term.value());
   put(bytes.data() + number_bytes, start.id.index.value());
   put(bytes.data() + 2 * number_bytes, start.time.value());
   put(bytes.data() + 3 * number_bytes, start.configured.value());
-  if (!start.configured.is_none()) bytes += encode(start.members);
+  if (!start.configured.is_none())
+    bytes += encode(with_cluster_name(start.members, start.cluster_name));
   return bytes;
 }
 
@@ -68,6 +89,7 @@ std::optional<log_start> decode_start(std::string_view bytes) {
   auto decoded = decode_configuration(members);
   if (!decoded.ok()) return std::nullopt;
   start.members = *std::move(decoded);
+  start.cluster_name = take_cluster_name(start.members);
   return start;
 }
 

@@ -5,6 +5,7 @@
 #include "resources/handle/fenced_grant.hpp"
 #include "resources/handle/holding.hpp"
 #include "resources/handle/waiting/pending_requests.hpp"
+#include "resources/handle/waiting/timed_wait.hpp"
 #include "resources/machine/request_line.hpp"
 
 #include <chrono>
@@ -33,8 +34,11 @@ class waiting_calls final : public pending_requests<index_t> {
     token.get_future().then([calls = shared(), result](const absl::StatusOr<index_t>& got) {
       result.set(got.ok() ? calls->template convert<T>(*got) : got.status());
     });
-    return result.get_future().controlled_by(
-        send(encode_op<typename Machine::commands>(op), token, is_grant<T>));
+    return limit_wait(
+        session(),
+        limit,
+        result.get_future().controlled_by(
+            send(encode_op<typename Machine::commands>(op), token, is_grant<T>)));
   }
 
  private:

@@ -4,7 +4,8 @@
 #include "sim/checker/formats/edn.hpp"
 #include "sim/checker/history/brief.hpp"
 #include "sim/checker/history/cat.hpp"
-#include "sim/checker/history/utf8.hpp"
+
+#include "raft/base/text.hpp"
 
 #include <algorithm>
 #include <array>

@@ -5,9 +5,11 @@
 #include "sim/checker/formats/reserve.hpp"
 #include "sim/checker/history/brief.hpp"
 #include "sim/checker/history/cat.hpp"
-#include "sim/checker/history/utf8.hpp"
+
+#include "raft/base/utf8.hpp"
 
 #include <absl/cleanup/cleanup.h>
+#include <unicode/utf16.h>
 
 #include <algorithm>
 #include <array>
@@ -288,12 +290,13 @@ absl::Status edn_reader::read_escape(std::string& text) {
   const std::string_view rest = in_.rest();
   const auto low =
       rest.starts_with("\\u") && rest.size() >= 6 ? code_of(rest.substr(2, 4), 16) : std::nullopt;
-  const auto both = low ? joined(*code, *low) : std::nullopt;
-  if (both) in_.take(6);
-  if (*code >= 0xdc80U && *code <= 0xdcffU) {
+  if (low && U16_IS_LEAD(*code) && U16_IS_TRAIL(*low)) {
+    in_.take(6);
+    append_utf8(text, static_cast<std::uint32_t>(U16_GET_SUPPLEMENTARY(*code, *low)));
+  } else if (*code >= 0xdc80U && *code <= 0xdcffU) {
     text += static_cast<char>(*code & 0xffU);  // a byte that is not UTF-8
   } else {
-    append_utf8(text, both.value_or(*code));
+    append_utf8(text, *code);
   }
   return absl::OkStatus();
 }

@@ -2,7 +2,9 @@
 #include "sim/checker/formats/edn_scanner.hpp"
 
 #include "sim/checker/history/cat.hpp"
-#include "sim/checker/history/utf8.hpp"
+
+#include "raft/base/text.hpp"
+#include "raft/base/utf8.hpp"
 
 #include <algorithm>
 #include <string>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/checker/formats/edn_words.hpp"
 
-#include "sim/checker/history/utf8.hpp"
+#include "raft/base/utf8.hpp"
 
 #include <algorithm>
 #include <array>

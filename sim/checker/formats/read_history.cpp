@@ -7,7 +7,8 @@
 #include "sim/checker/formats/flat_history.hpp"
 #include "sim/checker/formats/reserve.hpp"
 #include "sim/checker/history/cat.hpp"
-#include "sim/checker/history/utf8.hpp"
+
+#include "raft/base/text.hpp"
 
 #include <algorithm>
 #include <limits>
@@ -65,6 +66,18 @@ absl::StatusOr<history_notes> read_events(
   return notes;
 }
 
+// This error comes before those of the readers, which see only the text before the invalid bytes.
+absl::Status encoding_error(const text_stream& text, const std::string& source) {
+  return absl::InvalidArgumentError(cat(source, ": ", std::string{text.status().message()}, "."));
+}
+
+absl::StatusOr<history> read_flat(
+    text_stream& text, const std::string& source, const read_options& options) {
+  const std::string_view whole = text.rest();
+  if (!text.status().ok()) return encoding_error(text, source);
+  return read_flat_history(whole, source, options);
+}
+
 }  // namespace
 
 absl::StatusOr<history_notes> read_operations(
@@ -78,12 +91,13 @@ absl::StatusOr<history_notes> read_operations(
   const history_format format = format_of(text.window(), options);
   if (format != history_format::flat) {
     auto notes = read_events(text, format, options, {sink, options.has_transactions});
+    if (!text.status().ok()) return encoding_error(text, source);
     if (!notes.ok()) return at("", notes.status());
     for (const std::string& warning : notes->warnings)
       if (options.warn) options.warn(cat(source, ": ", warning));
     return notes;
   }
-  auto whole = read_flat_history(text.rest(), source, options);
+  auto whole = read_flat(text, source, options);
   if (!whole.ok()) return whole.status();
   for (operation& op : whole->operations) {
     const std::size_t line = op.call_line;
@@ -97,7 +111,7 @@ absl::StatusOr<history_notes> read_operations(
 absl::StatusOr<history> read_history(
     text_stream& text, const std::string& source, const read_options& options) {
   if (format_of(text.window(), options) == history_format::flat)
-    return read_flat_history(text.rest(), source, options);
+    return read_flat(text, source, options);
   history h;
   const auto keep = [&all = h.operations, &text](
                         std::size_t number, operation op, std::size_t read) {

@@ -52,7 +52,7 @@ struct history_notes {
 };
 
 /// `source` names the text in messages. See `dialects.hpp` for how events are interpreted. UTF-16
-/// is accepted too.
+/// with a byte order mark is accepted too.
 /// Errors: invalid_argument with source, line, cause and remedy.
 [[nodiscard]] absl::StatusOr<history> read_history(
     std::string_view text, const std::string& source, const read_options& options = {});

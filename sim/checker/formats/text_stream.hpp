@@ -2,6 +2,10 @@
 /// \file A text that is read piece by piece, so that a long file need not fit into the memory.
 #pragma once
 
+#include "raft/base/text.hpp"
+
+#include <absl/status/status.h>
+
 #include <cstddef>
 #include <functional>
 #include <string>
@@ -9,14 +13,13 @@
 
 namespace atomix::checker {
 
-/// Shows a part of the text as UTF-8, without a byte order mark. UTF-16 is converted at once.
+/// Shows a part of the text as UTF-8, without a byte order mark. Invalid bytes end the text.
 class text_stream {
  public:
   /// Fills a buffer of the given size, and returns the number of bytes. 0: the text has ended.
   using source = std::function<std::size_t(char*, std::size_t)>;
   static constexpr std::size_t usual_piece_bytes = 1U << 20U;
 
-  /// `whole` must outlive the stream.
   explicit text_stream(std::string_view whole);
   /// `size` is that of the whole text; 0: unknown.
   text_stream(source read, std::size_t size, std::size_t piece_bytes = usual_piece_bytes);
@@ -33,16 +36,21 @@ class text_stream {
   std::string_view rest();
   /// The size of the whole text, as far as it is known.
   [[nodiscard]] std::size_t size() const;
+  /// Says where invalid bytes have ended the text early. It may change until `has_ended`.
+  [[nodiscard]] const absl::Status& status() const { return status_; }
 
  private:
   void fill(std::size_t bytes);
+  void decode(std::string_view bytes, bool is_last);
 
   source read_;
   std::size_t size_ = 0;
   std::size_t piece_bytes_ = usual_piece_bytes;
   std::size_t dropped_ = 0;
+  text_decoder decoder_;
+  absl::Status status_;
   std::string buffer_;
-  std::string_view window_;  // the end of `buffer_`, unless the whole text was given
+  std::string_view window_;  // the end of `buffer_`
 };
 
 }  // namespace atomix::checker

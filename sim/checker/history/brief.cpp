@@ -3,7 +3,8 @@
 
 #include "actors/history/value_text.hpp"
 #include "sim/checker/history/cat.hpp"
-#include "sim/checker/history/utf8.hpp"
+
+#include "raft/base/utf8.hpp"
 
 #include <algorithm>
 #include <cstddef>
@@ -26,7 +27,7 @@ bool is_control(std::string_view character) {
 std::string printable(std::string_view text) {
   std::string clean;
   while (!text.empty()) {
-    const std::size_t size = first_character(text);
+    const std::size_t size = first_character(text).size;
     const std::string_view character = text.substr(0, std::max<std::size_t>(size, 1));
     clean += size == 0 || is_control(character) ? replacement_character : character;
     text.remove_prefix(character.size());

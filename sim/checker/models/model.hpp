@@ -40,8 +40,6 @@ struct counterexample {
   std::vector<std::size_t> others = {};  ///< other operations that the explanation names
   std::optional<value> unknown = {};     ///< a value that was read but never written
 };
-/// The name of `counterexample` in earlier releases.
-using finding = counterexample;
 
 /// The progress of a search: everything that returned before `position` is already ordered.
 struct outlook {

@@ -3,26 +3,11 @@
 
 namespace atomix::guest {
 
-kernel_rules kernel_rules::of_version(std::uint64_t version) {
-  if (version == 0) return {};
-  return {
-      .has_exact_syncs = true,
-      .has_short_writes = true,
-      .continues_ids = true,
-      .has_time_wait = true,
-      .finds_lock_cycles = true,
-      .charges_idle_calls = true,
-      .longest_idle_call = 32 * microsecond,
-      .has_fixed_folder = true,
-      .has_later_calls = true};
-}
-
-kernel_rules kernel_rules::drawn(std::uint64_t version, prng chance) {
+kernel_rules kernel_rules::drawn(prng chance) {
   // A new connection of Linux has these over Ethernet. They grow up to several MiB.
   constexpr int first_send_buffer = 87'040;
   constexpr int first_receive_buffer = 131'072;
-  kernel_rules rules = of_version(version);
-  if (version == 0) return rules;
+  kernel_rules rules;
   rules.mean_sync_time = millisecond;
   const bool is_mild = chance.chance(1, 4);
   if (is_mild) return rules;

@@ -32,7 +32,6 @@ struct call_model {
   std::function<word(thread&)> handle;
   std::string (*show_arguments)(const thread&) = nullptr;
   support level = support::modelled;
-  bool is_later = false;  ///< see `kernel_rules::has_later_calls`
 };
 
 class call_table {
@@ -49,22 +48,15 @@ class call_table {
         },
         [](const thread& t) { return text_of_arguments(t, {kind_of<Arguments>()...}); }};
   }
-  /// Adds a call that only kernels with `has_later_calls` know.
-  template <class... Arguments>
-  void add_later(long number, word (*handler)(thread&, Arguments...)) {
-    add(number, handler);
-    models_[number].is_later = true;
-  }
   /// For calls that always have this result in a simulated node, as they would on Linux.
   void add_constant(std::initializer_list<long> numbers, word result);
   /// For calls that succeed, but do not have their effect.
   void add_ignored(std::initializer_list<long> numbers);
 
   /// Returns null for a call that is not modelled.
-  [[nodiscard]] const call_model* find(word number, const kernel_rules& rules) const {
+  [[nodiscard]] const call_model* find(word number) const {
     const auto found = models_.find(number);
-    if (found == models_.end()) return nullptr;
-    return found->second.is_later && !rules.has_later_calls ? nullptr : &found->second;
+    return found == models_.end() ? nullptr : &found->second;
   }
 
  private:

@@ -29,8 +29,7 @@ word map_memory(thread& t, address hint, word size, int protection, int flags) {
   const std::shared_ptr<open_file> file =
       has_file ? t.file(static_cast<int>(t.argument(4))) : nullptr;
   require(!has_file || file->may_read(), EACCES);
-  const bool is_zeros =
-      !has_file || (file->path() == "/dev/zero" && t.node.setup.rules.has_later_calls);
+  const bool is_zeros = !has_file || file->path() == "/dev/zero";
   const std::shared_ptr<memory_object> object =
       is_zeros ? std::make_shared<shared_memory>(whole_pages(size)) : file->memory();
   const word offset = is_zeros ? 0 : t.argument(5);
@@ -113,7 +112,7 @@ void add_memory_calls(call_table& table) {
   table.add(SYS_mremap, remap_memory);
   table.add(SYS_msync, sync_memory);
   table.add(SYS_mincore, tell_residence);
-  table.add_later(SYS_memfd_create, open_memory_file);
+  table.add(SYS_memfd_create, open_memory_file);
   table.add_ignored(
       {SYS_mlock, SYS_mlock2, SYS_munlock, SYS_mlockall, SYS_munlockall, SYS_membarrier});
 }

@@ -135,8 +135,8 @@ void add_name_calls(call_table& table) {
       SYS_mkdir, +[](thread& t, path_argument name, mode_t mode) {
         return make_folder_at(t, AT_FDCWD, name, mode);
       });
-  table.add_later(SYS_mknodat, make_node_at);
-  table.add_later(
+  table.add(SYS_mknodat, make_node_at);
+  table.add(
       SYS_mknod, +[](thread& t, path_argument name, mode_t mode) {
         return make_node_at(t, AT_FDCWD, name, mode);
       });

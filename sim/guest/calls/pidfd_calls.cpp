@@ -33,8 +33,8 @@ word signal_through_file(thread& t, int descriptor, int signal, address info, un
 }  // namespace
 
 void add_pidfd_calls(call_table& table) {
-  table.add_later(SYS_pidfd_open, open_process_file);
-  table.add_later(SYS_pidfd_send_signal, signal_through_file);
+  table.add(SYS_pidfd_open, open_process_file);
+  table.add(SYS_pidfd_send_signal, signal_through_file);
 }
 
 }  // namespace atomix::guest

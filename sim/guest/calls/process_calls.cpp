@@ -39,8 +39,8 @@ word clone_as_ordered(thread& t, const clone_order& order) {
   const auto has = [&order](word flags) {
     return (order.flags & flags) != 0;
   };
-  const word later = t.node.setup.rules.has_later_calls && !has(CLONE_THREAD) ? CLONE_PIDFD : 0;
-  if (has(~(modelled | later)) || (has(of_threads) && (order.flags & of_threads) != of_threads))
+  const word allowed = modelled | (has(CLONE_THREAD) ? 0 : CLONE_PIDFD);
+  if (has(~allowed) || (has(of_threads) && (order.flags & of_threads) != of_threads))
     refuse_variant(t, absl::StrFormat("clone with flags %#x", order.flags), EINVAL);
   thread& child = clone_thread(t, has(CLONE_THREAD), has(CLONE_VM));
   user_regs_struct& registers = child.real->registers();
@@ -86,7 +86,7 @@ word execute(thread& t, path_argument name, address arguments, address environme
 
 word execute_at(thread& t, int folder, path_argument name, address arguments, address environment) {
   if (!name.empty()) return execute(t, resolve_at(t, folder, name, true), arguments, environment);
-  const bool has_name = t.file(folder)->status().links != 0 || !t.node.setup.rules.has_later_calls;
+  const bool has_name = t.file(folder)->status().links != 0;
   return execute(
       t,
       has_name ? t.file(folder)->path() : "/proc/self/fd/" + std::to_string(folder),
@@ -144,7 +144,7 @@ word wait_with_status(thread& t, pid_t which, address to, int options, address u
 }
 
 word wait_with_info(thread& t, int kind, pid_t id, address to, int options) {
-  if (kind == P_PIDFD && t.node.setup.rules.has_later_calls) {
+  if (kind == P_PIDFD) {
     kind = P_PID;
     id = process_file::id_at(t, id);
   }

@@ -137,8 +137,7 @@ word tell_peer_name(thread& t, int descriptor, address to, address size) {
 // --- Options
 
 void require_known(thread& t, int level, int name) {
-  const bool is_later = level == IPPROTO_TCP && name == TCP_CONGESTION;
-  if (!socket_options::is_known(level, name) || (is_later && !t.node.setup.rules.has_later_calls)) {
+  if (!socket_options::is_known(level, name)) {
     refuse_variant(
         t, absl::StrCat("socket option (level ", level, ", number ", name, ")"), ENOPROTOOPT);
   }

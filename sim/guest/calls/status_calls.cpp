@@ -169,7 +169,7 @@ void add_status_calls(call_table& table) {
         return change_owner_at(t, file, "", user, group);
       });
   table.add(SYS_chown, change_owner);
-  table.add_later(SYS_lchown, change_owner);
+  table.add(SYS_lchown, change_owner);
   table.add(SYS_utimensat, change_times_at);
   // The disks have no extended attributes.
   table.add_constant(

@@ -61,7 +61,7 @@ word take_lock(
     thread& t, const std::shared_ptr<open_file>& file, const file_lock& wanted, bool waits) {
   lock_table& locks = t.node.locks;
   const auto wish = std::make_shared<const lock_wish>(lock_wish{file, wanted});
-  if (waits && t.node.setup.rules.finds_lock_cycles) require(locks.begin_wait(wish), EDEADLK);
+  if (waits) require(locks.begin_wait(wish), EDEADLK);
   const auto attempt = [&locks, wish, waits]() -> std::optional<word> {
     if (locks.conflict(*wish->file, wish->lock))
       return waits ? std::nullopt : std::optional<word>{-EAGAIN};

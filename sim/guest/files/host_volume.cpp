@@ -79,8 +79,8 @@ bool is_scenario_or_core(const std::string& path, const struct stat& file) {
 
 }  // namespace
 
-bool host_volume::is_in_alias(const std::string& path) const {
-  return view_.has_alias && is_within(path, top_of_alias);
+bool host_volume::is_in_alias(const std::string& path) {
+  return is_within(path, top_of_alias);
 }
 
 bool host_volume::is_in_folder(const std::string& path) const {
@@ -135,7 +135,7 @@ std::optional<file_status> host_volume::look_up(const std::string& path) const {
   file_status found{
       real.st_mode, 1, number_of_path(path), S_ISDIR(real.st_mode) ? page_bytes : real.st_size};
   found.owner = 0;
-  if (view_.has_alias && is_in_folder(path) && !is_in_alias(path))
+  if (is_in_folder(path) && !is_in_alias(path))
     found.number = number_of_path(alias_of_folder + path.substr(view_.folder.size()));
   if (S_ISREG(real.st_mode) && !is_own) found.modified = real.st_mtim.tv_sec * second;
   return found;

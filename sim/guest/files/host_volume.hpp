@@ -17,7 +17,6 @@ namespace atomix::guest {
 struct host_view {
   std::string folder;                   ///< the user's own files, whose times are fixed
   std::vector<std::string> hidden;      ///< the output of the simulator
-  bool has_alias = false;               ///< see folder_alias.hpp
   std::vector<std::string> shown = {};  ///< further paths that /tmp, /data or the root would hide
   std::string root = {};                ///< the directory that guests see as /; empty: the host's
 };
@@ -40,7 +39,7 @@ class host_volume final : public volume {
   [[nodiscard]] const std::set<std::string>& opened() const { return opened_; }
 
  private:
-  [[nodiscard]] bool is_in_alias(const std::string& path) const;
+  [[nodiscard]] static bool is_in_alias(const std::string& path);
   /// Whether this is the real path of something in the user's folder. A root hides those.
   [[nodiscard]] bool is_in_folder(const std::string& path) const;
   /// Returns the target, if guests see this path in the alias as a link that the host lacks.

@@ -107,12 +107,12 @@ word stored_file::write(word offset, std::string_view bytes) {
   if (image_) image_->write(offset, bytes);
   attributes_->modified_ns = disk_.clock.time_of_day();
   const absl::Status written = calls_->write(start, bytes);
-  if (written.ok() && disk_.rules.has_exact_syncs && disk_.direct.counts().failed_syncs != 0)
+  if (written.ok() && disk_.direct.counts().failed_syncs != 0)
     rewrite_rest_of_pages(*direct_, offset, offset + std::ssize(bytes));
   if (written.ok()) return std::ssize(bytes);
   if (image_) load_image(offset, offset + std::ssize(bytes));
   const auto count = static_cast<word>(disk_.direct.counts().bytes - bytes_before);
-  if (count == 0 || !disk_.rules.has_short_writes) disk_.check(written);
+  if (count == 0) disk_.check(written);
   disk_.has_failed = true;
   if (count < std::ssize(bytes)) error_of_rest_ = written;
   rest_at_ = offset + count;
@@ -135,7 +135,7 @@ void stored_file::sync_for(const std::shared_ptr<std::uint64_t>& told, word begi
     absl::Status result = file->calls_->sync();
     if (!result.ok()) ++file->failed_syncs_;
     const bool has_news = std::exchange(*told, file->failed_syncs_) != file->failed_syncs_;
-    if (result.ok() && has_news && file->disk_.rules.has_exact_syncs)
+    if (result.ok() && has_news)
       return absl::InternalError("An earlier sync of the file has failed.");
     return result;
   });

@@ -10,9 +10,8 @@ namespace {
 
 class open_stored_file final : public regular_file {
  public:
-  open_stored_file(
-      std::shared_ptr<stored_file> file, const std::string& path, int flags, bool has_exact_syncs)
-      : regular_file(flags, path), file_(std::move(file)), has_exact_syncs_(has_exact_syncs) {}
+  open_stored_file(std::shared_ptr<stored_file> file, const std::string& path, int flags)
+      : regular_file(flags, path), file_(std::move(file)) {}
 
   [[nodiscard]] file_status status() const override { return file_->status(); }
   std::string read_at(word offset, word size) override { return file_->read(offset, size); }
@@ -20,24 +19,23 @@ class open_stored_file final : public regular_file {
     if ((flags() & O_APPEND) != 0) offset = status().size;
     const word count = file_->write(offset, bytes);
     pages_of_last_write_ = {offset / page_bytes * page_bytes, whole_pages(offset + count)};
-    if ((flags() & O_DSYNC) != 0) has_exact_syncs_ ? sync_last_write() : file_->sync_range(0, 0);
+    if ((flags() & O_DSYNC) != 0) sync_last_write();
     return count;
   }
   void truncate(word size) override { file_->truncate(size); }
   void sync() override { file_->sync_for(told_failures_, 0, never); }
   void sync_last_write() override {
     const auto [begin, end] = pages_of_last_write_;
-    has_exact_syncs_ ? file_->sync_for(told_failures_, begin, end) : sync();
+    file_->sync_for(told_failures_, begin, end);
   }
   void change(const status_change& what) override { file_->change(what); }
   std::shared_ptr<memory_object> memory() override { return file_; }
   std::shared_ptr<open_file> reopen(int flags) override {
-    return std::make_shared<open_stored_file>(file_, path(), flags, has_exact_syncs_);
+    return std::make_shared<open_stored_file>(file_, path(), flags);
   }
 
  private:
   std::shared_ptr<stored_file> file_;
-  bool has_exact_syncs_;
   std::shared_ptr<std::uint64_t> told_failures_ =
       std::make_shared<std::uint64_t>(file_->failed_syncs());
   std::pair<word, word> pages_of_last_write_;
@@ -76,8 +74,7 @@ std::shared_ptr<open_file> stored_volume::open(const std::string& path, int flag
     std::erase_if(in_use_, [](const auto& each) { return each.second.expired(); });
     in_use_[facts.attributes->number] = file;
   }
-  return std::make_shared<open_stored_file>(
-      std::move(file), path, flags, disk_.rules.has_exact_syncs);
+  return std::make_shared<open_stored_file>(std::move(file), path, flags);
 }
 
 void stored_volume::before_change(const std::string& path, int more_links) {

@@ -52,7 +52,7 @@ std::shared_ptr<const port_binding> ip_stack::bind(port_binding wanted) {
     if (bindings_at(wanted.is_tcp, port).empty()) wanted.at.port = port;
   }
   require(is_free(wanted, nullptr), EADDRINUSE);
-  if (is_chosen && wanted.is_tcp && do_connections_hold_ports_) require_no_connection_at(wanted);
+  if (is_chosen && wanted.is_tcp) require_no_connection_at(wanted);
   auto held = std::make_shared<port_binding>(std::move(wanted));
   if (is_alive_) bindings_.emplace(held->at.port, held);
   return held;
@@ -165,11 +165,9 @@ bool ip_stack::receive(const packet& arrived) {
 
 void ip_stack::pass_time(moment elapsed) {
   std::erase_if(bindings_, [](const auto& each) { return each.second.expired(); });
-  std::erase_if(streams_, [this](const auto& each) {
-    return do_connections_hold_ports_ ? !each.second->holds_port() : each.second->is_over();
-  });
+  std::erase_if(streams_, [](const auto& each) { return !each.second->holds_port(); });
   for (const auto& [key, stream] : streams_) {
-    const bool is_in_time_wait = do_connections_hold_ports_ && stream->is_over();
+    const bool is_in_time_wait = stream->is_over();
     stream->pass_time(elapsed);
     if (stream->is_over() && !is_in_time_wait) tell_change();
   }

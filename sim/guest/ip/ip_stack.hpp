@@ -66,8 +66,6 @@ class ip_stack {
   /// Returns the sockets that listen, and then the open connections.
   [[nodiscard]] std::vector<listed_socket> tcp_sockets() const;
   [[nodiscard]] std::vector<listed_socket> udp_sockets() const;
-  /// From now on connections keep others from binding their port, also in TIME_WAIT.
-  void let_connections_hold_ports() { do_connections_hold_ports_ = true; }
   /// Returns a port that `bind` has refused since the last call, because of a closed connection.
   [[nodiscard]] std::optional<std::uint16_t> take_held_port() {
     return std::exchange(held_port_, std::nullopt);
@@ -105,7 +103,6 @@ class ip_stack {
   packet_sink to_others_;
   std::function<void()> on_change_;
   bool is_alive_ = true;
-  bool do_connections_hold_ports_ = false;
   std::optional<std::uint16_t> held_port_;
   std::multimap<std::uint16_t, std::weak_ptr<port_binding>> bindings_;
   std::map<stream_key, std::shared_ptr<tcp_stream>> streams_;

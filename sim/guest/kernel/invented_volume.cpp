@@ -93,7 +93,6 @@ class invented_volume final : public volume {
     fixed_[path_of_assertions] = {S_IFCHR | 0666, {}, [&node](int) { return node.assertions; }};
     add_socket_lists(node, fixed_);
     add_statistics(node, fixed_);
-    if (!node.setup.rules.has_later_calls) return;
     fixed_["/dev/ptmx"] = {
         S_IFCHR | 0666, {}, std::bind_front(terminal_end::open_master, std::ref(node.terminals))};
   }
@@ -192,8 +191,8 @@ class invented_volume final : public volume {
       const bool is_folder = dynamic_cast<const open_folder*>(file.get()) != nullptr;
       const mode_t mode = is_folder ? S_IFDIR : file->status().mode;
       const bool has_name = is_folder || (S_ISREG(mode) && file->status().links != 0);
-      const auto open = [file, reopens = one.node.setup.rules.has_later_calls](int flags) {
-        const std::shared_ptr<open_file> again = reopens ? file->reopen(flags) : nullptr;
+      const auto open = [file](int flags) {
+        const std::shared_ptr<open_file> again = file->reopen(flags);
         return again == nullptr ? file : again;
       };
       all[absl::StrCat(folder, "/fd/", number)] =

@@ -48,7 +48,6 @@ std::string text_of_sockets(const ip_stack& network, bool is_tcp, bool is_v6) {
 void add_socket_lists(const node_state& node, invented_files& all) {
   for (const std::string name : {"tcp", "tcp6", "udp", "udp6"}) {
     const bool is_tcp = name.starts_with("tcp");
-    if (!is_tcp && !node.setup.rules.has_later_calls) continue;
     const std::string path = "/proc/net/" + name;
     all[path] = invented_file::made_by(path, [&node, is_tcp, is_v6 = name.ends_with('6')] {
       return text_of_sockets(*node.setup.network, is_tcp, is_v6);

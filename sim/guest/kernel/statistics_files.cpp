@@ -59,9 +59,9 @@ word threads_in(const thread& first) {
 
 std::string state_of(const thread& first) {
   const node_state& node = first.node;
-  if (node.setup.rules.has_later_calls && first.owner->own.is_stopped) return "T (stopped)";
+  if (first.owner->own.is_stopped) return "T (stopped)";
   const bool runs = node.serving != nullptr && node.serving->owner == first.owner;
-  return node.setup.rules.has_later_calls && runs ? "R (running)" : "S (sleeping)";
+  return runs ? "R (running)" : "S (sleeping)";
 }
 
 // proc(5) numbers the fields from 1.
@@ -76,13 +76,11 @@ std::string text_of_stat(const thread& first) {
   field(4) = of.parent;
   field(5) = of.group;
   field(6) = of.session;
-  if (first.node.setup.rules.has_later_calls) {
-    field(14) = of.own.cpu_time / tick;
-    field(20) = threads_in(first);
-    field(22) = of.own.started_at / tick;
-    field(23) = pages_of_process * page_bytes;
-    field(24) = pages_of_process;
-  }
+  field(14) = of.own.cpu_time / tick;
+  field(20) = threads_in(first);
+  field(22) = of.own.started_at / tick;
+  field(23) = pages_of_process * page_bytes;
+  field(24) = pages_of_process;
   return absl::StrCat(
       of.id,
       " (",
@@ -97,7 +95,6 @@ std::string text_of_status(const thread& first) {
   const process& of = *first.owner;
   std::string lines = absl::StrCat(
       "Name:\t", first.name, "\nPid:\t", of.id, "\nPPid:\t", of.parent, "\nTracerPid:\t0\n");
-  if (!first.node.setup.rules.has_later_calls) return lines;
   absl::StrAppendFormat(
       &lines,
       "State:\t%5$s"
@@ -116,7 +113,6 @@ std::string text_of_status(const thread& first) {
 void add_statistics(node_state& node, invented_files& all) {
   constexpr const char* uuid = "/proc/sys/kernel/random/uuid";
   all[uuid] = invented_file::made_by(uuid, [&node] { return random_uuid(node.setup.chance); });
-  if (!node.setup.rules.has_later_calls) return;
   const auto add = [&all](const std::string& path, const std::function<std::string()>& make) {
     all[path].open = [path, make](int) {
       return make_live_file(path, make);

@@ -47,7 +47,6 @@ class guest_node {
   guest_node(context& node, const role_settings& role, promise<void> ended)
       : node_(node), role_(role), ended_(std::move(ended)) {
     link_.disk.before_end(std::bind_front(&guest_node::before_end, this));
-    if (rules_.has_time_wait) stack_.let_connections_hold_ports();
     stack_.begin_life([this] { wake(); });
     link_.stage.take_actions(link_.node, std::bind_front(&guest_node::start_action, this));
     if (!network_.has_only_guests()) gateway_.emplace(node_, network_, link_.node);
@@ -109,10 +108,11 @@ class guest_node {
     const std::vector<sim::user_node>& nodes = link_.stage.nodes();
     sim::disk& disk = link_.disk.media();
     if (!disk.facts_of(data_folder)) {
-      if (const absl::Status s = install_data(role_, nodes, link_.node, version_, disk); !s.ok())
+      if (const absl::Status s = install_data(role_, nodes, link_.node, disk); !s.ok())
         throw tracing_error{std::string{s.message()}};
     }
-    kernel_setup setup = setup_of(role_, nodes, link_.node, rules_);
+    kernel_setup setup = setup_of(role_, nodes, link_.node);
+    setup.rules = rules_;
     if (link_.stage.is_upgraded(link_.node)) {
       setup.command = role_.options.upgrade;
       log_.tail().add("(it starts with the command of its upgrade)");
@@ -123,12 +123,10 @@ class guest_node {
     setup.disk_calls = &node_.files();
     setup.scratch = link_.disk.scratch();
     copy_temporary_files(role_, *setup.scratch);
-    if (ids_.scratch.expired() || !rules_.continues_ids) ids_ = {setup.scratch};
+    if (ids_.scratch.expired()) ids_ = {setup.scratch};
     setup.last_id = ids_.last;
-    if (rules_.has_exact_syncs) {
-      setup.draw_sync_time = std::bind_front(&guest_node::draw_sync_time, this);
-      setup.before_sync = std::bind_front(&sim::node_disk::excuse_next_sync, &link_.disk);
-    }
+    setup.draw_sync_time = std::bind_front(&guest_node::draw_sync_time, this);
+    setup.before_sync = std::bind_front(&sim::node_disk::excuse_next_sync, &link_.disk);
     setup.chance = node_.random().fork();
     setup.monotonic = [this] {
       return now();
@@ -286,9 +284,7 @@ class guest_node {
   sim::process_environment& clocks_ =
       dynamic_cast<sim::process_environment&>(*sim::running_environment());
   const sim::guest_link link_ = clocks_.link().value();
-  const std::uint64_t version_ = link_.parts.hardware.guest_kernel;
-  const kernel_rules rules_ =
-      kernel_rules::drawn(version_, link_.parts.world.chance_for("kernel of guests"));
+  const kernel_rules rules_ = kernel_rules::drawn(link_.parts.world.chance_for("kernel of guests"));
   used_ids& ids_ = link_.stage.shared<std::map<std::size_t, used_ids>>()[link_.node];
   guest_log log_{node_, role_, link_};
   guest_network& network_ = guest_network::of(link_);

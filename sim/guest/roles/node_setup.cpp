@@ -169,13 +169,9 @@ absl::StatusOr<std::unique_ptr<sim::disk>> make_data(
 }  // namespace
 
 kernel_setup setup_of(
-    const role_settings& role,
-    const std::vector<sim::user_node>& nodes,
-    std::size_t node,
-    const kernel_rules& rules) {
+    const role_settings& role, const std::vector<sim::user_node>& nodes, std::size_t node) {
   const testing::command_options& options = role.options;
   kernel_setup setup;
-  setup.rules = rules;
   setup.host_name = nodes[node].name;
   std::map<std::string, std::string> variables{
       {"PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"},
@@ -201,10 +197,9 @@ kernel_setup setup_of(
     setup.environment.push_back(absl::StrCat(name, "=", text));
   setup.command = role.command;
   setup.has_shell = role.has_shell;
-  const bool has_alias = rules.has_fixed_folder || !options.root.empty();
-  setup.view = {options.folder, role.debug.outputs, has_alias, options.show, options.root};
-  setup.working_directory = has_alias ? alias_of_folder : options.folder;
-  if (!role.working_directory.empty()) setup.working_directory = role.working_directory;
+  setup.view = {options.folder, role.debug.outputs, options.show, options.root};
+  setup.working_directory =
+      role.working_directory.empty() ? alias_of_folder : role.working_directory;
   setup.volumes.insert(setup.volumes.end(), options.volumes.begin(), options.volumes.end());
   setup.has_input = !options.calls.empty();
   setup.cpu_limit = options.cpu_limit;
@@ -221,11 +216,10 @@ absl::Status install_data(
     const role_settings& role,
     const std::vector<sim::user_node>& nodes,
     std::size_t node,
-    std::uint64_t kernel_version,
     sim::disk& disk) {
   static std::mutex guard;
   static std::map<std::string, std::unique_ptr<sim::disk>> prepared;
-  kernel_setup setup = setup_of(role, nodes, node, kernel_rules::of_version(kernel_version));
+  kernel_setup setup = setup_of(role, nodes, node);
   const testing::command_options& options = role.options;
   const std::string key = absl::StrJoin(
       {options.prepare,
@@ -233,7 +227,7 @@ absl::Status install_data(
        options.folder,
        options.root,
        absl::StrJoin(setup.volumes, ":"),
-       absl::StrCat(shift_of_date(role), " ", kernel_version),
+       absl::StrCat(shift_of_date(role)),
        absl::StrJoin(setup.environment, "\n")},
       "\n");
   const std::lock_guard lock{guard};
@@ -262,7 +256,7 @@ void copy_temporary_files(const role_settings& role, sim::disk& scratch) {
 absl::Status prepare_data(
     const role_settings& role, const std::vector<sim::user_node>& nodes, std::size_t node) {
   sim::disk unused{prng{0}};
-  return install_data(role, nodes, node, sim::newest_guest_kernel, unused);
+  return install_data(role, nodes, node, unused);
 }
 
 bool is_missing_command(int status) {

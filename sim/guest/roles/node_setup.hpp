@@ -14,10 +14,7 @@ namespace atomix::guest {
 
 /// Returns the setup for the node's command, without its disks, network, clocks and callbacks.
 [[nodiscard]] kernel_setup setup_of(
-    const role_settings& role,
-    const std::vector<sim::user_node>& nodes,
-    std::size_t node,
-    const kernel_rules& rules);
+    const role_settings& role, const std::vector<sim::user_node>& nodes, std::size_t node);
 /// Returns what the role's `date` adds to the time of day.
 [[nodiscard]] moment shift_of_date(const role_settings& role);
 /// Gives `disk` the folder /data and the other volumes, with the prepared files. They are durable.
@@ -26,7 +23,6 @@ namespace atomix::guest {
     const role_settings& role,
     const std::vector<sim::user_node>& nodes,
     std::size_t node,
-    std::uint64_t kernel_version,
     sim::disk& disk);
 /// Gives a new `scratch` disk what the role's root has in /run, /tmp and /var/tmp.
 /// Throws `tracing_error`.

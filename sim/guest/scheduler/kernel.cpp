@@ -89,14 +89,14 @@ std::shared_ptr<line_output> kernel::output_for(output stream, const char* path)
 void kernel::mount_volumes() {
   const kernel_setup& setup = node_.setup;
   node_.host = std::make_shared<host_volume>(setup.view);
-  if (setup.rules.has_short_writes) setup.disk->cut_writes_at_pages();
+  setup.disk->cut_writes_at_pages();
   begun_syncs* const begun = setup.draw_sync_time ? &node_.syncs_of_call : nullptr;
   data_ = std::make_shared<stored_volume>(
       disk_access{*setup.disk, *setup.disk_calls, node_.clock, setup.rules, 2, begun});
   const auto scratch = std::make_shared<stored_volume>(
       disk_access{*setup.scratch, *setup.scratch, node_.clock, setup.rules, 3});
   node_.tree.mount("/", node_.host);
-  if (setup.view.has_alias) node_.tree.mount(alias_of_folder, node_.host);
+  node_.tree.mount(alias_of_folder, node_.host);
   if (!setup.view.root.empty()) node_.tree.mount("/run", scratch);
   for (const char* folder : {"/tmp", "/var/tmp", "/dev/shm"}) {
     setup.scratch->make_directory(folder).IgnoreError();

@@ -22,6 +22,9 @@ namespace {
 // Runtimes such as Erlang's yield some hundred times before they sleep.
 constexpr int yields_per_poll = 128;
 
+// The most that a yield, or a call that finds nothing, costs. A loop may also work between two.
+constexpr moment longest_idle_call = 32 * microsecond;
+
 // If no other thread wakes up within this time, a busy wait counts as endless.
 constexpr moment longest_busy_wait = 20 * second;
 
@@ -165,12 +168,12 @@ bool scheduler::try_step(thread& t) {
 
 word scheduler::begin_call(thread& t) {
   const word number = number_of_call(t);
-  const call_model* const model = call_table::of_linux().find(number, node_.setup.rules);
+  const call_model* const model = call_table::of_linux().find(number);
   const bool reads_clock =
       number == SYS_clock_gettime || number == SYS_gettimeofday || number == SYS_time;
   counts_.stops_for_clock += reads_clock ? 1 : 0;
   const int yields_before = t.yields;
-  const moment most = reads_clock ? never : node_.setup.rules.longest_idle_call;
+  const moment most = reads_clock ? never : longest_idle_call;
   charge(t, reads_clock ? yields_per_poll : number == SYS_sched_yield ? 1 : 0, most);
   node_.mix(to_size(t.id) << 32U ^ static_cast<std::uint64_t>(number));
   const pid_t id = t.id;
@@ -186,8 +189,7 @@ word scheduler::begin_call(thread& t) {
     const bool waits = result == call_waits || !node_.syncs_of_call.empty();
     node_.setup.show_call(shown_[id] + (waits ? " waits" : " = " + text_of_result(result)));
   }
-  const int yields = node_.setup.rules.charges_idle_calls ? yields_of_idle_call(number, result) : 0;
-  if (yields != 0) {
+  if (const int yields = yields_of_idle_call(number, result); yields != 0) {
     t.yields = yields_before;
     charge(t, yields, most);
   }

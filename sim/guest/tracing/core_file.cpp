@@ -3,7 +3,9 @@
 
 #include <absl/strings/str_cat.h>
 #include <elf.h>
+#include <fcntl.h>
 #include <sys/procfs.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -78,6 +80,14 @@ Elf64_Ehdr core_header(std::size_t segments) {
   return header;
 }
 
+// A core file holds all secrets of its process, and a stream cannot choose the mode of its file.
+void create_for_owner_only(const std::string& path) {
+  ::unlink(path.c_str());
+  const int file = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+  if (file < 0) give_up("write " + path);
+  ::close(file);
+}
+
 // Pieces that hold only zeros become holes.
 void copy_region(const tracee& from, const region& which, std::ofstream& to, word offset) {
   constexpr word piece = 16 * page_bytes;
@@ -101,6 +111,7 @@ void write_core_file(
   std::string head{bytes_of(core_header(regions.size() + 1))};
   const std::size_t after_head = head.size() + (regions.size() + 1) * sizeof(Elf64_Phdr);
   head += bytes_of(Elf64_Phdr{PT_NOTE, 0, after_head, 0, 0, notes.size(), 0, 4});
+  create_for_owner_only(path);
   std::ofstream file{path, std::ios::binary};
   word offset = whole_pages(static_cast<word>(after_head + notes.size()));
   for (const region& each : regions) {

@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/tracing/function_ranges.hpp"
 
-#include <elf.h>
+#include "sim/guest/tracing/loaded_library.hpp"
+
+#include <dwarf.h>
+#include <elfutils/libdw.h>
+#include <gelf.h>
 
 #include <algorithm>
 #include <cstdint>
 #include <map>
-#include <string>
+#include <memory>
+#include <optional>
 #include <string_view>
 
 namespace atomix::guest {
@@ -19,83 +24,160 @@ Plain at_offset(std::string_view bytes, std::uint64_t offset) {
   return plain_from<Plain>(bytes.substr(std::min<std::uint64_t>(offset, bytes.size())));
 }
 
+const loaded_library& libelf() {
+  static const loaded_library library{"libelf.so.1"};
+  return library;
+}
+
+/// A file that libelf cannot read has no sections.
 class elf_file {
  public:
-  explicit elf_file(const real_file& file) : file_(file) {
-    const auto head = plain_from<Elf64_Ehdr>(file.read(0, sizeof(Elf64_Ehdr)));
-    const std::string table = read(head.e_shoff, head.e_shnum * sizeof(Elf64_Shdr));
-    const std::string names =
-        content_of(at_offset<Elf64_Shdr>(table, head.e_shstrndx * sizeof(Elf64_Shdr)));
-    for (std::size_t at = 0; at < table.size(); at += sizeof(Elf64_Shdr)) {
-      const auto section = at_offset<Elf64_Shdr>(table, at);
-      if (section.sh_name < names.size()) sections_[names.c_str() + section.sh_name] = section;
+  struct section {
+    std::string_view name;
+    GElf_Shdr header{};
+    Elf_Scn* handle = nullptr;
+  };
+
+  explicit elf_file(const real_file& file) {
+    ATOMIX_LOADED(libelf(), elf_version)(EV_CURRENT);
+    elf_.reset(ATOMIX_LOADED(libelf(), elf_begin)(file.descriptor(), ELF_C_READ, nullptr));
+    std::size_t names = 0;
+    if (ATOMIX_LOADED(libelf(), elf_getshdrstrndx)(elf_.get(), &names) != 0) return;
+    const auto next = ATOMIX_LOADED(libelf(), elf_nextscn);
+    for (Elf_Scn* each = next(elf_.get(), nullptr); each != nullptr;
+         each = next(elf_.get(), each)) {
+      GElf_Shdr header{};
+      if (ATOMIX_LOADED(libelf(), gelf_getshdr)(each, &header) == nullptr) continue;
+      const char* const name =
+          ATOMIX_LOADED(libelf(), elf_strptr)(elf_.get(), names, header.sh_name);
+      if (name != nullptr) sections_.push_back({name, header, each});
     }
   }
 
   /// Returns an empty section if no name has that end.
-  [[nodiscard]] Elf64_Shdr section(std::string_view end_of_name) const {
+  [[nodiscard]] section find(std::string_view end_of_name) const {
     const auto found = std::ranges::find_if(
-        sections_, [end_of_name](const auto& each) { return each.first.ends_with(end_of_name); });
-    return found == sections_.end() ? Elf64_Shdr{} : found->second;
+        sections_, [end_of_name](const section& each) { return each.name.ends_with(end_of_name); });
+    return found == sections_.end() ? section{} : *found;
   }
-  [[nodiscard]] std::string content_of(const Elf64_Shdr& section) const {
-    return read(section.sh_offset, section.sh_size);
+  /// Returns null if the file does not hold the section's bytes. They live as long as this object.
+  [[nodiscard]] static Elf_Data* data_of(const section& one) {
+    Elf_Data* const data = ATOMIX_LOADED(libelf(), elf_rawdata)(one.handle, nullptr);
+    return data == nullptr || data->d_buf == nullptr ? nullptr : data;
+  }
+  [[nodiscard]] std::string_view content_of(std::string_view end_of_name) const {
+    const Elf_Data* const data = data_of(find(end_of_name));
+    if (data == nullptr) return {};
+    return {static_cast<const char*>(data->d_buf), data->d_size};
+  }
+  [[nodiscard]] const unsigned char* identification() const {
+    return reinterpret_cast<const unsigned char*>(
+        ATOMIX_LOADED(libelf(), elf_getident)(elf_.get(), nullptr));
   }
   /// Adds the function between these addresses, if it lies in a section of code.
   void add(std::uint64_t begin, std::uint64_t end, std::vector<function_range>& all) const {
-    for (const auto& [name, each] : sections_) {
+    // The caller reads each range into memory, so a damaged header must not make one huge.
+    constexpr std::uint64_t largest = std::uint64_t{1} << 30U;
+    for (const section& one : sections_) {
+      const GElf_Shdr& each = one.header;
       const bool is_inside =
           each.sh_addr <= begin && begin < end && end - each.sh_addr <= each.sh_size;
-      if ((each.sh_flags & SHF_EXECINSTR) == 0 || !is_inside
-          || !is_small(each.sh_offset, each.sh_size))
-        continue;
+      const bool is_small = each.sh_offset < 4 * largest && each.sh_size < largest;
+      if ((each.sh_flags & SHF_EXECINSTR) == 0 || !is_inside || !is_small) continue;
       const std::uint64_t shift = each.sh_offset - each.sh_addr;
       return all.push_back({static_cast<word>(begin + shift), static_cast<word>(end + shift)});
     }
   }
 
  private:
-  [[nodiscard]] static bool is_small(std::uint64_t offset, std::uint64_t size) {
-    constexpr std::uint64_t largest = std::uint64_t{1} << 30U;
-    return offset < 4 * largest && size < largest;
-  }
-  [[nodiscard]] std::string read(std::uint64_t offset, std::uint64_t size) const {
-    return is_small(offset, size) ? file_.read(static_cast<word>(offset), static_cast<word>(size))
-                                  : "";
-  }
-
-  const real_file& file_;
-  std::map<std::string, Elf64_Shdr> sections_;
+  std::unique_ptr<Elf, decltype(&elf_end)> elf_{nullptr, ATOMIX_LOADED(libelf(), elf_end)};
+  std::vector<section> sections_;
 };
 
-// Compilers write "zR", "zPLR" or "zRS", and then 4 bytes relative to their own address. A signal
-// frame ("S") begins one byte before its code.
-bool describes_plain_functions(std::string_view common_entry) {
-  constexpr char relative_4_bytes = 0x1b;
-  constexpr std::size_t start_of_letters = 9;
-  const std::string_view rest =
-      common_entry.substr(std::min(start_of_letters, common_entry.size()));
-  const std::string_view letters = rest.substr(0, rest.find('\0'));
-  if (!letters.starts_with('z') || !letters.ends_with('R')) return false;
-  // Three numbers of one byte come first, then the size of the data for the letters.
-  const std::size_t size_at = letters.size() + 4;
-  return at_offset<char>(rest, size_at + at_offset<std::uint8_t>(rest, size_at))
-         == relative_4_bytes;
+// libdw splits .eh_frame into entries, but has no call that lists their addresses. Those have one
+// of the encodings DW_EH_PE_* (Linux Standard Base, "Exception Frames").
+
+std::string_view bytes_between(const std::uint8_t* begin, const std::uint8_t* end) {
+  return {reinterpret_cast<const char*>(begin), static_cast<std::size_t>(end - begin)};
+}
+
+template <class Number>
+std::optional<std::uint64_t> take_number(std::string_view& bytes) {
+  if (bytes.size() < sizeof(Number)) return std::nullopt;
+  const auto number = plain_from<Number>(bytes);
+  bytes.remove_prefix(sizeof(Number));
+  return static_cast<std::uint64_t>(number);
+}
+
+std::optional<std::uint64_t> take_encoded(std::string_view& bytes, std::uint64_t encoding) {
+  constexpr std::uint64_t format_bits = 0x0f;
+  switch (encoding & format_bits) {
+    case DW_EH_PE_udata4:
+      return take_number<std::uint32_t>(bytes);
+    case DW_EH_PE_sdata4:
+      return take_number<std::int32_t>(bytes);
+    case DW_EH_PE_absptr:
+    case DW_EH_PE_udata8:
+    case DW_EH_PE_sdata8:
+      return take_number<std::uint64_t>(bytes);
+    default:
+      return std::nullopt;
+  }
+}
+
+// Returns nothing for a signal frame ("S"), which begins one byte before its code.
+std::optional<std::uint64_t> encoding_of_addresses(const Dwarf_CIE& common) {
+  const std::string_view letters = common.augmentation;
+  if (letters.find('S') != std::string_view::npos) return std::nullopt;
+  std::string_view data = bytes_between(
+      common.augmentation_data, common.augmentation_data + common.augmentation_data_size);
+  for (const char letter : letters.substr(letters.starts_with('z') ? 1 : 0)) {
+    // The data of each known letter begins with an encoding. That of "P" goes on with an address.
+    const std::optional<std::uint64_t> encoding = take_number<std::uint8_t>(data);
+    if (!encoding || letter == 'R') return encoding;
+    if (letter != 'L' && (letter != 'P' || !take_encoded(data, *encoding))) return std::nullopt;
+  }
+  return DW_EH_PE_absptr;
+}
+
+// `place` is the address of `fields`, which begin with the function's address and its size.
+void add_described_function(
+    const elf_file& file,
+    std::string_view fields,
+    std::uint64_t place,
+    std::uint64_t encoding,
+    std::vector<function_range>& all) {
+  constexpr std::uint64_t base_bits = 0xf0;
+  const std::uint64_t base = encoding & base_bits;
+  const std::optional<std::uint64_t> start = take_encoded(fields, encoding);
+  const std::optional<std::uint64_t> size = take_encoded(fields, encoding);
+  if (!start || !size || (base != DW_EH_PE_absptr && base != DW_EH_PE_pcrel)) return;
+  const std::uint64_t begin = *start + (base == DW_EH_PE_pcrel ? place : 0);
+  file.add(begin, begin + *size, all);
 }
 
 void add_unwind_entries(const elf_file& file, std::vector<function_range>& all) {
-  const Elf64_Shdr section = file.section(".eh_frame");
-  const std::string frames = file.content_of(section);
-  for (std::uint64_t at = 0, size = 0; (size = at_offset<std::uint32_t>(frames, at)) != 0;
-       at += size + 4) {
-    const std::uint64_t back = at_offset<std::uint32_t>(frames, at + 4);
-    if (back == 0 || back > at + 4
-        || !describes_plain_functions(std::string_view{frames}.substr(at + 4 - back)))
-      continue;
-    const std::uint64_t begin =
-        section.sh_addr + at + 8
-        + static_cast<std::uint64_t>(at_offset<std::int32_t>(frames, at + 8));
-    file.add(begin, begin + at_offset<std::uint32_t>(frames, at + 12), all);
+  static const loaded_library libdw{"libdw.so.1"};
+  const auto next_entry = ATOMIX_LOADED(libdw, dwarf_next_cfi);
+  const elf_file::section frames = file.find(".eh_frame");
+  Elf_Data* const data = elf_file::data_of(frames);
+  if (data == nullptr) return;
+  const unsigned char* const identification = file.identification();
+  std::map<Dwarf_Off, std::optional<std::uint64_t>> encodings;  // by the offset of a common entry
+  for (Dwarf_Off at = 0, next = 0; at < data->d_size; at = next) {
+    Dwarf_CFI_Entry entry{};
+    const int result = next_entry(identification, data, true, at, &next, &entry);
+    // After an entry that it cannot read, libdw goes on if it knows where the next one begins.
+    if (result > 0 || next <= at) return;
+    if (result < 0) continue;
+    if (dwarf_cfi_cie_p(&entry)) {
+      encodings[at] = encoding_of_addresses(entry.cie);
+    } else if (const std::optional<std::uint64_t> encoding = encodings[entry.fde.CIE_pointer]) {
+      const auto offset = entry.fde.start - static_cast<const std::uint8_t*>(data->d_buf);
+      const std::uint64_t place = frames.header.sh_addr + static_cast<std::uint64_t>(offset);
+      add_described_function(
+          file, bytes_between(entry.fde.start, entry.fde.end), place, *encoding, all);
+    }
   }
 }
 
@@ -104,9 +186,8 @@ void add_unwind_entries(const elf_file& file, std::vector<function_range>& all) 
 std::uint64_t start_of_go_code(const elf_file& file, std::uint64_t in_header) {
   constexpr std::uint64_t offset_in_module = 176;
   if (in_header != 0) return in_header;
-  const auto in_module =
-      at_offset<std::uint64_t>(file.content_of(file.section(".go.module")), offset_in_module);
-  return in_module != 0 ? in_module : file.section(".text").sh_addr;
+  const auto in_module = at_offset<std::uint64_t>(file.content_of(".go.module"), offset_in_module);
+  return in_module != 0 ? in_module : file.find(".text").header.sh_addr;
 }
 
 // The table has a pair for each function, which begins with its address, and then the last end.
@@ -114,8 +195,8 @@ void add_go_functions(const elf_file& file, std::vector<function_range>& all) {
   constexpr std::uint32_t since_1_2 = 0xffff'fffb;
   constexpr std::uint32_t since_1_16 = 0xffff'fffa;
   constexpr std::uint32_t since_1_18 = 0xffff'fff0;
-  const std::string table = file.content_of(file.section(".gopclntab"));
-  const auto header = [&table](std::uint64_t field) {
+  const std::string_view table = file.content_of(".gopclntab");
+  const auto header = [table](std::uint64_t field) {
     return at_offset<std::uint64_t>(table, 8 * field);
   };
   const auto version = at_offset<std::uint32_t>(table, 0);

@@ -17,6 +17,7 @@ struct function_range {
 
 /// Returns the functions that the unwind tables and Go's table of functions describe. A file that
 /// is damaged, or has no table of sections, gives fewer or none.
+/// Throws `tracing_error` if libelf or libdw is not installed.
 [[nodiscard]] std::vector<function_range> functions_in(const real_file& file);
 
 }  // namespace atomix::guest

@@ -125,9 +125,9 @@ function fitText(text, width) {
 }
 
 function faultColour(kind) {
-  if (/power|blackout|killed|stopped|struck/.test(kind)) return ink['fault-crash'];
+  if (/power|blackout|kill|stop|struck/.test(kind)) return ink['fault-crash'];
   if (/disk|sync|write/.test(kind)) return ink['fault-disk'];
-  if (/paused|stalled|clock|jump|drift|skew/.test(kind)) return ink['fault-time'];
+  if (/pause|stall|clock|jump|drift|skew/.test(kind)) return ink['fault-time'];
   if (/loss|lossy|corrupt|slow|repeat|clogged/.test(kind)) return ink['fault-link'];
   return ink['fault-cut'];
 }

@@ -55,8 +55,7 @@ function checkWords(check) {
 
 // Without a cluster, faults aim at the user's nodes, and at their tags in place of leaders.
 function faultWords(record, kind) {
-  const name = kind.replaceAll('-', '_');
-  const words = Object.hasOwn(FAULT_WORDS, name) && !record.isOfHistory ? FAULT_WORDS[name] : '';
+  const words = Object.hasOwn(FAULT_WORDS, kind) && !record.isOfHistory ? FAULT_WORDS[kind] : '';
   return record.hasCluster ? words : words.replace(/\b(replica|member)/g, 'node').replace(/\b(leader|candidate)\b/g, 'tagged node')
     .replace('in the log', 'in a file').replace('of the log', 'of a file').replace('about an election timeout', 'long');
 }

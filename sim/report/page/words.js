@@ -234,6 +234,7 @@ const CHECK_WORDS = {
   'certificates of members': ['A member accepted a server that has only the certificate of a client.',
     'Members check the purpose and the address in the certificate of a caller.'],
   'goals are kept': ['A goal of balancing changed without a command, or a command had no effect.', 'A goal that a command has set outranks the options of members.'],
+  'only init creates a cluster': ['Members with empty disks formed a cluster without the order of atomix init.', 'Members whose volumes are not mounted never serve as an empty cluster.'],
   'overdue sessions': ['An overdue session was closed although its client was back, or stayed open although it was silent.',
     'Changes of the leader extend a silent session only once.'],
   'clusters stay apart': ['A member accepted a server or client of another cluster.', 'Members refuse callers that name another cluster.'],

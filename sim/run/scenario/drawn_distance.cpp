@@ -33,8 +33,7 @@ void spare_clocks_of_majorities(scenario& drawn) {
            || kind == fault_kind::recovered_disk;
   };
   const bool keeps_voters =
-      drawn.cluster.replicas >= 3 && !drawn.cluster.has_upgrade()
-      && drawn.cluster.balance_options == 0
+      drawn.cluster.replicas >= 3 && drawn.cluster.balance_options == 0
       && std::ranges::none_of(drawn.faults.faults, may_remove_voter, &fault::kind);
   if (keeps_voters) return;
   std::erase_if(

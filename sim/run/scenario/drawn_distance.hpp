@@ -12,7 +12,7 @@ namespace atomix::sim {
 /// Only then can a check demand that sessions stay.
 void draw_steady_distance(prng chance, const std::set<fault_kind>& allowed, scenario& drawn);
 
-/// Removes wrong clocks if one could be a majority, or could count for voters of an older version.
+/// Removes wrong clocks if one could be a majority.
 void spare_clocks_of_majorities(scenario& drawn);
 
 }  // namespace atomix::sim

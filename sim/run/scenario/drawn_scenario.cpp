@@ -4,8 +4,8 @@
 #include "sim/run/scenario/combinations.hpp"
 #include "sim/run/scenario/drawn_calls.hpp"
 #include "sim/run/scenario/drawn_distance.hpp"
+#include "sim/run/scenario/file_damage.hpp"
 #include "sim/run/scenario/knobs.hpp"
-#include "sim/run/scenario/mending.hpp"
 #include "sim/run/scenario/scenario.hpp"
 #include "sim/service/workload/system_under_test.hpp"
 #include "sim/world/engine/random_delay.hpp"
@@ -197,13 +197,10 @@ bool has_only_tcp(const world& w, const scenario_limits& limits, bool own_progra
          && w.chance_for("tcp").chance(2, 5);
 }
 
-/// Users' experiments get the checks of members only with a fault that they have named.
-void fit_to_faults(prng chance, bool own_programs, scenario& drawn) {
+/// Adapts the knobs to the faults that were drawn.
+void fit_to_faults(prng chance, scenario& drawn) {
   using enum fault_kind;
   const auto has = std::bind_front(&fault_plan::has, &drawn.faults);
-  if (!own_programs || has(lost_file) || has(lost_relay) || has(reused_address)
-      || has(changed_state))
-    drawn.cluster.member_checks = 1;
   // This constant shapes the state, and a recovery replays the log on a thread that lacks it.
   if (has(recovered_disk))
     drawn.cluster.constants.at(static_cast<std::size_t>(constant::removal_spans_max)) = 0;
@@ -211,7 +208,6 @@ void fit_to_faults(prng chance, bool own_programs, scenario& drawn) {
   if (drawn.faults.faults.size() == 1 && is_distance(drawn.faults.faults.front().kind))
     drawn.cluster.constants.at(static_cast<std::size_t>(constant::paced_window_bytes)) = 0;
   if (!has(changed_state)) return;
-  drawn.cluster.quiet_rounds = 1;
   drawn.cluster.compare_ms = std::min<std::uint64_t>(drawn.cluster.compare_ms, 300);
   drawn.cluster.compared_bytes = chance.between(1'000, 8'000);
 }
@@ -293,7 +289,7 @@ scenario draw_scenario(scenario_limits limits) {
     });
   }
   if (is_free) leave_gap(w.chance_for("gap"), limits.time, drawn.faults);
-  draw_mending(w.chance_for("mending"), limits, {own_programs, quiet}, drawn);
+  draw_file_damage(w.chance_for("mending"), limits, {own_programs, quiet}, drawn);
   if (is_free && !quiet) add_aimed_faults(w.chance_for("aimed faults"), whole, drawn.faults);
   prng lasting = w.chance_for("lasting");
   const bool struck = quiet && lasting.chance(2, 3) && strike_minority(drawn, limits, lasting);
@@ -312,7 +308,7 @@ scenario draw_scenario(scenario_limits limits) {
   if (is_free && !quiet && drawn.focus == run_focus::none)
     draw_steady_distance(w.chance_for("distance"), limits.kinds, drawn);
   spare_clocks_of_majorities(drawn);
-  fit_to_faults(w.chance_for("fit"), own_programs, drawn);
+  fit_to_faults(w.chance_for("fit"), drawn);
   if (limits.has_calls) drawn.calls = draw_calls(w, limits, drawn, !own_programs);
   if (drawn.cluster.format_1 != 0 && !own_programs && !leave_first_types(drawn.calls))
     drawn.cluster.format_1 = 0;

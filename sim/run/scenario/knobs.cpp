@@ -108,11 +108,8 @@ void draw_extremes(prng chance, cluster_options& drawn) {
   if (chance.chance(1, 10)) drawn.session_timeout_ms = draw_step(chance, 500, 2, 2);
   if (chance.chance(1, 4)) drawn.storage_steps = 80;
   if (chance.chance(1, 4)) drawn.core_rounds = 500;
-  // The second draw chooses nothing, but the later draws of each seed depend on it.
-  const bool omits_drill = chance.chance(1, 4);
-  if (omits_drill) static_cast<void>(chance.between(1, drill_of_kinds - 1));
   if (chance.chance(1, 8) && drawn.grain <= fine_grain) drawn.machine_thread = 1;
-  if (!omits_drill && chance.chance(1, 8))
+  if (chance.chance(1, 10))
     drawn.scripted_drill = chance.below(2) == 0 ? drill_of_reads : drill_of_kinds;
   if (chance.chance(1, 4)) drawn.member_readers = chance.below(512) | 1U;
   if (chance.chance(1, 3)) drawn.audit_rounds = 16;
@@ -139,11 +136,9 @@ void draw_slices(prng chance, cluster_options& drawn) {
 }
 
 void draw_comparison(prng chance, cluster_options& drawn) {
-  if (chance.chance(1, 4)) {
-    drawn.compare_ms = draw_step(chance, 50, 3, 2);
-    drawn.compared_bytes = draw_step(chance, 1, 20, 3);
-  }
-  if (chance.chance(1, 2)) drawn.quiet_rounds = 1;
+  if (!chance.chance(1, 4)) return;
+  drawn.compare_ms = draw_step(chance, 50, 3, 2);
+  drawn.compared_bytes = draw_step(chance, 1, 20, 3);
 }
 
 void draw_upgrade(prng chance, sim_duration time, cluster_options& drawn) {

@@ -10,6 +10,8 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <span>
+#include <string_view>
 #include <vector>
 
 namespace atomix::sim {
@@ -20,8 +22,8 @@ inline constexpr sim_duration duration_max = 2'592'000 * second;  ///< 30 days
 inline constexpr std::uint64_t computers_max = 9;  ///< the most replicas, and the most clients
 
 enum class presence : std::uint8_t {
-  needed,    ///< every release writes the field
-  optional,  ///< files of earlier releases lack the field; the default applies
+  needed,
+  optional,  ///< without the field, its default applies
 };
 
 /// A number in a scenario file. Its range is somewhat wider than what runs draw, because files may
@@ -31,20 +33,25 @@ struct number_field {
   std::uint64_t least;
   std::uint64_t most;
   presence when = presence::optional;
+  std::span<const std::string_view> names = {};  ///< if any, files hold these in place of 0, 1, ...
 };
+
+constexpr number_field named_field(const char* name, std::span<const std::string_view> names) {
+  return {name, 0, names.size() - 1, presence::optional, names};
+}
 
 /// Calls `visit(field, number)` for each knob, always in this order.
 template <class Options, class Visit>
 void each_knob(Options& o, Visit visit) {
   constexpr std::uint64_t all_replicas = (1U << computers_max) - 1;
   constexpr std::uint64_t duration_max_ms = duration_max / millisecond;
-  visit({"election_ticks", 5, 200, presence::needed}, o.timing.election_ticks);
-  visit({"heartbeat_ticks", 1, 100, presence::needed}, o.timing.heartbeat_ticks);
-  visit({"append_bytes_max", 0, no_limit, presence::needed}, o.timing.append_bytes_max);
-  visit({"inflight_bytes_max", 0, no_limit, presence::needed}, o.timing.inflight_bytes_max);
-  visit({"cache_bytes_max", 0, no_limit, presence::needed}, o.timing.cache_bytes_max);
+  visit({"election_ticks", 5, 200}, o.timing.election_ticks);
+  visit({"heartbeat_ticks", 1, 100}, o.timing.heartbeat_ticks);
+  visit({"append_bytes_max", 0, no_limit}, o.timing.append_bytes_max);
+  visit({"inflight_bytes_max", 0, no_limit}, o.timing.inflight_bytes_max);
+  visit({"cache_bytes_max", 0, no_limit}, o.timing.cache_bytes_max);
   // Sessions must expire within the calm end.
-  visit({"session_timeout_ms", 500, 20'000, presence::needed}, o.session_timeout_ms);
+  visit({"session_timeout_ms", 500, 20'000}, o.session_timeout_ms);
   visit({"segment_bytes", segment_bytes_min, 1U << 30U}, o.segment_bytes);
   visit({"replies_max", 1, no_limit}, o.sessions.replies_max);
   visit({"events_max", 4, no_limit}, o.sessions.events_max);
@@ -67,22 +74,20 @@ void each_knob(Options& o, Visit visit) {
   visit({"tiny_limits", 0, 1}, o.tiny_limits);
   visit({"storage_steps", 0, 10'000}, o.storage_steps);
   visit({"core_rounds", 0, 100'000}, o.core_rounds);
-  visit({"scripted_drill", 0, drill_of_reads}, o.scripted_drill);
+  visit(named_field("scripted_drill", drill_names), o.scripted_drill);
   visit({"older_types", 0, 1}, o.older_types);
   visit({"upgrade_ms", 1, duration_max_ms}, o.upgrade_ms);
   visit({"rollbacks", 0, all_replicas}, o.rollbacks);
-  visit({"finish", finish_soon, finish_never}, o.finish);
+  visit(named_field("finish", finish_names), o.finish);
   visit({"compare_ms", 50, duration_max_ms}, o.compare_ms);
   visit({"compared_bytes", 1, 4U << 20U}, o.compared_bytes);
   visit({"machine_thread", 0, 1}, o.machine_thread);
   visit({"access_rules", 0, shared_certificate}, o.access_rules);
   visit({"member_readers", 0, 511}, o.member_readers);
   visit({"audit_rounds", 0, 1'000}, o.audit_rounds);
-  visit({"scrub_ms", 0, duration_max_ms}, o.scrub_ms);
-  visit({"quiet_rounds", 0, 1}, o.quiet_rounds);
+  visit({"scrub_ms", 1, duration_max_ms}, o.scrub_ms);
   visit({"balance_options", 0, all_replicas}, o.balance_options);
   visit({"storage_cuts", 0, 1}, o.storage_cuts);
-  visit({"member_checks", 0, 1}, o.member_checks);
   visit({"starved_actor", 0, starvable_actors.size()}, o.starved_actor);
   for (std::size_t i = 0; i < o.constants.size(); ++i)
     visit({range_of_constant(i).name, 0, range_of_constant(i).most}, o.constants.at(i));
@@ -113,8 +118,7 @@ void draw_extremes(prng chance, cluster_options& drawn);
 void draw_constants(prng chance, const link_quality& network, cluster_options& drawn);
 /// Draws settings that split snapshots into many slices. Users' machines get no other extremes.
 void draw_slices(prng chance, cluster_options& drawn);
-/// Draws how often replicas compare their states, the size of the slices, and whether there are
-/// quiet rounds.
+/// Draws how often replicas compare their states, and the size of the slices.
 void draw_comparison(prng chance, cluster_options& drawn);
 /// Draws how fast the older versions are replaced in a run of this length, and which are rolled
 /// back.

@@ -2,31 +2,18 @@
 #include "sim/run/scenario/placed_fault_file.hpp"
 
 #include <absl/strings/str_cat.h>
-#include <absl/strings/str_join.h>
 
 #include <algorithm>
 #include <cstddef>
 #include <string>
-#include <string_view>
 
 namespace atomix::sim {
 namespace {
 
-std::size_t read_choice(
-    scenario_fields& fields, const char* name, std::span<const std::string_view> choices) {
-  const std::string given = fields.text(name);
-  const auto found = std::ranges::find(choices, given);
-  if (found == choices.end()) {
-    const std::vector<std::string> names(choices.begin(), choices.end());
-    fields.refuse(name, given, "one of " + absl::StrJoin(names, ", "));
-  }
-  return static_cast<std::size_t>(found - choices.begin());
-}
-
 placed_fault read_placed(scenario_fields& fields, std::span<const user_node> nodes) {
   placed_fault f;
-  f.effect = static_cast<placed_effect>(read_choice(fields, "effect", placed_effect_names));
-  f.at.kind = static_cast<place_kind>(read_choice(fields, "at", place_kind_names));
+  f.effect = static_cast<placed_effect>(fields.choice("effect", placed_effect_names));
+  f.at.kind = static_cast<place_kind>(fields.choice("at", place_kind_names));
   f.at.text = fields.text("place");
   fields.read("offset", f.at.offset);
   fields.read("code", f.at.code);

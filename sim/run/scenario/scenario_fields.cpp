@@ -3,14 +3,18 @@
 
 #include "actors/config/json_shape.hpp"
 #include "sim/checker/history/brief.hpp"
-#include "sim/checker/history/utf8.hpp"
 #include "sim/world/engine/time.hpp"
 #include "sim/world/plans/run_hosts.hpp"
 
+#include "raft/base/text.hpp"
+#include "raft/base/utf8.hpp"
+
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
 #include <absl/strings/substitute.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <optional>
 #include <stdexcept>
@@ -26,6 +30,8 @@ constexpr std::uint64_t all_hosts = bits_of(0, 2 * computers_max + user_nodes_ma
 constexpr presence needed = presence::needed;
 constexpr presence may_be_absent = presence::optional;
 
+constexpr std::array<std::string_view, 2> disk_model_names{"posix", "ext4"};
+
 // All but the knobs.
 constexpr number_field number_fields[] = {
     {"format", 0, 1'000, needed},
@@ -33,17 +39,16 @@ constexpr number_field number_fields[] = {
     {"time_ns", 0, duration_max, needed},
     {"replicas", 1, computers_max, needed},
     {"clients", 1, computers_max, needed},
-    {"disk_model", 0, static_cast<std::uint64_t>(disk_model::ext4), may_be_absent},
+    named_field("disk_model", disk_model_names),
     {"disk_noise", 0, no_limit, may_be_absent},
-    {"guest_kernel", 0, newest_guest_kernel, may_be_absent},
     // Clients allow for clocks that differ by a tenth (`session_lease`).
-    {"drift_ppm", 0, ppm_max / 20, needed},
-    {"delay_ns", 0, 10 * millisecond, needed},
-    {"delay_tail_ns", 0, 10 * millisecond, needed},
-    {"lost_ppm", 0, ppm_max, needed},
-    {"repeated_ppm", 0, ppm_max, needed},
-    {"reordered_ppm", 0, ppm_max, needed},
-    {"corrupt_ppm", 0, ppm_max, needed},
+    {"drift_ppm", 0, ppm_max / 20, may_be_absent},
+    {"delay_ns", 0, 10 * millisecond, may_be_absent},
+    {"delay_tail_ns", 0, 10 * millisecond, may_be_absent},
+    {"lost_ppm", 0, ppm_max, may_be_absent},
+    {"repeated_ppm", 0, ppm_max, may_be_absent},
+    {"reordered_ppm", 0, ppm_max, may_be_absent},
+    {"corrupt_ppm", 0, ppm_max, may_be_absent},
     {"core", 0, no_limit, may_be_absent},
     // The fields of a fault. Its target is taken modulo the number of hosts.
     {"start_ns", 0, duration_max, needed},
@@ -69,7 +74,13 @@ constexpr number_field number_fields[] = {
     {"word", 0, no_limit, needed},
 };
 
+std::string one_of(std::span<const std::string_view> names) {
+  const std::vector<std::string> texts(names.begin(), names.end());
+  return "one of " + absl::StrJoin(texts, ", ");
+}
+
 std::string range_of(const number_field& field) {
+  if (!field.names.empty()) return one_of(field.names);
   return absl::StrCat("a whole number from ", field.least, " to ", field.most);
 }
 
@@ -94,7 +105,7 @@ std::string describe_place(std::string_view text, std::size_t bytes_read) {
   std::string place = absl::Substitute(
       "line $0, column $1$2",
       std::count(before.begin(), before.end(), '\n') + 1,
-      checker::count_characters(before.substr(begin)) + 1,
+      count_characters(before.substr(begin)) + 1,
       line.empty() ? " (the end)" : " in '" + checker::brief_text(line) + "'");
   const std::size_t name_end = std::min(before.rfind("\":"), before.size());
   const std::size_t name = before.substr(0, name_end).rfind('"') + 1;
@@ -156,24 +167,33 @@ const json* scenario_fields::find(const char* name, presence when) {
           place_, name, " is missing", field == nullptr ? "" : "; it must be " + range_of(*field)));
 }
 
-std::uint64_t scenario_fields::number_in(const json& found, const number_field& field) const {
+std::size_t scenario_fields::choice(const char* name, std::span<const std::string_view> names) {
+  const json& given = *find(name, presence::needed);
+  const auto found = std::ranges::find(names, given.is_string() ? given.get<std::string>() : "");
+  if (found == names.end()) refuse(name, given, one_of(names));
+  return static_cast<std::size_t>(found - names.begin());
+}
+
+std::uint64_t scenario_fields::number_in(const json& found, const number_field& field) {
+  if (!field.names.empty()) return choice(field.name, field.names);
   const auto number = whole_number(found);
   if (!number || *number < field.least || *number > field.most)
     refuse(field.name, found, range_of(field));
   return *number;
 }
 
-void scenario_fields::read(const char* name, bool& into, presence when) {
-  const json* const found = find(name, when);
+void scenario_fields::read(const char* name, bool& into) {
+  const json* const found = find(name, presence::optional);
   if (found == nullptr) return;
   if (!found->is_boolean()) refuse(name, *found, "true or false");
   into = found->get<bool>();
 }
 
-std::string scenario_fields::text(const char* name) {
-  const json& found = *find(name, presence::needed);
-  if (!found.is_string()) refuse(name, found, "a text");
-  return found.get<std::string>();
+std::string scenario_fields::text(const char* name, presence when) {
+  const json* const found = find(name, when);
+  if (found == nullptr) return {};
+  if (!found->is_string()) refuse(name, *found, "a text");
+  return found->get<std::string>();
 }
 
 const json& scenario_fields::list(const char* name) {
@@ -195,8 +215,9 @@ void scenario_fields::expect_no_others() const {
 }
 
 json parse_scenario_text(std::string_view text) {
-  std::string converted;
-  const std::string_view utf8 = checker::as_utf8(text, converted);
+  const auto decoded = decode_text(text);
+  if (!decoded.ok()) throw std::invalid_argument(std::string{decoded.status().message()});
+  const std::string& utf8 = *decoded;
   check_shape(utf8);
   try {
     return json::parse(utf8);

@@ -9,6 +9,7 @@
 
 #include <cstdint>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -31,8 +32,11 @@ class scenario_fields {
     if (const nlohmann::json* found = find(name, field.when))
       into = static_cast<Number>(number_in(*found, field));
   }
-  void read(const char* name, bool& into, presence when = presence::needed);
-  [[nodiscard]] std::string text(const char* name);
+  void read(const char* name, bool& into);
+  /// Returns an empty text if the field is optional and not there.
+  [[nodiscard]] std::string text(const char* name, presence when = presence::needed);
+  /// Returns the position of the field's text in `names`.
+  [[nodiscard]] std::size_t choice(const char* name, std::span<const std::string_view> names);
   [[nodiscard]] const nlohmann::json& list(const char* name);
   [[nodiscard]] bool has(const char* name) const { return object_.contains(name); }
   /// Allows the field `name` without reading it.
@@ -45,8 +49,7 @@ class scenario_fields {
 
  private:
   [[nodiscard]] const nlohmann::json* find(const char* name, presence when);
-  [[nodiscard]] std::uint64_t number_in(
-      const nlohmann::json& found, const number_field& field) const;
+  [[nodiscard]] std::uint64_t number_in(const nlohmann::json& found, const number_field& field);
 
   const nlohmann::json& object_;
   std::string place_;

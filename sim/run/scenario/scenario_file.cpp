@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/run/scenario/scenario_file.hpp"
 
+#include "actors/base/version.hpp"
+#include "sim/run/scenario/format_1.hpp"
 #include "sim/run/scenario/knobs.hpp"
 #include "sim/run/scenario/placed_fault_file.hpp"
 #include "sim/run/scenario/scenario_fields.hpp"
-#include "sim/world/plans/fault_list.hpp"
 
 #include "instrumentation/probe.hpp"
 
@@ -27,7 +28,7 @@ namespace {
 using nlohmann::json;
 using nlohmann::ordered_json;
 
-constexpr int format = 1;
+constexpr int format = 2;
 
 // Visits every scalar number of a scenario by name. Reading and writing share this one table.
 template <class Scenario, class Visit>
@@ -45,7 +46,6 @@ void each_number(Scenario& s, Visit visit) {
   visit("drift_ppm", s.cluster.drift_ppm);
   visit("disk_model", s.cluster.disks);
   visit("disk_noise", s.cluster.disk_noise);
-  visit("guest_kernel", s.cluster.guest_kernel);
   visit("disks_lie", s.cluster.disks_lie);
   visit("delay_ns", s.network.base);
   visit("delay_tail_ns", s.network.tail);
@@ -55,6 +55,43 @@ void each_number(Scenario& s, Visit visit) {
   visit("corrupt_ppm", s.network.corrupt_ppm);
   visit("calm_noise", s.calm_noise);
   visit("core", s.core);
+}
+
+json names_of_nodes(const std::vector<user_node>& nodes) {
+  json names = json::array();
+  for (const user_node& each : nodes)
+    names.push_back(each.name);
+  return names;
+}
+
+ordered_json numbers_of(const scenario& s) {
+  ordered_json numbers;
+  each_number(s, [&]<class Number>(const char* name, const Number& number) {
+    const number_field* const field = find_number_field(name);  // null for a flag
+    if (field == nullptr || field->names.empty()) {
+      numbers[name] = number;
+    } else {
+      numbers[name] = field->names[static_cast<std::size_t>(number)];
+    }
+  });
+  return numbers;
+}
+
+// Returns the fields in front of the lists, without those that may be left out.
+ordered_json head_of(const repro& r) {
+  ordered_json head{{"format", format}, {"version", version}};
+  if (!r.check.empty()) head["check"] = r.check;
+  if (!r.sentence.empty()) head["sentence"] = r.sentence;
+  if (!r.bug.empty()) head["bug"] = r.bug;
+  if (!r.what.nodes.empty()) head["nodes"] = names_of_nodes(r.what.nodes);
+  const ordered_json defaults = numbers_of({});
+  const ordered_json numbers = numbers_of(r.what);
+  for (const auto& [name, value] : numbers.items()) {
+    const number_field* const field = find_number_field(name);
+    const bool is_needed = field != nullptr && field->when == presence::needed;
+    if (is_needed || value != defaults.at(name)) head[name] = value;
+  }
+  return head;
 }
 
 template <class List, class Write>
@@ -161,7 +198,7 @@ fault read_fault(const json& j, std::string place, const host_counts& hosts) {
   std::transform(kinds.begin(), kinds.end(), names.begin(), [](fault_kind each) {
     return std::string{to_string(each)};
   });
-  const auto found = std::find(names.begin(), names.end(), as_kind_name(kind));
+  const auto found = std::find(names.begin(), names.end(), kind);
   if (found == names.end()) fields.refuse("kind", kind, quoted_choices(names));
   f.kind = kinds[static_cast<std::size_t>(found - names.begin())];
   fields.read("start_ns", f.start);
@@ -169,9 +206,9 @@ fault read_fault(const json& j, std::string place, const host_counts& hosts) {
   fields.read("target", f.target);
   fields.read("group", f.group);
   fields.read("detail", f.detail);
-  fields.read("lasting", f.lasting, presence::optional);
-  fields.read("step", f.is_step, presence::optional);
-  fields.read("in_first_start", f.in_first_start, presence::optional);
+  fields.read("lasting", f.lasting);
+  fields.read("step", f.is_step);
+  fields.read("in_first_start", f.in_first_start);
   fields.read("others", f.others);
   fields.read("file_work", f.file_work);
   fields.read("stall", f.stall);
@@ -198,8 +235,7 @@ planned_call read_call(
   if (c.client >= clients)
     fields.refuse("client", c.client, absl::StrCat("less than the number of clients, ", clients));
   const auto& names = about.programs;
-  std::string name = fields.text("program");
-  if (const auto now = about.replaced.find(name); now != about.replaced.end()) name = now->second;
+  const std::string name = fields.text("program");
   const auto found = std::find(names.begin(), names.end(), name);
   if (found == names.end()) fields.refuse("program", name, quoted_choices(names));
   c.program = static_cast<std::size_t>(found - names.begin());
@@ -227,13 +263,6 @@ void expect_sound(const scenario& s, const scenario_fields& fields) {
   }
 }
 
-json names_of_nodes(const std::vector<user_node>& nodes) {
-  json names = json::array();
-  for (const user_node& each : nodes)
-    names.push_back(each.name);
-  return names;
-}
-
 void read_fields_of_guests(scenario_fields& fields, repro& r) {
   if (fields.has("host_files")) fields.list("host_files").get_to(r.host_files);
   r.what.placed = read_placed_faults(fields, r.what.nodes);
@@ -255,7 +284,7 @@ repro read_repro(const json& j, const system_description& about) {
   scenario_fields fields{j, ""};
   int written = 0;
   fields.read("format", written);
-  if (written != format) fields.refuse("format", written, "1: another version wrote the file");
+  if (written != format) fields.refuse("format", written, "1 or 2: a later version wrote the file");
   repro r;
   r.what.nodes = about.nodes;
   if (!about.has_cluster) r.what.cluster.replicas = r.what.cluster.clients = 0;
@@ -278,9 +307,10 @@ repro read_repro(const json& j, const system_description& about) {
         read_call(calls[i], place_in("calls", i), r.what.cluster.clients, about));
   }
   read_fields_of_guests(fields, r);
-  r.bug = fields.text("bug");
-  r.check = fields.text("check");
-  r.sentence = fields.text("sentence");
+  r.written_by = fields.text("version", presence::optional);
+  r.bug = fields.text("bug", presence::optional);
+  r.check = fields.text("check", presence::optional);
+  r.sentence = fields.text("sentence", presence::optional);
   fields.pass_over("test");  // `sim/testing` recognizes its own files by this field
   fields.expect_no_others();
   return r;
@@ -289,18 +319,7 @@ repro read_repro(const json& j, const system_description& about) {
 }  // namespace
 
 std::string to_json(const repro& r, const system_description& about) {
-  ordered_json head;
-  head["format"] = format;
-  head["check"] = r.check;
-  head["sentence"] = r.sentence;
-  head["bug"] = r.bug;
-  if (!r.what.nodes.empty()) head["nodes"] = names_of_nodes(r.what.nodes);
-  each_number(r.what, [&](const char* name, const auto& number) { head[name] = number; });
-  for (std::size_t i = 0; i < r.what.cluster.constants.size(); ++i)
-    if (r.what.cluster.constants.at(i) == 0) head.erase(range_of_constant(i).name);
-  if (r.what.cluster.guest_kernel == 0) head.erase("guest_kernel");
-  if (r.what.cluster.starved_actor == 0) head.erase("starved_actor");
-  std::string text = head.dump(2, ' ', false, ordered_json::error_handler_t::replace);
+  std::string text = head_of(r).dump(2, ' ', false, ordered_json::error_handler_t::replace);
   text.resize(text.rfind('\n'));
   const auto fault_line = [](const fault& f) {
     return json_of(f);
@@ -328,10 +347,21 @@ std::string to_json(const repro& r, const system_description& about) {
 
 absl::StatusOr<repro> parse_repro(std::string_view text, const system_description& about) {
   try {
-    return read_repro(parse_scenario_text(text), about);
+    json file = parse_scenario_text(text);
+    convert_format_1(file, about.programs);
+    return read_repro(file, about);
   } catch (const std::exception& wrong) {
     return absl::InvalidArgumentError(absl::StrCat("not a scenario: ", wrong.what()));
   }
+}
+
+std::string note_on_version(const repro& r) {
+  if (r.written_by.empty() || r.written_by == version) return {};
+  return absl::Substitute(
+      "The scenario was written by version $0. It runs under the rules of version $1, so the run "
+      "may differ.",
+      r.written_by,
+      std::string{version});
 }
 
 std::string to_test(const repro& r, const std::string& name) {

@@ -21,9 +21,11 @@ struct repro {
   std::string sentence;  ///< how it was violated
   /// "CHECKSUM PATH" for each file of the host that guests have read.
   std::vector<std::string> host_files = {};
+  std::string written_by = {};  ///< the version that a file names; ignored when one is written
 };
 
-/// Returns `r` as JSON, with one line for each fault and each call.
+/// Returns `r` as JSON, with one line for each fault and each call. Settings that have their
+/// defaults are left out.
 [[nodiscard]] std::string to_json(
     const repro& r, const system_description& about = catalog_description());
 
@@ -31,6 +33,9 @@ struct repro {
 /// Errors: invalid_argument, the message says where the mistake is, and what is expected there.
 [[nodiscard]] absl::StatusOr<repro> parse_repro(
     std::string_view text, const system_description& about = catalog_description());
+
+/// Returns the sentences that a replay prints if another version wrote the file; otherwise nothing.
+[[nodiscard]] std::string note_on_version(const repro& r);
 
 /// Returns a GoogleTest file with the test `name`, which plays `r` and expects no violation. So it
 /// fails until the bug is fixed. The test plants the same bug as `r`, if any.

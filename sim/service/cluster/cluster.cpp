@@ -120,7 +120,7 @@ actors::replica_setup cluster::setup_for(const actors::member& server) const {
   setup.compared_bytes = options_.compared_bytes;
   setup.timing = options_.timing;
   setup.machine_thread = options_.machine_thread != 0;
-  setup.mending = {options_.mends(), std::chrono::milliseconds{options_.scrub_ms}, 16U << 10U};
+  setup.scrub = {std::chrono::milliseconds{options_.scrub_ms}, 16U << 10U};
   if (options_.has_rules()) setup.tls = tls_mode::require;
   if (setup.tls && options_.access_rules == shared_certificate) setup.shared_name = "member";
   return setup;
@@ -128,16 +128,13 @@ actors::replica_setup cluster::setup_for(const actors::member& server) const {
 
 actors::replica_setup cluster::setup_of(std::size_t replica) {
   actors::replica_setup setup = setup_for(members_[replica]);
-  setup.no_new_cluster = replicas_[replica]->lists_only_itself;
-  setup.members = setup.no_new_cluster ? std::vector{members_[replica]} : members_;
+  const bool is_alone = replicas_[replica]->lists_only_itself;
+  setup.no_new_cluster = is_alone || options_.blank != 0;
+  setup.members = is_alone ? std::vector{members_[replica]} : members_;
   setup.uuid = replicas_[replica]->uuid;
   setup.replaces = replicas_[replica]->replaces;
   if (((options_.balance_options >> replica) & 1U) != 0) setup.balance = {voters_of_options, 1};
   if (replicas_[replica]->is_old) programs_.make_older(setup);
-  if (replicas_[replica]->is_old || options_.quiet_rounds == 0)
-    setup.withheld.insert(actors::feature_compares_quietly);
-  if (replicas_[replica]->is_old)
-    setup.withheld.insert({actors::feature_relays, actors::feature_tells_time});
   for (std::size_t i = 0; replicas_[replica]->joins && i < members_.size(); ++i)
     if (i != replica) setup.join.push_back(members_[i].address);
   setup.on_failure = [this, replica](const absl::Status& why) {
@@ -147,7 +144,7 @@ actors::replica_setup cluster::setup_of(std::size_t replica) {
     replica_state& m = *replicas_[replica];
     const bool is_outvoted = m.observer->has_changed_state() && absl::IsFailedPrecondition(why);
     m.lost = m.lost || is_outvoted;
-    const bool harmed = is_outvoted || ((m.harm.current() || m.had_rot) && absl::IsDataLoss(why));
+    const bool harmed = is_outvoted || (m.had_rot && absl::IsDataLoss(why));
     // A broken invariant arrives as an exception, and is among the findings already.
     if (!harmed && !blames_device(why) && findings_.empty())
       findings_.add("log", absl::StrCat("fails: ", why.ToString()), computer_of(replica).name());
@@ -159,7 +156,7 @@ actors::replica_setup cluster::setup_of(std::size_t replica) {
 /// Sometimes the power fails during the recovery or first set-up of the log. Earlier votes and
 /// acknowledged entries must survive that.
 void cluster::interrupt_start(replica_state& m) {
-  if (options_.starts_until_cut == 0 || m.harm.current() || m.manner.lies || m.had_rot) return;
+  if (options_.starts_until_cut == 0 || m.manner.lies || m.had_rot) return;
   prng chance = world_.chance_for(absl::StrCat("start ", ++m.starts, " of ", m.box.name()));
   if (!chance.chance(1, options_.starts_until_cut)) return;
   raft::log_options options = log_options_of(m);
@@ -173,10 +170,9 @@ void cluster::interrupt_start(replica_state& m) {
 void cluster::start(std::size_t replica) {
   replica_state& m = *replicas_[replica];
   ATOMIX_CHECK(!m.box.is_running(), "only a replica that does not run is started");
-  if (m.harm.forget_if_unused(*m.media)) durability_.set_damage(m.number, std::nullopt);
   excuse_unsealed_rot(m);
   m.is_stopping = m.has_closed_log = false;
-  if (options_.mends()) m.media->allow_mappings();
+  m.media->allow_mappings();
   m.observer->hide_rot_of(*m.media);
   interrupt_start(m);
   m.box.start();
@@ -217,13 +213,15 @@ void cluster::start(std::size_t replica) {
   if (!m.manner.lies) m.media->complete_syncs();
   if (started.ok()) {
     m.actors = *std::move(started);
-    if (!m.actors->view().damage->is_mending()) note_intact(replica);
-    if (is_doomed(replica))
-      findings_.add("recovery", "starts although " + m.harm.current()->words(), m.box.name());
+    if (m.actors->view().damage->is_mending()) return;
+    note_intact(replica);
+    if (has_damaged_log(m))
+      findings_.add("recovery", "overlooks the damage of " + m.damaged_segment, m.box.name());
     return;
   }
   if (upgrade_if_too_old(replica, started.status())) return;
-  if (m.harm.current()) return on_damage_found(replica, started.status());
+  if (has_damaged_log(m) && absl::IsDataLoss(started.status()))
+    return on_refusal_for_damage(replica, started.status());
   // After a device error the replica is restarted. Any other error is a violation.
   const bool may_refuse = may_stop_for_damage_ && absl::IsDataLoss(started.status());
   if (!may_refuse && !blames_device(started.status())) {
@@ -302,9 +300,9 @@ void cluster::stop(std::size_t replica) {
   replica_state& m = *replicas_[replica];
   const auto leave = [this, replica, &m, who = m.box.id()] {
     if (!m.box.runs(who) || m.actors == nullptr || std::exchange(m.is_stopping, true)) return;
-    m.actors->close([&m, mends = options_.mends()] {
+    m.actors->close([&m] {
       const disk_counts& all = m.media->counts();
-      m.has_closed_log = mends && all.failed_writes + all.failed_syncs == 0;
+      m.has_closed_log = all.failed_writes + all.failed_syncs == 0;
     });
     after_if_alive(replica, time_to_stop, [this, replica] { end(replica, ending::killed); });
   };
@@ -340,33 +338,6 @@ bool cluster::upgrade_if_too_old(std::size_t replica, const absl::Status& why) {
   install(replica, program_age::newer);
   on_failed(replica);
   return true;
-}
-
-std::optional<std::string> cluster::damage_log(
-    std::size_t replica, damage_kind how, prng chance, permanence lasts) {
-  replica_state& m = *replicas_[replica];
-  if (!m.harm.inflict(*m.media, how, chance, lasts)) return std::nullopt;
-  durability_.set_damage(m.number, m.harm.current());
-  return m.harm.current()->words();
-}
-
-void cluster::repair_log(std::size_t replica) {
-  replica_state& m = *replicas_[replica];
-  if (!m.lost && m.harm.repair(*m.media)) durability_.set_damage(m.number, std::nullopt);
-}
-
-/// After permanent damage the replica stays down: no operator replaces it.
-void cluster::on_damage_found(std::size_t replica, const absl::Status& why) {
-  replica_state& m = *replicas_[replica];
-  const std::string said = why.ToString();
-  log_to_trace(world_, m.box.id())(actors::severity::error, said);
-  if (m.harm.current()->alters_bytes() && !absl::IsDataLoss(why)) {
-    findings_.add(
-        "recovery", "does not report its damaged log as data loss: " + said, m.box.name());
-  }
-  if (!is_doomed(replica)) return on_failed(replica);
-  m.lost = true;
-  world_.after(0, process_id{}, [this, replica] { end(replica, ending::killed); });
 }
 
 std::optional<std::size_t> cluster::leader() const {

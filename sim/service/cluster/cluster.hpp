@@ -7,9 +7,9 @@
 #include "sim/service/cluster/client_pool.hpp"
 #include "sim/service/cluster/replica_observer.hpp"
 #include "sim/service/cluster/server_programs.hpp"
-#include "sim/service/damage/disk_damage.hpp"
 #include "sim/service/damage/file_loss.hpp"
 #include "sim/service/damage/file_rot.hpp"
+#include "sim/service/damage/log_damage.hpp"
 #include "sim/service/invariants/durability_check.hpp"
 #include "sim/service/invariants/raft_properties.hpp"
 #include "sim/service/wire/wire_observer.hpp"
@@ -89,26 +89,28 @@ class cluster {
   // Disks.
   [[nodiscard]] disk_manner& manner_of(std::size_t replica) { return replicas_[replica]->manner; }
   [[nodiscard]] disk& disk_of(std::size_t replica) { return *replicas_[replica]->media; }
-  /// Damages the log. From now on the replica must refuse to start, and say why. Returns a
-  /// description; none if the log is too short or damaged already.
-  [[nodiscard]] std::optional<std::string> damage_log(
-      std::size_t replica, damage_kind how, prng chance, permanence lasts);
-  /// Undoes temporary damage.
-  void repair_log(std::size_t replica);
   /// Marks the replica as lost. It never starts again, but its disk still counts in checks of
   /// majorities.
   /// Requires: not running.
   void lose(std::size_t replica) { replicas_[replica]->lost = true; }
   /// Whether the replica's disk is gone, or it has refused to start from a permanently damaged log.
   [[nodiscard]] bool is_lost(std::size_t replica) const { return replicas_[replica]->lost; }
-  /// Whether the replica is lost, or will be at its next start.
+  /// Whether the replica is lost, or may be at its next start.
   [[nodiscard]] bool is_doomed(std::size_t replica) const {
-    return is_lost(replica) || replicas_[replica]->harm.is_permanent();
+    return is_lost(replica) || replicas_[replica]->is_doomed;
   }
 
   // Damage that replicas must mend (cluster_rot.cpp).
   /// Whether the replica's disk says durably how it returns to a cluster of three voters or more.
   [[nodiscard]] bool can_rejoin(std::size_t replica) const;
+  /// See `sim::damage_log`. The replica must repair itself, and must not start as a full member
+  /// before that. If it cannot rejoin, it must refuse to start. Returns a description.
+  /// Requires: not `is_mending`.
+  [[nodiscard]] std::optional<std::string> damage_log(
+      std::size_t replica, damage_kind how, prng chance, permanence lasts);
+  /// Undoes temporary damage.
+  void repair_log(std::size_t replica);
+  [[nodiscard]] bool has_lasting_damage(std::size_t replica) const;
   /// See `sim::rot_file`.
   [[nodiscard]] std::string rot_file(
       std::size_t replica, rot_place where, prng& chance, index_t after);
@@ -212,7 +214,10 @@ class cluster {
     std::unique_ptr<disk> media = {};
     std::unique_ptr<disk> real_media = {};  // while `media` is an earlier image
     disk_manner manner = {};
-    disk_damage harm = {};
+    std::string damaged_segment = {};  // the path that `damage_log` has hit last
+    permanence damage_lasts = permanence::temporary;
+    bool is_doomed = false;  // its log is damaged permanently, and it cannot rejoin
+    std::set<node_id> unreadable_numbers = {};  // the ids that it gave up for a read error
     std::int64_t clock_error_ms = 0;
     bool had_rot = false;
     bool lacks_file = false;
@@ -248,10 +253,11 @@ class cluster {
   void stop(std::size_t replica);
   void on_failed(std::size_t replica);
   [[nodiscard]] bool upgrade_if_too_old(std::size_t replica, const absl::Status& why);
-  void on_damage_found(std::size_t replica, const absl::Status& why);
+  void on_refusal_for_damage(std::size_t replica, const absl::Status& why);
   void check_disks_soon();
   void check_snapshots(const replica_state& m);
 
+  [[nodiscard]] static bool has_damaged_log(const replica_state& m);
   void excuse_unsealed_rot(replica_state& m);
   [[nodiscard]] actors::log_sink checked_log_of(const replica_state& m);
   void on_restart(std::size_t replica);

@@ -28,12 +28,10 @@ std::set<std::string> newest_features() {
       actors::feature_of_version("tasks", 2),
       actors::feature_of_version("queue", 1),
       actors::feature_of_version("lock", 1),
-      actors::feature_balance_goal,
       actors::feature_deletion_notices,
+      actors::feature_protected_grants,
       actors::feature_keep_alives,
-      actors::feature_kinds,
-      actors::feature_snapshots,
-      actors::feature_successors};
+      actors::feature_snapshots};
 }
 
 cluster_age cluster_age::draw(prng chance) {

@@ -17,7 +17,8 @@
 
 namespace atomix::sim {
 
-/// What older releases lack: a type of resource, a version of one, and a kind of entry.
+/// What the simulated older program lacks: a type of resource, versions of types, and kinds of
+/// entries. They stand for the logged features that the next release adds.
 [[nodiscard]] std::set<std::string> newest_features();
 
 struct cluster_age {

@@ -5,6 +5,7 @@
 #include "sim/service/counts/conditional_checks.hpp"
 #include "sim/service/damage/whole_files.hpp"
 
+#include "instrumentation/probe.hpp"
 #include "raft/base/check.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -37,7 +38,7 @@ void cluster::write_first_entries() {
   }
   raft::configuration first =
       cluster_age::first_configuration(founders, machines(), options_.sessions);
-  for (const std::string& feature : programs_.added_features())
+  for (const std::string& feature : programs_.features_off_at_first())
     first.features.erase(feature);
   for (const auto& m : replicas_)
     options_.before.leave_on(*m->media, log_options_of(*m), first);
@@ -49,7 +50,7 @@ bool cluster::can_spare_one() const {
          && now.learners.empty() && now.voters.size() == replicas_.size()
          && std::ranges::all_of(replicas_, [&](const auto& m) {
               const bool knows_it = properties_.applied_by(m->number) >= properties_.committed_by();
-              return now.voters.contains(m->number) && knows_it && !m->harm.current() && !m->lost
+              return now.voters.contains(m->number) && knows_it && !is_doomed(m->box.host())
                      && !m->leaves_cluster && !m->is_removal_open && !is_mending(m->box.host());
             });
 }
@@ -111,7 +112,13 @@ void cluster::on_renumbered(std::size_t replica, node_id number) {
       m.lost_files.contains(data_path("renewed")) && number == actors::id_of(m.uuid);
   if (lacks_note) count_exempt(conditional::scrubbed_disk);
   const bool is_damaged = lacks_note || m.lacks_file || (m.had_rot && has_harmful_rot(*m.media));
-  if (m.real_media == nullptr && is_damaged) {
+  // An applicant goes on under its old id if a read error passes before it is admitted.
+  if (m.damage_lasts == permanence::temporary && has_damaged_log(m)
+      && !m.unreadable_numbers.contains(number))
+    m.unreadable_numbers.insert(m.number);
+  if (m.unreadable_numbers.contains(number)) {
+    sometimes(probe::read_error_passes);
+  } else if (m.real_media == nullptr && is_damaged) {
     on_applicant(m);
   } else if (m.real_media == nullptr) {
     findings_.add(

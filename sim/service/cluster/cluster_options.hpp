@@ -15,19 +15,22 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <string_view>
 
 namespace atomix::sim {
 
 inline constexpr const char* cluster_name = "simulated";
 
-/// The drill that follows a run. The numbers are in scenario files; lower ones name no drill.
-inline constexpr std::uint64_t drill_of_kinds = 12;
-inline constexpr std::uint64_t drill_of_reads = 13;
+/// The drill that follows a run, and the names of these numbers in scenario files.
+inline constexpr std::uint64_t drill_of_kinds = 1;
+inline constexpr std::uint64_t drill_of_reads = 2;
+inline constexpr std::array<std::string_view, 3> drill_names{"none", "kinds", "reads"};
 
-/// When the operator finishes an upgrade. The numbers are in scenario files.
+/// When the operator finishes an upgrade, and the names of these numbers in scenario files.
 inline constexpr std::uint64_t finish_soon = 0;
 inline constexpr std::uint64_t finish_after_faults = 1;
 inline constexpr std::uint64_t finish_never = 2;
+inline constexpr std::array<std::string_view, 3> finish_names{"soon", "after-faults", "never"};
 
 /// The certificates of the members, in a run with access rules. The numbers are in scenario files.
 inline constexpr std::uint64_t own_certificates = 1;
@@ -58,9 +61,9 @@ struct cluster_options : hardware_options {
   std::uint64_t untold = 0;
   std::uint64_t clients_reopen = 0;  ///< 1: clients open the next session by themselves
   std::uint64_t format_1 = 0;        ///< 1: the log was written by programs that knew only format 1
-  std::uint64_t blank = 0;  ///< 1: all disks are empty, and the replicas form the cluster first
-  /// Replicas (bits) that begin with an older version, without `newest_features` and, if the log is
-  /// of format 1, without format 2. They are upgraded one after the other.
+  std::uint64_t blank = 0;  ///< 1: all disks are empty, and the operator runs `atomix init`
+  /// Replicas (bits) that begin with an older version, see `server_programs`.
+  /// They are upgraded one after the other.
   std::uint64_t older_programs = 0;
   /// 1: the older version has earlier machines. It lacks nothing else, unless it is of format 1.
   std::uint64_t older_types = 0;
@@ -75,8 +78,7 @@ struct cluster_options : hardware_options {
   std::uint64_t container_entries = 0;         ///< see `operator_client`. 0: it writes none
   std::uint64_t tiny_limits = 0;               ///< 1: the replicas have the tiny types too
   std::uint64_t machine_thread = 0;            ///< 1: see `replica_options`
-  /// The pause between two passes of the scrubber. 0: replicas do not mend, see `mending_setup`.
-  std::uint64_t scrub_ms = 0;
+  std::uint64_t scrub_ms = 1'600;              ///< the pause between two passes of the scrubber
   /// Clients (bits) that read at a replica, each at a different one.
   std::uint64_t member_readers = 0;
   /// Not 0: the run has TLS and access rules; see `rule_administrator`.
@@ -90,17 +92,12 @@ struct cluster_options : hardware_options {
   sim_duration step = 0;               ///< about how long a step of an actor takes
   bool disks_lie = false;              ///< for tests of the checks, see `disk_manner::lies`
   bool clients_have_timers = true;     ///< see `run_options`; not in scenario files
-  /// 1: the replicas offer `feature_compares_quietly`, unless they run the older version.
-  std::uint64_t quiet_rounds = 0;
   /// Replicas (bits) that have options for balancing. Not 0: the operator also sets goals.
   std::uint64_t balance_options = 0;
-  std::uint64_t storage_cuts = 0;  ///< 1: the storage drill cuts its log at any moment
-  /// 1: the members' logged errors, seals and passes of the scrubber are checked.
-  std::uint64_t member_checks = 0;
+  std::uint64_t storage_cuts = 0;   ///< 1: the storage drill cuts its log at any moment
   std::uint64_t starved_actor = 0;  ///< its position in `starvable_actors`, from 1. 0: none
   constant_values constants{};
 
-  [[nodiscard]] bool mends() const { return scrub_ms != 0; }
   /// Whether the cluster may begin without some features.
   [[nodiscard]] bool has_upgrade() const { return older_programs != 0 || format_1 != 0; }
   /// Whether the run has access rules. Tenants need all features, so an upgrade rules them out.

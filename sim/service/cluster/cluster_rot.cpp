@@ -21,6 +21,44 @@ bool cluster::can_rejoin(std::size_t replica) const {
   return known && known->voters >= actors::voters_to_rejoin && !m.media->was_overwritten();
 }
 
+std::optional<std::string> cluster::damage_log(
+    std::size_t replica, damage_kind how, prng chance, permanence lasts) {
+  replica_state& m = *replicas_[replica];
+  const auto damage = sim::damage_log(*m.media, how, chance);
+  if (!damage) return std::nullopt;
+  m.had_rot = true;
+  m.damaged_segment = damage->path;
+  m.damage_lasts = lasts;
+  if (lasts == permanence::permanent && !can_rejoin(replica)) m.is_doomed = true;
+  return damage->words;
+}
+
+void cluster::repair_log(std::size_t replica) {
+  const replica_state& m = *replicas_[replica];
+  if (m.damage_lasts == permanence::temporary) m.media->find_sectors();
+}
+
+bool cluster::has_damaged_log(const replica_state& m) {
+  return !m.damaged_segment.empty() && m.media->rotten_files().contains(m.damaged_segment)
+         && has_harmful_rot(*m.media);
+}
+
+bool cluster::has_lasting_damage(std::size_t replica) const {
+  const replica_state& m = *replicas_[replica];
+  return m.damage_lasts == permanence::permanent && has_damaged_log(m);
+}
+
+/// After permanent damage the replica stays down: no operator replaces it.
+void cluster::on_refusal_for_damage(std::size_t replica, const absl::Status& why) {
+  replica_state& m = *replicas_[replica];
+  log_to_trace(world_, m.box.id())(actors::severity::error, why.ToString());
+  if (can_rejoin(replica))
+    findings_.add("damage is mended", "stops, but could rejoin: " + why.ToString(), m.box.name());
+  if (m.damage_lasts == permanence::temporary) return on_failed(replica);
+  m.lost = true;
+  world_.after(0, process_id{}, [this, replica] { end(replica, ending::killed); });
+}
+
 std::string cluster::rot_file(std::size_t replica, rot_place where, prng& chance, index_t after) {
   replica_state& m = *replicas_[replica];
   std::string words = sim::rot_file(*m.media, where, chance, after);
@@ -52,13 +90,12 @@ void cluster::note_intact(std::size_t replica) {
 
 actors::log_sink cluster::checked_log_of(const replica_state& m) {
   actors::log_sink to_trace = log_to_trace(world_, m.box.id());
-  if (options_.member_checks == 0) return to_trace;
   return [this, &m, to_trace, failed = m.media->counts().failed_writes](
              actors::severity level, const std::string& text) {
     to_trace(level, text);
     if (level != actors::severity::error || !findings_.empty()) return;
     count_checked(conditional::logged_error);
-    const bool has_damage = m.lacks_file || m.harm.current() || has_harmful_rot(*m.media);
+    const bool has_damage = m.lacks_file || has_harmful_rot(*m.media);
     if (!is_explained(
             text, {*m.media, m.lost_files, has_damage, m.media->counts().failed_writes != failed}))
       findings_.add("logged errors have causes", "logs: " + text, m.box.name());
@@ -73,6 +110,7 @@ bool cluster::is_mending(std::size_t replica) const {
 
 /// No replica can tell such damage from a torn write, so Raft's assumptions would not hold.
 void cluster::excuse_unsealed_rot(replica_state& m) {
+  if (has_damaged_log(m)) return;  // later records prove that these bytes were durable
   const rot_at_end found = undo_rot_at_end(*m.media);
   if (found == rot_at_end::none) return;
   if (found == rot_at_end::seal_is_ignored || (found == rot_at_end::unsealed && m.has_closed_log)) {
@@ -87,7 +125,7 @@ void cluster::excuse_unsealed_rot(replica_state& m) {
 void cluster::on_restart(std::size_t replica) {
   replica_state& m = *replicas_[replica];
   excuse_unsealed_rot(m);
-  if (m.lacks_file && damage_in_cache(*m.media).empty() && recover_copy(*m.media, nullptr).ok())
+  if (m.lacks_file && damage_in_cache(*m.media).empty() && recover_copy(*m.media).ok())
     note_intact(replica);
   properties_.restarted(m.number);
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The two programs that replicas run: the newer one, and the older one before an upgrade.
+/// Both speak the same protocol. The older one lacks only logged features and types.
 #pragma once
 
 #include "actors/rules/replica_setup.hpp"
@@ -32,6 +33,8 @@ class server_programs {
   [[nodiscard]] const std::set<std::string>& features() const { return features_; }
   /// The features that the older version lacks. Empty if no replica runs it.
   [[nodiscard]] const std::set<std::string>& added_features() const { return added_; }
+  /// The features that the first configuration lacks. They include the added ones.
+  [[nodiscard]] const std::set<std::string>& features_off_at_first() const { return off_at_first_; }
 
   void make_older(actors::replica_setup& setup) const;
   /// Whether the older version has stopped because it lacks a feature.
@@ -43,6 +46,7 @@ class server_programs {
   std::set<std::string> features_;
   std::set<std::string> withheld_;
   std::set<std::string> added_;
+  std::set<std::string> off_at_first_;
 };
 
 }  // namespace atomix::sim

@@ -39,8 +39,7 @@ namespace atomix::sim {
   X(log_cut, "a cut removes the segments before it, unless the log begins later") \
   X(forged_index, "a start refuses a segment that skips one index; after a snapshot, many") \
   X(old_passwords, "etcd's port refuses old passwords, unless the leader confirms them") \
-  X(answered_role, "a member answers an operator by its role, unless that has just changed") \
-  X(twin_joins, "a second server with a member's name is tried, unless an older program may run")
+  X(answered_role, "a member answers an operator by its role, unless that has just changed")
 // clang-format on
 
 #define ATOMIX_CHECK_NAME(name, description) name,

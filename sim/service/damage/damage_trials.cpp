@@ -244,7 +244,7 @@ class damage_trial {
 }  // namespace
 
 std::string try_damage(const drilled_directory& directory, prng chance) {
-  auto log = recover_copy(directory.media, nullptr);
+  auto log = recover_copy(directory.media);
   if (!log.ok()) return "it cannot be read: " + log.status().ToString();
   const storage_model& model = directory.model;
   const std::string difference = model.difference(log->recovered, model.newest_snapshot());

@@ -13,6 +13,8 @@
 
 #include <absl/strings/str_cat.h>
 
+#include <algorithm>
+#include <functional>
 #include <utility>
 
 namespace atomix::sim {
@@ -50,76 +52,56 @@ std::optional<record_place> draw_byte(const raft::scanned_log& log, prng& chance
   return record_place{path_of(at.sequence), at.offset + chance.below(bytes)};
 }
 
+/// Both sectors are in the last segment, before the last batch. The data of one lands in the other.
+std::optional<log_damage> misdirect_write(disk& media, const raft::byte_range& last, prng& chance) {
+  const std::uint64_t count = last.begin / sector;
+  if (count < 2) return std::nullopt;
+  const std::uint64_t meant = chance.below(count) * sector;
+  const std::uint64_t met = chance.below(count) * sector;
+  const std::string path = path_of(last.sequence);
+  const std::string written = media.media_of(path, meant, sector);
+  std::string differences = media.media_of(path, met, sector);
+  if (written == differences) return std::nullopt;
+  std::ranges::transform(differences, written, differences.begin(), std::bit_xor<char>{});
+  media.rot(path, met, differences);
+  media.rot(path, meant, written);  // reads as zeros
+  return log_damage{
+      path, absl::StrCat("the write for offset ", meant, " of ", path, " went to offset ", met)};
+}
+
 }  // namespace
 
-std::optional<damage> damage::inflict(disk& media, damage_kind kind, prng chance) {
-  const auto log = recover_copy(media, nullptr);
+std::optional<log_damage> damage_log(disk& media, damage_kind kind, prng chance) {
+  const auto log = recover_copy(media);
   if (!log.ok() || !log->last_batch) return std::nullopt;
   const raft::byte_range& last = *log->last_batch;
   const auto hit = draw_byte(*log, chance);
-  if (!hit) return std::nullopt;
+  // The media may still hold a segment that the process has removed.
+  if (!hit || !media.facts_of(hit->path) || !media.facts_of(path_of(last.sequence)))
+    return std::nullopt;
   const std::uint64_t begin = hit->offset / sector * sector;
   switch (kind) {
-    case damage_kind::flipped_bit: {
-      const std::string before = media.media_of(hit->path, hit->offset, 1);
-      std::string after = before;
-      const unsigned flipped = static_cast<unsigned char>(after[0]) ^ (1U << chance.below(8));
-      after[0] = static_cast<char>(flipped);
-      media.overwrite(hit->path, hit->offset, after);
-      return damage{
+    case damage_kind::flipped_bit:
+      media.rot(hit->path, hit->offset, std::string(1, static_cast<char>(1U << chance.below(8))));
+      return log_damage{
           hit->path,
-          {{hit->offset, before}},
           absl::StrCat("a bit of ", hit->path, " at offset ", hit->offset, " is flipped")};
-    }
-    case damage_kind::stray_write: {
-      // Both sectors are in the last segment, before the last batch. The data of one lands in the
-      // other.
-      const std::uint64_t count = last.begin / sector;
-      if (count < 2) return std::nullopt;
-      const std::uint64_t meant = chance.below(count) * sector;
-      const std::uint64_t met = chance.below(count) * sector;
-      const std::string path = path_of(last.sequence);
-      const std::string written = media.media_of(path, meant, sector);
-      const std::string before = media.media_of(path, met, sector);
-      if (written == before) return std::nullopt;
-      media.overwrite(path, met, written);
-      media.overwrite(path, meant, std::string(sector, '\0'));
-      return damage{
-          path,
-          {{meant, written}, {met, before}},
-          absl::StrCat("the write for offset ", meant, " of ", path, " went to offset ", met)};
-    }
+    case damage_kind::stray_write:
+      return misdirect_write(media, last, chance);
     case damage_kind::bad_sector:
       // Only a sector that is not written any more, because a write would make it readable again.
       if (hit->path == path_of(last.sequence) && begin + sector > last.begin) return std::nullopt;
       media.lose_sector(hit->path, begin);
-      return damage{
+      return log_damage{
           hit->path,
-          {},
           absl::StrCat("the sector of ", hit->path, " at offset ", begin, " cannot be read")};
   }
   return std::nullopt;
 }
 
-bool damage::is_gone(const disk& media) const {
-  if (!media.has_durable(path_)) return true;
-  const uncounted audit;
-  const auto owner = raft::read_identity(*media.copy_of_media(), data_directory);
-  const auto sequence = raft::sequence_of(path_.substr(path_.rfind('/') + 1));
-  return owner.ok() && owner->has_value() && sequence && *sequence < (*owner)->first;
-}
-
-void damage::mend(disk& media) const {
-  if (!media.has_durable(path_)) return;
-  for (const piece& p : pieces_)
-    media.overwrite(path_, p.offset, p.before);
-  media.find_sectors();
-}
-
-absl::StatusOr<raft::scanned_log> recover_copy(const disk& d, const damage* harm) {
+absl::StatusOr<raft::scanned_log> recover_copy(const disk& d) {
   const uncounted audit;
   const auto copy = d.copy_of_media();
-  if (harm != nullptr) harm->mend(*copy);
   raft::scanned_log nothing;
   const std::vector<std::string> names = data_files(*copy);
   if (names.empty()) return nothing;  // the replica has never started

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file Damage to a log, and what a replica would recover from a disk. Only parts that later
-/// records prove durable are damaged: there the log must notice, and its replica must refuse to
-/// start. Damage at the very end of a log looks like a write that never happened.
+/// records prove durable are damaged: there the log must notice. Damage
+/// at the very end of a log looks like a write that never happened.
 #pragma once
 
 #include "sim/world/disk/disk.hpp"
@@ -14,8 +14,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <utility>
-#include <vector>
 
 namespace atomix::sim {
 
@@ -25,36 +23,22 @@ enum class damage_kind : std::uint8_t {
   bad_sector,   ///< a sector cannot be read
 };
 
-class damage {
- public:
-  /// Damages the log. Returns nothing if it is too short, or already unreadable.
-  [[nodiscard]] static std::optional<damage> inflict(disk& media, damage_kind kind, prng chance);
-  /// Whether the log no longer needs the damaged file, because a snapshot covers it.
-  [[nodiscard]] bool is_gone(const disk& media) const;
-  /// Undoes the damage. It also works on a copy of the disk.
-  void mend(disk& media) const;
-  /// False if the bytes are only unreadable.
-  [[nodiscard]] bool alters_bytes() const { return !pieces_.empty(); }
-  /// A description, such as "a bit of /data/00000001.log at offset 311 is flipped".
-  [[nodiscard]] const std::string& words() const { return words_; }
+/// Only an unreadable sector can be temporary.
+enum class permanence : std::uint8_t { temporary, permanent };
 
- private:
-  struct piece {
-    std::uint64_t offset = 0;
-    std::string before;
-  };
-  damage(std::string path, std::vector<piece> pieces, std::string words)
-      : path_(std::move(path)), pieces_(std::move(pieces)), words_(std::move(words)) {}
-
-  std::string path_;
-  std::vector<piece> pieces_;  // the pieces that hold other bytes now
-  std::string words_;
+struct log_damage {
+  std::string path;   ///< of the segment
+  std::string words;  ///< such as "a bit of /data/00000001.log at offset 311 is flipped"
 };
+
+/// Damages the log. A copy of the media stays intact, for the checks. Returns nothing if the log is
+/// too short.
+[[nodiscard]] std::optional<log_damage> damage_log(disk& media, damage_kind kind, prng chance);
 
 inline constexpr const char* data_directory = "/data";  ///< of each replica, on its own disk
 
-/// Returns what the next process would recover if `harm` were undone; `harm` may be null.
+/// Returns what the next process would recover, if the disk had no rot and no unreadable sector.
 /// Errors: those of `raft::scan_log`.
-[[nodiscard]] absl::StatusOr<raft::scanned_log> recover_copy(const disk& d, const damage* harm);
+[[nodiscard]] absl::StatusOr<raft::scanned_log> recover_copy(const disk& d);
 
 }  // namespace atomix::sim

@@ -30,7 +30,7 @@ std::string damage_newest_snapshot(disk& media, prng chance) {
   const auto copy = media.copy_of_media();
   const std::vector<index_t> snapshots = intact_snapshots(*copy);
   // Other checks report a log that cannot be read.
-  const auto log = recover_copy(media, nullptr);
+  const auto log = recover_copy(media);
   if (snapshots.empty() || !log.ok()) return {};
   // A snapshot that was just installed has no fallback. `check_snapshot_files` checks that all
   // others have one.

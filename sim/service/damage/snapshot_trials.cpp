@@ -104,6 +104,7 @@ std::string try_snapshot_file(prng chance, bool is_large) {
   parts.push_back(random_bytes(chance, chance.below(40)));
   disk written{chance.fork()};
   absl::Status done = written.make_directory(data_directory);
+  done.Update(written.sync_directory("/"));
   done.Update(write_snapshot(written, snapshot_start(tried_entry), parts));
   written.complete_syncs();
   const auto media = written.copy_of_media();

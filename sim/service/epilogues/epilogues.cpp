@@ -30,7 +30,7 @@ void run_side_clusters(operator_context& context) {
   cluster& c = context.cluster;
   const world& w = context.world;
   const std::uint64_t drill = c.options().scripted_drill;
-  if (w.halted() || (drill < drill_of_kinds && c.options().audit_rounds == 0)) return;
+  if (w.halted() || (drill == 0 && c.options().audit_rounds == 0)) return;
   for (host_id host = 0; host < c.replicas() + c.clients(); ++host)
     c.computer_of(host).pause();
   const uncounted apart;  // probes measure what faults reach

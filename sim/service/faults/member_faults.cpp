@@ -10,11 +10,13 @@ namespace atomix::sim {
 /// Returns the first replica from `first` on whose loss leaves a majority in the core.
 std::optional<std::size_t> member_faults::expendable(std::size_t first) const {
   const std::size_t count = cluster_.replicas();
-  // A scenario that was written by hand may change members at the same time.
-  const std::set<node_id>& voters = cluster_.properties().committed_under().voters;
+  // A damaged member is replaced, and a scenario that was written by hand may change members too.
+  const raft::configuration& now = cluster_.properties().committed_under();
+  if (!now.outgoing.empty()) return std::nullopt;
   const auto counts = [&](std::size_t replica) {
-    const bool votes = voters.empty() || voters.contains(cluster_.number_of(replica));
-    return votes && actions_.in_core(replica) && !cluster_.is_leaving(replica);
+    const bool votes = now.voters.empty() || now.voters.contains(cluster_.number_of(replica));
+    return votes && actions_.in_core(replica) && !cluster_.is_leaving(replica)
+           && !cluster_.is_mending(replica);
   };
   for (std::size_t i = 0; i < count; ++i) {
     const std::size_t candidate = (first % count + i) % count;
@@ -27,28 +29,39 @@ std::optional<std::size_t> member_faults::expendable(std::size_t first) const {
   return std::nullopt;
 }
 
+/// Temporary damage may hit a majority. But it can cost a member its vote, as any damage does, so
+/// all others must come back.
+std::optional<std::size_t> member_faults::target_of_damage(const fault& f) const {
+  bool may_hit_any = is_damage_temporary(f) && actions_.are_all_in_core();
+  for (std::size_t i = 0; i < cluster_.replicas(); ++i)
+    may_hit_any = may_hit_any && !cluster_.has_lasting_damage(i);
+  return may_hit_any ? actions_.replica_of(f) : expendable(f.target);
+}
+
 /// Damages the log while the computer is off, or while it runs. A running replica finds the damage
-/// when it reads the log for a lagging follower, or when it is restarted at the end of the fault.
+/// when it scrubs or reads the log, or when it is restarted at the end of the fault.
 void member_faults::damage_log(const fault& f, damage_kind how) {
-  const bool is_temporary = is_damage_temporary(f);
-  const auto found = is_temporary ? std::optional{actions_.replica_of(f)} : expendable(f.target);
-  if (!found || !cluster_.is_running(*found)) return;
+  const auto found = target_of_damage(f);
+  if (!found || !cluster_.is_running(*found) || cluster_.is_mending(*found)) return;
   const std::size_t replica = *found;
   const bool keeps_running = damages_while_running(f);
   if (!keeps_running) cluster_.end(replica, ending::power_loss);
+  const bool is_temporary = is_damage_temporary(f);
   const permanence lasts = is_temporary ? permanence::temporary : permanence::permanent;
   const auto words = cluster_.damage_log(replica, how, prng{(f.group << 16U) ^ f.detail}, lasts);
   if (words) {
     const condition refused = has_changed(cluster_.disk_of(replica).counts().reads_refused);
-    actions_.effects().open(
-        f.kind, [=, this] { return is_temporary ? refused() : cluster_.is_lost(replica); });
-    actions_.describe(
-        is_temporary ? f : f.with_duration(permanently), replica, "has a damaged log: " + *words);
+    actions_.effects().open(f.kind, [=, this] {
+      if (is_temporary) return refused();
+      return cluster_.is_lost(replica) || !cluster_.has_lasting_damage(replica);
+    });
+    actions_.describe(f, replica, "has a damaged log: " + *words);
   }
   if (!keeps_running) actions_.restart(replica, 0);
-  world_.after(f.duration, process_id{}, [this, replica, restarts = keeps_running && words] {
+  if (!words) return;
+  world_.after(f.duration, process_id{}, [this, replica, keeps_running] {
     cluster_.repair_log(replica);
-    if (!restarts || actions_.is_healed()) return;
+    if (!keeps_running || actions_.is_healed()) return;
     cluster_.end(replica, ending::killed);
     actions_.restart(replica, 0);
   });

@@ -19,6 +19,7 @@ class member_faults {
 
  private:
   [[nodiscard]] std::optional<std::size_t> expendable(std::size_t first) const;
+  [[nodiscard]] std::optional<std::size_t> target_of_damage(const fault& f) const;
 
   world& world_;
   cluster& cluster_;

@@ -7,7 +7,6 @@
 #include "resources/store/machine.hpp"
 
 #include <algorithm>
-#include <utility>
 #include <vector>
 
 namespace atomix::sim {
@@ -20,16 +19,19 @@ std::string above_all_with(const std::string& prefix) {
 
 class key_rights {
  public:
-  key_rights(const std::map<std::string, access_level>& rules, std::string_view store) {
+  key_rights(const std::vector<access_rule>& rules, std::string_view store) {
     const std::string start = std::string{store} + ":";
-    for (const auto& [prefix, level] : rules) {
-      if (start.starts_with(prefix)) rights_.emplace_back("", level);
-      if (prefix.starts_with(start)) rights_.emplace_back(prefix.substr(start.size()), level);
+    for (const access_rule& rule : rules) {
+      const std::string& text = rule.prefix;
+      if (rule.is_prefix ? start.starts_with(text) : text == store)
+        rights_.push_back({"", rule.level, true});
+      if (text.starts_with(start))
+        rights_.push_back({text.substr(start.size()), rule.level, rule.is_prefix});
     }
   }
 
   [[nodiscard]] bool has_any(access_level least) const {
-    return std::ranges::any_of(rights_, [least](const auto& r) { return r.second >= least; });
+    return std::ranges::any_of(rights_, [least](const auto& r) { return r.level >= least; });
   }
 
   [[nodiscard]] bool admit(const any_message& op) const {
@@ -69,8 +71,13 @@ class key_rights {
   [[nodiscard]] bool cover(
       access_level least, const std::string& key, const std::string& end) const {
     return std::ranges::any_of(rights_, [&](const auto& right) {
-      const std::string& prefix = right.first;
-      if (right.second < least || prefix.empty()) return right.second >= least;
+      const std::string& prefix = right.keys;
+      if (right.level < least) return false;
+      if (!right.is_prefix) {
+        if (end.empty()) return key == prefix;
+        return key >= prefix && end != std::string(1, '\0') && end <= prefix + '\0';
+      }
+      if (prefix.empty()) return true;
       if (end.empty()) return key.starts_with(prefix);
       std::string next = prefix;
       ++next.back();
@@ -79,12 +86,18 @@ class key_rights {
     });
   }
 
-  std::vector<std::pair<std::string, access_level>> rights_;  // by the prefix of keys
+  struct key_right {
+    std::string keys;  // one key, or a prefix
+    access_level level = access_level::none;
+    bool is_prefix = false;
+  };
+
+  std::vector<key_right> rights_;
 };
 
 }  // namespace
 
-bool key_rules_admit(const std::map<std::string, access_level>& rules, const store_call& call) {
+bool key_rules_admit(const std::vector<access_rule>& rules, const store_call& call) {
   const machine_messages& messages = messages_of<resources::store::machine>();
   const auto op = (call.is_query ? messages.queries : messages.commands).decode(call.operation);
   const key_rights rights{rules, call.store};

@@ -5,9 +5,9 @@
 
 #include "resources/access/access.hpp"
 
-#include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace atomix::sim {
 
@@ -17,8 +17,7 @@ struct store_call {
   std::string_view operation;
 };
 
-/// `rules` are the levels of the caller, by prefix.
-[[nodiscard]] bool key_rules_admit(
-    const std::map<std::string, access_level>& rules, const store_call& call);
+/// `rules` are those of the caller.
+[[nodiscard]] bool key_rules_admit(const std::vector<access_rule>& rules, const store_call& call);
 
 }  // namespace atomix::sim

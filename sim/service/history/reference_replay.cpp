@@ -212,6 +212,11 @@ void reference_replay::perform(
     answer.code = absl::StatusCode::kFailedPrecondition;
     return;
   }
+  const bool is_protected = c.unless_held() && features_ && features_->contains("protects grants");
+  if (c.operation().empty() && is_protected && r->machine.has_grants()) {
+    answer.code = absl::StatusCode::kFailedPrecondition;
+    return;
+  }
   if (c.operation().empty()) return remove(*r);
   r->users.insert(session);
   r->tasks.push_back(task_of(session, c));

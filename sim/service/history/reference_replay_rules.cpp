@@ -44,8 +44,10 @@ void reference_replay::change_rules(resource& r, const reference_command& c) {
   if (resources::decode_as<commands, proto::Clear>(c.operation)) return rules_.clear(applied_);
   const auto op = resources::decode_as<commands, proto::Set>(c.operation);
   if (!op) return;
-  const proto::Rule& rule = op->rule();
-  rules_.set(applied_, {rule.principal(), static_cast<access_level>(rule.level()), rule.prefix()});
+  const proto::Rule& rule = op->has_rule() ? op->rule() : op->exact_rule();
+  rules_.set(
+      applied_,
+      {rule.principal(), static_cast<access_level>(rule.level()), rule.prefix(), op->has_rule()});
   for (const auto& each : resources_) {
     for (const session_id user : each->deleted ? std::set<session_id>{} : each->users) {
       const reference_session& s = sessions_.at(user);

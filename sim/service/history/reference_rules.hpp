@@ -9,15 +9,16 @@
 #include <map>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace atomix::sim {
 
 class reference_rules {
  public:
-  /// Requires, for both: `at` is after all earlier changes.
+  /// Requires, for both: `at` is after all earlier changes. Only `is_prefix` makes a prefix.
   void set(index_t at, const access_rule& rule) {
     table next = versions_.rbegin()->second;
-    next[{rule.principal, rule.prefix}] = rule.level;
+    next[{rule.principal, rule.prefix}] = rule;
     if (rule.level == access_level::none) next.erase({rule.principal, rule.prefix});
     versions_[at] = std::move(next);
   }
@@ -28,18 +29,18 @@ class reference_rules {
       index_t at, const std::string& principal, const std::string& resource) const {
     const table& rules = std::prev(versions_.upper_bound(at))->second;
     access_level highest = rules.empty() ? access_level::own : access_level::none;
-    for (const auto& [key, level] : rules) {
-      if (key.first == principal && resource.starts_with(key.second))
-        highest = std::max(highest, level);
+    for (const auto& [key, rule] : rules) {
+      const bool matches =
+          rule.is_prefix ? resource.starts_with(rule.prefix) : resource == rule.prefix;
+      if (rule.principal == principal && matches) highest = std::max(highest, rule.level);
     }
     return highest;
   }
-  /// Returns the levels of one principal by prefix, after the entry `at` has been applied.
-  [[nodiscard]] std::map<std::string, access_level> of(
-      index_t at, const std::string& principal) const {
-    std::map<std::string, access_level> own;
-    for (const auto& [key, level] : std::prev(versions_.upper_bound(at))->second)
-      if (key.first == principal) own[key.second] = level;
+  /// Returns the rules of one principal, after the entry `at` has been applied.
+  [[nodiscard]] std::vector<access_rule> of(index_t at, const std::string& principal) const {
+    std::vector<access_rule> own;
+    for (const auto& [key, rule] : std::prev(versions_.upper_bound(at))->second)
+      if (rule.principal == principal) own.push_back(rule);
     return own;
   }
   /// Whether no entry after `first`, up to `last`, has set or cleared rules.
@@ -53,7 +54,7 @@ class reference_rules {
   }
 
  private:
-  using table = std::map<std::pair<std::string, std::string>, access_level>;  // principal, prefix
+  using table = std::map<std::pair<std::string, std::string>, access_rule>;  // principal, prefix
 
   std::map<index_t, table> versions_{{index_t{}, {}}};
 };

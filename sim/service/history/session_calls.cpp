@@ -42,6 +42,7 @@ std::multiset<queue_element> removed_before_close(
   for (const recorded_call& call : book.calls()) {
     if (call.call_order > s.left_order || book.sessions()[call.session].first != s.first) continue;
     add_removed<queue_proto::Poll, queue_proto::Found>(call, removed);
+    add_removed<queue_proto::Take, queue_proto::Taken>(call, removed);
     add_removed<queue_proto::Accept, queue_proto::Accepted>(call, removed);
   }
   return removed;

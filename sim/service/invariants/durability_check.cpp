@@ -25,7 +25,7 @@ bool is_same_entry(const raft::entry& one, const raft::entry& other) {
 
 const raft::recovered_state* durability_check::recover(node& n) {
   if (n.read_version == n.media->media_version()) return &n.kept;
-  auto log = recover_copy(*n.media, n.harm ? &*n.harm : nullptr);
+  auto log = recover_copy(*n.media);
   if (!log.ok()) {
     findings_.add(
         "recovery", absl::StrCat("its disk cannot be read: ", log.status().ToString()), n.name);

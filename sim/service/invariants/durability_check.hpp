@@ -23,14 +23,7 @@ class durability_check {
  public:
   durability_check(findings& f, const promises& given) : findings_(f), given_(given) {}
 
-  void add_node(node_id id, std::string name, const disk& d) {
-    nodes_[id] = {std::move(name), &d, std::nullopt};
-  }
-  /// The disk is read as it was before this damage: a majority must survive the loss of a node.
-  void set_damage(node_id id, const std::optional<damage>& harm) {
-    nodes_[id].harm = harm;
-    nodes_[id].read_version.reset();
-  }
+  void add_node(node_id id, std::string name, const disk& d) { nodes_[id] = {std::move(name), &d}; }
 
   /// While a node lacks a file, its disk is not read, and counts as one that has all entries.
   void set_lacks_file(node_id id, bool lacks_file) { nodes_[id].lacks_file = lacks_file; }
@@ -48,7 +41,6 @@ class durability_check {
   struct node {
     std::string name;
     const disk* media = nullptr;
-    std::optional<damage> harm;
     // The version of the media from which `kept` was read.
     std::optional<std::uint64_t> read_version = {};
     raft::recovered_state kept = {};

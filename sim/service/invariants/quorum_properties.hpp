@@ -33,7 +33,10 @@ class quorum_properties {
  public:
   explicit quorum_properties(findings& f) : findings_(f) {}
 
-  void add_node(node_id id, std::string name) { nodes_[id].name = std::move(name); }
+  void add_node(node_id id, std::string name) {
+    nodes_[id].name = std::move(name);
+    nodes_[id].gone = false;
+  }
   /// Sets the timing. A leader may go on without a majority, and a follower may trust a silent
   /// leader, for about `ticks`. At most `heartbeat` ticks are counted at once.
   void know_election_ticks(unsigned ticks, unsigned heartbeat = raft::options{}.heartbeat_ticks) {
@@ -49,7 +52,7 @@ class quorum_properties {
   /// Sets the function that says whether two nodes have been connected both ways for a moment.
   void know_links(std::function<bool(node_id, node_id)> linked) { linked_ = std::move(linked); }
   void restarted(node_id id);
-  /// Records that the node never comes back.
+  /// Records that the node does not come back, unless it is added again.
   void gone(node_id id) { nodes_[id].gone = true; }
 
   /// `now` is the status of `after`. `committed` is the highest index that any node had committed

@@ -20,6 +20,7 @@ cluster_operator::cluster_operator(const operator_parts& parts, const client_his
     disk_use_.stepped(step);
     memory_use_.stepped(step);
     transfers_.stepped(step);
+    init_.stepped(step);
   });
   if (!context_.cluster.options().has_rules()) return;
   context_.world.after(

@@ -16,6 +16,7 @@
 #include "sim/service/operator/mistakes/reused_address.hpp"
 #include "sim/service/operator/mistakes/stray_servers.hpp"
 #include "sim/service/operator/requests/goal_commands.hpp"
+#include "sim/service/operator/requests/init_commands.hpp"
 #include "sim/service/operator/requests/member_changes.hpp"
 #include "sim/service/operator/requests/operator_client.hpp"
 #include "sim/service/operator/requests/overdue_sessions.hpp"
@@ -80,6 +81,7 @@ class cluster_operator final : public fault_operator {
   reused_address reused_{context_};
   operator_client client_{context_};
   goal_commands goals_{context_};
+  init_commands init_{context_};
   std::list<overdue_sessions> overdue_;
   std::unique_ptr<rule_administrator> rules_;  // null in a run without rules
   bool monitors_ = false;

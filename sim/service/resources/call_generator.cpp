@@ -22,7 +22,9 @@ void call_generator::read_outcome() {
 }
 
 void call_generator::remove() {
-  expected_call{by(), monitor(), {}}.from(noted(untyped().destroy(), beliefs().begin_revocation()));
+  const bool is_forced = removals_++ % 2 == 0;
+  expected_call{by(), monitor(), {}}.from(noted(
+      is_forced ? untyped().force_destroy() : untyped().destroy(), beliefs().begin_revocation()));
 }
 
 void call_generator::wait_for_events() {

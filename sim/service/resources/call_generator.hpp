@@ -196,6 +196,7 @@ class call_generator {
  private:
   generator_parts parts_;
   std::uint64_t written_ = 0;
+  std::uint64_t removals_ = 0;
 };
 
 }  // namespace atomix::sim

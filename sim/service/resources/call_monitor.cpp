@@ -162,6 +162,15 @@ void call_monitor::when_there_is_room(std::function<void(const absl::Status&)> t
       });
 }
 
+void call_monitor::call_after(std::chrono::milliseconds delay, const std::function<void()>& then) {
+  if (captured_ && !captured_->empty() && !captured_->front()->level) {
+    const auto command = messages_.commands.decode(captured_->front()->operation);
+    if (command != nullptr && command->GetDescriptor()->FindFieldByName("wait_ms") != nullptr)
+      return;
+  }
+  inner()->call_after(delay, then);
+}
+
 listening call_monitor::observe(event_observer observer) {
   auto decode = [&events = messages_.events, observer = std::move(observer)](
                     index_t at, std::string_view event) {

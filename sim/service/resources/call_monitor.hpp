@@ -58,6 +58,9 @@ class call_monitor final : public resources::forwarding_invoker,
   listener_id listen(const std::string& resource, event_listener listener) override;
   void forget(listener_id listener) override;
   void when_there_is_room(std::function<void(const absl::Status&)> then) override;
+  /// Drops the timer of a public call that waits with a timeout. Its result is checked against the
+  /// cluster's answer, however late that is. Generators give up waits by `cancel` and by dropping.
+  void call_after(std::chrono::milliseconds delay, const std::function<void()>& then) override;
   [[nodiscard]] std::optional<std::chrono::system_clock::time_point> time_of_day() const override {
     return time_of_day_;
   }

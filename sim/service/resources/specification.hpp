@@ -63,6 +63,8 @@ class specification {
   }
   virtual specified_answer command(session_id from, std::string_view operation) = 0;
   virtual void remove() = 0;
+  /// Whether a session holds something, so that only a forced deletion succeeds.
+  [[nodiscard]] virtual bool has_grants() const { return false; }
   /// Called before each command, with `commit_context::used_revision`.
   virtual void begin_above(std::uint64_t /*used_revision*/) {}
   /// Called before each command, with its principal and whether only rules for some keys admit it.

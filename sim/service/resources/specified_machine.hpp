@@ -64,6 +64,10 @@ class specified_machine {
   /// Returns the active version of the type.
   [[nodiscard]] resources::type_version version() const { return version_; }
   [[nodiscard]] bool is_obsolete() const { return machine_->is_obsolete(); }
+  /// As the specification says.
+  [[nodiscard]] bool has_grants() const {
+    return specification_ != nullptr && specification_->has_grants();
+  }
   [[nodiscard]] std::uint64_t state_hash() const { return machine_->state_hash(); }
   /// Returns a description of the first difference between the two; empty while they agree.
   [[nodiscard]] const std::string& disagreement() const { return disagreement_; }

@@ -20,6 +20,9 @@ class specified_requests : public specification_of<Self, Machine, checker_model:
     });
     grant();
   }
+  [[nodiscard]] bool has_grants() const override {
+    return std::ranges::any_of(all_, &request::holds);
+  }
   void remove() override {
     end_if(waiting_proto::Ended::DELETED, [](const request&) { return true; });
   }

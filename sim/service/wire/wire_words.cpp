@@ -107,6 +107,8 @@ std::string request_words(const wire::Request& r, const more_words& more) {
       return "ends session " + std::to_string(r.end_session().session());
     case wire::Request::kSetBalance:
       return "sets the goal of balancing";
+    case wire::Request::kInitCluster:
+      return r.init_cluster().only_asks() ? "empty?" : "orders a new cluster";
     case wire::Request::kSetQuota:
       return "sets the quota";
     case wire::Request::kRemoveMember:
@@ -167,6 +169,8 @@ std::string response_words(const wire::Response& r) {
       return "session ended" + failed(r.session_ended().code());
     case wire::Response::kBalanceSet:
       return "goal of balancing set" + failed(r.balance_set().code());
+    case wire::Response::kInitState:
+      return r.init_state().has_data() ? "has data" : "is empty";
     case wire::Response::kQuotaSet:
       return "quota set" + failed(r.quota_set().code());
     case wire::Response::kMemberRemoved:

@@ -104,7 +104,10 @@ class giving_up_program final : public library_program {
           if (element && !ledger_.received.insert(*element).second)
             report("elements are kept", "the element \"" + *element + "\" was received twice");
           if (!got.ok()) note_unsettled(session);
-          finished(absl::IsCancelled(got.status()) ? absl::OkStatus() : got.status());
+          // In an outage, the handle itself gives up a `take` some time after its timeout.
+          const bool is_given_up =
+              absl::IsCancelled(got.status()) || absl::IsDeadlineExceeded(got.status());
+          finished(is_given_up ? absl::OkStatus() : got.status());
         });
   }
 

@@ -87,7 +87,6 @@ system_description& catalog() {
       added_programs().emplace_back(each.make);
       ++made.added;
     }
-    made.replaced.emplace("solo", "various");
     made.begin = [](findings& f) {
       return std::make_unique<catalog_system>(f);
     };

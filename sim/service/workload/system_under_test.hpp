@@ -49,8 +49,6 @@ class system_under_test : public node_observer {
 /// Describes a system under test, for any number of runs.
 struct system_description {
   std::vector<std::string> programs;  ///< names, in a fixed order: plans refer to positions
-  /// Maps the names of former programs in old plans to the programs that replace them.
-  std::map<std::string, std::string> replaced = {};
   std::function<std::unique_ptr<system_under_test>(findings&)> begin;
   bool has_versions = false;     ///< a user's type has a version above 0
   bool has_upgrade = false;      ///< all runs upgrade a user's type

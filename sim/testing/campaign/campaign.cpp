@@ -95,6 +95,8 @@ std::optional<sim::scenario> campaign::read(std::string_view repro) {
   auto parsed = sim::parse_repro(repro, runs_.about());
   require(parsed.status());
   if (is_over()) return std::nullopt;
+  if (std::string note = sim::note_on_version(*parsed); !note.empty())
+    sums_.warnings.insert(std::move(note));
   host_files_ = std::move(parsed->host_files);
   return std::move(parsed->what);
 }

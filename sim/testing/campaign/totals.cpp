@@ -13,7 +13,7 @@ namespace atomix::testing {
 namespace {
 
 /// The only list of the fields, but for the simulated time. `act` gets the same field of all
-/// totals. Progress files of earlier releases have some of these names.
+/// totals.
 template <class Act, class... Totals>
 void for_each_sum(Act act, Totals&... all) {
   act("runs", all.runs...);
@@ -143,12 +143,8 @@ void to_json(nlohmann::json& j, const totals& all) {
 }
 
 void from_json(const nlohmann::json& j, totals& all) {
-  for_each_sum([&j](const char* name, auto& field) { field = j.value(name, field); }, all);
-  if (j.contains("simulated_ns")) {
-    all.simulated = std::chrono::nanoseconds{j.at("simulated_ns").get<std::int64_t>()};
-  } else {
-    all.simulated = std::chrono::milliseconds{j.at("simulated_ms").get<std::int64_t>()};
-  }
+  for_each_sum([&j](const char* name, auto& field) { j.at(name).get_to(field); }, all);
+  all.simulated = std::chrono::nanoseconds{j.at("simulated_ns").get<std::int64_t>()};
 }
 
 }  // namespace atomix::testing

@@ -62,8 +62,7 @@ failure_groups::entry* failure_groups::find(const group_key& key) {
 // A line with random words would begin a new group in each run.
 failure_groups::group_key failure_groups::key_of(const run_outcome& played) {
   constexpr std::ptrdiff_t groups_max = 20;
-  const finding found = finding_of(played.found);
-  const std::string& claim = found.check.empty() ? found.claim : found.check;
+  const std::string claim = finding_of(played.found).claim;
   const auto title_at = [&claim](const std::string& place) {
     return place.empty() ? claim : absl::StrCat(claim, ": ", place);
   };

@@ -6,6 +6,8 @@
 #include "sim/world/engine/time.hpp"
 #include "sim/world/record/escape.hpp"
 
+#include "raft/base/utf8.hpp"
+
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
 #include <absl/strings/str_replace.h>
@@ -62,7 +64,7 @@ std::string json_of_result(const search_result& r, const search_options& limits)
 
 // XML has no way to write most control characters, nor the last two characters of the first plane.
 std::string xml_text(std::string_view text) {
-  std::string plain = sim::escape_invalid_utf8(text, "\\x");
+  std::string plain = escape_invalid_utf8(text, "\\x");
   std::ranges::replace_if(
       plain,
       [](char c) { return static_cast<unsigned char>(c) < ' ' && c != '\n' && c != '\t'; },
@@ -141,7 +143,7 @@ std::string text_of_group(const failure_group& group) {
   std::string text = absl::StrFormat(
       "%s\"%s\" is violated:\n  %s  %s: %s\n",
       example.cause,
-      shown.check.empty() ? shown.claim : shown.check,
+      shown.claim,
       sim::show_time(static_cast<sim::sim_time>(shown.at.count())),
       shown.where,
       shown.sentence);

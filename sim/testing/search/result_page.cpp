@@ -4,6 +4,8 @@
 #include "sim/testing/search/result_files.hpp"
 #include "sim/world/record/escape.hpp"
 
+#include "raft/base/utf8.hpp"
+
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
 
@@ -30,7 +32,7 @@ svg polyline { fill: none; stroke-width: 2; } svg path { fill: none; stroke: var
 )";
 
 std::string page_text(std::string_view text) {
-  return sim::html_text(sim::escape_invalid_utf8(text, "\\x"));
+  return sim::html_text(escape_invalid_utf8(text, "\\x"));
 }
 
 std::string plot_of_places(const search_result& r) {

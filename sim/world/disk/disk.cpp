@@ -181,11 +181,20 @@ void disk::undo_rot(const std::string& path, std::uint64_t from) {
   mappings_->refresh();
 }
 
+void disk::lose_sector(const std::string& path, std::uint64_t offset) {
+  note_alteration(path);
+  lost_[path].insert(offset);
+}
+
 std::map<std::string, std::uint64_t> disk::rotten_files() const {
   std::map<std::string, std::uint64_t> found;
   for (const auto& [path, file] : walk(root_, disk_parts::in_cache)) {
     if (!file->rot.empty() && file->rot.begin()->first < file->cache.size())
       found[path] = file->rot.begin()->first;
+  }
+  for (const auto& [path, sectors] : lost_) {
+    std::uint64_t& first = found.try_emplace(path, *sectors.begin()).first->second;
+    first = std::min(first, *sectors.begin());
   }
   return found;
 }
@@ -200,10 +209,12 @@ shared_bytes disk::without_rot(const shared_bytes& bytes) const {
 
 absl::StatusOr<std::string> disk::read(
     const inode_ref& source, const std::string& path, std::uint64_t offset, std::size_t size) {
-  for (const auto& [file, begin] : lost_) {
-    if (file != path || begin >= offset + size || offset >= begin + pages::sector_bytes) continue;
-    ++counts_.reads_refused;
-    return absl::InternalError(absl::StrCat("The device cannot read ", path, " at ", begin, "."));
+  if (const auto lost = lost_.find(path); lost != lost_.end()) {
+    for (const std::uint64_t begin : lost->second) {
+      if (begin >= offset + size || offset >= begin + pages::sector_bytes) continue;
+      ++counts_.reads_refused;
+      return absl::InternalError(absl::StrCat("The device cannot read ", path, " at ", begin, "."));
+    }
   }
   std::string bytes = source->cache.read(offset, size);
   source->add_rot(offset, bytes);

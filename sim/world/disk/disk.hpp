@@ -44,10 +44,8 @@ struct disk_counts {
   std::uint64_t reads_refused = 0;
 };
 
-/// What a power cut may do to changes that were not synced. The numbers are in scenario files.
+/// What a power cut may do to changes that were not synced.
 enum class disk_model : std::uint8_t {
-  /// As `posix`, but a new folder is durable at once. Scenario files without a model mean this.
-  posix_with_durable_folders,
   /// The weakest that POSIX allows. Each change of a name is kept or lost by itself. Each page is
   /// kept, lost or torn at 512-byte borders, and a file has any size between its old and its new
   /// one.
@@ -82,7 +80,7 @@ struct file_facts {
 /// written again.
 class disk final : public raft::file_system {
  public:
-  explicit disk(prng chance, disk_model model = disk_model::posix_with_durable_folders);
+  explicit disk(prng chance, disk_model model = disk_model::posix);
   ~disk() override;
 
   /// Makes all syncs so far durable, because the virtual time of their jobs has passed.
@@ -154,7 +152,7 @@ class disk final : public raft::file_system {
   /// Mappings change too. A copy of the media has the intact bytes.
   void rot(const std::string& path, std::uint64_t offset, std::string_view masks);
   void undo_rot(const std::string& path, std::uint64_t from);
-  /// The paths of the files with rot, each with the offset of its first rotten byte.
+  /// The paths of the files with rot or an unreadable sector, each with the first such offset.
   [[nodiscard]] std::map<std::string, std::uint64_t> rotten_files() const;
   /// Returns a disk that holds what processes see now.
   [[nodiscard]] std::unique_ptr<disk> copy_of_cache(with_rot keeps) const;
@@ -164,9 +162,9 @@ class disk final : public raft::file_system {
   /// If `bytes` are a part of a mapping, returns them as they were written; otherwise `bytes`.
   [[nodiscard]] shared_bytes without_rot(const shared_bytes& bytes) const;
 
-  /// Makes the sector at `offset` unreadable until `find_sectors`. It stays readable in a copy of
-  /// the media.
-  void lose_sector(const std::string& path, std::uint64_t offset) { lost_.insert({path, offset}); }
+  /// Makes the sector at `offset` unreadable until `find_sectors`, also under a new name of its
+  /// file. It stays readable in a copy of the media.
+  void lose_sector(const std::string& path, std::uint64_t offset);
   void find_sectors() { lost_.clear(); }
   /// From now on a lock is held on the file `lock` in its directory, as on a real disk.
   void use_lock_files() { has_lock_files_ = true; }
@@ -235,7 +233,7 @@ class disk final : public raft::file_system {
   std::uint64_t size_ = 0;  // 0: not known
   planned_fault sync_fault_;
   planned_fault write_fault_;
-  std::set<std::pair<std::string, std::uint64_t>> lost_;  // unreadable sectors: file and offset
+  std::map<std::string, std::set<std::uint64_t>> lost_;  // offsets of unreadable sectors, by path
   // The directory locks of the current process.
   std::shared_ptr<std::set<std::string>> locks_ = std::make_shared<std::set<std::string>>();
   inode_ref root_;

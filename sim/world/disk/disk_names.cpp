@@ -96,6 +96,8 @@ absl::Status disk::rename(const std::string& from, const std::string& to) {
       changes_->add({.kind = operation_kind::rename, .target = moved, .from = *old, .to = *next}),
       disk_parts::in_cache);
   if (replaced != nullptr) forget_link(replaced);
+  lost_.erase(next->path);
+  if (auto sectors = lost_.extract(old->path)) lost_[next->path] = std::move(sectors.mapped());
   return absl::OkStatus();
 }
 
@@ -118,6 +120,7 @@ absl::Status disk::remove(const std::string& path) {
   if (at->found->is_folder)
     return refusal(kUnavailable, "remove", path, "it is a directory; use remove_directory");
   drop_name(*at);
+  lost_.erase(at->path);
   return absl::OkStatus();
 }
 
@@ -152,9 +155,6 @@ absl::Status disk::make_directory(const std::string& directory) {
     const auto folder = std::make_shared<inode>();
     folder->is_folder = true;
     add_name(*at, folder);
-    if (changes_->model() != disk_model::posix_with_durable_folders) continue;
-    changes_->make_last_durable();
-    ++media_version_;
   }
   return absl::OkStatus();
 }

@@ -13,18 +13,13 @@
 
 namespace atomix::sim {
 
-/// The version of the guests' kernel that new scenarios have.
-inline constexpr std::uint64_t newest_guest_kernel = 1;
-
-/// The clocks, disks and kernels that the computers of a run have.
+/// The clocks and disks that the computers of a run have.
 struct hardware_options {
   /// The most by which a clock runs slow or fast. Units: parts per million.
   std::uint64_t drift_ppm = 1'000;
-  disk_model disks = disk_model::posix_with_durable_folders;
+  disk_model disks = disk_model::posix;
   /// Changes what power cuts leave on the disks, and nothing else.
   std::uint64_t disk_noise = 0;
-  /// Stands for all that a guest can notice of its kernel. Scenario files without it mean 0.
-  std::uint64_t guest_kernel = 0;
 
   [[nodiscard]] prng disk_chance(prng drawn) const {
     return disk_noise == 0 ? drawn : prng{drawn.next() ^ disk_noise};

@@ -41,7 +41,7 @@ std::unique_ptr<disk> node_disk::new_disk() {
       made->make_directory(node_directory).ok() && made->sync_directory("/").ok(),
       "a new disk can be written to");
   made->complete_syncs();
-  if (options_.disks != disk_model::posix_with_durable_folders) made->use_lock_files();
+  made->use_lock_files();
   return made;
 }
 

@@ -11,12 +11,11 @@ namespace {
 const std::vector<kind_facts>& known_kinds() {
   static const auto all = [] {
     using enum kind_facts::trait;
-#define ATOMIX_FAULT_KIND(kind, shortest, longest, traits, meaning) \
-  {#kind, shortest, longest, traits},
+#define ATOMIX_FAULT_KIND(kind, name, shortest, longest, traits, meaning) \
+  {name, shortest, longest, traits},
     std::vector<kind_facts> rows{ATOMIX_FAULT_KINDS(ATOMIX_FAULT_KIND)};
 #undef ATOMIX_FAULT_KIND
     for (kind_facts& row : rows) {
-      std::ranges::replace(row.name, '_', '-');
       const std::string effect = absl::StrReplaceAll(row.name, {{"process-", ""}});
       row.effect = fault_kind(std::ranges::find(rows, effect, &kind_facts::name) - rows.begin());
     }

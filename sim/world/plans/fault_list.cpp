@@ -1,50 +1,71 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/world/plans/fault_list.hpp"
 
+#include "raft/base/edit_distance.hpp"
+
 #include <absl/strings/ascii.h>
 #include <absl/strings/str_format.h>
+#include <absl/strings/str_join.h>
 #include <absl/strings/str_split.h>
 
-#include <array>
-#include <utility>
+#include <algorithm>
 
 namespace atomix::sim {
 namespace {
 
-constexpr std::array<std::pair<std::string_view, std::string_view>, 8> kinds_of_verbs{{
-    {"kill", "killed"},
-    {"stop", "stopped"},
-    {"pause", "paused"},
-    {"stall", "client-stalled"},
-    {"power-cut", "power-loss"},
-    {"isolate", "isolated"},
-    {"fail-sync", "failed-sync"},
-    {"fail-write", "failed-write"},
-}};
+// The number of words in `name` if each begins a word of `text`, as "stall" does in
+// "client-stalled". Otherwise 0.
+std::size_t count_stems(std::string_view name, std::string_view text) {
+  const std::string words = "-" + std::string{text};
+  const std::vector<std::string> stems = absl::StrSplit(std::string{name}, '-');
+  const auto begins_word = [&words](const std::string& stem) {
+    return words.find("-" + stem) != std::string::npos;
+  };
+  return std::ranges::all_of(stems, begins_word) ? stems.size() : 0;
+}
+
+// A typing error comes first, then another form of the same words, then any similar name.
+std::string_view nearest_name(
+    std::string_view unknown, const std::vector<std::string_view>& known) {
+  constexpr std::size_t typing_errors_max = 2;
+  const auto distance = std::bind_front(edit_distance, unknown);
+  const auto stems = [unknown](std::string_view name) {
+    return count_stems(name, unknown);
+  };
+  const std::string_view by_letters = std::ranges::min(known, {}, distance);
+  if (distance(by_letters) <= typing_errors_max) return by_letters;
+  const std::string_view by_words = std::ranges::max(known, {}, stems);
+  if (stems(by_words) != 0) return by_words;
+  return 2 * distance(by_letters) < unknown.size() ? by_letters : std::string_view{};
+}
 
 absl::StatusOr<std::set<fault_kind>> kinds_called(
     const std::string& name, const std::set<fault_kind>& all) {
   if (name == "all") return all;
   if (name == "none") return std::set<fault_kind>{};
-  const std::string wanted = as_kind_name(name);
-  std::string known = "all, none";
+  std::vector<std::string_view> known{"all", "none"};
   for (const fault_kind kind : known_fault_kinds()) {
     if (!can_be_listed(kind)) continue;
-    if (to_string(kind) == wanted) return std::set{kind};
-    known.append(", ").append(to_string(kind));
+    if (to_string(kind) == name) return std::set{kind};
+    known.push_back(to_string(kind));
   }
+  const auto append = [](std::string* out, std::string_view each) {
+    out->append(each);
+  };
   return absl::InvalidArgumentError(
-      absl::StrFormat("No fault is called \"%s\"; there are: %s.", name, known));
+      absl::StrFormat(
+          "No fault is called \"%s\".%s There are: %s.",
+          name,
+          suggest_fault_name(name, known),
+          absl::StrJoin(known, ", ", append)));
 }
 
 }  // namespace
 
-std::string as_kind_name(std::string_view name) {
-  constexpr std::string_view of_process = "process-";
-  const std::size_t prefix = name.starts_with(of_process) ? of_process.size() : 0;
-  for (const auto& [verb, kind] : kinds_of_verbs)
-    if (name.substr(prefix) == verb) return std::string{name.substr(0, prefix)}.append(kind);
-  return std::string{name};
+std::string suggest_fault_name(
+    std::string_view unknown, const std::vector<std::string_view>& known) {
+  const std::string nearest{nearest_name(unknown, known)};
+  return nearest.empty() ? "" : " Did you mean \"" + nearest + "\"?";
 }
 
 absl::StatusOr<std::set<fault_kind>> parse_fault_list(

@@ -11,12 +11,13 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace atomix::sim {
 
-/// Some faults have two names: a verb, such as `power-cut`, and the name of their kind, such as
-/// `power-loss`. Returns the second for the first, and any other text unchanged.
-[[nodiscard]] std::string as_kind_name(std::string_view name);
+/// Returns ` Did you mean "NAME"?` with the nearest of the `known` names; empty if none is near.
+[[nodiscard]] std::string suggest_fault_name(
+    std::string_view unknown, const std::vector<std::string_view>& known);
 
 /// Parses names of faults that commas separate. "all" stands for the kinds in `all`, "none" for no
 /// kind, and "-NAME" leaves out a kind. `may_name` is asked about each kind that is added by name.

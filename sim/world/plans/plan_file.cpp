@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/world/plans/plan_file.hpp"
 
-#include "actors/base/byte_order_mark.hpp"
 #include "actors/base/toml_text.hpp"
 #include "sim/world/plans/fault_list.hpp"
 
+#include "raft/base/text.hpp"
 #include "raft/base/visible_text.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -55,6 +55,16 @@ constexpr plan_action plan_actions[] = {
 
 std::string action_keys() {
   return absl::StrJoin(plan_actions, ", ", [](std::string* out, const auto& a) { *out += a.key; });
+}
+
+[[noreturn]] void refuse_step_key(const std::string& key, const toml::node& value) {
+  std::vector<std::string_view> known{"at", "for", "every", "times", "when", "after"};
+  for (const plan_action& action : plan_actions)
+    known.emplace_back(action.key);
+  refuse_node(
+      value,
+      "a step has no key '" + key + "'; it has at, for, every, times, when, after, " + action_keys()
+          + "." + suggest_fault_name(key, known));
 }
 
 std::size_t read_count(const toml::node& value, const std::string& key, std::size_t most) {
@@ -177,14 +187,9 @@ void read_step_key(const std::string& key, const toml::node& value, plan_step& s
   } else if (key == "times") {
     step.times = read_count(value, key, plan_times_max);
   } else {
-    const auto* const action = std::ranges::find(
-        plan_actions, as_kind_name(key), [](const auto& a) { return as_kind_name(a.key); });
-    if (action == std::end(plan_actions)) {
-      refuse_node(
-          value,
-          "a step has no key '" + key + "'; it has at, for, every, times, when, after, "
-              + action_keys());
-    }
+    const auto* const action =
+        std::ranges::find_if(plan_actions, [&key](const plan_action& a) { return key == a.key; });
+    if (action == std::end(plan_actions)) refuse_step_key(key, value);
     if (*step.action.key != '\0')
       refuse_node(value, "a step has one fault; give '" + key + "' a [[step]] of its own");
     step.action = *action;
@@ -234,15 +239,15 @@ absl::Status plan_error(const std::string& path, std::size_t line, const std::st
   return absl::InvalidArgumentError(visible(absl::StrCat(path, ", line ", line, ": ", what)));
 }
 
-absl::StatusOr<plan_file> parse_plan(std::string text, const std::string& path) {
-  if (text.size() > plan_bytes_max) return plan_error(path, 1, "a plan has at most 64 KiB");
-  text = without_byte_order_mark(std::move(text));
-  // Only comments may contain non-ASCII bytes. They are replaced, so that any encoding is accepted.
-  std::ranges::replace_if(text, [](char c) { return static_cast<unsigned char>(c) > 127; }, '?');
+absl::StatusOr<plan_file> parse_plan(const std::string& bytes, const std::string& path) {
+  if (bytes.size() > plan_bytes_max) return plan_error(path, 1, "a plan has at most 64 KiB");
+  const auto text = decode_text(bytes);
+  if (!text.ok())
+    return absl::InvalidArgumentError(absl::StrCat(visible(path), ", ", text.status().message()));
   plan_file plan;
   plan.path = path;
   try {
-    const toml::table table = parse_toml(text);
+    const toml::table table = parse_toml(*text);
     for (const auto& [key, value] : table)
       read_plan_key(spelled(key.str()), value, plan);
   } catch (const toml::parse_error& wrong) {
@@ -261,7 +266,7 @@ absl::StatusOr<plan_file> read_plan(const std::string& path) {
         absl::StrCat("cannot read the plan '", visible(path), "': ", std::strerror(errno)));
   }
   text.resize(static_cast<std::size_t>(file.gcount()));
-  return parse_plan(std::move(text), path);
+  return parse_plan(text, path);
 }
 
 }  // namespace atomix::sim

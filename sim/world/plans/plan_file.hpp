@@ -90,7 +90,8 @@ struct plan_file {
     const std::string& path, std::size_t line, const std::string& what);
 
 /// Errors: invalid_argument, with the line and what is expected there.
-[[nodiscard]] absl::StatusOr<plan_file> parse_plan(std::string text, const std::string& path);
+[[nodiscard]] absl::StatusOr<plan_file> parse_plan(
+    const std::string& bytes, const std::string& path);
 [[nodiscard]] absl::StatusOr<plan_file> read_plan(const std::string& path);
 
 }  // namespace atomix::sim

@@ -76,17 +76,6 @@ std::string edn_string(std::string_view text) {
   return quoted(text, plain_escape);
 }
 
-std::string escape_invalid_utf8(std::string_view text, const char* prefix) {
-  std::string out;
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t size = utf8_sequence(text, at);
-    out += text.substr(at, size);
-    if (size == 0) absl::StrAppend(&out, prefix, absl::Hex(static_cast<unsigned char>(text[at])));
-    at += std::max<std::size_t>(size, 1);
-  }
-  return out;
-}
-
 std::string edn_keyword(std::string_view text) {
   constexpr std::string_view allowed = "*+!-_?.=$";
   std::string out = ":";

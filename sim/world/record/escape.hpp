@@ -15,9 +15,6 @@ namespace atomix::sim {
 /// An EDN string with its quotes, as Clojure's readers take it. One line; repairs UTF-8 as well.
 [[nodiscard]] std::string edn_string(std::string_view text);
 
-/// Writes each byte that is not UTF-8 as `prefix` and two hexadecimal digits.
-[[nodiscard]] std::string escape_invalid_utf8(std::string_view text, const char* prefix);
-
 /// An EDN keyword: "election safety" becomes ":election-safety". Never empty.
 [[nodiscard]] std::string edn_keyword(std::string_view text);
 

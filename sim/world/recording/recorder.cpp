@@ -20,7 +20,7 @@ bool suspends_client(const fault_band& f, const std::vector<lane>& lanes) {
   const auto is_client = [&](std::size_t at) {
     return !lanes[at].replica && !lanes[at].node;
   };
-  return (f.kind == "client-stalled" || f.kind == "client-paused")
+  return (f.kind == "stall" || f.kind == "client-paused")
          && std::ranges::all_of(f.lanes, is_client);
 }
 

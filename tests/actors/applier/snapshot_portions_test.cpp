@@ -127,6 +127,14 @@ TEST_F(snapshot_portions, end_if_nobody_wants_the_rest) {
   EXPECT_TRUE(next_portion()->is_first);
 }
 
+TEST_F(snapshot_portions, may_end_while_a_part_is_encoded) {
+  ASSERT_FALSE(next_portion()->is_last);
+  capture.on_portion_taken(false, state);
+  capture.add({"a label", "a state"});
+  capture.request({});
+  EXPECT_TRUE(next_portion()->is_first);
+}
+
 TEST(log_replay, returns_a_large_state_in_one_piece) {
   constexpr std::size_t long_names = 10'000;
   log_builder log;

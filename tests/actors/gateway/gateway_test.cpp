@@ -263,6 +263,13 @@ TEST_F(gateway_test, an_answer_from_before_a_change_of_leaders_is_not_sent) {
   EXPECT_EQ(heard(), words{});
 }
 
+TEST_F(gateway_test, its_hello_has_the_flags_that_0_13_reads) {
+  const auto hello = parse<wire::ServerHello>(network.sent[client].at(0)).value();
+  EXPECT_TRUE(hello.serves_reads());
+  EXPECT_TRUE(hello.takes_parts());
+  EXPECT_TRUE(hello.relays());
+}
+
 // It has the other names from its options only. Clients would forget what other servers said.
 TEST_F(gateway_test, a_newcomer_names_only_members_that_it_knows) {
   roster roster = lone_roster("n1");

@@ -58,7 +58,9 @@ struct gateway_test : testing::Test {
   }
   void connect(net::connection_id connection) {
     tell(connection_opened{connection, "client"});
-    tell(inbound_of(connection, net::frame_type::client_hello, wire::ClientHello{}));
+    wire::ClientHello hello;
+    hello.set_hears_denials(true);
+    tell(inbound_of(connection, net::frame_type::client_hello, hello));
   }
   void attach(
       std::uint64_t attempt = 1,

@@ -220,7 +220,7 @@ TEST(ClusterHealth, SeveralClusters) {
   EXPECT_EQ(at_once(c), "several_clusters, survives 0");  // a copy of its disk
 }
 
-TEST(ClusterHealth, OlderServersAgreeIfTheyShareMembers) {
+TEST(ClusterHealth, ServersWithoutAClusterUuidAgreeIfTheyShareMembers) {
   answering_cluster c;
   c.at(1).cluster_uuid.clear();
   EXPECT_EQ(at_once(c), "survives 1");

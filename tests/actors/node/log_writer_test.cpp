@@ -81,7 +81,7 @@ struct log_writer_test : testing::Test {
   log_writer_actor subject;
 
   log_writer_test() {
-    subject = life.system().spawn(log_writer, log_writer_parts{&disk, log, 1'000, {}, mends::yes});
+    subject = life.system().spawn(log_writer, log_writer_parts{&disk, log, 1'000, {}});
     replica_refs others;
     others.node = life.system().spawn(hearing_node, &heard);
     tell(std::move(others));

@@ -50,10 +50,9 @@ struct dialled_link : testing::Test {
     const link_effects out = links.on_answer(network.last, node_id{id}, {});
     if (!out.link.empty()) next = out;
   }
-  void let_member_call(bool confirms_hellos) {
+  void let_member_call() {
     peer_caller caller;
     caller.hello.id = node_id{2};
-    caller.confirms_hellos = confirms_hellos;
     callers.accept(net::connection_id{100}, caller);
   }
   std::size_t dials_after_two_timers() {
@@ -77,15 +76,15 @@ TEST_F(dialled_link, is_dialled_again_without_an_answer) {
   EXPECT_EQ(dials_after_two_timers(), 2U);
 }
 
-TEST_F(dialled_link, stays_without_an_answer_if_the_member_runs_an_older_program) {
-  let_member_call(false);
-  EXPECT_EQ(dials_after_two_timers(), 1U);
+TEST_F(dialled_link, is_dialled_again_without_an_answer_although_the_member_has_called) {
+  let_member_call();
+  EXPECT_EQ(dials_after_two_timers(), 2U);
 }
 
 TEST_F(dialled_link, stays_with_another_node_only_until_the_member_calls_from_elsewhere) {
   answer(3);
   EXPECT_EQ(dials_after_two_timers(), 1U);
-  let_member_call(true);
+  let_member_call();
   EXPECT_EQ(dials_after_two_timers(), 2U);
 }
 

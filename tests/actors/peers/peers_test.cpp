@@ -2,6 +2,7 @@
 // The connections between nodes, seen from one of them: what it sends, and when it dials.
 #include "actors/peers/peers.hpp"
 
+#include "actors/base/parse.hpp"
 #include "sim/world/engine/process.hpp"
 
 #include "net/wire.pb.h"
@@ -82,6 +83,8 @@ struct peers_test : testing::Test {
   void call(wire::PeerHello hello = {}) {
     hello.set_cluster("atomix");
     hello.set_name("n2");
+    if (hello.program().empty()) hello.set_program("0.13.0");
+    if (hello.uuid().empty()) hello.set_uuid("one");
     if (hello.from() == 0) hello.set_from(id_of("n2").value());
     hello.set_to(id_of("n1").value());
     newest_caller = newest_caller.next();
@@ -118,6 +121,22 @@ TEST_F(peers_test, nothing_is_sent_before_the_hello_on_any_connection) {
   open();
   send_something();
   EXPECT_EQ(sent(newest()), (words{"hello", "raft"}));
+}
+
+TEST_F(peers_test, a_hello_asks_for_a_confirmation_as_0_13_expects) {
+  open();
+  EXPECT_TRUE(parse<wire::PeerHello>(network.sent[newest()].at(0)).value().confirms_hellos());
+}
+
+TEST_F(peers_test, a_member_before_0_13_is_refused_with_the_upgrade_step) {
+  wire::PeerHello hello;
+  hello.set_program("0.12.0");
+  call(hello);
+  ASSERT_EQ(network.sent[newest_caller].size(), 1U);
+  EXPECT_EQ(
+      parse<wire::Refusal>(network.sent[newest_caller].front()).value().message(),
+      "node n2 runs a version before 0.13.0 (0.12.0): stop all members, start them with the new "
+      "program, and run `atomix upgrade finish`");
 }
 
 TEST_F(peers_test, a_snapshot_that_hides_the_term_of_the_configuration_causes_no_hello) {
@@ -266,13 +285,13 @@ TEST_F(peers_test, the_connection_of_the_predecessor_of_a_newcomer_is_probed) {
   member.set_cluster_uuid("the cluster");
   call(member);
   const net::connection_id old = newest_caller;
-  EXPECT_EQ(sent(old), words{});
+  EXPECT_EQ(sent(old), words{"members"}) << "only the confirmation of its hello";
   wire::PeerHello newcomer;
   newcomer.set_from(id_of("new n2").value());
   newcomer.set_uuid("another");
   newcomer.mutable_newcomer()->set_joins(true);
   call(newcomer);
-  EXPECT_EQ(sent(old), words{"members"});
+  EXPECT_EQ(sent(old), (words{"members", "members"}));
 }
 
 // The core relies on what correct nodes send, and ends the process where that is broken.

@@ -73,13 +73,16 @@ TEST_F(goal_of_balancing, a_command_overrules_all_options) {
   EXPECT_EQ(with_hints({3, 3, 3}), 0U);
 }
 
-TEST_F(goal_of_balancing, with_an_older_member_nothing_is_recorded_and_one_flag_takes_no_vote) {
+TEST_F(goal_of_balancing, without_a_recorded_goal_one_flag_takes_no_vote) {
+  EXPECT_EQ(with_hints({1, 3, 3}), 0U);
+  EXPECT_EQ(with_hints({1, 1}), 3U) << "n3 is absent";
+  EXPECT_FALSE(recorded_goal(c));
+}
+
+TEST_F(goal_of_balancing, stays_while_the_features_of_an_absent_member_are_unknown) {
   EXPECT_EQ(with_hints({2, 2, 2}), 2U);
   c.members[node_id{3}].offers.clear();
-  EXPECT_EQ(with_hints({3, 3, 3}), 3U);
-  EXPECT_FALSE(recorded_goal(c));
-  EXPECT_EQ(with_hints({1, 3, 3}), 0U);
-  EXPECT_EQ(with_hints({1, 1}), 3U);
+  EXPECT_EQ(with_hints({3, 3}), 2U);
 }
 
 /// The leader has committed entry 10, and the follower has entry 9.

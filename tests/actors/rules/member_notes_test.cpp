@@ -13,7 +13,7 @@ struct member_notes_test : testing::Test {
   member_notes notes{media, "/data", "one"};
 
   void SetUp() override {
-    ASSERT_TRUE(media.make_directory("/data").ok());
+    ASSERT_TRUE(media.make_directory("/data").ok() && media.sync_directory("/").ok());
     ASSERT_TRUE(notes.write(note::former_addresses, {"a:1", "[::1]:2"}).ok());
     media.complete_syncs();
     media.crash();

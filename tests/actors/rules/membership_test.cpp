@@ -33,7 +33,6 @@ TEST(connected_members, knows_a_peer_only_while_it_is_connected) {
   peers.greeted(g);
   peers.reached_by(g.id);
   EXPECT_EQ(peers.callers(), std::set{g.id});
-  EXPECT_EQ(peers.who_lacks(feature_kinds), "n2");
   EXPECT_EQ(peers.own().former_addresses, std::set<std::string>{"c:1"});
   peers.left(g.id);
   EXPECT_TRUE(peers.callers().empty() && peers.names().empty());

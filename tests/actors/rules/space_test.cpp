@@ -24,6 +24,16 @@ TEST(space_rules, a_state_just_below_its_quota_can_be_overwritten) {
   EXPECT_EQ(judge_space({.quota_bytes = 1'600, .snapshot_bytes = 1'601}).in_quota.bytes, 0U);
 }
 
+TEST(space_rules, many_resources_count_against_the_quota_but_not_against_the_disk) {
+  const auto with = [](std::uint64_t resources) {
+    return judge_space({.quota_bytes = 16'000, .snapshot_bytes = 1'000, .resources = resources});
+  };
+  EXPECT_EQ(with(1'024).in_quota.bytes, 16'000U);
+  EXPECT_EQ(with(1'034).in_quota.bytes, 16'000U - 10'240U);
+  EXPECT_EQ(with(1'039).in_quota.bytes, 0U);
+  EXPECT_EQ(with(1'039).on_disk.bytes, with(0).on_disk.bytes);
+}
+
 TEST(space_budgets, go_by_a_majority_of_the_members_that_report) {
   space_budget budget;
   budget.use_voters({node_id{1}, node_id{2}, node_id{3}});

@@ -75,6 +75,22 @@ TEST_F(session_calls, large_messages_do_not_put_off_the_resend_of_an_overtaken_c
   EXPECT_EQ(calls.waiting_since_ms(), 1'100U);
 }
 
+TEST_F(session_calls, large_messages_do_not_put_off_the_resend_of_a_lost_query) {
+  query("lost");
+  query("may overtake");
+  calls.on_progress(5'000);
+  answer(2, 11);
+  calls.on_progress(5'100);
+  EXPECT_EQ(calls.waiting_since_ms(), 5'100U);
+  query("much later");
+  answer(3, 11);
+  calls.on_progress(5'200);
+  EXPECT_EQ(calls.waiting_since_ms(), 5'100U);
+  calls.resend_all(7'100, out);
+  calls.on_progress(7'200);
+  EXPECT_EQ(calls.waiting_since_ms(), 7'200U);
+}
+
 TEST_F(session_calls, are_sent_again_from_the_first_without_a_reply) {
   for (const char* name : {"answered", "lost", "overtaking"})
     command(name);

@@ -112,6 +112,7 @@ class scripted : public testing::Test {
   void accept(std::uint64_t term = 1) {
     wire::ServerHello hello;
     hello.set_id(1);
+    hello.set_relays(true);
     hello.mutable_leadership()->set_leader(1);
     hello.mutable_leadership()->set_term(term);
     here([&](caf::actor_system&, const world&) { server.greet_with(std::move(hello)); });

@@ -13,6 +13,7 @@ namespace {
 wire::ServerHello hello_led_by(std::uint64_t leader) {
   wire::ServerHello hello;
   hello.set_id(1);
+  hello.set_relays(true);
   hello.mutable_leadership()->set_term(1);
   hello.mutable_leadership()->set_leader(leader);
   hello.add_members()->set_address("b:1");
@@ -20,11 +21,17 @@ wire::ServerHello hello_led_by(std::uint64_t leader) {
   return hello;
 }
 
+session_options options_without_relays() {
+  session_options options;
+  options.servers = {{"a", 1}};
+  options.calls_for_others = true;  // such a client takes no relay
+  return options;
+}
+
 struct lone_client : testing::Test {
   recording_network network;
   silent_handler handler;
-  session_mailbox mailbox{
-      {.servers = {{"a", 1}}, .cluster = {}, .callbacks = {}, .notices = {}, .new_thread = {}}};
+  session_mailbox mailbox{options_without_relays()};
   std::vector<certainty> outcomes;
 
   session_call command() {
@@ -44,6 +51,26 @@ struct lone_link : lone_client {
     link.on_opened(network.last, 0);
   }
 };
+
+TEST_F(lone_link, its_hello_has_the_flags_that_0_13_reads) {
+  const auto hello = parse<wire::ClientHello>(network.sent[network.last].at(0)).value();
+  EXPECT_TRUE(hello.hears_denials());
+  EXPECT_TRUE(hello.takes_parts());
+}
+
+TEST_F(lone_client, a_server_that_lacks_a_flag_of_0_13_ends_the_client_with_the_upgrade_step) {
+  session_lifecycle life{network, handler, mailbox, 1, [] {}};
+  life.on_tick(0);
+  const net::connection_id server = network.last;
+  life.on_opened(server, 0);
+  wire::ServerHello hello = hello_led_by(1);
+  hello.clear_relays();
+  life.on_frames(server, inbound_of(server, net::frame_type::server_hello, hello).frames, 0);
+  EXPECT_FALSE(life.finish_turn(0));
+  EXPECT_EQ(mailbox.state(), session_state::closed);
+  EXPECT_NE(mailbox.server_errors().find("before 0.13.0: stop all members"), std::string::npos);
+  EXPECT_EQ(network.sent[server].size(), 1U) << "only the hello";
+}
 
 TEST_F(lone_link, moves_to_the_leader_that_a_follower_names) {
   const net::connection_id first = network.last;

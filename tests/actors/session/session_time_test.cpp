@@ -32,6 +32,7 @@ struct session_time : testing::Test {
     pass(1);
     wire::ServerHello hello;
     hello.set_id(1);
+    hello.set_relays(true);
     hello.mutable_leadership()->set_leader(1);
     hello.mutable_leadership()->set_term(1);
     server.greet_with(std::move(hello));

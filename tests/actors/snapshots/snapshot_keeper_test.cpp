@@ -33,6 +33,7 @@ net::frame frame_of_snapshot(std::uint64_t index) {
   wire::SnapshotPart part;
   part.set_index(index);
   part.set_size(file.value()->size().value());
+  part.set_part_bytes(static_cast<std::uint32_t>(part.size()));
   part.set_data(file.value()->read(0, part.size()).value());
   return {net::frame_type::snapshot_part, shared_bytes{part.SerializeAsString()}};
 }
@@ -54,6 +55,8 @@ TEST(snapshot_keeper, an_installed_snapshot_stays_as_the_fallback_of_a_newer_one
   const snapshots_actor keeper = life.system().spawn(snapshot_keeper, around, parts);
 
   caf::anon_send(keeper, snapshot_wanted{leader});
+  // The first answer names the snapshot, and the second one brings its data.
+  caf::anon_send(keeper, snapshot_said{leader, frame_of_snapshot(5)});
   caf::anon_send(keeper, snapshot_said{leader, frame_of_snapshot(5)});
   at.run_until(sim::second);
   life.kill();

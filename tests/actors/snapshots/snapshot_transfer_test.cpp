@@ -66,12 +66,12 @@ struct snapshot_transfer : testing::Test, transfer_port {
       events.front()();
   }
   /// Asks for a part as a member does.
-  void ask(std::uint64_t offset, std::size_t bytes_max = 100) {
+  void ask(std::uint64_t offset) {
     part_wanted part;
     part.by.member = peer;
     part.snapshot = offset == 0 ? index_t{} : last.index;
     part.offset = offset;
-    part.bytes_max = bytes_max;
+    part.bytes_max = 100;
     sender.answer(part);
   }
   /// Stores the first parts of the snapshot, and loses all later frames.
@@ -257,16 +257,6 @@ TEST_F(snapshot_transfer, damage_on_the_way_is_blamed_on_the_receiver) {
   EXPECT_FALSE(sender.is_newest_damaged());
 }
 
-TEST_F(snapshot_transfer, the_sender_checks_its_file_for_an_older_receiver) {
-  const auto file = media.open(source.path_of(last.index), raft::open_mode::existing);
-  ASSERT_TRUE((*file)->write(500, "damage").ok());
-  for (std::uint64_t offset = 0; offset < *(*file)->size(); offset += 100) {
-    ask(offset, 0);
-    finish_events();
-  }
-  EXPECT_TRUE(sender.is_newest_damaged());
-}
-
 TEST_F(snapshot_transfer, too_many_requests_at_once_are_refused) {
   ask(0);
   for (int reads = 1; reads <= 1024; ++reads)
@@ -275,9 +265,31 @@ TEST_F(snapshot_transfer, too_many_requests_at_once_are_refused) {
   EXPECT_EQ(errors, "too many parts were requested at once");
 }
 
+TEST_F(snapshot_transfer, only_a_client_that_asks_for_progress_is_told_of_it) {
+  part_wanted request;
+  request.at_least = index_t{9};
+  request.bytes_max = 100;
+  // A backup, a question for its progress, and `snapshot take`.
+  for (std::uint64_t client = 1; client <= 3; ++client) {
+    request.by = {node_id{client}, net::connection_id{client}};
+    request.without_data = client >= 2;
+    request.cuts_log = client == 3;
+    sender.answer(request);
+  }
+  sender.on_piece_written();
+  sender.on_piece_written();
+  finish_events();
+  ASSERT_EQ(answers.size(), 1U);
+  EXPECT_TRUE(answers[0].responses(0).snapshot().is_coming());
+  sender.on_failure("the disk is full");
+  finish_events();
+  EXPECT_EQ(answers.size(), 3U) << "the others have kept waiting";
+}
+
 TEST_F(snapshot_transfer, too_many_backups_at_once_are_refused) {
   part_wanted backup;
   backup.at_least = index_t{9};
+  backup.bytes_max = 100;
   for (std::uint64_t client = 1; client <= 101; ++client) {
     backup.by = {node_id{client}, net::connection_id{client}};
     sender.answer(backup);

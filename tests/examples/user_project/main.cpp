@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Each way to include a header of atomix, mixed, beside headers of the user's with the same names.
+// Headers of atomix, beside headers of the user's that have the names of our internal ones.
 #include "net/address.hpp"
 #include "resources/handle/handle.hpp"
-#include "resources/lock/lock.hpp"
-#include "resources/value/value.hpp"
 
 #include <atomix/client.hpp>
 #include <atomix/lock.hpp>
-#include <atomix/resources/lock/lock.hpp>
-#include <atomix/resources/map/map.hpp>
+#include <atomix/map.hpp>
 #include <atomix/value.hpp>
 
 #include <cstdio>

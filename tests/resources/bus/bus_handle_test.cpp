@@ -56,7 +56,7 @@ TEST_F(bus_handle, has_the_same_consumers_after_a_deletion) {
   EXPECT_TRUE(there.open("here:0").get().ok());
   bus_consumer one = answer(there, "one");
   EXPECT_EQ(sent(), "one!");
-  EXPECT_TRUE(here.remove().get().ok());
+  EXPECT_TRUE(here.destroy().get().ok());
   EXPECT_EQ(sent(), "one!");
   one = answer(there, "another");
   EXPECT_EQ(sent(), "another!") << "the sender still hears of changes";

@@ -21,6 +21,11 @@ class counter_machine : public testing::Test {
     op.set_delta(delta);
     return moved_of(run.ask<proto::Moved>(1, op));
   }
+  absl::StatusCode try_add(std::int64_t delta) {
+    proto::Add op;
+    op.set_delta(delta);
+    return run.command(1, op).code;
+  }
   moved set(std::int64_t value) {
     proto::Set op;
     op.set_value(value);
@@ -58,11 +63,29 @@ TEST_F(counter_machine, compares_and_sets) {
   EXPECT_EQ(get(), 5);
 }
 
-TEST_F(counter_machine, wraps_around_at_both_ends) {
+TEST_F(counter_machine, refuses_a_sum_beyond_either_end_and_tells_no_listener) {
+  run.command(2, proto::Listen{});
+  for (const auto& [from, delta] :
+       {moved{highest, 1}, moved{1, highest}, moved{lowest, -1}, moved{-1, lowest}}) {
+    set(from);
+    EXPECT_EQ(try_add(delta), absl::StatusCode::kOutOfRange);
+    EXPECT_EQ(get(), from);
+    EXPECT_EQ(run.take<proto::Changed>(2).size(), 1U);
+  }
+  EXPECT_EQ(add(lowest + 1), (moved{-1, lowest}));
+  set(1);
+  EXPECT_EQ(add(highest - 1), (moved{1, highest}));
+}
+
+TEST_F(counter_machine, wraps_around_at_both_ends_until_version_1) {
+  run.begin_at(0);
   set(highest);
   EXPECT_EQ(add(1), (moved{highest, lowest}));
   EXPECT_EQ(add(-1), (moved{lowest, highest}));
   EXPECT_EQ(add(lowest), (moved{highest, -1}));
+  run.upgrade_to(1);
+  EXPECT_EQ(try_add(lowest), absl::StatusCode::kOutOfRange);
+  EXPECT_EQ(get(), -1);
 }
 
 TEST_F(counter_machine, listeners_hear_every_write_until_they_end) {

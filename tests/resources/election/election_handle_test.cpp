@@ -96,7 +96,7 @@ TEST_F(election_handle, candidates_hear_that_the_election_was_deleted) {
   epochs you_lost;
   const listening mine_ears = here.on_lost(noting(i_lost));
   const listening your_ears = there.on_lost(noting(you_lost));
-  ok(there.remove());
+  ok(there.force_destroy());
   EXPECT_EQ(i_lost, my_epochs);
   EXPECT_EQ(you_lost, epochs{index_t{}}) << "never led";
   EXPECT_FALSE(ok(here.resign()));
@@ -159,7 +159,7 @@ TEST_F(election_handle, may_resign_as_soon_as_elected) {
 // Epochs are fencing tokens: an earlier life of the election counts, too.
 TEST_F(election_handle, epochs_grow_across_delete_and_create) {
   ok(here.run("me", noting(my_epochs)));
-  ok(here.remove());
+  ok(here.force_destroy());
   ok(there.run("you", noting(your_epochs)));
   ASSERT_EQ(your_epochs.size(), 1U);
   EXPECT_GT(your_epochs[0], my_epochs[0]);

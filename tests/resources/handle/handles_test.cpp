@@ -132,7 +132,7 @@ TEST_F(handles, a_counter_counts) {
   EXPECT_TRUE(ok(c.compare_and_set(100, 7)));
   EXPECT_FALSE(ok(c.compare_and_set(100, 8)));
   ok(c.set(std::numeric_limits<std::int64_t>::max()));
-  EXPECT_EQ(ok(c.increment_and_get()), std::numeric_limits<std::int64_t>::min());
+  EXPECT_TRUE(absl::IsOutOfRange(c.increment_and_get().get().status()));
 }
 
 /// Notes what queries ask for.

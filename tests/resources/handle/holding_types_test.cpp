@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What all things that a client holds have in common. A new type adds a row to `all_types`.
+#include "resources/counter/counter.hpp"
 #include "resources/election/election.hpp"
 #include "resources/group/group.hpp"
 #include "resources/lock/lock.hpp"
@@ -43,11 +44,12 @@ struct guarded_type {
   std::function<grant_guard(const session&)> guard;
   std::function<bool(const session&, index_t token)> check;
   std::function<future<void>(const session&)> destroy;
+  std::string_view type_name;
 };
 
 template <class Handle>
 future<void> destroy(const session& by) {
-  return Handle{by, name}.destroy();
+  return Handle{by, name}.force_destroy();
 }
 
 template <class Handle>
@@ -71,26 +73,31 @@ std::vector<guarded_type> guarded_types() {
       {"lock",
        [](const session& by) -> grant_guard { return *lock{by, name}.hold(); },
        check<lock>,
-       destroy<lock>},
+       destroy<lock>,
+       lock::type_name},
       {"semaphore",
        [](const session& by) { return *semaphore{by, name}.hold(); },
        check<semaphore>,
-       destroy<semaphore>},
+       destroy<semaphore>,
+       semaphore::type_name},
       {"writer",
        [](const session& by) { return *shared_lock{by, name}.hold(); },
        check<shared_lock>,
-       destroy<shared_lock>},
+       destroy<shared_lock>,
+       shared_lock::type_name},
       {"reader",
        [](const session& by) { return *shared_lock{by, name}.hold_shared(); },
        check<shared_lock>,
-       destroy<shared_lock>},
+       destroy<shared_lock>,
+       shared_lock::type_name},
       {"election",
        [](const session& by) {
          const election handle{by, name};
          return grant_guard{handle.leadership(elect(handle))};
        },
        [](const session& by, index_t epoch) { return *election{by, name}.is_leader(epoch).get(); },
-       destroy<election>},
+       destroy<election>,
+       election::type_name},
       {"group",
        [](const session& by) {
          const group handle{by, name};
@@ -100,7 +107,8 @@ std::vector<guarded_type> guarded_types() {
          const group_term now = *group{by, name}.leader().get();
          return now.leader && now.term == term;
        },
-       destroy<group>}};
+       destroy<group>,
+       group::type_name}};
 }
 
 template <class Handle>
@@ -263,6 +271,23 @@ TEST_P(guarded_grant, is_released_with_its_last_guard_and_not_reported_lost) {
   replica.expire(mine);
 }
 
+/// A handle of any type, as the command line has.
+struct any_handle : handle {
+  any_handle(const std::shared_ptr<invoker>& by, std::string_view of_type)
+      : handle(by, holding_types_test::name, of_type) {}
+};
+
+TEST_P(guarded_grant, prevents_a_deletion_that_is_not_forced) {
+  const any_handle resource{yours, type.type_name};
+  const grant_guard guard = type.guard(mine);
+  const absl::Status refused = resource.destroy().get();
+  EXPECT_TRUE(absl::IsFailedPrecondition(refused)) << refused;
+  EXPECT_NE(refused.message().find("is held"), std::string::npos) << refused;
+  EXPECT_TRUE(guard.is_held() && type.check(yours, guard.token()));
+  ok(guard.release());
+  ok(resource.destroy());
+}
+
 TEST_P(guarded_grant, is_released_only_once) {
   const grant_guard guard = type.guard(mine);
   EXPECT_TRUE(ok(guard.release()));
@@ -279,6 +304,39 @@ TEST_P(guarded_grant, tells_each_late_listener_at_once) {
   guard.on_lost([&] { ++told; });
   guard.on_lost([&] { ++told; });
   EXPECT_EQ(told, 2);
+}
+
+TEST_P(guarded_grant, stops_unfenced_writes_from_its_loss_to_its_release) {
+  const counter count{mine, "count"};
+  const grant_guard guard = type.guard(mine);
+  ok(count.set(1));
+  replica.expire(mine);
+  replica.reopen(mine);
+  const absl::Status refused = count.set(2).get();
+  EXPECT_TRUE(is_fenced_off(refused)) << refused;
+  EXPECT_NE(refused.message().find("'held'"), std::string::npos) << refused;
+  EXPECT_EQ(certainty_of(refused), certainty::not_done);
+  EXPECT_EQ(ok(count.get()), 1);
+  EXPECT_FALSE(ok(guard.release()));
+  ok(count.set(3));
+}
+
+TEST_P(guarded_grant, can_be_replaced_after_its_loss) {
+  const counter count{mine, "count"};
+  grant_guard guard = type.guard(mine);
+  ok(type.destroy(yours));
+  grant_guard next = type.guard(mine);
+  ok(count.under(next).set(1));
+  EXPECT_TRUE(is_fenced_off(count.set(2).get()));
+  guard = std::move(next);
+  ok(count.set(3));
+}
+
+TEST_P(guarded_grant, stops_writes_at_its_deadline_even_before_the_timer_rings) {
+  const auto timed = std::make_shared<timed_session>(mine);
+  const grant_guard guard = type.guard(timed);
+  timed->time().move_to(timed_session::until_ms);
+  EXPECT_TRUE(is_fenced_off(counter(timed, "count").set(1).get()));
 }
 
 INSTANTIATE_TEST_SUITE_P(

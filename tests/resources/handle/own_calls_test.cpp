@@ -170,7 +170,7 @@ TEST_F(own_calls, a_cache_reads_again_if_it_followed_a_deleted_map_late) {
   const auto cache = prices.cache();
   const map<int, int> theirs{yours, "prices"};
   strained->refuse_next();
-  ok(theirs.remove());
+  ok(theirs.destroy());
   ok(theirs.set(1, 3));
   strained->make_room();
   EXPECT_EQ(cache.get(1).value_or(std::nullopt), 3);

@@ -66,6 +66,15 @@ TEST_F(undecodable, element_does_not_block_clients_that_take_once) {
   EXPECT_EQ(ok(texts.poll()), "no number");
 }
 
+TEST_F(undecodable, element_does_not_block_clients_that_poll_once) {
+  const queue<> texts{yours, "q"};
+  ok(texts.offer("no number"));
+  ok(texts.offer("2"));
+  EXPECT_FALSE(queue<int>(mine, "q").poll().get().ok());
+  EXPECT_FALSE(queue<int>(yours, "q").poll().get().ok());
+  EXPECT_EQ(ok(queue<int>{mine, "q"}.poll()), 2);
+}
+
 TEST_F(undecodable, element_comes_with_the_error_if_it_cannot_be_put_back) {
   ok(queue<>{yours, "q"}.offer("no number"));
   const auto polled = queue<int>{mine, "q"}.poll();

@@ -84,7 +84,7 @@ struct waiting_type {
 
 template <class Handle>
 future<void> destroy(const session& by) {
-  return Handle{by, name}.destroy();
+  return Handle{by, name}.force_destroy();
 }
 
 waiting_type lock_row() {
@@ -253,6 +253,13 @@ TEST_P(waiting_call, keeps_nothing_if_a_future_made_from_it_is_given_up) {
   EXPECT_TRUE(!type.is_free || type.is_free(yours));
 }
 
+TEST_P(waiting_call, is_withdrawn_if_it_is_dropped_without_a_look) {
+  static_cast<void>(type.wait(mine));
+  if (type.wait_longest) static_cast<void>(type.wait_longest(mine));
+  open(1);
+  EXPECT_TRUE(!type.is_free || type.is_free(yours));
+}
+
 TEST_P(waiting_call, keeps_nothing_if_it_succeeds_between_a_timeout_and_its_drop) {
   std::optional<any_wait> call = type.wait(mine);
   EXPECT_TRUE(call->runs_out());
@@ -325,13 +332,6 @@ INSTANTIATE_TEST_SUITE_P(
 
 using lock_wait = handle_fixture;
 
-TEST_F(lock_wait, goes_on_if_its_future_was_never_looked_at) {
-  ok(lock{yours, name}.acquire());
-  static_cast<void>(lock{mine, name}.acquire());
-  ok(lock{yours, name}.release());
-  EXPECT_EQ(ok(lock{yours, name}.state()).holder, mine->id());
-}
-
 TEST_F(lock_wait, is_held_through_any_handle_of_its_session) {
   const lock_grant granted = ok(lock{mine, name}.acquire());
   const lock other{mine, name};
@@ -344,7 +344,7 @@ TEST_F(lock_wait, is_held_through_any_handle_of_its_session) {
   EXPECT_EQ(told, 1);
 }
 
-TEST_F(lock_wait, keeps_a_grant_that_was_seen_after_a_timeout) {
+TEST_F(lock_wait, releases_a_grant_that_was_ready_but_never_read) {
   ok(lock{yours, name}.acquire());
   {
     const future<lock_grant> call = lock{mine, name}.acquire();
@@ -352,7 +352,7 @@ TEST_F(lock_wait, keeps_a_grant_that_was_seen_after_a_timeout) {
     ok(lock{yours, name}.release());
     EXPECT_TRUE(call.is_ready());
   }
-  EXPECT_EQ(ok(lock{yours, name}.state()).holder, mine->id());
+  EXPECT_TRUE(ok(lock{yours, name}.state()).holder.is_none());
 }
 
 }  // namespace

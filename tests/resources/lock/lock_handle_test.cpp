@@ -59,7 +59,7 @@ TEST_F(lock_handle, a_token_can_be_checked) {
 // Fencing must hold even against holders of a deleted lock of the same name.
 TEST_F(lock_handle, tokens_grow_across_delete_and_create) {
   const lock_grant first = ok(here.acquire());
-  EXPECT_TRUE(here.remove().get().ok());
+  EXPECT_TRUE(here.force_destroy().get().ok());
   EXPECT_FALSE(ok(there.check(first.token)));
   EXPECT_GT(ok(there.acquire()).token, first.token);
 }
@@ -167,7 +167,7 @@ TEST_F(lock_handle, a_new_listener_gets_the_unreported_losses) {
   static_cast<void>(here.on_lost(note));
   EXPECT_EQ(lost.size(), 1U) << "once is enough";
   ok(here.acquire());
-  EXPECT_TRUE(elsewhere.remove().get().ok());
+  EXPECT_TRUE(elsewhere.force_destroy().get().ok());
   ok(here.acquire());
   static_cast<void>(here.on_lost(note));
   EXPECT_EQ(lost.size(), 1U) << "what is held now was not lost";
@@ -178,7 +178,7 @@ TEST_F(lock_handle, waits_end_when_the_lock_is_deleted) {
   ok(here.acquire());
   const future<lock_grant> second = there.acquire();
   const future<granted> third = elsewhere.try_acquire(500ms);
-  EXPECT_TRUE(here.remove().get().ok());
+  EXPECT_TRUE(here.force_destroy().get().ok());
   for (const absl::Status& status : {second.get().status(), third.get().status()}) {
     EXPECT_EQ(status.code(), absl::StatusCode::kAborted);
     EXPECT_EQ(certainty_of(status), certainty::not_done);
@@ -196,7 +196,7 @@ TEST_F(lock_handle, tells_that_the_lock_was_lost_with_its_deletion) {
   const listening others = lock{mine, "deploy"}.on_lost(note);
   const lock_grant first = ok(here.acquire());
   const future<lock_grant> second = there.acquire();
-  EXPECT_TRUE(elsewhere.remove().get().ok());
+  EXPECT_TRUE(elsewhere.force_destroy().get().ok());
   EXPECT_EQ(lost, (std::vector<lock_grant>{first}));
   ok(there.acquire());
   replica.expire(mine);
@@ -223,7 +223,7 @@ TEST_F(lock_handle, a_forgotten_listener_hears_nothing) {
   EXPECT_EQ(lost, 0);
   static_cast<void>(there.on_lost([&](lock_grant) { ++lost; }));
   ok(there.acquire());
-  EXPECT_TRUE(elsewhere.remove().get().ok());
+  EXPECT_TRUE(elsewhere.force_destroy().get().ok());
   EXPECT_EQ(lost, 0);
 }
 

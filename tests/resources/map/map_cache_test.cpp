@@ -100,7 +100,7 @@ TEST_F(map_cache_of_a_client, gives_errors_without_a_session) {
 TEST_F(map_cache_of_a_client, outlives_the_deletion_of_its_map) {
   put("a", 1);
   const auto cache = here.cache();
-  EXPECT_TRUE(static_cast<const handle&>(there).remove().get().ok());
+  EXPECT_TRUE(static_cast<const handle&>(there).destroy().get().ok());
   EXPECT_EQ(*cache.entries(), entries{});
   put("b", 2);
   EXPECT_EQ(*cache.entries(), (entries{{"b", 2}}));

@@ -196,7 +196,7 @@ TEST_F(map_events, says_if_the_stored_bytes_are_of_another_type) {
 
 TEST_F(map_handle, forgets_everything_when_deleted) {
   ok(here.set("a", 1));
-  ok(here.remove());
+  ok(here.destroy());
   EXPECT_TRUE(ok(there.is_empty()));
 }
 

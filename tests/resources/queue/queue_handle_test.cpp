@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Queues as users have them, over a replica in this process.
+#include "resources/handle/forwarding_invoker.hpp"
+#include "resources/lock/lock.hpp"
+#include "resources/queue/machine.hpp"
 #include "resources/queue/queue.hpp"
 
 #include <chrono>
+#include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -15,6 +20,25 @@ namespace {
 using namespace std::chrono_literals;
 using maybe = std::optional<int>;
 
+/// Makes the queue answer as before its version 1, which ignores `accepts`.
+class session_before_version_1 final : public resources::forwarding_invoker {
+ public:
+  using forwarding_invoker::forwarding_invoker;
+
+  void withdrawable_command(
+      const resource_name& resource,
+      std::string operation,
+      completion done,
+      const withdrawal& how) override {
+    using commands = resources::queue::machine::commands;
+    if (auto take = resources::decode_as<commands, resources::queue::proto::Take>(operation)) {
+      take->set_accepts(false);
+      operation = resources::encode_op<commands>(*take);
+    }
+    inner()->withdrawable_command(resource, std::move(operation), std::move(done), how);
+  }
+};
+
 struct queue_handle : handle_fixture {
   queue<int> here{mine, "q"};
   queue<int> there{yours, "q"};
@@ -22,6 +46,12 @@ struct queue_handle : handle_fixture {
   void fill(const std::vector<int>& with) const {
     for (const int each : with)
       EXPECT_TRUE(here.offer(each).get().ok());
+  }
+  /// Sends all commands of `calls` before the first reply is handled.
+  void at_once(const std::function<void()>& calls) const {
+    mine->query({}, std::string{until_events_are_handled}, consistency::atomic, [&](const auto&) {
+      calls();
+    });
   }
 };
 
@@ -125,6 +155,59 @@ TEST_F(queue_handle, loses_no_element_to_a_take_that_is_cancelled_or_dropped) {
   unread.reset();
   EXPECT_EQ(ok(there.poll()), maybe{1}) << "it is back in its place";
   EXPECT_EQ(ok(there.size()), 1U);
+}
+
+TEST_F(queue_handle, loses_no_element_to_a_poll_that_is_never_read) {
+  fill({1, 2});
+  std::optional<future<maybe>> unread = here.poll();
+  EXPECT_EQ(ok(there.peek()), maybe{2});
+  unread.reset();
+  EXPECT_EQ(ok(there.poll()), maybe{1}) << "it is back in its place";
+}
+
+TEST_F(queue_handle, removes_nothing_for_a_poll_that_is_cancelled_before_its_reply) {
+  fill({1});
+  std::optional<future<maybe>> polled;
+  at_once([&] { polled.emplace(here.poll()).cancel(); });
+  ASSERT_TRUE(polled);
+  EXPECT_TRUE(absl::IsCancelled(polled->get().status()));
+  EXPECT_EQ(certainty_of(polled->get().status()), certainty::not_done);
+  EXPECT_EQ(ok(there.poll()), maybe{1});
+}
+
+TEST_F(queue_handle, fences_both_steps_of_a_poll) {
+  fill({1, 2});
+  const lock desk{mine, "desk"};
+  const auto held = desk.hold();
+  EXPECT_EQ(ok(here.under(held.value()).poll()), maybe{1});
+  std::optional<future<maybe>> overtaken;
+  at_once([&] {
+    overtaken = here.under(held.value()).poll();
+    static_cast<void>(desk.release());
+  });
+  ASSERT_TRUE(overtaken && overtaken->is_ready());
+  EXPECT_TRUE(is_fenced_off(overtaken->get().status()));
+  EXPECT_TRUE(is_fenced_off(here.under(held.value()).poll().get().status()));
+  EXPECT_EQ(ok(there.take()), 2) << "no request is left that reserves it";
+}
+
+TEST_F(queue_handle, is_empty_for_a_poll_that_a_deletion_overtakes) {
+  fill({1});
+  std::optional<future<maybe>> polled;
+  at_once([&] {
+    polled = here.poll();
+    static_cast<void>(there.destroy());
+  });
+  ASSERT_TRUE(polled && polled->is_ready());
+  EXPECT_EQ(ok(*polled), std::nullopt);
+}
+
+TEST_F(queue_handle, polls_before_version_1) {
+  const queue<int> early{std::make_shared<session_before_version_1>(mine), "q"};
+  fill({1});
+  static_cast<void>(early.poll());
+  EXPECT_EQ(ok(early.poll()), maybe{1});
+  EXPECT_EQ(ok(early.poll()), std::nullopt);
 }
 
 TEST_F(queue_handle, keeps_an_element_that_came_before_the_cancellation) {

@@ -63,7 +63,7 @@ TEST_F(semaphore_handle, a_request_that_can_never_fit_fails) {
 TEST_F(semaphore_handle, a_deletion_reaches_holders_and_waiters_and_tokens_go_on) {
   const fenced_grant held = here.acquire().get().value();
   const auto waits = there.acquire();
-  ok(there.destroy());
+  ok(there.force_destroy());
   EXPECT_FALSE(held.is_held());
   EXPECT_TRUE(absl::IsAborted(waits.get().status()));
   EXPECT_GT(there.acquire().get().value().token(), held.token());

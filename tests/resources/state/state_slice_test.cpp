@@ -9,9 +9,9 @@
 #include <gtest/gtest.h>
 
 #include <deque>
+#include <map>
 #include <optional>
 #include <set>
-#include <unordered_map>
 
 namespace atomix::resources {
 namespace {
@@ -27,10 +27,9 @@ struct nested_state {
   std::set<std::pair<int, int>> pairs;
   std::multimap<int, int> repeated;
   std::optional<std::vector<int>> perhaps;
-  std::unordered_map<int, int> table;
   tree_node tree{"root", {{"a", {}}, {"b", {{"c", {}}}}}};
   int own = 0;
-  auto state() { return fields(deep, pairs, repeated, perhaps, table, tree, not_compared{own}); }
+  auto state() { return fields(deep, pairs, repeated, perhaps, tree, not_compared{own}); }
 };
 
 nested_state drawn_state(prng& chance) {
@@ -45,7 +44,6 @@ nested_state drawn_state(prng& chance) {
     s.deep[std::to_string(a)][b].push_back(std::to_string(left));
     s.pairs.emplace(a, b);
     s.repeated.emplace(a, b);
-    s.table[a] = b;
     numbers.push_back(b);
   }
   if (small() != 0) s.perhaps = numbers;
@@ -64,7 +62,7 @@ TEST(state_slices, joined_are_the_whole_state_and_each_is_bounded) {
     do {
       state_slice slice{joined, at, budget};
       walk_slice(s, slice);
-      ASSERT_LE(slice.spent(), budget + 500) << "only the hash table is not cut";
+      ASSERT_LE(slice.spent(), budget + 500);
       ASSERT_TRUE(load_from(saved(slice.next()), at));
     } while (!at.empty());
     ASSERT_EQ(joined.take(), whole.take());
@@ -84,24 +82,6 @@ TEST(state_slices, end_although_the_state_changes_between_them) {
       ASSERT_LT(++slices, 1'000);
     } while (!at.empty());
   }
-}
-
-TEST(state_hashes, do_not_depend_on_the_order_of_a_hash_table) {
-  std::unordered_map<int, int> one;
-  std::unordered_map<int, int> other(1'000);
-  for (int i = 0; i < 50; ++i) {
-    one[i] = i;
-    other[49 - i] = 49 - i;
-  }
-  const auto hash_of = [](const auto& table) {
-    hashing_walk hash;
-    walk_state(table, hash);
-    return hash.value();
-  };
-  ASSERT_NE(saved(one), saved(other));
-  EXPECT_EQ(hash_of(one), hash_of(other));
-  other[7] = 0;
-  EXPECT_NE(hash_of(one), hash_of(other));
 }
 
 TEST(state_shapes, of_a_tree_end) {

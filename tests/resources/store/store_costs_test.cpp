@@ -9,7 +9,7 @@
 namespace atomix::resources::store::costs_test {
 namespace {
 
-// Counts queries, and can act as a server that ignores the newer fields of a scan.
+// Counts queries.
 class counting_session final : public invoker {
  public:
   explicit counting_session(std::shared_ptr<invoker> real) : real_(std::move(real)) {}
@@ -20,11 +20,6 @@ class counting_session final : public invoker {
   void query(
       const resource_name& to, std::string operation, consistency level, completion done) override {
     ++queries_;
-    if (auto scan = decode_as<operations::queries, proto::Scan>(operation); scan && is_older_) {
-      scan->clear_packs();
-      scan->clear_stops_at_limit();
-      operation = encode_op<operations::queries>(*scan);
-    }
     real_->query(to, std::move(operation), level, std::move(done));
   }
   listener_id listen(const std::string& resource, event_listener listener) override {
@@ -35,14 +30,12 @@ class counting_session final : public invoker {
   }
   void forget(listener_id listener) override { real_->forget(listener); }
 
-  void act_as_older(bool is_so) { is_older_ = is_so; }
   /// Since the last call.
   int take_queries() { return std::exchange(queries_, 0); }
 
  private:
   std::shared_ptr<invoker> real_;
   int queries_ = 0;
-  bool is_older_ = false;
 };
 
 struct store_costs : handle_fixture {
@@ -73,17 +66,14 @@ struct store_costs : handle_fixture {
   remote raw{counted, "name"};
 };
 
-TEST_F(store_costs, a_packed_range_equals_the_plain_one_also_from_an_older_server) {
+TEST_F(store_costs, a_packed_range_equals_the_plain_one) {
   for (const int limit : {0, 1, 3, 4, 5, 67, keys - 2, keys - 1, keys}) {
     range_request request{request_for<proto::Range>(key_range::all())};
     request.range.set_limit(limit);
     request.range.set_keys_only(limit == 5);
     const std::string plain = read(request).DebugString();
     request.packs = true;
-    for (const bool is_older : {true, false}) {
-      counted->act_as_older(is_older);
-      EXPECT_EQ(read(request).DebugString(), plain) << limit << ' ' << is_older;
-    }
+    EXPECT_EQ(read(request).DebugString(), plain) << limit;
   }
 }
 

@@ -208,7 +208,7 @@ TEST_F(tasks_handle, end_before_their_worker_stops) {
 
 TEST_F(tasks_handle, are_done_by_the_same_workers_after_a_deletion) {
   const task_worker worker = work(there);
-  EXPECT_TRUE(here.remove().get().ok());
+  EXPECT_TRUE(here.destroy().get().ok());
   EXPECT_TRUE(here.run(1).get().ok());
   EXPECT_EQ(done, std::vector{1});
 }
@@ -230,7 +230,7 @@ TEST_F(tasks_handle, do_not_go_to_a_worker_whose_handler_outlives_their_list) {
   const promise<void> slow;
   const task_worker stuck = there.work([&slow](const task&) { return slow.get_future(); });
   ok(here.submit(1));
-  ok(here.remove());
+  ok(here.destroy());
   const future<void> two = here.run(2);
   EXPECT_EQ(counts().waiting, 1U);
   slow.set(absl::OkStatus());
@@ -250,7 +250,7 @@ TEST_F(tasks_handle, that_failed_go_to_any_worker_if_there_are_no_pauses) {
 
 TEST_F(tasks_handle, are_over_with_their_list) {
   const future<void> waits = here.run(1);
-  EXPECT_TRUE(there.remove().get().ok());
+  EXPECT_TRUE(there.destroy().get().ok());
   EXPECT_EQ(waits.get().code(), absl::StatusCode::kAborted);
 }
 

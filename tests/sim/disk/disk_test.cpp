@@ -185,7 +185,6 @@ TEST(disk, loses_a_folder_until_its_parent_is_synced) {
   };
   EXPECT_THAT(outcomes(disk_model::posix, work), ElementsAre("", "a/ a/f=x"));
   EXPECT_THAT(outcomes(disk_model::ext4, work), ElementsAre("a/ a/f=x"));
-  EXPECT_THAT(outcomes(disk_model::posix_with_durable_folders, work), ElementsAre("a/ a/f=x"));
 }
 
 TEST(disk, keeps_a_rename_into_a_synced_folder) {

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// What media do to a log by themselves: always noticed, wherever it is, and undone to the byte.
+// What media do to a log by themselves: always noticed, wherever it is, and repaired.
 #include "sim/service/damage/log_damage.hpp"
 
-#include "sim/service/damage/disk_damage.hpp"
-
+#include <algorithm>
+#include <functional>
+#include <memory>
 #include <string>
 
 #include "tests/sim/disk/small_log.hpp"
@@ -37,25 +38,22 @@ absl::Status start(disk& d) {
 
 struct log_damage_test : testing::TestWithParam<damage_kind> {};
 
-TEST_P(log_damage_test, is_noticed_wherever_it_is_and_can_be_undone) {
+TEST_P(log_damage_test, is_noticed_wherever_it_is_and_hidden_from_the_checks) {
   std::size_t inflicted = 0;
   for (std::uint64_t seed = 0; seed < 300; ++seed) {
     disk d{prng{1}};
     write_log(d);
     d.crash();
-    const auto harm = damage::inflict(d, GetParam(), prng{seed});
+    const auto harm = damage_log(d, GetParam(), prng{seed});
     if (!harm) continue;
     ++inflicted;
     const absl::Status refused = start(d);
-    ASSERT_FALSE(refused.ok()) << harm->words();
-    EXPECT_EQ(absl::IsDataLoss(refused), harm->alters_bytes()) << harm->words() << refused;
+    ASSERT_FALSE(refused.ok()) << harm->words;
+    EXPECT_EQ(absl::IsDataLoss(refused), GetParam() != damage_kind::bad_sector) << refused;
     EXPECT_NE(refused.message().find("/data/"), std::string::npos) << refused;
-    const auto without = recover_copy(d, &*harm);
+    const auto without = recover_copy(d);
     ASSERT_TRUE(without.ok()) << without.status();
     EXPECT_EQ(without->recovered.entries.size(), 60U);
-    d.crash();
-    harm->mend(d);
-    EXPECT_TRUE(start(d).ok()) << harm->words();
   }
   EXPECT_GT(inflicted, 100U);
 }
@@ -69,7 +67,7 @@ TEST_P(log_damage_test, is_never_read_as_something_else) {
     auto log = raft::log::open(d, options_of_log(), opened);
     ASSERT_TRUE(log.ok()) << log.status();
     d.complete_syncs();
-    if (!damage::inflict(d, GetParam(), prng{seed})) continue;
+    if (!damage_log(d, GetParam(), prng{seed})) continue;
     for (std::uint64_t i = 1; i <= 60; ++i) {
       const auto read = (*log)->read(index_t{i}, 1);
       if (!read.ok()) continue;
@@ -85,34 +83,46 @@ INSTANTIATE_TEST_SUITE_P(
 
 TEST(damage, spares_a_log_that_is_too_short) {
   disk d{prng{1}};
-  EXPECT_FALSE(damage::inflict(d, damage_kind::flipped_bit, prng{1}));
+  EXPECT_FALSE(damage_log(d, damage_kind::flipped_bit, prng{1}));
 }
 
-TEST(disk_damage, is_one_at_a_time_and_repaired_only_if_temporary) {
-  for (const permanence lasts : {permanence::temporary, permanence::permanent}) {
-    disk d{prng{1}};
-    write_log(d);
-    disk_damage harm;
-    ASSERT_TRUE(harm.inflict(d, damage_kind::flipped_bit, prng{1}, lasts));
-    EXPECT_FALSE(harm.inflict(d, damage_kind::flipped_bit, prng{2}, lasts));
-    EXPECT_FALSE(harm.forget_if_unused(d));
-    EXPECT_EQ(harm.repair(d), lasts == permanence::temporary);
-    EXPECT_EQ(recover_copy(d, nullptr).ok(), lasts == permanence::temporary);
-  }
+TEST(damage, an_unreadable_sector_goes_with_its_file) {
+  disk d{prng{1}};
+  write_log(d);
+  const auto harm = damage_log(d, damage_kind::bad_sector, prng{1});
+  ASSERT_TRUE(harm);
+  ASSERT_TRUE(d.rename(harm->path, "/data/aside").ok());
+  EXPECT_EQ(d.rotten_files().begin()->first, "/data/aside");
+  ASSERT_TRUE(d.remove("/data/aside").ok());
+  EXPECT_TRUE(d.rotten_files().empty());
 }
 
-TEST(damage, destroys_at_most_a_minority) {
-  std::uint64_t lost = 0;
+TEST(damage, is_repaired_by_the_members) {
+  probe_counts reached{};
   for (std::uint64_t seed = 1; seed <= 12; ++seed) {
     run_options options;
     options.seed = seed;
     options.time = 10 * second;
     options.faults = {fault_kind::bit_rot, fault_kind::stray_write, fault_kind::bad_sector};
     const run_report report = clean_run(options);
-    EXPECT_LE(report.lost, 2U);
-    lost += report.lost;
+    std::ranges::transform(reached, report.probed, reached.begin(), std::plus{});
   }
-  EXPECT_GT(lost, 6U);
+  for (const probe each : {probe::damage_mended, probe::damaged_member_admitted})
+    EXPECT_GT(reached.at(static_cast<std::size_t>(each)), 0U);
+}
+
+// No server can turn repair off, so no run may.
+TEST(damage, a_run_of_users_programs_seals_and_is_checked_like_ours) {
+  run_options options;
+  options.time = 10 * second;
+  options.faults = {};
+  options.about = std::make_shared<system_description>(catalog_description());
+  scenario idle = scenario_of(options);
+  idle.calls.clear();
+  idle.cluster.session_timeout_ms = 20'000;  // rare keep-alives leave the log idle
+  const run_report report = expect_no_violations(run(idle, options), idle.seed);
+  EXPECT_GT(report.probed.at(static_cast<std::size_t>(probe::log_sealed)), 0U);
+  EXPECT_GT(report.checks.at(static_cast<std::size_t>(conditional::log_sealed)).checked, 0U);
 }
 
 TEST(damage, a_lost_disk_is_gone_for_good_and_the_others_go_on) {

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Downloads of a snapshot that go wrong, and those of older clients. A session that ends while the
-// snapshot is taken.
+// Downloads of a snapshot that go wrong. A session that ends while the snapshot is taken.
 #include "sim/service/damage/whole_files.hpp"
 
 #include "net/wire.pb.h"
@@ -131,9 +130,8 @@ TEST_P(backup_drill, a_backup_is_the_file_of_the_member) {
   EXPECT_EQ(read_data_file(media(), name()), bytes_);
 }
 
-TEST_P(backup_drill, an_older_client_gets_the_whole_file) {
-  EXPECT_EQ(ask_for_part(*dial(), request_of(2, 0)).data(), bytes_)
-      << "an older client gets the file";
+TEST_P(backup_drill, a_request_without_a_size_of_parts_is_refused) {
+  EXPECT_TRUE(contains(ask_for_part(*dial(), request_of(2, 0)).error(), "0.13.0 or later"));
 }
 
 TEST_P(backup_drill, an_intact_snapshot_stays_if_a_client_reports_damage) {
@@ -186,6 +184,7 @@ TEST_P(closing_drill, a_session_that_ends_during_a_snapshot_gets_its_last_reply)
   attach();
   wire::Request backup;
   backup.mutable_snapshot()->set_client(1);
+  backup.mutable_snapshot()->set_bytes_max(1U << 20U);
   backup.mutable_snapshot()->set_at_least(status().commit);
   leader().manner().slower = 100;
   const auto download = dial();

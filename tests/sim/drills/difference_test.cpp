@@ -14,7 +14,6 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <unordered_set>
 #include <utility>
 #include <vector>
 
@@ -32,14 +31,13 @@ struct sample_machine {
   void apply(resources::commit_context& /*c*/, const resources::counter::proto::Set& op) {
     number = op.value();
   }
-  auto state() { return std::tie(number, texts, by_text, by_number, by_pair, unordered, maybe); }
+  auto state() { return std::tie(number, texts, by_text, by_number, by_pair, maybe); }
 
   std::int64_t number = 1;
   std::vector<std::string> texts{"a", "b"};
   std::map<std::string, int> by_text{{"k", 1}};
   std::map<int, int> by_number{{-7, 1}};
   std::map<std::pair<int, int>, int> by_pair{{{1, 2}, 1}};
-  std::unordered_set<int> unordered{1, 2, 3};
   std::optional<int> maybe = 1;
 };
 
@@ -175,7 +173,7 @@ TEST_P(tie_drill, without_a_majority_no_member_stops) {
 
 TEST(a_difference, names_the_field) {
   using sample = sample_machine;
-  expect_difference([](sample& m) { m.unordered = {3, 2, 1}; }, "");
+  expect_difference([](sample& /*m*/) {}, "");
   expect_difference([](sample& m) { m.number = -2; }, "field 1 of state(): 1 against -2");
   expect_difference(
       [](sample& m) { m.texts[1] = "c"; }, R"(field 2 of state(), element 2: "b" against "c")");
@@ -185,8 +183,7 @@ TEST(a_difference, names_the_field) {
       [](sample& m) { m.by_number[-7] = 2; }, "field 4 of state(), key -7: 1 against 2");
   expect_difference(
       [](sample& m) { ++m.by_pair.begin()->second; }, "field 5 of state(), an entry: 1 against 2");
-  expect_difference([](sample& m) { m.unordered = {1, 2, 4}; }, "field 6 of state(): 3 against 4");
-  expect_difference([](sample& m) { m.maybe = 2; }, "field 7 of state(): 1 against 2");
+  expect_difference([](sample& m) { m.maybe = 2; }, "field 6 of state(): 1 against 2");
 }
 
 // Machines cannot cause this: only a fault of the replica itself.

@@ -4,6 +4,7 @@
 #include "resources/bus/bus.hpp"
 #include "resources/group/group.hpp"
 #include "resources/map/map.hpp"
+#include "resources/store/store.hpp"
 #include "resources/tasks/tasks.hpp"
 
 #include <functional>
@@ -100,6 +101,24 @@ TEST_P(expiry_drill, events_handled_waits_for_the_writes_of_the_earlier_session)
   EXPECT_FALSE(handled.is_ready()) << "a client waits for the events of its earlier session";
   reader.filter().release();
   ASSERT_TRUE(succeeds(handled));
+}
+
+TEST_P(expiry_drill, a_mirror_gives_no_old_value_between_its_sessions) {
+  const store<> writer{other_, "store"};
+  ASSERT_TRUE(succeeds(writer.put("key", "old")));
+  const auto mirror = store<>{session_, "store"}.mirror("key");
+  ASSERT_TRUE(succeeds(mirror.ready())) << "loading a mirror";
+  expire([&] {
+    EXPECT_TRUE(succeeds(writer.put("key", "new")));
+    EXPECT_TRUE(absl::IsUnavailable(mirror.get("key").status())) << "a read without a session";
+    EXPECT_FALSE(mirror.ready().is_ready());
+  });
+  ASSERT_TRUE(succeeds(mirror.ready())) << "a mirror catches up";
+  const auto entry = mirror.get("key").value_or(std::nullopt);
+  EXPECT_EQ(entry ? entry->value : "none", "new");
+  expire([] {});
+  ASSERT_TRUE(succeeds(mirror.ready())) << "a mirror that has missed nothing";
+  EXPECT_TRUE(is_ok(mirror.get("key").status()));
 }
 
 TEST_P(expiry_drill, a_cache_drops_a_key_that_was_removed_between_its_sessions) {

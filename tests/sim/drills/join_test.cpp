@@ -135,7 +135,7 @@ TEST_P(join_drill, a_removed_newcomer_stops) {
 TEST_P(join_drill, a_leader_mends_a_damaged_entry_that_it_reads) {
   ASSERT_TRUE(found(2, without_cache));
   extra_server& leader = this->leader();
-  const auto log = recover_copy(leader.media(), nullptr);
+  const auto log = recover_copy(leader.media());
   ASSERT_TRUE(is_ok(log.status()));
   const raft::entry_location first = log->index.at(index_t{1});
   leader.media().overwrite(data_path(raft::segment_name(first.sequence)), first.offset, "damage");
@@ -171,20 +171,27 @@ TEST_P(join_drill, a_replacement_can_be_replaced_before_it_votes) {
   })) << "the second replacement takes the place of the member";
 }
 
-// In older programs a replacement votes at once, so the others must be a majority without it.
-TEST_P(join_drill, a_replacement_is_refused_if_no_majority_would_be_left) {
-  const auto with_old_program = [](actors::replica_setup& setup) {
+// As after a start from an old data directory: the feature is off, and the log does not say that
+// the absent member has it.
+TEST_P(join_drill, a_replacement_learns_first_although_the_features_of_a_member_are_unknown) {
+  const auto without_feature = [](actors::replica_setup& setup) {
     setup.withheld = {actors::feature_successors};
   };
-  ASSERT_TRUE(found(3, with_old_program));
-  member(2).end(ending::killed);
+  ASSERT_TRUE(found(3, without_feature));
   context().wait(1 * second);
-  member(1).end(ending::killed);  // the leader goes on for an election timeout
+  for (std::size_t i = 0; i < size(); ++i)
+    member(i).end(ending::killed);
+  for (extra_server* const server : {&member(0), &member(1)}) {
+    server->install(resources::builtin_machines(), {});
+    ASSERT_TRUE(server->start_or_report());
+  }
   actors::replica_setup setup = newcomer("n1");
-  setup.replaces = member(1).setup().name;
-  start(setup);
-  EXPECT_TRUE(logs(leader(), "are running to take in n1"));
-  EXPECT_EQ(status().members.size(), 3) << "a refused server is no member";
+  setup.replaces = member(2).setup().name;
+  start(setup).manner().sync_takes = 5 * second;
+  const extra_server& first = member(0);
+  ASSERT_TRUE(wait_until([&] { return first.is_running() && first.view().members.size() == 4; }))
+      << "a replacement is taken in beside the member";
+  EXPECT_FALSE(voters_of(first).contains("n1"));
 }
 
 INSTANTIATE_TEST_SUITE_P(seeds, join_drill, drill_seeds());

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A script takes the place of the leader, and sends a follower what older or faulty programs send,
+// A script takes the place of the leader, and sends a follower what faulty programs send,
 // and messages in orders that are rare otherwise.
 #include "actors/base/parse.hpp"
 #include "actors/base/refusal.hpp"
@@ -49,6 +49,7 @@ class scripted_peer final : private net::connection_handler {
     wire::PeerHello hello;
     actors::write(as, hello);
     hello.set_cluster(to.cluster);
+    hello.set_program("0.13.0");
     send(net::frame_type::peer_hello, hello);
   }
   template <class Message>
@@ -188,8 +189,7 @@ class peer_drill : public drill {
         << "the follower asks";
   }
 
-  /// It answers the first request with data, and names no size of parts.
-  void send_snapshot_as_older_program() {
+  void let_follower_install_snapshot() {
     let_follower_ask();
     send_whole_snapshot();
     EXPECT_TRUE(logs(follower(), absl::StrCat("installed snapshot ", start_.id.index.value())));
@@ -198,6 +198,8 @@ class peer_drill : public drill {
     wire::SnapshotPart part;
     part.set_index(start_.id.index.value());
     part.set_size(file_.size());
+    part.set_part_bytes(static_cast<std::uint32_t>(file_.size()));
+    peer_->send(net::frame_type::snapshot_part, part);  // the first answer has no data
     part.set_data(file_);
     peer_->send(net::frame_type::snapshot_part, part);
   }
@@ -224,6 +226,26 @@ TEST_P(peer_drill, a_removed_newcomer_is_refused) {
   EXPECT_TRUE(is_error(peer.refusal(), kAborted, "t9 was removed"));
 }
 
+// The next leader could not send it any entry.
+TEST_P(peer_drill, a_replacement_waits_until_every_running_voter_has_reached_it) {
+  actors::peer_hello as;
+  as.uuid = context().new_uuid();
+  as.id = actors::id_of(as.uuid);
+  as.name = "t9";
+  const net::address own = context().new_address();
+  as.address = own.to_string();
+  as.features = start_.members.features;
+  as.is_new.emplace().joins = true;
+  as.is_new->replaces = follower().setup().name;
+  as.is_new->reached_by = {actors::id_of(leader().setup().uuid)};
+  scripted_peer peer{*this, own};
+  peer.call(leader().setup(), as);
+  context().wait(3 * second);
+  peer.call(leader().setup(), as);
+  EXPECT_TRUE(logs(leader(), "because " + member(2).setup().name + " cannot reach it"));
+  EXPECT_EQ(status().members.size(), 3) << "it is no member yet";
+}
+
 TEST_P(peer_drill, a_follower_refuses_malformed_messages_and_goes_on) {
   ASSERT_NO_FATAL_FAILURE(replace_the_leader());
   peer_->send(raft::log_begins{term(), {}});
@@ -232,7 +254,7 @@ TEST_P(peer_drill, a_follower_refuses_malformed_messages_and_goes_on) {
   append(start_.id, raft::entry_kind::configuration, raft::encode(start_.members).substr(0, 3));
   EXPECT_TRUE(is_error(await_refusal(), kInvalidArgument, "a configuration cannot be read"));
   call_follower();
-  send_snapshot_as_older_program();
+  let_follower_install_snapshot();
 }
 
 TEST_P(peer_drill, a_follower_asks_again_for_a_snapshot_that_is_refused) {
@@ -242,13 +264,13 @@ TEST_P(peer_drill, a_follower_asks_again_for_a_snapshot_that_is_refused) {
   part.set_error("The disk is full.");
   peer_->send(net::frame_type::snapshot_part, part);
   EXPECT_TRUE(logs(follower(), "cannot send a snapshot: The disk is full. It is asked again"));
-  send_snapshot_as_older_program();
+  let_follower_install_snapshot();
 }
 
 // The entry arrives before any member refuses the follower.
 TEST_P(peer_drill, a_follower_stops_if_its_log_removes_it) {
   ASSERT_NO_FATAL_FAILURE(replace_the_leader());
-  send_snapshot_as_older_program();
+  let_follower_install_snapshot();
   raft::configuration without = start_.members;
   actors::erase_member(without, actors::id_of(follower().setup().uuid));
   append(start_.id, raft::entry_kind::configuration, raft::encode(without));
@@ -259,7 +281,7 @@ TEST_P(peer_drill, a_follower_stops_if_its_log_removes_it) {
 // The follower gets a new id while a reply waits for its disk.
 TEST_P(peer_drill, a_follower_that_gets_a_new_id_drops_its_waiting_replies) {
   ASSERT_NO_FATAL_FAILURE(replace_the_leader());
-  send_snapshot_as_older_program();
+  let_follower_install_snapshot();
   const raft::entry_id first = append(start_.id, raft::entry_kind::time);
   ASSERT_TRUE(wait_until([&] { return peer_->acknowledged() == first.index; }))
       << "an entry is acknowledged";

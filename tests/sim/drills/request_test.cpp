@@ -61,13 +61,8 @@ class plain_connections final : private net::connection_handler {
 
 class request_drill : public drill {
  protected:
-  /// The members run a program that cannot change members or hand over.
   [[nodiscard]] bool found_with_format_1() {
-    const auto with_old_program = [](actors::replica_setup& setup) {
-      setup.withheld = {actors::feature_format_2, actors::feature_takes_over};
-    };
-    return found(
-        2, with_old_program, [this](const auto& setup) { return disk_of_format_1(setup); });
+    return found(2, nullptr, [this](const auto& setup) { return disk_of_format_1(setup); });
   }
 
   [[nodiscard]] static wire::Request ping() {
@@ -85,11 +80,13 @@ class request_drill : public drill {
     return connection.refusal();
   }
 
-  /// As a program sends it that knows only format 1.
+  /// Of a node that has no cluster UUID, as with a log of format 1.
   [[nodiscard]] wire::PeerHello hello_of(const std::string& name) const {
     wire::PeerHello hello;
     hello.set_cluster(leader().setup().cluster);
     hello.set_name(name);
+    hello.set_program("0.13.0");
+    hello.set_uuid(context().new_uuid());
     hello.set_from(actors::id_of(name).value());
     hello.set_to(status().id);
     return hello;
@@ -175,15 +172,43 @@ TEST_P(request_drill, connections_without_a_hello_are_limited) {
   ASSERT_TRUE(succeeds(answered.get_future()));
 }
 
-TEST_P(request_drill, a_peer_of_format_1_is_told_to_upgrade) {
+TEST_P(request_drill, a_listed_member_before_0_13_is_refused_in_a_cluster_of_format_1) {
+  ASSERT_TRUE(found_with_format_1());
+  wire::PeerHello hello = hello_of(member(1).setup().name);
+  hello.clear_uuid();
+  hello.clear_program();
+  EXPECT_TRUE(is_error(refusal_of(frame_of(hello)), kFailedPrecondition, "atomix upgrade finish"));
+}
+
+// Clients of 0.13.0 send no flags on a connection for questions.
+TEST_P(request_drill, a_client_without_flags_may_ask_but_gets_no_session) {
   ASSERT_TRUE(found(1));
-  EXPECT_TRUE(is_error(refusal_of(frame_of(hello_of("old"))), kFailedPrecondition, "upgrade it"));
+  const auto refusal_for = [this](const wire::Request& request) {
+    wire::RequestBatch batch;
+    *batch.add_requests() = request;
+    std::string frames;
+    net::append_message_frame(frames, net::frame_type::client_hello, wire::ClientHello{});
+    net::append_message_frame(frames, net::frame_type::requests, batch);
+    return refusal_of(frames);
+  };
+  wire::Request question;
+  question.mutable_status();
+  EXPECT_TRUE(is_ok(refusal_for(question)));
+  const std::uint64_t session = answer_to(open_request("token", 60'000)).session_opened().session();
+  for (const wire::Request& request : {open_request("other", 60'000), attach_request(session, 0)})
+    EXPECT_TRUE(is_error(refusal_for(request), kFailedPrecondition, "version before 0.13.0"));
+}
+
+TEST_P(request_drill, the_status_has_the_flag_that_0_13_reads) {
+  ASSERT_TRUE(found(1));
+  wire::Request question;
+  question.mutable_status();
+  EXPECT_TRUE(answer_to(question).status().relays());
 }
 
 TEST_P(request_drill, a_stranger_and_its_impossible_heartbeats_change_nothing) {
   ASSERT_TRUE(found(1));
   wire::PeerHello hello = hello_of("stranger");
-  hello.set_uuid(context().new_uuid());
   EXPECT_TRUE(is_error(refusal_of(frame_of(hello)), kFailedPrecondition, "no member any more"))
       << "a stranger of format 1";
   hello.mutable_newcomer()->set_joins(true);
@@ -203,33 +228,6 @@ TEST_P(request_drill, a_stranger_and_its_impossible_heartbeats_change_nothing) {
   EXPECT_TRUE(now.role == "leader" && now.term == term) << "wrong messages change nothing";
 }
 
-TEST_P(request_drill, a_cluster_of_format_1_refuses_transfers_and_removals) {
-  ASSERT_TRUE(found_with_format_1());
-  const std::string& other = member(1).setup().name;
-  wire::Request request;
-  request.mutable_transfer_leadership();
-  EXPECT_TRUE(contains(
-      answer_to(request).leadership_transferred().error(), other + " runs an older program"))
-      << "the answer to a transfer";
-  request.mutable_remove_member()->set_name(other);
-  EXPECT_TRUE(
-      contains(answer_to(request).member_removed().error(), other + " runs an older program"))
-      << "the answer to a removal";
-}
-
-TEST_P(request_drill, a_cluster_of_format_1_takes_only_listed_peers) {
-  ASSERT_TRUE(found_with_format_1());
-  EXPECT_TRUE(
-      is_error(refusal_of(frame_of(hello_of("t9"))), kFailedPrecondition, "not in the list"))
-      << "an unlisted member";
-  wire::PeerHello listed = hello_of(member(1).setup().name);
-  EXPECT_TRUE(is_ok(refusal_of(frame_of(listed)))) << "a listed member";
-  listed.set_to(actors::id_of("t9").value());
-  EXPECT_TRUE(is_error(refusal_of(frame_of(listed)), kFailedPrecondition, "lists of members"))
-      << "a call for another member";
-}
-
-// The recovered cluster has no older program among its members.
 TEST_P(request_drill, a_recovered_cluster_of_format_1_has_all_types) {
   ASSERT_TRUE(found_with_format_1());
   const auto media = leader().media().copy_of_media();
@@ -237,7 +235,7 @@ TEST_P(request_drill, a_recovered_cluster_of_format_1_has_all_types) {
   EXPECT_TRUE(
       is_ok(actors::recover_directory(*media, data_directory, resources::builtin_machines(), as)));
   media->complete_syncs();
-  const auto log = recover_copy(*media, nullptr);
+  const auto log = recover_copy(*media);
   EXPECT_TRUE(
       log.ok() && log->recovered.start.members.features.contains(actors::feature_of_type("queue")))
       << "a recovered cluster has all types";

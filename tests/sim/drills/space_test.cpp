@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Small disks and a quota: data is refused in time, and deleting is the way out.
+#include "resources/counter/counter.hpp"
 #include "resources/map/map.hpp"
 #include "resources/tasks/tasks.hpp"
 
@@ -31,13 +32,17 @@ class space_drill : public drill {
     get_out();
   }
 
-  void reach_quota() {
-    constexpr std::uint64_t quota = 128U << 10U;
+  void set_quota(std::uint64_t quota) {
     wire::Request request;
     request.mutable_set_quota()->set_bytes(quota);
     const auto answer = ask(request);
     EXPECT_TRUE(answer.ok() && answer->quota_set().code() == 0) << "a quota is set";
     context().wait(3 * second);
+  }
+
+  void reach_quota() {
+    constexpr std::uint64_t quota = 128U << 10U;
+    set_quota(quota);
     const tasks<> list{connect(), "tasks"};
     EXPECT_TRUE(succeeds(list.configure({1})));
     EXPECT_TRUE(succeeds(list.submit("task")));
@@ -110,6 +115,24 @@ TEST_P(space_drill, small_disks_refuse_data_in_time_and_deleting_is_the_way_out)
 
 TEST_P(space_drill, a_quota_refuses_data_and_deleting_is_the_way_out) {
   reach_quota();
+}
+
+TEST_P(space_drill, a_quota_limits_the_number_of_small_resources) {
+  set_quota(256U << 10U);
+  const auto session = connect();
+  const auto numbered = [&session](int number) {
+    return counter{session, absl::StrCat(number)};
+  };
+  int count = 0;
+  absl::Status how;
+  for (; how.ok() && count < 2'000; count += how.ok() ? 1 : 0)
+    how = finish(numbered(count).set(1));
+  EXPECT_TRUE(is_error(how, kResourceExhausted, "would exceed the quota"));
+  ASSERT_GT(count, 1'024);
+  while (count > 1'024)
+    ASSERT_TRUE(succeeds(numbered(--count).destroy()));
+  context().wait(2 * second);
+  EXPECT_TRUE(succeeds(numbered(count).set(1))) << "a write after deletions";
 }
 
 TEST_P(space_drill, a_member_waits_for_room_and_then_keeps_the_limit_of_its_disk) {

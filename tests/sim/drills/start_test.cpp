@@ -168,7 +168,7 @@ TEST_P(start_drill, log_verify_names_what_is_wrong) {
   media->overwrite(data_path(snapshot_), 0, "?");
   EXPECT_TRUE(is_error(verify(*media), kDataLoss, "snapshot")) << "verifying a damaged snapshot";
   media = used_disk();
-  const auto log = recover_copy(*media, nullptr);
+  const auto log = recover_copy(*media);
   ASSERT_TRUE(is_ok(log.status()));
   media->overwrite(data_path(raft::segment_name(log->current)), log->position, "torn");
   EXPECT_TRUE(is_error(verify(*media), kDataLoss, "incomplete")) << "verifying a torn write";
@@ -177,7 +177,7 @@ TEST_P(start_drill, log_verify_names_what_is_wrong) {
 
 TEST_P(start_drill, wrong_restores_and_recoveries_are_refused) {
   const auto media = used_disk();
-  const auto log = recover_copy(*media, nullptr);
+  const auto log = recover_copy(*media);
   ASSERT_TRUE(is_ok(log.status()));
   const std::string uuid = context().new_uuid();
   const index_t saved = log->recovered.start.id.index;
@@ -200,6 +200,44 @@ TEST_P(start_drill, wrong_restores_and_recoveries_are_refused) {
       << "a recovery without a machine";
 }
 
+class init_drill : public drill {
+ protected:
+  static constexpr std::uint64_t clock_us = std::uint64_t{1} << 50U;
+
+  void order_all() const {
+    wire::Request request;
+    request.mutable_init_cluster()->set_begins_behind(clock_us);
+    for (const net::address& at : addresses()) {
+      actors::member_connection connection{*context().actor_world().network, at};
+      EXPECT_TRUE(is_ok(ask(connection, request).status()));
+    }
+  }
+};
+
+TEST_P(init_drill, the_log_begins_at_the_clock_whenever_the_power_fails) {
+  start_members(variant<std::size_t>({3, 1}), [](actors::replica_setup& setup) {
+    setup.no_new_cluster = true;
+  });
+  context().wait(2 * second);
+  ASSERT_FALSE(present_leader().has_value());
+  order_all();
+  context().wait(chance_.between(1, 20) * millisecond, millisecond);
+  for (std::size_t i = 0; i < size(); ++i) {
+    member(i).end(ending::power_loss);
+    ASSERT_TRUE(is_ok(member(i).start()));
+  }
+  context().wait(2 * second);
+  order_all();
+  ASSERT_TRUE(await_leader());
+  const auto session = connect();
+  EXPECT_TRUE(succeeds(value<std::string>{session, "v"}.set("x")));
+  context().wait(second);
+  for (std::size_t i = 0; i < size(); ++i)
+    EXPECT_GT(member(i).view().applied.value(), clock_us);
+  EXPECT_TRUE(is_healthy());
+}
+
+INSTANTIATE_TEST_SUITE_P(seeds, init_drill, drill_seeds());
 INSTANTIATE_TEST_SUITE_P(seeds, start_drill, drill_seeds());
 
 }  // namespace

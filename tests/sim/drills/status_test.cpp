@@ -36,7 +36,7 @@ class status_drill : public drill {
 };
 
 /// Judges the answers of a healthy cluster with one figure changed: for states that no fault of the
-/// simulator holds for long enough, and for answers of older programs.
+/// simulator holds for long enough.
 class verdict_drill : public status_drill {
  protected:
   void SetUp() override {
@@ -91,6 +91,7 @@ TEST_P(status_drill, status_names_a_lost_directory) {
   victim().replica().note_directory(true);
   EXPECT_TRUE(has_problem(addresses(), "directory_gone " + name(), "has lost its data directory"));
   victim().replica().note_directory(false);
+  context().wait(second);  // a postponed write is repeated
   EXPECT_TRUE(is_healthy());
 }
 

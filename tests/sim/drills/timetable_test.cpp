@@ -55,6 +55,24 @@ TEST_P(timetable_drill, an_outage_postpones_no_task_and_its_missed_runs_become_o
   EXPECT_TRUE(wait_until([this] { return runs_ == 3; })) << "the run at 65 s";
 }
 
+TEST_P(timetable_drill, a_client_with_a_fast_clock_starts_no_task_early) {
+  ASSERT_TRUE(found(1));
+  actors::session_options fast;
+  fast.time_of_day = [] {
+    return time_point{std::chrono::years{100}};
+  };
+  const tasks<> list{connect(fast), "jobs"};
+  // A repeating task turns version 2 on.
+  ASSERT_TRUE(
+      succeeds(list.submit("later", {.at = time_of_day() + seconds{600}, .every = seconds{60}})));
+  const task_worker worker = work(list);
+  ASSERT_TRUE(succeeds(list.submit("soon", {.at = time_of_day() + seconds{10}})));
+  context().wait(5 * second);
+  EXPECT_EQ(runs_, 0);
+  context().wait(7 * second);
+  EXPECT_EQ(runs_, 1);
+}
+
 TEST_P(timetable_drill, an_idle_leader_writes_only_when_a_task_is_due) {
   ASSERT_TRUE(found(1));
   const auto session = connect();

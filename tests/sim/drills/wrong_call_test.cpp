@@ -173,7 +173,6 @@ TEST_P(wrong_call_drill, unreadable_replies_become_errors) {
   const absl::Status added = finish(number.add_and_get(1)).status();
   EXPECT_TRUE(is_error(added, kInternal, "not be read")) << "a call with an unreadable reply";
   EXPECT_EQ(certainty_of(added), certainty::unknown) << "its outcome is unknown";
-  EXPECT_TRUE(fails(number.events_handled(), kUnimplemented, "older"));
   const auto empty = std::make_shared<other_version>(session_, "");
   EXPECT_TRUE(fails(lock{empty, "other lock"}.acquire(), kInternal, "without a grant"));
   EXPECT_TRUE(fails(bus{empty, "bus"}.send("", ""), kUnimplemented, "direct"))

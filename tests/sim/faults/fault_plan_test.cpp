@@ -82,7 +82,7 @@ TEST(fault_plan, nothing_lasts_where_there_is_no_minority) {
   EXPECT_TRUE(spares_majority({.kind = fault_kind::killed, .group = 0b101}, 5));
 }
 
-TEST(fault_plan, a_list_takes_exceptions_and_the_verbs_of_plans) {
+TEST(fault_plan, a_list_takes_exceptions) {
   using enum fault_kind;
   const std::set<fault_kind> most = parse_fault_kinds("all, -clock-jump,-power-cut").value();
   EXPECT_EQ(most.size(), all_fault_kinds().size() - 2);
@@ -90,20 +90,20 @@ TEST(fault_plan, a_list_takes_exceptions_and_the_verbs_of_plans) {
   EXPECT_EQ(
       parse_fault_kinds("kill,power-cut,process-power-cut").value(),
       (std::set{killed, power_loss, process_power_loss}));
-  EXPECT_FALSE(parse_fault_kinds("-killed").ok());
-  EXPECT_TRUE(parse_fault_list("all,-killed", {}).value().empty()) << "no kind may apply";
+  EXPECT_FALSE(parse_fault_kinds("-kill").ok());
+  EXPECT_TRUE(parse_fault_list("all,-kill", {}).value().empty()) << "no kind may apply";
 }
 
 TEST(fault_plan, an_unknown_name_is_refused_with_the_known_ones) {
   EXPECT_EQ(parse_fault_kinds("all")->size(), all_fault_kinds().size());
   EXPECT_TRUE(parse_fault_kinds("none")->empty());
   EXPECT_EQ(
-      *parse_fault_kinds("killed,slow-disk"),
+      *parse_fault_kinds("kill,slow-disk"),
       (std::set<fault_kind>{fault_kind::killed, fault_kind::slow_disk}));
-  const auto refused = parse_fault_kinds("killed,earthquake");
+  const auto refused = parse_fault_kinds("kill,earthquake");
   ASSERT_FALSE(refused.ok());
   EXPECT_NE(refused.status().message().find("earthquake"), std::string::npos);
-  EXPECT_NE(refused.status().message().find("power-loss"), std::string::npos);
+  EXPECT_NE(refused.status().message().find("power-cut"), std::string::npos);
 }
 
 }  // namespace

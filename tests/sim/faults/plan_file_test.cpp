@@ -33,12 +33,21 @@ TEST(plan_file, a_stall_hits_the_named_client) {
   EXPECT_EQ(stall.duration, 7 * second);
 }
 
-TEST(plan_file, a_step_may_name_the_kind_of_its_fault) {
-  for (const std::string name : {"killed", "stopped", "paused", "power-loss", "failed-sync"}) {
+TEST(plan_file, a_step_has_the_name_of_its_fault) {
+  for (const std::string name : {"kill", "stop", "pause", "power-cut", "fail-sync"}) {
     const auto plan = fitted(name + " = 'n1'");
     ASSERT_TRUE(plan.ok()) << plan.status();
     EXPECT_EQ(to_string((*plan)->faults(prng{1}).faults.at(0).kind), name);
   }
+}
+
+TEST(plan_file, lines_may_end_in_carriage_returns_but_bytes_must_be_text) {
+  const auto plan = parse_plan("# caf\u00e9\r[[step]]\rrandom = 'all'\r", "plan.toml");
+  ASSERT_TRUE(plan.ok()) << plan.status();
+  EXPECT_EQ(plan->steps.size(), 1U);
+  EXPECT_EQ(
+      parse_plan("[[step]]\nrandom = 'all' # caf\xe9", "plan.toml").status().message(),
+      "plan.toml, line 2, column 21: byte 30 is not valid UTF-8. Save the file as UTF-8");
 }
 
 TEST(plan_file, a_random_step_takes_exceptions) {

@@ -8,7 +8,7 @@ import unittest
 from systems import CALM, HERE, INVALID, SystemTest
 
 FILES = 'prepare = "cd /data; touch log; head -c 12288 /dev/zero | tee promise >pages"\n'
-POWER_CUTS = 'time = "3s"\nfaults = "power-loss,struck"\n'
+POWER_CUTS = 'time = "3s"\nfaults = "power-cut,struck"\n'
 KILL = '[[step]]\nat = "100ms"\nkill = "db1"\nfor = "100ms"\n'
 POWER_CUT = '[[step]]\nat = "500ms"\npower-cut = "db1"\nfor = "100ms"\n'
 
@@ -31,7 +31,7 @@ class Twins(SystemTest):
         self.compare("synced_header", POWER_CUTS)
 
     def test_a_write_may_be_short(self):
-        for fault in ("full-disk", "failed-write"):
+        for fault in ("full-disk", "fail-write"):
             self.compare("short_write", f'time = "5s"\nfaults = "{fault}"\n', seeds=10)
 
     def test_a_send_may_be_short(self):
@@ -47,14 +47,14 @@ class Twins(SystemTest):
         self.compare("unsorted_segments")
 
     def test_only_a_strict_role_crashes_in_its_first_start(self):
-        head = 'time = "100ms"\nfaults = "killed,power-loss"\n'
+        head = 'time = "100ms"\nfaults = "kill,power-cut"\n'
         self.compare("first_start", head, 'ready = "^ready"\nstrict = true', 100)
         self.write(twin("first_start", "wrong"), 'never = "^BUG"\nready = "^ready"', head)
         self.play("--seeds", "1..100")
 
     def test_a_crash_in_a_first_start_is_shrunk_and_replayed(self):
         command = "[ -f /data/begun ] && [ ! -f /data/done ] && exit 1; touch /data/begun; sync; sync; touch /data/done; echo ready; sleep 1000"
-        self.write(f"({command}) || sleep 1000", 'ready = "^ready"\nstrict = true', 'time = "1s"\nfaults = "killed"\n')
+        self.write(f"({command}) || sleep 1000", 'ready = "^ready"\nstrict = true', 'time = "1s"\nfaults = "kill"\n')
         said = self.play("--seeds", "1..200", "--shrink", code=INVALID)
         self.assertRegex(said, r"guests recover(.|\n)*after a crash in a first start(.|\n)*in a file call of its first start")
         self.assertIn("after a crash in a first start", self.play("--replay", *self.folder.glob("*.json"), code=INVALID))
@@ -101,17 +101,6 @@ class Folders(SystemTest):
     def test_two_dots_lead_to_no_file_of_the_real_kernel(self):
         up = "../" * (len(self.folder.parts) + 1)
         self.assertRegex(self.play("--trace", system=self.checkout("a", f"cat {up}proc/version; sleep 1000")), r"log .*#1 simulated")
-
-    def test_a_scenario_without_a_version_has_the_earlier_kernel(self):
-        system = self.checkout("a", "echo in $(pwd); cat /proc/uptime; echo failed")
-        self.play("--shrink", code=INVALID, system=system)
-        file, = self.folder.glob("*.json")
-        scenario = json.loads(file.read_text())
-        self.assertEqual(scenario.pop("guest_kernel"), 1)
-        file.write_text(json.dumps(scenario))
-        said = self.play("--replay", file, code=INVALID, system=system)
-        self.assertIn(f"in {system.parent}", said)
-        self.assertIn("/proc/uptime: No such file", said)
 
 
 if __name__ == "__main__":

@@ -7,6 +7,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <string>
@@ -55,21 +56,27 @@ std::string elf_with(std::vector<std::pair<std::string, std::string>> sections) 
     names += name + '\0';
   sections.emplace_back("", names);
   std::string contents;
-  std::string headers;
+  std::string headers{bytes_of(Elf64_Shdr{})};
   std::size_t name_at = 0;
   for (const auto& [name, content] : sections) {
     Elf64_Shdr section{};
     section.sh_name = static_cast<std::uint32_t>(std::exchange(name_at, name_at + name.size() + 1));
+    section.sh_type = name.empty() ? SHT_STRTAB : SHT_PROGBITS;
     section.sh_flags = contents.empty() ? SHF_EXECINSTR : 0;
     section.sh_addr = section.sh_offset = start_of_text + contents.size();
     section.sh_size = content.size();
     headers += bytes_of(section);
     contents += content;
   }
+  contents.resize((contents.size() + 7) / 8 * 8);
   Elf64_Ehdr head{};
+  std::ranges::copy(
+      std::array<unsigned char, 7>{ELFMAG0, 'E', 'L', 'F', ELFCLASS64, ELFDATA2LSB, EV_CURRENT},
+      std::begin(head.e_ident));
+  head.e_shentsize = sizeof(Elf64_Shdr);
   head.e_shoff = start_of_text + contents.size();
-  head.e_shnum = static_cast<std::uint16_t>(sections.size());
-  head.e_shstrndx = static_cast<std::uint16_t>(sections.size() - 1);
+  head.e_shnum = static_cast<std::uint16_t>(sections.size() + 1);
+  head.e_shstrndx = static_cast<std::uint16_t>(sections.size());
   return std::string{bytes_of(head)} + contents + headers;
 }
 
@@ -90,6 +97,26 @@ TEST(code_file, finds_the_go_code_behind_c_code_in_old_and_new_programs) {
     loads[i] = static_cast<word>(start_of_go + i * function_bytes);
   EXPECT_EQ(candidates_in_go_program(start_of_go, 0), loads);
   EXPECT_EQ(candidates_in_go_program(0, start_of_go), loads);
+}
+
+// An entry of .eh_frame. `back` is the distance to its common entry, or 0 if it is one.
+std::string unwind_entry(std::uint32_t back, const std::string& fields) {
+  const std::array head{static_cast<std::uint32_t>(sizeof(back) + fields.size()), back};
+  return std::string{bytes_of(head)} + fields;
+}
+
+// Compilers write other addresses than relative ones of 4 bytes for large or fixed programs.
+TEST(code_file, finds_a_function_whose_unwind_entry_has_an_absolute_address) {
+  using namespace std::string_literals;
+  // Version 1, the letters, two factors, the return register, and the encoding: 8 plain bytes.
+  const std::string common = unwind_entry(0, "\x01zR\0\x01\x78\x10\x01\x04"s);
+  const std::array<std::uint64_t, 2> range{start_of_go, function_bytes};
+  const std::string function = unwind_entry(
+      static_cast<std::uint32_t>(common.size() + 4), std::string{bytes_of(range)} + '\0');
+  const real_file file = real_file::in_memory();
+  file.write(0, elf_with({{".text", text_section()}, {".eh_frame", common + function}}));
+  code_file code{absl::StrCat("/proc/self/fd/", file.descriptor())};
+  EXPECT_THAT(code.candidates(), ::testing::ElementsAre(static_cast<word>(start_of_go)));
 }
 
 TEST(code_file, uses_no_table_that_does_not_fit_the_code) {

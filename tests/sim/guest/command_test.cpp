@@ -61,8 +61,8 @@ TEST(command, faults_of_disks_and_clocks_reach_it) {
     return experiment{}.without_cluster().nodes("writer", 1, command(script, {.folder = "/"}));
   };
   for (const auto& [fault, sign] :
-       {std::pair{"failed-sync", "fsync failed"},
-        {"failed-write", "Input/output error"},
+       {std::pair{"fail-sync", "fsync failed"},
+        {"fail-write", "Input/output error"},
         {"full-disk", "No space left"},
         {"clock-jump", "Leap"}}) {
     options how = few_runs(20);
@@ -174,7 +174,7 @@ TEST(command, a_search_aims_a_crash_between_two_renames) {
         "db", 1, command(script, {.ready = "^ready", .never = "^BUG", .folder = "/"}));
   };
   options how = few_runs(1);
-  how.faults = "killed";
+  how.faults = "kill";
   const search_result found = search(make, how, {.budget = {}, .runs = 40});
   ASSERT_EQ(found.groups.size(), 1U) << found;
   EXPECT_FALSE(found.ok());

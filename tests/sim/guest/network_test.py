@@ -8,7 +8,7 @@ import unittest
 from systems import HERE, SystemTest
 
 PEERS = f"exec /usr/bin/python3 {HERE}/peers.py"
-NETWORK_FAULTS = ("halves", "isolated", "isolated-leader", "one-way", "bridge", "ring", "chain", "star", "leader-sees-few", "partial",
+NETWORK_FAULTS = ("halves", "isolate", "isolated-leader", "one-way", "bridge", "ring", "chain", "star", "leader-sees-few", "partial",
                   "half-open", "clogged", "lossy", "corrupting", "slow-link")
 
 

@@ -180,7 +180,7 @@ class Volumes(RootTest):
         script = "cd /tmp/db; test -e done && ! test -s file && echo LOST; echo a >> file; SYNC; : >> done; sync done .; sleep 1000"
         for sync, code in (("sync", 0), ("true", INVALID)):
             process = {"Entrypoint": ["/bin/sh", "-c", script.replace("SYNC", sync)], "Volumes": {"/tmp/db": {}, "/sys/fs/cgroup": {}}}
-            self.write_image(oci_files([SHELL], process), 'never = "LOST"', 'faults = "power-loss"\ndisk = "posix"\n')
+            self.write_image(oci_files([SHELL], process), 'never = "LOST"', 'faults = "power-cut"\ndisk = "posix"\n')
             self.play("--seeds", "1..20", code=code)
 
     def test_a_start_that_fails_names_the_path_to_add(self):

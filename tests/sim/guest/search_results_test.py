@@ -18,7 +18,7 @@ from webdriver import Browser  # noqa: E402
 # A third of the runs fail in each of two ways. The lines have a number that varies, and markup.
 TWO_BUGS = r"""echo ready; sleep 1.01; echo working; n=$(od -An -N2 -tu2 /dev/urandom | tr -d ' ')
 case $((n % 3)) in 0) echo "BUG: shallow $n";; 1) printf 'BUG: <script>deep</script> & \001\377 %s\n' $n;; esac; sleep 1000"""
-HEAD = 'time = "100ms"\nfaults = "paused"\n'
+HEAD = 'time = "100ms"\nfaults = "pause"\n'
 RUNS = ("--search", "--seeds", "1..30")
 
 

@@ -99,7 +99,7 @@ class Search(SystemTest):
     def test_only_the_faults_of_the_file_are_aimed(self):
         self.write_twin("crash-in-recovery")
         system = self.folder / "system.toml"
-        system.write_text('faults = "paused"\n' + system.read_text())
+        system.write_text('faults = "pause"\n' + system.read_text())
         self.search("--search", "--seeds", "1..60", "--jobs", 2, code=VALID)
         self.assertNotRegex(self.said, "killed|power")
 

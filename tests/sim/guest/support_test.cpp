@@ -19,10 +19,9 @@ namespace {
 constexpr word last_call = SYS_faccessat2;
 
 std::vector<std::string> calls_at(support level) {
-  const kernel_rules newest = kernel_rules::of_version(1);
   std::vector<std::string> names;
   for (word number = 0; number <= last_call; ++number) {
-    const call_model* const model = call_table::of_linux().find(number, newest);
+    const call_model* const model = call_table::of_linux().find(number);
     const std::string name = call_table::name_of(number);
     if ((model == nullptr ? support::missing : model->level) == level
         && !name.starts_with("syscall_"))

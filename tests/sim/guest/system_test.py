@@ -10,7 +10,7 @@ import unittest
 from systems import BAD_ARGUMENTS, HERE, INVALID, PROGRAM, SIM, UNKNOWN, SystemTest
 
 STORE = f"/usr/bin/python3 -S {HERE}/file_store.py"
-CRASHES = 'time = "4s"\nfaults = "killed,power-loss,struck"\n'
+CRASHES = 'time = "4s"\nfaults = "kill,power-cut,struck"\n'
 
 
 class System(SystemTest):
@@ -45,7 +45,7 @@ class System(SystemTest):
         self.assertEqual(scenario.read_text().count('"kind"'), 2)
         self.play("--replay", scenario, "--shrink", "--shrink-tries", 60, "--out", "less", code=INVALID)
         self.assertEqual(next((self.folder / "less").glob("*.json")).read_text().count('"kind"'), 1)
-        scenario.write_text(scenario.read_text().replace('"killed"', '"kiled"'))
+        scenario.write_text(scenario.read_text().replace('"kill"', '"kiled"'))
         self.assertIn('"kiled"', self.play("--replay", scenario, code=254))
 
     def test_one_seed_gets_reports_of_the_shrunk_run_and_of_the_whole_one(self):
@@ -136,6 +136,7 @@ class System(SystemTest):
     def test_gdb_opens_a_core_file(self):
         self.write(f"exec {PROGRAM} count-in-mapping", 'prepare = "printf 0 > /data/count"')
         command = shlex.split(re.search(r"warning: (gdb .*) #", self.play("--cores-at", "1s"))[1])
+        self.assertEqual((self.folder / command[-1]).stat().st_mode & 0o777, 0o600)
         self.assertIn("misbehave", subprocess.check_output([*command, "-nx", "-batch", "-ex", "bt"], cwd=self.folder, text=True, stderr=subprocess.STDOUT))
 
     def test_a_mistake_in_the_file_names_its_line(self):

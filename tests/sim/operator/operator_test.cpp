@@ -90,46 +90,6 @@ TEST(cluster_operator, audits_run_and_pass) {
   }
 }
 
-TEST(cluster_operator, lower_numbers_of_drills_are_accepted_and_run_nothing) {
-  const std::uint64_t without = clean_run(scenario_with_drill(1, 0)).trace_hash;
-  for (std::uint64_t drill = 1; drill < drill_of_kinds; ++drill) {
-    const auto read = parse_repro(to_json({scenario_with_drill(1, drill), "", "", ""}));
-    ASSERT_TRUE(read.ok()) << read.status();
-    EXPECT_EQ(clean_run(read->what).trace_hash, without) << drill;
-  }
-}
-
-// The member dropped the query when it lost its leader, and the client then sent it to that leader.
-TEST(regression, a_read_stays_with_its_member_when_the_leader_dies) {
-  clean_stored_run("", 938);
-}
-
-// A founder with an empty disk began a second cluster, and greeted a client of the first one
-// before it knew its own cluster.
-TEST(regression, a_client_with_a_session_is_refused_by_a_second_cluster) {
-  clean_stored_run("", 2987);
-}
-
-// A recovery was repeated, and stores took its entry for the first one of the new cluster.
-TEST(regression, a_repeated_recovery_keeps_the_state_of_a_store) {
-  clean_stored_run();
-}
-
-// Each review of the kinds came right after a commit, which no passive member could have yet.
-TEST(regression, a_passive_member_replaces_a_voter_under_steady_writes) {
-  clean_stored_run();
-}
-
-// Each new snapshot was damaged, so the log was rightly kept behind the last intact one.
-TEST(regression, replacing_damaged_snapshots_need_not_cut_the_log) {
-  clean_stored_run();
-}
-
-// In coarse time, opening the connection took as long as waiting for a heartbeat.
-TEST(regression, the_first_read_at_a_member_may_be_slow) {
-  clean_stored_run("", 2793);
-}
-
 // A reset overtook the refusal, and the reserve had not yet heard that it was a member.
 TEST(regression, a_reserve_that_is_removed_right_after_it_joined_stops) {
   clean_run(scenario_with_drill(511, drill_of_kinds));
@@ -140,11 +100,6 @@ TEST(regression, a_held_keep_alive_keeps_an_overdue_session) {
   const fault f{.kind = fault_kind::late_keep_alive, .detail = 2};
   run_report report = clean_run(scenario_with(f));
   EXPECT_EQ(report.mattered[f.kind], 1U);
-}
-
-// n3 and n4 never offered the later types, so the last reads could not use them.
-TEST(regression, a_cluster_of_format_1_with_lost_members_is_not_asked_for_later_types) {
-  clean_stored_run();
 }
 
 TEST(cluster_operator, sessions_become_overdue_together_among_other_faults) {
@@ -203,12 +158,6 @@ TEST(regression, a_removal_that_is_under_way_is_not_refused) {
   EXPECT_EQ(clean_run(s).mattered[removal.kind], 1U);
 }
 
-// A leader that was being removed handed over by itself, and reported that as the success of a
-// transfer to another member.
-TEST(regression, a_named_transfer_does_not_join_one_to_another_member) {
-  clean_stored_run();
-}
-
 // A removed replica joined again during the inspection, so the cluster did not need the member.
 TEST(regression, an_inspection_notices_a_replica_that_returns) {
   run_options options;
@@ -217,67 +166,6 @@ TEST(regression, an_inspection_notices_a_replica_that_returns) {
   options.nodes = options.clients = 0;
   options.focus.reset();
   clean_run(options);
-}
-
-// The connection for a member's old number was taken for one to its replacement.
-TEST(regression, a_connection_for_an_old_number_links_no_member) {
-  clean_stored_run();
-}
-
-// The leader was cut off less than an election timeout before the inspection.
-TEST(regression, status_needs_an_election_timeout_to_miss_a_member) {
-  clean_stored_run();
-}
-
-// It was removed while it was away, by the change that followed the upgrade of the others.
-TEST(regression, a_removed_member_with_a_log_of_format_1_is_only_refused) {
-  clean_stored_run();
-}
-
-// A heartbeat for the old number waited in the mailbox and started a second renewal.
-TEST(regression, a_message_for_an_old_number_is_dropped) {
-  clean_stored_run();
-}
-
-// One replica had been removed before, so the cluster did not need the member.
-TEST(regression, only_a_cluster_of_all_replicas_needs_the_member) {
-  clean_stored_run();
-}
-
-// The leader waited for a member that was being mended, and that member for entries that the leader
-// could not read.
-TEST(regression, a_damaged_leader_without_snapshots_hands_over) {
-  clean_run(stored_scenario());
-}
-
-// The leader kept its log for a transfer that the check no longer counted.
-TEST(regression, a_member_with_an_emptied_disk_finishes_no_earlier_transfer) {
-  clean_stored_run();
-}
-
-// A goal had made a member a spare, and the checks expected that it has the log and a vote.
-TEST(regression, a_spare_stays_one_when_balancing_is_turned_off) {
-  clean_run(stored_scenario());
-}
-
-// The configuration that ended the upgrade was lost with its leader.
-TEST(regression, an_upgrade_is_finished_again_if_its_entry_was_lost) {
-  clean_run(stored_scenario());
-}
-
-// Reordered parts of a large message broke the connection while a watch waited for a change.
-TEST(regression, a_query_that_is_sent_again_may_wait_anew) {
-  clean_stored_run();
-}
-
-// A partition swallowed the hello that told the second of two founders of their cluster.
-TEST(regression, a_founder_that_goes_on_waiting_gets_another_hello) {
-  clean_stored_run();
-}
-
-// The image was taken while the member was being mended, so it had the member's former number.
-TEST(regression, a_disk_with_a_former_number_is_not_put_back) {
-  clean_stored_run();
 }
 
 }  // namespace

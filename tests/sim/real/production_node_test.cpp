@@ -90,6 +90,16 @@ class production_history : public testing::Test {
   temporary_directory directory_;
 };
 
+TEST_F(production_history, KeepsBytesThatAreNotText) {
+  life([](context& c) {
+    c.call("a", "write", std::string{"\xff"}).returned();
+    c.call("a", "read").returned(std::string{"\xff"});
+  });
+  EXPECT_EQ(verdict(), checker::verdict::valid);
+  life([](context& c) { c.call("a", "read").returned(std::string{"\xfe"}); });
+  EXPECT_EQ(verdict(), checker::verdict::invalid);
+}
+
 TEST_F(production_history, SpansRestartsAndKeepsCallsWithoutAnOutcomeOpen) {
   life([](context& c) {
     observed first = c.call("a", "write", 1);

@@ -72,14 +72,14 @@ TEST(history_test, faults_are_operations_of_the_nemesis) {
   run_record record;
   record.duration = 100;
   record.lanes = {{"n1", true}, {"n2", true}};
-  record.faults = {{"killed", 10, 20, {1}, ""}, {"lossy", 15, 100, {}, ""}};
+  record.faults = {{"kill", 10, 20, {1}, ""}, {"lossy", 15, 100, {}, ""}};
   string_sink out;
   write_history(record, out);
   EXPECT_EQ(
       out.text(),
-      "{:process :nemesis, :type :info, :f :start-killed, :value [\"n2\"], :time 10, :index 0}\n"
+      "{:process :nemesis, :type :info, :f :start-kill, :value [\"n2\"], :time 10, :index 0}\n"
       "{:process :nemesis, :type :info, :f :start-lossy, :value :everybody, :time 15, :index 1}\n"
-      "{:process :nemesis, :type :info, :f :stop-killed, :value [\"n2\"], :time 20, :index 2}\n");
+      "{:process :nemesis, :type :info, :f :stop-kill, :value [\"n2\"], :time 20, :index 2}\n");
 }
 
 TEST(history_test, a_call_that_never_returned_has_no_end) {
@@ -119,14 +119,13 @@ TEST(history_test, results_by_check) {
       " :statistics {\"elections\" \"3\"}}\n");
 }
 
-TEST(history_test, a_renamed_check_keeps_its_key) {
+TEST(history_test, the_key_of_a_check_is_its_name) {
   run_record record;
   record.findings = {{"leader stickiness", "no reason", "n1", 7}};
   string_sink out;
   write_results(record, out);
-  const std::string key_and_name =
-      "{:leaders-are-stuck-to {:valid? false, :name \"leader stickiness\", ";
-  EXPECT_NE(out.text().find(key_and_name), std::string::npos) << out.text();
+  const std::string key = "{:leader-stickiness {:valid? false, :findings [";
+  EXPECT_NE(out.text().find(key), std::string::npos) << out.text();
 }
 
 }  // namespace

@@ -6,7 +6,7 @@ namespace atomix::sim {
 void sample_author::head() {
   record_.seed = 42;
   record_.title = "5 replicas, 3 clients, faults for 60 s";
-  record_.command = "atomix sim --seed 42 --faults isolated-leader,power-loss,lossy,paused";
+  record_.command = "atomix sim --seed 42 --faults isolated-leader,power-cut,lossy,pause";
   record_.build = "release, g++ 12.2";
   record_.trace_hash = 0x9f3c'51d2'07ab'e864;
   record_.duration = whole;
@@ -70,10 +70,10 @@ void sample_author::faults() {
         (to - from) / millisecond,
         " ms\n");
   };
-  add("power-loss", dark_from, dark_to, {3}, "without power");
+  add("power-cut", dark_from, dark_to, {3}, "without power");
   add("isolated-leader", cut_from, cut_to, {0}, "reaches no other replica");
   add("slow-disk", 38 * second, 41 * second, {4}, "with a disk 200 times as slow");
-  add("paused", pause_from, pause_to, {1}, "paused");
+  add("pause", pause_from, pause_to, {1}, "paused");
   add("lossy", lossy_from, lossy_to, {}, "8 % lost, 3 % altered, 3 % repeated");
 }
 

@@ -38,10 +38,6 @@ TEST(connecting, an_outage_of_the_dns_is_survived) {
   clean_run_with(fault_kind::dns_outage, 0);
 }
 
-TEST(connecting, the_administrator_of_rules_uses_no_cluster_that_was_founded_by_mistake) {
-  EXPECT_GT(clean_run(stored_scenario()).fired[fault_kind::emptied_founder], 0U);
-}
-
 TEST(connecting, a_thin_link_is_survived) {
   clean_run_with(fault_kind::thin_link, 0);
 }

@@ -117,9 +117,9 @@ TEST(record, only_the_stall_of_a_client_outlasts_the_fault_phase) {
   recorder r{w, {}};
   r.add_lane("c1", false);
   r.add_node("store1");
-  r.fault({"client-stalled", 0, second, {0}, ""});
-  r.fault({"client-stalled", 0, second, {1}, ""});
-  r.fault({"isolated", 0, second, {0}, ""});
+  r.fault({"stall", 0, second, {0}, ""});
+  r.fault({"stall", 0, second, {1}, ""});
+  r.fault({"isolate", 0, second, {0}, ""});
   r.healed();
   run_record record;
   r.fill(record);

@@ -121,12 +121,13 @@ TEST(campaign, seeds_are_clean_and_the_same_in_another_process) {
   run_report all;
   std::string hashes;
   std::vector<check_counts> checks;
-  for (std::uint64_t seed = 1; seed <= 400; ++seed) {
+  for (std::uint64_t seed = 1; seed <= 406; ++seed) {
     run_options options;
     options.seed = seed;
     options.time = 12 * second;
     options.nodes = options.clients = 0;                   // drawn
     if (seed > 250 && seed <= 320) options.focus.reset();  // drawn too, as in one_seed.cpp
+    if (seed > 400) options.focus = run_focus::members;    // other runs seldom replace one
     const run_report report = run(options);
     ASSERT_TRUE(report.ok()) << "seed " << seed << "\n" << explain(report);
     // The test sim.all_traces of the full run compares all of them.

@@ -67,10 +67,10 @@ TEST(scenario, plays_the_same_after_it_was_written_and_read) {
 
 TEST(scenario, that_cannot_be_read_says_why) {
   EXPECT_TRUE(absl::IsInvalidArgument(parse_repro("{").status()));
-  EXPECT_TRUE(absl::IsInvalidArgument(parse_repro("{\"format\": 2}").status()));
+  EXPECT_TRUE(absl::IsInvalidArgument(parse_repro("{\"format\": 3}").status()));
   std::string wrong = to_json({draw(1, second, {fault_kind::killed}), "", "", ""});
-  const auto at = wrong.find("\"killed\"");
-  if (at != std::string::npos) wrong.replace(at, 8, "\"eaten\"");
+  const auto at = wrong.find("\"kill\"");
+  if (at != std::string::npos) wrong.replace(at, 6, "\"eaten\"");
   EXPECT_EQ(parse_repro(wrong).ok(), at == std::string::npos);
 }
 

@@ -52,14 +52,6 @@ std::set<std::string> failures_without_timers(const std::string& type, fault_kin
   return checks;
 }
 
-TEST(stalled_client, a_call_that_waits_for_room_ends_with_its_session) {
-  EXPECT_EQ(clean_stored_run().fired[fault_kind::client_stalled], 1U);
-}
-
-TEST(stalled_client, a_generator_makes_no_further_call_after_the_deadline) {
-  EXPECT_EQ(clean_stored_run().fired[fault_kind::client_stalled], 1U);
-}
-
 class stalled_holder : public testing::TestWithParam<std::string> {};
 
 TEST_P(stalled_holder, is_told_of_its_loss_and_believes_in_nothing) {

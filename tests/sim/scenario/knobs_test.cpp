@@ -70,8 +70,7 @@ TEST(knobs, each_is_usual_in_many_runs_and_turned_in_many_others) {
   }
   ASSERT_EQ(usual.size(), knob_values({}).size());
   for (const auto& [name, value] : usual) {
-    // These two defaults, no mending and no checks of members, are for stored scenarios.
-    EXPECT_TRUE(as_usual[name] > 40 || name == "scrub_ms" || name == "member_checks") << name;
+    EXPECT_GT(as_usual[name], 40) << name;
     EXPECT_GT(turned[name], 20) << name;
   }
 }

@@ -3,9 +3,11 @@
 // be.
 #include "sim/run/scenario/scenario_file.hpp"
 
+#include "actors/base/version.hpp"
 #include "sim/run/scenario/scenario_reductions.hpp"
 
 #include <gtest/gtest.h>
+#include <nlohmann/json.hpp>
 
 #include <string>
 #include <vector>
@@ -13,7 +15,7 @@
 namespace atomix::sim::scenario_file_test {
 namespace {
 
-// As releases wrote it before there were more knobs.
+// In format 1.
 constexpr const char* old_file = R"json({
   "format": 1,
   "check": "",
@@ -97,7 +99,10 @@ const row refused[] = {
     {"\"client\":1", "\"client\":2", "calls[0].client is 2; it must be less than"},
     {"\"calls\": [", "\"calls\": 7, \"x\": [", "calls is 7; it must be a list"},
     {"{\"kind\"", "7, {\"kind\"", "faults[0] is 7; it must be an object"},
-    {"\"format\": 1", "\"format\": 2", "format is 2"},
+    {"\"format\": 1", "\"format\": 3", "format is 3"},
+    {"\"format\": 1", "\"format\": 2", "faults[0].kind is \"killed\""},
+    {"\"format\": 1", "\"format\": 2, \"scrub_ms\": 0", "scrub_ms is 0"},
+    {"\"seed\": 450", "\"seed\": 450, \"disk_model\": 3", "it must be one of posix, ext4"},
     {"  ]\n}", "  ]\n} ]", "line 31, column 3"},
     {"  ]\n}", "  ]\n", "(the end)"},
 };
@@ -114,6 +119,42 @@ TEST(scenario_file, that_cannot_be_played_is_refused_with_its_field) {
     EXPECT_FALSE(
         parse_repro(std::string(1'000'000, '[') + inside + std::string(1'000'000, ']')).ok());
   EXPECT_FALSE(parse_repro("").ok());
+}
+
+TEST(scenario_file, holds_only_what_differs_from_the_defaults) {
+  scenario s;
+  s.cluster.disks = disk_model::ext4;
+  s.cluster.finish = finish_never;
+  s.cluster.scripted_drill = drill_of_reads;
+  const nlohmann::json expected{
+      {"format", 2},
+      {"version", version},
+      {"seed", 1},
+      {"time_ns", 0},
+      {"replicas", 5},
+      {"clients", 3},
+      {"disk_model", "ext4"},
+      {"finish", "never"},
+      {"scripted_drill", "reads"},
+      {"faults", nlohmann::json::array()},
+      {"calls", nlohmann::json::array()}};
+  const std::string text = to_json({s, "", "", ""});
+  EXPECT_EQ(nlohmann::json::parse(text), expected);
+  EXPECT_EQ(note_on_version(parse_repro(text).value()), "");
+}
+
+TEST(scenario_file, of_format_1_gets_the_rules_of_today) {
+  const std::string switches = R"("scrub_ms": 0, "member_checks": 0, "guest_kernel": 0,
+      "disk_model": 0, "scripted_drill": 7, "finish": 1, "seed")";
+  const auto read = parse_repro(with(with(old_file, "\"seed\"", switches), "counter", "solo"));
+  ASSERT_TRUE(read.ok()) << read.status();
+  const cluster_options& cluster = read->what.cluster;
+  EXPECT_EQ(cluster.scrub_ms, cluster_options{}.scrub_ms);
+  EXPECT_EQ(cluster.disks, disk_model::posix);
+  EXPECT_EQ(cluster.scripted_drill, 0U);
+  EXPECT_EQ(cluster.finish, finish_after_faults);
+  EXPECT_EQ(catalog_description().programs.at(read->what.calls.at(0).program), "various");
+  EXPECT_NE(note_on_version(*read).find("written by version 0.13.0 or earlier"), std::string::npos);
 }
 
 TEST(scenario_file, is_written_although_its_violation_quotes_binary_data) {

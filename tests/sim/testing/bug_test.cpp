@@ -101,8 +101,7 @@ TEST(bug, a_cache_inside_a_machine_gives_a_stale_answer) {
 TEST(bug, a_machine_that_is_no_function_of_its_log) {
   const auto r = simulated::check(experiment_with<by_chance>, seeds(20));
   ASSERT_FALSE(r.ok());
-  EXPECT_EQ(r.found->claim, "equal machines") << r;
-  EXPECT_EQ(r.found->check, "equal state at equal index") << "it was renamed";
+  EXPECT_EQ(r.found->claim, "equal state at equal index") << r;
   EXPECT_TRUE(absl::StrContains(r.found->sentence, "resource 'savings' differs from that on "))
       << r;
   EXPECT_TRUE(absl::StrContains(r.found->sentence, " in field 1 of state(), key \"")) << r;

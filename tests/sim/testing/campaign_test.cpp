@@ -117,12 +117,12 @@ TEST(verdict, of_a_failure_that_does_not_repeat_is_determinism) {
 }
 
 TEST(summary, tells_faults_with_and_without_effect) {
-  const auto idle = simulated::check(busy, short_runs(10, "failed-sync"));
+  const auto idle = simulated::check(busy, short_runs(10, "fail-sync"));
   ASSERT_TRUE(idle.ok()) << idle;
-  expect_said(idle, "\n  without effect: failed-sync\n");
-  expect_said(idle, "warning: no fault of \"failed-sync\" changed anything");
-  const auto r = simulated::check(busy, short_runs(10, "failed-sync,killed"));
-  expect_said(r, "\n  faults: killed ");
+  expect_said(idle, "\n  without effect: fail-sync\n");
+  expect_said(idle, "warning: no fault of \"fail-sync\" changed anything");
+  const auto r = simulated::check(busy, short_runs(10, "fail-sync,kill"));
+  expect_said(r, "\n  faults: kill ");
   EXPECT_FALSE(absl::StrContains(r.text(), "changed anything")) << r;
   EXPECT_FALSE(absl::StrContains(r.text(), "elections")) << r;
 }

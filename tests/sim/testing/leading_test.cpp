@@ -141,7 +141,7 @@ simulated::result check(
 }
 
 constexpr const char* faults_without_pauses =
-    "all,-paused,-client-paused,-client-stalled,-hunted-newcomer,-clock-jump,-clock-rate";
+    "all,-pause,-client-paused,-stall,-hunted-newcomer,-clock-jump,-clock-rate";
 
 TEST(leading, functions_that_stop_in_time_do_not_overlap) {
   const simulated::result r = check({}, faults_without_pauses);

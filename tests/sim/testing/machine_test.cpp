@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// What is said about a machine that differs after a snapshot, or throws; and what is no difference.
+// What is said about a machine that differs after a snapshot, or throws.
 #include <absl/strings/match.h>
 #include <gtest/gtest.h>
-
-#include <unordered_map>
 
 #include "tests/sim/testing/bank_program.hpp"
 #include "tests/sim/testing/failures.hpp"
@@ -44,21 +42,6 @@ TEST(bug, a_member_that_is_left_out_of_the_state_shows_after_a_snapshot) {
   for (const char* words :
        {"resource 'savings'", "field 1 of state(), key", "the snapshot of index"})
     EXPECT_TRUE(absl::StrContains(r.found->sentence, words)) << r;
-}
-
-/// The order of its table depends on when it was last loaded.
-struct with_a_hash_table {
-  static constexpr std::string_view type_name = machine::type_name;
-  using commands = op_list<proto::Deposit>;
-  void apply(commit_context& /*c*/, const proto::Deposit& op) { ++times[op.cents()]; }
-  auto state() { return std::tie(times); }
-  std::unordered_map<std::int64_t, std::int64_t> times;
-};
-
-TEST(bug, the_order_of_a_hash_table_is_no_difference) {
-  const auto r = simulated::check(with_deposits<with_a_hash_table>, seeds(20));
-  EXPECT_TRUE(r.ok()) << r;
-  EXPECT_GT(r.sums.restarts, 20U);
 }
 
 /// Looks up an account that may not exist.

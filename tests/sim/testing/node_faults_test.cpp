@@ -74,7 +74,7 @@ TEST_P(network_fault, hits_the_channels_of_nodes_and_processes) {
 
 // clang-format off
 INSTANTIATE_TEST_SUITE_P(each, network_fault, testing::Values(
-    "halves", "isolated", "isolated-leader", "one-way", "bridge", "ring", "chain", "star",
+    "halves", "isolate", "isolated-leader", "one-way", "bridge", "ring", "chain", "star",
     "leader-sees-few", "partial", "half-open", "clogged", "lossy", "corrupting", "slow-link"));
 // clang-format on
 
@@ -83,7 +83,7 @@ TEST(nodes, have_no_trouble_without_faults) {
 }
 
 TEST(nodes, that_do_nothing_are_hit_by_no_fault_of_network_or_disk) {
-  const auto r = check_servers(3, stay, runs_with("halves,lossy,slow-link,failed-sync,slow-disk"));
+  const auto r = check_servers(3, stay, runs_with("halves,lossy,slow-link,fail-sync,slow-disk"));
   EXPECT_TRUE(r.sums.faults.empty()) << r;
 }
 
@@ -98,12 +98,12 @@ main_task compare_clocks(context& c, sightings& seen) {
 }
 
 TEST(nodes, have_clocks_that_jump_and_run_at_other_speeds) {
-  for (const std::string kind : {"none", "clock-jump", "clock-rate", "paused"}) {
+  for (const std::string kind : {"none", "clock-jump", "clock-rate", "pause"}) {
     sightings seen;
     const auto r = check_servers(
         2, [&seen](context& c) { return compare_clocks(c, seen); }, runs_with(kind, 3));
     EXPECT_TRUE(r.ok()) << r;
-    EXPECT_EQ(seen["leap"] > 0, kind == "clock-jump" || kind == "paused") << kind;
+    EXPECT_EQ(seen["leap"] > 0, kind == "clock-jump" || kind == "pause") << kind;
     const int apart = std::abs(seen["server1"] - seen["server2"]);
     EXPECT_TRUE(kind != "none" || apart < 30) << apart;
     EXPECT_TRUE(kind != "clock-rate" || apart > 100) << apart;
@@ -150,11 +150,11 @@ simulated::experiment_maker counting(bool is_synced, const simulated::node_optio
 TEST(nodes, lose_power_between_two_blocking_calls) {
   const auto right = simulated::check(counting(true), runs_with("all", 200));
   EXPECT_TRUE(right.ok()) << right;
-  for (const char* kind : {"struck", "failed-sync", "failed-write", "slow-disk", "blackout"})
+  for (const char* kind : {"struck", "fail-sync", "fail-write", "slow-disk", "blackout"})
     EXPECT_TRUE(right.sums.faults.contains(kind)) << kind;
-  EXPECT_TRUE(simulated::check(counting(false), runs_with("killed,stopped")).ok());
+  EXPECT_TRUE(simulated::check(counting(false), runs_with("kill,stop")).ok());
 
-  simulated::options how = runs_with("struck,halves,killed", 50);
+  simulated::options how = runs_with("struck,halves,kill", 50);
   how.shrink_runs = 500;
   const auto wrong = simulated::check(counting(false), how);
   ASSERT_TRUE(wrong.smallest) << wrong;
@@ -248,7 +248,7 @@ TEST(nodes, are_hunted_when_they_get_a_tag) {
     co_return absl::OkStatus();
   };
   const auto r = check_servers(3, main, runs_with("hunted-leader"));
-  EXPECT_TRUE(r.sums.faults.contains("hunted-leader") && r.sums.faults.contains("killed")) << r;
+  EXPECT_TRUE(r.sums.faults.contains("hunted-leader") && r.sums.faults.contains("kill")) << r;
 }
 
 // server2 is elected a second after each of its starts.
@@ -286,7 +286,7 @@ TEST(steps, aim_at_tags_roles_and_nodes) {
   EXPECT_EQ(play_step({"power-cut", {"server3"}}).second["server3 starts"], 2);
   auto each =
       play_step({.fault = "kill", .targets = {"each-server"}, .length = 100ms, .every = 1s});
-  EXPECT_EQ(each.first.sums.faults["killed"], 3U) << each.first;
+  EXPECT_EQ(each.first.sums.faults["kill"], 3U) << each.first;
 }
 
 TEST(steps, that_hit_no_node_are_named) {
@@ -352,9 +352,9 @@ TEST(nodes, use_a_cluster_if_there_is_one) {
 }
 
 TEST(kinds_of_faults, can_be_left_out) {
-  const auto r = check_servers(3, stay, runs_with("all, -killed,-clock-jump", 50));
-  EXPECT_TRUE(r.sums.faults.contains("power-loss")) << r;
-  EXPECT_FALSE(r.sums.faults.contains("killed") || r.sums.faults.contains("clock-jump")) << r;
+  const auto r = check_servers(3, stay, runs_with("all, -kill,-clock-jump", 50));
+  EXPECT_TRUE(r.sums.faults.contains("power-cut")) << r;
+  EXPECT_FALSE(r.sums.faults.contains("kill") || r.sums.faults.contains("clock-jump")) << r;
 }
 
 }  // namespace

@@ -63,7 +63,7 @@ simulated::result check_two_files(
 }
 
 TEST(node_files, crashes_fall_between_any_two_calls) {
-  for (const char* kind : {"killed", "power-loss", "struck"}) {
+  for (const char* kind : {"kill", "power-cut", "struck"}) {
     for (const bool is_on_helper : {false, true}) {
       const auto r = check_two_files(40, is_on_helper, runs_with(kind, 50));
       ASSERT_FALSE(r.ok()) << kind << is_on_helper << r;
@@ -104,7 +104,7 @@ main_task renew_at_start(context& c) {
 }
 
 TEST(node_files, crashes_fall_into_the_first_start_and_into_recoveries) {
-  for (const char* kind : {"killed", "power-loss", "struck"}) {
+  for (const char* kind : {"kill", "power-cut", "struck"}) {
     const auto first = check_servers(1, create_two_files, runs_with(kind, 200));
     EXPECT_THAT(first.text(), HasSubstr("both files exist")) << kind;
     const auto later = check_servers(1, renew_at_start, runs_with(kind, 1'000));
@@ -128,7 +128,7 @@ main_task replace_without_sync(context& c) {
 
 TEST(node_files, a_failure_says_whether_it_happens_on_ext4) {
   for (const std::size_t jobs : {0U, 2U}) {
-    simulated::options how = runs_with("struck,power-loss", 30);
+    simulated::options how = runs_with("struck,power-cut", 30);
     how.jobs = jobs;
     how.shrink_runs = 50;
     const auto weak = check_servers(1, replace_without_sync, how);
@@ -141,7 +141,7 @@ TEST(node_files, a_failure_says_whether_it_happens_on_ext4) {
     EXPECT_TRUE(there.ok()) << there;
     EXPECT_GT(there.sums.lossy_power_cuts, 0U);
   }
-  EXPECT_EQ(check_two_files(0, false, runs_with("killed", 50)).happens_on_ext4, std::nullopt);
+  EXPECT_EQ(check_two_files(0, false, runs_with("kill", 50)).happens_on_ext4, std::nullopt);
 }
 
 TEST(node_files, an_unknown_disk_is_refused) {
@@ -205,10 +205,8 @@ main_task read_clock_at_end(context& c, std::vector<std::time_t>* seen) {
 TEST(node_files, the_destructors_of_a_killed_node_see_its_clock) {
   std::vector<std::time_t> seen;
   const auto r = check_servers(
-      1,
-      [&seen](context& c) { return read_clock_at_end(c, &seen); },
-      runs_with("killed,power-loss"));
-  ASSERT_TRUE(r.ok() && r.sums.faults.contains("killed")) << r;
+      1, [&seen](context& c) { return read_clock_at_end(c, &seen); }, runs_with("kill,power-cut"));
+  ASSERT_TRUE(r.ok() && r.sums.faults.contains("kill")) << r;
   constexpr std::time_t year_2021 = 1'609'459'200;
   EXPECT_THAT(seen, ::testing::Each(::testing::Lt(year_2021)));
 }

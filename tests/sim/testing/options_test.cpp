@@ -29,7 +29,7 @@ void expect_refused(const simulated::result& r, const std::string& reason) {
 
 TEST(options, that_are_invalid_are_named) {
   simulated::options how = one_run();
-  how.faults = "killed,eaten";
+  how.faults = "kill,eaten";
   expect_refused(simulated::check(experiment_with<machine>, how), "\"eaten\"");
   how = one_run();
   how.nodes = 10;

@@ -88,7 +88,7 @@ TEST(process, channels_work_over_loopback_under_faults) {
   const auto r = simulated::check(what, without_shrinking(30));
   ASSERT_TRUE(r.ok()) << r;
   EXPECT_GT(echoes["c2"], 100);
-  EXPECT_TRUE(r.sums.faults.contains("process-killed"));
+  EXPECT_TRUE(r.sums.faults.contains("process-kill"));
 }
 
 TEST(process, runs_no_code_after_it_is_killed) {
@@ -97,7 +97,7 @@ TEST(process, runs_no_code_after_it_is_killed) {
     c.stop_requested().then([&](const absl::Status& how) { broken += how.ok() ? 0 : 1; });
     co_return co_await c.stop_requested();
   };
-  EXPECT_EQ(finding_in(waits, "process-killed").claim, "");
+  EXPECT_EQ(finding_in(waits, "process-kill").claim, "");
   EXPECT_EQ(broken, 0);
 }
 

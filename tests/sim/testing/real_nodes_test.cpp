@@ -110,7 +110,7 @@ TEST_F(real_nodes, a_partition_and_a_kill_by_tag_expose_a_wrong_register) {
   simulated::result r = play(what, "none");
   ASSERT_TRUE(r.found) << r;
   EXPECT_EQ(r.found->claim, "linearizability of register") << r;
-  EXPECT_EQ(r.sums.faults, (std::map<std::string, std::uint64_t>{{"cut", 1}, {"killed", 1}}));
+  EXPECT_EQ(r.sums.faults, (std::map<std::string, std::uint64_t>{{"cut", 1}, {"kill", 1}}));
   EXPECT_EQ(r.sums.sometimes.size(), 4U);
   for (const auto& [claim, count] : r.sums.sometimes)
     EXPECT_GT(count, 0U) << claim;
@@ -169,7 +169,7 @@ TEST_F(real_nodes, share_a_run_with_a_cluster_and_processes) {
   ASSERT_TRUE(r.ok()) << r;
   EXPECT_EQ(
       r.sums.faults,
-      (std::map<std::string, std::uint64_t>{{"client-cut", 1}, {"cut", 1}, {"stopped", 1}}));
+      (std::map<std::string, std::uint64_t>{{"client-cut", 1}, {"cut", 1}, {"stop", 1}}));
   EXPECT_EQ(r.sums.sometimes.size(), 3U);
   for (const auto& [claim, count] : r.sums.sometimes)
     EXPECT_GT(count, 0U) << claim;
@@ -188,7 +188,7 @@ TEST_F(real_nodes, a_node_that_exits_by_itself_is_a_finding) {
 }
 
 TEST_F(real_nodes, faults_of_the_simulator_are_refused_by_name) {
-  const simulated::result r = play([] { return servers(2, stay); }, "killed,clock-jump");
+  const simulated::result r = play([] { return servers(2, stay); }, "kill,clock-jump");
   ASSERT_TRUE(r.found) << r;
   EXPECT_EQ(r.found->sentence, "only the simulator can inject clock-jump");
 }

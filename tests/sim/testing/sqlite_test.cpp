@@ -97,7 +97,7 @@ simulated::result check_bank(
 }
 
 simulated::options crashes(std::size_t runs, const char* disk = "posix") {
-  simulated::options how = own_nodes::runs_with("killed,power-loss,struck,blackout", runs);
+  simulated::options how = own_nodes::runs_with("kill,power-cut,struck,blackout", runs);
   how.disk = disk;
   return how;
 }

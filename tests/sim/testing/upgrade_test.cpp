@@ -104,11 +104,13 @@ struct changed_behaviour : release_0 {
 
 TEST(upgrade, finds_a_behaviour_that_ignores_the_version) {
   const auto r = testing::check(upgrade_to<changed_behaviour>, upgrade_runs(10, 200));
-  expect_found(r, "equal machines", "resource 'tally' differs from that on ");
-  expect_found(r, "equal machines", "in field 1 of state(): ");
-  EXPECT_EQ(r.shown.value_or(testing::finding{}).claim, "equal machines");
+  expect_found(r, "equal state at equal index", "resource 'tally' differs from that on ");
+  expect_found(r, "equal state at equal index", "in field 1 of state(): ");
+  EXPECT_EQ(r.shown.value_or(testing::finding{}).claim, "equal state at equal index");
   expect_found(
-      testing::replay(upgrade_to<changed_behaviour>, r.repro), "equal machines", "field 1");
+      testing::replay(upgrade_to<changed_behaviour>, r.repro),
+      "equal state at equal index",
+      "field 1");
 }
 
 struct undeclared_operation : release_0 {
@@ -120,7 +122,7 @@ struct undeclared_operation : release_0 {
 
 TEST(upgrade, finds_an_operation_that_is_not_declared_as_added) {
   const auto r = testing::check(upgrade_with_new_calls<undeclared_operation>, upgrade_runs(10));
-  expect_found(r, "equal machines", "field 1 of state()");
+  expect_found(r, "equal state at equal index", "field 1 of state()");
 }
 
 struct undeclared_field : release_0 {
@@ -149,7 +151,7 @@ struct early_field : release_0 {
 
 TEST(upgrade, finds_a_field_that_changes_replies_before_its_version) {
   const auto r = testing::check(upgrade_to<early_field>, upgrade_runs(10));
-  expect_found(r, "equal machines", "the replies or events of its sessions differ");
+  expect_found(r, "equal state at equal index", "the replies or events of its sessions differ");
 }
 
 }  // namespace

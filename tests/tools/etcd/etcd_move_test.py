@@ -61,7 +61,7 @@ class Move(unittest.TestCase):
         self.old.post("kv/put", {"key": b64("0/1"), "lease": 10})
         self.old.post("kv/deleterange", {"key": b64("5/"), "range_end": b64("50")})
         revision = self.old.put("~last")
-        self.assertIn("102. They stay", self.copy("--from-etcd", self.url).stderr)
+        self.assertIn("102. They stay", self.copy("--from-etcd", self.url, "--overwrite").stderr)
         self.assertIn("zebra", self.new.keys())
         self.old.put("1/1", "changed")
         self.assertEqual(self.copy("--from-etcd", self.url, "--catch-up").stdout, "1\n")
@@ -77,7 +77,7 @@ class Move(unittest.TestCase):
         self.old.put("later")
         self.copy("--from-etcd", self.snapshot("later.db"), "--catch-up")
         self.assertEqual(content_of(self.new), content_of(self.old))
-        self.assertIn("later copy", self.copy(older, code=1).stderr)
+        self.assertIn("later copy", self.copy(older, "--overwrite", code=1).stderr)
 
     def test_a_source_whose_history_differs_at_equal_revisions(self):
         for value, seconds in (("first", 300), ("second", 600)):
@@ -92,11 +92,11 @@ class Move(unittest.TestCase):
         other = start_etcd(self)
         while other.put("other") <= int(content_of(self.old)[0]):
             pass
-        for flags in ((), ("--catch-up",)):
+        for flags in (("--overwrite",), ("--catch-up",)):
             self.assertIn("a copy of another etcd", self.copy("--from-etcd", f"http://127.0.0.1:{other.port}", *flags, code=1).stderr)
         self.assertEqual(content_of(self.new), content_of(self.old))
         self.new.put("written here")
-        self.assertIn("a copy of another etcd", self.copy("--from-etcd", f"http://127.0.0.1:{other.port}", code=1).stderr)
+        self.assertIn("a copy of another etcd", self.copy("--from-etcd", f"http://127.0.0.1:{other.port}", "--overwrite", code=1).stderr)
 
     def test_a_snapshot_whose_revision_was_bumped(self):
         """Debian's etcd cannot bump. So its last record becomes the empty one that `etcdutl snapshot restore` adds."""
@@ -127,7 +127,7 @@ class Move(unittest.TestCase):
 
     def test_a_source_that_changes_is_named(self):
         with Process("sh", "-c", f"while etcdctl --endpoints {self.url} put busy x; do :; done"):
-            wait_until(lambda: "has changed during the copy" in self.copy("--from-etcd", self.url).stderr, "the warning")
+            wait_until(lambda: "has changed during the copy" in self.copy("--from-etcd", self.url, "--catch-up").stderr, "the warning")
 
     def test_a_full_store_refuses_calls_until_the_import_is_repeated(self):
         self.cluster.output("store", "configure", "etcd", "--quota", "1MiB")
@@ -139,15 +139,32 @@ class Move(unittest.TestCase):
         self.assertEqual((status.returncode, "importing" in status.stdout, "an import is unfinished" in status.stderr), (1, True, True), status)
         wait_until(lambda: "IMPORT UNFINISHED" in self.new.get("/health")[1], "the probe shows it")
         self.assertEqual([self.new.get(path)[0] for path in ("/health", "/readyz", "/livez")], [503, 503, 200])
+        self.assertEqual([self.new.get(probe + "/serializable_read")[0] for probe in ("/readyz", "/livez")], [503, 200])
         self.copy("--from-etcd", self.url, "--catch-up")
         self.cluster.output("status")
         wait_until(lambda: self.new.get("/readyz")[0] == 200, "the probe passes again")
         self.assertEqual(content_of(self.new), content_of(self.old))
 
+    def test_a_second_import_needs_overwrite(self):
+        self.cluster.output("store", "configure", "etcd", "--quota", "1MiB")
+        self.assertIn("The import has stopped", self.copy("--from-etcd", self.url, code=1).stderr)
+        self.cluster.output("store", "configure", "etcd", "--quota", "1GiB")
+        self.assertEqual(self.copy("--from-etcd", self.url).stdout, "1103\n", "an interrupted import needs no flag")
+        self.assertIn("add --overwrite", self.copy("--from-etcd", self.url, code=1).stderr)
+        self.cluster.output("store", "put", "etcd", "0/0", "newer")
+        self.assertIn("add --overwrite", self.copy("--from-etcd", self.url, code=1).stderr)
+        self.assertEqual(self.cluster.output("store", "get", "etcd", "0/0"), "newer\n")
+
+    def test_an_import_does_not_bring_removed_keys_back(self):
+        self.cluster.output("store", "put", "etcd", "0/0", "newer")
+        self.cluster.output("store", "remove", "etcd", "0/0")
+        self.assertIn("add --overwrite", self.copy("--from-etcd", self.url, code=1).stderr)
+        self.assertEqual(self.cluster.output("store", "export", "etcd"), "")
+
     def test_a_used_store_gets_only_values_and_hears_what_is_lost(self):
         self.new.put("ours")
         self.assertIn("changed nothing", self.copy("--from-etcd", self.url, "--catch-up", code=1).stderr)
-        done = self.copy("--from-etcd", self.url)
+        done = self.copy("--from-etcd", self.url, "--overwrite")
         self.assertEqual(done.stdout, "1100\n")
         self.assertIn("versions, the order of creation, leases and their keys are lost", done.stderr)
         self.assertIn("ours", self.new.keys())

@@ -56,6 +56,8 @@ class Operations(unittest.TestCase):
         self.assertIn("alarm:NOSPACE", cluster.etcdctl("endpoint", "status"))
         self.assertEqual(json.loads(gateway.get("/health")[1]), {"health": "false", "reason": "ALARM NOSPACE"})
         self.assertEqual([gateway.get(path)[0] for path in ("/health?exclude=NOSPACE", "/readyz", "/livez")], [200] * 3)
+        for check in ("linearizable_read", "serializable_read", "data_corruption", "non_learner"):
+            self.assertEqual(gateway.get("/readyz/" + check), (200, "ok\n"), check)
         samples = samples_of(gateway)
         self.assertGreater(samples["etcd_mvcc_db_total_size_in_bytes"] / samples["etcd_server_quota_backend_bytes"], 0.95)
         gateway.post("kv/deleterange", EVERYTHING)

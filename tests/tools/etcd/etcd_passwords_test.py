@@ -20,8 +20,19 @@ class Passwords(unittest.TestCase):
         answer = wait_until(lambda: gateway.post("auth/authenticate", {"name": name, "password": password})[1].get("token"), "a token")
         return {"Authorization": answer}
 
+    def test_optional_certificates_admit_no_caller_without_credentials(self):
+        cluster = self.cluster = EtcdCluster(self.addCleanup, 1, "require", ["--etcd-client-certs=optional"])
+        nobody = cluster.gateway(by=None)
+        self.assertEqual(cluster.gateway().post("kv/put", PUT)[0], 200)
+        for path in ("kv/range", "kv/deleterange", "lease/leases", "maintenance/snapshot"):
+            self.assertIn("etcdserver: user name is empty", str(cluster.gateway(by=None).post(path, PUT)[1]), path)
+        self.assertEqual(nobody.post("kv/range", PUT, {"Authorization": "invented"})[1]["message"], "etcdserver: user name is empty")
+        self.assertEqual([nobody.get(path)[0] for path in ("/health", "/readyz", "/metrics")], [200, 200, 400])
+        self.assertEqual(self.set_password("ann", "secret").returncode, 0)
+        self.assertEqual(nobody.post("kv/range", PUT, self.log_in(nobody, "ann", "secret"))[1]["count"], "1")
+
     def test_with_tls_and_rules(self):
-        cluster = self.cluster = EtcdCluster(self.addCleanup, 3, "require", ["--etcd-client-certs=optional"])
+        cluster = self.cluster = EtcdCluster(self.addCleanup, 3, "require", ["--etcd-client-certs=none"])
         nobody = cluster.gateway(by=None)
         lease = {"ID": nobody.post("lease/grant", {"TTL": 600})[1]["ID"]}
         watch = nobody.watch({"create_request": EVERYTHING})
@@ -34,7 +45,7 @@ class Passwords(unittest.TestCase):
         self.assertEqual([nobody.get(path)[0] for path in ("/health", "/version", "/readyz", "/metrics")], [200, 200, 200, 400])
 
         self.assertIn("no administrator", call("access", "password", "set", "root", input="x", env=cluster.env("bob")).stderr)
-        for name, line in (("bob", "\ufeffsé cret\r\n"), ("root", "other")):
+        for name, line in (("bob", "\ufeffsé cret\r\n"), ("root", "other\ra second line\r")):
             self.assertEqual(self.set_password(name, line).returncode, 0)
         token = self.log_in(nobody, "bob", "sé cret")
         for name in cluster.names:

@@ -73,6 +73,8 @@ class Clients(unittest.TestCase):
         reading = gateway.post("kv/txn", {"success": [{"request_range": {**EVERYTHING, "serializable": True}}]})[1]
         self.assertEqual(reading["responses"][0]["response_range"]["count"], "1")
         self.assertEqual([gateway.get(path)[0] for path in ("/livez", "/health?serializable=true", "/readyz", "/health")], [200, 200, 503, 503])
+        checks = ("/livez/serializable_read", "/readyz/serializable_read", "/readyz/data_corruption", "/readyz/linearizable_read")
+        self.assertEqual([gateway.get(path)[0] for path in checks], [200, 200, 200, 503])
 
     def test_a_write_whose_client_has_gone_is_not_sent_later(self):
         cluster = EtcdCluster(self.addCleanup)

@@ -8,13 +8,14 @@ import contextlib
 import subprocess
 import sys
 import tempfile
+import uuid
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent))
 
 from cluster import Cluster, Process, call, free_ports, wait_until  # noqa: E402
-from raw_client import CLIENT_HELLO, RESPONSES, RawClient, decode, encode  # noqa: E402
+from raw_client import CLIENT_HELLO, RESPONSES, SESSION_FLAGS, RawClient, decode, encode  # noqa: E402
 from secure_cluster import SecureCluster  # noqa: E402
 
 OPEN, ATTACH, COMMAND = 1, 2, 3  # fields of a Request
@@ -63,11 +64,12 @@ def write_newest_types(cluster: Cluster, ends: contextlib.ExitStack, p: str) -> 
 
 
 def start_etcd(ends: contextlib.ExitStack) -> str:
-    """An etcd at revision 4, with one changed key and one that has a lease. Returns its URL."""
+    """An etcd with a new cluster id, at revision 4. It has one changed key and one that has a lease. Returns its URL."""
     url, peer = (f"http://127.0.0.1:{port}" for port in free_ports(2))
     ends.enter_context(Process("etcd", "--name=e", f"--data-dir={ends.enter_context(tempfile.TemporaryDirectory())}",
                                f"--listen-client-urls={url}", f"--advertise-client-urls={url}", f"--listen-peer-urls={peer}",
-                               f"--initial-advertise-peer-urls={peer}", f"--initial-cluster=e={peer}"))
+                               f"--initial-advertise-peer-urls={peer}", f"--initial-cluster=e={peer}",
+                               f"--initial-cluster-token={uuid.uuid4()}"))
 
     def etcdctl(command: str) -> str:
         return subprocess.run(["etcdctl", f"--endpoints={url}", *command.split()], capture_output=True, text=True, check=False).stdout
@@ -103,7 +105,7 @@ def listen(cluster: SecureCluster, p: str) -> int:
                 pass
             return decode(response[kind])
 
-        raw.send(CLIENT_HELLO, {})
+        raw.send(CLIENT_HELLO, SESSION_FLAGS)
         raw.request({OPEN: {1: token, 2: {1: {1: token, 2: 3_600_000}}}})
         session = int(answer(OPENED)[2])
         raw.request({ATTACH: {1: session, 2: 1, 4: 1}})
@@ -119,24 +121,17 @@ def listen(cluster: SecureCluster, p: str) -> int:
 def write_with_snapshot(ends: contextlib.ExitStack, target: Path) -> Cluster:
     cluster = SecureCluster(ends.callback, members=1)
     assert cluster.call("access", "allow", "root", "own", "").returncode == 0
-    has_newest = call("balance", "--help").stdout.startswith("How many voters")
-    etcd = start_etcd(ends) if "--catch-up" in call("store", "import", "--help").stdout else None
-    if has_newest:
-        write_settings(cluster)
-        write_newest_types(cluster, ends, "snapshot")
-    if etcd:
-        write_plans_and_import(cluster, etcd, "snapshot")
+    etcd = start_etcd(ends)
+    write_settings(cluster)
     for part in ("snapshot", "log"):
+        write_newest_types(cluster, ends, part)
+        write_plans_and_import(cluster, etcd, part)
         write_first_types(cluster, ends, part)
         write_later_types(cluster, ends, part)
         (target / f"{part}.session").write_text(f"{listen(cluster, part)}\n", encoding="utf-8")
-        run(cluster, f"value set {part}.brief x --ttl 6s")
+        run(cluster, f"value set {part}.brief x --ttl 10s")
         if part == "snapshot":
             run(cluster, f"snapshot save {target / 'backup.snapshot'}")
-            if has_newest:
-                write_newest_types(cluster, ends, "log")
-            if etcd:
-                write_plans_and_import(cluster, etcd, "log")
     run(cluster, "value get snapshot.brief")  # its timer has not fired
     return cluster
 
@@ -155,17 +150,7 @@ def keep(cluster: Cluster, name: str, folder: Path) -> None:
 def main(target: Path) -> None:
     target.mkdir()
     with contextlib.ExitStack() as ends:
-        if call("snapshot", "--help").stdout.startswith("Backups"):
-            keep(write_with_snapshot(ends, target), "n1", target / "data")
-            return
-        cluster = ends.enter_context(Cluster(members=1))
-        write_first_types(cluster, ends, "log")
-        run(cluster, "value set log.brief x --ttl 3s")
-        keep(cluster, "n1", target / "data")
-        cluster = ends.enter_context(Cluster())
-        run(cluster, "counter add c 7")
-        for name in cluster.names:
-            keep(cluster, name, target / "three_members" / name)
+        keep(write_with_snapshot(ends, target), "n1", target / "data")
 
 
 if __name__ == "__main__":

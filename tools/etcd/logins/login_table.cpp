@@ -54,11 +54,11 @@ void login_table::ask() {
           receive);
 }
 
-// A leader of an earlier version has no passwords. It lists its rules, or refuses if it has some.
+// The leader denies the query if it has rules and does not take this server for a member.
 void login_table::on_answer(const absl::StatusOr<rules_proto::Rules>& answer) {
   if (!answer.ok() && !absl::IsPermissionDenied(answer.status())) return;
   confirmed_ms_ = now_ms_;
-  if (answer.ok() && answer->has_logins()) {
+  if (answer.ok()) {
     const rules_proto::Logins& now = answer->logins();
     if (std::exchange(last_change_, now.last_change()) == now.last_change()) return;
     has_rules_ = now.has_rules();
@@ -66,7 +66,7 @@ void login_table::on_answer(const absl::StatusOr<rules_proto::Rules>& answer) {
     for (const stored_password& each : now.passwords())
       passwords_[each.principal()] = each;
   } else {
-    has_rules_ = !answer.ok() || !answer->rules().empty();
+    has_rules_ = true;
     last_change_.reset();
     next_question_ms_ = now_ms_ + 4'000;
   }
@@ -115,7 +115,8 @@ absl::StatusOr<identity> login_table::identify(const std::string& token) {
 }
 
 absl::Status login_table::check(const identity& who) const {
-  if (who.by == identity::proof::none && (has_rules_ || has_passwords())) return no_user_name();
+  const bool needs_proof = backend_.cluster().needs_credentials || has_rules_ || has_passwords();
+  if (who.by == identity::proof::none && needs_proof) return no_user_name();
   if (who.by != identity::proof::token) return absl::OkStatus();
   const stored_password* const stored = find(who.user);
   return stored != nullptr && stored->salt() == who.salt ? absl::OkStatus() : invalid_token();

@@ -4,7 +4,7 @@ set -eu
 
 allow_all() {
   while [ $# -gt 0 ]; do
-    atomix access allow -- "$1" "$2" "$3"
+    atomix access allow --prefix -- "$1" "$2" "$3"
     shift 3
   done
 }
@@ -20,6 +20,10 @@ is_wanted() {
 allow_all "$@"
 rules=$(atomix access list --no-header)
 tab=$(printf '\t')
-printf '%s\n' "$rules" | while IFS=$tab read -r name _ prefix; do
+printf '%s\n' "$rules" | while IFS= read -r line; do
+  # `read` would skip the field of the empty prefix.
+  name=${line%%"$tab"*}
+  line=${line%"$tab"*}
+  prefix=${line##*"$tab"}
   is_wanted "$@" || atomix access revoke -- "$name" "$prefix"
 done

@@ -27,7 +27,7 @@ exceed the quota by a sixteenth: 3.5 leaves a margin. 128 MiB are for the progra
 {{- define "atomix.quota" -}}
 {{- $fitting := include "atomix.fittingQuota" . }}
 {{- if eq (toString .Values.quota) "auto" }}
-{{- if and $fitting (lt (int64 $fitting) 2048) (include (print .Template.BasePath "/bootstrap.yaml") . | trim) }}{{ $fitting }}{{ end }}
+{{- if and $fitting (lt (int64 $fitting) 2048) .Values.newCluster }}{{ $fitting }}{{ end }}
 {{- else if .Values.quota }}
 {{- include "atomix.mebibytes" (trimSuffix "B" .Values.quota) }}
 {{- end }}

@@ -4,6 +4,16 @@
 {{- $replicas := int .Values.replicas }}
 {{- $mode := include "atomix.tlsMode" . }}
 
+{{- /* The Secret has no default name: without `lookup`, an upgrade of a plain cluster would then render, and its pods not start. */}}
+{{- if and (eq $mode "off") (not .Values.insecure) }}
+{{- fail "Members need TLS: make certificates with atomix cert, and name their Secret in tls.secret. To run without TLS, set insecure=true. A cluster that runs without TLS must be upgraded with insecure=true first." }}
+{{- end }}
+{{- if and (eq $mode "allow") (not .Values.insecure) }}
+{{- fail "tls.mode=allow admits callers without TLS, so it needs insecure=true." }}
+{{- end }}
+{{- if and (eq $mode "require") .Values.insecure }}
+{{- fail "insecure would be ignored with tls.mode=require: remove it. A cluster that runs without TLS needs tls.mode=allow first." }}
+{{- end }}
 {{- if eq $replicas 2 }}
 {{- fail "replicas: two members survive no failure. Use 3 or more, or 1 for a trial." }}
 {{- end }}
@@ -20,10 +30,11 @@
 {{- fail "With TLS, Prometheus needs a client certificate: set monitoring.clientSecret." }}
 {{- end }}
 {{- $policy := .Values.networkPolicy | default dict }}
-{{- if and .Values.monitoring.podMonitor $policy.enabled (not $policy.admin) }}
+{{- $hasPolicy := dig "enabled" "auto" $policy }}
+{{- if and .Values.monitoring.podMonitor $hasPolicy (not $policy.admin) }}
 {{- fail "The network policy would block Prometheus: name its pods in networkPolicy.admin." }}
 {{- end }}
-{{- $decided := "^(id|address|listen|admin|admin-local-page|data|storage|cluster.*|join|replace|(no-)?new-cluster|tls.*|etcd-(listen|advertise|client-certs))$" }}
+{{- $decided := "^(id|address|listen|admin|admin-local-page|data|storage|cluster.*|join|replace|(no-)?new-cluster|tls.*|insecure|etcd-(listen|advertise|client-certs))$" }}
 {{- range keys .Values.options }}
 {{- if regexMatch $decided . }}
 {{- fail (printf "options.%s: the chart decides this option. Remove it." .) }}
@@ -35,7 +46,7 @@
 {{- end }}
 {{- range .Values.extraEnv }}
 {{- $option := ternary (trimPrefix "ATOMIX_" .name | lower | replace "_" "-") "" (hasPrefix "ATOMIX_" .name) }}
-{{- if or (regexMatch $decided $option) (has .name (list "NEW_CLUSTER" "NAMESPACE" "DOMAIN" "FOUNDERS" "ATOMIX_CONNECT")) }}
+{{- if or (regexMatch $decided $option) (has .name (list "NAMESPACE" "DOMAIN" "FOUNDERS" "ATOMIX_CONNECT")) }}
 {{- fail (printf "extraEnv: the chart decides the variable %s. Remove it." .name) }}
 {{- end }}
 {{- if hasKey $.Values.options $option }}
@@ -83,9 +94,14 @@
 {{- if eq .name "ATOMIX_TLS" }}{{ $before = .value }}{{ end }}
 {{- end }}
 {{- if has (list $before $mode) (list (list "off" "require") (list "require" "off")) }}
-{{- fail "Members with and without TLS cannot talk. Upgrade with tls.secret and tls.mode=allow first, and wait for all pods." }}
+{{- fail "Members with and without TLS cannot talk. Upgrade with tls.secret, insecure=true and tls.mode=allow first, and wait for all pods." }}
 {{- end }}
 {{- if and .Values.access.enabled (ne $before "require") }}
 {{- fail "Upgrade with tls.mode=require first, wait for all pods, and then set access.enabled." }}
+{{- end }}
+{{- end }}
+{{- if and $running (eq (toString $hasPolicy) "auto") }}
+{{- if not (lookup "networking.k8s.io/v1" "NetworkPolicy" .Release.Namespace $name) }}
+{{- fail "A network policy would cut off Prometheus, and clients in other namespaces. Name them in networkPolicy.admin and networkPolicy.clients, and set networkPolicy.enabled=true; or set it to false." }}
 {{- end }}
 {{- end }}

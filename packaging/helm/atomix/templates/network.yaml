@@ -1,6 +1,6 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */}}
 {{- $policy := .Values.networkPolicy | default dict }}
-{{- if $policy.enabled }}
+{{- if dig "enabled" "auto" $policy }}
 {{- $members := dict "matchLabels" (include "atomix.selector" . | fromYaml) }}
 {{- $jobs := dict "matchLabels" (omit (include "atomix.labels" . | fromYaml) "app.kubernetes.io/managed-by") }}
 {{- $egress := list (dict "to" (list (dict "podSelector" $members)) "ports" (list (dict "port" 7001)))

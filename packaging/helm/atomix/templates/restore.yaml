@@ -19,7 +19,8 @@ spec:
   {{- include "atomix.claim" .Values.storage | nindent 2 }}
 ---
 {{ include "atomix.job" (dict "root" . "task" "restore" "script" (.Files.Get "files/restore.sh") "backoffLimit" 0
-                              "arguments" (list "/var/lib/backups" .Values.restore "--data" "/var/lib/atomix/data" "--id" $member "--address" $address)
+                              "arguments" (list "/var/lib/backups" .Values.restore "--data" "/var/lib/atomix/data" "--id" $member "--address" $address
+                                                "--cluster-name" "atomix")
                               "claims" (dict "backups" (include "atomix.backupClaim" .) "atomix" (printf "data-%s" $member))
                               "resources" .Values.backup.resources) }}
 {{- end }}

@@ -43,14 +43,12 @@ spec:
             - |
               # The alias is for clients. The server keeps the name that its volume records.
               [ "$ATOMIX_CLUSTER_NAME" != "$ATOMIX_CLUSTER_ALIAS" ] || unset ATOMIX_CLUSTER_NAME
-              case "$NEW_CLUSTER:,$FOUNDERS" in
-                yes:*",$ATOMIX_ID="*) exec atomix server --cluster "$FOUNDERS" ;;
+              # With empty volumes, the first pods join a cluster that exists, or wait for atomix init.
+              case ",$FOUNDERS" in
+                *",$ATOMIX_ID="*) exec atomix server --cluster "$FOUNDERS" --join "$ATOMIX_CONNECT" ;;
               esac
-              exec atomix server --join "$ATOMIX_CONNECT" --no-new-cluster
+              exec atomix server --join "$ATOMIX_CONNECT"
           env:
-            - name: NEW_CLUSTER
-              valueFrom:
-                configMapKeyRef: {name: {{ $name }}-bootstrap, key: new-cluster, optional: true}
             {{- include "atomix.clientVariables" . | nindent 12 }}
             - name: ATOMIX_ID
               valueFrom:
@@ -62,6 +60,9 @@ spec:
             - {name: ATOMIX_DATA, value: /var/lib/atomix/data}
             {{- if $tls }}
             - {name: ATOMIX_TLS_SHARED_NAME, value: {{ .Values.tls.name | replace "$" "$$" | quote }}}
+            {{- end }}
+            {{- if ne (include "atomix.tlsMode" .) "require" }}
+            - {name: ATOMIX_INSECURE, value: "true"}
             {{- end }}
             {{- if .Values.etcd.enabled }}
             - {name: ATOMIX_ETCD_LISTEN, value: "[::]:2379"}

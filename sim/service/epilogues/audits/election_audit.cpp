@@ -27,7 +27,7 @@ class election_audit final : public audit_subject {
     open->resigned = open->is_released ? lead.release() : open->handle.resign();
   }
 
-  void destroy() override { static_cast<void>(truth_.destroy()); }
+  void destroy() override { static_cast<void>(truth_.force_destroy()); }
 
   [[nodiscard]] bool knows_losses(const audit_client& client) const override {
     return std::ranges::all_of(candidacies_, [&client](const candidacy& each) {

@@ -61,7 +61,7 @@ class grant_audit final : public audit_subject {
     const grant_guard guard{*one.grant};
   }
 
-  void destroy() override { static_cast<void>(truth_.destroy()); }
+  void destroy() override { static_cast<void>(truth_.force_destroy()); }
 
   void before_close(const audit_client& client) override {
     for (request& each : requests_) {
@@ -152,8 +152,7 @@ class grant_audit final : public audit_subject {
       };
       return static_cast<void>(transform<void>(call, keep).get_for({}));
     }
-    // A wait for a lock goes on unless a `get_for` has run out.
-    if (is_lock || how == 2) *one.arrived = call.get_for({});
+    if (how == 2) *one.arrived = call.get_for({});
     one.is_waiting = one.arrived->has_value();
     scene().pause(chance);
   }

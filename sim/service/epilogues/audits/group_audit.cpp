@@ -38,7 +38,7 @@ class group_audit final : public audit_subject {
     }
   }
 
-  void destroy() override { static_cast<void>(truth_.destroy()); }
+  void destroy() override { static_cast<void>(truth_.force_destroy()); }
 
   [[nodiscard]] bool knows_losses(const audit_client& client) const override {
     return std::ranges::all_of(members_, [&client](const membership& each) {

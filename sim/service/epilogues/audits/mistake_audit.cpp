@@ -100,7 +100,7 @@ class mistake_audit final : public audit_subject {
         polls ? !scene().finish(numbers.poll()).ok() : !scene().finish(numbers.take()).ok();
     static_cast<void>(scene().wait_until([&client] { return client.is_idle(); }, time_to_tell));
     const auto left = scene().value_of(texts.elements());
-    if (!fails || left.size() != 2 || (!polls && left.front().element != "first"))
+    if (!fails || left.size() != 2 || left.front().element != "first")
       scene().report("elements keep their places", "an unreadable element does not go back");
     scene().value_of(texts.clear());
   }

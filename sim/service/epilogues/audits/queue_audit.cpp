@@ -65,9 +65,6 @@ class queue_audit final : public audit_subject {
 
   void end_round(prng& /*chance*/) override {
     unread_ = {present_.begin(), present_.end()};
-    // An element that a dropped poll gives back goes to the end of the queue.
-    if (std::exchange(has_dropped_poll_, false)) ordered_after_ = offered_;
-    std::erase_if(present_, [this](std::uint64_t each) { return each <= ordered_after_; });
     if (!std::ranges::is_sorted(present_)) {
       scene().report(
           "elements keep their places", "the queue has [" + absl::StrJoin(present_, " ") + "]");
@@ -87,7 +84,6 @@ class queue_audit final : public audit_subject {
   void cancel(prng& chance) {
     if (takes_.empty()) return;
     take& one = chance.chance(1, 2) ? takes_.front() : takes_.back();
-    // A poll that is cancelled goes on, with an unknown outcome.
     one.is_cancelled = true;
     one.call.cancel();
   }
@@ -107,9 +103,9 @@ class queue_audit final : public audit_subject {
 
   void drop_poll(audit_client& client, const numbers& mine, prng& chance) {
     const future<numbers::maybe> call = mine.poll();
-    if (call.get_for({})) return takes_.push_back({client, call});
+    // Half of the callers look for the result before they drop the future.
+    if (++dropped_polls_ % 2 == 0 && call.get_for({})) return takes_.push_back({client, call});
     droppers_.push_back(&client);
-    has_dropped_poll_ = true;
     scene().pause(chance);
   }
 
@@ -136,14 +132,13 @@ class queue_audit final : public audit_subject {
 
   const numbers truth_{auditor(), shared("queue")};
   std::uint64_t offered_ = 0;
-  std::uint64_t ordered_after_ = 0;
+  std::uint64_t dropped_polls_ = 0;
   std::set<std::uint64_t> unread_;
   std::vector<std::uint64_t> present_;  // the elements at the last read
   std::list<take> takes_;
   // The facts of this round:
   std::vector<const audit_client*> droppers_;  // one for each dropped call
   std::size_t unknown_ = 0;
-  bool has_dropped_poll_ = false;
 };
 
 }  // namespace

@@ -95,13 +95,18 @@ void restore_backup(const audit_round& round, disk& media, const actors::snapsho
   const raft::configuration& members = found->start.members;
   const bool is_new_cluster = members.cluster == as.cluster_uuid && members.voters.size() == 1
                               && members.members.size() == 1 && members.spares.empty()
-                              && members.restored_at == as.begins_behind;
+                              && members.restored_at == as.begins_behind
+                              && members.restored_from == saved.start.members.cluster;
+  const bool has_names = saved.start.cluster_name == cluster.member(0).setup().cluster
+                         && found->start.cluster_name == as.cluster_name;
   const bool keeps_state = found->resources == saved.resources
                            && members.limits == saved.start.members.limits
                            && members.features == saved.start.members.features
                            && found->rules.are_on() == (cluster.has_rules() && !as.drops_rules);
-  if (!is_new_cluster || !keeps_state)
-    cluster.report("restores keep the state", "members, resources, limits or rules are wrong");
+  if (!is_new_cluster || !has_names || !keeps_state) {
+    cluster.report(
+        "restores keep the state", "members, names, resources, limits or rules are wrong");
+  }
 }
 
 }  // namespace
@@ -148,7 +153,9 @@ void save_and_restore(const audit_round& round) {
   const std::string bytes = save_backup_from_any(round, at_least);
   if (!cluster.goes_on()) return;
   const auto media = cluster.context().new_disk();
-  ATOMIX_CHECK(media->make_directory("/backups").ok(), "a new disk can be written to");
+  ATOMIX_CHECK(
+      media->make_directory("/backups").ok() && media->sync_directory("/").ok(),
+      "a new disk can be written to");
   const auto file = media->open(audit_backup_path, raft::open_mode::create);
   ATOMIX_CHECK(file.ok() && (*file)->write(0, bytes).ok(), "a new disk can be written to");
   const auto saved = actors::inspect_snapshot(*media, audit_backup_path);

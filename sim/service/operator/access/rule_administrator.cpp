@@ -24,13 +24,19 @@ std::array<std::string, 6> key_prefixes_of(const tenant& one) {
   return {start + home, start + home + "1", start + other, start + "a", start, shared_store};
 }
 
+// The result is read, because a grant that nobody reads goes back.
+void take_if_free(const lock& wanted) {
+  wanted.try_acquire().then([](const auto&) {});
+}
+
 }  // namespace
 
 rule_administrator::rule_administrator(operator_context& context)
     : context_(context),
       chance_(context.world.chance_for("rule administrator")),
       client_(context, client_options_for(context.cluster)),
-      key_chance_(context.world.chance_for("rules by key")) {
+      key_chance_(context.world.chance_for("rules by key")),
+      kind_chance_(context.world.chance_for("kinds of rules")) {
   for (const char* principal : {"alice", "bob"}) {
     tenant& added =
         tenants_.emplace_back(context, principal, chance_.below(context.cluster.clients()));
@@ -72,7 +78,7 @@ void rule_administrator::change_rule() {
   const bool writes = chance_.chance(1, 2);
   const auto level = static_cast<access_level>(chance_.below(2) + (writes ? 2 : 0));
   const char* const prefix = chance_.chance(1, 8) ? guarded::value : guarded::prefix;
-  change_ = rules_.allow({one.principal(), level, prefix});
+  change_ = rules_.allow({one.principal(), level, prefix, kind_chance_.chance(1, 2)});
   static_cast<void>(value_.set(absl::StrCat("after change ", ++produced_)));
   if (!one.trail().empty()) one.write_and_read();
 }
@@ -85,7 +91,8 @@ void rule_administrator::change_key_rule() {
   const std::size_t which = key_chance_.chance(1, 2) ? 0 : key_chance_.below(prefixes.size());
   auto level = static_cast<access_level>(key_chance_.below(3));
   if (key_chance_.chance(1, 2)) level = which == 0 ? access_level::write : access_level::none;
-  static_cast<void>(rules_.allow({one.principal(), level, prefixes.at(which)}));
+  static_cast<void>(
+      rules_.allow({one.principal(), level, prefixes.at(which), kind_chance_.chance(1, 2)}));
 }
 
 void rule_administrator::use_store() {
@@ -121,7 +128,7 @@ void rule_administrator::produce() {
     case 1:
       return submit_task();
     case 2:
-      return static_cast<void>(lock_.try_acquire());
+      return take_if_free(lock_);
     case 3:
       return static_cast<void>(lock_.release());
     case 4:
@@ -223,9 +230,16 @@ bool rule_administrator::use_store_under_fixed_rules() {
         own, access_level::write, static_cast<access_level>(key_chance_.below(2))};
     for (std::size_t i = 0; i < prefixes.size(); ++i) {
       const access_rule rule{
-          each.principal(), i < levels.size() ? levels.at(i) : access_level::none, prefixes.at(i)};
+          each.principal(),
+          i < levels.size() ? levels.at(i) : access_level::none,
+          prefixes.at(i),
+          true};
       if (!allow(rule)) return false;
     }
+    // An exact rule must not open the keys that begin with it. An unfinished upgrade refuses it.
+    if (!kind_chance_.chance(1, 2)) continue;
+    const auto exact = rules_.allow({each.principal(), access_level::write, prefixes.at(3)});
+    if (!context_.wait_until([&exact] { return exact.is_ready(); }, time_to_settle)) return false;
   }
   for (int round = 0; round < 20; ++round) {
     for (tenant& each : tenants_)
@@ -249,7 +263,7 @@ bool rule_administrator::revoke_under_waiting_calls() {
   if (!persist([this] { return rules_.allow({administrator_name, access_level::own, ""}); }).ok())
     return false;
   if (!allow_all(access_level::write) || !use_store_under_fixed_rules()) return false;
-  static_cast<void>(lock_.try_acquire());
+  take_if_free(lock_);
   for (tenant& each : tenants_)
     each.wait_for_all();
   submit_task();

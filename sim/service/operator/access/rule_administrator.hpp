@@ -73,6 +73,7 @@ class rule_administrator {
   std::optional<future<bool>> change_;             // the last change of a rule
   access_level last_level_ = access_level::write;  // the tenants' level after the faults
   prng key_chance_;
+  prng kind_chance_;  // whether a rule is exact
   std::unique_ptr<standalone_client> impostor_;
   std::list<tenant> tenants_;
   std::unique_ptr<extra_server> intruder_;

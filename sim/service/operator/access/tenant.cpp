@@ -68,7 +68,7 @@ void tenant::act() {
     case 9:
       return static_cast<void>(group_.join());
     case 10:
-      return static_cast<void>(chance_.chance(1, 3) ? value_.destroy() : group_.destroy());
+      return static_cast<void>(chance_.chance(1, 3) ? value_.destroy() : group_.force_destroy());
     case 11:
       return act_as_administrator();
     default:
@@ -153,7 +153,9 @@ void tenant::take() {
 }
 
 void tenant::acquire() {
-  if (!is_pending(acquired_)) acquired_ = lock_.acquire();
+  if (is_pending(acquired_)) return;
+  acquired_ = lock_.acquire();
+  acquired_->then([](const auto&) {});  // a grant that nobody reads goes back
 }
 
 void tenant::work() {

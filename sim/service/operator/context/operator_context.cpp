@@ -3,7 +3,6 @@
 
 #include "actors/base/member_question.hpp"
 #include "actors/base/status_reply.hpp"
-#include "actors/rules/features.hpp"
 #include "sim/service/damage/snapshot_damage.hpp"
 #include "sim/world/recording/recorder.hpp"
 
@@ -157,14 +156,8 @@ void operator_context::when(condition holds, sim_time until, std::function<void(
 }
 
 bool operator_context::is_settled() const {
-  const raft::configuration& now = cluster.properties().committed_under();
-  // The first replacement turns the feature on, if the log says that all members have it.
-  const auto offers_it = [](const auto& member) {
-    return member.second.offers.contains(actors::feature_successors);
-  };
-  const bool can_replace = now.features.contains(actors::feature_successors)
-                           || (!now.members.empty() && std::ranges::all_of(now.members, offers_it));
-  return cluster.can_spare_one() && can_replace;
+  // A log of format 1 names no members, so it cannot record a replacement.
+  return cluster.can_spare_one() && !cluster.properties().committed_under().members.empty();
 }
 
 bool operator_context::wait_until(const condition& holds, sim_duration limit, sim_duration step) {

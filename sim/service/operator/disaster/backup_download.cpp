@@ -42,7 +42,9 @@ void backup_download::take(const wire::SnapshotPart& part) {
 
 void backup_download::finish() {
   auto media = context_.new_disk();
-  ATOMIX_CHECK(media->make_directory("/backups").ok(), "a new disk can be written to");
+  ATOMIX_CHECK(
+      media->make_directory("/backups").ok() && media->sync_directory("/").ok(),
+      "a new disk can be written to");
   const auto file = media->open(backup_path, raft::open_mode::create);
   ATOMIX_CHECK(file.ok() && (*file)->write(0, bytes_).ok(), "a new disk can be written to");
   const auto found = actors::inspect_snapshot(*media, backup_path);

@@ -132,7 +132,7 @@ class disaster {
   void check_unfinished(const disk& media) {
     extra_server trial{context_, first().setup(), media.copy_of_media()};
     const auto names = trial.media().list(data_directory);
-    const auto before = recover_copy(media, nullptr);
+    const auto before = recover_copy(media);
     const bool has_old_log = before.ok() && !before->recovered.entries.empty();
     if (!names.ok() || names->empty() || has_old_log || !trial.start().ok()) return;
     context_.wait(100 * millisecond);
@@ -149,14 +149,14 @@ class disaster {
     media.complete_syncs();
     media.crash();
     // An attempt may fail after its last step has taken effect.
-    const auto held = recover_copy(media, nullptr);
+    const auto held = recover_copy(media);
     if (done.ok() || (held.ok() && held->recovered.start.id.index >= first_index)) return true;
     report("restores can be repeated", "the restore fails on a healthy disk: " + done.ToString());
     return false;
   }
 
   bool check_state(raft::entry_id source) {
-    const auto held = recover_copy(first().media(), nullptr);
+    const auto held = recover_copy(first().media());
     const index_t begins = held.ok() ? held->recovered.start.id.index : index_t{};
     const std::string path = absl::StrCat(data_directory, "/", raft::snapshot_name(begins));
     const auto state = actors::load_state(first().media(), path, first().setup().registry);

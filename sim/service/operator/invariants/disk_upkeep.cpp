@@ -20,8 +20,7 @@ constexpr sim_duration upkeep_period = 100 * millisecond;
 
 disk_upkeep::disk_upkeep(operator_context& context)
     : context_(context), watches_(context.cluster.replicas()) {
-  const cluster_options& options = context_.cluster.options();
-  if (options.mends() && options.member_checks != 0) poll();
+  poll();
 }
 
 void disk_upkeep::poll() {

@@ -11,7 +11,6 @@
 
 namespace atomix::sim {
 
-/// Does nothing unless the replicas mend, and `cluster_options::member_checks` is set.
 class disk_upkeep {
  public:
   explicit disk_upkeep(operator_context& context);

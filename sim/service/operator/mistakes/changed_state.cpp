@@ -66,8 +66,7 @@ void watch_other_members(
 
 void change_state_in_memory(operator_context& context, const fault& f) {
   cluster& c = context.cluster;
-  if (c.replicas() < 2 || c.options().quiet_rounds == 0 || !context.wait_until_steady(3 * second))
-    return;
+  if (c.replicas() < 2 || !context.wait_until_steady(3 * second)) return;
   const std::size_t replica = f.target % c.replicas();
   replica_observer& victim = c.observer_of(replica);
   const auto change = std::make_shared<state_change>();

@@ -21,7 +21,6 @@ bool damaged_files::can_all_rejoin() const {
 
 void damaged_files::begin(const fault& f) {
   cluster& c = context_.cluster;
-  if (!c.options().mends()) return;
   last_ = f;
   changes_bytes_ = changes_bytes_ || f.kind == fault_kind::damaged_file;
   const auto can_act = [this] {
@@ -30,9 +29,7 @@ void damaged_files::begin(const fault& f) {
   context_.when(can_act, f.start + f.duration / 2, [this, &c, f] {
     prng chance{f.start ^ (f.group << 16U) ^ f.detail};
     const std::size_t first = chance.chance(1, 3) ? c.leader().value_or(f.target) : f.target;
-    // Stored scenarios without the checks of members play as they did.
-    const bool is_apart = c.options().member_checks != 0 && chance.chance(1, 3);
-    if (is_apart) return damage_in_partition(first % c.replicas(), f, chance);
+    if (chance.chance(1, 3)) return damage_in_partition(first % c.replicas(), f, chance);
     const std::uint64_t count = chance.between(1, (c.replicas() - 1) / 2);
     for (std::size_t i = 0; i < count; ++i)
       damage((first + i) % c.replicas(), f, chance.fork());
@@ -158,10 +155,11 @@ void damaged_files::damage(std::size_t replica, const fault& f, prng chance) {
 }
 
 void damaged_files::await_mending() {
+  // A member that takes no snapshots needs all others for its repair.
+  if (last_ || (context_.faults.are_all_in_core() && can_all_rejoin())) await_each_replica();
   if (!last_) return;
-  await_each_replica();
   const cluster& c = context_.cluster;
-  if (c.options().member_checks == 0 || !changes_bytes_ || context_.world.halted()) return;
+  if (!changes_bytes_ || context_.world.halted()) return;
   prng chance{last_->start + last_->detail};
   const std::size_t replica = chance.below(c.replicas());
   if (!can_all_rejoin() || !context_.is_settled() || !c.is_running(replica)) return;

@@ -92,7 +92,7 @@ void disk_mistakes::put_back(const fault& f) {
   cluster& c = context_.cluster;
   std::size_t replica = f.target % c.replicas();
   if (c.leader() == replica) replica = (replica + 1) % c.replicas();
-  const auto held = recover_copy(c.disk_of(replica), nullptr);
+  const auto held = recover_copy(c.disk_of(replica));
   if (!held.ok() || c.is_put_back(replica) || last_index_in(held->recovered).is_none()) return;
   const auto image = std::shared_ptr<disk>{c.disk_of(replica).copy_of_media()};
   // A member that is being mended has its new number before its disk has.

@@ -23,7 +23,7 @@ constexpr sim_duration time_to_notice = 200 * millisecond;
 bool foreign_servers::has_durable_members(std::size_t replica) const {
   cluster& c = context_.cluster;
   if (!context_.is_settled()) return false;
-  const auto held = recover_copy(c.disk_of(replica), nullptr);
+  const auto held = recover_copy(c.disk_of(replica));
   return held.ok()
          && actors::configurations_in(held->recovered).last == c.properties().committed_under();
 }

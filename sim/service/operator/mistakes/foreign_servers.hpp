@@ -18,7 +18,7 @@ class foreign_servers {
   /// A cluster with a far higher term has the address of one of our members in its configuration.
   /// Its client loses it halfway, and then finds only that member.
   void start_second_cluster(const fault& f);
-  /// An older version joins, or is started on a copy of a member's disk.
+  /// A program without a logged feature joins, or is started on a copy of a member's disk.
   void start_older_program(const fault& f);
 
  private:

@@ -3,7 +3,6 @@
 
 #include "actors/rules/features.hpp"
 #include "actors/rules/replica_start.hpp"
-#include "sim/service/counts/conditional_checks.hpp"
 #include "sim/world/plans/fault_details.hpp"
 
 #include "raft/core/configuration.hpp"
@@ -46,15 +45,6 @@ void stray_servers::end_newcomer() {
 }
 
 void stray_servers::start_newcomer(const fault& f) {
-  // Beside an older program, a twin replaces its namesake at once if that one is away. The operator
-  // could not undo this by stopping the twin.
-  const bool replaces_at_once =
-      context_.cluster.options().has_upgrade()
-      && !context_.committed_members().features.contains(actors::feature_successors);
-  if (f.kind == fault_kind::twin) {
-    count_case(conditional::twin_joins, replaces_at_once);
-    if (replaces_at_once) return;
-  }
   context_.when(
       [this] { return context_.is_settled(); }, f.start + f.duration / 2, [this, f] { join(f); });
 }
@@ -93,7 +83,7 @@ void stray_servers::stepped(const raft::status& now, const raft::effects& out) {
 bool stray_servers::have_same_members() const {
   cluster& c = context_.cluster;
   for (std::size_t i = 0; i < c.replicas(); ++i) {
-    const auto held = recover_copy(c.disk_of(i), nullptr);
+    const auto held = recover_copy(c.disk_of(i));
     if (!held.ok()) return false;
     if (actors::configurations_in(held->recovered).last != c.properties().committed_under())
       return false;

@@ -113,6 +113,7 @@ void rolling_upgrade::finish() {
   if ((!is_soon && !context_.faults.is_healed()) || c.actors_of(asked) == nullptr)
     return finish_later();
   ++finishes_;
+  has_asked_older_ = has_asked_older_ || c.is_old(asked);
   admin_.ask(asked, {admin_verb::finish, ""}, [this](const admin_outcome& outcome) {
     if (outcome && absl::IsFailedPrecondition(outcome->status)) --finishes_;
     finish_later();
@@ -189,6 +190,10 @@ void rolling_upgrade::check_need(
                                && !std::ranges::all_of(needed, actors::format_1::has);
   for (const std::string& feature : added) {
     if (needed.contains(feature) || (begins_format_2 && !actors::is_version_feature(feature)))
+      continue;
+    // While all members are older, a request to finish asks for the features that they have. Those
+    // come on even if the request is then refused, because a member has been upgraded meanwhile.
+    if (has_asked_older_ && !context_.cluster.programs().added_features().contains(feature))
       continue;
     return context_.report(
         "features wait for a need",

@@ -47,7 +47,8 @@ class rolling_upgrade {
   const client_history& book_;
   prng chance_;
   std::set<std::size_t> to_go_back_;
-  std::uint64_t finishes_ = 0;  // requests to finish that were not refused
+  std::uint64_t finishes_ = 0;    // requests to finish that were not refused
+  bool has_asked_older_ = false;  // one has gone to a replica with the older program
   bool is_over_ = false;
   std::map<node_id, known_features> features_;
 };

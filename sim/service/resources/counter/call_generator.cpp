@@ -22,7 +22,7 @@ class counter_calls final : public calls_of<counter, resources::counter::machine
     if (chance.chance(1, 4)) return get(level);
     if (!has_everything()) return sum_after(1).from(it().increment_and_get());
     const auto n = static_cast<std::int64_t>(chance.below(4));
-    // From this value on, later additions overflow and wrap around.
+    // From this value on, later additions overflow.
     const std::int64_t near_max = std::numeric_limits<std::int64_t>::max() - n;
     const bool near_limit = chance.chance(1, 4);
     const std::int64_t to = near_limit ? near_max : n;

@@ -5,6 +5,8 @@
 
 #include "resources/counter/machine.hpp"
 
+#include <limits>
+
 namespace atomix::sim {
 namespace {
 
@@ -53,9 +55,13 @@ class counter_specification final : public specification_with_listeners<
 
   specified_answer apply(session_id, const counter_proto::Set& m) { return move_to(m.value()); }
   specified_answer apply(session_id, const counter_proto::Add& m) {
-    std::int64_t sum = 0;
-    static_cast<void>(__builtin_add_overflow(number_, m.delta(), &sum));  // wraps around
-    return move_to(sum);
+    using limits = std::numeric_limits<std::int64_t>;
+    const bool fits =
+        m.delta() < 0 ? number_ >= limits::min() - m.delta() : number_ <= limits::max() - m.delta();
+    if (!fits && version() >= 1) return refused(absl::StatusCode::kOutOfRange);
+    return move_to(
+        static_cast<std::int64_t>(
+            static_cast<std::uint64_t>(number_) + static_cast<std::uint64_t>(m.delta())));
   }
   specified_answer apply(session_id, const counter_proto::CompareAndSet& m) {
     counter_proto::Swapped reply;

@@ -30,6 +30,7 @@ class election_specification final : public specification_with_listeners<
     });
     if (over) elect_next();
   }
+  [[nodiscard]] bool has_grants() const override { return !race_.empty(); }
   void remove() override {
     for (const candidate& c : race_) {
       election_proto::Deleted event;

@@ -40,6 +40,7 @@ class group_specification final : public specification_with_listeners<
     }
     elect();
   }
+  [[nodiscard]] bool has_grants() const override { return !leader_.empty(); }
   void remove() override {
     for (const auto& [id, m] : members_)
       tell_removed(id, m);

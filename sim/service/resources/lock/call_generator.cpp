@@ -192,8 +192,7 @@ class lock_of_many_handles final : public lock_calls {
 
   void call(prng& chance) override {
     if (chance.chance(1, 8)) return read_state(draw_level(chance));
-    if (chance.chance(1, 16))
-      return command<lock_proto::Prune, lock_proto::Answer>().from(it().prune());
+    if (chance.chance(1, 16)) return prune();
     if (hold_) return end_hold(chance.chance(1, 2));
     if (may_hold_) return release(chance.chance(1, 4) ? another() : it());
     if (chance.chance(1, 3)) return ask_and_withdraw(chance);
@@ -220,6 +219,19 @@ class lock_of_many_handles final : public lock_calls {
 
   void read_state(freshness level) {
     query<lock_proto::GetState, lock_proto::State>(level).from(it().state(level));
+  }
+
+  // It is a write, so a lost hold must stop it, and nothing else may.
+  void prune() {
+    const bool is_due = hold_ && is_lost_;
+    const bool may_be_lost = hold_ && !hold_->is_held();
+    const auto inspect = [this, is_due, may_be_lost](const absl::StatusOr<bool>& got) {
+      if (is_due && got.ok())
+        by().report("lock", "a write was applied in the scope of a lost hold");
+      if (!may_be_lost && is_fenced_off(got.status()))
+        by().report("lock", "a write was fenced off without a lost hold");
+    };
+    command<lock_proto::Prune, lock_proto::Answer>().from(it().prune(), inspect);
   }
 
   void ask(const lock& with, patience limit, bool makes_hold) {

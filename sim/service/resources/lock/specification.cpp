@@ -24,6 +24,7 @@ class lock_specification final
     if (holder_ && sessions.contains(holder_->session)) holder_.reset();
     go_on();
   }
+  [[nodiscard]] bool has_grants() const override { return !holds_nothing(); }
   void remove() override {
     if (holder_) {
       lock_proto::Deleted event;

@@ -3,6 +3,8 @@
 #include "sim/service/resources/picky_text.hpp"
 #include "sim/service/resources/resource_type.hpp"
 
+#include "resources/handle/reply.hpp"
+#include "resources/handle/resource_names.hpp"
 #include "resources/queue/machine.hpp"
 #include "resources/queue/queue.hpp"
 
@@ -50,6 +52,26 @@ std::string taken_later(std::uint64_t request, const any_message& event) {
   return {};
 }
 
+std::string polled_later(std::uint64_t request, const any_message& event) {
+  const auto* e = message_as<queue_proto::Deleted>(event);
+  return e != nullptr && e->request() == request ? "nil" : taken_later(request, event);
+}
+
+/// Sends `Poll`, which stored logs contain, and which clients of the last release still send.
+class earlier_queue : public handle {
+ public:
+  earlier_queue(const std::shared_ptr<invoker>& session, const std::string& name)
+      : handle(resources::session_for_name(session, name), name, text_queue::type_name) {}
+
+  [[nodiscard]] future<text_queue::maybe> poll() const {
+    const auto value_in = [](const queue_proto::Found& reply) {
+      return reply.has_value() ? text_queue::maybe{reply.value()} : std::nullopt;
+    };
+    return command<resources::queue::machine>(
+        queue_proto::Poll{}, resources::reading<queue_proto::Found>(value_in));
+  }
+};
+
 std::string queue_change_of(const any_message& event, std::optional<queue_change> only) {
   using enum queue_change;
   if (const auto* e = message_as<queue_proto::Added>(event))
@@ -77,7 +99,7 @@ class queue_calls final : public calls_of<text_queue, resources::queue::machine>
     const auto patience = draw_patience(chance, 500);
     switch (chance.below(has_everything() ? 15 : 4)) {
       case 0:
-        return command<queue_proto::Poll, queue_proto::Found>().from(it().poll());
+        return ++polls_ % 2 == 0 ? poll() : poll_as_last_release();
       case 1:
         // The wait goes on if the handle is destroyed.
         return take(chance.chance(1, 4) ? another() : it(), patience);
@@ -118,6 +140,18 @@ class queue_calls final : public calls_of<text_queue, resources::queue::machine>
  private:
   void offer(const std::string& element, const inspection<void>& inspect = {}) {
     command<queue_proto::Offer>(element).from(it().offer(element), inspect);
+  }
+
+  void poll() {
+    command<queue_proto::Take>(0, false, true)
+        .gives<queue_proto::Taken>(taken_at_once)
+        .or_ends_with(polled_later)
+        .from(it().poll());
+  }
+
+  void poll_as_last_release() {
+    const earlier_queue earlier{monitor(), parts().resource};
+    command<queue_proto::Poll, queue_proto::Found>().from(earlier.poll());
   }
 
   void take(const text_queue& with, std::chrono::milliseconds patience) {
@@ -196,6 +230,7 @@ class queue_calls final : public calls_of<text_queue, resources::queue::machine>
   }
 
   std::uint64_t offered_ = 0;
+  std::uint64_t polls_ = 0;
   index_t place_;
 };
 

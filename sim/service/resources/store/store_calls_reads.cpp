@@ -3,6 +3,8 @@
 #include "sim/service/resources/picky_text.hpp"
 #include "sim/service/resources/store/store_calls.hpp"
 
+#include <absl/strings/match.h>
+
 namespace atomix {
 
 template <class V>
@@ -230,6 +232,8 @@ void store_calls::use_mirror(prng& chance) {
   const store_revision goal = seen_ + static_cast<store_revision>(chance.below(2));
   mirror_->reached(goal).then([this, goal](const absl::Status& how) {
     if (!how.ok() || !mirror_) return;
+    // The session may have expired while this callback waited for its turn.
+    if (absl::StrContains(mirror_->range().status().message(), "session has expired")) return;
     read_mirror(std::nullopt);
     expect(mirrored_revision_ >= goal, "a mirror has not reached the revision that it reports");
   });

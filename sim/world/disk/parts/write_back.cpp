@@ -74,11 +74,6 @@ void write_back::note_move(const inode_ref& folder) {
   moved_folders_.push_back(folder);
 }
 
-void write_back::make_last_durable() {
-  change_names(in_flight_.back(), on_media);
-  in_flight_.pop_back();
-}
-
 bool write_back::is_writing(const inode_ref& file) const {
   return std::any_of(in_flight_.rbegin(), in_flight_.rend(), [&file](const operation& each) {
     return each.kind == operation_kind::write && each.target == file;

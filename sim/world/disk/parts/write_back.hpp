@@ -23,8 +23,6 @@ class write_back {
   [[nodiscard]] disk_model model() const { return model_; }
   /// Returns the operation, which is now in flight.
   const operation& add(operation done);
-  /// Requires: the last operation in flight changes names.
-  void make_last_durable();
   [[nodiscard]] std::uint64_t last_change() const { return sequence_; }
   [[nodiscard]] std::size_t operations_in_flight() const { return in_flight_.size(); }
   /// Whether a write to the file is in flight.

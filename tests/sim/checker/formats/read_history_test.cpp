@@ -175,7 +175,7 @@ TEST(ReadHistory, Utf16) {
     return all;
   };
   for (const std::string& file :
-       {wide(false, "\xff\xfe"), wide(true, "\xfe\xff"), wide(false, ""), "\xef\xbb\xbf" + text}) {
+       {wide(false, "\xff\xfe"), wide(true, "\xfe\xff"), "\xef\xbb\xbf" + text}) {
     const auto h = read_history(file, "x.edn");
     ASSERT_TRUE(h.ok()) << h.status();
     ASSERT_EQ(h->operations.size(), 1U);

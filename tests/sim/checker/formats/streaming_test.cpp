@@ -66,6 +66,18 @@ TEST(streaming, the_window_stays_small) {
   EXPECT_LT(largest, text.size() / 10);
 }
 
+// The events before the invalid byte are a history of their own, which must not get a verdict.
+TEST(streaming, an_invalid_byte_is_an_error_in_any_piece) {
+  std::string text;
+  for (int i = 0; i < 100; ++i)
+    text += "{:process 0 :type :invoke :f :read} {:process 0 :type :ok :f :read :value 1}\n";
+  text += "\xe9";
+  const std::string cause = "byte 7701 is not valid UTF-8. Save the file as UTF-8.";
+  EXPECT_EQ(read_history(text, "h").status().message(), "h: line 101, column 1: " + cause);
+  text_stream stream{pieces_of(text), text.size(), 1'000};
+  EXPECT_EQ(read_history(stream, "h", {}).status().message(), "h: " + cause);
+}
+
 TEST(streaming, any_white_space_separates) {
   for (const char* space :
        {"\t", "\r", "\f", "\v", "\x1c", "\u00a0", "\u2003", "\u2028", "\u3000"}) {

@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // A client of a cluster of guests. It answers the calls of the workloads register, lock and queue,
 // or takes turns as a leader.
-#include "actors/client.hpp"
-
-#include "resources/election/election.hpp"
-#include "resources/leadership/leadership.hpp"
-#include "resources/lock/lock.hpp"
-#include "resources/queue/queue.hpp"
-#include "resources/store/store.hpp"
-#include "resources/value/value.hpp"
-
 #include <absl/strings/str_cat.h>
+#include <atomix/client.hpp>
+#include <atomix/election.hpp>
+#include <atomix/leadership.hpp>
+#include <atomix/lock.hpp>
+#include <atomix/queue.hpp>
+#include <atomix/store.hpp>
+#include <atomix/value.hpp>
 #include <nlohmann/json.hpp>
 
 #include <chrono>

@@ -9,7 +9,7 @@ serve() {
 }
 trap : TERM  # the server gets the signal too, and the shell must wait for it
 if [ "$NODE" != db4 ]; then
-  serve --cluster db1=db1:7001,db2=db2:7001,db3=db3:7001
+  serve --new-cluster --cluster db1=db1:7001,db2=db2:7001,db3=db3:7001
   exit
 fi
 serve --address db4:7001 --join db1:7001,db2:7001,db3:7001 --no-new-cluster 2>&1 | (trap "" TERM; exec tee /tmp/server.log)

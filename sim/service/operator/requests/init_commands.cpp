@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/service/operator/requests/init_commands.hpp"
+
+#include <utility>
+#include <variant>
+
+namespace atomix::sim {
+namespace {
+
+constexpr const char* init_check = "only init creates a cluster";
+constexpr sim_duration init_pause = 50 * millisecond;
+constexpr sim_duration init_patience = 2 * second;
+
+}  // namespace
+
+init_commands::init_commands(operator_context& context) : context_(context) {
+  if (context_.cluster.options().blank == 0) return;
+  after(chance_.between(0, 100) * millisecond, &init_commands::ask_all);
+}
+
+void init_commands::stepped(const core_step& step) const {
+  if (context_.cluster.options().blank == 0 || !std::holds_alternative<raft::found>(step.in))
+    return;
+  if (ordered_.size() == context_.cluster.replicas()) return;
+  context_.report(init_check, "a cluster forms before all members have the order", operator_name);
+}
+
+void init_commands::after(sim_duration wait, void (init_commands::*act)()) {
+  context_.world.after(wait, process_id{}, [this, act] { (this->*act)(); });
+}
+
+bool init_commands::cluster_exists() const {
+  return !context_.cluster.properties().log().empty();
+}
+
+void init_commands::ask_all() {
+  connections_.clear();
+  answers_.clear();
+  if (cluster_exists() && std::exchange(was_repeated_, true)) return;
+  for (std::size_t i = 0; i < context_.cluster.replicas(); ++i) {
+    connections_.push_back(context_.connect(i));
+    send(i, true);
+  }
+  asked_at_ = context_.world.now();
+  after(5 * millisecond, &init_commands::act_on_answers);
+}
+
+void init_commands::send(std::size_t replica, bool only_asks) {
+  wire::Request request;
+  // The checks of a run count the log from entry 1, so this order has no `begins_behind`.
+  request.mutable_init_cluster()->set_only_asks(only_asks);
+  if (!only_asks) ordered_.insert(replica);
+  connections_[replica]->ask(request, [this, replica](const absl::StatusOr<wire::Response>& got) {
+    if (got.ok()) answers_.emplace(std::to_string(replica), got->init_state());
+    if (!got.ok()) answers_.emplace(std::to_string(replica), got.status());
+  });
+}
+
+void init_commands::act_on_answers() {
+  const std::size_t all = context_.cluster.replicas();
+  if (answers_.size() < all) {
+    if (context_.world.now() >= asked_at_ + init_patience) return ask_all();
+    return after(5 * millisecond, &init_commands::act_on_answers);
+  }
+  const bool may_order = actors::plan_init(answers_).to_order.size() == all;
+  if (may_order && was_repeated_) {
+    context_.report(
+        init_check, "all members of an existing cluster say they are empty", operator_name);
+  }
+  const bool stops_early = may_order && std::exchange(is_interrupted_, false);
+  const std::size_t left_out = stops_early ? chance_.below(all) : all;
+  for (std::size_t i = 0; i < all; ++i) {
+    // A late order of an earlier command may reach a member that has data by now.
+    const auto& said = answers_.at(std::to_string(i));
+    const bool is_late = was_repeated_ && said.ok() && said->knows_leader();
+    if ((may_order && i != left_out) || is_late) send(i, false);
+  }
+  after(stops_early ? 2 * init_pause : init_pause, &init_commands::ask_all);
+}
+
+}  // namespace atomix::sim
