@@ -5,6 +5,7 @@
 #include "actors/rules/session_token.hpp"
 
 #include "resources/access/machine.hpp"
+#include "resources/bus/machine.hpp"
 
 #include "instrumentation/planted.hpp"
 
@@ -26,6 +27,15 @@ std::string principal_of(const resources::session_table& sessions, session_id se
 std::string principal_of(const resources::session_table& sessions, const command_view& c) {
   const bool has_caller = !c.caller.empty() && c.type == resources::access::type_with_callers;
   return has_caller ? std::string{c.caller} : principal_of(sessions, c.session);
+}
+
+// The consumer of a bus asks whether a principal may send to it. Empty for all other queries.
+std::string sender_in(const query_order& q) {
+  namespace bus = resources::bus;
+  if (q.type != bus::machine::type_name) return {};
+  const auto op =
+      resources::decode_as<bus::machine::queries, bus::proto::GetConsumers>(q.operation);
+  return op ? op->sender() : std::string{};
 }
 
 std::string denial_text(const std::string& principal, const char* what, std::string_view resource) {
@@ -69,6 +79,9 @@ absl::Status rule_enforcer::check_query(
     const session_table& sessions,
     const query_order& q,
     const resources::machine_registry& machines) const {
+  if (const std::string sender = sender_in(q);
+      !sender.empty() && rules_.level(sender, q.name) < access_level::write)
+    return absl::PermissionDeniedError(denial_text(sender, "write", q.name));
   if (!is_enforcing() || planted(bug::rules_not_in_log_order)) return absl::OkStatus();
   const std::string principal = q.caller.empty() ? principal_of(sessions, q.session) : q.caller;
   // A session that has ended has no principal any more. A query that has waited would see what was

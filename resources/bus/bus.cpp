@@ -2,6 +2,7 @@
 #include "resources/bus/bus.hpp"
 
 #include "resources/bus/machine.hpp"
+#include "resources/bus/sender_gate.hpp"
 #include "resources/handle/direct_errors.hpp"
 #include "resources/handle/direct_port.hpp"
 #include "resources/handle/port_registry.hpp"
@@ -47,6 +48,42 @@ absl::StatusOr<std::string> checked_answer(absl::StatusOr<std::string> said) {
   }
   if (!said.ok()) return resources::error_of_service(said.status());
   return said;
+}
+
+// The port keeps its services, and the session keeps the port. So the gate must not keep the
+// session.
+std::shared_ptr<resources::bus::sender_gate> make_gate(
+    const std::shared_ptr<invoker>& session, const resource_name& resource) {
+  auto ask = [weak = std::weak_ptr{session}, resource](const std::string& principal) {
+    const std::shared_ptr<invoker> alive = weak.lock();
+    if (alive == nullptr) return ready_future<void>(resources::rules_unknown());
+    bus_proto::GetConsumers op;
+    op.set_sender(principal);
+    const promise<void> answered{alive->callbacks()};
+    alive->query(
+        resource,
+        resources::encode_op<bus_machine::queries>(op),
+        consistency::atomic,
+        [answered](const absl::StatusOr<outcome>& reply) {
+          answered.set(resources::reading<bus_proto::Consumers>(routes_of)(reply).status());
+        });
+    return answered.get_future();
+  };
+  return std::make_shared<resources::bus::sender_gate>(std::move(ask), session->clock());
+}
+
+// Passes on the messages that the access rules allow.
+direct_port::service behind_gate(
+    std::shared_ptr<resources::bus::sender_gate> gate,
+    std::function<void(const std::string&, const direct_port::answer&)> serve) {
+  return [gate = std::move(gate), serve = std::move(serve)](
+             const std::string& sender, const std::string& message, const auto& reply) {
+    if (gate->is_open(sender)) return serve(message, reply);
+    gate->await(sender, [serve, message, reply](const absl::Status& verdict) {
+      if (!verdict.ok()) return reply(verdict);
+      serve(message, reply);
+    });
+  };
 }
 
 absl::Status no_port() {
@@ -190,7 +227,9 @@ bus_consumer bus::consume_async(const std::string& topic, async_consumer answer)
     const std::string own = exchange_->own_address();
     op.set_address(own.empty() ? port->registry().address_of(name()) : own);
     const std::string service_name = exchange_->service_of(topic);
-    const std::uint64_t number = port->registry().add(*port, service_name, std::move(serve));
+    auto gate = make_gate(exchange_->session, exchange_->resource);
+    const std::uint64_t number =
+        port->registry().add(*port, service_name, behind_gate(std::move(gate), std::move(serve)));
     service = listening{
         [port, service_name, number] { port->registry().remove(*port, service_name, number); }};
   }

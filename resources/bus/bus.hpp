@@ -69,7 +69,9 @@ class bus : public handle {
   /// Listens for messages at HOST:PORT, where other clients can reach it, and returns that address.
   /// Port 0 picks a port that this client has opened at that host, or else a free one. Only
   /// consumers need this.
-  /// Errors: failed_precondition – this handle is open already; and those of listening.
+  /// Errors: failed_precondition – this handle is open already; invalid_argument – the client has
+  ///         no TLS, and its cluster is on loopback, but the address is not; and those of
+  ///         listening.
   [[nodiscard]] future<std::string> open(const std::string& address) const;
   /// Answers messages about `topic`, on the thread of callbacks. If this client has several
   /// consumers of the topic, the newest gets them. Requires: this client has opened the bus, by any
@@ -82,6 +84,7 @@ class bus : public handle {
   /// Sends a message to one consumer and returns its answer. An unreachable consumer is skipped.
   /// Errors: not_found – no client consumes the topic; unavailable – no consumer was reached;
   ///         deadline_exceeded – no answer in time; internal – the consumer threw;
+  ///         permission_denied – the access rules do not let this client write to the bus;
   ///         resource_exhausted – its answer has more than 32 MiB; and what the consumer answered.
   /// Certainty: unknown if a consumer may have handled the message, also if it answered an error.
   [[nodiscard]] future<std::string> send(

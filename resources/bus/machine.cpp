@@ -44,8 +44,9 @@ void machine::apply(commit_context& c, const proto::StopConsuming& op) {
   if (stopped != 0) listeners_.publish(c, proto::Changed{});
 }
 
-void machine::query(query_context& c, const proto::GetConsumers&) const {
+void machine::query(query_context& c, const proto::GetConsumers& op) const {
   proto::Consumers reply;
+  if (!op.sender().empty()) return c.reply(reply);
   for (const auto& [number, one] : consumers_) {
     auto& shown = *reply.add_consumers();
     shown.set_number(number.value());

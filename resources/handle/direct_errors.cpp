@@ -15,7 +15,8 @@ constexpr absl::string_view service_mark = "error of service";
 
 bool is_refusal_of_request(const absl::Status& status) {
   const absl::Status plain{status.code(), status.message()};
-  return plain == no_such_service() || plain == too_many_requests();
+  return plain == no_such_service() || plain == too_many_requests() || plain == sender_denied()
+         || plain == rules_unknown();
 }
 
 }  // namespace
@@ -26,6 +27,16 @@ absl::Status no_such_service() {
 
 absl::Status too_many_requests() {
   return absl::ResourceExhaustedError("the consumer has too many requests");
+}
+
+absl::Status sender_denied() {
+  return absl::PermissionDeniedError(
+      "permission denied: sender and consumer need the level 'write' for the bus (see atomix "
+      "access --help)");
+}
+
+absl::Status rules_unknown() {
+  return absl::UnavailableError("the consumer cannot ask the cluster for the access rules");
 }
 
 absl::Status error_of_service(const absl::Status& returned) {

@@ -10,6 +10,8 @@ namespace atomix::resources {
 // Refusals: no service has seen the request.
 [[nodiscard]] absl::Status no_such_service();
 [[nodiscard]] absl::Status too_many_requests();
+[[nodiscard]] absl::Status sender_denied();
+[[nodiscard]] absl::Status rules_unknown();
 
 /// Returns the error to send for the error that a service returned. It never has the text of a
 /// refusal.

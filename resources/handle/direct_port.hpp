@@ -22,7 +22,9 @@ class port_registry;
 class direct_port {
  public:
   using answer = std::function<void(absl::StatusOr<std::string>)>;
-  using service = std::function<void(const std::string& request, answer reply)>;
+  /// `sender` is the principal of the other client, and empty without TLS.
+  using service =
+      std::function<void(const std::string& sender, const std::string& request, answer reply)>;
 
   direct_port() : direct_port(0) {}
   /// Clients with different seeds send their first message to different consumers.

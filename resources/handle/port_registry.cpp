@@ -27,12 +27,14 @@ std::uint64_t port_registry::add(
   of_name[++last_number_] = std::make_shared<const direct_port::service>(std::move(service));
   if (of_name.size() > 1) return last_number_;
   // The service is looked up for each request: it may be removed while that waits for its turn.
-  port.serve(name, [weak = weak_from_this(), name](const std::string& request, const auto& reply) {
+  auto serve = [weak = weak_from_this(), name](
+                   const std::string& sender, const std::string& request, const auto& reply) {
     const auto self = weak.lock();
     const auto found = self == nullptr ? nullptr : self->newest(name);
     if (found == nullptr) return reply(no_such_service());
-    (*found)(request, reply);
-  });
+    (*found)(sender, request, reply);
+  };
+  port.serve(name, std::move(serve));
   return last_number_;
 }
 

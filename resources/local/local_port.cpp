@@ -48,7 +48,7 @@ void local_port::request(
     return done(absl::UnavailableError("No client takes this message at " + address + "."));
   // A copy, because the service may be removed during the call.
   const service handle = found->second;
-  handle(content, std::move(done));
+  handle({}, content, std::move(done));
 }
 
 }  // namespace atomix::resources

@@ -65,6 +65,17 @@ class Revocation(unittest.TestCase):
             self.ok("queue", "offer", "app/queue", "element")
             self.assertEqual(self.ok("queue", "poll", "app/queue"), "element\n")
 
+    def test_a_consumer_takes_only_the_messages_of_writers(self):
+        self.start()
+        self.ok("access", "allow", "bob", "read", "app/")
+        self.started("serving", "bus", "serve", "app/bus", "topic", "--", "cat", by="root")
+        send = ("bus", "send", "app/bus", "topic", "hello")
+        refused = self.cluster.call(*send, by="bob")
+        self.assertEqual((refused.stdout, refused.returncode), ("", 3))
+        self.assertIn("need the level 'write'", refused.stderr)
+        self.ok("access", "allow", "bob", "write", "app/")
+        self.assertEqual(self.ok(*send, by="bob"), "hello\n")
+
     def test_a_running_task_goes_back_without_losing_a_try(self):
         self.start()
         self.ok("tasks", "submit", "app/tasks", "content")

@@ -4,7 +4,7 @@
 #include "actors/base/parse.hpp"
 
 #include <chrono>
-#include <set>
+#include <map>
 #include <utility>
 
 namespace atomix::actors {
@@ -16,14 +16,25 @@ using direct_self = direct_actor::stateful_pointer<direct_state>;
 class direct_handler final : public forwarding_handler<direct_actor> {
  public:
   direct_handler(const direct_actor& to, net::transport& network)
-      : forwarding_handler(to), network_(network) {}
+      : forwarding_handler(to), to_(caf::actor_cast<caf::weak_actor_ptr>(to)), network_(network) {}
   ~direct_handler() override {
-    for (const net::connection_id c : open_)
+    for (const auto& [c, has_frames] : open_)
       network_.close(c);
   }
   void opened(net::connection_id c, const std::string& remote) override {
-    open_.insert(c);
+    open_.emplace(c, false);
     forwarding_handler::opened(c, remote);
+  }
+  // The transport forgets the principal when the connection closes, which may be before the actor
+  // runs. The frames would then pass for those of a sender without TLS.
+  void received(net::connection_id c, std::vector<net::frame> frames) override {
+    const auto known = open_.find(c);
+    if (!frames.empty() && known != open_.end() && !std::exchange(known->second, true)) {
+      std::string principal = network_.principal(c);
+      if (const auto to = caf::actor_cast<direct_actor>(to_); to && !principal.empty())
+        caf::anon_send(to, peer_named{c, std::move(principal)});
+    }
+    forwarding_handler::received(c, std::move(frames));
   }
   void closed(net::connection_id c, const absl::Status& why) override {
     open_.erase(c);
@@ -31,8 +42,9 @@ class direct_handler final : public forwarding_handler<direct_actor> {
   }
 
  private:
+  caf::weak_actor_ptr to_;
   net::transport& network_;
-  std::set<net::connection_id> open_;
+  std::map<net::connection_id, bool> open_;  // whether a frame has come
 };
 
 void wake_at(direct_self self, std::optional<std::uint64_t> deadline_ms) {
@@ -51,9 +63,10 @@ void on_request(direct_self self, net::connection_id connection, wire::DirectReq
   };
   run_on(
       self->state.callbacks,
-      [handle = std::move(handle), content = std::move(*request.mutable_content()), reply] {
-        handle(content, reply);
-      });
+      [handle = std::move(handle),
+       sender = self->state.services->principal_of(connection),
+       content = std::move(*request.mutable_content()),
+       reply] { handle(sender, content, reply); });
 }
 
 void on_frames(direct_self self, const inbound& in) {
@@ -96,6 +109,7 @@ direct_actor::behavior_type direct_behavior(
       [=](const connection_opened& c) {
         if (!requests->on_opened(c.connection)) services->on_accepted(c.connection);
       },
+      [=](const peer_named& peer) { services->on_named(peer.connection, peer.principal); },
       [=](const connection_closed& c) {
         services->on_closed(c.connection);
         requests->on_closed(c.connection, c.why);

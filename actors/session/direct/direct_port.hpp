@@ -27,6 +27,11 @@ struct send_answer {
   std::uint64_t id = 0;
   absl::StatusOr<std::string> result = std::string{};
 };
+/// Comes before the first frames of a connection with TLS.
+struct peer_named {
+  net::connection_id connection;
+  std::string principal;
+};
 struct direct_timeout {
   std::uint64_t alarm = 0;
 };
@@ -36,6 +41,7 @@ using direct_actor = caf::typed_actor<
     caf::reacts_to<send_request>,
     caf::reacts_to<send_answer>,
     caf::reacts_to<connection_opened>,
+    caf::reacts_to<peer_named>,
     caf::reacts_to<connection_closed>,
     caf::reacts_to<direct_timeout>,
     caf::reacts_to<serve_requests>,
@@ -69,4 +75,5 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::open_port)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::serve_requests)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::send_request)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::send_answer)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::peer_named)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::direct_timeout)

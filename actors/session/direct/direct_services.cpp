@@ -17,17 +17,22 @@ void direct_services::serve(const std::string& name, const direct_port::service&
 }
 
 void direct_services::on_accepted(net::connection_id connection) {
-  const bool is_new = in_progress_.emplace(connection, 0).second;
+  const bool is_new = senders_.try_emplace(connection).second;
   ATOMIX_CHECK(is_new, "each connection is accepted once, and has one count of requests");
+}
+
+void direct_services::on_named(net::connection_id connection, const std::string& principal) {
+  if (const auto found = senders_.find(connection); found != senders_.end())
+    found->second.principal = principal;
 }
 
 direct_port::service direct_services::admit(
     net::connection_id connection, const wire::DirectRequest& request) {
   constexpr std::size_t in_progress_max = 10'000;
-  const auto count = in_progress_.find(connection);
-  if (count == in_progress_.end()) return nullptr;
+  const auto from = senders_.find(connection);
+  if (from == senders_.end()) return nullptr;
   sometimes(probe::bus_message_arrives);
-  const bool is_full = ++count->second > in_progress_max;
+  const bool is_full = ++from->second.in_progress > in_progress_max;
   const auto found = services_.find(request.service());
   if (!is_full && found != services_.end()) return found->second;
   const absl::Status why = is_full ? resources::too_many_requests() : resources::no_such_service();
@@ -37,9 +42,9 @@ direct_port::service direct_services::admit(
 
 void direct_services::answer(
     net::connection_id connection, std::uint64_t id, const absl::StatusOr<std::string>& result) {
-  const auto count = in_progress_.find(connection);
-  if (count == in_progress_.end() || count->second == 0) return;  // closed, or answered twice
-  --count->second;
+  const auto to = senders_.find(connection);
+  if (to == senders_.end() || to->second.in_progress == 0) return;  // closed, or answered twice
+  --to->second.in_progress;
   wire::DirectReply reply;
   reply.set_id(id);
   reply.set_code(static_cast<std::uint32_t>(result.status().code()));

@@ -18,7 +18,13 @@ class direct_services {
   /// Registers a service. A null `handle` removes it.
   void serve(const std::string& name, const direct_port::service& handle);
   void on_accepted(net::connection_id connection);
-  void on_closed(net::connection_id connection) { in_progress_.erase(connection); }
+  /// Ignores a connection that was not accepted.
+  void on_named(net::connection_id connection, const std::string& principal);
+  void on_closed(net::connection_id connection) { senders_.erase(connection); }
+  /// Requires: the connection was accepted, and is open.
+  [[nodiscard]] const std::string& principal_of(net::connection_id connection) const {
+    return senders_.at(connection).principal;
+  }
   /// Returns the service that must handle the request, or null if the request was refused.
   [[nodiscard]] direct_port::service admit(
       net::connection_id connection, const wire::DirectRequest& request);
@@ -26,9 +32,14 @@ class direct_services {
       net::connection_id connection, std::uint64_t id, const absl::StatusOr<std::string>& result);
 
  private:
+  struct sender {
+    std::string principal;
+    std::size_t in_progress = 0;
+  };
+
   net::transport& network_;
   std::map<std::string, direct_port::service> services_;
-  std::map<net::connection_id, std::size_t> in_progress_;
+  std::map<net::connection_id, sender> senders_;
 };
 
 }  // namespace atomix::actors

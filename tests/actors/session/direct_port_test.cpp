@@ -49,7 +49,7 @@ TEST(direct_port_alone, a_connection_has_a_bounded_number_of_requests_in_progres
   const net::connection_id from{1};
   services.on_accepted(from);
   EXPECT_FALSE(services.admit(from, {})) << "no such service";
-  services.serve("", [](const std::string&, const direct_port::answer&) {});
+  services.serve("", [](const std::string&, const std::string&, const direct_port::answer&) {});
   for (int i = 0; i < 10'000; ++i)
     ASSERT_TRUE(services.admit(from, {}));
   EXPECT_FALSE(services.admit(from, {}));

@@ -25,8 +25,10 @@ namespace {
 using google::protobuf::Descriptor;
 using google::protobuf::FieldDescriptor;
 
-// Today's handles always set these. Older ones did not, and their entries are still in logs.
 const std::set<std::string> constant_fields{
+    // No call of a user sets it. A consumer does, for the messages of senders with TLS.
+    "bus GetConsumers: GetConsumers.sender never varies",
+    // Today's handles always set these. Older ones did not, and their entries are still in logs.
     "multimap Listen: Listen.reads_bulk never varies",
     "queue Take: Take.accepts never varies",
     "tasks Work: Work.confirms never varies"};

@@ -129,8 +129,9 @@ class bus_calls final : public calls_of<bus, resources::bus::machine> {
   }
 
   void read_routes(freshness level) {
-    query<bus_proto::GetConsumers>(level).gives<bus_proto::Consumers>(routes_in).from(
-        it().routes(level));
+    query<bus_proto::GetConsumers>(level, std::string{})
+        .gives<bus_proto::Consumers>(routes_in)
+        .from(it().routes(level));
   }
 
   void send(const std::string& topic) {
