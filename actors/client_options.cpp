@@ -5,13 +5,35 @@
 #include "actors/runtime/reactor.hpp"
 
 #include "net/address.hpp"
+#include "net/tcp/tcp_lookup.hpp"
 #include "resources/host/session_table.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
 #include <absl/strings/substitute.h>
 
+#include <algorithm>
+
 namespace atomix::actors {
+
+std::function<absl::Status(const std::string&)> listening_check(
+    const tls_options& tls, const std::vector<net::address>& servers) {
+  if (tls.is_on() && tls.mode != tls_mode::allow) return nullptr;
+  return [servers](const std::string& address) {
+    const auto is_local = [](const net::address& a) {
+      return net::is_loopback(a.host);
+    };
+    const auto wanted = net::parse_address(address);
+    if (!wanted.ok()) return wanted.status();
+    if (is_local(*wanted) || !std::ranges::all_of(servers, is_local)) return absl::OkStatus();
+    return absl::InvalidArgumentError(
+        absl::Substitute(
+            "The bus does not listen at $0 without TLS, because whoever reaches that address could "
+            "send messages. Listen on loopback, as the cluster does, or use certificates from "
+            "atomix cert.",
+            address));
+  };
+}
 
 absl::StatusOr<session_options> session_options_from(const client_options& options) {
   // The most replies that the cluster caches for one session (resources/host/session_table.hpp).
@@ -54,6 +76,7 @@ absl::StatusOr<session_options> session_options_from(const client_options& optio
   out.ends_if_refused = options.end_if_refused;
   out.reopen = options.reopen_session;
   out.time_of_day = time_of_day;
+  out.check_listening = listening_check(options.tls, out.servers);
   return out;
 }
 

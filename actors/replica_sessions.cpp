@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A replica as a client of its own cluster.
+#include "actors/client_options.hpp"
 #include "actors/replica_parts.hpp"
 #include "actors/runtime/reactor.hpp"
 #include "actors/session/owner_calls.hpp"
@@ -16,6 +17,7 @@ actors::session_options replica::parts::options_of_sessions() const {
   made.notices = queues.notices;
   made.new_thread = queues.new_thread;
   made.time_of_day = actors::time_of_day;
+  if (!options.insecure) made.check_listening = actors::listening_check(options.tls, servers);
   if (!options.own_reads) return made;
   made.read_from = servers.front();
   made.own_replica = actors->reader();

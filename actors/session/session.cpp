@@ -36,10 +36,12 @@ std::uint64_t bounded_ms(std::chrono::milliseconds time) {
 /// The users' end of the direct connections.
 class direct_proxy final : public direct_port {
  public:
-  direct_proxy(caf::weak_actor_ptr session, std::uint64_t seed)
-      : direct_port(seed), session_(std::move(session)) {}
+  direct_proxy(caf::weak_actor_ptr session, std::uint64_t seed, const session_options& options)
+      : direct_port(seed), session_(std::move(session)), check_(options.check_listening) {}
   void open(const std::string& address, answer done) override {
     if (made_.is_inherited()) return done(inherited_by_fork());
+    if (const absl::Status allowed = check_ ? check_(address) : absl::OkStatus(); !allowed.ok())
+      return done(allowed);
     if (!send_to_session(session_, open_port{address, done})) done(session_has_ended());
   }
   void serve(const std::string& name, service handle) override {
@@ -60,6 +62,7 @@ class direct_proxy final : public direct_port {
  private:
   const fork_mark made_;
   caf::weak_actor_ptr session_;
+  decltype(session_options::check_listening) check_;
 };
 
 /// The users' end. Calls only fill the mailbox; one message wakes the actor, however many calls.
@@ -73,7 +76,7 @@ class session_proxy final : public session {
       shared_reads reads)
       : actor_(caf::actor_cast<caf::weak_actor_ptr>(actor)),
         mailbox_(std::move(mailbox)),
-        port_(std::make_shared<direct_proxy>(actor_, seed)),
+        port_(std::make_shared<direct_proxy>(actor_, seed, mailbox_->options())),
         reads_(std::move(reads)) {}
   ~session_proxy() override {
     if (caller_ || is_inherited()) return;

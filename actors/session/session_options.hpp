@@ -57,6 +57,8 @@ struct session_options {
   std::string label = {};  ///< see `client_options`; empty: none
   /// The user gets the client before it has a session, so calls wait for at most `timeout_ms`.
   bool is_used_at_once = false;
+  /// Says whether a bus may listen at an address. Runs on the caller's thread. Null: anywhere.
+  std::function<absl::Status(const std::string& address)> check_listening = {};
 };
 
 /// A session that an administrator has closed, and the leader that said so.

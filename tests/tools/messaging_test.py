@@ -100,6 +100,11 @@ class Messaging(unittest.TestCase):
         self.change_leader()
         self.assertIn(self.cluster.call("bus", "send", "shop", "name", "x").stdout, answers)
 
+    def test_a_consumer_is_no_more_open_to_the_network_than_its_cluster(self):
+        refused = self.cluster.call("bus", "serve", "shop", "name", "--listen", "0.0.0.0:0", "--", "cat")
+        self.assertNotEqual(refused.returncode, 0)
+        self.assertIn("does not listen at 0.0.0.0:0 without TLS", refused.stderr)
+
     def test_wrong_use_is_explained(self):
         self.expect("queue offer q 1", "ok")
         wrong = self.cluster.call("topic", "publish", "q", "1")
