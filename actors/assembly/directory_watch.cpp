@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/assembly/directory_watch.hpp"
 
-#include "raft/storage/file_system.hpp"
-
 #include <absl/strings/str_cat.h>
-#include <sys/stat.h>
 
 #include <chrono>
 #include <utility>
@@ -30,13 +27,6 @@ directory_watch::directory_watch(
   next_look_.set(next_look_.now() + between_directory_looks);
 }
 
-std::optional<directory_watch::device_and_inode> directory_watch::identify(
-    const std::string& path) {
-  struct stat found{};
-  if (::stat(path.c_str(), &found) != 0) return std::nullopt;
-  return device_and_inode{found.st_dev, found.st_ino};
-}
-
 void directory_watch::look() {
   struct sight {
     bool is_gone = false;
@@ -48,8 +38,8 @@ void directory_watch::look() {
       [files = world_.files, directory = directory_, own = own_, seen] {
         const auto identity = files->open(directory + "/identity", raft::open_mode::existing);
         seen->is_gone = absl::IsNotFound(identity.status());
-        const auto now = identify(directory);
-        seen->is_other = identity.ok() && own && now && own != now;
+        const auto now = files->identify(directory);
+        seen->is_other = identity.ok() && own.ok() && now.ok() && *own != *now;
       },
       [this, life = std::weak_ptr{is_alive_}, seen] {
         if (life.expired()) return;

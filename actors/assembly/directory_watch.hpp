@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Notices that the data directory was deleted, unmounted or replaced. Open files go on
-/// working, so nothing else does until the next restart.
+/// \file Notices that the data directory was deleted, unmounted or replaced. The log refuses
+/// writes by itself then; this tells the operator, also on an idle member.
 #pragma once
 
 #include "actors/base/timer.hpp"
 #include "actors/base/world.hpp"
 
-#include <absl/status/status.h>
+#include "raft/storage/file_system.hpp"
 
-#include <cstdint>
+#include <absl/status/status.h>
+#include <absl/status/statusor.h>
+
 #include <functional>
 #include <memory>
-#include <optional>
 #include <string>
-#include <utility>
 
 namespace atomix::actors {
 
@@ -31,16 +31,13 @@ class directory_watch {
       std::function<void(const absl::Status& why)> on_replaced);
 
  private:
-  using device_and_inode = std::pair<std::uint64_t, std::uint64_t>;
-
-  [[nodiscard]] static std::optional<device_and_inode> identify(const std::string& path);
   void look();
   void note_result(bool is_gone);
   void note_replacement();
 
   world world_;
   std::string directory_;
-  std::optional<device_and_inode> own_ = identify(directory_);
+  absl::StatusOr<raft::file_id> own_ = world_.files->identify(directory_);
   std::function<void(bool)> on_change_;
   std::function<void(const absl::Status&)> on_replaced_;
   bool is_gone_ = false;

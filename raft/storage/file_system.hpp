@@ -80,6 +80,14 @@ struct disk_space {
   std::uint64_t total_bytes = 0;  ///< the capacity of the disk
 };
 
+/// Tells a file or folder from another one that takes its name.
+struct file_id {
+  std::uint64_t device = 0;  ///< the file system that holds it
+  std::uint64_t inode = 0;   ///< its number there
+  /// Compares both fields.
+  friend bool operator==(const file_id&, const file_id&) = default;
+};
+
 /// Paths are plain strings with '/'. A created, renamed or removed name, of a file or of a folder,
 /// survives a power cut only after `sync_directory` of the folder that holds the name. Errors name
 /// the path and the cause.
@@ -109,6 +117,11 @@ class file_system {
   /// Returns the free and total space of the disk that holds `directory`, or nothing if unknown.
   [[nodiscard]] virtual std::optional<disk_space> space(const std::string& /*directory*/) {
     return std::nullopt;
+  }
+  /// Returns which file or folder has this name now.
+  /// Errors: not_found – there is none; unimplemented – this file system cannot tell.
+  [[nodiscard]] virtual absl::StatusOr<file_id> identify(const std::string& /*path*/) {
+    return absl::Status{absl::StatusCode::kUnimplemented, ""};
   }
   /// Takes the directory's lock without waiting.
   /// Errors: failed_precondition, naming the holder's process if known.

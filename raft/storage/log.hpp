@@ -89,8 +89,9 @@ class log {
   [[nodiscard]] virtual absl::Status append(absl::Span<const save_batch> batches) = 0;
 
   /// Makes sure that the disk has room for these batches; frees the reserve if need be. For the
-  /// appending thread. Errors: resource_exhausted – it has none, and the log stays usable; others
-  /// as `append`.
+  /// appending thread. Errors: resource_exhausted – it has none, and the log stays usable;
+  /// not_found – the directory was deleted, moved or replaced, so that no start would find the
+  /// batches. The log is usable again if it comes back. Others as `append`.
   [[nodiscard]] virtual absl::Status make_room_for(absl::Span<const save_batch> /*batches*/) {
     return absl::OkStatus();
   }

@@ -183,5 +183,34 @@ TEST(failing_disk, on_preparing_the_current_segment_is_final) {
   EXPECT_FALSE(append_one(**o.writer, entries_of(1, 4, 4)).ok());
 }
 
+TEST(lost_directory, takes_no_write_until_it_is_back) {
+  sim::disk d(prng(1));
+  const opened o = open_log(d);
+  log& writer = **o.writer;
+  const std::vector<save_batch> next{entries_of(1, 1, 1)};
+  const auto is_refused = [&] {
+    return absl::IsNotFound(writer.make_room_for(next));
+  };
+  const contents files = contents_of(d);
+
+  ASSERT_TRUE(d.rename(directory, "away").ok());
+  EXPECT_TRUE(is_refused()) << "moved";
+  ASSERT_TRUE(d.make_directory(directory).ok());
+  for (const auto& [name, bytes] : files)
+    ASSERT_TRUE(d.link("away/" + name, absl::StrCat(directory, "/", name)).ok());
+  EXPECT_TRUE(is_refused()) << "replaced";
+
+  ASSERT_TRUE(d.rename(directory, "other").ok());
+  ASSERT_TRUE(d.rename("away", directory).ok());
+  EXPECT_TRUE(writer.make_room_for(next).ok());
+
+  for (const auto& [name, bytes] : files)
+    ASSERT_TRUE(d.remove(absl::StrCat(directory, "/", name)).ok());
+  EXPECT_TRUE(is_refused()) << "emptied";
+  EXPECT_TRUE(writer.seal().ok());
+  EXPECT_FALSE(writer.prepare().ok());
+  EXPECT_TRUE(contents_of(d).empty()) << "it makes no files there";
+}
+
 }  // namespace
 }  // namespace atomix::raft::lab::storage_fault_test

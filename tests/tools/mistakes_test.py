@@ -230,6 +230,23 @@ class Mistakes(unittest.TestCase):
         self.serve("m", "--cluster", f"m={self.at(4)}")
         self.assertEqual(self.succeed("value", "get", "x", to=[4]), "kept\n")
 
+    def test_no_write_is_acknowledged_once_the_directory_is_gone(self):
+        def empty(folder):
+            for file in folder.iterdir():
+                file.unlink(missing_ok=True)
+
+        def replace(folder):
+            shutil.copytree(folder.rename(f"{folder} old"), folder, ignore=shutil.ignore_patterns("*.new", "*.tmp"))
+
+        losses = {"deleted": lambda folder: shutil.rmtree(folder, ignore_errors=True), "emptied": empty,
+                  "moved": lambda folder: folder.rename(f"{folder} away"), "replaced": replace}
+        for number, (name, lose) in enumerate(losses.items(), 1):
+            with self.subTest(name):
+                self.serve(name, "--cluster", f"{name}={self.at(number)}")
+                self.succeed("value", "set", "x", "kept", to=[number])
+                lose(self.directory / name)
+                self.assertNotEqual(self.call("value", "set", "x", "lost", "--timeout", "500ms", to=[number]).returncode, 0)
+
     def test_writes_wait_until_the_members_own_directory_is_back(self):
         def is_reported():
             return "directory_gone" in self.call("status", to=[1]).stdout

@@ -311,6 +311,12 @@ class posix final : public file_system {
     return disk_space{info.f_bavail * block, info.f_blocks * block};
   }
 
+  absl::StatusOr<file_id> identify(const std::string& path) override {
+    struct stat info{};
+    if (::stat(path.c_str(), &info) != 0) return failure("inspect", path, errno, access_);
+    return file_id{info.st_dev, info.st_ino};
+  }
+
   absl::StatusOr<std::unique_ptr<directory_lock>> lock(const std::string& directory) override {
     const std::string path = directory + "/lock";
     descriptor fd = open_descriptor(path, O_RDWR | O_CREAT);

@@ -77,6 +77,7 @@ class segmented_log final : public log {
   absl::Status write_seal();
   void mark_end();
   [[nodiscard]] absl::Status check_current();
+  [[nodiscard]] absl::Status check_directory() const;
   absl::Status fill_ahead();
   [[nodiscard]] std::uint64_t end_of_scrub(scrub_position& at) const;
 
@@ -93,6 +94,7 @@ class segmented_log final : public log {
   const log_options options_;
   const std::string uuid_;
   const std::unique_ptr<directory_lock> lock_;
+  const absl::StatusOr<file_id> directory_ = files_.identify(options_.directory);
 
   // Used only by the appending thread.
   batch_encoder encoder_;

@@ -119,8 +119,25 @@ absl::Status segmented_log::check_current() {
   return is_damaged ? in_segment(segment->sequence, found) : absl::OkStatus();
 }
 
+/// Open files take writes after their directory was deleted, moved or replaced, but no start finds
+/// those. A single file that is missing is damage: see `check_current`.
+absl::Status segmented_log::check_directory() const {
+  if (!directory_.ok()) return absl::OkStatus();
+  std::unique_lock guard(state_mutex_);
+  const std::shared_ptr<segment_file> segment = current_;
+  guard.unlock();
+  const auto lacks = [this](const std::string& path) {
+    return absl::IsNotFound(files_.identify(path).status());
+  };
+  const auto now = files_.identify(options_.directory);
+  const bool is_other = now.ok() && *now != *directory_;
+  if (!is_other && !(lacks(segment->path) && lacks(options_.directory + "/identity")))
+    return absl::OkStatus();
+  return absl::NotFoundError(options_.directory + " was deleted, moved or replaced.");
+}
+
 absl::Status segmented_log::seal() {
-  if (!failure().ok()) return absl::OkStatus();
+  if (!failure().ok() || !check_directory().ok()) return absl::OkStatus();
   mark_end();
   if (is_sealed_) return absl::OkStatus();
   // The reserve is for entries. Without room, the batch stays unsealed.

@@ -190,6 +190,7 @@ class disk final : public raft::file_system {
   absl::Status sync_directory(const std::string& directory) override;
   absl::StatusOr<std::unique_ptr<raft::directory_lock>> lock(const std::string& directory) override;
   std::optional<raft::disk_space> space(const std::string& directory) override;
+  absl::StatusOr<raft::file_id> identify(const std::string& path) override;
 
  private:
   class open_file;

@@ -20,14 +20,25 @@ bool ends_in_dots(const std::string& path) {
   return !parts.empty() && (parts.back() == "." || parts.back() == "..");
 }
 
+void give_number(disk_parts::inode& node, std::uint64_t& last) {
+  if (node.attributes == nullptr) node.attributes = std::make_shared<file_attributes>();
+  if (node.attributes->number == 0) node.attributes->number = ++last;
+}
+
 }  // namespace
 
 std::optional<file_facts> disk::facts_of(const std::string& path) {
   const inode_ref found = find(root_, path, disk_parts::in_cache);
   if (found == nullptr) return std::nullopt;
-  if (found->attributes == nullptr) found->attributes = std::make_shared<file_attributes>();
-  if (found->attributes->number == 0) found->attributes->number = ++last_inode_number_;
+  give_number(*found, last_inode_number_);
   return file_facts{found->is_folder, found->cache.size(), found->links, found->attributes};
+}
+
+absl::StatusOr<raft::file_id> disk::identify(const std::string& path) {
+  const auto at = locate_existing(root_, "inspect", path);
+  if (!at.ok()) return at.status();
+  give_number(*at->found, last_inode_number_);
+  return raft::file_id{.inode = at->found->attributes->number};
 }
 
 void disk::add_name(const place& at, const inode_ref& target) {

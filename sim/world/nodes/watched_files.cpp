@@ -114,6 +114,9 @@ class watched_file_system final : public raft::file_system {
   std::optional<raft::disk_space> space(const std::string& directory) override {
     return inner_.space(directory);
   }
+  absl::StatusOr<raft::file_id> identify(const std::string& path) override {
+    return inner_.identify(path);
+  }
   absl::StatusOr<std::unique_ptr<raft::directory_lock>> lock(
       const std::string& directory) override {
     return watched_call(
