@@ -8,7 +8,6 @@
 #include "actors/assembly/node_log.hpp"
 #include "actors/assembly/rejoining.hpp"
 #include "actors/base/exceptions.hpp"
-#include "actors/base/reading_again.hpp"
 #include "actors/base/repeated_warnings.hpp"
 #include "actors/base/timer.hpp"
 #include "actors/gateway/gateway.hpp"
@@ -237,8 +236,10 @@ absl::StatusOr<opened_directory> running_replica::become_applicant(const absl::S
   std::string plan =
       "This member has no vote now, and changes no file until a leader of its cluster admits it as "
       "a new member of the same name. That needs a majority of the voters without it.";
-  if (may_pass) plan.insert(0, std::string{reading_again} + " ");
+  if (may_pass)
+    plan.insert(0, "The read error may pass, so this member reads its files again soon. ");
   view_->damage->found_again(plain_log_, raft::cause_of_damage(damage), plan);
+  if (may_pass) view_->damage->expect_to_pass();
   return open_directory(world_of_actors(), applicant_->adapt(setup_));
 }
 

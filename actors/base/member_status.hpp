@@ -182,6 +182,7 @@ struct damage_status {
   std::string action = {};   ///< what the member does about it, or has done
   /// When the member last finished reading all its files again. Empty: not yet.
   std::optional<std::uint64_t> scrubbed_ms_ago = {};
+  bool may_pass = false;  ///< the damage is a read error, and the member soon reads its files again
 };
 
 /// How far a member is from the other voters, on the network and in its time of day.

@@ -45,6 +45,7 @@ void read_resources(const wire::StatusReply& r, member_status& s) {
 
 damage_status read_damage(const wire::DamageStatus& d) {
   damage_status found{d.found(), d.mended(), d.cause(), d.action()};
+  found.may_pass = d.may_pass();
   if (d.has_scrubbed_ms_ago()) found.scrubbed_ms_ago = d.scrubbed_ms_ago();
   return found;
 }

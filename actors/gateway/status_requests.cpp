@@ -164,6 +164,7 @@ void set_damage(const damage_status& from, wire::StatusReply& reply) {
   out.set_mended(from.mended);
   out.set_cause(from.cause);
   out.set_action(from.action);
+  out.set_may_pass(from.may_pass);
   if (from.scrubbed_ms_ago) out.set_scrubbed_ms_ago(*from.scrubbed_ms_ago);
 }
 

@@ -2,7 +2,6 @@
 #include "actors/health/cluster_health_text.hpp"
 
 #include "actors/base/escaped_text.hpp"
-#include "actors/base/reading_again.hpp"
 #include "actors/health/distance_findings.hpp"
 
 #include <absl/strings/match.h>
@@ -26,7 +25,7 @@ health_finding about(const server& s, health_issue issue, const std::string& pre
 }
 
 std::string own_words(const member_status& s) {
-  if (s.trouble.empty() || is_reading_again(s.damage)) return "";
+  if (s.trouble.empty() || s.damage.may_pass) return "";
   return absl::StrCat(" It says: ", escaped(s.trouble, sentence_bytes_max));
 }
 
@@ -76,8 +75,8 @@ health_finding lack_of_leader(const std::vector<server>& servers) {
   std::string text = sentences_without_leader(given);
   // A member that cannot read its files looks like one that has lost them, also to the others. A
   // recovery would lose writes that may be back in a moment.
-  const bool may_pass = std::ranges::any_of(
-      servers, [](const server& s) { return is_reading_again(s.status->damage); });
+  const bool may_pass =
+      std::ranges::any_of(servers, [](const server& s) { return s.status->damage.may_pass; });
   if (may_pass) text += " Wait for the members that read their files again.";
   std::set<std::string> said;
   for (const server& s : servers) {

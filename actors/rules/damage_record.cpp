@@ -11,6 +11,7 @@ void damage_record::found(const log_sink& log, const std::string& cause, const s
   ++counts_.found;
   counts_.cause = cause;
   counts_.action = plan;
+  counts_.may_pass = false;
   log(severity::error, absl::StrCat("a file is damaged: ", cause, " ", plan));
 }
 
@@ -21,12 +22,14 @@ void damage_record::found_again(
 }
 
 void damage_record::change_plan(const log_sink& log, const std::string& plan) {
+  counts_.may_pass = false;
   if (std::exchange(counts_.action, plan) != plan) log(severity::warning, plan);
 }
 
 void damage_record::mended(const log_sink& log, const std::string& how) {
   if (!is_mending()) return;
   ++counts_.mended;
+  counts_.may_pass = false;
   if (!is_mending()) counts_.action = how;
   log(severity::warning, absl::StrCat("the damage is mended. ", how, " Check this member's disk."));
 }

@@ -22,6 +22,8 @@ class damage_record {
   void found(const log_sink& log, const std::string& cause, const std::string& plan);
   /// Like `found`, but damage that is not mended yet counts as the same.
   void found_again(const log_sink& log, const std::string& cause, const std::string& plan);
+  /// Marks the last damage as a read error that may pass, until the plan changes.
+  void expect_to_pass() { counts_.may_pass = true; }
   /// Says what the replica does now about damage that was found before.
   void change_plan(const log_sink& log, const std::string& plan);
   /// Records that one damaged file is gone.
