@@ -8,6 +8,7 @@ namespace atomix::actors {
 
 std::string refusal_frame(const absl::Status& why, refusal_kind kind) {
   wire::Refusal refusal;
+  refusal.set_is_from_member(kind == refusal_kind::from_member);
   refusal.set_removed(kind == refusal_kind::removed);
   refusal.set_is_copy(kind == refusal_kind::copy);
   refusal.set_is_second_restore(kind == refusal_kind::second_restore);

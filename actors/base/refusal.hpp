@@ -9,8 +9,9 @@
 
 namespace atomix::actors {
 
-/// With any kind but `plain`, the refused member stops permanently.
-enum class refusal_kind : std::uint8_t { plain, removed, copy, second_restore };
+/// `from_member` shows that a cluster exists. With the later kinds, the refused member stops
+/// permanently.
+enum class refusal_kind : std::uint8_t { plain, from_member, removed, copy, second_restore };
 
 /// Encodes why a connection is refused, as a frame.
 [[nodiscard]] std::string refusal_frame(

@@ -307,6 +307,7 @@ void send_hello(gateway_self self, net::connection_id to) {
   hello.set_serves_reads(true);
   hello.set_takes_parts(true);
   hello.set_relays(true);
+  hello.set_awaits_init(s.roster.awaits_init);
   hello.set_id(s.roster.mine.id.value());
   write_leadership(s.announced, *hello.mutable_leadership());
   for (const known_member& m : s.roster.members) {

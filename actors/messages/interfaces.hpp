@@ -119,6 +119,7 @@ using node_actor = caf::typed_actor<
     caf::reacts_to<peer_greeted>,
     caf::reacts_to<expelled>,
     caf::reacts_to<list_agrees>,
+    caf::reacts_to<refused_by_member>,
     caf::reacts_to<number_renewed>,
     caf::reacts_to<removal>,
     caf::reacts_to<kind_change>,
@@ -166,7 +167,7 @@ struct replica_refs {
   X(view_request) X(write_done) X(batch_done) X(member_room) X(query_done) X(quota_wanted) \
   X(runs_due) X(space_due) X(space_measured) X(write_due) X(write_postponed) X(waits_due) \
   X(balance_wanted) X(hashes_wanted) X(init_wanted) X(first_snapshot_wanted) \
-  X(first_snapshot_written) X(list_agrees) \
+  X(first_snapshot_written) X(list_agrees) X(refused_by_member) \
   X(absent_members) X(kind_change) X(kind_changed) X(lease_due) X(peer_said) X(retirement) \
   X(closing_order) X(damage_found) X(mend_due) X(mend_impossible) X(scrub_due) X(scrub_step) \
   X(seal_due) X(segment_left) X(download_due) X(portion_taken)

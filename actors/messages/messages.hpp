@@ -121,6 +121,10 @@ struct peer_greeted {
 };
 /// A majority of the operator's list belongs to no other cluster: see `waits_for_list`.
 struct list_agrees {};
+/// A member of an existing cluster has refused this newcomer.
+struct refused_by_member {
+  std::string why;
+};
 /// This member must stop: it was removed from the cluster, or occupies another member's place.
 struct expelled {
   std::string why = "this member was removed from the cluster";
@@ -174,6 +178,7 @@ struct roster {
   term_t settled_term = {};
   std::string restored_from = {};  ///< as in `raft::configuration`
   bool asks_list = false;          ///< see `waits_for_list`
+  bool awaits_init = false;        ///< see `waits_for_init`
   friend bool operator==(const roster&, const roster&) = default;
 };
 /// Tells the peers actor to refuse a newcomer.

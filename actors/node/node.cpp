@@ -358,6 +358,7 @@ node_actor::behavior_type node(
       [=](const retirement& order) { after_ticks(self, [&] { retire(self, order); }); },
       [=](const expelled& e) { fail(self, permanent(absl::FailedPreconditionError(e.why))); },
       [=](const list_agrees&) { after_ticks(self, [&] { on_list_agrees(self); }); },
+      [=](const refused_by_member& r) { after_ticks(self, [&] { on_refused(self, r); }); },
       [=](const number_renewed& now) { after_ticks(self, [&] { finish_renewal(self, now); }); },
       [=](const hand_over& order) { after_ticks(self, [&] { on_transfer(self, order); }); },
       [=](snapshot_ready& ready) { after_ticks(self, [&] { use_snapshot(self, ready); }); },

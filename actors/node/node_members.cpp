@@ -98,6 +98,7 @@ void tell(node_self self) {
   s.parts.view->missing = now.trouble = what_is_missing(*s.members, *s.core);
   now.restored_from = s.core->members().restored_from;
   now.asks_list = waits_for_list(*s.members, *s.core);
+  now.awaits_init = waits_for_init(*s.members, *s.core) && !s.parts.on_admitted;
   if (now.asks_list && !s.told.last_roster().asks_list) s.parts.log(severity::info, now.trouble);
   s.parts.view->heard = s.members->peers.names();
   now.kind = s.members->reserve.newest(*s.core).kind_of(s.parts.options.self);
@@ -311,6 +312,11 @@ void want_init(node_self self, const init_wanted& order) {
 void on_list_agrees(node_self self) {
   self->state.members->has_list_agreed = true;
   self->state.standing.look_again();
+}
+
+void on_refused(node_self self, const refused_by_member& refusal) {
+  auto& s = self->state;
+  if (std::exchange(s.members->last_refusal, refusal.why) != refusal.why) s.standing.look_again();
 }
 
 void want_features(node_self self, const features_wanted& order) {

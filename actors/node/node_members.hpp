@@ -15,6 +15,7 @@ void begin_renewal(node_self self);
 /// Continues under the new id as a newcomer that replaces its former self, as after a lost disk.
 void finish_renewal(node_self self, const number_renewed& now);
 void on_list_agrees(node_self self);
+void on_refused(node_self self, const refused_by_member& refusal);
 
 void on_peer_hello(node_self self, peer_greeted greeted);
 void want_features(node_self self, const features_wanted& order);

@@ -168,6 +168,7 @@ void refuse_caller(
     peers_self self, net::connection_id connection, const absl::Status& why, refusal_kind kind) {
   const auto& s = self->state;
   s.world.log(severity::warning, absl::StrCat("refused a node: ", why.message(), "."));
+  if (kind == refusal_kind::plain && !s.roster.mine.is_new) kind = refusal_kind::from_member;
   s.world.network->send(connection, refusal_frame(why, kind));
   s.close_caller(connection);
   if (s.callers.find(connection) != nullptr) on_caller_gone(self, connection);

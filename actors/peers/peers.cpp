@@ -69,7 +69,10 @@ void on_refusal(peers_self self, net::connection_id connection, const net::frame
     stop_permanently(
         self, note::copy, escaped(s.roster.mine.cluster), copy_text(s.setup.name, s.notes));
   } else {
-    s.links.on_refusal(connection, why, is(absl::StatusCode::kUnavailable));
+    const bool may_pass = is(absl::StatusCode::kUnavailable);
+    if (refusal->is_from_member() && !may_pass && s.roster.mine.is_new)
+      self->send(s.actors.node, refused_by_member{why});
+    s.links.on_refusal(connection, why, may_pass);
   }
 }
 

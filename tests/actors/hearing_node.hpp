@@ -55,6 +55,7 @@ inline node_actor::behavior_type hearing_node(node_actor::pointer, words* heard)
       [](const peer_greeted&) {},
       [=](const expelled&) { heard->push_back("expelled"); },
       [](const list_agrees&) {},
+      [](const refused_by_member&) {},
       [](const number_renewed&) {},
       [](const removal& order) { order.done(absl::OkStatus()); },
       [](const hand_over& order) { order.done(absl::OkStatus()); },

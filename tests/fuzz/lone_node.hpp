@@ -49,6 +49,7 @@ inline actors::node_actor::behavior_type lone_node(lone_node_self self, std::uin
       [](const actors::peer_greeted&) {},
       [](const actors::expelled&) {},
       [](const actors::list_agrees&) {},
+      [](const actors::refused_by_member&) {},
       [](const actors::number_renewed&) {},
       [](const actors::removal&) {},
       [](const actors::hand_over& order) { order.done(absl::OkStatus()); },

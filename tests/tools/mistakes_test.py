@@ -107,7 +107,9 @@ class Mistakes(unittest.TestCase):
         start("n3")
         wait_until(lambda: "run atomix init" in self.call("status").stderr, "status names the command")
         self.assertNotIn("init asks", self.log("n1"))
-        self.assertIn("Created", self.call("init", to=[2]).stderr)
+        for command in (("value", "get", "x"), ("lock", "run", "l", "true")):
+            wait_until(lambda words=command: "waits for atomix init" in self.call(*words[:2], "--timeout", "500ms", *words[2:]).stderr, command)
+        self.assertIn("are a new cluster now", self.call("init", to=[2]).stderr)
         self.logs("n1", "created the new, empty cluster")
         self.succeed("value", "set", "x", "kept")
         self.assertIn("exists already", self.call("init").stderr)
@@ -120,6 +122,28 @@ class Mistakes(unittest.TestCase):
         self.serve("n3", "--cluster", self.listed())
         refusal("n3 belongs to a cluster already")
         self.assertNotIn("init asks", self.log("n1") + self.log("n2"))
+
+    def test_simultaneous_inits_make_one_cluster(self):
+        for name in ("n1", "n2", "n3"):
+            self.serve(name, "--cluster", self.listed(), "--no-new-cluster")
+        for command in [self.process("init") for _ in range(3)]:
+            self.assertRegex(command.line_with("cluster"), "The members were empty, and are a new cluster now|exists already")
+            self.assertEqual(command.wait(), 0)
+        self.survives_one()
+        self.assertEqual(len({member["cluster_uuid"] for member in json.loads(self.succeed("status", "-o", "json"))}), 1)
+
+    def test_empty_servers_beside_a_restored_one_are_told_to_join(self):
+        self.three()
+        self.succeed("snapshot", "save", self.directory / "backup")
+        self.kill("n1", "n2", "n3")
+        for name in ("n1", "n2", "n3"):
+            shutil.rmtree(self.directory / name)
+        self.succeed("snapshot", "restore", self.directory / "backup", "--id", "n1", "--address", self.at(1), "--data", self.directory / "n1")
+        for name in ("n1", "n2", "n3"):
+            self.serve(name, "--cluster", self.listed(), "--no-new-cluster")
+        advice = wait_until(lambda: (said := self.call("status").stderr).count("start it with --join") == 2 and said, "both are told")
+        self.assertNotIn("atomix init", advice)
+        self.assertNotIn("atomix init", self.call("value", "get", "x", "--timeout", "500ms", to=[2]).stderr)
 
     def test_fencing_tokens_grow_after_a_wipe(self):
         tokens = []

@@ -41,6 +41,7 @@ struct membership {
   leaving_members removals;
   wanted_settings wanted;
   bool has_list_agreed = false;
+  std::string last_refusal;  ///< why a member of a cluster has turned this newcomer away
 };
 
 /// Whether a restored or recovered member must not lead yet. The other servers of its list may have

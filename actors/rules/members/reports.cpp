@@ -30,6 +30,24 @@ std::string usable_address(const connected_members& peers, const raft::member_fa
   return {};
 }
 
+bool knows_cluster(const connected_members& peers) {
+  return std::ranges::any_of(peers.hellos(), [](const auto& g) { return !g.second.is_new; });
+}
+
+bool may_found_now(const membership_setup& own) {
+  return (own.may_found && !own.joins) || own.has_init_order;
+}
+
+// A refusal is out of date once all servers of the list are empty.
+bool is_refused_by_cluster(const membership& known) {
+  const membership_setup& own = known.peers.own();
+  if (known.last_refusal.empty() || !own.own_cluster.empty()) return false;
+  const auto blank = blank_newcomers(known.peers);
+  return own.listed.empty() || !std::ranges::all_of(own.listed, [&](const known_member& m) {
+           return blank.contains(m.name);
+         });
+}
+
 std::string why_not_taken_in(const connected_members& peers) {
   const membership_setup& own = peers.own();
   const std::string& place = own.replaces.empty() ? own.name : own.replaces;
@@ -45,12 +63,10 @@ std::string why_not_taken_in(const connected_members& peers) {
         "majority of the voters without it. If those are lost for good, see: atomix recover "
         "--help");
   }
-  const bool knows_cluster =
-      std::ranges::any_of(peers.hellos(), [](const auto& g) { return !g.second.is_new; });
-  if (own.is_in_memory && !own.joins && !knows_cluster) {
+  if (own.is_in_memory && !own.joins && !knows_cluster(peers)) {
     return own.name + " keeps its data in memory, and finds no member with data. To found an empty cluster, run atomix init, or start all members with --new-cluster, once.";
   }
-  if (!knows_cluster && !own.listed.empty() && own.replaces.empty()) {
+  if (!knows_cluster(peers) && !own.listed.empty() && own.replaces.empty()) {
     return absl::Substitute(
         "$0 has an empty data directory, and no member of its cluster has connected to it at $1. "
         "If the cluster exists, check that the members run and can reach this address; if a volume "
@@ -196,12 +212,24 @@ std::string programs_of(const connected_members& peers) {
   return absl::StrJoin(all, ", ");
 }
 
+bool waits_for_init(const membership& known, const raft::core& core) {
+  const membership_setup& own = known.peers.own();
+  const bool is_empty = known.reserve.newest(core).voters.empty() && own.own_cluster.empty();
+  return is_empty && !own.listed.empty() && own.replaces.empty() && !may_found_now(own)
+         && !knows_cluster(known.peers) && !is_refused_by_cluster(known);
+}
+
 std::string what_is_missing(const membership& known, const raft::core& core) {
   const membership_setup& own = known.peers.own();
   const raft::configuration& c = known.reserve.newest(core);
   if (c.voters.empty()) {
-    const bool founds = (own.may_found && !own.joins) || own.has_init_order;
-    return founds ? why_not_founded(known.peers) : why_not_taken_in(known.peers);
+    if (is_refused_by_cluster(known)) {
+      return absl::Substitute(
+          "$0 has no data. A cluster exists, and has refused it: $1.",
+          own.name,
+          known.last_refusal);
+    }
+    return may_found_now(own) ? why_not_founded(known.peers) : why_not_taken_in(known.peers);
   }
   if (waits_for_list(known, core)) return why_restored_member_waits(own);
   std::vector<std::string> names;

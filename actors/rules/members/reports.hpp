@@ -19,6 +19,8 @@ namespace atomix::actors {
     const membership& known, const raft::core& core);
 /// Lists the versions of this member and the connected ones: "n1 runs 0.3.0, n2 runs 0.3.0".
 [[nodiscard]] std::string programs_of(const connected_members& peers);
+/// Whether this server has no data, knows of no cluster, and founds one only after `atomix init`.
+[[nodiscard]] bool waits_for_init(const membership& known, const raft::core& core);
 /// Why there is no cluster yet, or no leader, as far as empty data directories are the reason.
 [[nodiscard]] std::string what_is_missing(const membership& known, const raft::core& core);
 

@@ -281,6 +281,8 @@ bool leader_link::on_hello(const wire::ServerHello& hello, std::uint64_t now) {
     return false;
   }
   at_.cluster_name = hello.cluster();
+  at_.awaits_init = hello.awaits_init();
+  if (at_.awaits_init) mailbox_.record_error(at_.server, why_leaderless());
   if (options_.read_from) keep_cluster_name();  // such a client reads without a session too
   if (is_first) at_.server_id = node_id{hello.id()};
   search_.learn_members(hello, at_.relayed_to.empty() ? at_.server_id : node_id{}, at_.server);

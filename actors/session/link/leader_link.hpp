@@ -117,6 +117,7 @@ class leader_link {
     cluster_leader as_leader;
     bool names_cluster = false;  // our hello asked for the cluster of an open session
     bool takes_parts = false;
+    bool awaits_init = false;
     std::uint64_t greeted_ms = 0;
     bool is_spent = false;         // it has failed or carried a session, and cannot be a spare
     std::uint64_t useless_ms = 0;  // its deadline if it becomes a spare
@@ -135,6 +136,7 @@ class leader_link {
   void enter(link_phase next, std::uint64_t now);
   void suspend_session();
   void note_time(std::uint64_t now);
+  [[nodiscard]] std::string why_leaderless() const;
   void dial(net::address server, std::uint64_t now);
   void use(const spare_connection& spare, std::uint64_t now);
   void send_hello(net::connection_id connection, const route& way);
