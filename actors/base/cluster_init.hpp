@@ -15,7 +15,8 @@ namespace atomix {
 
 /// What `init_cluster` has found.
 enum class init_outcome : std::uint8_t {
-  created,  ///< the members were empty, and are a cluster now
+  /// The members were empty, and are a cluster now. Calls at the same time may all get this.
+  created,
   existed,  ///< nothing was changed
 };
 

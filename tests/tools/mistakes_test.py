@@ -126,7 +126,7 @@ class Mistakes(unittest.TestCase):
     def test_simultaneous_inits_make_one_cluster(self):
         for name in ("n1", "n2", "n3"):
             self.serve(name, "--cluster", self.listed(), "--no-new-cluster")
-        for command in [self.process("init") for _ in range(3)]:
+        for command in [self.process(PROGRAM, "init") for _ in range(3)]:
             self.assertRegex(command.line_with("cluster"), "The members were empty, and are a new cluster now|exists already")
             self.assertEqual(command.wait(), 0)
         self.survives_one()

@@ -15,7 +15,8 @@ namespace {
 int create_cluster(const call_arguments& a) {
   const auto outcome = init_cluster(split_list(a.servers), a.timeout, a.tls, a.cluster);
   if (!outcome.ok()) return fail(outcome.status());
-  say(*outcome == init_outcome::created ? "Created a new, empty cluster."
+  // Commands that run at the same time create one cluster together, so none claims it.
+  say(*outcome == init_outcome::created ? "The members were empty, and are a new cluster now."
                                         : "The cluster exists already. Nothing was changed.");
   return show(a, absl::OkStatus());
 }
