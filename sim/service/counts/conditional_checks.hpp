@@ -27,6 +27,7 @@ namespace atomix::sim {
   X(snapshot_transfer, "a member fetches a snapshot again only for a reason") \
   X(catching_up, "a run recovers in time; a long transfer of a snapshot extends that") \
   X(lost_leadership, "a candidate loses only a leadership that it has won") \
+  X(mirror_reached, "a mirror has the revision that it reports, unless its session has expired") \
   X(leaked_lease, "a lease in the store has a holder") \
   X(lease_deadline, "a lease is lost in time after its last confirmed renewal") \
   X(shards_run, "every shard and role has a function in a calm window") \

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Ranges, histories, watches and mirrors of the generator for stores.
+#include "sim/service/counts/conditional_checks.hpp"
 #include "sim/service/resources/picky_text.hpp"
 #include "sim/service/resources/store/store_calls.hpp"
 
@@ -233,7 +234,10 @@ void store_calls::use_mirror(prng& chance) {
   mirror_->reached(goal).then([this, goal](const absl::Status& how) {
     if (!how.ok() || !mirror_) return;
     // The session may have expired while this callback waited for its turn.
-    if (absl::StrContains(mirror_->range().status().message(), "session has expired")) return;
+    const bool has_expired =
+        absl::StrContains(mirror_->range().status().message(), "session has expired");
+    count_case(conditional::mirror_reached, has_expired);
+    if (has_expired) return;
     read_mirror(std::nullopt);
     expect(mirrored_revision_ >= goal, "a mirror has not reached the revision that it reports");
   });
