@@ -40,9 +40,18 @@ struct command_options {
   std::optional<std::chrono::sys_days> date = {};
   /// A thread that computes so long without a system call makes the run unknown. At most a minute.
   std::chrono::milliseconds cpu_limit{10'000};
-  /// Also fails the run if the program exits with an error, if a call times out although no fault
-  /// explains it, and if a mere client crashes.
-  bool strict = false;
+  /// False accepts an exit with an error and a timeout that no fault explains, and the crash of a
+  /// mere client. No crash falls into the node's first start then, except in a search.
+  bool strict = true;
+  std::vector<int> exit_codes = {};  ///< with which the program may exit at any time; 1 to 255
+
+  // Limits in simulated time, of at most an hour. Delays that the simulator adds do not count.
+  std::chrono::milliseconds start_timeout{60'000};     ///< until the node is first ready
+  std::chrono::milliseconds setup_timeout{60'000};     ///< for all attempts of `setup`
+  std::chrono::milliseconds recovery_timeout{25'000};  ///< after the faults, and for each last call
+  std::chrono::milliseconds action_timeout{10'000};    ///< then the action is killed
+  std::chrono::milliseconds check_timeout{25'000};     ///< for `check`, or a role after the faults
+  std::chrono::milliseconds stop_timeout{10'000};      ///< from SIGTERM to SIGKILL
 
   /// Commands by their names. The simulator runs each beside the program, at drawn moments.
   std::map<std::string, std::string> actions = {};

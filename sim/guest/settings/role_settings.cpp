@@ -73,6 +73,16 @@ absl::Status check_actions(const testing::command_options& options) {
   return absl::OkStatus();
 }
 
+absl::Status check_limits(const testing::command_options& options) {
+  for (const auto& [key, value] : time_limits) {
+    if ((options.*value).count() <= 0 || options.*value > std::chrono::hours{1})
+      return wrong_option(key, "give a duration from 1 ms to 1 hour");
+  }
+  if (std::ranges::any_of(options.exit_codes, [](int code) { return code < 1 || code > 255; }))
+    return wrong_option("exit_codes", "give numbers from 1 to 255");
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 absl::Status wrong_option(const char* name, std::string_view what) {
@@ -87,6 +97,7 @@ absl::StatusOr<role_settings> check_settings(role_settings given) {
     return wrong_option("cpu_limit", "give a duration from 1 ms to 1 minute");
   absl::Status all = check_calls(options);
   all.Update(check_actions(options));
+  all.Update(check_limits(options));
   all.Update(compile_pattern("ready", options.ready, given.ready));
   all.Update(compile_pattern("never", options.never, given.never));
   for (const auto& [name, patterns] : options.tags) {

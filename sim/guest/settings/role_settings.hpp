@@ -5,6 +5,7 @@
 #include "sim/guest/base/pattern.hpp"
 #include "sim/guest/settings/command_options.hpp"
 
+#include <array>
 #include <chrono>
 #include <optional>
 #include <string>
@@ -20,6 +21,22 @@ struct debugging {
   std::vector<std::string> outputs =
       {};  ///< paths that the simulator writes, and guests must not see
 };
+
+/// An option that limits how long a guest may take for something.
+struct time_limit {
+  const char* key;
+  std::chrono::milliseconds testing::command_options::* value;
+};
+inline constexpr time_limit start_limit{"start_timeout", &testing::command_options::start_timeout};
+inline constexpr time_limit setup_limit{"setup_timeout", &testing::command_options::setup_timeout};
+inline constexpr time_limit recovery_limit{
+    "recovery_timeout", &testing::command_options::recovery_timeout};
+inline constexpr time_limit action_limit{
+    "action_timeout", &testing::command_options::action_timeout};
+inline constexpr time_limit check_limit{"check_timeout", &testing::command_options::check_timeout};
+inline constexpr time_limit stop_limit{"stop_timeout", &testing::command_options::stop_timeout};
+inline constexpr std::array time_limits{
+    start_limit, setup_limit, recovery_limit, action_limit, check_limit, stop_limit};
 
 struct role_settings {
   struct tag {
