@@ -89,7 +89,9 @@ void thread_holds::find_new_code(thread& t) {
 
 void thread_holds::survey(thread& t, const mapping<const named_code>& code) {
   const std::vector<word>& candidates = code.object->file->candidates();
-  if (candidates.empty()) return node_.places->on_code_without_places(code.object->name);
+  if (code.object->file->has_too_few_candidates())
+    node_.places->on_code_without_places(code.object->name);
+  if (candidates.empty()) return;
   std::string bytes = t.real->read_some(code.begin, code.end - code.begin);
   for (const word offset : candidates) {
     if (offset >= code.offset && offset - code.offset < std::ssize(bytes))

@@ -43,14 +43,28 @@ bool add_candidates(std::string_view code, word begin, std::vector<word>& all) {
 const std::vector<word>& code_file::candidates() {
   if (candidates_) return *candidates_;
   std::vector<word> all;
-  const std::vector<function_range> functions = functions_in(file_);
+  const known_functions known = functions_in(file_);
+  const std::vector<function_range>& functions = known.ranges;
+  code_bytes_ = known.code_bytes;
   std::size_t undecodable = 0;
-  for (const auto& [begin, end] : functions)
-    if (!add_candidates(file_.read(begin, end - begin), begin, all)) ++undecodable;
+  for (const auto& [begin, end] : functions) {
+    if (add_candidates(file_.read(begin, end - begin), begin, all)) {
+      decoded_bytes_ += end - begin;
+    } else {
+      ++undecodable;
+    }
+  }
   // If the table was misread, many ranges that begin within an instruction still decode by chance.
   if (undecodable > functions.size() / 20 + 1) all.clear();
   std::ranges::sort(all);
   return candidates_.emplace(std::move(all));
+}
+
+// A small file consists mostly of the linker's code, which no table describes.
+bool code_file::has_too_few_candidates() {
+  constexpr word undescribed_max = page_bytes;
+  if (candidates().empty()) return true;
+  return 10 * decoded_bytes_ + undescribed_max < code_bytes_;
 }
 
 instruction_facts code_file::facts_at(word offset, user_regs_struct registers) const {

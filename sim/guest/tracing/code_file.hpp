@@ -33,12 +33,16 @@ class code_file {
   /// Returns the offsets of all calls and accesses to memory, in order. The first call decodes the
   /// whole file. Returns none if the file's table of functions does not fit its code.
   [[nodiscard]] const std::vector<word>& candidates();
+  /// Whether it has none, or their functions are less than a tenth of its code.
+  [[nodiscard]] bool has_too_few_candidates();
   /// What the instruction at `offset` does with these registers.
   [[nodiscard]] instruction_facts facts_at(word offset, user_regs_struct registers) const;
 
  private:
   real_file file_;
   std::optional<std::vector<word>> candidates_;
+  word code_bytes_ = 0;
+  word decoded_bytes_ = 0;
 };
 
 }  // namespace atomix::guest

@@ -8,11 +8,13 @@
 #include <gelf.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string_view>
+#include <utility>
 
 namespace atomix::guest {
 
@@ -69,6 +71,12 @@ class elf_file {
     const Elf_Data* const data = data_of(find(end_of_name));
     if (data == nullptr) return {};
     return {static_cast<const char*>(data->d_buf), data->d_size};
+  }
+  [[nodiscard]] word code_bytes() const {
+    std::uint64_t sum = 0;
+    for (const section& each : sections_)
+      if ((each.header.sh_flags & SHF_EXECINSTR) != 0) sum += each.header.sh_size;
+    return static_cast<word>(sum);
   }
   [[nodiscard]] const unsigned char* identification() const {
     return reinterpret_cast<const unsigned char*>(
@@ -181,27 +189,67 @@ void add_unwind_entries(const elf_file& file, std::vector<function_range>& all) 
   }
 }
 
+constexpr std::uint32_t since_1_2 = 0xffff'fffb;
+constexpr std::uint32_t since_1_16 = 0xffff'fffa;
+constexpr std::uint32_t since_1_18 = 0xffff'fff0;
+constexpr std::uint32_t since_1_20 = 0xffff'fff1;
+
+struct go_table {
+  std::string_view bytes;  ///< may go on after its end
+  std::uint64_t place = 0;
+};
+
+// With cgo and PIE, the linker of C merges the table into another section, up to Go 1.25.
+go_table find_go_table(const elf_file& file) {
+  constexpr std::uint32_t for_x86_64 = 0x0801'0000;  // two zeros, the unit of code, that of data
+  constexpr std::array versions{since_1_2, since_1_16, since_1_18, since_1_20};
+  for (const char* name : {".gopclntab", ".data.rel.ro"}) {
+    const std::string_view bytes = file.content_of(name);
+    for (std::size_t at = 0; at < bytes.size(); at += sizeof(std::uint64_t)) {
+      const auto [version, sizes] = at_offset<std::array<std::uint32_t, 2>>(bytes, at);
+      if (sizes == for_x86_64 && std::ranges::count(versions, version) != 0)
+        return {bytes.substr(at), file.find(name).header.sh_addr + at};
+    }
+  }
+  return {};
+}
+
+// Some linkers leave an address in a PIE zero, for the loader to fill in. Returns 0 if it does not.
+std::uint64_t relocated_address_at(const elf_file& file, std::uint64_t place) {
+  const std::string_view all = file.content_of(".rela.dyn");
+  for (std::size_t at = 0; at < all.size(); at += sizeof(Elf64_Rela)) {
+    const auto each = at_offset<Elf64_Rela>(all, at);
+    if (each.r_offset == place && each.r_info == R_X86_64_RELATIVE)
+      return static_cast<std::uint64_t>(each.r_addend);
+  }
+  return 0;
+}
+
 // Returns the address that the offsets in Go's table count from. With cgo, C code precedes it.
 // Up to Go 1.25 the table's header has this address, and later only the record of the module.
-std::uint64_t start_of_go_code(const elf_file& file, std::uint64_t in_header) {
+std::uint64_t start_of_go_code(const elf_file& file, const go_table& table) {
+  constexpr std::uint64_t offset_in_header = 24;
   constexpr std::uint64_t offset_in_module = 176;
-  if (in_header != 0) return in_header;
-  const auto in_module = at_offset<std::uint64_t>(file.content_of(".go.module"), offset_in_module);
-  return in_module != 0 ? in_module : file.find(".text").header.sh_addr;
+  const std::uint64_t module = file.find(".go.module").header.sh_addr;
+  for (const std::uint64_t start :
+       {at_offset<std::uint64_t>(table.bytes, offset_in_header),
+        relocated_address_at(file, table.place + offset_in_header),
+        at_offset<std::uint64_t>(file.content_of(".go.module"), offset_in_module),
+        relocated_address_at(file, module + offset_in_module)})
+    if (start != 0) return start;
+  return file.find(".text").header.sh_addr;
 }
 
 // The table has a pair for each function, which begins with its address, and then the last end.
 void add_go_functions(const elf_file& file, std::vector<function_range>& all) {
-  constexpr std::uint32_t since_1_2 = 0xffff'fffb;
-  constexpr std::uint32_t since_1_16 = 0xffff'fffa;
-  constexpr std::uint32_t since_1_18 = 0xffff'fff0;
-  const std::string_view table = file.content_of(".gopclntab");
+  const go_table found = find_go_table(file);
+  const std::string_view table = found.bytes;
+  if (table.empty()) return;
   const auto header = [table](std::uint64_t field) {
     return at_offset<std::uint64_t>(table, 8 * field);
   };
   const auto version = at_offset<std::uint32_t>(table, 0);
-  if (version < since_1_18) return;
-  const std::uint64_t base = start_of_go_code(file, header(3));
+  const std::uint64_t base = start_of_go_code(file, found);
   const auto address_of = [&](std::uint64_t function) {
     if (version == since_1_2) return at_offset<std::uint64_t>(table, 16 + 16 * function);
     if (version == since_1_16) return at_offset<std::uint64_t>(table, header(7) + 16 * function);
@@ -213,12 +261,12 @@ void add_go_functions(const elf_file& file, std::vector<function_range>& all) {
 
 }  // namespace
 
-std::vector<function_range> functions_in(const real_file& file) {
+known_functions functions_in(const real_file& file) {
   const elf_file elf{file};
   std::vector<function_range> all;
   add_unwind_entries(elf, all);
   add_go_functions(elf, all);
-  return all;
+  return {std::move(all), elf.code_bytes()};
 }
 
 }  // namespace atomix::guest

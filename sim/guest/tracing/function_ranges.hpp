@@ -15,9 +15,14 @@ struct function_range {
   word end = 0;
 };
 
+struct known_functions {
+  std::vector<function_range> ranges;
+  word code_bytes = 0;  ///< of all sections of code, also outside those ranges
+};
+
 /// Returns the functions that the unwind tables and Go's table of functions describe. A file that
 /// is damaged, or has no table of sections, gives fewer or none.
 /// Throws `tracing_error` if libelf or libdw is not installed.
-[[nodiscard]] std::vector<function_range> functions_in(const real_file& file);
+[[nodiscard]] known_functions functions_in(const real_file& file);
 
 }  // namespace atomix::guest

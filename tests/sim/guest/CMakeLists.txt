@@ -18,7 +18,7 @@ foreach(theme kernel choices system verdicts network commands roots examples sea
 endforeach()
 add_test(NAME guest.campaigns COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/examples_test.py" CONFIGURATIONS Full)
 set_tests_properties(guest.campaigns PROPERTIES LABELS "e2e;scripts" TIMEOUT 3600 ENVIRONMENT "ATOMIX_SIM=$<TARGET_FILE:atomix-sim>;GUEST_SEEDS=400")
-add_test(NAME guest.sqlite_race COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/search_test.py" -k sqlite CONFIGURATIONS Full)
+add_test(NAME guest.sqlite_race COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/search_test.py" -k sqlite -k cgo CONFIGURATIONS Full)
 set_tests_properties(guest.sqlite_race PROPERTIES LABELS "e2e;scripts" TIMEOUT 3600
                                                   ENVIRONMENT "ATOMIX_SIM=$<TARGET_FILE:atomix-sim>;DEEP_BUGS=$<TARGET_FILE:deep_bugs>;GUEST_FULL=1")
 

@@ -34,7 +34,7 @@ std::string text_section() {
 }
 
 std::string function_table(std::uint64_t start_in_header) {
-  constexpr std::uint64_t version = 0xffff'fff1;
+  constexpr std::uint64_t version = 0x0801'0000'ffff'fff1;
   std::array<std::uint64_t, 9> header{version, function_count, 0, start_in_header};
   header.back() = sizeof(header);
   std::string table{bytes_of(header)};
@@ -80,15 +80,17 @@ std::string elf_with(std::vector<std::pair<std::string, std::string>> sections) 
   return std::string{bytes_of(head)} + contents + headers;
 }
 
-std::vector<word> candidates_in_go_program(std::uint64_t in_header, std::uint64_t in_module) {
+code_file code_with(std::vector<std::pair<std::string, std::string>> sections) {
   const real_file file = real_file::in_memory();
-  file.write(
-      0,
-      elf_with(
-          {{".text", text_section()},
-           {".gopclntab", function_table(in_header)},
-           {".go.module", module_record(in_module)}}));
-  return code_file{absl::StrCat("/proc/self/fd/", file.descriptor())}.candidates();
+  file.write(0, elf_with(std::move(sections)));
+  return code_file{absl::StrCat("/proc/self/fd/", file.descriptor())};
+}
+
+std::vector<word> candidates_in_go_program(std::uint64_t in_header, std::uint64_t in_module) {
+  return code_with({{".text", text_section()},
+                    {".gopclntab", function_table(in_header)},
+                    {".go.module", module_record(in_module)}})
+      .candidates();
 }
 
 TEST(code_file, finds_the_go_code_behind_c_code_in_old_and_new_programs) {
@@ -97,6 +99,36 @@ TEST(code_file, finds_the_go_code_behind_c_code_in_old_and_new_programs) {
     loads[i] = static_cast<word>(start_of_go + i * function_bytes);
   EXPECT_EQ(candidates_in_go_program(start_of_go, 0), loads);
   EXPECT_EQ(candidates_in_go_program(0, start_of_go), loads);
+}
+
+TEST(code_file, finds_the_table_of_go_among_other_data_in_a_pie) {
+  const std::string other(32, '\xff');
+  const std::vector<word> loads = candidates_in_go_program(start_of_go, 0);
+  EXPECT_EQ(
+      code_with({{".text", text_section()}, {".data.rel.ro", other + function_table(start_of_go)}})
+          .candidates(),
+      loads);
+  // Here the loader writes the start of the code into the fourth field of the table.
+  const Elf64_Rela relocation{
+      start_of_text + text_section().size() + other.size() + 24, R_X86_64_RELATIVE, start_of_go};
+  EXPECT_EQ(
+      code_with({{".text", text_section()},
+                 {".data.rel.ro", other + function_table(0)},
+                 {".rela.dyn", std::string{bytes_of(relocation)}}})
+          .candidates(),
+      loads);
+}
+
+TEST(code_file, has_too_few_candidates_if_most_of_its_code_is_unknown) {
+  const auto with_unknown = [](std::size_t bytes) {
+    return code_with(
+        {{".text", text_section() + std::string(bytes, '\x90')},
+         {".gopclntab", function_table(start_of_go)}});
+  };
+  EXPECT_FALSE(with_unknown(1'000).has_too_few_candidates());
+  EXPECT_THAT(with_unknown(10'000).candidates(), ::testing::SizeIs(function_count));
+  EXPECT_TRUE(with_unknown(10'000).has_too_few_candidates());
+  EXPECT_TRUE(code_with({{".text", text_section()}}).has_too_few_candidates());
 }
 
 // An entry of .eh_frame. `back` is the distance to its common entry, or 0 if it is one.
@@ -113,9 +145,7 @@ TEST(code_file, finds_a_function_whose_unwind_entry_has_an_absolute_address) {
   const std::array<std::uint64_t, 2> range{start_of_go, function_bytes};
   const std::string function = unwind_entry(
       static_cast<std::uint32_t>(common.size() + 4), std::string{bytes_of(range)} + '\0');
-  const real_file file = real_file::in_memory();
-  file.write(0, elf_with({{".text", text_section()}, {".eh_frame", common + function}}));
-  code_file code{absl::StrCat("/proc/self/fd/", file.descriptor())};
+  code_file code = code_with({{".text", text_section()}, {".eh_frame", common + function}});
   EXPECT_THAT(code.candidates(), ::testing::ElementsAre(static_cast<word>(start_of_go)));
 }
 

@@ -96,6 +96,15 @@ class Search(SystemTest):
         self.write("exec ./race", 'ready = "^ready"\nnever = "^BUG"', 'faults = "none"\n')
         self.assertIn("a read is torn", self.search(*UNTIL_FOUND, *NOT_SHRUNK)["groups"][0]["title"])
 
+    @unittest.skipUnless("GUEST_FULL" in os.environ, "compiles the runtime of Go once more")
+    def test_a_program_in_go_has_places_also_with_cgo_and_pie(self):
+        (self.folder / "main.go").write_text(RACE_IN_GO.replace("package main", 'package main\nimport "C"'))
+        environment = {**os.environ, "GOCACHE": str(self.folder / "cache"), "CGO_ENABLED": "1"}
+        subprocess.run(["go", "build", "-buildmode=pie", "-ldflags=-s -w", "-o", "race", "main.go"], cwd=self.folder, check=True, env=environment)
+        self.write("exec ./race", 'ready = "^ready"', 'faults = "none"\n')
+        self.assertGreater(self.search("--search", "--seeds", "1..4", code=VALID)["known_places"], 100)
+        self.assertNotRegex(self.said, "warning: .*race")
+
     def test_only_the_faults_of_the_file_are_aimed(self):
         self.write_twin("crash-in-recovery")
         system = self.folder / "system.toml"
