@@ -90,7 +90,6 @@ class invented_volume final : public volume {
     add_device("/dev/zero", [](word size) { return std::string(to_size(size), '\0'); });
     add_device("/dev/random", random);
     add_device("/dev/urandom", random);
-    fixed_[path_of_assertions] = {S_IFCHR | 0666, {}, [&node](int) { return node.assertions; }};
     add_socket_lists(node, fixed_);
     add_statistics(node, fixed_);
     fixed_["/dev/ptmx"] = {

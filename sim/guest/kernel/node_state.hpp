@@ -53,7 +53,6 @@ struct node_state {
   file_tree tree;
   std::shared_ptr<host_volume> host;
   begun_syncs syncs_of_call;  ///< those that the present call has begun
-  std::shared_ptr<line_output> assertions;
   std::shared_ptr<line_output> redirected_errors;
   lock_table locks;
   unix_names socket_names;

@@ -269,6 +269,9 @@ class guest_node {
         kernel_->host_files()};
     totals.counts.merge(beside_.take_counts());
     link_.parts.system.on_end_of_guest(totals);
+    for (const std::string& each :
+         warnings_of_lost_assertions(role_, kernel_->unfinished_assertion()))
+      link_.parts.system.on_warning(each);
     ids_.last = kernel_->last_id();
     kernel_.reset();
   }

@@ -3,11 +3,15 @@
 
 #include "sim/guest/base/folder_alias.hpp"
 #include "sim/guest/base/root_path.hpp"
+#include "sim/guest/kernel/assertion_files.hpp"
+#include "sim/guest/roles/assertions.hpp"
 #include "sim/guest/roles/guests.hpp"
 #include "sim/guest/roles/output_tail.hpp"
 #include "sim/guest/scheduler/kernel.hpp"
 #include "sim/world/engine/time_of_day.hpp"
 #include "sim/world/hosts/computer.hpp"
+
+#include "raft/base/visible_text.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
@@ -64,6 +68,13 @@ void copy_tree(sim::disk& from, sim::disk& to, const std::string& path) {
 
 // These two throw `filesystem_error`.
 std::string content_of(const std::filesystem::directory_entry& entry) {
+  constexpr std::uintmax_t bytes_max = std::uintmax_t{8} << 30U;  // a sparse file may be far larger
+  if (entry.file_size() > bytes_max) {
+    throw std::filesystem::filesystem_error{
+        "a simulated disk takes no file of more than 8 GiB",
+        entry,
+        std::make_error_code(std::errc::file_too_large)};
+  }
   std::string bytes(entry.file_size(), '\0');
   std::ifstream file{entry.path(), std::ios::binary};
   if (file.read(bytes.data(), std::ssize(bytes))) return bytes;
@@ -126,8 +137,10 @@ std::string run_preparation(const role_settings& role, kernel_setup setup, sim::
   setup.day_ahead = [day_ahead] {
     return day_ahead;
   };
-  setup.on_line = [&tail](output stream, const std::string& line) {
-    if (stream != output::redirected_errors) tail.add(line);
+  std::optional<failed_assertion> failed;
+  setup.on_line = [&tail, &failed](output stream, const std::string& line) {
+    if (stream == output::standard || stream == output::errors) tail.add(line);
+    if (stream == output::assertions && !failed) failed = failure_in(line);
   };
   setup.on_crash = [&tail](const std::string& text) {
     tail.add(text.substr(0, text.find('\n')));
@@ -139,6 +152,7 @@ std::string run_preparation(const role_settings& role, kernel_setup setup, sim::
     now = next;
     next = alone.run();
   }
+  if (failed) return absl::StrCat("violates \"", visible(failed->first), "\": ", failed->second);
   if (alone.status() == 0) return {};
   return (alone.status() ? words_of_status(*alone.status())
                          : "has not ended after 10 simulated minutes")
@@ -173,14 +187,19 @@ kernel_setup setup_of(
   const testing::command_options& options = role.options;
   kernel_setup setup;
   setup.host_name = nodes[node].name;
+  setup.working_directory =
+      role.working_directory.empty() ? alias_of_folder : role.working_directory;
   std::map<std::string, std::string> variables{
       {"PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"},
       {"HOME", "/tmp"},
+      {"PWD", setup.working_directory},
       {"USER", "guest"},
       {"LANG", "C.UTF-8"},
       {"TZ", "UTC"},
       {"TERM", "dumb"},
       {"ANTITHESIS_SDK_LOCAL_OUTPUT", path_of_assertions},
+      {"ANTITHESIS_OUTPUT_DIR", folder_of_assertions},
+      {"HOSTNAME", setup.host_name},
       {"NODE", setup.host_name},
       {"INDEX", setup.host_name.substr(nodes[node].role.size())},
       {"ADDRESS", ip_address::of_host(node, false).text()},
@@ -198,8 +217,6 @@ kernel_setup setup_of(
   setup.command = role.command;
   setup.has_shell = role.has_shell;
   setup.view = {options.folder, role.debug.outputs, options.show, options.root};
-  setup.working_directory =
-      role.working_directory.empty() ? alias_of_folder : role.working_directory;
   setup.volumes.insert(setup.volumes.end(), options.volumes.begin(), options.volumes.end());
   setup.has_input = !options.calls.empty();
   setup.cpu_limit = options.cpu_limit;

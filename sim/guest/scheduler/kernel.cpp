@@ -21,7 +21,6 @@
 namespace atomix::guest {
 
 kernel::kernel(kernel_setup setup) : node_(std::move(setup)) {
-  node_.assertions = output_for(output::assertions, path_of_assertions);
   node_.redirected_errors = output_for(output::redirected_errors, "");
   mount_volumes();
   const pipe_ends input = make_pipe(0, ++node_.last_number);
@@ -105,6 +104,7 @@ void kernel::mount_volumes() {
   for (const std::string& each : setup.volumes)
     node_.tree.mount(each, data_);
   mount_invented_files(node_);
+  assertions_ = assertion_files::mount(node_, scratch);
   if (setup.view.root.empty()) node_.tree.mount(setup.view.folder, node_.host);
   for (const std::string& path : setup.view.shown)
     node_.tree.mount(path, node_.host);

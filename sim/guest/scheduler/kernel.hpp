@@ -5,6 +5,7 @@
 /// It knows nothing of runs. Its user gives it time, and takes its output.
 #pragma once
 
+#include "sim/guest/kernel/assertion_files.hpp"
 #include "sim/guest/scheduler/scheduler.hpp"
 #include "sim/guest/tracing/own_processor.hpp"
 
@@ -64,6 +65,8 @@ class kernel {
   [[nodiscard]] std::string unfinished_output() const {
     return output_->unfinished_line() + errors_->unfinished_line();
   }
+  /// Returns a message for an SDK's file that has begun and not ended; empty if there is none.
+  [[nodiscard]] std::string unfinished_assertion() const { return assertions_->unfinished(); }
   /// Writes "PREFIX-ID.core" for each process. Returns the commands that open them in gdb.
   [[nodiscard]] std::vector<std::string> write_cores(const std::string& prefix) const;
 
@@ -86,6 +89,7 @@ class kernel {
   node_state node_;
   scheduler scheduler_{node_};
   std::shared_ptr<stored_volume> data_;
+  std::shared_ptr<assertion_files> assertions_;
   std::shared_ptr<line_output> output_ = output_for(output::standard, "/dev/pts/0");
   std::shared_ptr<line_output> errors_ = output_for(output::errors, "/dev/pts/1");
   std::shared_ptr<open_file> to_input_;
