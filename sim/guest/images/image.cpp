@@ -5,6 +5,7 @@
 #include "sim/guest/base/root_path.hpp"
 #include "sim/guest/images/image_layout.hpp"
 #include "sim/guest/images/layer_unpacker.hpp"
+#include "sim/guest/images/sha256.hpp"
 
 #include "raft/base/visible_text.hpp"
 
@@ -26,6 +27,37 @@ namespace {
 
 namespace fs = std::filesystem;
 
+struct image_source {
+  fs::path path;
+  std::string choice;  ///< see `read_layout`
+};
+
+// Both the path and the name may have colons.
+image_source source_of(const std::string& text) {
+  for (std::size_t end = text.size(); end != 0 && end != std::string::npos;
+       end = text.rfind(':', end - 1)) {
+    const std::string path = text.substr(0, end);
+    if (fs::is_regular_file(path) || fs::is_directory(path))
+      return {fs::canonical(path), end == text.size() ? "" : text.substr(end + 1)};
+  }
+  throw std::runtime_error{"there is no such file. To get one, run: docker save NAME -o FILE"};
+}
+
+// The files of a directory may keep their names when their content changes.
+std::string name_in_cache(const image_source& source) {
+  sha256 sum;
+  sum.add("2");  // grows when the same image unpacks to other files than before
+  if (!fs::is_directory(source.path)) {
+    sum.add(sha256_of(source.path) + source.choice);
+    return sum.finish();
+  }
+  const image_layout layout = read_layout(source.path, source.choice);
+  sum.add(sha256_of(layout.configuration));
+  for (const image_layer& each : layout.layers)
+    sum.add(each.digest);
+  return sum.finish();
+}
+
 fs::path directory_of_cache() {
   const char* const cache = std::getenv("XDG_CACHE_HOME");
   const char* const home = std::getenv("HOME");
@@ -35,18 +67,23 @@ fs::path directory_of_cache() {
 }
 
 // `into` gets the directory "root" and the file "config.json".
-void unpack_into(const fs::path& into, const fs::path& source, std::uint64_t bytes_max) {
+void unpack_into(const fs::path& into, const image_source& source, std::uint64_t bytes_max) {
   fs::create_directories(into / "root");
-  const bool is_archive = !fs::is_directory(source);
+  const bool is_archive = !fs::is_directory(source.path);
   if (is_archive) {
     fs::create_directory(into / "layout");
-    layer_unpacker{into / "layout", bytes_max}.add(source, "it");
+    layer_unpacker{into / "layout", bytes_max}.add(source.path, "it");
   }
-  const image_layout layout = read_layout(is_archive ? into / "layout" : source);
+  const image_layout layout =
+      read_layout(is_archive ? into / "layout" : source.path, source.choice);
   const image described = read_configuration(layout.configuration);
   layer_unpacker unpacker{into / "root", bytes_max};
-  for (std::size_t i = 0; i < layout.layers.size(); ++i)
-    unpacker.add(layout.layers[i], absl::StrCat("its layer ", i + 1));
+  for (std::size_t i = 0; i < layout.layers.size(); ++i) {
+    const image_layer& layer = layout.layers[i];
+    if (layer.is_digest_of_file) check_digest(layer.name, layer.digest, sha256_of(layer.file));
+    const std::string uncompressed = unpacker.add(layer.file, absl::StrCat("its layer ", i + 1));
+    if (!layer.is_digest_of_file) check_digest(layer.name, layer.digest, uncompressed);
+  }
   const std::string root = into / "root";
   fs::create_directories(root + resolve_in_root(root, described.working_directory));
   fs::copy_file(layout.configuration, into / "config.json");
@@ -55,17 +92,16 @@ void unpack_into(const fs::path& into, const fs::path& source, std::uint64_t byt
 
 // A directory of the cache gets its name only when it is complete and durable. The lock makes other
 // processes wait for that, and lets this one remove what an interrupted one has left.
-fs::path cached(const fs::path& source, std::uint64_t bytes_max) {
-  const std::string digest = sha256_of(fs::is_directory(source) ? index_of(source) : source);
+fs::path cached(const image_source& source, std::uint64_t bytes_max) {
   const fs::path cache = directory_of_cache();
-  fs::path whole = cache / digest;
+  fs::path whole = cache / name_in_cache(source);
   if (fs::exists(whole / "config.json")) return whole;
   fs::create_directories(cache);
   const auto lock = real_file::for_reading(cache);
   ::flock(lock.descriptor(), LOCK_EX);
   if (fs::exists(whole / "config.json")) return whole;
-  const std::string notice =
-      absl::StrCat("atomix: unpacking ", visible(source.string()), " into ", whole.string(), "\n");
+  const std::string notice = absl::StrCat(
+      "atomix: unpacking ", visible(source.path.string()), " into ", whole.string(), "\n");
   std::fputs(notice.c_str(), stderr);
   const fs::path part = cache / "unfinished";
   try {
@@ -90,11 +126,10 @@ absl::StatusOr<image> unpack_image(const std::string& path, std::uint64_t bytes_
   static std::map<std::pair<std::string, fs::file_time_type>, image> known;
   const std::lock_guard lock{guard};
   try {
-    if (!fs::is_regular_file(path) && !fs::is_directory(path))
-      throw std::runtime_error{"there is no such file. To get one, run: docker save NAME -o FILE"};
-    const std::pair key{path, fs::last_write_time(path)};
+    const image_source source = source_of(path);
+    const std::pair key{path, fs::last_write_time(source.path)};
     if (const auto found = known.find(key); found != known.end()) return found->second;
-    const fs::path directory = cached(fs::canonical(path), bytes_max);
+    const fs::path directory = cached(source, bytes_max);
     image made = read_configuration(directory / "config.json");
     made.root = directory / "root";
     return known[key] = std::move(made);

@@ -21,7 +21,8 @@ struct image {
 };
 
 /// `path` is an OCI layout or the output of `docker save`: a directory, or a tar file that may be
-/// compressed. Errors: invalid_argument – it is missing, damaged, for another processor, or unpacks
+/// compressed. A colon and a name may follow, which choose one of its images.
+/// Errors: invalid_argument – it is missing, damaged, for another processor, or unpacks
 /// to more than `bytes_max`; or the cache cannot be written.
 [[nodiscard]] absl::StatusOr<image> unpack_image(const std::string& path, std::uint64_t bytes_max);
 

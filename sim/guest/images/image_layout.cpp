@@ -3,18 +3,16 @@
 
 #include "actors/config/json_shape.hpp"
 #include "sim/guest/base/root_path.hpp"
+#include "sim/guest/images/sha256.hpp"
 
-#include <absl/strings/escaping.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
 #include <absl/strings/str_split.h>
 #include <nlohmann/json.hpp>
-#include <openssl/evp.h>
 
-#include <array>
+#include <algorithm>
 #include <fstream>
 #include <map>
-#include <memory>
 #include <set>
 #include <sstream>
 #include <stdexcept>
@@ -27,6 +25,7 @@ namespace {
 
 namespace fs = std::filesystem;
 using nlohmann::json;
+using text_list = std::vector<std::string>;
 
 constexpr std::string_view our_platform = "linux/amd64";
 
@@ -55,95 +54,139 @@ std::string platform_of(const json& described) {
       described.value("os", "linux"), "/", described.value("architecture", "amd64"));
 }
 
-// `digest` is "sha256:" and digits.
-fs::path checked_file(
-    const fs::path& directory, const std::string& name, const std::string& digest) {
+// Tools write null for what an image lacks.
+template <class Value>
+Value optional_field(const json& object, const char* name) {
+  const auto found = object.find(name);
+  return found == object.end() || found->is_null() ? Value{} : found->get<Value>();
+}
+
+fs::path file_in(const fs::path& directory, const std::string& name) {
   fs::path file = directory.string() + resolve_in_root(directory, name);
   if (!fs::is_regular_file(file)) refuse_damaged("it lacks the file " + name);
-  if (!digest.starts_with("sha256:")) throw std::runtime_error{"only digests of SHA-256 are known"};
-  if (digest != "sha256:" + sha256_of(file)) refuse_damaged(name + " does not match its digest");
   return file;
 }
 
-fs::path blob_of(const fs::path& directory, const json& descriptor) {
-  const std::string digest = descriptor.at("digest");
+std::string digits_of(const std::string& digest) {
+  if (!digest.starts_with("sha256:")) throw std::runtime_error{"only digests of SHA-256 are known"};
+  return digest.substr(digest.find(':') + 1);
+}
+
+image_layer blob_of(const fs::path& directory, const json& descriptor) {
+  const std::string digits = digits_of(descriptor.at("digest"));
   // The directories of skopeo have the blobs at their top.
-  const char* const blobs = fs::exists(directory / "blobs") ? "blobs/sha256/" : "";
-  return checked_file(directory, blobs + digest.substr(digest.find(':') + 1), digest);
+  const std::string name = (fs::exists(directory / "blobs") ? "blobs/sha256/" : "") + digits;
+  return {file_in(directory, name), name, digits};
 }
 
-[[noreturn]] void refuse_several(std::size_t count) {
-  throw std::runtime_error{absl::StrCat("it holds ", count, " images: save only one")};
+fs::path checked_blob(const fs::path& directory, const json& descriptor) {
+  const image_layer blob = blob_of(directory, descriptor);
+  check_digest(blob.name, blob.digest, sha256_of(blob.file));
+  return blob.file;
 }
 
-// Attestations have the platform unknown/unknown. One image may be listed under several names.
-json entry_for_us(const json& index) {
+/// An entry of an index. One image may have several.
+struct listed_image {
+  const json* entry = nullptr;
+  std::string identity;
+  std::string platform;
+  text_list names;  ///< the last is "@" and its position
+};
+
+// Tools add their default registry and tag to a name, or leave them out.
+std::string short_name(std::string name) {
+  for (const std::string_view start : {"localhost/", "index.docker.io/", "docker.io/", "library/"})
+    if (name.starts_with(start)) name.erase(0, start.size());
+  return name.ends_with(":latest") ? name.substr(0, name.rfind(':')) : name;
+}
+
+[[noreturn]] void refuse_choice(const std::string& cause, const std::vector<listed_image>& all) {
+  std::set<std::string> names;
+  for (const listed_image& each : all)
+    names.insert(each.names.front());
+  throw std::runtime_error{absl::StrCat(
+      cause, ". Add a colon and one of these names to its path: ", absl::StrJoin(names, ", "))};
+}
+
+// Attestations have the platform unknown/unknown.
+json entry_for_us(const std::vector<listed_image>& all, const std::string& choice) {
+  if (all.empty()) refuse_damaged("it lists no image");
   std::set<std::string> others;
   std::map<std::string, const json*> ours;
-  for (const json& each : index.at("manifests")) {
-    const std::string platform = platform_of(each.value("platform", json::object()));
-    if (platform == our_platform) {
-      ours.emplace(each.at("digest"), &each);
-    } else if (!platform.starts_with("unknown")) {
-      others.insert(platform);
+  for (const listed_image& each : all) {
+    if (!choice.empty() && std::ranges::count(each.names, short_name(choice), short_name) == 0)
+      continue;
+    if (each.platform == our_platform) {
+      ours.emplace(each.identity, each.entry);
+    } else if (!each.platform.starts_with("unknown")) {
+      others.insert(each.platform);
     }
   }
   if (ours.empty() && !others.empty()) refuse_platform(absl::StrJoin(others, " and "));
-  if (ours.size() != 1) refuse_several(ours.size());
+  if (ours.empty()) refuse_choice("it holds no such image", all);
+  if (ours.size() > 1) refuse_choice(absl::StrCat("it holds ", ours.size(), " images"), all);
   return *ours.begin()->second;
 }
 
+std::vector<listed_image> images_in_index(const json& index) {
+  std::vector<listed_image> all;
+  for (const json& each : index.at("manifests")) {
+    const auto notes = optional_field<json>(each, "annotations");
+    text_list names{
+        optional_field<std::string>(notes, "io.containerd.image.name"),
+        optional_field<std::string>(notes, "org.opencontainers.image.ref.name"),
+        absl::StrCat("@", all.size())};
+    std::erase(names, "");
+    all.push_back(
+        {&each, each.at("digest"), platform_of(each.value("platform", json::object())), names});
+  }
+  return all;
+}
+
 // An index may name another one. It cannot name itself, because that would change its digest.
-image_layout read_oci_layout(const fs::path& directory, json manifest) {
-  while (manifest.contains("manifests"))
-    manifest = read_json(blob_of(directory, entry_for_us(manifest)));
-  image_layout layout{blob_of(directory, manifest.at("config")), {}};
+image_layout read_oci_layout(const fs::path& directory, json manifest, std::string choice) {
+  while (manifest.contains("manifests")) {
+    const json entry = entry_for_us(images_in_index(manifest), std::exchange(choice, {}));
+    manifest = read_json(checked_blob(directory, entry));
+  }
+  if (!choice.empty()) throw std::runtime_error{"its only image has no name: give only its path"};
+  image_layout layout{checked_blob(directory, manifest.at("config")), {}};
   for (const json& each : manifest.at("layers"))
     layout.layers.push_back(blob_of(directory, each));
   return layout;
 }
 
-// The configuration is named after its digest, and so is a layer among the blobs. Other layers are
-// not compressed, so the configuration has their digests.
-image_layout read_docker_layout(const fs::path& directory, const json& images) {
-  if (images.size() != 1) refuse_several(images.size());
-  const auto digest_in_name = [](const std::string& name) {
-    return "sha256:" + fs::path{name.substr(name.find(':') + 1)}.stem().string();
-  };
-  const std::string name = images.at(0).at("Config");
-  image_layout layout{checked_file(directory, name, digest_in_name(name)), {}};
-  const json digests = read_json(layout.configuration).at("rootfs").at("diff_ids");
-  for (const std::string layer : images.at(0).at("Layers")) {
-    const bool is_plain = layer.ends_with("/layer.tar");
-    const std::string digest =
-        is_plain ? digests.at(layout.layers.size()).get<std::string>()
-                 : digest_in_name(
-                       layer.ends_with(".tar.gz") ? layer.substr(0, layer.rfind('.')) : layer);
-    layout.layers.push_back(checked_file(directory, layer, digest));
+// Most tools name the configuration after its digest.
+fs::path docker_configuration(const fs::path& directory, const std::string& name) {
+  constexpr std::size_t digits = 64;
+  fs::path file = file_in(directory, name);
+  const std::string stem = fs::path{name.substr(name.find(':') + 1)}.stem();
+  if (stem.size() == digits && stem.find_first_not_of("0123456789abcdef") == std::string::npos)
+    check_digest(name, stem, sha256_of(file));
+  return file;
+}
+
+// A layer may have any name, and may be compressed. The configuration has its digest.
+image_layout read_docker_layout(
+    const fs::path& directory, const json& images, const std::string& choice) {
+  std::vector<listed_image> all;
+  for (const json& each : images) {
+    auto names = optional_field<text_list>(each, "RepoTags");
+    names.push_back(absl::StrCat("@", all.size()));
+    const std::string name = each.at("Config");
+    all.push_back({&each, name, platform_of(read_json(file_in(directory, name))), names});
   }
+  const json chosen = entry_for_us(all, choice);
+  image_layout layout{docker_configuration(directory, chosen.at("Config")), {}};
+  const auto digests =
+      optional_field<text_list>(read_json(layout.configuration).at("rootfs"), "diff_ids");
+  const auto layers = optional_field<text_list>(chosen, "Layers");
+  if (layers.size() != digests.size())
+    refuse_damaged("its manifest and its configuration have different numbers of layers");
+  for (std::size_t i = 0; i < layers.size(); ++i)
+    layout.layers.push_back(
+        {file_in(directory, layers[i]), layers[i], digits_of(digests[i]), false});
   return layout;
-}
-
-// Tools write null for what an image lacks.
-template <class Value>
-Value field_of(const json& object, const char* name) {
-  const auto found = object.find(name);
-  return found == object.end() || found->is_null() ? Value{} : found->get<Value>();
-}
-
-}  // namespace
-
-std::string sha256_of(const fs::path& file) {
-  const std::unique_ptr<EVP_MD_CTX, decltype(&EVP_MD_CTX_free)> state{
-      EVP_MD_CTX_new(), EVP_MD_CTX_free};
-  EVP_DigestInit_ex(state.get(), EVP_sha256(), nullptr);
-  std::ifstream in{file, std::ios::binary};
-  for (std::string piece(1U << 20U, '\0'); in.read(piece.data(), std::ssize(piece)).gcount() != 0;)
-    EVP_DigestUpdate(state.get(), piece.data(), static_cast<std::size_t>(in.gcount()));
-  if (!in.eof()) throw fs::filesystem_error{"", file, {errno, std::generic_category()}};
-  std::array<unsigned char, 32> digest{};
-  EVP_DigestFinal_ex(state.get(), digest.data(), nullptr);
-  return absl::BytesToHexString(std::string{digest.begin(), digest.end()});
 }
 
 // Docker writes both. Its own file names only what it has saved, of an image for many platforms.
@@ -157,32 +200,39 @@ fs::path index_of(const fs::path& directory) {
       "export writes them, unpack it and use the key root"};
 }
 
-image_layout read_layout(const fs::path& directory) {
+}  // namespace
+
+void check_digest(const std::string& name, const std::string& expected, const std::string& found) {
+  if (expected != found) refuse_damaged(name + " does not match its digest");
+}
+
+image_layout read_layout(const fs::path& directory, const std::string& choice) {
   try {
     const json index = read_json(index_of(directory));
-    return index.is_array() ? read_docker_layout(directory, index)
-                            : read_oci_layout(directory, index);
+    return index.is_array() ? read_docker_layout(directory, index, choice)
+                            : read_oci_layout(directory, index, choice);
   } catch (const json::exception& wrong) {
     refuse_damaged(absl::StrCat("a manifest cannot be read: ", wrong.what()));
   }
 }
 
 image read_configuration(const fs::path& file) {
-  using texts = std::vector<std::string>;
   try {
     const json all = read_json(file);
     if (platform_of(all) != our_platform) refuse_platform(platform_of(all));
-    const auto given = field_of<json>(all, "config");
+    const auto given = optional_field<json>(all, "config");
     image read;
-    read.entry_point = field_of<texts>(given, "Entrypoint");
-    read.arguments = field_of<texts>(given, "Cmd");
-    read.working_directory = field_of<std::string>(given, "WorkingDir");
-    for (const std::string& each : field_of<texts>(given, "Env")) {
+    read.entry_point = optional_field<text_list>(given, "Entrypoint");
+    if (read.entry_point == text_list{""})
+      read.entry_point.clear();  // removes that of the base image
+    read.arguments = optional_field<text_list>(given, "Cmd");
+    read.working_directory = optional_field<std::string>(given, "WorkingDir");
+    for (const std::string& each : optional_field<text_list>(given, "Env")) {
       const std::pair<std::string, std::string> variable =
           absl::StrSplit(each, absl::MaxSplits('=', 1));
       read.environment[variable.first] = variable.second;
     }
-    for (const auto& [path, unused] : field_of<json::object_t>(given, "Volumes"))
+    for (const auto& [path, unused] : optional_field<json::object_t>(given, "Volumes"))
       read.volumes.push_back(path);
     return read;
   } catch (const json::exception& wrong) {

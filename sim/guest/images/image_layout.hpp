@@ -11,18 +11,25 @@
 
 namespace atomix::guest {
 
-/// The files of the image for Linux on x86-64. They match their digests.
-struct image_layout {
-  std::filesystem::path configuration;
-  std::vector<std::filesystem::path> layers;  ///< the lowest first
+struct image_layer {
+  std::filesystem::path file;
+  std::string name;               ///< in the image
+  std::string digest;             ///< 64 hexadecimal digits
+  bool is_digest_of_file = true;  ///< otherwise it is that of the uncompressed bytes
 };
 
-/// Returns the file that names all others in the directory of an image.
-[[nodiscard]] std::filesystem::path index_of(const std::filesystem::path& directory);
-[[nodiscard]] image_layout read_layout(const std::filesystem::path& directory);
+/// The files of the image for Linux on x86-64. The layers have not been checked.
+struct image_layout {
+  std::filesystem::path configuration;
+  std::vector<image_layer> layers;  ///< the lowest first
+};
+
+/// `choice` is a name of one image, or "@" and its position from 0. Empty: there is only one.
+[[nodiscard]] image_layout read_layout(
+    const std::filesystem::path& directory, const std::string& choice);
+/// Refuses the image unless the two digests are equal.
+void check_digest(const std::string& name, const std::string& expected, const std::string& found);
 /// Returns the image without its root.
 [[nodiscard]] image read_configuration(const std::filesystem::path& file);
-/// Returns 64 hexadecimal digits.
-[[nodiscard]] std::string sha256_of(const std::filesystem::path& file);
 
 }  // namespace atomix::guest

@@ -33,11 +33,12 @@ constexpr std::uint64_t bytes_of_entry = 4096;  // so that the limit bounds the 
 
 }  // namespace
 
-void layer_unpacker::add(const std::string& file, const std::string& subject) {
+std::string layer_unpacker::add(const std::string& file, const std::string& subject) {
   added_.clear();
   tar_reader content{file, subject};
   while (const std::optional<tar_entry> entry = content.next())
     add_entry(*entry, content);
+  return content.finish();
 }
 
 fs::path layer_unpacker::place_of(const std::string& name) const {
@@ -95,11 +96,12 @@ void layer_unpacker::add_hard_link(const fs::path& path, const tar_entry& entry)
 // Python's compiled files depend on the times of their sources.
 void layer_unpacker::write_file(const fs::path& path, const tar_entry& entry, tar_reader& content) {
   std::ofstream file{path, std::ios::binary};
-  for (std::string_view piece; file && !(piece = content.read()).empty();) {
-    count(piece.size());
-    file.write(piece.data(), std::ssize(piece));
+  for (std::optional<tar_piece> piece; file && (piece = content.read());) {
+    count(piece->bytes.size());
+    file.seekp(piece->offset).write(piece->bytes.data(), std::ssize(piece->bytes));
   }
   file.close();
+  if (file) fs::resize_file(path, entry.size);  // a sparse file may end with a hole
   const std::array times{timespec{entry.modified_s, 0}, timespec{entry.modified_s, 0}};
   const bool is_program = (entry.mode & (S_IXUSR | S_IXGRP | S_IXOTH)) != 0;
   const mode_t rights = (entry.mode & 0755U) | S_IRUSR | S_IWUSR | (is_program ? S_IXUSR : 0U);

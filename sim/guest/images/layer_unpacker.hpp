@@ -20,7 +20,8 @@ class layer_unpacker {
       : root_(std::move(root)), bytes_max_(bytes_max) {}
 
   /// Throws `runtime_error`, which calls the file `subject`. Devices and pipes are left out.
-  void add(const std::string& file, const std::string& subject);
+  /// Returns the SHA-256 of the uncompressed file.
+  std::string add(const std::string& file, const std::string& subject);
 
  private:
   /// Returns the path on the host. Its last part may be a link.

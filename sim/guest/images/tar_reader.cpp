@@ -47,8 +47,7 @@ tar_reader::tar_reader(const std::string& path, std::string subject)
            ATOMIX_LOADED(libarchive(), archive_read_support_filter_xz),
            ATOMIX_LOADED(libarchive(), archive_read_support_filter_zstd)})),
       plain_(piece_bytes, '\0'),
-      archive_(new_archive({ATOMIX_LOADED(libarchive(), archive_read_support_format_tar)})),
-      buffer_(piece_bytes, '\0') {
+      archive_(new_archive({ATOMIX_LOADED(libarchive(), archive_read_support_format_tar)})) {
   auto* const open_file = ATOMIX_LOADED(libarchive(), archive_read_open_filename);
   if (open_file(compressed_.get(), path.c_str(), piece_bytes) != ARCHIVE_OK) refuse();
   archive_entry* whole = nullptr;
@@ -71,6 +70,7 @@ ssize_t tar_reader::fill_plain() {
         compressed_.get(), plain_.data(), plain_.size());
     if (size < 0) return -1;
     plain_bytes_ += static_cast<std::uint64_t>(size);
+    plain_sum_.add({plain_.data(), static_cast<std::size_t>(size)});
     has_plain_bytes_ = size != 0;
     if (has_plain_bytes_) return size;
   }
@@ -97,15 +97,30 @@ std::optional<tar_entry> tar_reader::next() {
       text_or_empty(ATOMIX_LOADED(libarchive(), archive_entry_pathname)(entry)),
       ATOMIX_LOADED(libarchive(), archive_entry_mode)(entry),
       ATOMIX_LOADED(libarchive(), archive_entry_mtime)(entry),
+      static_cast<std::uint64_t>(ATOMIX_LOADED(libarchive(), archive_entry_size)(entry)),
       text_or_empty(ATOMIX_LOADED(libarchive(), archive_entry_symlink)(entry)),
       text_or_empty(ATOMIX_LOADED(libarchive(), archive_entry_hardlink)(entry))};
 }
 
-std::string_view tar_reader::read() {
-  const la_ssize_t size = ATOMIX_LOADED(libarchive(), archive_read_data)(
-      archive_.get(), buffer_.data(), buffer_.size());
-  if (size < 0) refuse();
-  return {buffer_.data(), static_cast<std::size_t>(size)};
+std::optional<tar_piece> tar_reader::read() {
+  const void* bytes = nullptr;
+  std::size_t size = 0;
+  la_int64_t offset = 0;
+  const int result =
+      ATOMIX_LOADED(libarchive(), archive_read_data_block)(archive_.get(), &bytes, &size, &offset);
+  if (result == ARCHIVE_EOF) return std::nullopt;
+  if (result != ARCHIVE_OK) refuse();
+  return tar_piece{offset, {static_cast<const char*>(bytes), size}};
+}
+
+std::string tar_reader::finish() {
+  constexpr std::uint64_t padding_max = 64U << 20U;
+  for (const std::uint64_t end = plain_bytes_; has_plain_bytes_;) {
+    if (fill_plain() < 0) refuse();
+    if (plain_bytes_ - end > padding_max)
+      throw std::runtime_error{subject_ + " is damaged: it goes on after its last entry"};
+  }
+  return plain_sum_.finish();
 }
 
 }  // namespace atomix::guest

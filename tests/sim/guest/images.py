@@ -73,3 +73,19 @@ def docker_files(layers, process, architecture="amd64"):
     files = {f"{number}/layer.tar": each for number, each in enumerate(tars)}
     manifest = [{"Config": f"{digits_of(configuration)}.json", "Layers": list(files)}]
     return {**files, manifest[0]["Config"]: configuration, "manifest.json": json.dumps(manifest).encode()}
+
+
+def files_with_names(layer, process, name_of_layer):
+    """The format of `docker save` as other tools write it: with names of their own, and a compressed layer."""
+    manifest = [{"Config": "config.json", "Layers": [name_of_layer]}]
+    return {"config.json": configuration_of([layer], process, "amd64"), name_of_layer: gzip.compress(layer, 1), "manifest.json": json.dumps(manifest).encode()}
+
+
+def files_of_several(images):
+    """Joins the files of images of one format. The keys of `images` become their tags."""
+    files = {name: content for each in images.values() for name, content in each.items()}
+    if "manifest.json" in files:
+        entries = [{**json.loads(each["manifest.json"])[0], "RepoTags": [tag]} for tag, each in images.items()]
+        return {**files, "manifest.json": json.dumps(entries).encode()}
+    entries = [{**json.loads(each["index.json"])["manifests"][0], "annotations": {"org.opencontainers.image.ref.name": tag}} for tag, each in images.items()]
+    return {**files, "index.json": json.dumps({"manifests": entries}).encode()}
