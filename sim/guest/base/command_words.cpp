@@ -5,6 +5,7 @@
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <utility>
 
@@ -16,6 +17,15 @@ bool is_one_of(char c, std::string_view all) {
   return all.find(c) != std::string_view::npos;
 }
 
+bool is_part_of_name(char c) {
+  return c == '_' || absl::ascii_isalnum(static_cast<unsigned char>(c));
+}
+
+bool is_set_by_shells(std::string_view name) {
+  constexpr std::array names{"PPID", "IFS", "RANDOM", "SECONDS", "UID", "EUID", "BASHPID"};
+  return !is_name_for_shells(name) || std::ranges::count(names, name) != 0;
+}
+
 class word_splitter {
  public:
   word_splitter(std::string_view command, const std::vector<std::string>& environment)
@@ -23,7 +33,7 @@ class word_splitter {
     rest_.remove_prefix(std::min(rest_.size(), rest_.find_first_not_of(" \t\n")));
   }
 
-  absl::StatusOr<std::vector<std::string>> split() && {
+  absl::StatusOr<std::vector<std::string>> split() {
     while (!rest_.empty()) {
       const char c = take();
       if (read(c)) continue;
@@ -32,8 +42,11 @@ class word_splitter {
     }
     if (quote_ != '\0') return absl::InvalidArgumentError("a quote that does not end");
     end_word();
-    return std::move(words_);
+    return words_;
   }
+
+  /// Whether a shell might have found a pattern, a comment, a home or a variable of its own.
+  [[nodiscard]] bool may_differ_from_shell() const { return may_differ_; }
 
  private:
   char take() {
@@ -61,6 +74,7 @@ class word_splitter {
     if (quote_ != '\'' && c == '$') return read_variable();
     if ((quote_ == '\0' && is_one_of(c, "|&;<>()*?\n")) || (quote_ != '\'' && c == '`'))
       return false;
+    if (quote_ == '\0' && is_one_of(c, word_ ? "[{" : "[{#~")) may_differ_ = true;
     add_or_split(c);
     return true;
   }
@@ -77,11 +91,10 @@ class word_splitter {
     const bool has_braces = rest_.starts_with('{');
     if (has_braces) take();
     std::string name;
-    while (
-        !rest_.empty()
-        && (rest_.front() == '_' || absl::ascii_isalnum(static_cast<unsigned char>(rest_.front()))))
+    while (!rest_.empty() && is_part_of_name(rest_.front()))
       name += take();
     if (name.empty() || (has_braces && (rest_.empty() || take() != '}'))) return false;
+    if (is_set_by_shells(name)) may_differ_ = true;
     for (const char c : value_in(environment_, name))
       add_or_split(c);
     return true;
@@ -92,6 +105,7 @@ class word_splitter {
   std::vector<std::string> words_;
   std::optional<std::string> word_;
   char quote_ = '\0';
+  bool may_differ_ = false;
 };
 
 }  // namespace
@@ -106,10 +120,24 @@ std::string value_in(const std::vector<std::string>& environment, std::string_vi
 absl::StatusOr<std::vector<std::string>> words_of_command(
     std::string_view command, const std::vector<std::string>& environment) {
   auto words = word_splitter{command, environment}.split();
-  if (words.ok() && !words->empty() && words->front() == "exec") words->erase(words->begin());
-  if (words.ok() && !words->empty() && words->front().find('=') != std::string::npos)
+  if (!words.ok() || words->empty()) return words;
+  if (words->front().find('=') != std::string::npos)
     return absl::InvalidArgumentError("an assignment: use the key environment");
+  if (words->front() == "exec") words->erase(words->begin());
   return words;
+}
+
+bool is_plain_exec(std::string_view command) {
+  const std::vector<std::string> no_variables;
+  word_splitter splitter{command, no_variables};
+  const auto words = splitter.split();
+  return words.ok() && !words->empty() && words->front() == "exec"
+         && !splitter.may_differ_from_shell();
+}
+
+bool is_name_for_shells(std::string_view name) {
+  return !name.empty() && !absl::ascii_isdigit(static_cast<unsigned char>(name.front()))
+         && std::ranges::all_of(name, is_part_of_name);
 }
 
 }  // namespace atomix::guest

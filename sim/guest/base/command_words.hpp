@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The words of a simple command, for roots that have no shell.
+/// \file The words of a simple command, which can start without a shell.
 #pragma once
 
 #include <absl/status/statusor.h>
@@ -18,5 +18,11 @@ namespace atomix::guest {
 /// with `exec`. Errors: invalid_argument, with the character that needs a shell.
 [[nodiscard]] absl::StatusOr<std::vector<std::string>> words_of_command(
     std::string_view command, const std::vector<std::string>& environment);
+
+/// Whether `command` is `exec` and words that mean the same with and without a shell.
+[[nodiscard]] bool is_plain_exec(std::string_view command);
+
+/// Whether every shell passes a variable of this name on to the programs that it starts.
+[[nodiscard]] bool is_name_for_shells(std::string_view name);
 
 }  // namespace atomix::guest

@@ -162,11 +162,16 @@ void start_program(
 
 void start_command(thread& caller, const std::string& command) {
   const kernel_setup& setup = caller.node.setup;
-  if (setup.has_shell)
-    return start_program(caller, "/bin/sh", {"sh", "-c", command}, setup.environment);
-  const auto words = words_of_command(command, setup.environment);
-  require(words.ok() && !words->empty(), ENOEXEC);
-  start_program(caller, find_on_path(caller, words->front()), *words, setup.environment);
+  if (!setup.has_shell || is_plain_exec(command)) {
+    try {
+      const auto words = words_of_command(command, setup.environment);
+      require(words.ok() && !words->empty(), ENOEXEC);
+      return start_program(caller, find_on_path(caller, words->front()), *words, setup.environment);
+    } catch (const call_error&) {
+      if (!setup.has_shell) throw;  // a shell says what is wrong, and runs a script without "#!"
+    }
+  }
+  start_program(caller, "/bin/sh", {"sh", "-c", command}, setup.environment);
 }
 
 }  // namespace atomix::guest

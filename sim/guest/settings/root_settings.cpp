@@ -11,6 +11,7 @@
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/substitute.h>
+#include <sys/statvfs.h>
 
 #include <algorithm>
 #include <array>
@@ -37,6 +38,10 @@ bool names_the_node(const std::string& variable) {
   return std::ranges::count(names, variable) != 0 || variable.starts_with("HOSTS_");
 }
 
+bool leads_to_assertions(const std::string& variable) {
+  return variable == "ANTITHESIS_SDK_LOCAL_OUTPUT" || variable == "ANTITHESIS_OUTPUT_DIR";
+}
+
 std::string text_of_words(const std::vector<std::string>& words) {
   std::string text;
   for (const std::string& each : words)
@@ -58,7 +63,8 @@ absl::Status take_from_image(role_settings& role) {
   options.root = found->root;
   role.working_directory = resolve_in_root(options.root, found->working_directory);
   for (const auto& [name, text] : found->environment)
-    if (!names_the_node(name)) options.environment.try_emplace(name, text);
+    if (!names_the_node(name) && !leads_to_assertions(name))
+      options.environment.try_emplace(name, text);
   for (const std::string& each : found->volumes)
     if (!belongs_to_kernel(resolve_in_root(options.root, each))) options.volumes.push_back(each);
   if (!role.command.empty()) return absl::OkStatus();
@@ -70,13 +76,32 @@ absl::Status take_from_image(role_settings& role) {
   return absl::OkStatus();
 }
 
+// Returns the top of the directories around `path` in which no program can start; empty if none.
+std::string mount_without_programs(std::filesystem::path path) {
+  std::string top;
+  for (struct statvfs facts{};
+       top != "/" && ::statvfs(path.c_str(), &facts) == 0 && (facts.f_flag & ST_NOEXEC) != 0;
+       path = path.parent_path())
+    top = path;
+  return top;
+}
+
 absl::Status find_root(testing::command_options& options) {
   const std::filesystem::path path = std::filesystem::path{options.folder} / options.root;
   if (!std::filesystem::is_directory(path))
     return wrong_option("root", absl::StrCat("'", visible(options.root), "' is no directory"));
   options.root = std::filesystem::canonical(path);
+  const std::string mount = mount_without_programs(options.root);
   if (options.root == "/") options.root.clear();
-  return absl::OkStatus();
+  if (mount.empty()) return absl::OkStatus();
+  const bool is_cached = !options.image.empty();
+  return wrong_option(
+      is_cached ? "image" : "root",
+      absl::Substitute(
+          "no program can start in $0, because $1 is mounted with noexec. $2 on another mount",
+          is_cached ? "the cache of images" : "it",
+          visible(mount),
+          is_cached ? "Set XDG_CACHE_HOME to a directory" : "Put the root"));
 }
 
 absl::Status separate_volumes(testing::command_options& options) {
@@ -125,6 +150,26 @@ absl::Status check_simple_commands(const role_settings& role) {
   return absl::OkStatus();
 }
 
+// Whether /bin/sh keeps such a variable differs between computers, so none is trusted.
+absl::Status check_variables_arrive(const role_settings& role) {
+  const testing::command_options& options = role.options;
+  const auto dropped = std::ranges::find_if(
+      options.environment, [](const auto& each) { return !is_name_for_shells(each.first); });
+  if (dropped == options.environment.end()) return absl::OkStatus();
+  for (const auto& [key, command] :
+       {std::pair{options.arguments.empty() ? "command" : "arguments", role.command},
+        std::pair{"upgrade", options.upgrade}}) {
+    if (command.empty() || is_plain_exec(command)) continue;
+    return wrong_option(
+        key,
+        absl::Substitute(
+            "this line runs in sh, which may drop the variable '$0'. Write a command of exec and "
+            "plain words, such as: exec bash -c '...'",
+            visible(dropped->first)));
+  }
+  return absl::OkStatus();
+}
+
 absl::Status complete_or_throw(role_settings& role) {
   testing::command_options& options = role.options;
   if (!options.arguments.empty() && (options.image.empty() || !role.command.empty())) {
@@ -133,12 +178,19 @@ absl::Status complete_or_throw(role_settings& role) {
   }
   for (const std::string& each : options.volumes)
     if (!each.starts_with('/')) return wrong_option("volumes", "each path begins with /");
+  for (const auto& [name, text] : options.environment) {
+    if (leads_to_assertions(name))
+      return wrong_option(
+          "environment", "remove " + name + ": the simulator sets it, to get the assertions");
+  }
   absl::Status all = options.image.empty() ? absl::OkStatus() : take_from_image(role);
   if (all.ok() && !options.root.empty()) all = find_root(options);
   if (all.ok()) all = separate_volumes(options);
-  if (!all.ok() || options.root.empty()) return all;
-  role.has_shell = std::filesystem::exists(options.root + resolve_in_root(options.root, "/bin/sh"));
-  return role.has_shell ? all : check_simple_commands(role);
+  if (!all.ok()) return all;
+  role.has_shell =
+      options.root.empty()
+      || std::filesystem::exists(options.root + resolve_in_root(options.root, "/bin/sh"));
+  return role.has_shell ? check_variables_arrive(role) : check_simple_commands(role);
 }
 
 }  // namespace

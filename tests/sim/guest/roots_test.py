@@ -13,11 +13,17 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from images import archive_of, docker_files, file, link, oci_files, programs, tar_of
+from images import archive_of, docker_files, file, files_of_several, files_with_names, link, oci_files, programs, tar_of
 from systems import BAD_ARGUMENTS, CALM, INVALID, SIM, SystemTest
 
 SHELL = programs("/bin/sh", "/bin/cat", "/bin/ls", "/bin/sleep", "/bin/sync")
 WAITS = {"Entrypoint": ["/bin/sleep", "1000"]}
+
+
+def says(text):
+    return {"Cmd": ["/bin/sh", "-c", f"echo {text}; echo END; sleep 1000"]}
+
+
 PRINTS_ITS_PLACE = """
 #include <stdio.h>
 #include <unistd.h>
@@ -45,6 +51,11 @@ class RootTest(SystemTest):
     def write_image(self, files, keys="", head=CALM):
         (self.folder / "image.tar").write_bytes(archive_of(files))
         self.write_role(f'image = "image.tar"\n{keys}', head)
+
+    def write_layout(self, files):
+        for name, content in files.items():
+            (self.folder / "layout" / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.folder / "layout" / name).write_bytes(content)
 
     def lines(self):
         lines = re.findall(r"(?m)^\S+ db1 +log +(.*)", self.play("--trace", "--twice"))
@@ -84,16 +95,95 @@ class Roots(RootTest):
                 self.write_role(keys)
                 self.assertRegex(self.play(code=BAD_ARGUMENTS), message)
 
+    def test_a_mount_with_noexec_is_named(self):
+        mount = self.folder / "cache"
+        mount.mkdir()
+        inside = ["unshare", "-rm", "sh", "-c", 'mount -t tmpfs -o noexec none cache && exec "$@"', "sh"]
+        if subprocess.run([*inside, "true"], cwd=self.folder, capture_output=True).returncode != 0:
+            self.skipTest("needs user namespaces")
+        self.write_image(oci_files([[file("a")]], WAITS))
+        for keys, remedy in (('image = "image.tar"', "Set XDG_CACHE_HOME"), ('root = "cache"\ncommand = "a"', "Put the root")):
+            self.write_role(keys)
+            done = subprocess.run([*inside, SIM, "sim", "--system", "system.toml"], cwd=self.folder, capture_output=True, text=True, timeout=60)
+            self.assertEqual(done.returncode, BAD_ARGUMENTS, done.stdout)
+            self.assertIn(f"{mount} is mounted with noexec. {remedy}", done.stderr)
+
+
+class Starts(RootTest):
+    def test_an_entry_point_gets_all_variables_and_no_shell(self):
+        image_variables = ["cluster.name=one", "ANTITHESIS_OUTPUT_DIR=/lost"]
+        for entry_point, arguments in ((["env"], None), ([""], ["env"]), ([], ["env"])):
+            with self.subTest(entry_point):
+                self.write_image(oci_files([[*programs("/usr/bin/env", "/bin/false"), link("bin/sh", "false")]],
+                                           {"Entrypoint": entry_point, "Cmd": arguments, "Env": image_variables}), 'environment = {"a-b.c" = "two"}')
+                said = self.play("--trace")
+                for variable in ("cluster.name=one", "a-b.c=two", "HOSTNAME=db1", "ANTITHESIS_OUTPUT_DIR=/dev/"):
+                    self.assertIn(variable, said)
+
+    def test_a_command_gets_such_a_variable_or_is_refused(self):
+        self.write("exec env", 'environment = {"a.b" = "one"}')
+        self.assertIn("a.b=one", self.play("--trace"))
+        self.write("cd /data; exec env", 'environment = {"a.b" = "one"}')
+        self.assertRegex(self.play(code=BAD_ARGUMENTS), "command: .* may drop the variable 'a.b'")
+
+    def test_a_command_with_exec_means_what_it_means_in_a_shell(self):
+        (self.folder / "script").write_text('echo "<$*>"')
+        (self.folder / "script").chmod(0o755)
+        for command, printed in (("exec ./script $NODE", "<db1>"), ("exec echo '<' ~ '>'", "< /tmp >"), ("exec echo '<' s[c]ript '>'", "< script >"),
+                                 ("exec echo '<>' # more", "<>\n"), ('exec echo "<$0>"', "<sh>"), ('exec echo "<$PWD>"', "</")):
+            with self.subTest(command):
+                self.write(command)
+                self.assertIn(printed, self.play("--trace"))
+
+    def test_a_library_that_would_take_the_assertions_is_named(self):
+        self.write_image(oci_files([SHELL, [file("usr/lib/libvoidstar.so")]], WAITS))
+        self.assertRegex(self.play(), "warning: .*/usr/lib/libvoidstar.so")
+
 
 class Images(RootTest):
+    def test_files_may_have_any_names_but_a_layer_must_match_its_digest(self):
+        for name in ("app.tar.gz", f"{'0' * 64}/layer.tar"):
+            with self.subTest(name):
+                files = files_with_names(tar_of(SHELL), says("intact"), name)
+                self.write_image(files, 'ready = "^END"')
+                self.assertEqual(self.lines(), ["intact"])
+                self.write_image({**files, name: gzip.compress(tar_of([file("other")]))})
+                self.assertIn(f"{name} does not match its digest", self.play(code=BAD_ARGUMENTS))
+
+    def test_a_directory_is_unpacked_again_when_only_its_contents_change(self):
+        self.write_role('image = "layout"\nready = "^END"')
+        for text in ("first", "second"):
+            self.write_layout(files_with_names(tar_of([*SHELL, file("note", text.encode())]), says("$(cat /note)"), "layer"))
+            self.assertEqual(self.lines(), [text])
+
+    def test_a_name_chooses_one_of_several_images(self):
+        for files_of in (docker_files, oci_files):
+            self.write_image(files_of_several({"docker.io/library/app:1": files_of([SHELL], says("one")), "db:latest": files_of([SHELL], says("two"))}))
+            self.assertRegex(self.play(code=BAD_ARGUMENTS), "it holds 2 images.* db:latest, docker.io/library/app:1")
+            for name, text in (("app:1", "one"), ("db", "two"), ("@1", "two")):
+                with self.subTest(files_of.__name__, name=name):
+                    self.write_role(f'image = "image.tar:{name}"\nready = "^END"')
+                    self.assertEqual(self.lines(), [text])
+            self.write_role('image = "image.tar:app:2"')
+            self.assertRegex(self.play(code=BAD_ARGUMENTS), "no such image.* db:latest")
+
+    def test_a_sparse_file_keeps_its_size_and_its_holes_take_no_space(self):
+        with (self.folder / "sparse").open("wb") as sparse:
+            sparse.seek(1 << 30)
+            sparse.write(b"middle\n")
+            sparse.truncate(2 << 30)
+        for form in ("gnu", "posix"):
+            with self.subTest(form):
+                layer = subprocess.check_output(["tar", "--sparse", f"--format={form}", "-c", "sparse"], cwd=self.folder)
+                script = f"wc -c < /sparse; tail -c {1 << 30} /sparse | head -c 7"
+                self.assertEqual(self.output_in([programs("/bin/wc", "/bin/tail", "/bin/head"), layer], script, 'image_limit = "64MiB"'), [str(2 << 30), "middle"])
+
     def test_each_format_runs_with_its_entry_point_variables_and_directory(self):
         process = {"Entrypoint": ["sh", "-c", 'echo "$0 $1 $A $B $PWD"; cat $FOLDER/own; echo END; sleep 1000'], "Cmd": ["a b", "$C"],
                    "Env": ["PATH=/bin", "A=image", "B=image", "NODE=image", "FOLDER=image"], "WorkingDir": "/work"}
         (self.folder / "own").write_text("own file\n")
         oci = oci_files([SHELL], process, ("arm64", "amd64"))
-        for name, content in oci.items():
-            (self.folder / "layout" / name).parent.mkdir(parents=True, exist_ok=True)
-            (self.folder / "layout" / name).write_bytes(content)
+        self.write_layout(oci)
         (self.folder / "oci.tar").write_bytes(archive_of(oci))
         (self.folder / "docker.tar.gz").write_bytes(gzip.compress(archive_of(docker_files([SHELL], process)), 1))
         for name in ("layout", "oci.tar", "docker.tar.gz"):
