@@ -24,6 +24,8 @@ else()
   message(STATUS "The simulator gets no guests: they need x86-64, Zydis 4, libdw and libarchive")
   list(FILTER sources INCLUDE REGEX "^(base/command_words|base/root_path|settings/|workloads/|roles/unsupported)")
 endif()
+# resolv.h has macros with common names, such as the `p_type` of elf.h.
+set_source_files_properties(ip/name_server.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 atomix_simulation_library(atomix_guest SOURCES ${sources} DEPENDS atomix_world atomix_record
                           PRIVATE_DEPENDS atomix_config ${CMAKE_DL_LIBS} OpenSSL::SSL $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 if(NOT has_guests)

@@ -144,6 +144,10 @@ void ip_stack::send(const packet& leaving) {
 
 bool ip_stack::receive(const packet& arrived) {
   using enum packet_kind;
+  if (diverted_ && arrived.to == diverted_place_) {
+    diverted_(arrived);
+    return true;
+  }
   const auto found = streams_.find({arrived.to, arrived.from, arrived.connection});
   if (found != streams_.end() && !found->second->is_over()) {
     const std::shared_ptr<tcp_stream> stream = found->second;

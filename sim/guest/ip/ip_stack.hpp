@@ -74,6 +74,11 @@ class ip_stack {
   // For the network.
   /// Returns false if the packet belongs to a connection that is gone.
   bool receive(const packet& arrived);
+  /// From now on, `sink` gets the packets to that place, and no socket does. It may be empty.
+  void divert(const ip_port& place, packet_sink sink) {
+    diverted_place_ = place;
+    diverted_ = std::move(sink);
+  }
   void pass_time(moment elapsed);
   /// `on_change` is called when a process may have something new to do.
   void begin_life(std::function<void()> on_change);
@@ -101,6 +106,8 @@ class ip_stack {
   std::size_t host_;
   std::size_t hosts_;
   packet_sink to_others_;
+  ip_port diverted_place_;
+  packet_sink diverted_;
   std::function<void()> on_change_;
   bool is_alive_ = true;
   std::optional<std::uint16_t> held_port_;

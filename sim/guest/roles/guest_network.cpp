@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/roles/guest_network.hpp"
 
+#include "sim/world/nodes/name_outages.hpp"
 #include "sim/world/recording/recorder.hpp"
 #include "sim/world/recording/user_messages.hpp"
 
@@ -45,22 +46,24 @@ std::string words_of(const packet& p) {
 
 guest_network& guest_network::of(const sim::guest_link& link) {
   auto& shared = link.stage.shared<std::optional<guest_network>>();
-  return shared ? *shared : shared.emplace(link.parts, link.stage.nodes());
+  return shared ? *shared : shared.emplace(link.parts, link.stage);
 }
 
-guest_network::guest_network(
-    const sim::process_parts& parts, const std::vector<sim::user_node>& nodes)
-    : world_(parts.world), network_(parts.network), links_(network_.paths()) {
+guest_network::guest::guest(guest_network& all, std::size_t node)
+    : stack(node, all.names_.size(), std::bind_front(&guest_network::send, &all, node)),
+      names(stack, all.names_, std::bind_front(&guest_network::fate_of_lookup, &all, node)) {}
+
+guest_network::guest_network(const sim::process_parts& parts, sim::guest_stage& stage)
+    : world_(parts.world), network_(parts.network), links_(network_.paths()), stage_(stage) {
+  const std::vector<sim::user_node>& nodes = stage.nodes();
   for (const sim::user_node& each : nodes)
     hosts_.push_back(links_.find(each.name));
   for (sim::host_id other = 0; other < hosts_.front(); ++other)
     hosts_.push_back(other);
   for (const sim::host_id each : hosts_)
     names_.push_back(links_.name_of(each));
-  for (std::size_t i = 0; i < nodes.size(); ++i) {
-    if (nodes[i].has_command)
-      guests_.try_emplace(i, i, names_.size(), std::bind_front(&guest_network::send, this, i));
-  }
+  for (std::size_t i = 0; i < nodes.size(); ++i)
+    if (nodes[i].has_command) guests_.try_emplace(i, *this, i);
   network_.open_half_also(std::bind_front(&guest_network::open_half, this));
   tick();
 }
@@ -70,6 +73,13 @@ void guest_network::tick() {
   for (auto& [node, each] : guests_)
     each.stack.pass_time(period);
   world_.after(period, sim::process_id{}, [this] { tick(); });
+}
+
+lookup_fate guest_network::fate_of_lookup(std::size_t node) {
+  if (stage_.calm_since()) return lookup_fate::answered;
+  const auto* const met = stage_.shared<sim::name_outages>().meet(hosts_[node]);
+  if (met == nullptr) return lookup_fate::answered;
+  return met->is_silent ? lookup_fate::ignored : lookup_fate::failed;
 }
 
 // One packet of eight is cut in two, so that readers get parts of writes.

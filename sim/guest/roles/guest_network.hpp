@@ -3,6 +3,7 @@
 #pragma once
 
 #include "sim/guest/ip/ip_stack.hpp"
+#include "sim/guest/ip/name_server.hpp"
 #include "sim/world/nodes/guest_stage.hpp"
 #include "sim/world/record/record.hpp"
 
@@ -21,7 +22,7 @@ class guest_network {
   /// Returns the one network of the run.
   [[nodiscard]] static guest_network& of(const sim::guest_link& link);
 
-  guest_network(const sim::process_parts& parts, const std::vector<sim::user_node>& nodes);
+  guest_network(const sim::process_parts& parts, sim::guest_stage& stage);
   guest_network(const guest_network&) = delete;
   guest_network& operator=(const guest_network&) = delete;
   ~guest_network() { network_.open_half_also(nullptr); }
@@ -37,10 +38,10 @@ class guest_network {
 
  private:
   struct guest {
-    guest(std::size_t node, std::size_t hosts, packet_sink sink)
-        : stack(node, hosts, std::move(sink)) {}
+    guest(guest_network& all, std::size_t node);
 
     ip_stack stack;
+    name_server names;
     packet_sink gateway;
     std::map<std::size_t, sim::sim_time> last_arrival;  // by receiver
   };
@@ -51,6 +52,7 @@ class guest_network {
   void post(const packet& leaving, sim::sim_time at, sim::message_fate fate);
   void arrive(const packet& arrived, std::uint64_t arrow, sim::message_fate fate);
   void tick();
+  [[nodiscard]] lookup_fate fate_of_lookup(std::size_t node);
   [[nodiscard]] std::size_t open_half(sim::host_id host, std::uint64_t which);
   /// Adds to the record of the run, if there is one.
   [[nodiscard]] std::uint64_t draw(const packet& leaving, sim::sim_time at);
@@ -58,6 +60,7 @@ class guest_network {
   sim::world& world_;
   sim::network& network_;
   sim::links& links_;
+  sim::guest_stage& stage_;
   std::vector<std::string> names_;
   std::vector<sim::host_id> hosts_;
   std::map<std::size_t, guest> guests_;

@@ -2,6 +2,7 @@
 #include "sim/world/nodes/node_faults.hpp"
 
 #include "sim/world/nodes/fault_history.hpp"
+#include "sim/world/nodes/name_outages.hpp"
 
 #include "raft/base/visible_text.hpp"
 
@@ -14,6 +15,20 @@ ending ending_of_crash(const fault& f) {
   return f.kind == fault_kind::killed ? ending::killed : ending::power_loss;
 }
 
+// The fault has an effect only if a query meets it.
+void fail_lookups(fault_actions& actions, name_outages& all, const fault& f) {
+  const bool is_silent = silences_name_server(f);
+  const char* const words =
+      is_silent ? "no answer from the name server" : "SERVFAIL from the name server";
+  const std::vector<host_id> hosts = hosts_in(f.group);
+  actions.describe(
+      to_string(f.kind),
+      f.duration,
+      {hosts, std::string{hosts.size() == 1 ? "gets " : "get "} + words});
+  name_outages::outage& one = all.begin(f.group, is_silent);
+  actions.undo_later(f, has_changed(one.queries), [&one] { one.hosts = 0; });
+}
+
 }  // namespace
 
 void node_faults::begin(const fault& f) {
@@ -21,6 +36,8 @@ void node_faults::begin(const fault& f) {
   if (has_trait<kind_facts::partitions>(f.kind))
     return actions_.partition(f, blocked_by(f, actions_.hosts(), std::nullopt));
   if (f.kind == fault_kind::hunted_leader) return actions_.effects().count_fired(f.kind);
+  if (f.kind == fault_kind::dns_outage)
+    return fail_lookups(actions_, processes_.guests().shared<name_outages>(), f);
   for (const host_id host : hosts_in(f.kind == fault_kind::half_open ? f.group : 0))
     actions_.open_half(f, host);
   for (user_process* one : processes_.on(f.group))

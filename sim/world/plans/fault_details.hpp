@@ -21,6 +21,9 @@ constexpr bool cuts_both_ways(const fault& f) { return f.detail == 0; }
 constexpr bool cuts_incoming(const fault& f) { return f.detail % 2 == 0; }
 constexpr bool resets_connections(const fault& f) { return f.detail % 4 >= 2; }
 
+// The name server of guests is either silent, or answers SERVFAIL.
+constexpr bool silences_name_server(const fault& f) { return f.detail % 2 == 0; }
+
 // Processes. Half of the crashes wait for some steps of actors, or for a file call of a user's.
 constexpr bool waits_to_crash(const fault& f) { return f.detail % 2 == 1 && f.kind != fault_kind::blackout; }
 constexpr bool crashes_only_in_file_call(const fault& f) {

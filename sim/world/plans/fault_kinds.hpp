@@ -52,7 +52,7 @@
   X(thin_link, "thin-link", 1'000, 9'000, of_connecting, "the links of a client carry few bytes a second") \
   X(slow_handshakes, "slow-handshakes", 1'000, 9'000, of_connecting, "all clients connect again, and each connection costs its server much time") \
   X(stale_dns, "stale-dns", 200, 3'000, of_connecting, "the name of each member leads to another member") \
-  X(dns_outage, "dns-outage", 500, 6'000, of_connecting, "no name server answers for the members") \
+  X(dns_outage, "dns-outage", 500, 6'000, of_connecting | hits_guests, "the name server is silent, or reports a failure") \
   X(interrupted_exchange, "interrupted-exchange", 4'000, 16'000, of_connecting, "a member restarts between a request and its answer, or the exchange is slowed down") \
   X(slow_disks, "slow-disks", 1'000, 6'000, by_operator, "all disks take about an election timeout for each sync") \
   X(damaged_snapshot, "damaged-snapshot", 6'000, 20'000, changes_members | by_operator, "the snapshot of the leader is damaged, and a follower needs it") \

@@ -40,6 +40,7 @@ struct kind_facts {
     hits_computers = 512,   ///< it is drawn for all computers of users, too
     hits_nodes = 1024,      ///< it is drawn for users' nodes, too
     of_role = 2048,         ///< it runs a command of a role, and no list of faults names it
+    hits_guests = 4096,     ///< it is drawn for nodes with unmodified programs, too
   };
   std::string name;
   std::uint64_t shortest;  ///< Units: milliseconds

@@ -70,9 +70,19 @@ std::string lack_of_kind(fault_kind kind, const std::string& name, const plan_wo
   return {};
 }
 
+// Any node may get a tag, so for a tag it is enough that some node is a guest.
+bool may_be_guest(const plan_target& t, const plan_world& w) {
+  if (t.hosts == plan_target::among::nodes) return w.nodes.at(t.first_node).has_command;
+  return is_of_user(t) && std::ranges::any_of(w.nodes, &user_node::has_command);
+}
+
 std::string mistake_in_target(
     const plan_action& action, const plan_target& t, const plan_world& w) {
   const std::string name = absl::StrCat("'", action.key, "' of '", t.name, "'");
+  if (has_trait<kind_facts::hits_guests>(action.of_server) && !may_be_guest(t, w)) {
+    return name + " is not possible: this step is for guests"
+           + (w.has_cluster ? R"(. For the cluster, write random = ["dns-outage"])" : "");
+  }
   if (is_of_user(t))
     return action.of_server == fault_kind::cut ? "" : lack_of_kind(action.of_server, name, w);
   const bool is_client = t.hosts == plan_target::among::clients;

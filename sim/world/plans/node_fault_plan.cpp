@@ -42,12 +42,26 @@ fault crash_in_start(prng& chance, fault f, sim_time at, const plan_limits& limi
   return f;
 }
 
+// Many programs never ask a name server, so these faults take no turn from the other kinds. They
+// come in a third of the runs, or in all if only a few kinds are allowed.
+std::vector<fault> draw_name_outages(prng chance, const plan_limits& limits) {
+  std::vector<fault> outages;
+  if (!limits.kinds.contains(fault_kind::dns_outage)) return outages;
+  if (limits.kinds.size() > 4 && !chance.chance(1, 3)) return outages;
+  for (sim_time at = chance.between(200, 1'500) * millisecond; at < limits.duration;) {
+    outages.push_back(draw_fault(chance, fault_kind::dns_outage, at, limits));
+    at += outages.back().duration + chance.between(2'000, 10'000) * millisecond;
+  }
+  return outages;
+}
+
 }  // namespace
 
 bool fault_pools::pool::takes(fault_kind kind) const {
   if (damages_disk(kind)) return has_disk_damage;
   return has_trait<kind_facts::hits_computers>(kind)
-         || (are_nodes && has_trait<kind_facts::hits_nodes>(kind));
+         || (are_nodes && has_trait<kind_facts::hits_nodes>(kind))
+         || (are_guests && has_trait<kind_facts::hits_guests>(kind));
 }
 
 fault_pools::fault_pools(const host_counts& hosts, bool has_processes)
@@ -57,7 +71,7 @@ fault_pools::fault_pools(const host_counts& hosts, bool has_processes)
     const user_node& node = hosts.nodes[i];
     if (!node.has_faults) continue;
     if (i == 0 || hosts.nodes[i - 1].role != node.role)
-      pools_.push_back({0, true, node.has_disk_damage});
+      pools_.push_back({0, true, node.has_disk_damage, node.is_guest});
     pools_.back().hosts |= bit_of(hosts.first_node() + i);
   }
 }
@@ -99,6 +113,9 @@ fault fault_pools::aim(prng& chance, const fault& drawn) const {
     case fault_kind::blackout:
       f.group = all;
       break;
+    case fault_kind::dns_outage:
+      f.group = chance.chance(1, 2) ? all : draw_some_of(chance, peers);
+      break;
     case fault_kind::leader_sees_few:
       f.others = chance.chance(1, 2) ? peers : peers & ~draw_some_of(chance, peers);
       f.detail = 0;  // both ways
@@ -135,6 +152,9 @@ void fault_pools::add_faults(prng chance, plan_limits limits, fault_plan& plan) 
       plan.faults.push_back(aim(chance, cut));
     }
   }
+  const std::vector<fault> outages = draw_name_outages(chance.fork(), limits);
+  for (const fault& f : outages)
+    plan.faults.push_back(aim(chance, f));
   std::ranges::stable_sort(plan.faults, {}, &fault::start);
   limit_damage_to_minorities(plan.faults);
 }

@@ -39,6 +39,7 @@ class fault_pools {
     std::uint64_t hosts = 0;
     bool are_nodes = true;
     bool has_disk_damage = false;
+    bool are_guests = false;
 
     [[nodiscard]] bool takes(fault_kind kind) const;
   };

@@ -44,6 +44,8 @@ constexpr plan_action plan_actions[] = {
     {"clock-jump", form::targets, fault_kind::clock_jump, std::nullopt, 11},
     {"slow-clock", form::targets, fault_kind::clock_rate, std::nullopt, 0},
     {"fast-clock", form::targets, fault_kind::clock_rate, std::nullopt, 63},
+    {"dns-outage", form::targets, fault_kind::dns_outage, std::nullopt, 0},
+    {"dns-servfail", form::targets, fault_kind::dns_outage, std::nullopt, 1},
     {"random", form::random},
     {"upgrade", form::targets, fault_kind::upgrade, std::nullopt},
     {"actions", form::targets, fault_kind::role_action, std::nullopt},

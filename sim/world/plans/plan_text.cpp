@@ -71,6 +71,8 @@ std::string text_of_strength(const fault& f) {
   if (f.stall != 0) return ", one kind of work stalls";
   if (f.in_first_start) return ", in a file call of its first start";
   if (f.file_work != 0) return ", in a file call";
+  if (f.kind == fault_kind::dns_outage && f.aim == fault_aim::hosts)
+    return silences_name_server(f) ? ", with no answers" : ", with SERVFAIL";
   if (f.kind == fault_kind::clock_rate)
     return absl::StrCat(", at ", clock_rate_of(f) / 10'000, " % of normal speed");
   if (f.kind != fault_kind::clock_jump) return {};
