@@ -3,6 +3,7 @@
 #include "sim/guest/calls/socket_arguments.hpp"
 #include "sim/guest/calls/transfers.hpp"
 #include "sim/guest/kernel/lifecycle.hpp"
+#include "sim/guest/sockets/datagram_controls.hpp"
 
 #include <absl/strings/str_format.h>
 #include <netinet/in.h>
@@ -37,27 +38,37 @@ using open_files = std::vector<std::shared_ptr<open_file>>;
 
 void check_flags(thread& t, int flags) {
   constexpr int known = MSG_DONTWAIT | MSG_NOSIGNAL | MSG_PEEK | MSG_WAITALL | MSG_TRUNC | MSG_MORE
-                        | MSG_EOR | MSG_CONFIRM | MSG_CMSG_CLOEXEC | MSG_WAITFORONE;
+                        | MSG_EOR | MSG_CONFIRM | MSG_CMSG_CLOEXEC | MSG_WAITFORONE | MSG_ERRQUEUE;
   if ((flags & ~known) != 0)
     refuse_variant(t, absl::StrFormat("socket flags (%#x)", flags & ~known), EOPNOTSUPP);
 }
 
 // --- Sending
 
-open_files files_to_send(thread& t, const message_header& header) {
+envelope controls_to_send(thread& t, const message_header& header) {
   require(header.control_size >= 0 && header.control_size <= 4 * page_bytes, ENOBUFS);
   const std::string control = t.real->read(header.control, header.control_size);
-  open_files files;
+  envelope with;
   for (std::size_t at = 0; at + sizeof(cmsghdr) <= control.size();) {
     const auto head = plain_from<cmsghdr>(std::string_view{control}.substr(at));
     require(head.cmsg_len >= sizeof head && head.cmsg_len <= control.size() - at, EINVAL);
-    if (head.cmsg_level != SOL_SOCKET || head.cmsg_type != SCM_RIGHTS)
-      refuse_variant(t, "control messages other than SCM_RIGHTS", EINVAL);
-    for (std::size_t next = sizeof head; next + sizeof(int) <= head.cmsg_len; next += sizeof(int))
-      files.push_back(t.file(plain_from<int>(std::string_view{control}.substr(at + next))));
+    control_message one{
+        head.cmsg_level,
+        head.cmsg_type,
+        control.substr(at + sizeof head, head.cmsg_len - sizeof head)};
+    if (one.level == SOL_SOCKET && one.type == SCM_RIGHTS) {
+      for (std::string_view rest = one.bytes; rest.size() >= sizeof(int);
+           rest.remove_prefix(sizeof(int)))
+        with.files.push_back(t.file(plain_from<int>(rest)));
+    } else if (is_datagram_control(one)) {
+      with.controls.push_back(std::move(one));
+    } else {
+      refuse_variant(
+          t, absl::StrFormat("control message (level %d, type %d)", one.level, one.type), EINVAL);
+    }
     at += CMSG_ALIGN(head.cmsg_len);
   }
-  return files;
+  return with;
 }
 
 bool is_multicast(const socket_name& name) {
@@ -73,7 +84,7 @@ word send_parts(
     thread& t, int descriptor, const message_header& header, const buffers& parts, int flags) {
   check_flags(t, flags);
   const std::shared_ptr<socket_file> socket = socket_at(t, descriptor);
-  envelope with{{}, files_to_send(t, header)};
+  envelope with = controls_to_send(t, header);
   if (header.name != 0 && header.name_size != 0 && !socket->is_stream())
     with.other = name_at(t, *socket, header.name, header.name_size, name_use::to_reach);
   if (is_multicast(with.other)) refuse_variant(t, "multicast and broadcast", ENETUNREACH);
@@ -120,6 +131,13 @@ word receive_parts(
     return (flags & MSG_TRUNC) != 0 ? std::ssize(whole->bytes)
                                     : std::min(size, std::ssize(whole->bytes));
   };
+  const int family = socket->kind().family;
+  if ((flags & MSG_ERRQUEUE) != 0 && (family == AF_INET || family == AF_INET6)) {
+    std::optional<socket_message> error = socket->receive_error();
+    if (!error) return -EAGAIN;
+    *whole = *std::move(error);
+    return std::min(size, finish());
+  }
   const bool collects = socket->is_stream() && (flags & (MSG_WAITALL | MSG_PEEK)) == MSG_WAITALL;
   waiting_call call = call_on(t, *socket, true, flags, nullptr);
   call.attempt = [=, &t, deadline = call.deadline]() -> std::optional<word> {
@@ -149,34 +167,61 @@ word receive_from(thread& t, int descriptor, address to, word size, int flags) {
   });
 }
 
-// Returns the control message with as many of the files as it has room for.
-std::string install_files(thread& t, const open_files& files, word room, int flags) {
-  std::string descriptors;
-  for (const std::shared_ptr<open_file>& each : files) {
-    if (CMSG_LEN(descriptors.size() + sizeof(int)) > to_size(room)) break;
-    descriptors +=
-        bytes_of(add_descriptor(*t.owner, each, (flags & MSG_CMSG_CLOEXEC) != 0 ? O_CLOEXEC : 0));
+/// The control messages for a buffer of a guest.
+class control_buffer {
+ public:
+  explicit control_buffer(const message_header& header)
+      : size_(header.control == 0 ? 0 : to_size(header.control_size)) {}
+
+  [[nodiscard]] const std::string& bytes() const { return bytes_; }
+  [[nodiscard]] bool is_truncated() const { return is_truncated_; }
+
+  /// A message that does not fit is cut.
+  void add(const control_message& one) {
+    is_truncated_ = is_truncated_ || CMSG_LEN(one.bytes.size()) > room();
+    if (room() < sizeof(cmsghdr)) return;
+    auto head = plain_from<cmsghdr>({});
+    head.cmsg_len = std::min(CMSG_LEN(one.bytes.size()), room());
+    head.cmsg_level = one.level;
+    head.cmsg_type = one.type;
+    bytes_.append(bytes_of(head)).append(one.bytes);
+    bytes_.resize(std::min(CMSG_ALIGN(bytes_.size()), size_));
   }
-  if (descriptors.empty()) return {};
-  auto head = plain_from<cmsghdr>({});
-  head.cmsg_len = CMSG_LEN(descriptors.size());
-  head.cmsg_level = SOL_SOCKET;
-  head.cmsg_type = SCM_RIGHTS;
-  return std::string{bytes_of(head)} + descriptors;
-}
+  /// Gives the process descriptors for as many of the files as fit.
+  void add_files(process& owner, const open_files& files, int flags) {
+    std::string descriptors;
+    for (const std::shared_ptr<open_file>& each : files) {
+      if (CMSG_LEN(descriptors.size() + sizeof(int)) > room()) {
+        is_truncated_ = true;
+        break;
+      }
+      descriptors +=
+          bytes_of(add_descriptor(owner, each, (flags & MSG_CMSG_CLOEXEC) != 0 ? O_CLOEXEC : 0));
+    }
+    if (!descriptors.empty()) add({SOL_SOCKET, SCM_RIGHTS, descriptors});
+  }
+
+ private:
+  [[nodiscard]] std::size_t room() const { return size_ - bytes_.size(); }
+
+  std::size_t size_;
+  std::string bytes_;
+  bool is_truncated_ = false;
+};
 
 word receive_message(thread& t, int descriptor, address at, int flags) {
   const auto header = t.real->get<message_header>(at);
   const buffers parts = buffers_at(t, header.parts, header.count_of_parts);
   const auto tell = [=, &t, size = size_of(parts)](const socket_message& taken) {
-    const open_files& files = taken.with.files;
-    const std::string control = install_files(t, files, header.control_size, flags);
-    const bool has_all = files.empty() || control.size() == CMSG_LEN(files.size() * sizeof(int));
+    control_buffer control{header};
+    for (const control_message& each : taken.with.controls)
+      control.add(each);
+    control.add_files(*t.owner, taken.with.files, flags);
     message_header told = header;
-    told.control_size =
-        std::min(header.control_size, static_cast<word>(CMSG_ALIGN(control.size())));
-    told.flags = (std::ssize(taken.bytes) > size ? MSG_TRUNC : 0) | (has_all ? 0 : MSG_CTRUNC);
-    t.real->write(header.control, control);
+    told.control_size = std::ssize(control.bytes());
+    told.flags = (std::ssize(taken.bytes) > size ? MSG_TRUNC : 0)
+                 | (control.is_truncated() ? MSG_CTRUNC : 0) | (flags & MSG_ERRQUEUE);
+    t.real->write(header.control, control.bytes());
     t.real->put(at, told);
     put_name(t, taken.with.other.bytes, header.name, at + word{offsetof(msghdr, msg_namelen)});
   };

@@ -5,6 +5,7 @@
 #include "sim/guest/kernel/lifecycle.hpp"
 #include "sim/guest/sockets/interfaces.hpp"
 #include "sim/guest/sockets/ip_socket.hpp"
+#include "sim/guest/sockets/route_socket.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
@@ -40,12 +41,24 @@ std::shared_ptr<unix_socket> make_unix_socket(thread& t, int type) {
       socket_kind{AF_UNIX, type, 0, ++t.node.last_number}, t.node.socket_names, t.owner->id);
 }
 
+// Linux gives the first netlink socket of a process the id of that, and others a negative number.
+std::uint32_t free_netlink_port(const process& owner, std::uint64_t inode) {
+  const bool has_one = std::ranges::any_of(owner.files.all(), [](const auto& each) {
+    const auto* const socket = dynamic_cast<const socket_file*>(each.second.file.get());
+    return socket != nullptr && socket->kind().family == AF_NETLINK;
+  });
+  return has_one ? ~static_cast<std::uint32_t>(4'096 + inode)
+                 : static_cast<std::uint32_t>(owner.id);
+}
+
 std::shared_ptr<socket_file> make_socket(thread& t, int family, int type, int protocol) {
   if (family == AF_UNIX) return make_unix_socket(t, type);
   ip_stack& stack = *t.node.setup.network;
   socket_kind kind{family, type, protocol, ++t.node.last_number};
-  if (family == AF_NETLINK && protocol == NETLINK_ROUTE)
-    return make_route_socket(kind, stack.host());
+  if (family == AF_NETLINK && protocol == NETLINK_ROUTE) {
+    require(type == SOCK_RAW || type == SOCK_DGRAM, ESOCKTNOSUPPORT);
+    return make_route_socket(kind, stack.host(), free_netlink_port(*t.owner, kind.number));
+  }
   if (family != AF_INET && family != AF_INET6)
     refuse_variant(t, absl::StrCat("socket of family ", family), EAFNOSUPPORT);
   kind.protocol = type == SOCK_STREAM ? IPPROTO_TCP : IPPROTO_UDP;
@@ -178,6 +191,9 @@ std::string value_of_option(thread& t, socket_file& socket, int level, int name)
     return std::string{bytes_of(ucred{local->creator_of_peer(), guest_user, guest_user})};
   if (level == IPPROTO_TCP && name == TCP_INFO && kind.protocol == IPPROTO_TCP)
     return facts_of_tcp(socket);
+  if ((level == IPPROTO_IP && name == IP_MTU)
+      || (level == IPPROTO_IPV6 && name == IPV6_MTU && kind.family == AF_INET6))
+    return std::string{bytes_of(socket.path_mtu())};
   require_known(t, level, name);
   return socket.options().get(level, name);
 }
@@ -210,7 +226,7 @@ word control_socket(thread& t, int descriptor, unsigned request, address argumen
   } else {
     constexpr unsigned group_of_sockets = SIOCGIFNAME >> 8U;
     require(request >> 8U == group_of_sockets, ENOTTY);
-    if (request < SIOCGIFNAME || request > SIOCGIFINDEX)
+    if ((request < SIOCGIFNAME || request > SIOCGIFINDEX) && request != SIOCGIFTXQLEN)
       refuse_variant(t, absl::StrFormat("ioctl(%#x)", request), ENOTTY);
     t.real->put(
         argument,

@@ -161,8 +161,13 @@ bool ip_stack::receive(const packet& arrived) {
   if (const auto receiver = is_for_port ? receiver_of(arrived) : nullptr) {
     receiver->receive(arrived);
     tell_change();
+  } else if (arrived.kind == datagram) {
+    // ICMP fills 576 bytes, and ICMPv6 1,280, with the headers (RFC 1812 and RFC 4443).
+    packet refusal = arrived.answer(unreachable);
+    refusal.bytes = arrived.bytes.substr(0, arrived.to.ip.is_v6() ? 1'184 : 520);
+    send(refusal);
   } else if (arrived.kind != reset && arrived.kind != unreachable) {
-    send(arrived.answer(arrived.kind == datagram ? unreachable : reset));
+    send(arrived.answer(reset));
   }
   return is_for_port;
 }

@@ -63,6 +63,9 @@ class ip_stack {
       const packet& request, const tcp_options& options);
   void send(const packet& leaving);
   [[nodiscard]] std::size_t host() const { return host_; }
+  [[nodiscard]] bool is_own(const ip_address& ip) const {
+    return ip.is_loopback() || ip.host() == host_;
+  }
   /// Returns the sockets that listen, and then the open connections.
   [[nodiscard]] std::vector<listed_socket> tcp_sockets() const;
   [[nodiscard]] std::vector<listed_socket> udp_sockets() const;
@@ -92,9 +95,6 @@ class ip_stack {
  private:
   using stream_key = std::tuple<ip_port, ip_port, std::uint64_t>;  // local, remote, connection
 
-  [[nodiscard]] bool is_own(const ip_address& ip) const {
-    return ip.is_loopback() || ip.host() == host_;
-  }
   [[nodiscard]] std::vector<std::shared_ptr<port_binding>> bindings_at(
       bool is_tcp, std::uint16_t port) const;
   [[nodiscard]] bool is_free(const port_binding& wanted, const port_binding* own) const;

@@ -17,8 +17,10 @@ enum class packet_kind : std::uint8_t {
   data,
   reset,
   datagram,
-  unreachable,  ///< no socket has taken a datagram
+  unreachable,  ///< no socket has taken a datagram; it has the first bytes of that
 };
+
+inline constexpr std::uint8_t usual_hop_limit = 64;
 
 struct packet {
   packet_kind kind = packet_kind::data;
@@ -34,6 +36,10 @@ struct packet {
   bool is_probe = false;  ///< it wants an answer
   word acknowledged = 0;  ///< the sender has received all before this place
   word limit = 0;         ///< the sender has room up to this place
+
+  // The IP header of a datagram. No router changes it.
+  std::uint8_t traffic_class = 0;  ///< TOS, with the bits of ECN
+  std::uint8_t hop_limit = usual_hop_limit;
 
   [[nodiscard]] word end() const { return offset + std::ssize(bytes) + (is_last ? 1 : 0); }
   [[nodiscard]] packet answer(packet_kind with) const { return {with, to, from, connection}; }

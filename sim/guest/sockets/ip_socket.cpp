@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/sockets/ip_socket.hpp"
 
+#include "sim/guest/sockets/interfaces.hpp"
+
 #include <netinet/in.h>
 
+#include <algorithm>
 #include <cstddef>
 
 namespace atomix::guest {
@@ -45,6 +48,18 @@ ip_port ip_socket::destination_in(const socket_name& name) const {
 ip_port ip_socket::source_for(const ip_port& to) const {
   const ip_port own = bound();
   return {own.ip.is_any() ? stack_.source_for(to.ip) : own.ip, own.port};
+}
+
+// Packets to any address of this computer go over loopback. IPv4 has 16 bits for their size.
+int ip_socket::mtu_towards(const ip_address& to) const {
+  const int mtu = network_interface{stack_.host(), stack_.is_own(to)}.mtu();
+  return to.is_v6() ? mtu : std::min(mtu, 65'535);
+}
+
+int ip_socket::path_mtu() const {
+  const std::optional<std::string> peer = peer_name();
+  if (!peer) throw call_error{ENOTCONN};
+  return mtu_towards(place_in({*peer}).ip);
 }
 
 ip_port ip_socket::bound() const {

@@ -21,8 +21,11 @@ class ip_socket : public socket_file {
   ip_socket(const socket_kind& kind, ip_stack& stack) : socket_file(kind), stack_(stack) {}
 
   void bind(const socket_name& name) final;
+  [[nodiscard]] int path_mtu() const final;
 
  protected:
+  [[nodiscard]] bool is_v6() const { return kind().family == AF_INET6; }
+  [[nodiscard]] int mtu_towards(const ip_address& to) const;
   [[nodiscard]] ip_stack& stack() const { return stack_; }
   /// The bound address, or else the wildcard with port 0.
   [[nodiscard]] ip_port bound() const;
@@ -38,7 +41,6 @@ class ip_socket : public socket_file {
   [[nodiscard]] std::string name_of(const ip_port& place) const;
 
  private:
-  [[nodiscard]] bool is_v6() const { return kind().family == AF_INET6; }
   [[nodiscard]] ip_port place_in(const socket_name& name) const;
   void hold(const ip_port& at);
 

@@ -22,10 +22,18 @@ struct socket_name {
   std::string file_id = {};  ///< the file that the path of a Unix socket leads to
 };
 
+/// A `cmsghdr` and its data.
+struct control_message {
+  int level = 0;
+  int type = 0;
+  std::string bytes = {};
+};
+
 /// What goes with the bytes of a message.
 struct envelope {
   socket_name other = {};  ///< the receiver of what is sent, and the sender of what is received
   std::vector<std::shared_ptr<open_file>> files = {};
+  std::vector<control_message> controls = {};  ///< all but SCM_RIGHTS
 };
 
 struct socket_message {
@@ -65,6 +73,8 @@ class socket_file : public open_file {
   /// These two return nothing if the caller must wait. Only a stream heeds `size`.
   [[nodiscard]] virtual std::optional<socket_message> receive(word size, bool peeks) = 0;
   [[nodiscard]] virtual std::optional<word> send(std::string_view bytes, const envelope& with) = 0;
+  /// Takes the next message of the error queue, if there is one.
+  [[nodiscard]] virtual std::optional<socket_message> receive_error() { return std::nullopt; }
 
   [[nodiscard]] virtual std::string own_name() const = 0;
   /// Absent unless it is connected.
@@ -72,6 +82,8 @@ class socket_file : public open_file {
   [[nodiscard]] virtual int take_error() { return 0; }
   [[nodiscard]] virtual bool is_listening() const { return false; }
   [[nodiscard]] virtual word unsent_bytes() const { return 0; }
+  /// The MTU of the path to the peer.
+  [[nodiscard]] virtual int path_mtu() const { throw call_error{EOPNOTSUPP}; }
 
   [[nodiscard]] file_status status() const final {
     return {S_IFSOCK | ACCESSPERMS, 4, kind_.number};

@@ -31,7 +31,7 @@ class socket_options {
 
  private:
   [[nodiscard]] std::string value(int level, int name) const;
-  void check_level(int level) const;
+  [[nodiscard]] bool has_level(int level) const;
   void set_algorithm(std::string_view bytes);
 
   int family_;

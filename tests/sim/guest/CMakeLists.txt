@@ -1,6 +1,7 @@
 # Tests of sim/guest. The programs are guests, so they get no sanitizer and none of our libraries.
 add_executable(guest_program programs/files.cpp programs/held_resources.cpp programs/main.cpp programs/memory.cpp programs/misbehaviour.cpp
                              programs/processes.cpp programs/sockets.cpp programs/special_files.cpp programs/unix_sockets.cpp programs/waiting.cpp)
+target_sources(guest_program PRIVATE programs/datagram_sockets.cpp programs/netlink_sockets.cpp)
 target_link_options(guest_program PRIVATE -static)
 # The benchmark of the search: see tools/bench_search.
 add_executable(deep_bugs deep_bugs/crashes.cpp deep_bugs/main.cpp deep_bugs/partitions.cpp deep_bugs/races.cpp)

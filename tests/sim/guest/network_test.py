@@ -59,6 +59,56 @@ class Network(SystemTest):
             self.assertLess(len(set(lossy)), min(max(lossy), len(lossy)))
             self.assertNotEqual(list(dict.fromkeys(lossy)), sorted(set(lossy)))
 
+    def test_a_datagram_keeps_its_header_and_fits_the_mtu_between_nodes(self):
+        self.write_pair("tell_headers", f"{PEERS} send_headers")
+        self.assertEqual(re.findall(r"log +seen: (.*)", self.play("--trace")),
+                         ["mtu 1500", "Message too long", "1472 bytes to 10.0.0.1 at eth0, TTL 64, TOS 2"])
+
+    @unittest.skipUnless(IP, "it needs ip of iproute2")
+    def test_ip_shows_the_interfaces_and_routes_and_changes_nothing(self):
+        lines = self.output_of(f"for each in '-br addr' '-br addr show eth0' route '-6 route' 'route get 10.0.0.7' neigh 'link set eth0 down'; "
+                               f"do {IP} $each; done")
+        self.assertEqual([" ".join(line.split()) for line in lines], [
+            "lo UNKNOWN 127.0.0.1/8 ::1/128", "eth0 UP 10.0.0.1/24 fd00::1/64", "eth0 UP 10.0.0.1/24 fd00::1/64",
+            "default via 10.0.0.254 dev eth0 src 10.0.0.1", "10.0.0.0/24 dev eth0 proto kernel scope link src 10.0.0.1",
+            "default via fd00::fe dev eth0 src fd00::1", "fd00::/64 dev eth0 proto kernel src fd00::1",
+            "10.0.0.7 dev eth0 src 10.0.0.1", "cache", "RTNETLINK answers: Operation not permitted"])
+
+    def test_the_name_server_knows_what_etc_hosts_has(self):
+        self.assertEqual(self.output_of(f"{RESOLVERS} compare_with_hosts", more="count = 2"),
+                         ["localhost", "ip6-localhost", "db1", "db1.ipv6", "db2", "db2.ipv6"])
+
+    def test_the_c_library_asks_the_name_server(self):
+        script = "import socket as s; print(s.gethostbyname('db1.')); s.gethostbyname('db9')"  # /etc/hosts has no final dot
+        lines = self.output_of(f'/usr/bin/python3 -c "{script}"')
+        self.assertEqual(lines[0], "10.0.0.1")
+        self.assertIn("Name or service not known", lines[-1])
+
+    def test_the_name_server_survives_damaged_queries(self):
+        self.write(f"{RESOLVERS} send_damaged_queries; sleep 1000", 'ready = "^True 0"\nnever = "Traceback|^False"')
+        self.play()
+
+    def test_a_fault_makes_the_lookups_of_a_node_fail_for_a_while(self):
+        self.write(f"exec {RESOLVERS} print_changes", 'count = 2\nready = "^ready"\nnever = "Traceback"', 'time = "5s"\n')
+        for key, outcome in (("dns-outage", "silence"), ("dns-servfail", "SERVFAIL")):
+            said = self.play_plan(f'{key} = "db2"')
+            self.assertEqual(re.findall(r"db1 +log +gets (.*)", said), ["answer"])
+            self.assertEqual(re.findall(r"db2 +log +gets (.*)", said), ["answer", outcome, "answer"])
+            self.assertIn("\n  faults: dns-outage 1", said)
+        drawn = "".join(self.play("--faults", "dns-outage", "--seed", seed, "--trace") for seed in range(1, 7))
+        self.assertEqual(set(re.findall(r"log +gets (.*)", drawn)), {"answer", "silence", "SERVFAIL"})
+
+    def test_an_outage_that_no_query_meets_has_no_effect(self):
+        self.write(f"{RESOLVERS} print_changes & exec sleep 1000", 'ready = "^ready"\n[role.idle]\ncommand = "exec sleep 1000"')
+        said = self.play_plan('dns-outage = "idle"\n[[step]]\nat = "3s"\ndns-outage = "db"')
+        self.assertIn("\n  faults: dns-outage 1", said)
+
+    def test_only_guests_have_the_steps_of_the_name_server(self):
+        (self.folder / "plan.toml").write_text('[[step]]\ndns-servfail = "n1"\n')
+        done = subprocess.run([SIM, "sim", "--plan", "plan.toml"], cwd=self.folder, capture_output=True, text=True, timeout=60)
+        self.assertEqual(done.returncode, BAD_ARGUMENTS)
+        self.assertIn("this step is for guests", done.stdout + done.stderr)
+
     def test_a_node_knows_its_addresses_and_reaches_no_other(self):
         script = "import socket as s; print(s.if_nameindex(), s.gethostbyaddr('10.0.0.1')[0]); s.create_connection(('10.0.0.9', 7))"
         lines = self.output_of(f'echo $ADDRESS $ADDRESS6; hostname -I; /usr/bin/python3 -c "{script}"')

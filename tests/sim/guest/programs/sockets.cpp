@@ -2,7 +2,6 @@
 // Sockets of TCP and UDP, on loopback.
 #include "tests/sim/guest/programs/sockets.hpp"
 
-#include <arpa/inet.h>
 #include <netinet/tcp.h>
 #include <sys/epoll.h>
 #include <sys/ioctl.h>
@@ -17,53 +16,6 @@
 // NOLINTBEGIN(clang-analyzer-unix.StdCLibraryFunctions): each error is shown, also EBADF
 namespace guest_program {
 namespace {
-
-struct ip_name {
-  sockaddr_in6 bytes{};
-  socklen_t size = sizeof bytes;
-
-  [[nodiscard]] sockaddr* get() { return reinterpret_cast<sockaddr*>(&bytes); }
-  [[nodiscard]] std::string text() const {
-    std::array<char, INET6_ADDRSTRLEN> text{};
-    const void* const v4 = &bytes.sin6_flowinfo;
-    return inet_ntop(
-        bytes.sin6_family,
-        bytes.sin6_family == AF_INET ? v4 : &bytes.sin6_addr,
-        text.data(),
-        text.size());
-  }
-};
-
-ip_name name_with(const char* ip, std::uint16_t port = 0) {
-  ip_name name{{AF_INET6, port, 0, {}, 0}};
-  if (inet_pton(AF_INET, ip, &name.bytes.sin6_flowinfo) == 1) name.bytes.sin6_family = AF_INET;
-  inet_pton(AF_INET6, ip, &name.bytes.sin6_addr);
-  return name;
-}
-
-ip_name name_of(int socket) {
-  ip_name name;
-  getsockname(socket, name.get(), &name.size);
-  return name;
-}
-
-int connect_to(int socket, ip_name name) {
-  return connect(socket, name.get(), name.size);
-}
-
-int bind_to(int socket, ip_name name) {
-  return bind(socket, name.get(), name.size);
-}
-
-int bound_socket(int type, const char* ip = "127.0.0.1") {
-  const int made = socket(name_with(ip).bytes.sin6_family, type, 0);
-  bind_to(made, name_with(ip));
-  return made;
-}
-
-int set_option(int socket, int level, int name, int value) {
-  return setsockopt(socket, level, name, &value, sizeof value);
-}
 
 std::pair<int, int> connected_pair() {
   const int listener = bound_socket(SOCK_STREAM);
@@ -214,6 +166,8 @@ void use_udp() {
   SHOW(write(other, "x", 1) + events_after(other, POLLERR));
   SHOW(read(other, bytes.data(), 9));
   SHOW(listen(one, 1));
+  use_datagram_options(false);
+  use_netlink();
 }
 
 void use_ipv6() {
@@ -232,6 +186,7 @@ void use_ipv6() {
   SHOW(connect_to(
       only, name_with("::ffff:127.0.0.1", name_of(bound_socket(SOCK_STREAM)).bytes.sin6_port)));
   SHOW(bind_to(socket(AF_INET, SOCK_STREAM, 0), name_with("::1")));
+  use_datagram_options(true);
 }
 
 }  // namespace guest_program
