@@ -302,6 +302,7 @@ void send_hello(gateway_self self, net::connection_id to) {
   const auto& s = self->state;
   wire::ServerHello hello;
   hello.set_cluster(s.setup.cluster);
+  hello.set_cluster_alias(s.setup.cluster_alias);
   hello.set_cluster_uuid(s.roster.cluster);
   // Clients of 0.13.0 use these parts of the protocol only if the flags are set.
   hello.set_serves_reads(true);

@@ -325,6 +325,22 @@ class Mistakes(unittest.TestCase):
         watcher.line_with("this is cluster 'production', not 'test'")
         self.assertEqual(watcher.wait(), 1)
 
+    def test_a_client_keeps_the_alias_of_its_first_cluster(self):
+        def serve_cluster(name, *flags):
+            self.serve(name, "--cluster", f"n1={self.at(1)}", *flags, name="n1")
+            self.succeed("value", "set", "x", name, to=[1])
+
+        serve_cluster("test", "--cluster-alias", "atomix.test")
+        watcher = self.enterContext(Process(PROGRAM, "value", "watch", "x", "--resume", "--connect", self.at(1)))
+        watcher.line_with("watching")
+        self.kill("test")
+        serve_cluster("without an alias")
+        watcher.line_with("Watching again")
+        self.kill("without an alias")
+        serve_cluster("production", "--cluster-alias", "atomix.production")
+        watcher.line_with("not 'atomix.test'")
+        self.assertEqual(watcher.wait(), 1)
+
     def test_backups_refuse_what_would_mislead(self):
         self.serve("n1", "--cluster", f"n1={self.at(1)}")
         self.serve("n2", "--cluster", f"n2={self.at(2)}")

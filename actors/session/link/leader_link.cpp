@@ -255,8 +255,16 @@ void leader_link::send_hello(net::connection_id connection, const route& way) {
 }
 
 void leader_link::keep_cluster_name() {
-  if (options_.cluster.empty() && first_cluster_name_.empty())
-    first_cluster_name_ = at_.cluster_name;
+  if (!options_.cluster.empty() || !first_cluster_name_.empty()) return;
+  first_cluster_name_ = at_.cluster_name;
+  first_alias_ = at_.cluster_alias;
+}
+
+// Clusters with the same name may differ in their aliases, as the installations of the chart do. An
+// alias may be added or dropped at any time.
+bool leader_link::has_other_alias(const wire::ServerHello& hello) const {
+  return hello.cluster() == first_cluster_name_ && !first_alias_.empty()
+         && !hello.cluster_alias().empty() && hello.cluster_alias() != first_alias_;
 }
 
 // Only the server knows whether the name is its alias, so it gets a new hello with that name.
@@ -276,11 +284,17 @@ bool leader_link::on_hello(const wire::ServerHello& hello, std::uint64_t now) {
     abandon_address(at_.way().to_string() + " is no member of the cluster that named it", now);
     return false;
   }
+  if (has_other_alias(hello)) {
+    first_cluster_name_ = std::exchange(first_alias_, {});
+    insist_on_cluster_name(now);
+    return false;
+  }
   if (!insists_on_name_ && !first_cluster_name_.empty() && hello.cluster() != first_cluster_name_) {
     insist_on_cluster_name(now);
     return false;
   }
   at_.cluster_name = hello.cluster();
+  at_.cluster_alias = hello.cluster_alias();
   at_.awaits_init = hello.awaits_init();
   if (at_.awaits_init) mailbox_.record_error(at_.server, why_leaderless());
   if (options_.read_from) keep_cluster_name();  // such a client reads without a session too
@@ -301,17 +315,6 @@ bool leader_link::on_hello(const wire::ServerHello& hello, std::uint64_t now) {
   entry_.on_answer(at_.server, now);
   on_pong(at_.greeted_ms, now);
   return on_leadership(hello.leadership(), now);
-}
-
-void leader_link::on_pong(std::uint64_t sent_ms, std::uint64_t now) {
-  if (sent_ms < resumed_ms_) return;
-  patience_.on_round_trip(now - std::min(now, sent_ms));
-  mailbox_.record_patience(answer_timeout_ms());
-}
-
-void leader_link::on_renewal(std::uint64_t sent_ms, std::uint64_t expiry_ms, std::uint64_t now) {
-  patience_.on_round_trip_below(now - std::min(now, sent_ms));
-  session_expiry_ms_ = expiry_ms;
 }
 
 // A relayed connection has only a client's rights, so a member that calls for others needs its own.

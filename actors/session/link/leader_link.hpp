@@ -112,6 +112,7 @@ class leader_link {
     std::string relayed_to;
     node_id server_id;
     std::string cluster_name;
+    std::string cluster_alias;
     cluster_tracker::member_map members;  // according to that server
     std::map<node_id, std::string> names;
     cluster_leader as_leader;
@@ -141,6 +142,7 @@ class leader_link {
   void use(const spare_connection& spare, std::uint64_t now);
   void send_hello(net::connection_id connection, const route& way);
   void keep_cluster_name();
+  [[nodiscard]] bool has_other_alias(const wire::ServerHello& hello) const;
   void insist_on_cluster_name(std::uint64_t now);
   [[nodiscard]] spare_connection connection_on(const route& way, std::uint64_t now);
   [[nodiscard]] bool is_worth_a_switch(const spare_connection& spare, const net::frame& answer);
@@ -171,6 +173,7 @@ class leader_link {
   bool ends_if_rejected_;           // only until the first session expires
   std::uint64_t dial_due_ms_ = 0;   // `no_deadline` while there is a connection
   std::string first_cluster_name_;  // stays empty if the options name a cluster
+  std::string first_alias_;         // of that cluster
   bool insists_on_name_ = false;    // our hellos ask for `first_cluster_name_`
   attempt at_;
   std::optional<net::paced_connection> line_;  // set unless the phase is idle
