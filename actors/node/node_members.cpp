@@ -14,6 +14,7 @@
 #include "actors/rules/replica_start.hpp"
 
 #include "instrumentation/planted.hpp"
+#include "instrumentation/probe.hpp"
 #include "raft/base/permanent_error.hpp"
 #include "raft/core/configuration.hpp"
 
@@ -173,6 +174,7 @@ void found_cluster(node_self self, const raft::found& in) {
   if (!first.ok() || !s.core->view().last.index.is_none() || s.standing.is_founding()) return;
   announce_cluster(self, *first);
   if (first->founded_at.is_none()) return step(self, in);
+  sometimes(probe::cluster_founded);  // the snapshot stands for the first entry
   s.standing.begin_founding();
   self->send(s.actors.snapshots, first_snapshot_wanted{*first});
 }

@@ -349,7 +349,7 @@ class simulation {
     for (std::size_t i = 0; i < cluster_.replicas(); ++i) {
       if (cluster_.is_lost(i)) ++report.lost;
     }
-    report.committed = cluster_.properties().committed().value();
+    report.committed = cluster_.properties().log().size();
     report.simulated = world_.now();
   }
 

@@ -290,7 +290,7 @@ class log_order_check {
   }
   [[nodiscard]] std::ptrdiff_t given_up_late(const reference_session& s) const {
     const auto at = [this](index_t index) {
-      return log_[index.value() - 1].at;
+      return entry_at(log_, index).at;
     };
     return std::ranges::count_if(s.given_up, [&](index_t again) {
       return at(again) > at(s.given_up.front()) + time_to_apply;

@@ -21,6 +21,7 @@
 
 #include "raft/core/entry.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -32,6 +33,18 @@ struct committed_entry {
   raft::entry entry;
   sim_time at = 0;  ///< when the first node committed it
 };
+
+/// Returns how many entries of the committed `log` have an index up to `index`.
+[[nodiscard]] inline std::size_t count_upto(
+    const std::vector<committed_entry>& log, index_t index) {
+  if (log.empty() || index < log.front().entry.id.index) return 0;
+  return std::min<std::size_t>(index.value() - log.front().entry.id.index.value() + 1, log.size());
+}
+/// Requires: the committed `log` has this index.
+[[nodiscard]] inline const committed_entry& entry_at(
+    const std::vector<committed_entry>& log, index_t index) {
+  return log.at(index.value() - log.front().entry.id.index.value());
+}
 
 /// The assumptions under which a history is judged.
 struct circumstances {
@@ -72,8 +85,8 @@ struct replicas_seen {
   const replica_states* states = nullptr;  ///< null: no state was observed
 };
 
-/// `log` is complete and in order, from index 1. Replicas are judged as well: sessions must live as
-/// the log says, and machines be in the state that it gives. Cost: one replay of the log.
+/// `log` is complete and in order, from its first index. Replicas are judged as well: sessions must
+/// live as the log says, and machines be in the state that it gives. Cost: one replay of the log.
 /// Ensures: the first few violations, in the order of the calls; none if all is well.
 [[nodiscard]] std::vector<history_violation> judge(
     const client_history& book,

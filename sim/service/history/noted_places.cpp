@@ -15,7 +15,7 @@ void note_places(
     if (!book.calls()[i].is_query && !places.calls[i].is_none()) book.note_applied(i);
   for (std::size_t i = 0; i < book.sessions().size(); ++i) {
     const auto ended = places.ended.find(book.sessions()[i].id);
-    if (ended != places.ended.end()) book.note_end(i, log.at(ended->second.value() - 1).at);
+    if (ended != places.ended.end()) book.note_end(i, entry_at(log, ended->second).at);
   }
 }
 

@@ -35,7 +35,7 @@ class end_of_session {
     check_closing();
     check_wish();
     check_patience();
-    if (log_.expired) check_expiry(entries_[log_.ended.value() - 1].at);
+    if (log_.expired) check_expiry(entry_at(entries_, log_.ended).at);
     return std::move(found_);
   }
 
@@ -62,7 +62,7 @@ class end_of_session {
   void check_closing() {
     const bool closed = !log_.ended.is_none() && !log_.expired;
     if (closed || log_.let_go || !s_.left || log_.kept_ms <= s_.left_ms + 1) return;
-    const raft::entry& word = entries_[log_.kept.value() - 1].entry;
+    const raft::entry& word = entry_at(entries_, log_.kept).entry;
     const bool went_on = std::ranges::any_of(entries_, [&](const auto& c) {
       return c.entry.id.term == word.id.term && c.entry.time > later(word.time, time_to_close_ms);
     });

@@ -69,7 +69,7 @@ class events_of_session {
     if (heard_.state != session_state::connected || heard_.events.size() >= due_.events.size())
       return;
     const reference_event& due = due_.events[heard_.events.size()];
-    const sim_time at = log_[due.index.value() - 1].at;
+    const sim_time at = entry_at(log_, due.index).at;
     if (at + event_patience > around_.now) return;
     object(
         absl::StrFormat(
@@ -124,11 +124,11 @@ class events_of_session {
         heard_.state == session_state::expired || heard_.state == session_state::closed;
     if (is_over && call.returned_at == heard_.state_since) return true;
     const index_t end = end_of_events(due_);
-    return !end.is_none() && log_[end.value() - 1].at <= call.returned_at;
+    return !end.is_none() && entry_at(log_, end).at <= call.returned_at;
   }
 
   [[nodiscard]] bool may_be_in_gap(const reference_event& late, const recorded_call& call) const {
-    const sim_time committed = log_[late.index.value() - 1].at;
+    const sim_time committed = entry_at(log_, late.index).at;
     if (around_.has_gap(
             heard_.client, {direction::to_client, committed, call.called, call.returned_at}))
       return true;

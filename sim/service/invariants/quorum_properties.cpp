@@ -8,7 +8,6 @@
 #include <absl/strings/str_format.h>
 
 #include <algorithm>
-#include <numeric>
 #include <variant>
 
 namespace atomix::sim {
@@ -20,22 +19,13 @@ bool is_sign_of_follower(const raft::message& m, term_t term) {
   return (ack != nullptr && ack->term == term) || (alive != nullptr && alive->term == term);
 }
 
-std::size_t count_terms(std::vector<term_t> log) {
-  return static_cast<std::size_t>(std::unique(log.begin(), log.end()) - log.begin());
-}
-
-/// Returns the last index at which two logs agree. By log matching, all earlier entries agree too.
-index_t agreement(const std::vector<term_t>& one, const std::vector<term_t>& other) {
-  std::size_t agreed = 0;
-  std::size_t beyond = std::min(one.size(), other.size()) + 1;
-  while (agreed + 1 < beyond) {
-    const std::size_t middle = std::midpoint(agreed, beyond);
-    (one[middle - 1] == other[middle - 1] ? agreed : beyond) = middle;
-  }
-  return index_t{agreed};
-}
-
 }  // namespace
+
+bool is_founding(const raft::core& after, const raft::input& in, const raft::effects& out) {
+  const index_t behind = out.save.begins_behind;
+  return std::holds_alternative<raft::found>(in)
+         || (!behind.is_none() && behind == after.members().founded_at);
+}
 
 void quorum_properties::restarted(node_id id) {
   node_facts& node = nodes_[id];
@@ -65,7 +55,7 @@ void quorum_properties::stepped(
   check_forgotten(node, now, in);
   check_stepped_down(node, now, in);
   check_campaign(node, now, in);
-  if (std::holds_alternative<raft::found>(in)) campaigns_.insert(now.state.term);
+  if (is_founding(after, in, out)) campaigns_.insert(now.state.term);
   check_term(node, now);
   check_patience(node, now, in, out);
   check_pace(node, now, in, out);
@@ -108,21 +98,20 @@ void quorum_properties::follow_members(node_facts& node, const raft::core& after
 
 void quorum_properties::follow_log(
     node_facts& node, const raft::core& after, const raft::effects& out) {
+  const index_t first = std::max(after.members().founded_at, index_t{1});
   if (std::exchange(node.fresh, false)) {
-    node.log.clear();
-    for (index_t i{1}; i <= after.view().last.index; i = i.next())
-      node.log.push_back(after.term_at(i));
+    node.log.clear(first);
+    for (index_t i = first; i <= after.view().last.index; i = i.next())
+      node.log.set_last({after.term_at(i), i});
     return;
   }
   // Of the entries that a snapshot covers, only the term of the last one is known.
   if (!out.save.begins_behind.is_none()) {
-    node.log.assign(static_cast<std::size_t>(out.save.begins_behind.value()), term_t{});
-    node.log.back() = after.term_at(out.save.begins_behind);
+    node.log.clear(first);
+    node.log.set_last({after.term_at(out.save.begins_behind), out.save.begins_behind});
   }
-  for (const raft::entry& e : out.save.entries) {
-    node.log.resize(static_cast<std::size_t>(e.id.index.value() - 1));
-    node.log.push_back(e.id.term);
-  }
+  for (const raft::entry& e : out.save.entries)
+    node.log.set_last(e.id);
 }
 
 void quorum_properties::hear(node_id self, node_facts& node, const raft::received& in) {
@@ -173,7 +162,7 @@ void quorum_properties::check_way_back(node_facts& leader, const raft::received&
   back.at = back.asked = ack->index;
   constexpr std::size_t few = 8;
   if (back.steps <= few) return;
-  const std::size_t terms = count_terms(leader.log) + count_terms(nodes_[in.from].log);
+  const std::size_t terms = leader.log.count_terms() + nodes_[in.from].log.count_terms();
   if (back.steps <= few + terms) return;
   add("catching up",
       absl::StrFormat(
@@ -195,7 +184,7 @@ void quorum_properties::check_hint(
     const auto* reply = std::get_if<raft::append_reply>(&m.body);
     if (reply == nullptr || m.to != in.from || reply->accepted || reply->term != append->term)
       continue;
-    const index_t agreed = agreement(node.log, leader.log);
+    const index_t agreed = node.log.agreement_with(leader.log);
     if (reply->hint.index >= std::min(agreed, append->previous.index.previous())) continue;
     add("catching up",
         absl::StrFormat(
@@ -309,7 +298,7 @@ void quorum_properties::check_prompt(
     const index_t upto = each.second;
     if (upto > common && is_held_by_majority(leader.members, leader.held, upto)) common = upto;
   }
-  if (common == now.commit || leader.log[common.value() - 1] != leader.term) return;
+  if (common == now.commit || leader.log.at(common) != leader.term) return;
   add("commits are prompt",
       absl::StrFormat(
           "knows that a majority has index %d of its term, but has committed up to %d only",
@@ -350,9 +339,8 @@ bool quorum_properties::could_win(const node_facts& candidate) const {
 /// Checks that a node without the last committed entry could not win an election now, whatever
 /// messages are lost: a majority must have longer or newer logs.
 void quorum_properties::committed(node_id leader, const raft::entry_id& last) {
-  const auto slot = static_cast<std::size_t>(last.index.value() - 1);
   for (const auto& [id, candidate] : nodes_) {
-    const bool has_it = slot < candidate.log.size() && candidate.log[slot] == last.term;
+    const bool has_it = candidate.log.at(last.index) == last.term;
     if (has_it || !could_win(candidate)) continue;
     return add(
         "committed entries survive elections",

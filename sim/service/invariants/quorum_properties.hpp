@@ -13,6 +13,7 @@
 /// - Terms do not pass faster than a node can be elected (3.4).
 #pragma once
 
+#include "sim/service/invariants/entry_terms.hpp"
 #include "sim/world/engine/violations.hpp"
 
 #include "raft/base/ids.hpp"
@@ -28,6 +29,10 @@
 #include <vector>
 
 namespace atomix::sim {
+
+/// Whether the step begins a node's log with the first entry or the first snapshot of its cluster.
+[[nodiscard]] bool is_founding(
+    const raft::core& after, const raft::input& in, const raft::effects& out);
 
 class quorum_properties {
  public:
@@ -91,7 +96,7 @@ class quorum_properties {
     bool fresh = true;  // it has restarted, and `log` is still that of its last life
     bool leads = false;
     term_t term;
-    std::vector<term_t> log;      // terms of its entries, by index - 1; as in memory, if it is down
+    entry_terms log;              // as in memory, if it is down
     std::set<node_id> ballots;    // the votes that it got for the current term
     std::set<node_id> pre_votes;  // the pre-votes that it got for the next term
     node_id follows;
@@ -110,9 +115,7 @@ class quorum_properties {
     std::map<node_id, index_t> held;             // what each follower has reported as durable
     index_t joint_at;  // the index of its joint configuration, until that is committed
     raft::configuration joint;
-    [[nodiscard]] raft::entry_id last() const {
-      return {log.empty() ? term_t{} : log.back(), index_t{log.size()}};
-    }
+    [[nodiscard]] raft::entry_id last() const { return log.last(); }
   };
 
   void follow_log(node_facts& node, const raft::core& after, const raft::effects& out);

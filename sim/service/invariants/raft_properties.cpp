@@ -4,6 +4,7 @@
 #include "sim/service/wire/wire_words.hpp"
 
 #include "raft/base/crc32c.hpp"
+#include "raft/core/configuration.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
@@ -58,14 +59,34 @@ void raft_properties::started(const raft::status& now) {
   went_on_from(now.self, {term_t{}, now.commit});
 }
 
+/// Until the first commit, the empty snapshot of `atomix init` counts as a saved configuration.
+void raft_properties::follow_beginning(
+    const raft::core& after, const raft::status& now, const raft::effects& out) {
+  const index_t at = after.members().founded_at;
+  if (!log_.empty() || at.is_none()) return;
+  recorded_log_.begin_behind(at);
+  const bool commits = !out.committed.empty();
+  if (out.save.begins_behind != at && !commits) return;
+  const raft::entry first{
+      {term_t{1}, at},
+      raft::entry_kind::configuration,
+      log_time{},
+      shared_bytes{raft::encode(after.members())}};
+  know(now.self, first, term_t{});
+  if (!commits) return;
+  golden_.push_back({first.id.term, first.id.term, fingerprint_of(first), now.self});
+  log_.push_back({first, findings_.where().now()});
+}
+
 /// The node starts from a snapshot, so all entries up to `last` must have been committed.
 void raft_properties::went_on_from(node_id id, const raft::entry_id& last) {
   node_facts& node = nodes_[id];
   node.committed = last.index;
+  const bool is_first = log_.empty() && beginnings_.contains(last.index);
   const bool is_known =
-      last.index <= committed()
-      && (last.term.is_none() || golden_[last.index.value() - 1].term == last.term);
-  if (last.index.is_none() || is_known) return;
+      last.index <= committed() && count_upto(log_, last.index) != 0
+      && (last.term.is_none() || entry_at(log_, last.index).entry.id.term == last.term);
+  if (last.index.is_none() || is_first || is_known) return;
   add("snapshots hold what was committed",
       absl::StrCat("installs a snapshot of ", place_words(last), ", which was not committed"),
       node);
@@ -80,6 +101,7 @@ void raft_properties::stepped(
   const index_t begins_behind = out.save.begins_behind;
   if (!begins_behind.is_none())
     went_on_from(now.self, {after.term_at(begins_behind), begins_behind});
+  follow_beginning(after, now, out);
   if (!saved.empty()) {
     const index_t first = saved.front().id.index;
     const term_t before = first.value() > 1 ? after.term_at(first.previous()) : term_t{};
@@ -91,7 +113,7 @@ void raft_properties::stepped(
   }
   const auto* done = std::get_if<raft::saved>(&in);
   if (done != nullptr && !done->last.index.is_none()) {
-    for (known_entry& first : known_.front())
+    for (known_entry& first : known_[index_t{1}])
       if (first.only == now.self) first.only = {};
   }
   check_one_change(after, now);
@@ -262,13 +284,13 @@ void raft_properties::check_complete(const raft::core& leader, const raft::statu
     --count;
   if (count == 0) return;
   // By log matching, agreement on the last entry is agreement on all before.
-  const golden_entry& last = golden_[count - 1];
-  if (leader.holds({last.term, index_t{count}})) return;
+  const raft::entry_id& last = log_[count - 1].entry.id;
+  if (leader.holds(last)) return;
   add("leader completeness",
       absl::StrFormat(
           "leads term %d without the committed entry of %s",
           now.state.term.value(),
-          place_words({last.term, index_t{count}})),
+          place_words(last)),
       nodes_[now.self]);
 }
 
@@ -284,10 +306,9 @@ void raft_properties::saw_saved(
 }
 
 void raft_properties::know(node_id id, const raft::entry& e, term_t before) {
-  const std::size_t slot = e.id.index.value() - 1;
-  if (known_.size() <= slot) known_.resize(slot + 1);
+  std::vector<known_entry>& others = known_[e.id.index];
   const std::uint64_t fingerprint = fingerprint_of(e);
-  for (known_entry& k : known_[slot]) {
+  for (known_entry& k : others) {
     if (k.term != e.id.term) continue;
     if (k.fingerprint == fingerprint && k.before == before) {
       if (k.only != id) k.only = {};
@@ -295,8 +316,8 @@ void raft_properties::know(node_id id, const raft::entry& e, term_t before) {
     }
     // A founder may fail to save its first entry. No other node has heard of it, so it founds
     // again.
-    const bool is_founding = slot == 0 && e.kind == raft::entry_kind::configuration;
-    if (is_founding && k.only == id) {
+    const bool founds = e.id.index == index_t{1} && e.kind == raft::entry_kind::configuration;
+    if (founds && k.only == id) {
       k.fingerprint = fingerprint;
       return;
     }
@@ -305,7 +326,7 @@ void raft_properties::know(node_id id, const raft::entry& e, term_t before) {
         nodes_[id]);
     return;
   }
-  known_[slot].push_back({e.id.term, before, fingerprint, id});
+  others.push_back({e.id.term, before, fingerprint, id});
 }
 
 void raft_properties::saw_committed(
@@ -320,7 +341,8 @@ void raft_properties::saw_committed(
     }
     node.committed = e.id.index;
     if (is_recorded) recorded_log_.committed(node.lane, e, findings_.where().now());
-    const std::size_t slot = e.id.index.value() - 1;
+    const index_t first = log_.empty() ? index_t{1} : log_.front().entry.id.index;
+    const std::size_t slot = e.id.index.value() - first.value();
     const std::uint64_t fingerprint = fingerprint_of(e);
     if (slot == golden_.size()) {
       golden_.push_back({e.id.term, term, fingerprint, id});

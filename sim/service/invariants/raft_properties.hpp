@@ -24,6 +24,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -83,6 +84,8 @@ class raft_properties final : public actors::core_observer {
   void know_machines(std::vector<const resources::machine_registry*> all) {
     states_.know_machines(std::move(all));
   }
+  /// Records that an operator has asked for a cluster that begins with a snapshot of this index.
+  void allow_beginning(index_t index) { beginnings_.insert(index); }
   /// The node starts (again) from its disk: it applies from the beginning.
   void restarted(node_id id);
 
@@ -105,10 +108,10 @@ class raft_properties final : public actors::core_observer {
   void saw_committed(node_id id, term_t term, const std::vector<raft::entry>& committed);
 
   [[nodiscard]] std::uint64_t elections() const { return leaders_.size(); }
-  [[nodiscard]] index_t committed() const { return index_t{golden_.size()}; }
+  [[nodiscard]] index_t committed() const { return last_committed().index; }
   /// The last committed entry that any node knows of.
   [[nodiscard]] raft::entry_id last_committed() const {
-    return golden_.empty() ? raft::entry_id{} : raft::entry_id{golden_.back().term, committed()};
+    return log_.empty() ? raft::entry_id{} : log_.back().entry.id;
   }
   /// The configuration under which the last entry was committed; without voters if that is not
   /// certain.
@@ -116,7 +119,8 @@ class raft_properties final : public actors::core_observer {
   /// The index of the entry that holds that configuration.
   [[nodiscard]] index_t committed_by() const { return committed_by_.index; }
   [[nodiscard]] const promises& given() const { return promises_; }
-  /// The committed log from index 1, as the first node to commit each entry had it.
+  /// The committed log, as the first node to commit each entry had it. If the cluster began with an
+  /// empty snapshot, an entry with its index and its configuration stands for it.
   [[nodiscard]] const std::vector<committed_entry>& log() const { return log_; }
   /// It stays empty unless the run is recorded.
   [[nodiscard]] recorder_log& recorded_log() { return recorded_log_; }
@@ -152,6 +156,7 @@ class raft_properties final : public actors::core_observer {
     node_id only;
   };
 
+  void follow_beginning(const raft::core& after, const raft::status& now, const raft::effects& out);
   void went_on_from(node_id id, const raft::entry_id& last);
   void saw_message(const raft::core& after, const raft::status& now, const raft::received& in);
   /// Counts one more promise, and returns whether the media are to be read for it.
@@ -178,10 +183,11 @@ class raft_properties final : public actors::core_observer {
   std::map<node_id, node_facts> nodes_;
   std::map<term_t, node_id> leaders_;
   raft::configuration committed_under_;
-  raft::entry_id committed_by_;                  // the entry that holds that configuration
-  std::vector<golden_entry> golden_;             // by index - 1
-  std::vector<committed_entry> log_;             // by index - 1
-  std::vector<std::vector<known_entry>> known_;  // by index - 1: every entry ever saved there
+  raft::entry_id committed_by_;       // the entry that holds that configuration
+  std::vector<golden_entry> golden_;  // parallel to `log_`
+  std::vector<committed_entry> log_;
+  std::map<index_t, std::vector<known_entry>> known_;  // every entry ever saved there
+  std::set<index_t> beginnings_;
   equal_states states_;
   recorder_log recorded_log_;
 };

@@ -19,9 +19,10 @@ void note_time(std::vector<std::optional<sim_time>>& times, std::size_t lane, si
 }  // namespace
 
 recorder_log::slot* recorder_log::at(index_t index) {
-  while (slots_.end() < index.value())
+  if (index.value() <= skipped_) return nullptr;
+  while (slots_.end() < index.value() - skipped_)
     slots_.add({});
-  return slots_.find(index.value() - 1);
+  return slots_.find(index.value() - skipped_ - 1);
 }
 
 std::size_t recorder_log::number_of(slot& s, const raft::entry& e) const {
@@ -52,7 +53,7 @@ void recorder_log::saved(
     if (s != nullptr) hold(*s, lane, number_of(*s, e), at_time);
   }
   if (entries.empty()) return;
-  for (std::uint64_t i = entries.back().id.index.value(); i < slots_.end(); ++i) {
+  for (std::uint64_t i = entries.back().id.index.value() - skipped_; i < slots_.end(); ++i) {
     slot* const s = slots_.find(i);
     if (s != nullptr) hold(*s, lane, nothing, at_time);
   }
@@ -65,9 +66,10 @@ void recorder_log::committed(std::size_t lane, const raft::entry& e, sim_time at
 }
 
 void recorder_log::fill(run_record& record) {
-  std::uint64_t index = slots_.dropped();
-  if (index > 0)
-    record.left_out.push_back("the first " + std::to_string(index) + " entries of the log");
+  const std::uint64_t dropped = slots_.dropped();
+  if (dropped > 0)
+    record.left_out.push_back("the first " + std::to_string(dropped) + " entries of the log");
+  std::uint64_t index = skipped_ + dropped;
   for (slot& s : slots_.items()) {
     ++index;
     for (version& v : s.versions) {

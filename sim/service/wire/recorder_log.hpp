@@ -21,6 +21,10 @@ namespace atomix::sim {
 
 class recorder_log {
  public:
+  /// Records that the log has no entry up to `index`. Ignored once it has an entry.
+  void begin_behind(index_t index) {
+    if (slots_.end() == 0) skipped_ = index.value();
+  }
   /// Records that the replica saved these contiguous entries, which replace all that it held from
   /// there on.
   void saved(std::size_t lane, const std::vector<raft::entry>& entries, sim_time at);
@@ -50,7 +54,8 @@ class recorder_log {
   [[nodiscard]] slot* at(index_t index);
   [[nodiscard]] std::size_t number_of(slot& s, const raft::entry& e) const;
 
-  newest<slot> slots_{indices_max};  // by index - 1
+  std::uint64_t skipped_ = 0;
+  newest<slot> slots_{indices_max};  // by index - skipped_ - 1
   more_words more_;
 };
 

@@ -90,14 +90,14 @@ class observed_session final : public resources::forwarding_invoker {
     if (is_current) call.judged_from = is_command ? seen_->by_commands : seen_->by_all;
     return [trail = trail_,
             seen = seen_,
-            &log = context_.cluster.properties().log(),
+            &properties = context_.cluster.properties(),
             by = std::weak_ptr{session_},
             call = std::move(call),
             done = std::move(done)](absl::StatusOr<outcome> reply) {
       observation& noted = trail->emplace_back(call);
       if (const auto session = by.lock()) noted.session = session->id();
       noted.status = reply.status();
-      if (absl::IsPermissionDenied(noted.status)) noted.judged_until = index_t{log.size()};
+      if (absl::IsPermissionDenied(noted.status)) noted.judged_until = properties.committed();
       if (reply.ok()) {
         noted.index = reply->index;
         noted.result = reply->result;

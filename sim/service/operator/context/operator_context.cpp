@@ -140,8 +140,8 @@ std::uint64_t operator_context::log_bytes(index_t after, index_t last) {
   const std::vector<committed_entry>& entries = cluster.properties().log();
   for (std::size_t i = log_bytes_upto_.size() - 1; i < entries.size(); ++i)
     log_bytes_upto_.push_back(log_bytes_upto_.back() + raft::log_view::cost(entries[i].entry));
-  const std::uint64_t end = std::min<std::uint64_t>(last.value(), entries.size());
-  return log_bytes_upto_[end] - log_bytes_upto_[std::min(after.value(), end)];
+  const std::size_t end = count_upto(entries, last);
+  return log_bytes_upto_[end] - log_bytes_upto_[std::min(count_upto(entries, after), end)];
 }
 
 void operator_context::when(condition holds, sim_time until, std::function<void()> act) {

@@ -115,7 +115,7 @@ class operator_context : public operator_parts {
   sim_time last_long_transfer_ = 0;
   std::set<std::string> needed_;
   std::multiset<std::size_t> damaged_;            // a replica for each damaged snapshot
-  std::vector<std::uint64_t> log_bytes_upto_{0};  // by index
+  std::vector<std::uint64_t> log_bytes_upto_{0};  // by the number of committed entries
   std::unique_ptr<process> process_;
   std::unique_ptr<endpoint> port_;
   actors::world actor_world_;

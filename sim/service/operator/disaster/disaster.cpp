@@ -176,8 +176,8 @@ class disaster {
     // The last entries of a member's log may never have been committed.
     const raft_properties& old = cluster_.properties();
     const auto known = old.states().find(source.index);
-    const bool is_known =
-        known != old.states().end() && old.log()[source.index.value() - 1].entry.id == source;
+    const bool is_known = known != old.states().end() && count_upto(old.log(), source.index) != 0
+                          && entry_at(old.log(), source.index).entry.id == source;
     if (!is_known || known->second.resources == hash) return true;
     report(
         "restores keep the state",

@@ -53,7 +53,7 @@ void damaged_files::damage_in_partition(std::size_t apart, const fault& f, prng 
       context_.faults.restart(i, 0);
     }
   });
-  const absence missed{apart, index_t{c.properties().log().size()}, end};
+  const absence missed{apart, c.properties().committed(), end};
   context_.faults.schedule(cut.duration, [=, this] { damage_on_return(missed, f, chance); });
 }
 

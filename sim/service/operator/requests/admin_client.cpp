@@ -5,6 +5,7 @@
 #include "actors/rules/format_1.hpp"
 #include "actors/rules/member_lists.hpp"
 #include "sim/service/counts/conditional_checks.hpp"
+#include "sim/service/damage/log_damage.hpp"
 
 #include "net/wire.pb.h"
 
@@ -153,7 +154,12 @@ bool admin_client::is_server_alive(const open_request& open) const {
 }
 
 std::string admin_client::fault_of(const open_request& open, const admin_answer& answer) const {
-  const raft::configuration committed = context_.committed_members();
+  raft::configuration committed = context_.committed_members();
+  // Before the first commit, a leader answers by the first snapshot, which its voters have too.
+  if (context_.cluster.properties().log().empty()) {
+    const auto held = recover_copy(context_.cluster.disk_of(open.replica));
+    if (held.ok()) committed = held->recovered.start.members;
+  }
   if (open.request.verb != admin_verb::finish) {
     return fault_of_answer(
         open.request, answer, open.states, standing_in(committed, open.request.name));

@@ -63,9 +63,10 @@ void goal_commands::promote_spares() {
 std::vector<std::optional<actors::balance_goal>> goal_commands::goals_since(
     std::size_t skipped) const {
   std::vector<std::optional<actors::balance_goal>> goals;
-  for (const committed_entry& e : context_.cluster.properties().log()) {
+  const std::vector<committed_entry>& log = context_.cluster.properties().log();
+  for (const committed_entry& e : log) {
     if (e.entry.kind != raft::entry_kind::configuration) continue;
-    if (e.entry.id.index.value() <= skipped) goals.clear();
+    if (count_upto(log, e.entry.id.index) <= skipped) goals.clear();
     const auto c = raft::decode_configuration(e.entry.data.view()).value_or(raft::configuration{});
     goals.push_back(actors::is_goal_set(c) ? actors::recorded_goal(c) : std::nullopt);
   }

@@ -2,7 +2,6 @@
 #include "sim/service/operator/requests/init_commands.hpp"
 
 #include <utility>
-#include <variant>
 
 namespace atomix::sim {
 namespace {
@@ -10,23 +9,31 @@ namespace {
 constexpr const char* init_check = "only init creates a cluster";
 constexpr sim_duration init_pause = 50 * millisecond;
 constexpr sim_duration init_patience = 2 * second;
+// The year 2001, so that the log stays below that of a restored cluster.
+constexpr std::uint64_t clock_at_start_us = 1'000'000'000'000'000;
 
 }  // namespace
 
 init_commands::init_commands(operator_context& context) : context_(context) {
   if (context_.cluster.options().blank == 0) return;
+  begin_command();
   after(chance_.between(0, 100) * millisecond, &init_commands::ask_all);
 }
 
 void init_commands::stepped(const core_step& step) const {
-  if (context_.cluster.options().blank == 0 || !std::holds_alternative<raft::found>(step.in))
-    return;
+  if (context_.cluster.options().blank == 0 || !is_founding(step.after, step.in, step.out)) return;
   if (ordered_.size() == context_.cluster.replicas()) return;
   context_.report(init_check, "a cluster forms before all members have the order", operator_name);
 }
 
 void init_commands::after(sim_duration wait, void (init_commands::*act)()) {
   context_.world.after(wait, process_id{}, [this, act] { (this->*act)(); });
+}
+
+void init_commands::begin_command() {
+  if (!reads_clock_) return;
+  clock_ = index_t{clock_at_start_us + context_.world.now() / microsecond};
+  if (!cluster_exists()) context_.cluster.properties().allow_beginning(clock_);
 }
 
 bool init_commands::cluster_exists() const {
@@ -37,6 +44,7 @@ void init_commands::ask_all() {
   connections_.clear();
   answers_.clear();
   if (cluster_exists() && std::exchange(was_repeated_, true)) return;
+  if (was_repeated_) begin_command();
   for (std::size_t i = 0; i < context_.cluster.replicas(); ++i) {
     connections_.push_back(context_.connect(i));
     send(i, true);
@@ -47,8 +55,8 @@ void init_commands::ask_all() {
 
 void init_commands::send(std::size_t replica, bool only_asks) {
   wire::Request request;
-  // The checks of a run count the log from entry 1, so this order has no `begins_behind`.
   request.mutable_init_cluster()->set_only_asks(only_asks);
+  request.mutable_init_cluster()->set_begins_behind(clock_.value());
   if (!only_asks) ordered_.insert(replica);
   connections_[replica]->ask(request, [this, replica](const absl::StatusOr<wire::Response>& got) {
     if (got.ok()) answers_.emplace(std::to_string(replica), got->init_state());
@@ -75,6 +83,7 @@ void init_commands::act_on_answers() {
     const bool is_late = was_repeated_ && said.ok() && said->knows_leader();
     if ((may_order && i != left_out) || is_late) send(i, false);
   }
+  if (stops_early) begin_command();
   after(stops_early ? 2 * init_pause : init_pause, &init_commands::ask_all);
 }
 

@@ -24,6 +24,7 @@ class init_commands {
 
  private:
   void after(sim_duration wait, void (init_commands::*act)());
+  void begin_command();
   void ask_all();
   void send(std::size_t replica, bool only_asks);
   void act_on_answers();
@@ -36,6 +37,9 @@ class init_commands {
   std::set<std::size_t> ordered_;
   sim_time asked_at_ = 0;
   bool is_interrupted_ = chance_.chance(1, 3);
+  // Without a clock the log begins with entry 1, as when members on loopback need no command.
+  bool reads_clock_ = chance_.chance(3, 4);
+  index_t clock_;  // that the present command has read
   bool was_repeated_ = false;
 };
 

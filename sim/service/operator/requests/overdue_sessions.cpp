@@ -12,6 +12,14 @@
 #include <utility>
 
 namespace atomix::sim {
+namespace {
+
+std::span<const committed_entry> entries_after_opening(
+    const std::vector<committed_entry>& log, session_id session) {
+  return std::span{log}.subspan(count_upto(log, index_t{session.value()}));
+}
+
+}  // namespace
 
 overdue_sessions::overdue_sessions(operator_context& context, admin_client& admin, const fault& f)
     : context_(context),
@@ -51,12 +59,14 @@ void overdue_sessions::hand_over() {
 void overdue_sessions::await_due_time() {
   const cluster& c = context_.cluster;
   const session_id first = sessions_.front().id;
-  const std::span entries{context_.cluster.properties().log()};
-  if (first.is_none() || first.value() > entries.size() || !c.leader()) return;
+  const std::vector<committed_entry>& entries = context_.cluster.properties().log();
+  if (first.is_none() || first.value() > context_.cluster.properties().committed().value()
+      || !c.leader())
+    return;
   const log_time due = fate_of(first).second;
   sim_time due_at = 0;
   unsigned terms = 0;
-  for (const committed_entry& e : entries.subspan(first.value())) {
+  for (const committed_entry& e : entries_after_opening(entries, first)) {
     if (e.entry.kind != raft::entry_kind::term_start || e.entry.time >= due) continue;
     due_at = e.at + (due.value() - e.entry.time.value()) * millisecond;
     ++terms;
@@ -111,11 +121,11 @@ void overdue_sessions::speak(const silent_session& one) const {
 }
 
 std::pair<const raft::entry*, log_time> overdue_sessions::fate_of(session_id session) const {
-  const std::span entries{context_.cluster.properties().log()};
+  const std::vector<committed_entry>& entries = context_.cluster.properties().log();
   const std::uint64_t id = session.value();
-  log_time due = later(entries[id - 1].entry.time, timeout_ms_);
+  log_time due = later(entry_at(entries, index_t{id}).entry.time, timeout_ms_);
   bool is_extended = false;
-  for (const committed_entry& e : entries.subspan(id)) {
+  for (const committed_entry& e : entries_after_opening(entries, session)) {
     const bool is_command = e.entry.kind == raft::entry_kind::command;
     const auto body = (is_command ? actors::parse<log::Entry>(e.entry.data.view()) : std::nullopt)
                           .value_or(log::Entry{});
@@ -133,7 +143,8 @@ std::pair<const raft::entry*, log_time> overdue_sessions::fate_of(session_id ses
 
 void overdue_sessions::check(bool were_undisturbed) const {
   for (const silent_session& one : sessions_) {
-    if (one.id.is_none() || one.id.value() > context_.cluster.properties().log().size()) continue;
+    if (one.id.is_none() || one.id.value() > context_.cluster.properties().committed().value())
+      continue;
     const auto [closing, due] = fate_of(one.id);
     std::string wrong;
     if (closing != nullptr && closing->time < due) {
