@@ -14,10 +14,12 @@ namespace atomix::checker {
 [[nodiscard]] absl::Status check_full_set(const part& p, anomaly_report& report);
 
 struct bank_rules {
-  std::optional<value> initial;  ///< the total, or all balances; absent: what most reads show
+  /// The total, or all balances; absent: what most reads show. A total of 0 means empty accounts.
+  std::optional<value> initial;
   bool allows_overdraft = false;
 };
-/// Has transfer and read. Each read must show the same accounts and the same total.
+/// Has transfer and read. Each read must show the same accounts and the same total, and each
+/// balance of the last read must fit the transfers.
 [[nodiscard]] absl::Status check_bank(
     const part& p, const bank_rules& rules, anomaly_report& report);
 /// Whether a bank can begin with this value.

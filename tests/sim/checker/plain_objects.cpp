@@ -108,12 +108,12 @@ result of_lock(plain_state& s, const operation& op) {
   return token;
 }
 
-// The model does not follow the transfers: it takes any two balances that add up to ten.
-result of_bank(plain_state&, const operation& op) {
-  if (op.f == "transfer") return confirmation(op);
-  for (int first = 0; first <= 10; ++first)
-    if (op.result == value::of({first, 10 - first})) return op.result;
-  return value::of({4, 6});
+// Two accounts begin with 50 each, and all transfers go from the first to the second.
+result of_bank(plain_state& s, const operation& op) {
+  value& moved = s.cells[{}];
+  if (op.f == "read") return value::of({50 - number_in(moved), 50 + number_in(moved)});
+  moved = number_in(moved) + number_in(op.argument.items()->back());
+  return confirmation(op);
 }
 
 // A drawn history has a keyword as the result that is not known yet.
@@ -145,8 +145,8 @@ std::vector<plain_object> plain_objects() {
       "txn [[:r 0 nil] [:append 1 N]]",
       "txn [[:r 0 nil] [:r 1 nil]]"};
   const std::vector<std::string> of_queues{"enqueue 1", "enqueue N", "dequeue"};
-  const std::vector<std::string> of_banks{"transfer [0 1 N]", "read"};
-  const value balances = value::of({5, 5});
+  const std::vector<std::string> of_banks{"transfer [0 1 N]"};
+  const value balances = value::of({50, 50});
   return {
       {"register", {"read", "write 1", "write N"}, of_register},
       {"cas-register", {"read", "write 1", "write 2", "cas [1 2]", "cas [2 1]"}, of_register},

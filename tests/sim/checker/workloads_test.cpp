@@ -87,9 +87,56 @@ TEST(bank, each_read_shows_all_accounts_and_the_total) {
   EXPECT_EQ(finding_of("bank", start + read(1, "{0 10}")), "wrong-accounts");
   EXPECT_EQ(finding_of("bank", start + read(1, "{0 10, 1 nil}")), "nil-balance");
   EXPECT_EQ(finding_of("bank", start + read(1, "{0 -1, 1 11}")), "negative-balance");
-  EXPECT_EQ(finding_of("bank:overdraft", start + read(1, "{0 -1, 1 11}")), "valid");
+  EXPECT_EQ(
+      finding_of("bank:overdraft", start + read(1, "{0 -1, 1 11}") + read(1, "{0 3, 1 7}")),
+      "valid");
   EXPECT_THAT(finding_of("bank", start + read(1, R"({0 "3", 1 "7"})")), HasSubstr("whole numbers"));
   EXPECT_EQ(finding_of("bank", change(0, "transfer", "{:from 0 :to 1 :amount 2}")), "unknown");
+}
+
+TEST(bank, the_last_read_must_fit_the_transfers) {
+  const std::string first = read(0, "[50 50]");
+  const std::string transfers =
+      change(0, "transfer", "[0 1 2]") + change(1, "transfer", "[1 0 5]", "info")
+      + change(2, "transfer", "[0 1 9]", "info") + change(3, "transfer", "[0 1 20]", "fail");
+  for (int balance = 20; balance < 60; ++balance) {
+    const std::string last = read(0, absl::StrCat("[", balance, " ", 100 - balance, "]"));
+    const bool fits = balance == 48 || balance == 53 || balance == 39 || balance == 44;
+    const char* const expected = fits ? "valid" : "wrong-balance";
+    EXPECT_EQ(finding_of("bank", first + transfers + last), expected) << balance;
+    EXPECT_EQ(finding_of("bank", transfers + last, "[50 50]"), expected) << balance;
+  }
+  EXPECT_EQ(finding_of("bank", first + transfers), "unknown");
+  EXPECT_EQ(finding_of("bank", transfers + first + first), "unknown");
+  EXPECT_THAT(finding_of("bank", first + change(0, "transfer", "7")), HasSubstr(":amount"));
+}
+
+TEST(bank, a_read_may_be_stale_or_overlap_a_transfer) {
+  const std::string stale = change(0, "transfer", "[0 1 1]") + read(1, "[5 5]")
+                            + change(0, "transfer", "[0 1 1]") + read(1, "[5 5]")
+                            + event_line(0, "invoke", "transfer", "[0 1 2]");
+  const std::string end = event_line(0, "ok", "transfer", "[0 1 2]");
+  EXPECT_EQ(finding_of("bank", stale + read(1, "[3 7]") + end), "valid");
+  EXPECT_EQ(finding_of("bank", stale + read(1, "[1 9]") + end), "valid");
+  EXPECT_EQ(finding_of("bank", stale + read(1, "[5 5]") + end), "wrong-balance");
+}
+
+TEST(bank, a_read_may_name_the_accounts_of_its_list) {
+  const std::string transfer = change(0, "transfer", R"({:from "b" :to "a" :amount 7})");
+  const auto finding = [&](const char* asked, const char* told) {
+    return finding_of("bank:overdraft", transfer + call_lines(0, "read", asked, told), "0");
+  };
+  EXPECT_EQ(finding(R"(["a" "b"])", "[7 -7]"), "valid");
+  EXPECT_EQ(finding(R"(["a" "b"])", "[0 0]"), "wrong-balance");
+  EXPECT_EQ(finding("nil", "[7 -7]"), "unknown");
+}
+
+TEST(bank, thousands_of_transfers_may_have_no_answer) {
+  std::string text = change(0, "transfer", "[0 1 1]");
+  for (int i = 1; i <= 3'000; ++i)
+    text += change(
+        i, "transfer", absl::StrCat("[", i % 2, " ", 1 - i % 2, " ", 1 + i % 97, "]"), "info");
+  EXPECT_EQ(finding_of("bank:overdraft", text + read(0, "[-1234 1234]"), "0"), "valid");
 }
 
 TEST(bank, may_not_lose_all_accounts) {
