@@ -90,6 +90,8 @@ class edge_explainer {
     }
     const std::string first =
         cat(from, " ", is_rw(edge) ? "read " + in_key : text_.write(edge.earlier));
+    if (edge.origin == edge_origin::supposed && has_lists)
+      return cat(first, ", and ", to, " would append ", later, " after it.");
     if (edge.origin == edge_origin::supposed)
       return cat(first, ", and ", to, " would overwrite it with ", later, ".");
     const std::string second =

@@ -39,10 +39,6 @@ std::optional<evidence> order_in_list(const transaction_history& h, const depend
 }
 
 std::optional<evidence> order_in_register(const transaction_history& h, const dependency& edge) {
-  if (edge.origin != edge_origin::history) {
-    const bool is_one_key = h.versions()[edge.earlier].key == h.versions()[edge.later].key;
-    return is_one_key ? std::optional{evidence{}} : std::nullopt;
-  }
   if (edge.basis == order_basis::values) {
     const bool holds = h.is_initial(edge.earlier) || has_read(h, edge.to, edge.earlier);
     return holds ? std::optional{evidence{}} : std::nullopt;
@@ -68,6 +64,14 @@ std::optional<evidence> order_in_register(const transaction_history& h, const de
   return std::nullopt;
 }
 
+std::optional<evidence> order_in_key(const transaction_history& h, const dependency& edge) {
+  if (edge.origin != edge_origin::history) {
+    const bool is_one_key = h.versions()[edge.earlier].key == h.versions()[edge.later].key;
+    return is_one_key ? std::optional{evidence{}} : std::nullopt;
+  }
+  return h.kind() == data_kind::lists ? order_in_list(h, edge) : order_in_register(h, edge);
+}
+
 }  // namespace
 
 std::optional<evidence> evidence_for(const transaction_history& h, const dependency& edge) {
@@ -81,13 +85,13 @@ std::optional<evidence> evidence_for(const transaction_history& h, const depende
   switch (edge.kind) {
     case dependency_kind::ww:
       if (!wrote(edge.from, edge.earlier) || !wrote(edge.to, edge.later)) return std::nullopt;
-      return has_lists ? order_in_list(h, edge) : order_in_register(h, edge);
+      return order_in_key(h, edge);
     case dependency_kind::wr:
       return only_if(wrote(edge.from, edge.earlier) && has_read(h, edge.to, edge.earlier));
     case dependency_kind::rw:
       if (!wrote(edge.to, edge.later)) return std::nullopt;
       if (has_lists) return only_if(has_read_list_without(h, edge.from, edge.later));
-      return has_read(h, edge.from, edge.earlier) ? order_in_register(h, edge) : std::nullopt;
+      return has_read(h, edge.from, edge.earlier) ? order_in_key(h, edge) : std::nullopt;
     case dependency_kind::process:
     case dependency_kind::real_time:
       return only_if(precedes(h.transactions()[edge.from], h.transactions()[edge.to], edge.basis));

@@ -3,6 +3,7 @@
 
 #include "sim/checker/history/cat.hpp"
 #include "sim/checker/transactions/blind_writes/level_search.hpp"
+#include "sim/checker/transactions/blind_writes/refutation_text.hpp"
 #include "sim/checker/transactions/cycle_text.hpp"
 #include "sim/checker/transactions/cycles.hpp"
 #include "sim/checker/transactions/dependencies.hpp"
@@ -34,17 +35,17 @@ absl::Status lack_of_order(const isolation& level) {
 
 class isolation_checker {
  public:
-  explicit isolation_checker(const transaction_history& h) : history_(h), found_(check_reads(h)) {
+  explicit isolation_checker(const transaction_history& h)
+      : history_(h), found_(check_reads(h)), has_open_order_(has_open_order()) {
     dependency_graph known = dependencies_of(h, found_);
     graph_ = cyclic_part(known);
     for (const isolation& level : isolation_levels)
       if (has_weaker_cycle(level) || has_cycle(graph_, level)) cyclic_.push_back(level);
-    if (h.kind() == data_kind::lists) return;
     std::vector<isolation> levels;
     std::ranges::copy_if(isolation_levels, std::back_inserter(levels), [this](const auto& level) {
       return needs_search(level);
     });
-    if (!levels.empty()) search_.emplace(h, found_, std::move(known), levels);
+    if (!levels.empty()) search_.emplace(h, found_, std::move(known), levels, on_weakest_cycles());
   }
 
   void extend_search(const isolation& wanted, const std::function<bool()>& may_go_on) {
@@ -53,19 +54,14 @@ class isolation_checker {
 
   [[nodiscard]] anomaly_report report_on(const isolation& wanted) const {
     anomaly_report report;
-    const bool hides_order = history_.kind() == data_kind::lists && has_unordered_appends();
-    report.may_miss = hides_order || is_undecided(wanted);
-    report.may_miss_levels =
-        hides_order || std::ranges::any_of(isolation_levels, [this](const isolation& level) {
-          return is_undecided(level);
-        });
     for (const isolation& level : isolation_levels)
       if (wanted.implies(level)) add_anomalies(level, report.anomalies);
     if (search_ && result_of_search(wanted) == search_result::refuted)
       report.anomalies.push_back(search_->explain(wanted));
     if (!report.anomalies.empty()) report.answer = verdict::invalid;
-    add_notes(wanted, report.notes);
-    if (found_.reads.empty() && report.answer == verdict::valid) {
+    note_unread_appends(report.notes);
+    add_doubts(wanted, report);
+    if (found_.reads.empty() && report.answer != verdict::invalid) {
       report.doubt(
           "No transaction that committed has read a key before it wrote it, so there is nothing to "
           "judge.");
@@ -76,16 +72,28 @@ class isolation_checker {
   }
 
  private:
-  // Whether two transactions have appended to one key what nobody has read.
-  [[nodiscard]] bool has_unordered_appends() const {
+  // Whether the history may leave the order of some writes open. For lists, two transactions must
+  // have appended to one key what nobody has read.
+  [[nodiscard]] bool has_open_order() const {
+    if (history_.kind() == data_kind::registers) return true;
     std::vector<txn_number> writers(history_.keys().size(), no_number);
     for (version_number v = 0; v < history_.versions().size(); ++v) {
-      if (found_.is_read[v] || !is_installed(history_, found_, v)) continue;
+      if (!has_open_place(history_, found_, v)) continue;
       const key_version& unread = history_.versions()[v];
       const txn_number other = std::exchange(writers[unread.key], unread.writer);
       if (other != no_number && other != unread.writer) return true;
     }
     return false;
+  }
+
+  [[nodiscard]] std::vector<txn_number> on_weakest_cycles() const {
+    std::vector<txn_number> blamed;
+    for (const isolation& level : cyclic_) {
+      if (has_weaker_cycle(level)) continue;
+      for (const dependency& edge : short_cycle(graph_, level, history_.transactions().size()))
+        blamed.push_back(edge.from);
+    }
+    return blamed;
   }
 
   [[nodiscard]] bool has_weaker_cycle(const isolation& level) const {
@@ -102,9 +110,26 @@ class isolation_checker {
     return has_order(history_, level.order) && std::ranges::count(cyclic_, level) == 0;
   }
 
-  // Below snapshot isolation, any order that follows the edges will do for the blind writes.
+  // Below snapshot isolation, any order that follows the edges will do for the blind writes. For
+  // unread appends, so does a serial order: no read can contradict it.
   [[nodiscard]] bool needs_search(const isolation& level) const {
-    return level.family >= isolation_family::snapshot && fits_graph(level);
+    if (!has_open_order_ || level.family < isolation_family::snapshot || !fits_graph(level))
+      return false;
+    return history_.kind() == data_kind::registers
+           || !fits_graph({isolation_family::serial, level.order});
+  }
+
+  // Counts the transactions that took effect, but have no place in this order.
+  [[nodiscard]] std::size_t count_outside(order_basis order) const {
+    if (order == order_basis::values) return 0;
+    std::size_t count = 0;
+    for (txn_number t = 0; t < history_.transactions().size(); ++t) {
+      const transaction& one = history_.transactions()[t];
+      const bool has_place =
+          order == order_basis::process ? one.session != no_number : one.has_call;
+      if (found_.took_effect[t] && !has_place) ++count;
+    }
+    return count;
   }
 
   [[nodiscard]] std::optional<search_result> result_of_search(const isolation& level) const {
@@ -117,17 +142,22 @@ class isolation_checker {
   }
 
   [[nodiscard]] bool holds(const isolation& level) const {
-    return fits_graph(level) && result_of_search(level) != search_result::refuted;
+    return fits_graph(level)
+           && result_of_search(level).value_or(search_result::solved) == search_result::solved
+           && count_outside(level.order) == 0;
   }
 
   [[nodiscard]] std::vector<std::string> strongest() const {
+    std::vector<isolation> proved;
+    std::ranges::copy_if(isolation_levels, std::back_inserter(proved), [this](const auto& level) {
+      return holds(level);
+    });
     std::vector<std::string> names;
-    for (const isolation& level : isolation_levels) {
-      const auto is_stronger = [&](const isolation& other) {
-        return other != level && other.implies(level) && holds(other);
+    for (const isolation& level : proved) {
+      const auto is_stronger = [&level](const isolation& other) {
+        return other != level && other.implies(level);
       };
-      if (holds(level) && std::ranges::none_of(isolation_levels, is_stronger))
-        names.push_back(level.name());
+      if (std::ranges::none_of(proved, is_stronger)) names.push_back(level.name());
     }
     return names;
   }
@@ -144,47 +174,53 @@ class isolation_checker {
     if (std::ranges::count(all, cycle.name, &anomaly::name) == 0) all.push_back(std::move(cycle));
   }
 
-  void add_notes(const isolation& wanted, std::vector<std::string>& notes) const {
-    std::size_t writes = 0;
+  void note_unread_appends(std::vector<std::string>& notes) const {
+    if (history_.kind() != data_kind::lists) return;
+    std::size_t appends = 0;
     std::size_t unread = 0;
     for (version_number v = 0; v < history_.versions().size(); ++v) {
       if (!is_installed(history_, found_, v)) continue;
-      ++writes;
+      ++appends;
       if (!found_.is_read[v]) ++unread;
     }
-    const auto note = [&notes](std::size_t count, std::size_t of, const char* what) {
-      if (count != 0) notes.push_back(cat(count, " of ", of, what));
-    };
-    if (history_.kind() == data_kind::lists) {
-      note(
-          unread,
-          writes,
-          " appends were never read, so their order is unknown. A last read of each key shows it.");
-    } else if (search_ && is_undecided(wanted)) {
-      notes.push_back(
-          cat("The search for an order of the blind writes reached its limit, with ",
+    if (unread == 0) return;
+    notes.push_back(cat(
+        unread,
+        " of ",
+        appends,
+        " appends were never read. Only a last read of each key shows whether they were kept."));
+  }
+
+  void add_doubts(const isolation& wanted, anomaly_report& report) const {
+    if (search_ && is_undecided(wanted)) {
+      report.doubt(
+          cat("The search for an order of the ",
+              name_of_open_writes(history_),
+              " reached its limit, with ",
               search_->open_choices_at(wanted),
-              " choices still open. That can hide anomalies. Allow it more with --time-limit."));
+              " choices still open. Record the transactions in the order of time, or allow the "
+              "search more with --time-limit."));
     }
-    const auto& all = history_.transactions();
-    if (wanted.order == order_basis::real_time) {
-      note(
-          static_cast<std::size_t>(std::ranges::count(all, false, &transaction::has_call)),
-          all.size(),
-          " transactions have no :invoke, and so no place in real time.");
-    } else if (wanted.order == order_basis::process) {
-      note(
-          static_cast<std::size_t>(std::ranges::count(all, no_number, &transaction::session)),
-          all.size(),
-          " transactions have no :process, and so no place in a session.");
+    if (const std::size_t outside = count_outside(wanted.order); outside != 0) {
+      report.doubt(
+          cat(outside,
+              " of ",
+              history_.transactions().size(),
+              wanted.order == order_basis::process
+                  ? " transactions have no :process, and so no place in a session."
+                  : " transactions have no :invoke, and so no place in real time.",
+              " Record that, or check for ",
+              isolation{wanted.family, order_basis::values}.name(),
+              "."));
     }
   }
 
   const transaction_history& history_;
   const checked_reads found_;
+  const bool has_open_order_;
   dependency_graph graph_;              // only the edges that are on cycles
   std::vector<isolation> cyclic_;       // the levels whose graph has a cycle
-  std::optional<level_search> search_;  // for registers, if a level needs it
+  std::optional<level_search> search_;  // if a level needs it
 };
 
 }  // namespace

@@ -11,7 +11,7 @@
 
 namespace atomix::checker {
 
-/// Returns the anomalies that `level` forbids, and the strongest levels that hold.
+/// Returns the anomalies that `level` forbids, and the strongest levels that are proved to hold.
 /// Errors: invalid_argument – the level needs processes or calls, and the history has none.
 /// Cost:   about linear, unless `may_go_on` extends the search for an order of blind writes.
 [[nodiscard]] absl::StatusOr<anomaly_report> check_isolation(

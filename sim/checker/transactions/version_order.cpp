@@ -136,6 +136,11 @@ bool is_installed(const transaction_history& h, const checked_reads& found, vers
          && (one.is_final || h.kind() == data_kind::lists);
 }
 
+bool has_open_place(const transaction_history& h, const checked_reads& found, version_number v) {
+  return is_installed(h, found, v) && h.versions()[v].is_final
+         && (h.kind() == data_kind::registers || !found.is_read[v]);
+}
+
 std::vector<version_pair> order_of_versions(
     const transaction_history& h, const checked_reads& found) {
   if (h.kind() == data_kind::registers) return register_order{h, found}.run();

@@ -24,6 +24,11 @@ struct version_pair {
 [[nodiscard]] bool is_installed(
     const transaction_history& h, const checked_reads& found, version_number v);
 
+/// Whether a search must place this version among the others of its key: any installed version of
+/// a register, and a transaction's last append to a list if nobody has read it.
+[[nodiscard]] bool has_open_place(
+    const transaction_history& h, const checked_reads& found, version_number v);
+
 /// Lists: the longest read gives the order, and appends that nobody read follow its end.
 /// Registers: the initial value is first, and what a transaction read precedes what it wrote. What
 /// a process saw precedes what it sees next, and so does what returned before a read began.

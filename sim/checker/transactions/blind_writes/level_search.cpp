@@ -4,6 +4,7 @@
 #include "sim/checker/transactions/blind_writes/refutation_text.hpp"
 
 #include <algorithm>
+#include <set>
 
 namespace atomix::checker {
 namespace {
@@ -19,10 +20,32 @@ level_search::level_search(
     const transaction_history& h,
     const checked_reads& found,
     dependency_graph known,
-    const std::vector<isolation>& levels)
-    : history_(h), index_(h, found), known_(std::move(known)) {
+    const std::vector<isolation>& levels,
+    std::vector<txn_number> blamed)
+    : history_(h), index_(h, found), known_(std::move(known)), blamed_(std::move(blamed)) {
   for (auto level = levels.rbegin(); level != levels.rend(); ++level)
     search(*level, {});
+  for (const isolation& level : levels)
+    search_around_blamed(level);
+}
+
+step_budget level_search::usual_budget(const std::function<bool()>& may_go_on) const {
+  return step_budget{
+      steps_at_least + steps_per_transaction * history_.transactions().size(), may_go_on};
+}
+
+// The cycle of a stronger level often needs no session or time. A search among its few writers
+// shows that, also where the search of the whole history does not end.
+void level_search::search_around_blamed(const isolation& level) {
+  if (blamed_.empty() || result_at(level) != search_result::undecided) return;
+  std::set<txn_number> focus{blamed_.begin(), blamed_.end()};
+  for (const txn_number t : std::set<txn_number>{focus}) {
+    for (const external_read& read : index_.reads_of(t))
+      focus.insert(history_.versions()[read.version].writer);
+  }
+  order_search_outcome outcome =
+      search_write_order(history_, index_, known_, level, usual_budget({}), focus);
+  if (outcome.result == search_result::refuted) searched_.emplace_back(level, std::move(outcome));
 }
 
 void level_search::extend(const isolation& level, const std::function<bool()>& may_go_on) {
@@ -31,9 +54,13 @@ void level_search::extend(const isolation& level, const std::function<bool()>& m
 
 void level_search::search(const isolation& level, const std::function<bool()>& may_go_on) {
   if (result_at(level) != search_result::undecided) return;
-  const step_budget budget{
-      steps_at_least + steps_per_transaction * history_.transactions().size(), may_go_on};
-  searched_.emplace_back(level, search_write_order(history_, index_, known_, level, budget));
+  order_search_outcome outcome =
+      search_write_order(history_, index_, known_, level, usual_budget(may_go_on));
+  for (const order_conflict& conflict : outcome.conflicts) {
+    for (const writer_order order : conflict)
+      blamed_.insert(blamed_.end(), {order.first, order.second});
+  }
+  searched_.emplace_back(level, std::move(outcome));
 }
 
 const level_search::searched_level* level_search::weakest_refuted(const isolation& level) const {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Searches for an order of the writes of registers at each level that may still hold.
+/// \file Searches for an order of the writes at each level that may still hold.
 #pragma once
 
 #include "sim/checker/history/anomaly.hpp"
@@ -13,13 +13,15 @@ namespace atomix::checker {
 
 class level_search {
  public:
-  /// Searches each of `levels` for a number of steps that grows with the history.
+  /// Searches each of `levels` for a number of steps that grows with the history. `blamed` are
+  /// the transactions of a cycle that `known` has at a stronger level, if it has one.
   /// Requires: `search_write_order` takes them. No level implies a later one.
   level_search(
       const transaction_history& h,
       const checked_reads& found,
       dependency_graph known,
-      const std::vector<isolation>& levels);
+      const std::vector<isolation>& levels,
+      std::vector<txn_number> blamed);
 
   /// Searches an undecided level again, for as long as `may_go_on` returns true.
   void extend(const isolation& level, const std::function<bool()>& may_go_on);
@@ -35,11 +37,14 @@ class level_search {
   using searched_level = std::pair<isolation, order_search_outcome>;
 
   void search(const isolation& level, const std::function<bool()>& may_go_on);
+  void search_around_blamed(const isolation& level);
+  [[nodiscard]] step_budget usual_budget(const std::function<bool()>& may_go_on) const;
   [[nodiscard]] const searched_level* weakest_refuted(const isolation& level) const;
 
   const transaction_history& history_;
   const write_index index_;
   const dependency_graph known_;
+  std::vector<txn_number> blamed_;        // by the cycles that stronger levels have
   std::vector<searched_level> searched_;  // in the order of the searches
 };
 

@@ -44,12 +44,22 @@ std::vector<std::size_t> likely_positions(
   return positions;
 }
 
+// Without sessions and time, groups of keys are independent. The smallest is searched first, so
+// that a large one cannot use up the steps before it. Sessions and time join all keys.
+std::vector<std::uint64_t> groups_at(
+    const isolation& level, const transaction_history& h, const write_index& index) {
+  if (level.order == order_basis::values) return index.groups_of_keys();
+  return std::vector<std::uint64_t>(h.keys().size());
+}
+
 class write_order_rules final : public choice_rules {
  public:
   write_order_rules(
       const transaction_history& h,
       const write_index& index,
       const level_graph& states,
+      std::vector<version_number> all,
+      const std::vector<std::uint64_t>& groups,
       step_budget& budget)
       : history_(h),
         index_(index),
@@ -59,14 +69,17 @@ class write_order_rules final : public choice_rules {
             arcs_of(states, h.transactions().size()), likely_positions(h, index, states), budget),
         writes_(by_key_and_commit{this}),
         places_(h.versions().size()),
+        is_searched_(h.versions().size()),
         is_suspect_(h.versions().size()) {
-    std::vector<version_number> all{index.installed().begin(), index.installed().end()};
     std::ranges::sort(all, writes_.key_comp());
-    for (const version_number v : all)
+    for (const version_number v : all) {
       places_[v] = writes_.insert(writes_.end(), v);
+      is_searched_[v] = true;
+    }
     std::erase_if(all, [this](version_number v) { return !misfit_after(v); });
-    std::ranges::stable_sort(
-        all, std::greater{}, [this](version_number v) { return commit_rank(writer(v)); });
+    std::ranges::stable_sort(all, std::greater{}, [&](version_number v) {
+      return std::pair{groups[key(v)], commit_rank(writer(v))};
+    });
     for (const version_number v : all)
       suspect(v);
   }
@@ -169,7 +182,7 @@ class write_order_rules final : public choice_rules {
   }
 
   void suspect(version_number v) {
-    if (!is_suspect_[v] && !history_.is_initial(v)) suspects_.push_back(v);
+    if (!is_suspect_[v] && is_searched_[v]) suspects_.push_back(v);
     is_suspect_[v] = true;
   }
 
@@ -187,6 +200,7 @@ class write_order_rules final : public choice_rules {
       for (const external_read& read : index_.reads_of(t))
         suspect(read.version);
       for (const version_number v : index_.writes_of(t)) {
+        if (!is_searched_[v]) continue;
         suspect_previous(v);
         if (s == states_.commit_of(t)) displaced.push_back(v);
       }
@@ -208,6 +222,7 @@ class write_order_rules final : public choice_rules {
   std::vector<std::size_t> arcs_before_;  // for each assumed literal
   write_sequence writes_;
   std::vector<write_sequence::iterator> places_;  // by version
+  std::vector<bool> is_searched_;                 // by version: it is in `writes_`
   // All versions for which `misfit_after` may return something. The last one is tried first.
   std::vector<version_number> suspects_;
   std::vector<bool> is_suspect_;       // by version
@@ -222,9 +237,14 @@ order_search_outcome search_write_order(
     const write_index& index,
     const dependency_graph& known,
     const isolation& level,
-    step_budget budget) {
+    step_budget budget,
+    const std::set<txn_number>& focus) {
+  std::vector<version_number> writes;
+  std::ranges::copy_if(index.installed(), std::back_inserter(writes), [&](version_number v) {
+    return focus.empty() || focus.contains(h.versions()[v].writer);
+  });
   const level_graph states{known, level};
-  write_order_rules rules{h, index, states, budget};
+  write_order_rules rules{h, index, states, std::move(writes), groups_at(level, h, index), budget};
   choice_solver solver{rules, budget};
   order_search_outcome outcome{solver.run()};
   if (outcome.result == search_result::undecided)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Decides whether the writes of registers have an order that a level of isolation allows.
-/// That is NP-complete (Papadimitriou 1979; Biswas and Enea 2019).
+/// \file Decides whether blind writes, or appends that nobody read, have an order that a level of
+/// isolation allows. That is NP-complete (Papadimitriou 1979; Biswas and Enea 2019).
 ///
 /// The search keeps one order of all transactions that follows the edges, and begins with that of
 /// the history. Where a read does not fit that order, it chooses an order for two writers, and adds
@@ -13,6 +13,7 @@
 #include "sim/checker/transactions/blind_writes/write_index.hpp"
 
 #include <cstddef>
+#include <set>
 #include <vector>
 
 namespace atomix::checker {
@@ -26,6 +27,8 @@ struct order_search_outcome {
   std::size_t open_choices = 0;                ///< if undecided: those that are known to matter
 };
 
+/// With a `focus`, only the writes of those transactions get an order. Then `refuted` still holds
+/// for the whole history, but `solved` does not.
 /// Requires: the level is of snapshot isolation or serializability. It forbids no anomaly that
 ///           `check_reads` finds, and no cycle of `known`.
 [[nodiscard]] order_search_outcome search_write_order(
@@ -33,6 +36,7 @@ struct order_search_outcome {
     const write_index& index,
     const dependency_graph& known,
     const isolation& level,
-    step_budget budget);
+    step_budget budget,
+    const std::set<txn_number>& focus = {});
 
 }  // namespace atomix::checker

@@ -108,6 +108,10 @@ std::string heading_of(const proof_step& step, bool is_case, anomaly_text& text)
 
 }  // namespace
 
+const char* name_of_open_writes(const transaction_history& h) {
+  return h.kind() == data_kind::lists ? "unread appends" : "blind writes";
+}
+
 anomaly explain_refutation(
     const transaction_history& h,
     const write_index& index,
@@ -118,7 +122,8 @@ anomaly explain_refutation(
   const std::size_t shown = std::min(whole.steps().size(), cycles_shown);
   anomaly_text text{h};
   std::vector<std::string> sentences;
-  if (whole.cases() > 1) sentences.emplace_back("Every order of the blind writes has a cycle.");
+  if (whole.cases() > 1)
+    sentences.push_back(cat("Every order of the ", name_of_open_writes(h), " has a cycle."));
   std::vector<described_cycle> cycles;
   cycle_kind kind;
   for (std::size_t i = 0; i < shown; ++i) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Explains why the writes of registers have no order: a cycle, and for each inferred order
+/// \file Explains why the writes have no order: a cycle, and for each inferred order
 /// on it, the cycle that the other order would close.
 #pragma once
 
@@ -9,6 +9,9 @@
 #include <vector>
 
 namespace atomix::checker {
+
+/// What messages call the writes that the search orders.
+[[nodiscard]] const char* name_of_open_writes(const transaction_history& h);
 
 /// Each cycle that is shown is found again in `known`, apart from the search. Of a long proof, only
 /// the last steps are shown. Requires: `search_write_order` has returned these conflicts.

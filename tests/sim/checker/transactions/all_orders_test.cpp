@@ -76,8 +76,7 @@ class careless_database {
       operation& op = all[order[place]];
       if (op.known == certainty::ok) op.result = results_in(seen, op, has_lists_);
     }
-    // Lists need a last read for an exact verdict. For registers, it is one more case.
-    if (!has_lists_ && below(2) == 0) return calls_.take();
+    if (below(2) == 0) return calls_.take();
     const std::size_t last = begin(99, {step("r", 0, {}), step("r", 1, {})});
     calls_.end(last, certainty::ok, results_in(states.back(), all[last], has_lists_));
     return calls_.take();
@@ -223,7 +222,7 @@ struct outcomes {
 
 bool is_inferred(const anomaly& found) {
   return std::ranges::any_of(found.sentences, [](const std::string& sentence) {
-    return sentence.find("would overwrite") != std::string::npos;
+    return sentence.find(" would ") != std::string::npos;
   });
 }
 
@@ -231,7 +230,9 @@ void compare_at(const isolation& level, const history& h, bool has_lists, outcom
   const auto report =
       workload::make(has_lists ? "list-append" : "rw-register", level.name())->check(h);
   ASSERT_TRUE(report.ok()) << report.status();
-  ASSERT_TRUE(has_lists || !report->may_miss) << text_of(h);
+  if (report->answer == verdict::unknown) {
+    ASSERT_NE(report->notes.front().find("nothing to judge"), std::string::npos) << text_of(h);
+  }
   const bool has_order = all_orders{h, has_lists, level}.can_go_on();
   ASSERT_NE(has_order, report->answer == verdict::invalid)
       << "this is " << (has_order ? "" : "not ") << level.name() << "\n"
@@ -254,7 +255,7 @@ void compare(bool has_lists, outcomes& sums) {
   }
 }
 
-TEST(all_orders, lists_with_a_last_read_get_the_same_verdicts) {
+TEST(all_orders, lists_get_the_same_verdicts) {
   outcomes sums;
   compare(true, sums);
   EXPECT_GT(sums.right, 10'000U);

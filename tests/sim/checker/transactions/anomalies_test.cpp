@@ -107,10 +107,18 @@ TEST(anomalies, several_levels_can_be_the_strongest) {
       ElementsAre("strong-session-serializable", "strong-snapshot-isolation"));
 }
 
-TEST(anomalies, unread_appends_make_the_check_inexact) {
+// Snapshot isolation allows a write skew, but not if both transactions also write one key.
+TEST(anomalies, unread_appends_need_an_order_too) {
   const std::string appends = txn(0, "[:r :y []] [:append :x 1]") + txn(1, "[:append :x 2]");
-  EXPECT_TRUE(report_of("list-append", appends)->may_miss);
-  EXPECT_FALSE(report_of("list-append", appends + txn(0, "[:r :x [1 2]]"))->may_miss);
+  EXPECT_EQ(finding_of("list-append", appends), "valid");
+  const std::string level = "list-append:snapshot-isolation";
+  EXPECT_EQ(finding_of(level, write_skew() + txn(2, "[:append :x 3]")), "valid");
+  const std::string skew = txn(0, "[:r :x []] [:append :y 1] [:append :z 1]")
+                           + txn(1, "[:r :y []] [:append :x 2] [:append :z 2]");
+  EXPECT_EQ(finding_of(level, skew), "G-single");
+  EXPECT_THAT(
+      report_of("list-append", skew)->strongest.value_or(std::vector<std::string>{}),
+      ElementsAre("read-committed"));
 }
 
 TEST(anomalies, an_unknown_outcome_counts_only_if_it_was_read) {
@@ -130,7 +138,6 @@ TEST(anomalies, writes_of_a_register_are_ordered_by_sessions_and_by_time) {
       finding_of("rw-register:strong-session-serializable", overwritten(0)), "G-single-process");
   EXPECT_EQ(finding_of("rw-register:strong-session-serializable", overwritten(1)), "valid");
   EXPECT_EQ(finding_of("rw-register", overwritten(1)), "G-single-realtime");
-  EXPECT_FALSE(report_of("rw-register", overwritten(1))->may_miss);
 }
 
 TEST(anomalies, a_read_without_a_result_has_seen_nothing) {
@@ -161,6 +168,16 @@ TEST(anomalies, a_level_that_needs_a_missing_order_is_refused) {
       finding_of("list-append:strong-session-serializable", bare),
       HasSubstr("no event has a :process"));
   EXPECT_THAT(finding_of("list-append", bare), HasSubstr("has an :invoke"));
+}
+
+TEST(anomalies, a_transaction_without_a_place_in_the_order_makes_the_verdict_unknown) {
+  const std::string stale =
+      txn(0, "[:append :x 1]") + txn(1, "[:r :x [1]]") + "{:type :ok :value [[:r :x []]]}";
+  EXPECT_EQ(finding_of("list-append", stale), "unknown");
+  EXPECT_EQ(finding_of("list-append:strong-session-serializable", stale), "unknown");
+  const anomaly_report weaker = report_of("list-append:serializable", stale).value();
+  EXPECT_EQ(weaker.answer, verdict::valid);
+  EXPECT_THAT(weaker.strongest.value_or(std::vector<std::string>{}), ElementsAre("serializable"));
 }
 
 TEST(anomalies, an_undecidable_history_is_not_valid) {

@@ -46,7 +46,6 @@ TEST(blind_writes, an_inferred_edge_comes_with_its_proof) {
           HasSubstr("T1 (line 3)"),
           HasSubstr("T2 (line 1)"),
           HasSubstr("T3 (line 2)")));
-  EXPECT_FALSE(report.may_miss);
   EXPECT_THAT(report.strongest.value_or(std::vector<std::string>{}), ElementsAre("read-committed"));
 }
 
@@ -74,7 +73,6 @@ TEST(blind_writes, a_write_skew_with_an_inferred_edge_keeps_snapshot_isolation) 
   EXPECT_EQ(finding_of("rw-register:serializable", text), "G2-item");
   const anomaly_report weaker = report_of("rw-register:snapshot-isolation", text).value();
   EXPECT_EQ(weaker.answer, verdict::valid);
-  EXPECT_FALSE(weaker.may_miss);
 }
 
 // Returns the lines of transactions that ran one after the other. Half of the steps are writes.
@@ -107,7 +105,6 @@ TEST(blind_writes, a_long_history_gets_an_exact_verdict) {
   const std::string text = in_disorder(serial_run(20'000, 20), 10);
   const anomaly_report report = report_of("rw-register:serializable", text).value();
   EXPECT_EQ(report.answer, verdict::valid);
-  EXPECT_FALSE(report.may_miss);
   EXPECT_EQ(finding_of("rw-register:serializable", text + fractured_read()), "G-single");
 }
 
@@ -118,10 +115,57 @@ TEST(blind_writes, a_search_that_does_not_end_says_so_and_can_be_extended) {
   model.extend_search([&questions] { return ++questions < 5; });
   text_stream stream{text};
   const anomaly_report report = model.check(stream, "h", {}).value();
-  EXPECT_EQ(report.answer, verdict::valid);
-  EXPECT_TRUE(report.may_miss);
+  EXPECT_EQ(report.answer, verdict::unknown);
+  EXPECT_THAT(report.strongest.value_or(std::vector<std::string>{}), ElementsAre("read-committed"));
   EXPECT_THAT(report.notes, Contains(HasSubstr("choices still open")));
   EXPECT_GE(questions, 5);
+}
+
+// Returns the logs of 24 clients, joined in a random order. Each of `extra` has a client of its
+// own.
+std::string joined_logs(const std::vector<std::string>& extra, prng& random) {
+  std::vector<std::string> logs(24);
+  const auto add = [&logs](std::size_t client, const std::string& line) {
+    absl::StrAppend(&logs[client], "{:process ", client, " ", line.substr(1));
+  };
+  for (const std::string& line : serial_run(5'000, 200))
+    add(random.below(logs.size()), line);
+  for (const std::string& steps : extra) {
+    logs.emplace_back();
+    add(logs.size() - 1, committed(steps));
+  }
+  for (std::size_t i = 1; i < logs.size(); ++i)
+    std::swap(logs[i], logs[random.below(i + 1)]);
+  return absl::StrJoin(logs, "");
+}
+
+TEST(blind_writes, a_small_invalid_history_does_not_hide_among_correct_transactions) {
+  const std::vector<std::vector<std::string>> small{
+      {"[:w :x 1] [:w :y 1]", "[:w :x 2] [:w :y 2]", "[:r :x 1] [:r :y 2]"},
+      {"[:w :x 1] [:w :y 1] [:w :z 1]",
+       "[:r :z 1] [:r :x 1] [:w :y 2]",
+       "[:r :z 1] [:r :y 1] [:w :x 2]"}};
+  for (unsigned seed = 0; seed < 4; ++seed) {
+    prng random{seed};
+    std::vector<std::string> extra = small[seed % 2];
+    const bool shares_a_key = seed >= 2;
+    if (shares_a_key) extra.back() += " [:w 0 -1]";
+    const anomaly_report report =
+        report_of("rw-register:serializable", joined_logs(extra, random)).value();
+    EXPECT_NE(report.answer, verdict::valid) << seed;
+    EXPECT_TRUE(shares_a_key || report.answer == verdict::invalid) << seed;
+    for (const std::string& level : report.strongest.value_or(std::vector<std::string>{}))
+      EXPECT_FALSE(level.ends_with("serializable")) << seed;
+  }
+}
+
+// The order of the lines is no help to the search, but the session of the reader shows a cycle.
+TEST(blind_writes, the_cycle_of_a_stronger_level_is_tried_at_the_weaker_ones) {
+  const std::string text = in_disorder(serial_run(5'000, 200), 5'000)
+                           + "{:process 0 :type :ok :value [[:w :x 1] [:w :y 1]]}\n"
+                             "{:process 0 :type :ok :value [[:w :x 2] [:w :y 2] [:w 0 -1]]}\n"
+                             "{:process 0 :type :ok :value [[:r :x 1] [:r :y 2]]}\n";
+  EXPECT_EQ(finding_of("rw-register:snapshot-isolation", text), "G-single");
 }
 
 /// Forbids some combinations of literals, and wants every choice made.
