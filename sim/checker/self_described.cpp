@@ -5,20 +5,22 @@
 
 namespace atomix::checker {
 
-std::vector<modelled_part> split_by_model(const history& h) {
+std::vector<modelled_part> split_by_model(const history& h, const std::string& model) {
   std::vector<modelled_part> parts;
   for (std::size_t i = 0; i < h.operations.size(); ++i) {
     const operation& op = h.operations[i];
-    if (op.model.empty()) continue;
-    const auto given = op.key ? h.initial_values.find(*op.key) : h.initial_values.end();
+    const std::string& name = model.empty() ? op.model : model;
+    if (name.empty()) continue;
+    auto given = h.initial_values.find(op.key.value_or(value{}));
+    if (given == h.initial_values.end()) given = h.initial_values.find(value{});
     const auto initial =
         given == h.initial_values.end() ? std::nullopt : std::optional{given->second};
     auto own = std::find_if(parts.begin(), parts.end(), [&](const modelled_part& part) {
-      return part.model == op.model && part.initial == initial;
+      return part.model == name && part.initial == initial;
     });
     if (own == parts.end()) {
-      own = parts.insert(parts.end(), {op.model, {}, {}, initial});
-      own->operations.source = h.source + ", " + op.model;
+      own = parts.insert(parts.end(), {name, {}, {}, initial});
+      own->operations.source = h.source + ", " + name;
       own->operations.nil = h.nil;
       own->operations.failed_cas_observes = h.failed_cas_observes;
     }

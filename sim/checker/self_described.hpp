@@ -20,7 +20,8 @@ struct modelled_part {
 };
 
 /// Splits the history by model and initial value, in the order of first operations. Operations that
-/// name no model are in no part.
-[[nodiscard]] std::vector<modelled_part> split_by_model(const history& h);
+/// name no model are in no part. A `model` that is not empty takes the place of all names.
+[[nodiscard]] std::vector<modelled_part> split_by_model(
+    const history& h, const std::string& model = {});
 
 }  // namespace atomix::checker

@@ -8,7 +8,6 @@
 #include <absl/strings/str_replace.h>
 
 #include <algorithm>
-#include <functional>
 #include <vector>
 
 namespace atomix::checker {
@@ -35,11 +34,17 @@ bool contains_nil(const value& v) {
          || (items != nullptr && std::any_of(items->begin(), items->end(), contains_nil));
 }
 
-// Whether the strict and the lenient rules may differ on `op`. If no operation is like that, a
-// second check is not needed.
-bool may_be_read_otherwise(const model& m, const operation& op) {
-  if (op.known != certainty::ok) return op.known == certainty::failed;
-  return contains_nil(op.result) || (m.has_sessions() && op.result == op.argument);
+bool has_failure(const history& h) {
+  return std::ranges::count(h.operations, certainty::failed, &operation::known) != 0;
+}
+
+}  // namespace
+
+bool has_nil_results(const history& h, const model& m) {
+  return std::ranges::any_of(h.operations, [&m](const operation& op) {
+    return op.known == certainty::ok
+           && (contains_nil(op.result) || (m.has_sessions() && op.result == op.argument));
+  });
 }
 
 std::string sentence_about(const value& initial) {
@@ -50,26 +55,24 @@ std::string sentence_about(const value& initial) {
   return cat("It is valid if ", brief(initial), " was there at first", option);
 }
 
-}  // namespace
-
 std::string for_shell(std::string_view argument) {
   return "'" + absl::StrReplaceAll(std::string{argument}, {{"'", "'\\''"}}) + "'";
 }
 
-std::string suggest_initial_value(
+std::optional<value> suggest_initial_value(
     const history& h,
     const check_report& report,
     const std::string& model_name,
     const search_limits& limits) {
   const part_report* const bad = report.first(verdict::invalid);
-  if (bad == nullptr || !bad->failing || !contains(model_name, "register")) return {};
+  if (bad == nullptr || !bad->failing || !contains(model_name, "register")) return std::nullopt;
   for (const value& seen : seen_by(h.operations[*bad->failing])) {
     const auto other = make_model(model_name, seen);
     if (seen.is_nil() || !other.ok()) continue;
     const auto again = check(h, **other, limits);
-    if (again.ok() && again->answer == verdict::valid) return sentence_about(seen);
+    if (again.ok() && again->answer == verdict::valid) return seen;
   }
-  return {};
+  return std::nullopt;
 }
 
 std::optional<other_reading> verdict_of_other_reading(
@@ -79,8 +82,7 @@ std::optional<other_reading> verdict_of_other_reading(
   const bool strict = answer == verdict::valid;
   const nil_result nil = strict ? nil_result::observed : nil_result::unobserved;
   if (h.nil == nil && h.failed_cas_observes == strict) return std::nullopt;
-  if (std::ranges::none_of(h.operations, std::bind_front(may_be_read_otherwise, std::cref(m))))
-    return std::nullopt;
+  if (!has_failure(h) && !has_nil_results(h, m)) return std::nullopt;
   h.nil = nil;
   h.failed_cas_observes = strict;
   const auto again = check(h, m, limits);

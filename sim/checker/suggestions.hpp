@@ -13,13 +13,19 @@ namespace atomix::checker {
 /// Quoted for a POSIX shell.
 [[nodiscard]] std::string for_shell(std::string_view argument);
 
-/// Registers often have an initial value that the history does not record. Returns a message that
-/// suggests a value for --init; empty if no value explains the history.
-[[nodiscard]] std::string suggest_initial_value(
+/// Registers often have an initial value that the history does not record. Returns one that
+/// explains the history, if it finds one.
+[[nodiscard]] std::optional<value> suggest_initial_value(
     const history& h,
     const check_report& report,
     const std::string& model_name,
     const search_limits& limits);
+
+/// Returns a sentence that suggests `initial` for --init.
+[[nodiscard]] std::string sentence_about(const value& initial);
+
+/// Whether the meaning of nil (`nil_result`) may matter to a verdict on `h`.
+[[nodiscard]] bool has_nil_results(const history& h, const model& m);
 
 /// The verdict of a history by the other of the two readings (`dialects.hpp`).
 struct other_reading {

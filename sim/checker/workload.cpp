@@ -80,6 +80,10 @@ bool workload::has_transactions() const {
   return model_ == "list-append" || model_ == "rw-register";
 }
 
+bool workload::needs_real_time() const {
+  return level_.order == order_basis::real_time && model_ != "unique-ids";
+}
+
 std::string workload::name() const {
   return has_transactions() ? model_ + ":" + level_.name() : model_;
 }
@@ -127,12 +131,11 @@ absl::StatusOr<anomaly_report> workload::check_transactions(const history& h) co
   const auto mismatches = std::ranges::count_if(h.operations, [](const operation& op) {
     return op.f == "cas" && op.known == certainty::ok && op.result == value{false};
   });
-  if (report.ok() && joins_keys() && mismatches != 0) {
-    report->may_miss = true;
-    report->notes.push_back(
-        cat("Not judged: ",
-            mismatches,
-            " of the calls are a cas that returned false, and so show no value."));
+  if (report.ok() && joins_keys() && mismatches != 0 && !ignores_false_cas_) {
+    report->doubt(cat(
+        mismatches,
+        " of the calls are a cas that returned false, which sequential cannot judge. Record "
+        "each as a read of the value that it found, or as failed; or give --ignore false-cas."));
   }
   return report;
 }
@@ -143,7 +146,7 @@ absl::StatusOr<anomaly_report> workload::check_objects(const history& h) const {
     objects.try_emplace(op.key, part{&h, op.key, {}})
         .first->second.numbers.push_back(h.number_of(op));
   }
-  anomaly_report report{.operations = h.operations.size(), .may_miss = model_.starts_with("bank")};
+  anomaly_report report{.operations = h.operations.size()};
   for (const auto& [key, object] : objects) {
     if (absl::Status fits = check_object(model_, initial_, object, report); !fits.ok()) return fits;
   }
@@ -172,6 +175,10 @@ absl::StatusOr<anomaly_report> workload::check(
   };
   const auto notes = read_operations(text, source, options, add);
   if (!notes.ok()) return notes.status();
+  if (!notes->initial_values.empty() && !initial_) {
+    return absl::InvalidArgumentError(
+        cat(source, ": the file has :init. Give that value with --init, or leave out --model."));
+  }
   all.finish(notes->has_line_for_each_event);
   return from_source(source, judge(all));
 }

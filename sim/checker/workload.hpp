@@ -41,9 +41,16 @@ class workload {
   /// own.
   [[nodiscard]] bool joins_keys() const { return model_ == "sequential"; }
 
+  /// Whether the verdict depends on the order of calls of different processes.
+  [[nodiscard]] bool needs_real_time() const;
+
   /// Lets the search for an order of blind writes go on beyond its usual number of steps, for as
   /// long as `may_go_on` returns true.
   void extend_search(std::function<bool()> may_go_on) { may_go_on_ = std::move(may_go_on); }
+
+  /// Takes a cas of `sequential` that returned false for a call that did not happen. Otherwise the
+  /// answer is unknown, because the check cannot judge what that call saw.
+  void ignore_false_cas() { ignores_false_cas_ = true; }
 
   /// Errors: invalid_argument – an operation does not fit, or the level needs an order that the
   ///         history lacks.
@@ -64,6 +71,7 @@ class workload {
   std::string model_;
   isolation level_;
   bool is_repeatable_read_ = false;
+  bool ignores_false_cas_ = false;
   std::optional<value> initial_;
   std::function<bool()> may_go_on_;
 };

@@ -1,18 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The arguments of `atomix check`, and what all its verdicts print with.
+/// \file The arguments of `atomix check`, and how it refuses them.
 #pragma once
 
 #include <absl/status/status.h>
-#include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <cstddef>
 #include <iostream>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "tools/cli/verdict_codes.hpp"
 
 namespace atomix::tools {
+
+// What --ignore takes.
+inline constexpr const char* ignore_stray_lines = "stray-lines";
+inline constexpr const char* ignore_times = "times";
+inline constexpr const char* ignore_no_model = "no-model";
+inline constexpr const char* ignore_false_cas = "false-cas";
 
 struct check_flags {
   std::vector<std::string> files;
@@ -29,10 +36,12 @@ struct check_flags {
   std::string isolation;
   std::string memory_limit;  // empty: most of what is free
   std::string report;
-  std::size_t unchecked = 0;          // operations of the present file that name no model
-  std::vector<std::string> warnings;  // about the present file
+  std::vector<std::string> ignored;
 
   [[nodiscard]] bool wants_json() const { return output == "json"; }
+  [[nodiscard]] bool ignores(std::string_view what) const {
+    return std::ranges::count(ignored, what) != 0;
+  }
 };
 
 inline int refuse_check(const std::string& sentence) {
@@ -42,13 +51,6 @@ inline int refuse_check(const std::string& sentence) {
 
 inline int refuse_check(const absl::Status& why) {
   return refuse_check(std::string{why.message()});
-}
-
-/// Prints one object per line. Names in histories need not be UTF-8, but JSON must be.
-inline void print_json(const check_flags& flags, nlohmann::ordered_json j) {
-  if (flags.unchecked != 0) j["operations_without_model"] = flags.unchecked;
-  if (!flags.warnings.empty()) j["warnings"] = flags.warnings;
-  std::cout << j.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) << "\n";
 }
 
 /// Returns a text such as "1 operation" or "2 operations".

@@ -6,15 +6,16 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
-#include <iostream>
 #include <system_error>
 
 namespace atomix::tools {
 
-check_input::check_input(const std::string& path)
+check_input::check_input(const std::string& path, check_progress& progress)
     : name_(name_of(path)),
-      descriptor_(path == "-" ? ::dup(STDIN_FILENO) : ::open(path.c_str(), O_RDONLY | O_CLOEXEC)) {
+      descriptor_(path == "-" ? ::dup(STDIN_FILENO) : ::open(path.c_str(), O_RDONLY | O_CLOEXEC)),
+      progress_(progress) {
   struct stat facts{};
   if (descriptor_ < 0 || ::fstat(descriptor_, &facts) != 0) error_ = errno;
   text_ = std::make_unique<checker::text_stream>(
@@ -28,18 +29,13 @@ check_input::~check_input() {
 std::size_t check_input::read(char* into, std::size_t size) {
   const ssize_t count = error_ != 0 ? 0 : TEMP_FAILURE_RETRY(::read(descriptor_, into, size));
   if (count < 0) error_ = errno;
-  if (count <= 0) return 0;
-  read_ += static_cast<std::size_t>(count);
-  if (watch_.seconds() > shown_at_ + 1 && ::isatty(STDERR_FILENO) != 0) {
-    shown_at_ = watch_.seconds();
-    std::cerr << "\r" << (read_ >> 20U) << " MiB read";
-  }
-  return static_cast<std::size_t>(count);
+  const auto bytes = static_cast<std::size_t>(std::max<ssize_t>(count, 0));
+  progress_.note_read(bytes);
+  return bytes;
 }
 
 absl::Status check_input::finish() {
   text_.reset();
-  if (shown_at_ != 0) std::cerr << "\r\x1b[K";
   if (error_ == 0) return absl::OkStatus();
   if (error_ == EISDIR)
     return absl::InvalidArgumentError(name_ + " is a folder: name the files in it");

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file A file or standard input as `atomix check` reads it, with progress on a terminal.
+/// \file A file or standard input as `atomix check` reads it.
 #pragma once
 
 #include "sim/checker/formats/text_stream.hpp"
@@ -9,14 +9,14 @@
 #include <memory>
 #include <string>
 
-#include "tools/os/stopwatch.hpp"
+#include "tools/sim/check_progress.hpp"
 
 namespace atomix::tools {
 
 class check_input {
  public:
   /// "-" is standard input. A file that cannot be read looks empty until `finish`.
-  explicit check_input(const std::string& path);
+  check_input(const std::string& path, check_progress& progress);
   check_input(const check_input&) = delete;
   check_input& operator=(const check_input&) = delete;
   ~check_input();
@@ -36,9 +36,7 @@ class check_input {
   std::string name_;
   int descriptor_;
   int error_ = 0;
-  std::size_t read_ = 0;
-  stopwatch watch_;
-  double shown_at_ = 0;
+  check_progress& progress_;
   std::unique_ptr<checker::text_stream> text_;
 };
 

@@ -23,8 +23,6 @@ void check_page::add_finding(std::string check, std::string sentence, std::size_
 
 void check_page::add(const checker::check_report& report, std::span<const std::size_t> numbers) {
   constexpr std::size_t failures_max = 20;
-  if (report.answer == checker::verdict::unknown)
-    add_doubt("A limit was reached before the search ended.");
   for (const checker::part_report& part : report.parts) {
     for (std::size_t k = 0; k < part.order.size(); ++k)
       record_.calls[numbers[part.order[k]]].order = k + 1;
@@ -48,7 +46,6 @@ void check_page::add(
     const checker::anomaly_report& report,
     std::span<const std::size_t> numbers,
     const std::string& property) {
-  if (report.answer == checker::verdict::unknown) add_doubt(report.notes.front());
   record_.statistics["checked"] = property;
   sim::mark_anomalies(report.anomalies, numbers, record_.calls);
   for (const checker::anomaly& found : report.anomalies) {

@@ -7,6 +7,8 @@
 
 #include "raft/base/text.hpp"
 
+#include <absl/strings/ascii.h>
+
 #include <algorithm>
 #include <array>
 #include <set>
@@ -47,6 +49,10 @@ absl::Status read_content(std::string_view line, event& e) {
 
 std::string_view without_colon(std::string_view word) {
   return word.starts_with(':') ? word.substr(1) : word;
+}
+
+bool is_number(std::string_view word) {
+  return !word.empty() && word.find_first_not_of("0123456789") == std::string_view::npos;
 }
 
 std::optional<value> process_named(std::string_view word) {
@@ -101,7 +107,7 @@ class log_processes {
       const std::string line = next_line_of(text);
       const event_words words{line};
       if (!words.has_f() || words.process.empty()) continue;
-      if (words.process.find_first_not_of("0123456789") == std::string_view::npos) {
+      if (is_number(words.process)) {
         has_numbers_ = true;
       } else {
         (words.kind == event_kind::invoke ? calling_ : returning_).emplace(words.process);
@@ -169,6 +175,39 @@ absl::Status check_skipped(std::string_view line, const event_pairing& pairing) 
   return absl::OkStatus();
 }
 
+// Splits a line at white space, and before each colon.
+std::vector<std::string_view> pieces_of(std::string_view line) {
+  std::vector<std::string_view> pieces;
+  for (std::string_view word = next_word_of(line); !word.empty(); word = next_word_of(line)) {
+    for (; !word.empty(); word.remove_prefix(pieces.back().size()))
+      pieces.push_back(word.substr(0, word.find(':', 1)));
+  }
+  return pieces;
+}
+
+bool is_keyword(std::string_view word) {
+  return word.size() > 1 && word.front() == ':'
+         && absl::ascii_isalpha(static_cast<unsigned char>(word[1]));
+}
+
+// Whether a line that is no event may be a mistyped one. Jepsen ends its log with maps that quote
+// events and count them: there, a keyword stands before each value.
+bool resembles_event(std::string_view line, const event_pairing& pairing) {
+  const std::vector<std::string_view> pieces = pieces_of(line);
+  for (std::size_t i = 1; i < pieces.size(); ++i) {
+    const std::string_view before = pieces[i - 1];
+    if (before == ":type" || before == ":nemesis" || (i > 1 && is_keyword(pieces[i - 2]))) continue;
+    const auto kind = kind_of(absl::AsciiStrToLower(std::string{without_colon(pieces[i])}));
+    if (kind == event_kind::invoke && (is_number(before) || is_keyword(pieces[i]))) return true;
+    if (!is_keyword(pieces[i])) continue;
+    if (kind && (is_number(before) || (i + 1 < pieces.size() && is_keyword(pieces[i + 1]))))
+      return true;
+    const std::optional<value> process = process_named(before);
+    if (process && pairing.call_of(*process) != nullptr) return true;
+  }
+  return false;
+}
+
 // A text counts as a console log if its first line is neither EDN nor JSON.
 absl::Status lack_of_events(std::string_view text) {
   std::size_t first = 0;  // the first line that is not empty
@@ -199,7 +238,7 @@ absl::Status read_console_log(
   const std::string_view whole = text;
   const log_processes processes{text};
   bool has_call = text.find_first_not_of(" \t\r\n") == std::string_view::npos;
-  std::vector<std::size_t> doubtful;  // lines that have the type of an event, but are none
+  std::vector<std::size_t> doubtful;  // lines that look like events, but are none
   for (std::size_t number = 1; !text.empty(); ++number) {
     pairing.note_progress(whole.size() - text.size());
     const std::string line = next_line_of(text);
@@ -207,7 +246,8 @@ absl::Status read_console_log(
     const auto process = words.has_f() ? processes.find(words.process) : std::nullopt;
     const bool is_fault = words.process == ":nemesis";
     has_call = has_call || (process && !is_fault && words.kind == event_kind::invoke);
-    if (!process && words.kind && !is_fault) doubtful.push_back(number);
+    if (!process && !is_fault && (words.has_f() || resembles_event(line, pairing)))
+      doubtful.push_back(number);
     const absl::Status s = process ? add_event(words, *process, number, options, pairing)
                                    : check_skipped(line, pairing);
     if (!s.ok())
@@ -215,12 +255,13 @@ absl::Status read_console_log(
   }
   if (!has_call) return lack_of_events(whole);
   if (!doubtful.empty()) {
-    pairing.add_warning(
-        cat("line ",
-            doubtful.front(),
-            ": this line was skipped, although it looks like an event",
-            doubtful.size() == 1 ? "" : cat(" (the first of ", doubtful.size(), ")"),
-            ". An event needs a process that calls and returns, as in 4 :invoke :write 3."));
+    pairing.add_omission(
+        {omission::kind::stray_lines,
+         cat("line ",
+             doubtful.front(),
+             ": this line was skipped, although it looks like an event",
+             doubtful.size() == 1 ? "" : cat(" (the first of ", doubtful.size(), ")"),
+             ". An event needs a process that calls and returns, as in 4 :invoke :write 3.")});
   }
   return absl::OkStatus();
 }

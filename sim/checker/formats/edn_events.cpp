@@ -18,6 +18,13 @@ std::string_view name_of(const value* v) {
   return {};
 }
 
+std::optional<long double> amount_in(const value* v) {
+  if (v == nullptr) return std::nullopt;
+  if (const auto* whole = v->as<std::int64_t>()) return static_cast<long double>(*whole);
+  if (const auto* fraction = v->as<double>()) return static_cast<long double>(*fraction);
+  return std::nullopt;
+}
+
 std::optional<event_kind> kind_in_tuple(const value& v) {
   return v.as<keyword>() == nullptr ? std::nullopt : kind_of(name_of(&v));
 }
@@ -123,9 +130,10 @@ class event_reader {
     if (given.content != nullptr) e.content = *given.content;
     if (given.key != nullptr && !given.key->is_nil()) e.key = *given.key;
     e.model = name_of(given.model);
-    if (given.initial != nullptr && !e.model.empty()) e.initial = *given.initial;
+    if (given.initial != nullptr) e.initial = *given.initial;
     if (const auto* time = number_in(given.time)) e.time_ns = *time;
-    if (const auto* number = number_in(given.number)) e.number = *number;
+    e.time = amount_in(given.time);
+    e.number = amount_in(given.number);
     if (const auto* index = number_in(given.index); index != nullptr && *index > 0)
       e.index = static_cast<std::uint64_t>(*index);
     is_strict_ = is_strict_ || (given.strict != nullptr && *given.strict == value{true});

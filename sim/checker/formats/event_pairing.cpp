@@ -25,10 +25,10 @@ absl::Status event_pairing::add(event e) {
   notes_.has_line_for_each_event = notes_.has_line_for_each_event && e.line > line_;
   line_ = e.line;
   if (e.kind != event_kind::info) {
-    if (e.time_ns != operation::no_time)
-      times_.add(e.time_ns, e.kind == event_kind::invoke, e.line);
+    if (e.time) times_.add(*e.time, e.kind == event_kind::invoke, e.line);
     if (e.number) numbers_.add(*e.number, e.kind == event_kind::invoke, e.line);
   }
+  if (e.initial) notes_.initial_values[e.key.value_or(value{})] = *std::move(e.initial);
   const auto found = open_.find(e.process);
   if (e.kind == event_kind::invoke) {
     if (found != open_.end()) {
@@ -66,7 +66,6 @@ const operation* event_pairing::call_of(const value& process) const {
 }
 
 event_pairing::open_call event_pairing::begin(event& e) {
-  if (e.key && e.initial) notes_.initial_values[*e.key] = *std::move(e.initial);
   open_call call{calls_++, {}};
   operation& op = call.op;
   op.process = e.process;
@@ -118,8 +117,10 @@ absl::StatusOr<history_notes> event_pairing::finish() {
     if (const absl::Status s = sink_(call.number, std::move(call.op), read_); !s.ok())
       return absl::InvalidArgumentError(cat("line ", line, ": ", std::string{s.message()}));
   }
-  for (const auto& warning : {times_.warning(":time"), numbers_.warning(":index")})
-    if (warning) notes_.warnings.push_back(*warning);
+  if (auto found = times_.contradiction(":time"))
+    add_omission({omission::kind::times, *std::move(found)});
+  if (auto found = numbers_.contradiction(":index"))
+    add_omission({omission::kind::indexes, *std::move(found)});
   return std::move(notes_);
 }
 

@@ -27,10 +27,11 @@ struct event {
   std::optional<value> key;
   value content;
   std::int64_t time_ns = operation::no_time;
-  std::uint64_t index = 0;             ///< in the replicated log
-  std::optional<std::int64_t> number;  ///< its `:index` in the history
+  std::uint64_t index = 0;            ///< in the replicated log
+  std::optional<long double> time;    ///< as it is written, also with a fraction
+  std::optional<long double> number;  ///< its `:index` in the history
   std::string model;
-  std::optional<value> initial;  ///< the initial value of the object with this key
+  std::optional<value> initial;  ///< the initial value of the object with this key, or of all
   std::size_t line = 0;
   bool with_reason = false;  ///< the call failed, and the event says why
 };
@@ -46,7 +47,7 @@ class event_pairing {
   ///         operation; those of the sink.
   [[nodiscard]] absl::Status add(event e);
   void add_fault(event e);
-  void add_warning(std::string sentence) { notes_.warnings.push_back(std::move(sentence)); }
+  void add_omission(omission found) { notes_.omissions.push_back(std::move(found)); }
   /// Returns the open call of a process; null if it has none.
   [[nodiscard]] const operation* call_of(const value& process) const;
   /// Reports how many bytes of the text have been parsed.

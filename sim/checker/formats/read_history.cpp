@@ -75,7 +75,21 @@ absl::StatusOr<history> read_flat(
     text_stream& text, const std::string& source, const read_options& options) {
   const std::string_view whole = text.rest();
   if (!text.status().ok()) return encoding_error(text, source);
+  if (options.independent) {
+    return absl::InvalidArgumentError(
+        cat(source, R"(: this format has its keys in "k". Leave out --independent.)"));
+  }
   return read_flat_history(whole, source, options);
+}
+
+// Refuses an operation to which the option `independent` could not be applied.
+operation_sink only_with_keys(const operation_sink& sink) {
+  return [&sink](std::size_t number, operation op, std::size_t read) {
+    if (op.key || op.known != certainty::ok) return sink(number, std::move(op), read);
+    return absl::InvalidArgumentError(
+        "the value is no pair of a key and a value. Write [key value], or leave out "
+        "--independent.");
+  };
 }
 
 }  // namespace
@@ -90,11 +104,17 @@ absl::StatusOr<history_notes> read_operations(
   };
   const history_format format = format_of(text.window(), options);
   if (format != history_format::flat) {
-    auto notes = read_events(text, format, options, {sink, options.has_transactions});
+    auto notes = read_events(
+        text,
+        format,
+        options,
+        {options.independent ? only_with_keys(sink) : sink, options.has_transactions});
     if (!text.status().ok()) return encoding_error(text, source);
     if (!notes.ok()) return at("", notes.status());
-    for (const std::string& warning : notes->warnings)
-      if (options.warn) options.warn(cat(source, ": ", warning));
+    for (const omission& each : notes->omissions) {
+      if (!options.on_omission) return absl::InvalidArgumentError(cat(source, ": ", each.sentence));
+      options.on_omission(each);
+    }
     return notes;
   }
   auto whole = read_flat(text, source, options);

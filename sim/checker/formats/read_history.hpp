@@ -23,6 +23,17 @@ enum class history_format : std::uint8_t {
   console_log,  ///< lines of a log that contain `4  :invoke  :write  3`
 };
 
+/// A part of a text that the history does not reflect, so that no verdict covers it.
+struct omission {
+  enum class kind : std::uint8_t {
+    stray_lines,  ///< lines of a console log that look like events, but are none
+    times,        ///< a `:time` that contradicts the order of the lines
+    indexes,      ///< the same for `:index`
+  };
+  kind what = kind::stray_lines;
+  std::string sentence;  ///< with the place, the cause and the remedy
+};
+
 struct read_options {
   history_format format = history_format::detect;
   /// Values are pairs of a key and a value, and the key names the object.
@@ -33,8 +44,8 @@ struct read_options {
   std::optional<bool> failed_cas_observes = std::nullopt;
   /// Takes what Elle takes: events need no `:f` and no `:process`, and a return needs no call.
   bool has_transactions = false;
-  /// Gets a sentence for each kind of thing in the text that is suspect, but no error.
-  std::function<void(const std::string&)> warn = {};
+  /// Gets each kind of omission once. Without it, an omission is an error.
+  std::function<void(const omission&)> on_omission = {};
 };
 
 /// Gets an operation with its number in the order of the calls, and how many bytes of the text have
@@ -48,7 +59,7 @@ struct history_notes {
   bool has_line_for_each_event = true;  ///< otherwise the numbers of lines are ambiguous
   std::map<value, value> initial_values = {};
   std::vector<fault_event> faults = {};
-  std::vector<std::string> warnings = {};
+  std::vector<omission> omissions = {};
 };
 
 /// `source` names the text in messages. See `dialects.hpp` for how events are interpreted. UTF-16

@@ -31,13 +31,11 @@ struct anomaly {
 struct anomaly_report {
   verdict answer = verdict::valid;
   std::size_t operations = 0;
-  bool may_miss = false;  ///< the check is not exact: "valid" only means that it found nothing
   std::vector<anomaly> anomalies = {};
-  /// For transactions: the strongest levels of isolation that hold.
+  /// For transactions: the strongest levels of isolation that are proved to hold.
   std::optional<std::vector<std::string>> strongest = {};
-  /// Says what the check could not judge. If the answer is unknown, the first note says why.
+  /// Remarks for the reader. If the answer is unknown, the first note says why.
   std::vector<std::string> notes = {};
-  bool may_miss_levels = false;  ///< as `may_miss`, for one of the levels in `strongest`
 
   /// Counts an anomaly, and makes the history invalid. `describe` returns the anomaly, and is
   /// called only for the first one of its name.

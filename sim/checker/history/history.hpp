@@ -70,7 +70,7 @@ struct history {
   /// True: a failed compare-and-set saw a value other than the expected one. False: failed
   /// operations carry no information.
   bool failed_cas_observes = false;
-  /// What objects hold at first, by key, where a file says so with `:init`.
+  /// What objects hold at first, where a file says so with `:init`: by key, or under nil for all.
   std::map<value, value> initial_values = {};
   std::vector<fault_event> faults = {};  ///< in the order of the text
 

@@ -25,7 +25,7 @@ namespace {
 
 constexpr unsigned histories_per_model = 300;
 
-enum class judgement : std::uint8_t { valid, nothing_found, not_valid, refused };
+enum class judgement : std::uint8_t { valid, not_valid, refused };
 
 // Judges a text as `atomix check --nil observed` does.
 judgement judge(
@@ -35,8 +35,7 @@ judgement judge(
     text_stream stream{text};
     const auto report = workload::make(name, {}, initial)->check(stream, "h", options);
     if (!report.ok()) return judgement::refused;
-    if (report->answer != verdict::valid) return judgement::not_valid;
-    return report->may_miss && name == "list-append" ? judgement::nothing_found : judgement::valid;
+    return report->answer == verdict::valid ? judgement::valid : judgement::not_valid;
   }
   const auto h = read_history(text, "h", options);
   const auto m = *make_model(name, initial);
@@ -55,10 +54,10 @@ class comparison {
     for (const std::string& text : in_every_format(h)) {
       if (testing::Test::HasFailure()) return;
       const judgement found = judge(model_, initial_, text);
-      EXPECT_TRUE(is_valid ? found <= judgement::nothing_found : found != judgement::valid)
+      EXPECT_EQ(found == judgement::valid, is_valid)
           << model_ << " is " << (is_valid ? "valid" : "invalid") << ":\n"
           << text;
-      if (found >= judgement::not_valid) ++rejected_;
+      if (found != judgement::valid) ++rejected_;
     }
   }
   [[nodiscard]] std::size_t rejected() const { return rejected_; }

@@ -104,7 +104,7 @@ class Check(unittest.TestCase):
     def test_each_flag_sets_one_rule(self):
         self.assertEqual(check(NIL_AFTER_WRITE, "cas-register", "--nil", "observed")[0], INVALID)
         self.assertEqual(check(FAILED_CAS, "cas-register", "--nil", "observed")[0], VALID)
-        self.assertEqual(check(NIL_AFTER_WRITE, "cas-register", "--failed-cas", "observed")[0], VALID)
+        self.assertEqual(check(NIL_AFTER_WRITE, "cas-register", "--failed-cas", "observed", "--nil", "unobserved")[0], VALID)
         self.assertEqual(check(FAILED_CAS, "cas-register", "--failed-cas", "observed")[0], INVALID)
 
     def test_no_remark_if_both_readings_agree(self):

@@ -190,7 +190,7 @@ TEST(Dialects, SuggestedInitialValuesAreQuoted) {
       read_history(as_edn({{1, "invoke", "read", ""}, {1, "ok", "read", "\"it's\""}}), "x");
   const auto report = check(*h, **make_model("register"));
   EXPECT_EQ(
-      suggest_initial_value(*h, *report, "register", {}),
+      sentence_about(suggest_initial_value(*h, *report, "register", {}).value_or(value{})),
       "It is valid if \"it's\" was there at first: --init '\"it'\\''s\"'");
 }
 
