@@ -118,8 +118,8 @@ void add_pidfd_calls(call_table& table);
 
 /// The part of `fcntl` that concerns locks.
 [[nodiscard]] word control_lock(thread& t, int descriptor, int command, address range);
-/// The part of `ioctl` that concerns pseudoterminals.
-[[nodiscard]] word control_terminal(thread& t, terminal_end& end, unsigned request, word argument);
+/// The part of `ioctl` that concerns terminals. Other files give ENOTTY.
+[[nodiscard]] word control_terminal(thread& t, open_file& file, unsigned request, word argument);
 /// The part of `ioctl` that concerns sockets.
 [[nodiscard]] word control_socket(thread& t, int descriptor, unsigned request, address argument);
 

@@ -12,7 +12,6 @@
 #include <array>
 #include <map>
 #include <memory>
-#include <string>
 
 namespace atomix::guest {
 
@@ -103,7 +102,6 @@ word control_descriptor(thread& t, int descriptor, int command, word argument) {
 
 // No device has further requests, and no file system can clone files.
 word control_device(thread& t, int descriptor, unsigned request, address argument) {
-  constexpr std::size_t bytes_of_termios = 36;
   descriptor_table::entry& entry = t.owner->files.at(descriptor);
   open_file& file = *entry.file;
   if (request == FIOCLEX || request == FIONCLEX) {
@@ -117,14 +115,8 @@ word control_device(thread& t, int descriptor, unsigned request, address argumen
     if (t.real->get<int>(argument) != 0) ask_for_sigio(t);
   } else if (S_ISSOCK(file.status().mode)) {
     return control_socket(t, descriptor, request, argument);
-  } else if (auto* const end = dynamic_cast<terminal_end*>(&file)) {
-    return control_terminal(t, *end, request, argument);
-  } else if (request == TCSETS || request == TCSETSW || request == TCSETSF) {
-    require(file.is_terminal(), ENOTTY);
   } else {
-    require(file.is_terminal() && (request == TCGETS || request == TIOCGWINSZ), ENOTTY);
-    t.real->write(
-        argument, std::string(request == TCGETS ? bytes_of_termios : sizeof(winsize), '\0'));
+    return control_terminal(t, file, request, argument);
   }
   return 0;
 }

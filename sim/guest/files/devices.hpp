@@ -3,6 +3,7 @@
 #pragma once
 
 #include "sim/guest/files/open_file.hpp"
+#include "sim/guest/files/terminal_modes.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -39,10 +40,13 @@ class line_output final : public open_file {
   /// What was written after the last line break.
   [[nodiscard]] const std::string& unfinished_line() const { return line_; }
   void finish_line();
+  /// Guests can read and change them, but they have no effect.
+  [[nodiscard]] terminal_modes& modes() { return modes_; }
 
  private:
   std::function<void(const std::string&)> on_line_;
   std::string line_;
+  terminal_modes modes_{.input = 0, .output = 0, .local = 0};
 };
 
 }  // namespace atomix::guest

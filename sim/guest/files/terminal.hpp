@@ -4,11 +4,10 @@
 #pragma once
 
 #include "sim/guest/files/open_file.hpp"
+#include "sim/guest/files/terminal_modes.hpp"
 
 #include <sys/ioctl.h>
-#include <termios.h>
 
-#include <array>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -18,16 +17,6 @@
 #include <string_view>
 
 namespace atomix::guest {
-
-/// The `termios` of the kernel, which is shorter than that of the C library.
-struct terminal_modes {
-  tcflag_t input = ICRNL | IXON;
-  tcflag_t output = OPOST | ONLCR;
-  tcflag_t control = B38400 | CS8 | CREAD;
-  tcflag_t local = ISIG | ICANON | ECHO | ECHOE | ECHOK | ECHOCTL | ECHOKE | IEXTEN;
-  cc_t discipline = 0;
-  std::array<cc_t, 19> characters{3, 28, 127, 21, 4, 0, 1, 0, 17, 19, 26, 0, 18, 15, 23, 22};
-};
 
 /// What the two sides of a pseudoterminal share.
 struct terminal {
@@ -63,7 +52,6 @@ class terminal_end final : public open_file {
   [[nodiscard]] word bytes_to_read() const override;
   std::optional<std::string> read(word size) override;
   std::optional<word> write(std::string_view bytes) override;
-  void change(const status_change& /*what*/) override {}
 
  private:
   [[nodiscard]] bool is_hung_up() const;
