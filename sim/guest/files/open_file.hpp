@@ -102,7 +102,8 @@ class open_file {
   virtual void sync() { throw call_error{EINVAL}; }
   /// Syncs what `O_DSYNC` would have.
   virtual void sync_last_write() {}
-  virtual void change(const status_change& /*what*/) { throw call_error{EROFS}; }
+  /// Pipes, sockets and devices accept a change, and keep their status.
+  virtual void change(const status_change& /*what*/) {}
   [[nodiscard]] virtual std::shared_ptr<memory_object> memory() { throw call_error{ENODEV}; }
   /// Opens a file without a name again, as /proc/self/fd does. Null: this object is shared instead.
   [[nodiscard]] virtual std::shared_ptr<open_file> reopen(int /*flags*/) { return nullptr; }
@@ -130,6 +131,7 @@ class regular_file : public open_file {
   }
   [[nodiscard]] word bytes_to_read() const final { return status().size - position_; }
   void sync() override {}
+  void change(const status_change& /*what*/) override { throw call_error{EROFS}; }
   word seek(word offset, int whence) final {
     require(whence >= SEEK_SET && whence <= SEEK_HOLE && offset < never, EINVAL);
     const word size = status().size;
