@@ -23,6 +23,7 @@ const call_table& call_table::of_linux() {
           add_name_calls,
           add_status_calls,
           add_storage_calls,
+          add_aio_calls,
           add_socket_calls,
           add_message_calls,
           add_poll_calls,

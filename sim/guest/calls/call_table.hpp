@@ -104,6 +104,7 @@ void add_transfer_calls(call_table& table);
 void add_name_calls(call_table& table);
 void add_status_calls(call_table& table);
 void add_storage_calls(call_table& table);
+void add_aio_calls(call_table& table);
 void add_socket_calls(call_table& table);
 void add_message_calls(call_table& table);
 void add_poll_calls(call_table& table);

@@ -65,9 +65,22 @@ word swap_limit(thread& t, pid_t id, unsigned resource, address wanted, address 
   return 0;
 }
 
+// Linux returns the size of its whole buffer, which ends in zeros.
+word tell_auxiliary_vector(thread& t, address to, std::size_t size) {
+  constexpr std::size_t buffer_bytes = 416;
+  require(t.argument(3) == 0 && t.argument(4) == 0, EINVAL);
+  std::string vector = t.owner->memory->auxiliary_vector;
+  vector.resize(std::min(size, buffer_bytes));
+  t.real->write(to, vector);
+  return buffer_bytes;
+}
+
 word control_process(thread& t, int option, word argument) {
   constexpr std::size_t name_bytes = 16;
+  constexpr int pr_get_auxv = 0x4155'5856;  // in the headers from Linux 6.4 on
   switch (option) {
+    case pr_get_auxv:
+      return tell_auxiliary_vector(t, argument, static_cast<std::size_t>(t.argument(2)));
     case PR_SET_NAME:
       t.name = t.real->read_text(argument).substr(0, name_bytes - 1);
       return 0;

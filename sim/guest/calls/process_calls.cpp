@@ -167,6 +167,14 @@ process& process_with(thread& t, pid_t id) {
   return id == 0 ? *t.owner : *t.node.processes.at(id);
 }
 
+word sys_getpgid(thread& t, pid_t id) {
+  return id == init_process ? init_process : process_with(t, id).group;
+}
+
+word sys_getsid(thread& t, pid_t id) {
+  return id == init_process ? init_process : process_with(t, id).session;
+}
+
 word join_group(thread& t, pid_t id, pid_t group) {
   process& target = process_with(t, id);
   require(group >= 0, EINVAL);
@@ -209,8 +217,8 @@ void add_process_calls(call_table& table) {
   table.add(SYS_gettid, +[](thread& t) -> word { return t.id; });
   table.add(SYS_getppid, +[](thread& t) -> word { return t.owner->parent; });
   table.add(SYS_getpgrp, +[](thread& t) -> word { return t.owner->group; });
-  table.add(SYS_getpgid, +[](thread& t, pid_t id) -> word { return process_with(t, id).group; });
-  table.add(SYS_getsid, +[](thread& t, pid_t id) -> word { return process_with(t, id).session; });
+  table.add(SYS_getpgid, sys_getpgid);
+  table.add(SYS_getsid, sys_getsid);
   table.add(SYS_setpgid, join_group);
   table.add(SYS_setsid, begin_session);
 }

@@ -2,6 +2,7 @@
 // The system calls for the shared memory of System V.
 #include "sim/guest/calls/call_table.hpp"
 #include "sim/guest/calls/shared_memory.hpp"
+#include "sim/guest/kernel/memory_layout.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <sys/mman.h>
@@ -61,7 +62,8 @@ word attach_segment(thread& t, int id, address wanted, int flags) {
   const shared_segment& segment = segment_with(t.node, id);
   const word size = whole_pages(static_cast<word>(segment.facts.shm_segsz));
   const bool may_write = (flags & SHM_RDONLY) == 0;
-  const address begin = t.real->map(
+  const address begin = map_at_stable_place(
+      *t.real,
       segment.memory->descriptor(),
       may_write,
       {wanted,

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // The system calls that show and change the rights, times and sizes of files.
 #include "sim/guest/calls/call_table.hpp"
+#include "sim/guest/kernel/mount_list.hpp"
 
-#include <linux/magic.h>
+#include <sys/statvfs.h>
 #include <sys/vfs.h>
 
 #include <algorithm>
@@ -68,19 +69,37 @@ word tell_extended_status(thread& t, int folder, path_argument name, int flags) 
   return 0;
 }
 
-word tell_space(thread& t, address to) {
+// The host's files count as an empty disk, since their real size differs between computers.
+word tell_space(thread& t, const std::string& path, address to) {
   constexpr std::uint64_t size = std::uint64_t{64} << 30U;
+  constexpr word flags_are_valid = 0x20;
+  const file_system_kind kind = file_system_at(t.node, path);
   struct statfs told{};
-  told.f_type = EXT4_SUPER_MAGIC;
+  told.f_type = kind.magic;
   told.f_bsize = told.f_frsize = page_bytes;
-  told.f_blocks = told.f_files = told.f_ffree = size / page_bytes;
-  told.f_bfree = told.f_bavail =
-      std::min(
-          t.node.setup.disk->free_bytes(), size - std::min(size, t.node.setup.disk->used_bytes()))
-      / page_bytes;
+  told.f_flags = flags_are_valid | (kind.disk == nullptr ? ST_RDONLY : 0);
+  if (kind.disk != nullptr || kind.type == "ext4")
+    told.f_blocks = told.f_bfree = told.f_bavail = told.f_files = told.f_ffree = size / page_bytes;
+  if (kind.disk != nullptr) {
+    const std::uint64_t unused = size - std::min(size, kind.disk->used_bytes());
+    told.f_bfree = told.f_bavail = std::min(kind.disk->free_bytes(), unused) / page_bytes;
+  }
   told.f_namelen = NAME_MAX;
   t.real->write(to, bytes_of(told));
   return 0;
+}
+
+word sys_statfs(thread& t, path_argument name, address to) {
+  const std::string path = resolve_at(t, AT_FDCWD, name, true);
+  t.node.tree.check_access(path, F_OK);
+  return tell_space(t, path, to);
+}
+
+// What has no name in the tree, such as a pipe or a memfd, lies in memory.
+word sys_fstatfs(thread& t, int descriptor, address to) {
+  const std::string path = t.file(descriptor)->path();
+  const bool is_in_tree = path.starts_with('/') && !path.starts_with("/memfd:");
+  return tell_space(t, is_in_tree ? path : "/dev/shm", to);
 }
 
 word check_access_at(thread& t, int folder, path_argument name, int rights, int flags) {
@@ -139,13 +158,8 @@ void add_status_calls(call_table& table) {
       SYS_fstat,
       +[](thread& t, int file, address to) { return tell_status(t, file, "", to, AT_EMPTY_PATH); });
   table.add(SYS_statx, tell_extended_status);
-  table.add(
-      SYS_statfs, +[](thread& t, path_argument name, address to) {
-        return check_access_at(t, AT_FDCWD, name, F_OK, 0) + tell_space(t, to);
-      });
-  table.add(
-      SYS_fstatfs,
-      +[](thread& t, int file, address to) { return t.file(file) ? tell_space(t, to) : 0; });
+  table.add(SYS_statfs, sys_statfs);
+  table.add(SYS_fstatfs, sys_fstatfs);
   table.add(SYS_faccessat2, check_access_at);
   table.add(
       SYS_faccessat, +[](thread& t, int folder, path_argument name, int rights) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/files/devices.hpp"
 
+#include "sim/guest/files/invented_device.hpp"
 #include "sim/guest/files/volume.hpp"
 
 #include <algorithm>
@@ -34,7 +35,8 @@ class text_file final : public regular_file {
       : regular_file(O_RDONLY, path), text_(std::move(text)), make_(std::move(make)) {}
 
   [[nodiscard]] file_status status() const override {
-    return {S_IFREG | 0444, 5, number_of_path(path()), std::ssize(text_)};
+    return {
+        S_IFREG | 0444, device_of_invented_file(path()), number_of_path(path()), std::ssize(text_)};
   }
   std::string read_at(word offset, word size) override {
     if (offset == 0 && make_) text_ = make_();

@@ -20,6 +20,9 @@ class file_tree {
   void mount(const std::string& path, std::shared_ptr<volume> content) {
     mounts_[path] = std::move(content);
   }
+  [[nodiscard]] const std::map<std::string, std::shared_ptr<volume>>& mounts() const {
+    return mounts_;
+  }
 
   /// Returns `path` without dots and links. Its last part need not exist, and stays a link unless
   /// `follows`. A relative path begins at `start`.

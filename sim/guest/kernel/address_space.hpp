@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The shared mappings of a process, and its code that may have breakpoints. The real kernel
-/// alone knows the other mappings.
+/// \file The heap and the shared mappings of a process, and its code that may have breakpoints. The
+/// real kernel alone knows the other mappings.
 #pragma once
 
 #include "sim/guest/files/open_file.hpp"
@@ -13,6 +13,8 @@
 #include <vector>
 
 namespace atomix::guest {
+
+class aio_context;
 
 template <class Object>
 struct mapping {
@@ -68,8 +70,13 @@ struct address_space {
   bool has_new_code = true;  ///< `code` may lack some
   std::size_t armed_holds =
       0;  ///< so many of `node_places::armed_instructions` have had a breakpoint
-  /// The entries of the auxiliary vector that say where the program is, unless Linux has mapped it.
+  /// The entries of the auxiliary vector that say where the simulator has mapped code.
   std::map<word, word> place_of_program;
+  std::string auxiliary_vector;  ///< as the program has got it, with its last entry
+  address heap_begin = 0;
+  address heap_end = 0;  ///< what `brk` returns
+  /// By the addresses of their rings. A fork inherits none.
+  std::map<address, std::shared_ptr<aio_context>> aio_contexts;
 };
 
 }  // namespace atomix::guest

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/kernel/invented_volume.hpp"
 
+#include "sim/guest/files/invented_device.hpp"
 #include "sim/guest/kernel/invented_file.hpp"
+#include "sim/guest/kernel/mount_list.hpp"
 #include "sim/guest/sockets/interfaces.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -12,11 +14,14 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace atomix::guest {
 
 namespace {
+
+constexpr const char* folder_of_init = "/proc/1";
 
 // A plain name has only IPv4, so that a server which listens at 0.0.0.0 gets all its clients.
 std::string text_of_hosts(const std::vector<std::string>& names) {
@@ -41,8 +46,9 @@ invented_files files_of_system(const kernel_setup& setup) {
       {"/etc/hosts", text(text_of_hosts(setup.hosts))},
       {"/etc/hostname", text(setup.host_name + "\n")},
       {"/etc/machine-id", text(absl::StrFormat("%032x\n", number_of_path(setup.host_name)))},
-      {"/etc/nsswitch.conf", text("passwd: files\ngroup: files\nhosts: files\n")},
-      {"/etc/resolv.conf", text("")},
+      {"/etc/nsswitch.conf", text("passwd: files\ngroup: files\nhosts: files dns\n")},
+      {"/etc/resolv.conf", text("nameserver 127.0.0.11\noptions ndots:0\n")},
+      {"/etc/mtab", link_to("/proc/self/mounts")},
       {"/etc/localtime", link_to("/usr/share/zoneinfo/UTC")},
       {"/dev/fd", link_to("/proc/self/fd")},
       {"/dev/stdin", link_to("/proc/self/fd/0")},
@@ -54,8 +60,7 @@ invented_files files_of_system(const kernel_setup& setup) {
        text(
            absl::StrFormat(
                "MemTotal: %1$d kB\nMemFree: %1$d kB\nMemAvailable: %1$d kB\n", kilobytes))},
-      {"/proc/mounts",
-       text("host / ext4 ro 0 0\ndisk /data ext4 rw 0 0\ntmpfs /tmp tmpfs rw 0 0\n")},
+      {"/proc/mounts", link_to("self/mounts")},
       {"/proc/net/if_inet6", text(text_of_v6_addresses(setup.network->host()))},
       {"/proc/sys/net/core/somaxconn", text(absl::StrCat(SOMAXCONN, "\n"))},
       {"/proc/sys/vm/overcommit_memory", text("1\n")},
@@ -63,11 +68,31 @@ invented_files files_of_system(const kernel_setup& setup) {
       {"/sys/devices/system/cpu/possible", text("0-1\n")}};
 }
 
+// Versions of Linux differ in which neighbouring mappings without a file they join. Here all are
+// joined.
+std::vector<region> shown_regions(const thread& of) {
+  const address_space& memory = *of.owner->memory;
+  std::vector<region> all;
+  for (region each : of.real->regions()) {
+    if (each.path.starts_with('/') && !each.path.starts_with("/memfd:")) {
+      each.path = of.node.host->guest_path_of(each.path);
+    } else if (each.path != "[stack]") {
+      each.path = each.begin < memory.heap_end && each.end > memory.heap_begin ? "[heap]" : "";
+    }
+    region* const last = all.empty() ? nullptr : &all.back();
+    if (last != nullptr && last->end == each.begin && last->file_id.empty() && each.file_id.empty()
+        && last->rights == each.rights && last->path == each.path) {
+      last->end = each.end;
+    } else {
+      all.push_back(std::move(each));
+    }
+  }
+  return all;
+}
+
 std::string text_of_mappings(const thread& of) {
   std::string lines;
-  for (const region& each : of.real->regions()) {
-    const bool is_shown = each.path == "[stack]" || each.path == "[heap]"
-                          || (each.path.starts_with('/') && !each.path.starts_with("/memfd:"));
+  for (const region& each : shown_regions(of)) {
     absl::StrAppendFormat(
         &lines,
         "%x-%x %s %08x 00:00 0 %s\n",
@@ -75,9 +100,17 @@ std::string text_of_mappings(const thread& of) {
         each.end,
         each.rights,
         each.offset,
-        is_shown ? of.node.host->guest_path_of(each.path) : "");
+        each.path);
   }
   return lines;
+}
+
+// All processes see the same mounts.
+void add_mount_lists(node_state& node, const std::string& folder, invented_files& all) {
+  for (const auto& [name, make] :
+       {std::pair{"/mounts", &text_of_mounts}, {"/mountinfo", &text_of_mountinfo}})
+    all[folder + name] =
+        invented_file::made_by(folder + name, std::bind_front(make, std::ref(node)));
 }
 
 class invented_volume final : public volume {
@@ -92,6 +125,8 @@ class invented_volume final : public volume {
     add_device("/dev/urandom", random);
     add_socket_lists(node, fixed_);
     add_statistics(node, fixed_);
+    add_statistics_of_init(folder_of_init, fixed_);
+    add_mount_lists(node, folder_of_init, fixed_);
     fixed_["/dev/ptmx"] = {
         S_IFCHR | 0666, {}, std::bind_front(terminal_end::open_master, std::ref(node.terminals))};
   }
@@ -101,13 +136,21 @@ class invented_volume final : public volume {
   std::optional<file_status> status(const std::string& path) override {
     const invented_files all = files_near(path);
     const auto found = all.find(path);
+    file_status told{S_IFDIR | 0555, device_of_invented_file(path), number_of_path(path)};
+    if (is_within(path, folder_of_init)) told.owner = 0;
     if (found != all.end()) {
-      return file_status{
-          found->second.mode, 5, number_of_path(path), std::ssize(found->second.text)};
+      told.mode = found->second.mode;
+      told.size = std::ssize(found->second.text);
+      return told;
     }
     const auto next = all.lower_bound(path + "/");
     if (next == all.end() || !is_within(next->first, path)) return std::nullopt;
-    return file_status{S_IFDIR | 0555, 5, number_of_path(path)};
+    return told;
+  }
+  // Like `open_file::change`.
+  void change(const std::string& path, const status_change& /*what*/) override {
+    const mode_t mode = status(path).value_or(file_status{}).mode;
+    require(S_ISCHR(mode) || S_ISFIFO(mode) || S_ISSOCK(mode), EROFS);
   }
   std::string link_target(const std::string& path) override {
     const invented_file file = files_near(path)[path];
@@ -181,7 +224,9 @@ class invented_volume final : public volume {
     all[folder + "/cwd"] = invented_file::link_to(*p.folder);
     all[folder + "/cmdline"] = invented_file::with_text(with_terminators(p.arguments));
     all[folder + "/environ"] = invented_file::with_text(with_terminators(p.environment));
+    all[folder + "/auxv"] = invented_file::with_text(p.memory ? p.memory->auxiliary_vector : "");
     add_statistics_of_process(one, folder, all);
+    add_mount_lists(one.node, folder, all);
     all[folder + "/maps"] =
         invented_file::made_by(folder + "/maps", [&one] { return text_of_mappings(one); });
     for (const auto& [number, entry] : p.files.all()) {

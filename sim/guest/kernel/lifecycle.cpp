@@ -64,7 +64,10 @@ thread& clone_thread(thread& parent, bool is_in_same_process, bool shares_memory
     copy.parent = std::exchange(copy.id, child->id);
     copy.own = {};
     copy.own.started_at = node.clock.now();
-    if (!shares_memory) copy.memory = std::make_shared<address_space>(*copy.memory);
+    if (!shares_memory) {
+      copy.memory = std::make_shared<address_space>(*copy.memory);
+      copy.memory->aio_contexts.clear();
+    }
   }
   return *node.threads.emplace_back(std::move(child));
 }

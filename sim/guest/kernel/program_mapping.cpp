@@ -13,8 +13,9 @@ namespace atomix::guest {
 
 namespace {
 
-// Near the usual place, as sanitizers expect, and below the heap that Linux may give a loader.
+// For programs that can lie anywhere. Both are near the usual places, as sanitizers expect.
 constexpr address place_of_programs = 0x5500'0000'0000;
+constexpr address place_of_heaps = 0x5600'0000'0000;
 
 struct segment {
   word protection = 0;
@@ -81,6 +82,14 @@ std::string path_of_loader(open_file& program) {
   if (named.empty()) return {};
   const std::string text = program.read_at(named.front().offset, PATH_MAX);
   return text.substr(0, text.find('\0'));
+}
+
+address start_of_heap(open_file& program) {
+  if (header_of(program).e_type == ET_DYN) return place_of_heaps;
+  address end = 0;
+  for (const segment& each : segments_of(program, PT_LOAD))
+    end = std::max(end, each.begin + each.bytes);
+  return whole_pages(end);
 }
 
 std::map<word, word> map_program(tracee& fresh, open_file& program, open_file& loader) {

@@ -18,4 +18,7 @@ namespace atomix::guest {
 [[nodiscard]] std::map<word, word> map_program(
     tracee& fresh, open_file& program, open_file& loader);
 
+/// Returns where the memory of `brk` begins.
+[[nodiscard]] address start_of_heap(open_file& program);
+
 }  // namespace atomix::guest

@@ -4,6 +4,7 @@
 #include "sim/guest/base/command_words.hpp"
 #include "sim/guest/kernel/futexes.hpp"
 #include "sim/guest/kernel/lifecycle.hpp"
+#include "sim/guest/kernel/memory_layout.hpp"
 #include "sim/guest/kernel/program_mapping.hpp"
 #include "sim/guest/tracing/processor.hpp"
 
@@ -38,27 +39,47 @@ std::vector<std::string> interpreter_in(const std::string& head) {
   return {line.substr(0, blank), std::string{absl::StripAsciiWhitespace(line.substr(blank))}};
 }
 
-// The real kernel has told the program about the real computer.
-void rewrite_auxiliary_vector(node_state& node, tracee& fresh, std::map<word, word> fixed) {
+// The entries that guests get, in the order of Linux.
+constexpr std::array<word, 20> auxiliary_types{
+    AT_SYSINFO_EHDR, AT_MINSIGSTKSZ, AT_HWCAP,  AT_PAGESZ, AT_CLKTCK, AT_PHDR,    AT_PHENT,
+    AT_PHNUM,        AT_BASE,        AT_FLAGS,  AT_ENTRY,  AT_UID,    AT_EUID,    AT_GID,
+    AT_EGID,         AT_SECURE,      AT_RANDOM, AT_HWCAP2, AT_EXECFN, AT_PLATFORM};
+
+// The real kernel has told the program about the real computer, with as many entries as its version
+// knows. So the pointers to arguments and variables, which lie below the entries, move too. Returns
+// the new vector.
+std::string replace_auxiliary_vector(node_state& node, tracee& fresh, std::map<word, word> values) {
   constexpr word item = sizeof(word);
-  auto at = static_cast<address>(fresh.registers().rsp);
-  for (at += item * (fresh.get<word>(at) + 2); fresh.get<address>(at) != 0;)
-    at += item;
-  fixed.insert(
-      {{AT_SYSINFO_EHDR, shared_pages::vdso},
-       {AT_UID, guest_user},
+  values.insert(
+      {{AT_UID, guest_user},
        {AT_EUID, guest_user},
        {AT_GID, guest_user},
        {AT_EGID, guest_user},
+       {AT_SECURE, 0},
        {AT_HWCAP, basic_features},
        {AT_HWCAP2, 0},
        {AT_MINSIGSTKSZ, 2048}});
-  for (at += item;; at += 2 * item) {
-    const auto [type, content] = fresh.get<std::array<word, 2>>(at);
-    if (type == AT_NULL) return;
-    if (type == AT_RANDOM) fresh.write(content, node.random_bytes(16));
-    if (fixed.contains(type)) fresh.put(at + item, fixed.at(type));
-  }
+  const auto old_top = static_cast<address>(fresh.registers().rsp);
+  address at = old_top + item * (fresh.get<word>(old_top) + 2);
+  while (fresh.get<address>(at) != 0)
+    at += item;
+  at += item;
+  const std::string pointers = fresh.read(old_top, at - old_top);
+  for (; fresh.get<word>(at) != AT_NULL; at += 2 * item)
+    values.try_emplace(fresh.get<word>(at), fresh.get<word>(at + item));
+
+  std::string vector;
+  for (const word type : auxiliary_types)
+    vector += bytes_of(std::array{type, values[type]});
+  vector += bytes_of(std::array<word, 2>{AT_NULL, 0});
+  // The random bytes follow the vector, at a place that is the same on each computer.
+  const address random = values[AT_RANDOM];
+  const address top = (random - std::ssize(pointers) - std::ssize(vector)) / 16 * 16;
+  fresh.write(old_top, std::string(to_size(random - old_top), '\0'));
+  fresh.write(top, pointers + vector);
+  fresh.write(random, node.random_bytes(16));
+  fresh.registers().rsp = to_size(top);
+  return vector;
 }
 
 // Returns the path without its links, if it leads to something.
@@ -113,7 +134,6 @@ void forget_old_program(thread& caller) {
         action.handler == signal_action::ignore ? signal_action::ignore
                                                 : signal_action::by_default};
   }
-  owner.memory = std::make_shared<address_space>();
   owner.own.timers.clear();
   owner.own.holds_parent = false;
   caller.id = owner.id;
@@ -148,13 +168,17 @@ void start_program(
   const std::shared_ptr<open_file> loader = loader_in_root(caller, *file);
   std::unique_ptr<tracee> fresh = tracee::launch(
       (loader ? loader : file)->memory()->descriptor(), arguments, environment, node.pages);
-  const auto place = loader ? map_program(*fresh, *file, *loader) : std::map<word, word>{};
-  rewrite_auxiliary_vector(node, *fresh, place);
+  remove_real_vdso(*fresh);
+  const auto memory = std::make_shared<address_space>();
+  if (loader) memory->place_of_program = map_program(*fresh, *file, *loader);
+  memory->place_of_program[AT_SYSINFO_EHDR] = shared_pages::vdso;
+  memory->auxiliary_vector = replace_auxiliary_vector(node, *fresh, memory->place_of_program);
+  memory->heap_begin = memory->heap_end = start_of_heap(*file);
   patch_code(*fresh);
   forget_old_program(caller);
   caller.real = std::move(fresh);
   caller.name = name;
-  caller.owner->memory->place_of_program = place;
+  caller.owner->memory = memory;
   caller.owner->program = file->path();
   caller.owner->arguments = std::move(arguments);
   caller.owner->environment = environment;

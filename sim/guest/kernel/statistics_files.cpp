@@ -64,11 +64,18 @@ std::string state_of(const thread& first) {
   return runs ? "R (running)" : "S (sleeping)";
 }
 
+/// What /proc shows of a process besides its `process`.
+struct process_summary {
+  std::string name;
+  std::string state;
+  word threads = 1;
+  uid_t user = guest_user;
+};
+
 // proc(5) numbers the fields from 1.
-std::string text_of_stat(const thread& first) {
+std::string text_of_stat(const process& of, const process_summary& summary) {
   constexpr std::size_t first_number = 4;
   constexpr std::size_t last_number = 52;
-  const process& of = *first.owner;
   std::vector<word> numbers(last_number - first_number + 1);
   const auto field = [&numbers](std::size_t position) -> word& {
     return numbers[position - first_number];
@@ -77,35 +84,45 @@ std::string text_of_stat(const thread& first) {
   field(5) = of.group;
   field(6) = of.session;
   field(14) = of.own.cpu_time / tick;
-  field(20) = threads_in(first);
+  field(20) = summary.threads;
   field(22) = of.own.started_at / tick;
   field(23) = pages_of_process * page_bytes;
   field(24) = pages_of_process;
   return absl::StrCat(
       of.id,
       " (",
-      first.name,
+      summary.name,
       ") ",
-      state_of(first).substr(0, 2),
+      summary.state.substr(0, 2),
       absl::StrJoin(numbers, " "),
       "\n");
 }
 
-std::string text_of_status(const thread& first) {
-  const process& of = *first.owner;
+std::string text_of_status(const process& of, const process_summary& summary) {
   std::string lines = absl::StrCat(
-      "Name:\t", first.name, "\nPid:\t", of.id, "\nPPid:\t", of.parent, "\nTracerPid:\t0\n");
+      "Name:\t", summary.name, "\nPid:\t", of.id, "\nPPid:\t", of.parent, "\nTracerPid:\t0\n");
   absl::StrAppendFormat(
       &lines,
       "State:\t%5$s"
       "\nTgid:\t%1$d\nUid:\t%2$d\t%2$d\t%2$d\t%2$d\nGid:\t%2$d\t%2$d\t%2$d\t%2$d\n"
       "VmSize:\t%3$d kB\nVmHWM:\t%3$d kB\nVmRSS:\t%3$d kB\nThreads:\t%4$d\n",
       of.id,
-      guest_user,
+      summary.user,
       pages_of_process * page_bytes / 1024,
-      threads_in(first),
-      state_of(first));
+      summary.threads,
+      summary.state);
   return lines;
+}
+
+void add_status_files(
+    const process& of,
+    const process_summary& summary,
+    const std::string& folder,
+    invented_files& all) {
+  all[folder + "/stat"] = invented_file::with_text(text_of_stat(of, summary));
+  all[folder + "/statm"] =
+      invented_file::with_text(absl::StrFormat("%1$d %1$d 0 0 0 0 0\n", pages_of_process));
+  all[folder + "/status"] = invented_file::with_text(text_of_status(of, summary));
 }
 
 }  // namespace
@@ -130,10 +147,14 @@ void add_statistics(node_state& node, invented_files& all) {
 
 void add_statistics_of_process(
     const thread& first, const std::string& folder, invented_files& all) {
-  all[folder + "/stat"] = invented_file::with_text(text_of_stat(first));
-  all[folder + "/statm"] =
-      invented_file::with_text(absl::StrFormat("%1$d %1$d 0 0 0 0 0\n", pages_of_process));
-  all[folder + "/status"] = invented_file::with_text(text_of_status(first));
+  add_status_files(*first.owner, {first.name, state_of(first), threads_in(first)}, folder, all);
+}
+
+void add_statistics_of_init(const std::string& folder, invented_files& all) {
+  const process init{init_process, 0, init_process, init_process};
+  add_status_files(init, {"init", "S (sleeping)", 1, 0}, folder, all);
+  all[folder + "/comm"] = all[folder + "/task/1/comm"] = invented_file::with_text("init\n");
+  all[folder + "/cmdline"] = invented_file::with_text(std::string{"init"} + '\0');
 }
 
 }  // namespace atomix::guest

@@ -4,7 +4,7 @@
 ///
 /// Threads are processes that share their memory. The real kernel knows none of a guest's
 /// descriptors, signals or ids: a seccomp filter stops each system call that concerns more than
-/// private memory.
+/// private memory, or whose result differs between versions of Linux.
 #pragma once
 
 #include "sim/guest/tracing/shared_pages.hpp"
@@ -23,6 +23,10 @@
 #include <vector>
 
 namespace atomix::guest {
+
+/// Up to this size, each version of Linux finds the same place for a mapping. Some align larger
+/// ones for huge pages.
+inline constexpr word small_mapping_bytes_max = (word{2} << 20U) - page_bytes;
 
 /// A range of a guest's memory, as /proc/PID/maps has it.
 struct region {

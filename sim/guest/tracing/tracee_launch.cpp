@@ -2,6 +2,7 @@
 // The start of a real process, up to the moment at which it can no longer reach the real world.
 #include "sim/guest/tracing/tracee.hpp"
 
+#include <asm/prctl.h>
 #include <fcntl.h>
 #include <linux/audit.h>
 #include <linux/filter.h>
@@ -20,6 +21,7 @@
 #include <bit>
 #include <cstddef>
 #include <cstdint>
+#include <initializer_list>
 #include <memory>
 #include <string>
 #include <utility>
@@ -93,36 +95,98 @@ pid_t spawn(launch_order& order) {
   // NOLINTEND(*vfork, *Vfork, bugprone-unsafe-functions)
 }
 
-std::vector<sock_filter> filter_of_calls() {
-  const auto load = [](std::size_t offset) {
-    return sock_filter{BPF_LD | BPF_W | BPF_ABS, 0, 0, static_cast<std::uint32_t>(offset)};
+using filter_steps = std::vector<sock_filter>;
+
+constexpr sock_filter allow{BPF_RET, 0, 0, SECCOMP_RET_ALLOW};
+constexpr sock_filter stop{BPF_RET, 0, 0, SECCOMP_RET_TRACE};
+
+sock_filter load_field(std::size_t offset) {
+  return {BPF_LD | BPF_W | BPF_ABS, 0, 0, static_cast<std::uint32_t>(offset)};
+}
+
+// The halves are 0 for the low 32 bits, and 1 for the high ones.
+sock_filter load_argument(std::size_t position, std::size_t half = 0) {
+  return load_field(offsetof(seccomp_data, args) + 8 * position + 4 * half);
+}
+
+sock_filter skip_unless(word value, std::size_t count, std::uint16_t test = BPF_JEQ) {
+  return {
+      static_cast<std::uint16_t>(BPF_JMP | test),
+      0,
+      static_cast<std::uint8_t>(count),
+      static_cast<std::uint32_t>(value)};
+}
+
+filter_steps allow_only(std::size_t argument, std::initializer_list<word> values) {
+  filter_steps steps{load_argument(argument)};
+  for (const word each : values)
+    steps.insert(steps.end(), {skip_unless(each, 1), allow});
+  steps.push_back(stop);
+  return steps;
+}
+
+// Advice that Linux 5.9 lacks fails on each computer. The advice that passes is in each build of
+// Linux, and has the same effect there.
+filter_steps filter_of_madvise() {
+  filter_steps steps = allow_only(
+      2,
+      {MADV_DONTNEED,
+       MADV_NORMAL,
+       MADV_RANDOM,
+       MADV_SEQUENTIAL,
+       MADV_REMOVE,
+       MADV_DONTFORK,
+       MADV_DOFORK,
+       MADV_DONTDUMP,
+       MADV_DODUMP,
+       MADV_WIPEONFORK,
+       MADV_KEEPONFORK,
+       MADV_COLD,
+       MADV_PAGEOUT});
+  steps.insert(
+      steps.begin() + 1,
+      {skip_unless(MADV_PAGEOUT, 1, BPF_JGT), {BPF_RET, 0, 0, SECCOMP_RET_ERRNO | EINVAL}});
+  return steps;
+}
+
+// Only a small, plain allocation passes, at a place of the kernel's choice.
+filter_steps filter_of_mmap() {
+  filter_steps steps;
+  const auto stop_if = [&steps](sock_filter load, std::uint16_t test, word value) {
+    steps.insert(steps.end(), {load, skip_unless(value, 1, test), stop});
   };
-  const auto skip_unless = [](word equal, std::uint8_t count) {
-    return sock_filter{BPF_JMP | BPF_JEQ, 0, count, static_cast<std::uint32_t>(equal)};
-  };
-  constexpr sock_filter allow{BPF_RET, 0, 0, SECCOMP_RET_ALLOW};
+  for (const sock_filter& zero : {load_argument(0), load_argument(0, 1), load_argument(1, 1)})
+    stop_if(zero, BPF_JGT, 0);
+  stop_if(load_argument(1), BPF_JGT, small_mapping_bytes_max);
+  stop_if(load_argument(2), BPF_JSET, ~(PROT_READ | PROT_WRITE));
+  constexpr word plain = MAP_PRIVATE | MAP_ANONYMOUS;
+  const filter_steps flags = allow_only(3, {plain, plain | MAP_NORESERVE});
+  steps.insert(steps.end(), flags.begin(), flags.end());
+  return steps;
+}
+
+filter_steps filter_of_calls() {
   constexpr address after_gate = shared_pages::gate + 2;
   constexpr std::size_t place = offsetof(seccomp_data, instruction_pointer);
-  std::vector<sock_filter> all{
-      load(offsetof(seccomp_data, arch)),
+  filter_steps all{
+      load_field(offsetof(seccomp_data, arch)),
       {BPF_JMP | BPF_JEQ, 1, 0, AUDIT_ARCH_X86_64},
       {BPF_RET, 0, 0, SECCOMP_RET_KILL_PROCESS},
-      load(place + 4),
+      load_field(place + 4),
       skip_unless(after_gate >> 32, 3),
-      load(place),
+      load_field(place),
       skip_unless(after_gate, 1),
       allow,
-      load(offsetof(seccomp_data, nr))};
-  for (const word harmless : {SYS_brk, SYS_madvise, SYS_arch_prctl})
-    all.insert(all.end(), {skip_unless(harmless, 1), allow});
-  all.insert(
-      all.end(),
-      {skip_unless(SYS_mmap, 4),
-       load(offsetof(seccomp_data, args[3])),
-       {BPF_ALU | BPF_AND, 0, 0, MAP_ANONYMOUS | MAP_SHARED | MAP_FIXED},
-       skip_unless(MAP_ANONYMOUS, 1),
-       allow,
-       {BPF_RET, 0, 0, SECCOMP_RET_TRACE}});
+      load_field(offsetof(seccomp_data, nr))};
+  // Each part ends with a verdict.
+  const auto add = [&all](word number, const filter_steps& part) {
+    all.push_back(skip_unless(number, part.size()));
+    all.insert(all.end(), part.begin(), part.end());
+  };
+  add(SYS_mmap, filter_of_mmap());
+  add(SYS_madvise, filter_of_madvise());
+  add(SYS_arch_prctl, allow_only(0, {ARCH_SET_FS, ARCH_GET_FS, ARCH_SET_GS, ARCH_GET_GS}));
+  all.push_back(stop);
   return all;
 }
 
