@@ -2,6 +2,7 @@
 add_executable(guest_program programs/files.cpp programs/held_resources.cpp programs/main.cpp programs/memory.cpp programs/misbehaviour.cpp
                              programs/processes.cpp programs/sockets.cpp programs/special_files.cpp programs/unix_sockets.cpp programs/waiting.cpp)
 target_sources(guest_program PRIVATE programs/datagram_sockets.cpp programs/netlink_sockets.cpp)
+target_sources(guest_program PRIVATE programs/asynchronous_io.cpp programs/memory_rules.cpp programs/system_facts.cpp)
 target_link_options(guest_program PRIVATE -static)
 # The benchmark of the search: see tools/bench_search.
 add_executable(deep_bugs deep_bugs/crashes.cpp deep_bugs/main.cpp deep_bugs/partitions.cpp deep_bugs/races.cpp)
@@ -22,6 +23,9 @@ set_tests_properties(guest.campaigns PROPERTIES LABELS "e2e;scripts" TIMEOUT 360
 add_test(NAME guest.sqlite_race COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/search_test.py" -k sqlite -k cgo CONFIGURATIONS Full)
 set_tests_properties(guest.sqlite_race PROPERTIES LABELS "e2e;scripts" TIMEOUT 3600
                                                   ENVIRONMENT "ATOMIX_SIM=$<TARGET_FILE:atomix-sim>;DEEP_BUGS=$<TARGET_FILE:deep_bugs>;GUEST_FULL=1")
+add_test(NAME guest.debian_unstable COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/debian_unstable_test.py" CONFIGURATIONS Full)
+set_tests_properties(guest.debian_unstable PROPERTIES LABELS "e2e;scripts" TIMEOUT 3600 SKIP_RETURN_CODE 77
+                     ENVIRONMENT "ATOMIX_SIM=$<TARGET_FILE:atomix-sim>;ATOMIX_WORK=${CMAKE_CURRENT_BINARY_DIR}/work")
 
 set(servers "ATOMIX_SIM=$<TARGET_FILE:atomix-sim>;GUEST_OWN_SERVER=$<TARGET_FILE_DIR:guest_client>")
 add_test(NAME guest.servers COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/servers_test.py")

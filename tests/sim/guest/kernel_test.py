@@ -10,7 +10,7 @@ import sys
 import unittest
 from pathlib import Path
 
-from systems import CALM, HERE, PROGRAM, SIM, SystemTest
+from systems import CALM, HERE, INVALID, PROGRAM, SIM, SystemTest
 
 sys.path.insert(0, str(HERE.parents[1] / "tools"))
 os.environ.setdefault("ATOMIX_PROGRAM", SIM)
@@ -49,7 +49,8 @@ class Kernel(SystemTest):
 
     def test_programs_print_the_same_as_on_linux(self):
         for part in ("files", "names", "locks", "mappings", "processes", "signals", "threads", "pipes", "polls", "timers", "tcp", "udp", "unix",
-                     "named-pipes", "terminals", "memory-files", "process-files", "closed-ports", "lock-cycles"):
+                     "named-pipes", "terminals", "memory-files", "process-files", "closed-ports", "lock-cycles",
+                     "memory-rules", "asynchronous-io", "terminal-modes", "system-facts"):
             with self.subTest(part):
                 self.compare_with_linux(part)
 
@@ -59,6 +60,43 @@ class Kernel(SystemTest):
         except OSError:
             self.skipTest("this computer has no IPv6 to compare with")
         self.compare_with_linux("ipv6")
+
+    def test_no_answer_depends_on_the_kernel_of_the_host(self):
+        self.assertEqual(self.output_of(f"{PROGRAM} recent-features"), [
+            "populate = EINVAL", "guard = EINVAL", "huge pages hint = 0", "merge hint = 0", "freed byte = 0",
+            "droppable = EINVAL", "huge pages = ENOMEM", "page zero = EPERM", "beyond 47 bits = ENOMEM", "a terabyte = 0", "byte of code = 0",
+            "gap above a large mapping = 0", "gap above a moved mapping = 0", "real vDSO = EINVAL", "extended state = EINVAL",
+            "bytes of the vector = 336", "bytes of its buffer = 416", "end of the highest mapping = 7ffff7fff000"])
+
+    def test_the_output_is_a_terminal_for_a_new_c_library(self):
+        program = "import fcntl; m = fcntl.ioctl(1, 0x802c542a, bytes(44)); fcntl.ioctl(1, 0x402c542b, m); print(int.from_bytes(m[40:], 'little'))"
+        self.assertEqual(self.output_of(f'/usr/bin/python3 -S -c "{program}"; chmod 644 /dev/stdout'), ["38400"])
+
+    def test_an_asynchronous_write_is_durable_when_its_event_comes(self):
+        (self.folder / "plan.toml").write_text('[[step]]\nat = "50ms"\npower-cut = "db1"\nfor = "10ms"\n')
+
+        def losses(part):
+            """How many acknowledged writes, and how many submitted ones, each seed loses."""
+            self.write(f"exec {PROGRAM} {part}", 'ready = "^found"\nprepare = "head -c 4096 /dev/zero > /data/count"', 'time = "100ms"\n')
+            for seed in range(1, 9):
+                before, found = re.search(r"(?s)log +found 0\n(.*?)log +found (\d+)", self.play("--plan", "plan.toml", "--trace", "--seed", seed)).groups()
+                yield [int(re.findall(rf"log +{word} (\d+)", before)[-1]) - int(found) for word in ("done", "submitted")]
+
+        direct, buffered, unsynced = (list(losses(part)) for part in ("aio-direct", "aio-buffered", "aio-unsynced"))
+        self.assertEqual([max(column) for column in zip(*direct)], [0, 1])
+        self.assertEqual([max(column) for column in zip(*buffered)], [0, 0])
+        self.assertGreater(max(done for done, _ in unsynced), 0)
+
+    def test_the_event_of_an_asynchronous_write_has_the_error_of_the_disk(self):
+        for part, fault in (("aio-direct", "fail-sync"), ("aio-buffered", "fail-sync"), ("aio-direct", "fail-write")):
+            with self.subTest(part=part, fault=fault):
+                self.write(f"exec {PROGRAM} {part}", 'never = "^event has EIO"\nprepare = "head -c 4096 /dev/zero > /data/count"', f'time = "2s"\nfaults = "{fault}"\n')
+                self.assertIn("event has EIO", self.play("--seeds", "1..10", code=INVALID))
+
+    def test_df_shows_each_file_system(self):
+        lines = self.output_of("head -c 1M /dev/zero > file; df --output=fstype,used,target /data /tmp /proc /usr; df > /dev/null; cut -d' ' -f2 /proc/1/mounts | xargs")
+        self.assertEqual([line.split() for line in lines[1:5]], [["ext4", "1024", "/data"], ["tmpfs", "0", "/tmp"], ["proc", "0", "/proc"], ["ext4", "0", "/"]])
+        self.assertEqual(lines[5:], ["/ /data /dev /dev/antithesis /dev/shm /proc /sys /tmp /var/tmp"])
 
     def test_the_seed_decides_all_chance_and_the_order_of_threads(self):
         first, again, other = (self.output_of(f"{PROGRAM} chance", "--seed", seed) for seed in (1, 1, 2))
@@ -145,6 +183,9 @@ class Kernel(SystemTest):
         lines = self.output_of("ps -o user=,nlwp=,comm= -p $$; ps aux >/dev/null && cut -d' ' -f1 /proc/stat | xargs")
         self.assertEqual(lines[0].split(), ["guest", "1", "sh"])
         self.assertEqual(lines[1:], ["cpu cpu0 cpu1 intr ctxt btime processes procs_running procs_blocked"])
+
+    def test_proc_has_the_first_process(self):
+        self.assertEqual(self.output_of("ps -o user=,ppid=,comm= -p 1")[0].split(), ["root", "0", "init"])
 
     def test_proc_lists_the_sockets_of_udp(self):
         program = "import socket; s = socket.socket(type=2); s.bind(('', 4096)); print(open('/proc/net/udp').readlines()[1].split()[1:4])"

@@ -6,6 +6,7 @@
 #include <sys/mman.h>
 #include <sys/random.h>
 #include <sys/syscall.h>
+#include <sys/uio.h>
 #include <x86intrin.h>
 
 #include <atomic>
@@ -129,6 +130,10 @@ bool misbehave(const std::string& name) {
       {"chance", print_all_chance},
       {"poll-clock", poll_clock},
       {"count-in-mapping", count_in_mapping},
+      {"recent-features", ask_for_recent_features},
+      {"aio-direct", [] { count_asynchronously(O_DIRECT, RWF_DSYNC); }},
+      {"aio-buffered", [] { count_asynchronously(O_DSYNC, 0); }},
+      {"aio-unsynced", [] { count_asynchronously(O_DIRECT, 0); }},
       {"io-uring", [] { SHOW(syscall(SYS_io_uring_setup, 1, 0)); }}};
   if (all.contains(name)) all.at(name)();
   return all.contains(name);

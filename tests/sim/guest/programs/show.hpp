@@ -46,6 +46,10 @@ void use_files();
 void use_names();
 void use_locks();
 void use_mappings();
+void use_memory_rules();
+void use_asynchronous_io();
+void use_terminal_modes();
+void use_system_facts();
 void use_processes();
 void use_signals();
 void use_threads();
@@ -62,6 +66,11 @@ void use_memory_files();
 void use_process_files();
 void use_closed_ports();
 void use_lock_cycles();
+/// Prints what differs between versions and builds of Linux.
+void ask_for_recent_features();
+/// Prints the number in /data/count, and then counts there with these flags of `open` and
+/// `pwritev2`.
+void count_asynchronously(int file_flags, int write_flags);
 /// What only a guest may do. Returns false for an unknown name.
 bool misbehave(const std::string& name);
 
