@@ -79,6 +79,22 @@ class Store(unittest.TestCase):
         self.ok("import", "copy", input=exported)
         self.assertEqual(self.ok("export", "copy"), exported)
 
+    def test_an_import_into_a_used_store_needs_overwrite(self):
+        self.cluster = SecureCluster(self.addCleanup, 1)
+        self.cluster.output("access", "allow", "root", "own", "")
+        line = '{"key": "bob/k", "value": "old"}'
+        for name, by, change in (("a", "root", ("put", "a", "bob/k", "new")), ("b", "root", ("remove", "b", "bob/k")),
+                                 ("c", "bob", ("put", "c", "bob/k", "new"))):
+            self.cluster.output("access", "allow", "bob", "write", f"{name}:bob/")
+            self.ok("import", name, input=line, by=by)
+            self.ok(*change)
+            before = self.ok("export", name)
+            refused = self.cluster.call("store", "import", name, input=line, by=by)
+            self.assertEqual((refused.returncode, "add --overwrite" in refused.stderr), (1, True), refused.stderr)
+            self.assertEqual(self.ok("export", name), before)
+            self.ok("import", name, "--overwrite", input=line, by=by)
+            self.assertEqual(self.ok("get", name, "bob/k"), "old")
+
     def test_wrong_input_changes_nothing(self):
         self.start()
         done = self.cluster.call("store", "import", "s", input='{"key": "a", "value": ""}\n{"key": "b", "value": 1}')

@@ -204,7 +204,7 @@ void add_import(store_verbs& verbs) {
        takes::option(
            "--overwrite",
            &arguments::overwrites,
-           "Put the values of etcd into a store that is in use, also over newer ones"),
+           "Put the values into a store that is in use, also over newer ones"),
        takes::option(
            "--replace-source",
            &arguments::replaces_source,

@@ -16,6 +16,22 @@ absl::Status imported_keys::add(std::string key, std::string value, lease_id lea
   return absl::OkStatus();
 }
 
+absl::Status imported_keys::check_is_unused(const store<>& to, const call_arguments& a) const {
+  if (entries_.empty()) return absl::OkStatus();
+  const auto usage = await(to.usage(consistency::atomic), a.timeout);
+  if (absl::IsPermissionDenied(usage.status())) {
+    // A principal with a rule for some keys cannot see the rest of the store.
+    const auto range = key_range::between(entries_.begin()->first, entries_.rbegin()->first + '\0');
+    const auto keys = await(to.count(range), a.timeout);
+    if (!keys.ok() || *keys == 0) return keys.status();
+  } else if (!usage.ok() || (usage->keys == 0 && usage->history_bytes == 0)) {
+    return usage.status();
+  }
+  return absl::FailedPreconditionError(
+      "The store has been written to. Nothing was imported. To put the values of the file over "
+      "those of the store, also over newer ones, add --overwrite.");
+}
+
 int imported_keys::write(const store<>& to, const call_arguments& a) const {
   constexpr std::uint64_t steps_max = 128;
   constexpr std::size_t txn_bytes_max = 1U << 20U;
@@ -35,7 +51,7 @@ int imported_keys::write(const store<>& to, const call_arguments& a) const {
                                          : await(txn.commit(), a.timeout).status();
     if (!done.ok()) {
       say(absl::Substitute(
-          "The import has stopped after $0 of $1 keys. It can be repeated.",
+          "The import has stopped after $0 of $1 keys. Repeat it with --overwrite.",
           written,
           entries_.size()));
       return show(a, done);

@@ -17,6 +17,9 @@ class imported_keys {
   /// renew the lease.
   /// Errors: invalid_argument – a store cannot hold this entry.
   [[nodiscard]] absl::Status add(std::string key, std::string value, lease_id lease);
+  /// Checks that `write` would neither replace a value nor bring a removed key back.
+  /// Errors: failed_precondition – the store is in use.
+  [[nodiscard]] absl::Status check_is_unused(const store<>& to, const call_arguments& a) const;
   /// Writes the keys in several transactions, and shows the progress. Returns the exit code.
   [[nodiscard]] int write(const store<>& to, const call_arguments& a) const;
 

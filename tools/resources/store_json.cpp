@@ -295,7 +295,11 @@ int import_keys(const arguments& a) {
   imported_keys all;
   if (const absl::Status read = read_lines(a.file, all); !read.ok())
     return refuse_usage(std::string{read.message()});
-  return with_client(a, [&](const client& c) { return all.write(c.get<store<>>(a.name), a); });
+  return with_client(a, [&](const client& c) {
+    const auto to = c.get<store<>>(a.name);
+    const absl::Status is_safe = a.overwrites ? absl::OkStatus() : all.check_is_unused(to, a);
+    return is_safe.ok() ? all.write(to, a) : fail(a, is_safe);
+  });
 }
 
 }  // namespace atomix::tools::store_command

@@ -155,6 +155,13 @@ class Move(unittest.TestCase):
         self.assertIn("add --overwrite", self.copy("--from-etcd", self.url, code=1).stderr)
         self.assertEqual(self.cluster.output("store", "get", "etcd", "0/0"), "newer\n")
 
+    def test_a_second_import_of_a_snapshot_keeps_newer_values(self):
+        snapshot = self.snapshot()
+        self.copy(snapshot)
+        self.cluster.output("store", "put", "etcd", "0/0", "newer")
+        self.assertIn("add --overwrite", self.copy(snapshot, code=1).stderr)
+        self.assertEqual(self.cluster.output("store", "get", "etcd", "0/0"), "newer\n")
+
     def test_an_import_does_not_bring_removed_keys_back(self):
         self.cluster.output("store", "put", "etcd", "0/0", "newer")
         self.cluster.output("store", "remove", "etcd", "0/0")

@@ -142,7 +142,7 @@ class OneMember(unittest.TestCase):
         self.assertIn("compact_revision", next(resumed))
 
     def test_many_long_ranges_at_once_are_all_answered(self):
-        call("store", "import", "etcd", "--connect", self.cluster.servers, input="\n".join(f'{{"key": "{i}", "value": ""}}' for i in range(20_000)))
+        call("store", "import", "etcd", "--overwrite", "--connect", self.cluster.servers, input="\n".join(f'{{"key": "{i}", "value": ""}}' for i in range(20_000)))
         connections = [self.gateway.connect() for _ in range(12)]
         for each in connections:
             each.request("POST", "/v3/kv/range", json.dumps({**EVERYTHING, "limit": 1}))
