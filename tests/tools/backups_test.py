@@ -390,6 +390,33 @@ class RestoreOnEachHost(WithCluster):
         wait_until(lambda: cluster.call("leader", "transfer", "n3").returncode == 0, "n3 has joined")
         self.assertEqual(self.succeed("value", "get", "v").stdout, "saved\n")
 
+    def test_the_printed_commands_make_one_cluster(self):
+        def printed(name, address, data):
+            said = self.succeed("snapshot", "restore", self.file, "--id", name, "--address", address, "--data", data).stderr
+            return [shlex.split(command) for command in re.findall(r"^  atomix server (.*)$", said, re.M)]
+
+        self.start(members=3)
+        cluster = self.cluster
+        self.succeed("snapshot", "save", self.file)
+        self.assertIn("n2=127.0.0.1:1,n1=HOST:PORT,n3=HOST:PORT", printed("n2", "127.0.0.1:1", self.path("moved"))[0])
+        self.assertIn("m=127.0.0.1:1,NAME=HOST:PORT,NAME=HOST:PORT", printed("m", "127.0.0.1:1", self.path("renamed"))[0])
+        addresses = {name: f"127.0.0.1:{cluster.ports[name]}" for name in cluster.names}
+        for name in cluster.names:
+            cluster.kill(name)
+            shutil.rmtree(self.path(name))
+        commands = {name: printed(name, addresses[name], self.path(name)) for name in ("n1", "n2")}
+        both = [self.serve(*start) for start, _ in commands.values()]
+        stopped = wait_until(lambda: [server for server in both if server.process.poll()], "a restored member stops")
+        stopped[0].line_with("two restores or recoveries")
+        for server in both:
+            server.end()
+
+        start, join = commands["n1"]
+        self.serve(*start)
+        self.serve(*({"NAME": "n3", "DIR": self.path("n3"), "HOST:PORT": addresses["n3"]}.get(word, word) for word in join))
+        wait_until(lambda: cluster.call("leader", "transfer", "n3").returncode == 0, "n3 has joined")
+        self.assertEqual(self.succeed("value", "get", "v").stdout, "saved\n")
+
     def test_addresses_to_join_are_asked_too(self):
         self.start()
         self.succeed("snapshot", "save", self.file)

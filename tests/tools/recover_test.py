@@ -63,7 +63,9 @@ class Recover(unittest.TestCase):
             for name in cluster.names:
                 cluster.kill(name)
             for name in (first, second):
-                cluster.output("recover", "--data", os.path.join(cluster.directory, name), "--accept-data-loss")
+                said = cluster.call("recover", "--data", os.path.join(cluster.directory, name), "--accept-data-loss").stderr
+                self.assertCountEqual(re.search(r"^  atomix server .* --cluster (\S+)", said, re.M)[1].split(","),
+                                      (f"{member}=127.0.0.1:{port}" for member, port in cluster.ports.items()))
             with Process(PROGRAM, "server", "--id", first, "--cluster", f"{first}=127.0.0.1:{cluster.ports[first]}",
                          "--data", os.path.join(cluster.directory, first)) as alone:
                 alone.line_with(f"leader is {first}")

@@ -95,18 +95,22 @@ int run(const arguments& a) {
   if (!index.ok()) return fail(index.status());
   print_record(a.output, {{"directory", a.options.directory}, {"index", *index}});
   const std::string& address = a.options.address.empty() ? member.address : a.options.address;
+  // A copy must not call the members of its original.
+  std::vector<std::string> others;
+  for (const auto& [name, at] : member.others)
+    if (!a.is_copy && at != address) others.push_back(absl::StrCat(name, "=", at));
   say_lines(
       absl::StrCat(
           member.name,
           " is now the only member of a new cluster. Recover ONE member only: each recovery makes "
-          "a "
-          "separate cluster. Never start the others with their old data directories. ",
+          "a separate cluster. Never start the others with their old data directories. ",
           start_commands(
               {member.name,
                address,
                a.options.directory,
                member.cluster_name,
-               member.missing_features})));
+               member.missing_features,
+               others})));
   return exit_ok;
 }
 

@@ -24,6 +24,7 @@
 #include <chrono>
 #include <filesystem>
 #include <fstream>
+#include <map>
 #include <memory>
 #include <optional>
 
@@ -168,6 +169,29 @@ std::string note_on_name(const restore_options& a, const actors::snapshot_summar
       name);
 }
 
+// The others keep their addresses only if the restored member does. Otherwise the old cluster may
+// still run there.
+std::vector<std::string> others_of_restored(
+    const restore_options& a, const raft::configuration& old) {
+  std::map<std::string, std::string> addresses;  // a learner may have the name of a voter
+  for (const auto& [id, facts] : old.members)
+    addresses[facts.name] = facts.address;
+  const bool keeps_name = addresses.contains(a.name);
+  const bool keeps_address =
+      std::ranges::any_of(addresses, [&a](const auto& each) { return each.second == a.address; });
+  std::vector<std::string> others;
+  for (const auto& [name, address] : addresses) {
+    if (name == a.name || address == a.address) continue;
+    others.push_back(
+        absl::StrCat(
+            keeps_name || keeps_address ? name : "NAME",
+            "=",
+            keeps_address ? address : "HOST:PORT"));
+  }
+  if (!keeps_name && !keeps_address && !others.empty()) others.pop_back();
+  return others;
+}
+
 int restore_backup(const restore_options& a) {
   if (const std::string wrong = complaint_about(a); !wrong.empty()) return refuse_usage(wrong);
   if (const auto code = refuse_unless_plain_file(a.backup)) return *code;
@@ -181,9 +205,14 @@ int restore_backup(const restore_options& a) {
   say_lines(
       absl::StrCat(
           "This is a new cluster of one member. Restore the backup on ONE machine only: each "
-          "restore "
-          "makes a separate cluster. ",
-          start_commands({a.name, a.address, a.directory, cluster, missing_in(backup->start)})));
+          "restore makes a separate cluster. ",
+          start_commands(
+              {a.name,
+               a.address,
+               a.directory,
+               cluster,
+               missing_in(backup->start),
+               others_of_restored(a, backup->start.members)})));
   say(note_on_name(a, *backup));
   if (backup->rules.are_on()) {
     say(a.drop_rules ? "The access rules of the backup are dropped: every client may do everything."

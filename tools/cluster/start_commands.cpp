@@ -31,17 +31,38 @@ std::string shell_option(const char* flag, const std::string& value) {
   return absl::StrCat(" ", flag, value.starts_with('-') ? "=" : " ", shell_word(value));
 }
 
+std::string list_of(const first_member& member, const std::string& address) {
+  std::string list = absl::StrCat(member.name, "=", address);
+  for (const std::string& other : member.others)
+    absl::StrAppend(&list, ",", other);
+  return list;
+}
+
+std::string note_on_list(const first_member& member) {
+  if (member.others.empty()) {
+    return "\nA member whose list names only itself asks nobody, and cannot notice a second "
+           "restore "
+           "or recovery. If there will be other members, add them to its list.";
+  }
+  return "\nIts list must name the members of the NEW cluster: correct it where they differ. It "
+         "serves once a majority of that list runs, and stops if one of them was restored or "
+         "recovered too. To run it alone, list only itself: then it cannot notice that.";
+}
+
 std::string start_options(const first_member& member, const std::string& address) {
   return absl::StrFormat(
       "%s Start the program that has it, with these replica_options:\n"
-      "  name \"%s\", directory \"%s\", address \"%s\", cluster \"%s\", no_new_cluster\n"
-      "Each other member has its own name and address, an empty directory, and join \"%s\".",
+      "  name \"%s\", directory \"%s\", address \"%s\", members \"%s\", cluster \"%s\", "
+      "no_new_cluster\n"
+      "Each other member has its own name and address, an empty directory, and join \"%s\".%s",
       missing_features_text(member.missing_features),
       member.name,
       member.directory,
       address,
+      list_of(member, address),
       member.cluster_name,
-      address);
+      address,
+      note_on_list(member));
 }
 
 }  // namespace
@@ -64,8 +85,9 @@ std::string start_commands(const first_member& member) {
       "Start it with:\n  atomix server",
       shell_option("--id", member.name),
       shell_option("--data", error ? member.directory : directory),
-      shell_option("--cluster", absl::StrCat(member.name, "=", address)),
+      shell_option("--cluster", list_of(member, address)),
       shared,
+      note_on_list(member),
       "\nEach other member joins it with its own name and address, and an empty data directory:\n"
       "  atomix server --id NAME --data DIR --address HOST:PORT",
       shell_option("--join", address),

@@ -13,6 +13,8 @@ struct first_member {
   std::string directory;
   std::string cluster_name;
   std::vector<std::string> missing_features;  ///< active features that `atomix server` lacks
+  /// The other servers of its list, as NAME=HOST:PORT. An unknown part is left as that placeholder.
+  std::vector<std::string> others;
 };
 
 /// Returns instructions with two POSIX shell commands, each on its own line: one starts the member,
