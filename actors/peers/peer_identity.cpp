@@ -103,7 +103,8 @@ absl::Status check_non_member(
   }
   return absl::PermissionDeniedError(
       absl::Substitute(
-          "'$0' is no member, and only administrators may join: allow it to own the empty prefix",
+          "'$0' is no member, and only administrators may join: run atomix access allow $0 own "
+          "--all",
           escaped(hello.name)));
 }
 

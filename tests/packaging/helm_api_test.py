@@ -75,7 +75,7 @@ class Chart(ApiServer):
         self.wait_until_ready()
         wait_until(lambda: self.field("pdb/atomix", ".status.disruptionsAllowed") == "1", "the budget ignores the jobs")
         (job,) = (name for name in self.names("jobs") if "access" in name)
-        self.upgrade(ALL_OPTIONS | {"access": {"enabled": True, "rules": [{"name": "a", "level": "read", "prefix": ""}]}})
+        self.upgrade(ALL_OPTIONS | {"access": {"enabled": True, "rules": [{"name": "a", "level": "read", "all": True}]}})
         wait_until(lambda: [name != job for name in self.names("jobs") if "access" in name] == [True], "a new job for the new rules")
 
         stopped = ALL_OPTIONS | {"replicas": 0}

@@ -154,7 +154,7 @@ class Pods(unittest.TestCase):
 
     def test_all_options_together(self):
         rules = [{"name": "billing", "level": "write", "prefix": "billing/"}, {"name": "patroni", "level": "write", "prefix": "etcd:"},
-                 {"name": "-a b", "level": "read", "prefix": " $(DOMAIN) $$ 'x' \"y\" \\n * `z` é"}, {"name": "auditor", "level": "read", "prefix": ""}]
+                 {"name": "-a b", "level": "read", "prefix": " $(DOMAIN) $$ 'x' \"y\" \\n * `z` é"}, {"name": "auditor", "level": "read", "all": True}]
         pods = self.release(ALL_OPTIONS | {"monitoring": {"podMonitor": True, "clientSecret": "prometheus"}})
         (endpoint,) = pods.objects["PodMonitor"][0]["spec"]["podMetricsEndpoints"]
         self.add_secret(pods)
@@ -163,9 +163,9 @@ class Pods(unittest.TestCase):
         def apply(wanted):
             pods.objects = render(ALL_OPTIONS | RUNNING | {"access": {"enabled": True, "rules": wanted}})
             pods.run_job("access")
-            expected = [{"name": "atomix-member", "level": "own", "prefix": ""}, *wanted]
+            expected = [{"name": "atomix-member", "level": "own"}, *wanted]
             self.assertCountEqual(json.loads(pods.execute("access", "list", "-o", "json").stdout),
-                                  [rule | {"match": "prefix"} for rule in expected])
+                                  [{"name": r["name"], "level": r["level"], "prefix": r.get("prefix", ""), "match": "prefix"} for r in expected])
 
         apply(rules)
         pods.objects = render(ALL_OPTIONS | RUNNING | {"quota": "100MiB"})

@@ -82,8 +82,10 @@ class Values(unittest.TestCase):
                 ({"replicaCount": 3}, "replicaCount"), ({"replicas": 2}, "survive no failure"), ({"replicas": -1}, "replicas"),
                 ({"tls": {"enabled": True}}, "enabled"), ({"tls": {"crl": True}}, "need tls.secret"), ({"storage": {"size": "10GB"}}, "size"),
                 ({"backup": {"keep": 0}}, "keep"), ({"restore": "latest"}, "needs replicas=0"), ({"options": {"cluster-name": "x"}}, "the chart decides"),
-                ({"access": {"enabled": True}}, "needs tls.secret"), ({"access": {"rules": [{"name": "a", "level": "read"}]}}, "prefix"),
-                ({"access": {"rules": [{"name": "a", "level": "read", "prefix": ""}]}}, "would be ignored"),
+                ({"access": {"enabled": True}}, "needs tls.secret"),
+                *(({"tls": {"secret": "s"}, "access": {"enabled": True, "rules": [{"name": "a", "level": "own", **names}]}}, "either a prefix")
+                  for names in ({}, {"prefix": ""}, {"all": False}, {"prefix": "a", "all": True})),
+                ({"access": {"rules": [{"name": "a", "level": "read", "all": True}]}}, "would be ignored"),
                 ({"quota": "257MiB"}, "at most 256MiB, or the memory in resources to at least 1028Mi"), ({"quota": "1GB"}, "quota"),
                 ({"quota": "1GiB", "resources": {"limits": {"memory": "2G"}}}, "does not fit into a member's memory of 2G"),
                 ({"extraEnv": [{"name": "ATOMIX_TLS_CA", "value": "x"}]}, "decides the variable"),
@@ -95,7 +97,7 @@ class Values(unittest.TestCase):
                 ({"service": {"ipFamilyPolicy": "Both"}}, "ipFamilyPolicy"),
                 ({"monitoring": {"podMonitor": True}}, "would block Prometheus"),
                 ({"options": {"election-timout": "1s"}}, "no option of the server"),
-                ({"tls": {"secret": "s"}, "access": {"enabled": True, "rules": [{"name": "atomix-member", "level": "read", "prefix": ""}]}},
+                ({"tls": {"secret": "s"}, "access": {"enabled": True, "rules": [{"name": "atomix-member", "level": "read", "all": True}]}},
                  "must stay an administrator"),
                 ({"tls": {"secret": "s"}, "monitoring": {"podMonitor": True}}, "monitoring.clientSecret")):
             done = helm("template", "atomix", CHART, values=chosen(values))

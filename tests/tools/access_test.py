@@ -16,7 +16,7 @@ SESSION_GONE = 7  # field of a Response
 class Access(unittest.TestCase):
     def start(self, members=1):
         self.cluster = SecureCluster(self.addCleanup, members)
-        for rule in (("root", "own", ""), ("alice", "write", "app/"), ("bob", "read", "app/")):
+        for rule in (("root", "own", "--all"), ("alice", "write", "app/"), ("bob", "read", "app/")):
             self.ok("root", "access", "allow", *rule)
 
     def ok(self, by, *command):
@@ -60,18 +60,26 @@ class Access(unittest.TestCase):
         self.cluster.process("lock", "run", lock, "--", "sh", "-c", "echo held; cat", by=by).line_with("held")
         return json.loads(self.ok("root", "lock", "state", lock, "-o", "json"))[0]["holder"]
 
+    def test_an_empty_name_grants_nothing(self):
+        self.start()
+        before = self.ok("root", "access", "list")
+        for resource in ([""], ["", "--prefix"], [], ["--prefix"], ["app/", "--all"]):
+            done = self.cluster.call("access", "allow", "eve", "own", *resource)
+            self.assertEqual((done.returncode, "--all" in done.stderr), (2, True), done.stderr)
+        self.assertEqual(self.ok("root", "access", "list"), before)
+
     def test_nobody_is_locked_out(self):
         self.cluster = SecureCluster(self.addCleanup, 1, mode="allow")
         for by in (None, "root"):
-            self.refused("need TLS", by, "access", "allow", "root", "own", "")
+            self.refused("need TLS", by, "access", "allow", "root", "own", "--all")
         self.cluster = SecureCluster(self.addCleanup, 1)
-        self.refused("first rule", "root", "access", "allow", "alice", "own", "")
+        self.refused("first rule", "root", "access", "allow", "alice", "own", "--all")
         self.ok("anybody", "value", "set", "v", "x")
-        self.ok("root", "access", "allow", "root", "own", "")
+        self.ok("root", "access", "allow", "root", "own", "--all")
         self.refused("has no access rule", "anybody", "value", "get", "v")
         self.refused("last administrator", "root", "access", "revoke", "root", "")
-        self.refused("last administrator", "root", "access", "allow", "root", "write", "")
-        self.ok("root", "access", "allow", "alice", "own", "")
+        self.refused("last administrator", "root", "access", "allow", "root", "write", "--all")
+        self.ok("root", "access", "allow", "alice", "own", "--all")
         self.ok("root", "access", "revoke", "root", "")
         self.assertEqual(self.ok("alice", "access", "list", "--no-header"), "alice\town\t\tprefix\n")
 
@@ -124,7 +132,7 @@ class Access(unittest.TestCase):
         waiter = self.cluster.process("server", "--id", "n4", "--address", f"127.0.0.1:{free_ports(1)[0]}", "--replace", "n1",
                                       "--join", self.cluster.servers, "--data", self.cluster.directory + "/n4", by="n4")
         wait_until(lambda: "n4 has to wait" in self.cluster.log("n1"), "it is connected")
-        self.ok("root", "access", "allow", "root", "own", "")
+        self.ok("root", "access", "allow", "root", "own", "--all")
         waiter.line_with("only administrators may join")
 
     def test_sessions_belong_to_their_principal(self):
@@ -156,7 +164,7 @@ class Access(unittest.TestCase):
     def test_only_administrators_administer(self):
         self.start(members=3)
         backup = self.cluster.directory + "/backup"
-        for command in (("access", "allow", "alice", "own", ""), ("access", "list"), ("leader", "transfer"),
+        for command in (("access", "allow", "alice", "own", "--all"), ("access", "list"), ("leader", "transfer"),
                         ("member", "remove", "n3")):
             self.refused("'alice' is no administrator", "alice", *command)
         self.ok("root", "snapshot", "save", backup)
@@ -164,7 +172,7 @@ class Access(unittest.TestCase):
         joiner = self.cluster.process("server", "--id", "n4", "--address", f"127.0.0.1:{free_ports(1)[0]}", "--join",
                                       self.cluster.servers.split(",")[0], "--data", self.cluster.directory + "/n4", by="n4")
         joiner.line_with("only administrators may join")
-        self.ok("root", "access", "allow", "n4", "own", "")
+        self.ok("root", "access", "allow", "n4", "own", "--all")
         wait_until(lambda: self.cluster.call("leader", "transfer", "n4").returncode == 0, "n4 leads")
         self.ok("root", "access", "revoke", "n4", "")
         self.refused("may not write", "bob", "value", "set", "app/v", "x")

@@ -40,7 +40,7 @@ class Admin(unittest.TestCase):
 
         paths = ("/livez", "/readyz", "/", "/overview", "/metrics")
         self.assertEqual([cluster.get("n1", path)[0] for path in paths], [200, 200, 403, 403, 403])
-        cluster.call("access", "allow", "root", "own", "")
+        cluster.call("access", "allow", "root", "own", "--all")
         cluster.process("lock", "run", "l", "--", "sh", "-c", "echo held; cat").line_with("held")
         self.assertEqual([len(json.loads(overview(name)[1])["locks"]) for name in ("root", "bob")], [1, 0])
         cluster.authority.revoke("bob")
@@ -59,9 +59,9 @@ class Admin(unittest.TestCase):
 
         for name in cluster.names:
             wait_until(lambda name=name: shows(name, "secret-leader", "secret-lock", "The store 'secret-store'"), "no rules hide anything")
-        cluster.output("access", "allow", "root", "own", "")
+        cluster.output("access", "allow", "root", "own", "--all")
         for name in cluster.names:
-            cluster.output("access", "allow", name, "own", "")  # as the Helm chart does
+            cluster.output("access", "allow", name, "own", "--all")  # as the Helm chart does
         for name in cluster.names:
             wait_until(lambda name=name: shows(name, "A resource has the problem 'store_full'"), "the page shows the health")
             for path in ("/", "/overview", "/metrics", "/readyz?verbose"):

@@ -50,7 +50,7 @@ class Certificates(unittest.TestCase):
         self.assertEqual(alone.returncode, 2)
         self.assertIn("--tls-shared-name", alone.stderr)
         cluster = SecureCluster(self.addCleanup, authority=authority, flags=["--tls-shared-name", shared])
-        self.assertEqual(cluster.call("access", "allow", "root", "own", "").stderr, "")
+        self.assertEqual(cluster.call("access", "allow", "root", "own", "--all").stderr, "")
         cluster.process("server", "--id", "n4", "--address", f"127.0.0.1:{free_ports(1)[0]}", "--join", cluster.servers, "--data",
                         cluster.directory + "/n4", "--tls-shared-name", shared, by="n4")
         wait_until(lambda: cluster.call("leader", "transfer", "n4").returncode == 0, "n4 leads")
@@ -60,7 +60,7 @@ class Certificates(unittest.TestCase):
         cluster.authority.issue("uri", subject="/O=x", host="DNS:first.invalid,URI:spiffe://example.org/billing")
         cluster.authority.issue("dns", subject="/O=x", host="DNS:billing.invalid,DNS:second.invalid")
         cluster.authority.issue("nameless", subject="/O=x")
-        cluster.call("access", "allow", "root", "own", "")
+        cluster.call("access", "allow", "root", "own", "--all")
         for by, name in (("uri", "spiffe://example.org/billing"), ("dns", "billing.invalid")):
             self.refused(cluster.call("value", "set", "v", "x", by=by), f"'{name}' has no access rule")
             cluster.call("access", "allow", name, "write", "v")
@@ -215,7 +215,7 @@ class CertCommand(unittest.TestCase):
     def test_a_cluster_with_rules_runs_on_its_files(self):
         cluster = self.enterContext(CertifiedCluster())
         self.assertEqual(call("cert", "--client", "alice,bob", "--dir", Path(cluster.directory, "certs")).returncode, 0)
-        cluster.output("access", "allow", "root", "own", "")
+        cluster.output("access", "allow", "root", "own", "--all")
         cluster.output("access", "allow", "alice", "read", "v")
         cluster.output("value", "set", "v", "1")
         self.assertEqual(cluster.output("value", "get", "v", by="alice"), "1\n")

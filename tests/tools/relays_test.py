@@ -19,7 +19,7 @@ class Relays(unittest.TestCase):
         cluster = LinkedCluster(self.addCleanup, mode)
         cluster.let_lead("n1")
         if mode:
-            cluster.output("access", "allow", "root", "own", "")
+            cluster.output("access", "allow", "root", "own", "--all")
             cluster.output("access", "allow", "bob", "write", "app/")
         cluster.leave_only("n3")
         return cluster
@@ -66,7 +66,7 @@ class Relays(unittest.TestCase):
     def test_a_client_has_its_own_rights(self):
         cluster = self.start("require")
         cluster.output("value", "set", "app/x", "y", by="bob")
-        for verb in (("value", "set", "other", "y"), ("leader", "transfer", "n2"), ("access", "allow", "bob", "own", "")):
+        for verb in (("value", "set", "other", "y"), ("leader", "transfer", "n2"), ("access", "allow", "bob", "own", "--all")):
             done = cluster.call(*verb, by="bob")
             self.assertEqual(done.returncode, 1, done.stderr)
             self.assertIn("permission denied: 'bob'", done.stderr)

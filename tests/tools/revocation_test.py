@@ -13,7 +13,7 @@ HOLD = ("--", "sh", "-c", "echo held; cat")
 class Revocation(unittest.TestCase):
     def start(self, members=1):
         self.cluster = SecureCluster(self.addCleanup, members)
-        self.ok("access", "allow", "root", "own", "")
+        self.ok("access", "allow", "root", "own", "--all")
         self.ok("access", "allow", "bob", "write", "app/")
 
     def ok(self, *command, by="root"):

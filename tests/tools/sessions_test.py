@@ -136,7 +136,7 @@ class Closing(WithCluster):
 class Rights(WithCluster):
     def test_readers_see_labels_and_only_administrators_see_or_close_sessions(self):
         self.start(admin="https://")
-        for rule in (("root", "own", ""), ("ann", "write", "app/"), ("bob", "read", "app/")):
+        for rule in (("root", "own", "--all"), ("ann", "write", "app/"), ("bob", "read", "app/")):
             self.assertEqual(self.call("access", "allow", *rule).returncode, 0)
         self.call("value", "set", "app/v", "a secret")
         holder, number = self.hold("app/l", "--label", "ann's job", "--session-timeout", "1h", by="ann")
@@ -169,7 +169,7 @@ class Rights(WithCluster):
         self.start(members=1)
         self.hold("l")
         self.assertEqual(len(json.loads(self.cluster.get("n1", "/overview")[1])["sessions"]), 1)
-        self.call("access", "allow", "root", "own", "")
+        self.call("access", "allow", "root", "own", "--all")
         self.assertEqual(json.loads(self.cluster.get("n1", "/overview")[1])["sessions"], [])
 
 

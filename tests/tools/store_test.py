@@ -81,7 +81,7 @@ class Store(unittest.TestCase):
 
     def test_an_import_into_a_used_store_needs_overwrite(self):
         self.cluster = SecureCluster(self.addCleanup, 1)
-        self.cluster.output("access", "allow", "root", "own", "")
+        self.cluster.output("access", "allow", "root", "own", "--all")
         line = '{"key": "bob/k", "value": "old"}'
         for name, by, change in (("a", "root", ("put", "a", "bob/k", "new")), ("b", "root", ("remove", "b", "bob/k")),
                                  ("c", "bob", ("put", "c", "bob/k", "new"))):
@@ -121,7 +121,7 @@ class Store(unittest.TestCase):
 
     def test_narrowing_a_rule_keeps_the_leases_of_its_principal(self):
         self.cluster = SecureCluster(self.addCleanup, 1)
-        self.cluster.output("access", "allow", "root", "own", "")
+        self.cluster.output("access", "allow", "root", "own", "--all")
         self.cluster.output("access", "allow", "bob", "write", "s")
         lease = self.ok("lease", "grant", "s", "--ttl", "1h", by="bob")
         for name in ("bob", "eve"):
@@ -133,7 +133,7 @@ class Store(unittest.TestCase):
 
     def test_rules_by_key(self):
         self.cluster = SecureCluster(self.addCleanup, 1)
-        self.cluster.call("access", "allow", "root", "own", "")
+        self.cluster.call("access", "allow", "root", "own", "--all")
         self.cluster.call("access", "allow", "bob", "write", "s:bob/")
         self.ok("put", "s", "bob/1", "", "--lease", self.ok("lease", "grant", "s", "--ttl", "1h", by="bob"), by="bob")
         foreign = self.ok("lease", "grant", "s", "--ttl", "1h")

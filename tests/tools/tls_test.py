@@ -95,7 +95,7 @@ class Tls(unittest.TestCase):
 
     def test_an_emptied_disk_takes_its_old_place(self):
         cluster = SecureCluster(self.addCleanup)
-        cluster.call("access", "allow", "root", "own", "")
+        cluster.call("access", "allow", "root", "own", "--all")
         cluster.kill("n3")
         shutil.rmtree(cluster.directory + "/n3")
         cluster.start("n3")

@@ -19,6 +19,7 @@ constexpr std::size_t rule_text_bytes_max = 1024;
 
 struct arguments : call_arguments {
   access_rule rule;
+  bool is_for_all = false;
 };
 
 // A rule that was meant for resources such as "app:jobs" opens the store "app" too.
@@ -34,6 +35,16 @@ void tell_of_stores(const access_rule& rule) {
         start.empty() ? "all keys" : "the keys",
         prefix.substr(0, colon),
         start.empty() ? "" : "' that begin with '" + start));
+  }
+}
+
+// An unset shell variable gives an empty name, also beside --prefix.
+void check_resource(const arguments& a) {
+  if (a.is_for_all != a.rule.prefix.empty()) {
+    throw CLI::ValidationError{
+        "RESOURCE",
+        a.is_for_all ? "Give either a name or --all."
+                     : "It is missing or empty. For a rule on all resources, give --all."};
   }
 }
 
@@ -74,12 +85,8 @@ void add_name(CLI::App& verb, access_rule& rule) {
       ->check(must_be::bytes(rule_text_bytes_max));
 }
 
-void add_prefix(CLI::App& verb, access_rule& rule) {
-  verb.add_option(
-          "RESOURCE",
-          rule.prefix,
-          "A name, or STORE:KEY. It is a prefix if it is '', or ends in / or :")
-      ->required()
+CLI::Option* add_resource(CLI::App& verb, access_rule& rule, const char* description) {
+  return verb.add_option("RESOURCE", rule.prefix, description)
       ->check(must_be::bytes(rule_text_bytes_max));
 }
 
@@ -90,7 +97,7 @@ void add_to(CLI::App& app, int& exit_code) {
       app,
       "access",
       "Access rules, by the names in certificates. Off until the first rule, which must be\n"
-      "your own name, own, and the empty prefix: that makes an administrator");
+      "`allow NAME own --all` with your own name: that makes an administrator");
   auto a = std::make_shared<arguments>();
   CLI::App& allowing = add_question(noun, "allow", "Add a rule, or replace it", *a);
   add_name(allowing, a->rule);
@@ -101,8 +108,10 @@ void add_to(CLI::App& app, int& exit_code) {
       {{"read", access_level::read}, {"write", access_level::write}, {"own", access_level::own}},
       "read: queries and events; write: commands too; own: deleting too")
       ->required();
-  add_prefix(allowing, a->rule);
+  add_resource(allowing, a->rule, "A name, or STORE:KEY. It is a prefix if it ends in / or :");
   allowing.add_flag("--prefix", a->rule.is_prefix, "All names that begin with RESOURCE");
+  allowing.add_flag("--all", a->is_for_all, "All resources, in place of RESOURCE");
+  allowing.parse_complete_callback([a] { check_resource(*a); });
   on_call<arguments>(allowing, a, exit_code, allow);
 
   a = std::make_shared<arguments>();
@@ -110,7 +119,7 @@ void add_to(CLI::App& app, int& exit_code) {
   CLI::App& revoking =
       add_question(noun, "revoke", "Remove a rule; exit code 1 if there is none", *a);
   add_name(revoking, a->rule);
-  add_prefix(revoking, a->rule);
+  add_resource(revoking, a->rule, "As in the rule; '' for a rule on all resources")->required();
   on_call<arguments>(revoking, a, exit_code, revoke);
 
   a = std::make_shared<arguments>();

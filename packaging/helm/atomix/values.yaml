@@ -68,7 +68,7 @@ tls:
 
 access:
   enabled: false  # needs TLS. A job makes `rules` the only rules, beside that of tls.name as an administrator
-  rules: []  # such as [{name: billing, level: write, prefix: billing/}]
+  rules: []  # such as [{name: billing, level: write, prefix: billing/}, {name: auditor, level: read, all: true}]
 
 etcd:
   enabled: false  # etcd's API on port 2379, with a Service of its own

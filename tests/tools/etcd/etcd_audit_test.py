@@ -36,7 +36,7 @@ class Audit(unittest.TestCase):
     def test_rules_passwords_and_resources(self):
         self.start(3, "require")
         cluster, root = self.cluster, "an administrator (root) has "
-        self.twice("access", "allow", "root", "own", "")
+        self.twice("access", "allow", "root", "own", "--all")
         self.twice("access", "allow", "bob", "own", "bob/")
         self.expect(root + "set the rule of 'root' for the prefix '' to own", root + "set the rule of 'bob' for the prefix 'bob/' to own")
         call("access", "password", "set", "bob", input="open sesame", env=cluster.env("root"))

@@ -172,7 +172,7 @@ class Cluster(Calls):
 class Rules(Calls):
     def test_a_waiter_that_loses_its_rule_leaves_the_line(self):
         cluster = EtcdCluster(self.addCleanup, 1, "require")
-        cluster.output("access", "allow", "root", "own", "")
+        cluster.output("access", "allow", "root", "own", "--all")
         cluster.output("access", "allow", "bob", "write", "etcd:l/")
         self.gateway, bob = cluster.gateway(), cluster.gateway(by="bob")
         self.grant(10)

@@ -136,7 +136,7 @@ class Operations(unittest.TestCase):
 
     def test_status_and_members_need_no_leader_with_rules_either(self):
         cluster = EtcdCluster(self.addCleanup, 3, "require")
-        cluster.output("access", "allow", "root", "own", "")
+        cluster.output("access", "allow", "root", "own", "--all")
         gateway = cluster.gateway()
         revision = gateway.put("k")
         wait_until(lambda: all("clientURLs" in each for each in gateway.post("cluster/member/list")[1]["members"]), "all have published")

@@ -37,7 +37,7 @@ class Passwords(unittest.TestCase):
         lease = {"ID": nobody.post("lease/grant", {"TTL": 600})[1]["ID"]}
         watch = nobody.watch({"create_request": EVERYTHING})
         next(watch)
-        cluster.output("access", "allow", "root", "own", "")
+        cluster.output("access", "allow", "root", "own", "--all")
         self.assertIn("the keys of a store 'etcd' that begin with 'bob/'", cluster.call("access", "allow", "bob", "write", "etcd:bob/").stderr)
         self.assertEqual(next(watch)["error"]["message"], "etcdserver: user name is empty")
         for path in ("kv/range", "kv/put", "lease/leases", "maintenance/status", "cluster/member/list", "maintenance/alarm"):

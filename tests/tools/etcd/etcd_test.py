@@ -268,7 +268,7 @@ class OneMember(unittest.TestCase):
 class Security(unittest.TestCase):
     def test_certificates_and_rules_hold(self):
         cluster = EtcdCluster(self.addCleanup, 3, "require")
-        cluster.call("access", "allow", "root", "own", "")
+        cluster.call("access", "allow", "root", "own", "--all")
         cluster.call("access", "allow", "bob", "write", "etcd:bob/")
         cluster.restart("n1")
         wait_until(cluster.gateway().is_healthy, "a member needs no rule")

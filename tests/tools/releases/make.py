@@ -120,7 +120,7 @@ def listen(cluster: SecureCluster, p: str) -> int:
 
 def write_with_snapshot(ends: contextlib.ExitStack, target: Path) -> Cluster:
     cluster = SecureCluster(ends.callback, members=1)
-    assert cluster.call("access", "allow", "root", "own", "").returncode == 0
+    assert cluster.call("access", "allow", "root", "own", "--all").returncode == 0
     etcd = start_etcd(ends)
     write_settings(cluster)
     for part in ("snapshot", "log"):

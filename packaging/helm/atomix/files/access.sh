@@ -1,10 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
 # Makes the arguments the only access rules. Each rule is a name, a level and a prefix; the first is that of the caller.
+# An empty prefix stands for all resources.
 set -eu
 
 allow_all() {
   while [ $# -gt 0 ]; do
-    atomix access allow --prefix -- "$1" "$2" "$3"
+    if [ -z "$3" ]; then
+      atomix access allow --all -- "$1" "$2"
+    else
+      atomix access allow --prefix -- "$1" "$2" "$3"
+    fi
     shift 3
   done
 }

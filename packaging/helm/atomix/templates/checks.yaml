@@ -65,7 +65,10 @@
 {{- fail "serviceAccount.annotations would be ignored: set serviceAccount.create=true." }}
 {{- end }}
 {{- range .Values.access.rules }}
-{{- if and (eq .name $.Values.tls.name) (eq .prefix "") (ne .level "own") }}
+{{- if eq (empty .prefix) (empty .all) }}
+{{- fail (printf "access.rules: give %s either a prefix that is not empty, or all: true for all resources." .name) }}
+{{- end }}
+{{- if and (eq .name $.Values.tls.name) .all (ne .level "own") }}
 {{- fail (printf "access.rules: %s must stay an administrator, because the chart's jobs use its certificate." .name) }}
 {{- end }}
 {{- end }}
