@@ -46,7 +46,7 @@ def write_later_types(cluster: Cluster, ends: contextlib.ExitStack, p: str) -> N
                     f"queue offer {p}.queue second", f"multimap put {p}.multimap key a", f"multimap put {p}.multimap key b",
                     f"tasks configure {p}.tasks --tries 1", f"tasks submit {p}.tasks fails",
                     f"tasks work {p}.tasks --count 1 -- false", f"tasks submit {p}.tasks waits",
-                    f"access allow {p} read {p}."):
+                    f"access allow {p} read {p}. --prefix"):
         run(cluster, command)
     hold(cluster, ends, f"group join {p}.group --member ann --data here --stays 1h -- cat", f"group leader {p}.group")
 
