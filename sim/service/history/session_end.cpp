@@ -57,6 +57,18 @@ class end_of_session {
     });
   }
 
+  // A close follows the earlier calls, which may leave in many parts. The client may reach its own
+  // deadline before the last one, and the session then expires instead.
+  [[nodiscard]] bool ends_behind_a_call() const {
+    if (s_.state != session_state::closed) return false;
+    return std::ranges::any_of(s_.calls, [this](std::size_t position) {
+      const recorded_call& call = book_.calls()[position];
+      const bool is_cut_short = call.returned && call.code == absl::StatusCode::kAborted
+                                && call.returned_at >= s_.state_since;
+      return call.call_order <= s_.left_order && is_cut_short;
+    });
+  }
+
   // A client that closes its session must repeat the close at every server that it attaches to,
   // right after the keep-alive, because others wait for what the session holds.
   void check_closing() {
@@ -67,7 +79,7 @@ class end_of_session {
       return c.entry.id.term == word.id.term && c.entry.time > later(word.time, time_to_close_ms);
     });
     if (!went_on) return;
-    if (waits_for_queue()
+    if (waits_for_queue() || ends_behind_a_call()
         || around_.has_gap(s_.client, {direction::from_client, *s_.left, *s_.left, around_.now}))
       return count_exempt(conditional::close_order);
     object(

@@ -228,6 +228,33 @@ TEST_F(fault_free_history, a_session_that_its_client_closes_is_closed) {
   EXPECT_TRUE(history_violations().empty());
 }
 
+class closing_history : public judged_history {
+ protected:
+  /// The client closes its session, attaches again, and gives up after a second.
+  void close_in_vain(const std::function<void()>& meanwhile) {
+    shown_ms = 100;
+    book.session_left(0);
+    commit_sign_of_life(200);
+    meanwhile();
+    now_ += second;
+    book.session_changed(0, {}, session_state::closed);
+    commit_time(1'000);
+  }
+};
+
+TEST_F(closing_history, a_close_may_stay_behind_a_call_until_its_deadline) {
+  const std::size_t large = call_get();
+  close_in_vain([] {});
+  book.add_return(large, absl::AbortedError("the session was closed before the answer came"));
+  EXPECT_EQ(history_violations(), std::vector<std::string>{});
+}
+
+TEST_F(closing_history, a_close_must_follow_the_last_answer) {
+  const std::size_t add = call_add(5);
+  close_in_vain([&] { answer_add(add, commit_add(5, 1), 0, 5); });
+  EXPECT_EQ(history_violations(), std::vector<std::string>{"closed sessions end"});
+}
+
 TEST_F(judged_history, a_session_that_is_taken_up_again_must_be_closed_again) {
   shown_ms = 100;
   book.session_left(0);
