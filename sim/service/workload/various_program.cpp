@@ -4,9 +4,11 @@
 #include "sim/service/workload/resource_program.hpp"
 
 #include "resources/handle/subscription.hpp"
+#include "resources/queue/queue.hpp"
 
 #include <array>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -50,7 +52,7 @@ class various_program final : public generated_calls {
  protected:
   void operate() override {
     prng& chance = parts().chance;
-    if (chance.chance(1, 64)) return leave();
+    if (chance.chance(1, 64)) return closes_.chance(1, 8) ? leave_during_poll() : leave();
     if (chance.chance(1, 64)) return mistake_one_for_another();
     call_generator& use = draw_resource(chance);
     if (chance.chance(1, 20)) return use.remove();
@@ -76,6 +78,21 @@ class various_program final : public generated_calls {
     began();
     parts().leave();
     finished(absl::OkStatus());
+  }
+
+  // The poll has asked for its element when the client drops it and closes the session. The close
+  // waits until the element is back.
+  void leave_during_poll() {
+    const queue<std::string> elements{session_, "left queue"};
+    static_cast<void>(elements.offer(parts().client));
+    auto unread =
+        std::make_shared<std::optional<future<std::optional<std::string>>>>(elements.poll());
+    began();
+    elements.size().then([this, unread](const absl::StatusOr<std::uint64_t>& size) {
+      if (size.ok() && !has_no_session() && !stopping()) parts().leave();
+      unread->reset();
+      finished(size.status());
+    });
   }
 
   // Deletes a resource through a handle of the wrong type. The resource must stay intact.
@@ -110,6 +127,7 @@ class various_program final : public generated_calls {
   static constexpr std::uint64_t favourites = 1U << 16U;
 
   prng noise_;
+  prng closes_ = at().chance_for("closes of " + parts().client);
   std::uint64_t first_favourite_ = at().chance_for("favourite resource").below(favourites);
   std::shared_ptr<invoker> session_;
   std::array<subscription, subscriptions_max> subscriptions_;
