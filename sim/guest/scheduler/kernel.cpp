@@ -7,6 +7,7 @@
 #include "sim/guest/kernel/lifecycle.hpp"
 #include "sim/guest/kernel/program_start.hpp"
 #include "sim/guest/kernel/signals.hpp"
+#include "sim/guest/tracing/call_stack.hpp"
 #include "sim/guest/tracing/core_file.hpp"
 #include "sim/world/record/escape.hpp"
 
@@ -158,10 +159,15 @@ std::string kernel::stacks() const {
   std::string text;
   for (const std::shared_ptr<thread>& each :
        std::span{node_.threads}.first(std::min(shown_max, node_.threads.size())))
-    absl::StrAppend(&text, "\n    ", describe_with_stack(*each));
+    absl::StrAppend(&text, "\n    ", innermost_frames(describe_with_stack(*each)));
   if (node_.threads.size() > shown_max)
     absl::StrAppend(&text, "\n    and ", node_.threads.size() - shown_max, " more threads");
   return text;
+}
+
+std::string kernel::stack_of_running_thread() const {
+  const thread* const running = node_.serving;
+  return running == nullptr || running->has_ended ? "" : describe_with_stack(*running);
 }
 
 std::vector<std::string> kernel::write_cores(const std::string& prefix) const {

@@ -60,7 +60,14 @@ class kernel {
   /// The last path that a guest could not change, because it is read-only; empty if there is none.
   [[nodiscard]] const std::string& refused_change() const { return node_.tree.refused_change(); }
   [[nodiscard]] pid_t last_id() const { return node_.last_id; }
+  /// The innermost functions of the first threads.
   [[nodiscard]] std::string stacks() const;
+  /// For a callback of the setup: the whole stack of the thread that has caused it, if there is
+  /// one.
+  [[nodiscard]] std::string stack_of_running_thread() const;
+  [[nodiscard]] const end_watch& ends() const { return scheduler_.ends(); }
+  /// See `scheduler::take_delay`.
+  [[nodiscard]] moment take_delay() { return scheduler_.take_delay(); }
   /// Returns what the guests have printed after their last line breaks.
   [[nodiscard]] std::string unfinished_output() const {
     return output_->unfinished_line() + errors_->unfinished_line();

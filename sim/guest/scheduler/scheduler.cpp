@@ -88,7 +88,9 @@ scheduler::scheduler(node_state& node)
 
 bool scheduler::step() {
   node_.clock.set_day_ahead(node_.setup.day_ahead());
+  const moment idle_since = node_.clock.now();
   node_.clock.advance_to(node_.setup.monotonic());
+  delay_ += std::max<moment>(std::min(delayed_until_, node_.clock.now()) - idle_since, 0);
   const std::vector<std::shared_ptr<thread>> all = node_.threads;
   if (all.empty()) return false;
   const auto last = to_size(std::ranges::find(all, last_, &thread::id) - all.begin());
@@ -161,7 +163,11 @@ bool scheduler::try_step(thread& t) {
     if (!signal && delays_return(t, number, result)) return true;
   }
   if (!signal) signal = take_signal_to_handle(t);
-  if (signal) enter_handler(t, *signal);
+  if (signal) {
+    const user_regs_struct interrupted = t.real->registers();
+    enter_handler(t, *signal);
+    ends_.after_signal(t, signal->si_signo, interrupted);
+  }
   if (!t.has_ended && !t.owner->own.is_stopped) run(t, false);
   return true;
 }
@@ -182,8 +188,10 @@ word scheduler::begin_call(thread& t) {
         model == nullptr || model->show_arguments == nullptr ? "" : model->show_arguments(t);
     shown_[id] = absl::StrCat("[", id, "] ", call_table::name_of(number), "(", arguments, ")");
   }
+  ends_.before_call(t, number);
   if (model == nullptr) ++node_.missing_calls[call_table::name_of(number)];
   const word result = model == nullptr ? -ENOSYS : result_of([&] { return model->handle(t); });
+  ends_.after_call(t, result);
   if (is_hashed(number)) node_.mix(static_cast<std::uint64_t>(result));
   if (node_.setup.show_call) {
     const bool waits = result == call_waits || !node_.syncs_of_call.empty();
@@ -233,12 +241,12 @@ bool scheduler::delays_return(thread& t, word number, word result) {
   };
   const moment now = node_.clock.now();
   if (!node_.syncs_of_call.empty()) {
-    t.late = {now, now + setup.draw_sync_time(), std::exchange(node_.syncs_of_call, {})};
+    delay(t, {now, now + setup.draw_sync_time(), std::exchange(node_.syncs_of_call, {})});
   } else if (const std::optional<moment> held = holds_.after_call(t, number, result)) {
-    t.late = {now, now + *held, {}, true};
+    delay(t, {now, now + *held, {}, true});
   } else if (happens(setup.rules.late_one_in)) {
     const moment by = 16 << setup.chance.below(12);
-    t.late = {now, now + by * microsecond};
+    delay(t, {now, now + by * microsecond});
     if (setup.show_call) setup.show_call(absl::StrCat("[", t.id, "] is late by ", by, " µs"));
   } else if (node_.threads.size() > 1 && happens(setup.rules.preempted_one_in)) {
     t.preempted_until = counts_.stops + (std::uint64_t{1} << setup.chance.below(7));
@@ -246,6 +254,13 @@ bool scheduler::delays_return(thread& t, word number, word result) {
     return false;
   }
   return true;
+}
+
+// A part of each sync is the guest's own time. Otherwise a loop of syncs would never reach a limit.
+void scheduler::delay(thread& t, late_return late) {
+  const moment own_part = late.syncs.empty() ? 0 : millisecond;
+  delayed_until_ = std::max(delayed_until_, late.until - own_part);
+  t.late = std::move(late);
 }
 
 void scheduler::end_delay(thread& t) {
@@ -294,13 +309,16 @@ void scheduler::run(thread& t, bool passes_call) {
   t.is_at_call = stop == stop_kind::call;
   if (stop == stop_kind::busy_wait) return park(t);
   t.spin = {};
-  if (trap.held_for) t.late = {node_.clock.now(), node_.clock.after(*trap.held_for), {}, true};
+  if (trap.held_for) delay(t, {node_.clock.now(), node_.clock.after(*trap.held_for), {}, true});
   if (t.is_at_call || trap.held_for) return;
   const emulated instruction = emulate_instruction(*t.real, node_.clock.now(), node_.setup.chance);
   counts_.stops_for_clock += instruction == emulated::clock ? 1 : 0;
   charge(t, instruction == emulated::clock, never);
-  if (instruction == emulated::nothing && !t.has_ended)
-    deliver_fault(t, siginfo_t{t.real->fault()});
+  if (instruction != emulated::nothing || t.has_ended) return;
+  const siginfo_t fault = t.real->fault();
+  const user_regs_struct interrupted = t.real->registers();
+  deliver_fault(t, fault);
+  ends_.after_signal(t, fault.si_signo, interrupted);
 }
 
 moment scheduler::deadline_of(const waiting_call& call) const {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "sim/guest/calls/call_table.hpp"
+#include "sim/guest/scheduler/end_watch.hpp"
 #include "sim/guest/scheduler/thread_holds.hpp"
 
 #include <cstdint>
@@ -10,6 +11,7 @@
 #include <optional>
 #include <stdexcept>
 #include <string>
+#include <utility>
 
 namespace atomix::guest {
 
@@ -36,6 +38,10 @@ class scheduler {
   /// Returns the first moment at which a wait ends by itself; `never` if there is none.
   [[nodiscard]] moment next_deadline() const;
   [[nodiscard]] const stop_counts& counts() const { return counts_; }
+  [[nodiscard]] const end_watch& ends() const { return ends_; }
+  /// Returns for how long, since the last call, no thread has run while one was late or held, or
+  /// waited for a slow sync.
+  [[nodiscard]] moment take_delay() { return std::exchange(delay_, 0); }
 
  private:
   bool try_step(thread& t);
@@ -46,6 +52,7 @@ class scheduler {
   void finish_call(thread& t, word result);
   /// Returns true if another thread may run before this one returns from its call.
   [[nodiscard]] bool delays_return(thread& t, word number, word result);
+  void delay(thread& t, late_return late);
   void end_delay(thread& t);
   void run(thread& t, bool passes_call);
   void charge(thread& t, int yields, moment most);
@@ -53,6 +60,9 @@ class scheduler {
 
   node_state& node_;
   thread_holds holds_{node_};
+  end_watch ends_{node_};
+  moment delayed_until_ = 0;
+  moment delay_ = 0;
   std::uint64_t switches_one_in_;
   pid_t last_ = 0;
   std::map<pid_t, std::string> shown_;  // the calls that are under way, if they are shown

@@ -3,6 +3,7 @@
 
 #include "sim/guest/calls/call_table.hpp"
 #include "sim/guest/kernel/lifecycle.hpp"
+#include "sim/guest/tracing/call_stack.hpp"
 
 #include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
@@ -139,8 +140,8 @@ thread_holds::trap thread_holds::on_fault(thread& t) {
 
 std::optional<moment> thread_holds::hold_at(
     thread& t, const sim::program_place& at, std::uint8_t traits) {
-  const std::optional<sim::sim_duration> length =
-      node_.places->on_thread_at(at, traits, [&t] { return describe_with_stack(t); });
+  const std::optional<sim::sim_duration> length = node_.places->on_thread_at(
+      at, traits, [&t] { return innermost_frames(describe_with_stack(t)); });
   return length ? std::optional{static_cast<moment>(*length)} : std::nullopt;
 }
 

@@ -8,6 +8,8 @@
 #include <cxxabi.h>
 #include <elfutils/libdwfl.h>
 
+#include <algorithm>
+#include <charconv>
 #include <cstdlib>
 #include <filesystem>
 #include <memory>
@@ -17,6 +19,26 @@ namespace atomix::guest {
 
 namespace {
 
+// Returns the names in a symbol of Rust's mangling "v0", without its types and lifetimes.
+std::string path_of_rust_symbol(std::string_view symbol) {
+  std::string path;
+  while (!symbol.empty() && symbol.front() != '.') {
+    std::size_t length = 0;
+    const auto digits = static_cast<std::size_t>(
+        std::from_chars(symbol.begin(), symbol.end(), length).ptr - symbol.begin());
+    if (symbol.front() == 's' || symbol.front() == 'B') {  // a number in base 62 follows
+      symbol.remove_prefix(std::min(symbol.find('_'), symbol.size() - 1) + 1);
+    } else if (length == 0 || symbol.front() == '0') {
+      symbol.remove_prefix(1);
+    } else {
+      symbol.remove_prefix(digits + (symbol.substr(digits).starts_with('_') ? 1 : 0));
+      path.append(path.empty() ? "" : "::").append(symbol.substr(0, length));
+      symbol.remove_prefix(std::min(length, symbol.size()));
+    }
+  }
+  return path;
+}
+
 std::string demangled(const char* symbol) {
   const std::string name{
       symbol, std::string_view{symbol}.substr(0, std::string_view{symbol}.find('@')).size()};
@@ -25,6 +47,8 @@ std::string demangled(const char* symbol) {
                              : nullptr,
       &std::free};
   constexpr std::size_t longest = 150;
+  const bool is_of_rust = name.starts_with("_RN") || name.starts_with("_RI");
+  if (is_of_rust) return path_of_rust_symbol(name).substr(0, longest);
   return (plain == nullptr ? name : plain.get()).substr(0, longest);
 }
 
@@ -32,7 +56,7 @@ struct unwinding {
   const loaded_library& library;
   Dwfl* session;
   std::string text = {};
-  int frames_left = 16;
+  int frames_left = 200;
 
   int add(Dwfl_Frame* frame) {
     Dwarf_Addr place = 0;
@@ -55,6 +79,14 @@ struct unwinding {
 };
 
 }  // namespace
+
+std::string innermost_frames(const std::string& stack) {
+  constexpr int frames_max = 16;
+  std::size_t end = stack.find('\n');
+  for (int frames = 0; frames < frames_max && end != std::string::npos; ++frames)
+    end = stack.find('\n', end + 1);
+  return stack.substr(0, end);
+}
 
 std::string call_stack_of(const tracee& guest) {
   const pid_t id = guest.id_for_debugger();
