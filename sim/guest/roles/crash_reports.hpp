@@ -1,59 +1,58 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Recognizes the crashes that end a program with an exit code, in place of a signal.
+/// \file Collects what runtimes print when a program fails: panics, exceptions, and the reports of
+/// sanitizers.
 #pragma once
 
-#include "sim/guest/base/pattern.hpp"
+#include "sim/world/engine/time.hpp"
 
-#include <absl/strings/match.h>
-
-#include <algorithm>
 #include <cstddef>
+#include <cstdint>
+#include <deque>
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
+#include <vector>
 
 namespace atomix::guest {
 
-/// Removes the sequences by which a program colours its output on a terminal.
-[[nodiscard]] inline std::string without_colours(std::string line) {
-  for (std::size_t at = 0; (at = line.find("\x1b[", at)) != std::string::npos;) {
-    const std::size_t end = std::min(line.find_first_not_of("0123456789;", at + 2), line.size());
-    line.erase(at, end + 1 - at);
-  }
-  return line;
-}
+/// `java` is also the format of Node.js.
+enum class report_kind : std::uint8_t { go, rust, python, java, sanitizer };
 
-[[nodiscard]] inline bool is_report_of_sanitizer(const std::string& line) {
-  if (line.starts_with("SUMMARY: ")) return absl::StrContains(line, "Sanitizer: ");
-  // The UndefinedBehaviorSanitizer of GCC prints no summary.
-  static const pattern undefined = *pattern::of("^[^ ]+:[0-9]+:[0-9]+: runtime error: ");
-  return absl::StrContains(line, ": runtime error: ") && undefined.is_in(line);
-}
+struct printed_report {
+  report_kind kind = report_kind::go;
+  std::vector<std::string> lines;        ///< never empty
+  std::vector<std::string> before = {};  ///< the last few lines before it
+  std::string stack = {};                ///< of the thread that printed a panic of Rust
+  sim::sim_time at = 0;                  ///< of its last line
+  std::size_t lines_after = 0;
 
-/// A program may catch a panic, so one counts only if a process then exits with the code that the
-/// language uses for it.
-class panic_watch {
+  /// Returns its lines and those before it, indented. It begins with a line break.
+  [[nodiscard]] std::string text() const;
+};
+
+/// Reads the output of one start of a command.
+class report_reader {
  public:
-  void on_line(const std::string& line) {
-    constexpr int code_of_go = 2;
-    constexpr int code_of_rust = 101;
-    if (line.starts_with("panic: ") || line.starts_with("fatal error: ")) {
-      first_line_of_go_ = line;
-    } else if (line.starts_with("goroutine ") && !first_line_of_go_.empty()) {
-      by_exit_code_[code_of_go] = first_line_of_go_;
-    } else if (line.starts_with("thread '") && absl::StrContains(line, " panicked at ")) {
-      by_exit_code_[code_of_rust] = line;
-    }
-  }
-  /// Returns the first line of the panic that has ended a process with this code, if there is one.
-  [[nodiscard]] std::optional<std::string> on_exit(int code) {
-    const auto found = by_exit_code_.extract(code);
-    return found.empty() ? std::nullopt : std::optional{found.mapped()};
-  }
+  /// Returns the report that the line begins, or null. Colours do not matter.
+  printed_report* add(const std::string& line, sim::sim_time now);
+
+  /// Returns the report of a sanitizer that is complete.
+  [[nodiscard]] std::optional<printed_report> take_sanitizer_report();
+  /// Returns the panic after which a process exits with this code. A program may also catch one.
+  [[nodiscard]] std::optional<printed_report> take_panic(int exit_code);
+  /// Returns the panic or exception that the program has just printed, or null.
+  [[nodiscard]] const printed_report* last_report(sim::sim_time now) const;
+  /// Returns the last lines that were printed since then, oldest first.
+  [[nodiscard]] std::vector<std::string> lines_since(sim::sim_time since) const;
 
  private:
-  std::string first_line_of_go_;
-  std::map<int, std::string> by_exit_code_;
+  [[nodiscard]] std::optional<report_kind> kind_begun_by(const std::string& line) const;
+  printed_report* begin(report_kind kind, const std::string& line, sim::sim_time now);
+
+  std::deque<std::pair<sim::sim_time, std::string>> recent_;
+  std::map<report_kind, printed_report> reports_;  // the last of each kind
+  std::optional<report_kind> open_;                // the next line may belong to this one
 };
 
 }  // namespace atomix::guest

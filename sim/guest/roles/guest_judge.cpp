@@ -1,21 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/roles/guest_judge.hpp"
 
-#include "sim/guest/roles/first_starts.hpp"
+#include "sim/guest/roles/limit_clock.hpp"
 #include "sim/guest/roles/node_setup.hpp"
+#include "sim/guest/roles/own_frames.hpp"
 
 #include <absl/strings/ascii.h>
 #include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
-#include <absl/strings/str_split.h>
 #include <absl/strings/substitute.h>
+#include <sys/wait.h>
 
 #include <algorithm>
-#include <cstddef>
-#include <map>
-#include <set>
+#include <chrono>
+#include <cstring>
 #include <utility>
-#include <vector>
 
 namespace atomix::guest {
 
@@ -23,59 +22,59 @@ namespace {
 
 using sim::guest_phase;
 
-constexpr const char* recovery_check = "guests recover";
 constexpr const char* crash_check = "guests do not crash";
-constexpr sim::sim_duration time_to_start = 60 * sim::second;
-constexpr sim::sim_duration time_to_recover = 25 * sim::second;
 
-struct starts_after_faults {
-  std::map<std::size_t, int> failures;  // by node
-};
-
-struct timeouts_after_faults {
-  std::set<std::size_t> nodes;
-};
-
-bool is_frame_of_library(const std::string& frame) {
-  return absl::StrContains(frame, "(libc.so") || absl::StrContains(frame, "(libstdc++")
-         || absl::StrContains(frame.substr(0, frame.find('(')), "std::");
+sim::sim_duration recovery_time_of(const role_settings& role) {
+  return static_cast<sim::sim_duration>(
+      std::chrono::nanoseconds{role.options.recovery_timeout}.count());
 }
 
-// Returns the source line of a panic of Rust, or the signal and the first function of the stack
-// that is not in the C or C++ library.
-std::string place_of_crash(const std::string& text) {
-  const std::vector<std::string> lines = absl::StrSplit(text, '\n');
-  if (const std::size_t at = lines.front().find("panicked at "); at != std::string::npos)
-    return lines.front().substr(at);
-  if (lines.size() == 1) return sim::without_numbers(text);
-  const auto own = std::find_if_not(lines.begin() + 1, lines.end(), is_frame_of_library);
-  std::string frame{absl::StripAsciiWhitespace(own == lines.end() ? lines[1] : *own)};
-  if (!frame.starts_with('?')) frame = frame.substr(0, frame.rfind(" ("));
-  return absl::StrCat(text.substr(0, text.find(' ')), " in ", visible(frame));
+guest_ending ending_with(const printed_report& report, std::string words) {
+  return {place_of_report(report), std::move(words), report.text(), true};
+}
+
+// A logged exception says less: the program may have weighed it, and decided to exit.
+bool is_uncaught(const printed_report& report) {
+  return report.kind != report_kind::java
+         || report.lines.front().starts_with("Exception in thread \"main\"");
+}
+
+bool mentions_error(const std::string& message, int error) {
+  const std::string lower = absl::AsciiStrToLower(message);
+  return absl::StrContains(lower, absl::AsciiStrToLower(::strerrordesc_np(error)))
+         || absl::StrContains(message, ::strerrorname_np(error));
 }
 
 }  // namespace
 
+guest_judge::guest_judge(const subject& of) : of_(of) {
+  faults_.allow_recovery(recovery_time_of(of_.role));
+}
+
+// --- Findings
+
 void guest_judge::fail(
     const std::string& claim, const std::string& sentence, const std::string& line) {
-  fail_briefly(claim, sentence + last_output(claim), line);
+  fail_briefly(claim, sentence + last_output(claim), place_of_line(line));
+}
+
+void guest_judge::fail_for(
+    const std::string& claim, const std::string& sentence, const guest_ending& ending) {
+  const bool may_blame_others = claim != crash_check;
+  const std::string output = !ending.has_output ? last_output(claim)
+                             : may_blame_others ? of_.log.text_of_servers()
+                                                : "";
+  fail_briefly(claim, absl::StrCat(sentence, ending.report, output), ending.place);
 }
 
 void guest_judge::fail_briefly(
-    const std::string& claim, const std::string& sentence, const std::string& line) {
-  fail_at(claim, sentence, sim::without_numbers(line), visible(line));
-}
-
-void guest_judge::fail_at(
-    const std::string& claim,
-    const std::string& sentence,
-    const std::string& place,
-    const std::string& line) {
-  if (is_closed_ || !of_.link.parts.findings.empty()) return;
+    const std::string& claim, const std::string& sentence, const failure_place& place) {
+  // A run that has halted without a finding is unknown, and what follows is a consequence.
+  if (is_closed_ || !of_.link.parts.findings.empty() || of_.link.parts.world.halted()) return;
   const std::string& role = of_.link.stage.nodes()[of_.link.node].role;
   sim::place_notes& notes = of_.link.stage.notes();
-  notes.place_of_failure = place.empty() ? role : role + ": " + place;
-  notes.line_of_failure = line.empty() ? notes.place_of_failure : role + ": " + line;
+  notes.place_of_failure = place.name.empty() ? role : role + ": " + place.name;
+  notes.line_of_failure = place.name.empty() ? role : role + ": " + place.in_full;
   of_.link.parts.findings.add(claim, sentence, of_.node.name());
 }
 
@@ -87,60 +86,240 @@ std::string guest_judge::last_output(const std::string& claim) const {
          + (may_blame_others ? of_.log.text_of_servers() : "");
 }
 
+std::string guest_judge::stacks() const {
+  return of_.guest == nullptr ? "" : of_.guest->stacks();
+}
+
+// Many programs try a call, and do without it. So a call is the cause only if the process did
+// nothing else before its end, or if its message has the error of the call.
+bool guest_judge::blames_missing_call(const guest_ending& ending) {
+  const std::string* cause = nullptr;
+  moment latest = 0;
+  for (const auto& [name, call] : of_.guest->ends().refused_calls()) {
+    const bool is_cause =
+        call.has_ended_process || mentions_error(ending.place.in_full, call.error);
+    if (!is_cause || call.at < latest || call.at + 5 * second < of_.guest->now()) continue;
+    cause = &name;
+    latest = call.at;
+  }
+  if (cause == nullptr) return false;
+  if (is_closed_ || of_.link.parts.world.halted()) return true;
+  of_.link.parts.system.on_doubt(
+      absl::Substitute(
+          "$0 needs a system call that the simulator does not model: $1. After it failed, a "
+          "process "
+          "$2. Configure the program to do without that call.$3$4",
+          of_.node.name(),
+          *cause,
+          ending.words,
+          ending.report,
+          ending.has_output ? "" : last_output(crash_check)));
+  of_.link.parts.world.halt();
+  return true;
+}
+
+// --- Excuses
+
 // A program may refuse to go on with a disk that has failed, or with a damaged file.
 bool guest_judge::may_give_up() const {
   return of_.guest->has_disk_failed() || faults_.is_damaged(of_.link.disk);
 }
 
-std::string guest_judge::stacks() const {
-  return of_.guest == nullptr ? "" : of_.guest->stacks();
+bool guest_judge::is_mere_client() const {
+  return of_.calls && !of_.link.stage.nodes()[of_.link.node].has_faults;
 }
 
-void guest_judge::look_for_crash(const std::string& line) {
-  const std::string plain = without_colours(line);
-  panics_.on_line(plain);
-  if (is_report_of_sanitizer(plain))
-    fail(crash_check, "a sanitizer reports: " + visible(plain), plain);
+bool guest_judge::may_have_lost_peer() const {
+  sim::guest_stage& stage = of_.link.stage;
+  if (stage.nodes().size() == 1) return false;
+  const bool has_used_network = of_.guest->ends().has_used_network();
+  if (!faults_.have_faults_begun() && (has_used_network || !of_.log.is_ready())) return true;
+  if (!has_used_network) return false;
+  const auto has_just_exited = [this](const guest_endings::value_type& each) {
+    const std::optional<sim::sim_time>& exit = each.second.last_exit;
+    return each.first != of_.link.node && exit && now() <= *exit + recovery_time_of(of_.role);
+  };
+  // Until all nodes have recovered, the limit of the recovery applies.
+  const bool is_recovering = stage.calm_since() && !stage.have_all_reached(guest_phase::recovered);
+  const sim::sim_time since = is_recovering ? stage.calm_since().value_or(0) : now();
+  return faults_.explains_lost_peer(host(), since, now())
+         || std::ranges::any_of(stage.shared<guest_endings>(), has_just_exited);
 }
 
-void guest_judge::on_log_line(const std::string& line) {
-  look_for_crash(line);
+// Some fault is near at almost any moment of a run, so that alone must not excuse an exception.
+bool guest_judge::is_exit_explained() {
+  if (may_give_up() || has_met_held_port_) return true;
+  const printed_report* const report = readers_[source::command].last_report(now());
+  if (report != nullptr && is_uncaught(*report) && !is_about_peer(*report)) return false;
+  return may_have_lost_peer() || faults_.explains_lost_time(host(), now());
+}
+
+bool guest_judge::is_timeout_explained() const {
+  const sim::sim_time since = of_.calls.value().open_since();
+  return faults_.explains_wait(std::min(since, of_.link.stage.calm_since().value_or(since)), now());
+}
+
+// --- Crashes
+
+void guest_judge::look_for_crash(const std::string& line, source from) {
+  report_reader& reader = readers_[from];
+  printed_report* const begun = reader.add(line, now());
+  // Rust prints no stack by default.
+  if (begun != nullptr && begun->kind == report_kind::rust && of_.guest != nullptr)
+    begun->stack = of_.guest->stack_of_running_thread();
+  if (const std::optional<printed_report> report = reader.take_sanitizer_report()) {
+    fail_for(
+        crash_check,
+        "a sanitizer reports: " + visible(message_of(*report)),
+        ending_with(*report, ""));
+  }
+}
+
+void guest_judge::on_log_line(const std::string& line, source from) {
+  look_for_crash(line, from);
   if (of_.role.never.is_in(line))
     fail("output that must never come", "has printed a line that matches its pattern never", line);
 }
 
+// A program gives up with `abort` or a trap, and SIGBUS is how a mapped file reports an error.
 void guest_judge::on_crash(const std::string& text) {
-  const bool is_only_client = of_.calls && !of_.link.stage.nodes()[of_.link.node].has_faults;
-  const bool is_excused = may_give_up() || (is_only_client && !of_.role.options.strict);
-  is_excused ? of_.node.log(text.substr(0, text.find('\n')))
-             : fail_at(crash_check, text + last_output(crash_check), place_of_crash(text), "");
+  const std::string signal = text.substr(0, text.find(' '));
+  const bool is_bug_anyway = signal == "SIGSEGV" || signal == "SIGFPE";
+  if ((may_give_up() && !is_bug_anyway) || (is_mere_client() && !of_.role.options.strict))
+    return of_.node.log(text.substr(0, text.find('\n')));
+  guest_ending ending{place_of_signal(text), "was ended by " + signal};
+  const printed_report* const report = readers_[source::command].last_report(now());
+  const bool is_fresh = report != nullptr && now() < report->at + sim::second;
+  if (is_fresh && (report->kind == report_kind::go || report->kind == report_kind::rust)) {
+    // A panic may end in an abort. Go also prints a report for a signal in C code.
+    const bool is_panic = signal == "SIGABRT" && !report->lines.front().starts_with("SIG");
+    ending = {
+        is_panic ? place_of_report(*report) : ending.place, ending.words, report->text(), true};
+  } else if (
+      const auto last = readers_[source::command].lines_since(0);
+      signal == "SIGABRT" && !last.empty()) {
+    absl::StrAppend(&ending.place.in_full, ": ", visible(last.back()));
+  }
+  if (!blames_missing_call(ending)) fail_for(crash_check, text, ending);
 }
 
 void guest_judge::on_exit_of_process(int code) {
-  if (const std::optional<std::string> panic = panics_.on_exit(code))
-    on_crash("a panic has ended a process: " + visible(*panic));
+  for (auto& [from, reader] : readers_) {
+    const std::optional<printed_report> panic = reader.take_panic(code);
+    if (!panic) continue;
+    const std::string text = "a panic has ended a process: " + visible(panic->lines.front());
+    const bool is_accepted =
+        !of_.role.options.strict || (is_about_peer(*panic) && may_have_lost_peer());
+    if ((may_give_up() && !is_wrong_address(*panic)) || (is_mere_client() && is_accepted))
+      return of_.node.log(text);
+    const guest_ending ending = ending_with(*panic, "has panicked");
+    if (!blames_missing_call(ending)) fail_for(crash_check, text, ending);
+  }
 }
+
+// --- Exits
+
+guest_ending guest_judge::ending_of(int status, source from, sim::sim_time since) {
+  const bool was_ready = from == source::command && of_.log.is_ready();
+  const report_reader& reader = readers_[from];
+  guest_ending ending;
+  if (const printed_report* const report = reader.last_report(now());
+      report != nullptr && report->at >= since) {
+    ending = ending_with(*report, words_of_status(status));
+    if (!was_ready) ending.place = place_of_refusal(*report);
+  } else {
+    const std::optional<error_exit>& exit = of_.guest->ends().last_error_exit();
+    const std::string stack = exit && status == W_EXITCODE(exit->code, 0) ? exit->stack : "";
+    const sim::sim_time recently = now() - std::min(now(), 5 * sim::second);
+    ending = {
+        place_of_exit(reader.lines_since(was_ready ? recently : since), stack, was_ready),
+        words_of_status(status)};
+    if (!WIFEXITED(status) && was_ready) ending.place = place_of_line(ending.words);
+    if (!own_frame_in(stack, foreign_stack::nothing).empty())
+      ending.report = "\n    The stack of " + stack;
+  }
+  ending.at = now();
+  return ending;
+}
+
+void guest_judge::fail_for_exit(const guest_ending& ending) {
+  fail_for(
+      crash_check,
+      absl::StrCat(
+          "it ",
+          ending.words,
+          " by itself, and no fault explains that. If such an exit is right, list its code in "
+          "exit_codes."),
+      ending);
+}
+
+void guest_judge::on_exit(int status) {
+  const std::string words = words_of_status(status);
+  const bool runs_once = of_.link.program.after_faults;
+  if (is_missing_command(status) && (of_.link.parts.world.now() < sim::second || runs_once)) {
+    fail(
+        sim::guest_start_check,
+        words + ": its command was not found, or is no program. Guests see no path of the host "
+            + (of_.role.options.root.empty() ? "below /tmp or /data"
+                                             : "outside their root and $FOLDER")
+            + ", unless the key show names it.");
+  }
+  endings_.last_exit = now();
+  if (of_.node.stopping() || (runs_once && status == 0)) return;
+  if (status != 0) {
+    const guest_ending& ending = endings_.last.emplace(ending_of(status, source::command, 0));
+    endings_.is_failing_to_start = !of_.log.is_ready();
+    if (may_give_up() || blames_missing_call(ending) || runs_once) return;
+    if (WIFEXITED(status)
+        && std::ranges::count(of_.role.options.exit_codes, WEXITSTATUS(status)) != 0)
+      return;
+    if (of_.role.options.strict && !is_exit_explained()) {
+      if (of_.log.is_ready()) return fail_for_exit(ending);
+      if (!endings_.unexplained_start) endings_.unexplained_start = ending;
+    }
+  }
+  if (!may_give_up())
+    warn(absl::Substitute("$0 $1 by itself. The trace shows its output", of_.node.name(), words));
+}
+
+void guest_judge::on_ready() {
+  endings_.is_failing_to_start = false;
+  if (const auto ending = std::exchange(endings_.unexplained_start, std::nullopt))
+    fail_for_exit(*ending);
+}
+
+std::optional<guest_ending> guest_judge::on_failed_side_command(int status, sim::sim_time since) {
+  guest_ending ending = ending_of(status, source::side_command, since);
+  return blames_missing_call(ending) ? std::nullopt : std::optional{std::move(ending)};
+}
+
+// --- Hangs
 
 // A server may well wait like this for a signal. Only one that owes something has failed.
 void guest_judge::on_deadlock() {
-  if (!of_.log.is_ready() || (of_.calls && !of_.calls->open_line().empty()))
-    return fail("guests do not deadlock", "all threads wait for each other:" + stacks());
+  if (!of_.log.is_ready() || (of_.calls && !of_.calls->open_line().empty())) {
+    const std::string all = stacks();
+    return fail_for(
+        "guests do not deadlock",
+        "all threads wait for each other:" + all,
+        {place_of_deadlock(all)});
+  }
   if (!std::exchange(has_told_deadlock_, true))
     warn(absl::StrCat("all threads of ", of_.node.name(), " wait for each other:", stacks()));
 }
 
 void guest_judge::on_timeout() {
-  const caller& calls = of_.calls.value();
-  const bool is_explained = faults_.explains_wait(calls.open_since(), of_.link.parts.world.now());
+  const bool is_explained = is_timeout_explained();
   const bool is_calm = of_.link.stage.calm_since().has_value();
-  if (is_calm) of_.link.stage.shared<timeouts_after_faults>().nodes.insert(of_.link.node);
   if (!is_explained && of_.role.options.strict) {
     fail(
         answer_check,
         absl::Substitute(
-            "has not answered $0 in time, although no fault explains it:$1",
-            calls.open_line(),
-            stacks()));
+            "has not answered $0 within $1, although no fault explains it:$2",
+            of_.calls.value().open_line(),
+            words_of({"timeout", &testing::command_options::timeout}, of_.role),
+            stacks()),
+        "a call has timed out");
   } else if (!is_explained || is_calm) {
     warn(
         absl::Substitute(
@@ -175,90 +354,6 @@ bool guest_judge::on_spin(const std::string& stack) {
   of_.link.parts.system.on_doubt(spins);
   of_.link.parts.world.halt();
   return false;
-}
-
-void guest_judge::on_exit(int status) {
-  const std::string words = words_of_status(status);
-  const bool runs_once = of_.link.program.after_faults;
-  if (is_missing_command(status) && (of_.link.parts.world.now() < sim::second || runs_once)) {
-    fail(
-        sim::guest_start_check,
-        words + ": its command was not found, or is no program. Guests see no path of the host "
-            + (of_.role.options.root.empty() ? "below /tmp or /data"
-                                             : "outside their root and $FOLDER")
-            + ", unless the key show names it.");
-  }
-  if (of_.node.stopping() || runs_once || may_give_up()) return;
-  if (status != 0 && of_.role.options.strict)
-    return fail(crash_check, "it " + words + " by itself.", of_.log.tail().last_line());
-  warn(absl::Substitute("$0 $1 by itself. The trace shows its output", of_.node.name(), words));
-}
-
-void guest_judge::fail_to_start(std::string cause) {
-  const std::string refused = of_.guest == nullptr ? "" : of_.guest->refused_change();
-  if (!refused.empty() && !of_.role.options.root.empty()) {
-    absl::StrAppend(
-        &cause,
-        "\n    It could not write ",
-        visible(refused),
-        ", because the root is read-only. If it must, name that directory in volumes.");
-  }
-  faults_.has_crash_in_first_start()
-      ? fail(
-            recovery_check,
-            "after a crash in a first start, it " + cause,
-            "in a first start: " + of_.log.tail().last_line())
-      : fail(sim::guest_start_check, "before any fault, it " + cause);
-}
-
-bool guest_judge::on_failure(int status) {
-  constexpr int starts_max = 10;
-  sim::guest_stage& stage = of_.link.stage;
-  const std::size_t node = of_.link.node;
-  const std::string words = words_of_status(status);
-  const bool was_never_ready = !of_.log.is_ready() && stage.phase_of(node) == guest_phase::starting;
-  if (was_never_ready && stage.shared<first_starts>().on_failure(stage, node, status))
-    fail_to_start(words + " at each start.");
-  if (!stage.calm_since() || ++stage.shared<starts_after_faults>().failures[node] != starts_max)
-    return true;
-  if (!faults_.is_damaged(of_.link.disk)) {
-    fail(
-        recovery_check,
-        "after the faults, it " + words + " at each start.",
-        of_.log.tail().last_line());
-    return true;
-  }
-  warn(of_.node.name() + " refuses to start with its damaged disk");
-  stage.reach(node, guest_phase::settled);
-  return false;
-}
-
-void guest_judge::check_progress() {
-  sim::guest_stage& stage = of_.link.stage;
-  const sim::sim_time at = of_.link.parts.world.now();
-  const std::optional<sim::sim_time> calm = stage.calm_since();
-  if (of_.log.is_ready())
-    stage.reach(of_.link.node, calm && !of_.calls ? guest_phase::recovered : guest_phase::ready);
-  const guest_phase phase = stage.phase_of(of_.link.node);
-  const bool waits_for_others = phase == guest_phase::has_called && !stage.have_all_reached(phase);
-  const bool is_recovery_due =
-      calm
-      && at > std::max(faults_.after_held_ports(*calm), stage.progress_of(of_.link.node))
-                  + time_to_recover;
-  if (phase == guest_phase::starting && at > faults_.after_held_ports(0) + time_to_start) {
-    fail_to_start(
-        absl::StrCat(
-            "has not printed '", visible(of_.role.options.ready), "' within 60 s.", stacks()));
-  } else if (is_recovery_due && phase < guest_phase::recovered && !waits_for_others) {
-    const bool was_ready =
-        of_.log.is_ready() || stage.shared<timeouts_after_faults>().nodes.contains(of_.link.node);
-    fail(
-        recovery_check,
-        absl::StrCat(
-            "25 s after the faults, it ",
-            was_ready ? "has not answered its last calls with ok." : "is not ready.",
-            stacks()));
-  }
 }
 
 }  // namespace atomix::guest

@@ -5,8 +5,10 @@
 #include "sim/guest/roles/guest_judge.hpp"
 #include "sim/guest/roles/guest_log.hpp"
 #include "sim/guest/roles/guests.hpp"
+#include "sim/guest/roles/limit_clock.hpp"
 #include "sim/guest/roles/node_setup.hpp"
 #include "sim/guest/roles/program_gateway.hpp"
+#include "sim/guest/roles/progress_watch.hpp"
 #include "sim/guest/roles/side_commands.hpp"
 #include "sim/guest/scheduler/kernel.hpp"
 #include "sim/world/engine/random_delay.hpp"
@@ -29,8 +31,7 @@ namespace atomix::guest {
 
 namespace {
 
-constexpr moment time_to_stop = 9'900 * millisecond;  // a node has 10 s to return
-constexpr moment longest_sleep = 100 * millisecond;   // so soon it notices what other nodes do
+constexpr moment longest_sleep = 100 * millisecond;  // so soon it notices what other nodes do
 
 struct written_cores {
   std::set<std::size_t> nodes;
@@ -81,7 +82,7 @@ class guest_node {
     if (!result_ && kernel_ == nullptr && node_.stopping()) finish(absl::OkStatus());
     if (result_) return ended_.set(*result_);  // may destroy this node
     if (link_.parts.world.halted()) return;
-    judge_.check_progress();
+    progress_.check();
     beside_.check_progress();
     if (gateway_) gateway_->follow_guest();
     plan_turn(std::min(next, now() + longest_sleep));
@@ -140,6 +141,8 @@ class guest_node {
     if (role_.debug.shows_calls && link_.parts.world.trace().is_read())
       setup.show_call = std::bind_front(&guest_node::show, this);
     log_.on_start();
+    judge_.on_start();
+    last_run_at_ = link_.parts.world.now();
     if (places() != nullptr) places()->on_start(log_.is_ready());
     if (!role_.options.calls.empty()) caller_.emplace(node_, role_, link_);
     kernel_ = std::make_unique<kernel>(std::move(setup));
@@ -154,14 +157,14 @@ class guest_node {
 
   // Returns the moment of the next turn.
   moment advance() {
-    if (node_.stopping() && kill_at_ == never) {
-      kill_at_ = now() + time_to_stop;
+    if (node_.stopping() && !stop_) {
+      stop_.emplace(link_);
       kernel_->signal_all(SIGTERM);
     }
-    if (now() >= kill_at_) kernel_->signal_all(SIGKILL);
     kernel_->follow(places());
     beside_.start_due();
     const moment next = kernel_->run();
+    note_taken_time();
     beside_.collect();
     link_.parts.world.mix(sim::trace_kind::log, link_.process, kernel_->fingerprint());
     if (const std::optional<std::uint16_t> port = stack_.take_held_port())
@@ -169,11 +172,43 @@ class guest_node {
     if (const std::optional<int> status = kernel_->status()) return on_exit(*status);
     write_cores_if_due();
     if (next == never && kernel_->is_deadlocked()) judge_.on_deadlock();
-    if (!log_.is_ready() || !caller_ || node_.stopping()) return std::min(next, kill_at_);
-    if (caller_->has_timed_out()) return on_timeout();
-    const std::optional<std::string> line = caller_->next_line();
-    if (line) kernel_->send_input(*line);
-    return line ? now() : std::min(next, now() + caller_->time_to_wait().count());
+    if (stop_) return watch_stop(*stop_) ? next : now();
+    return log_.is_ready() && caller_ ? std::min(next, make_calls(*caller_)) : next;
+  }
+
+  // A turn comes later than `longest_sleep` only if the node was paused, or its disk has stalled.
+  void note_taken_time() {
+    const sim::sim_time at = link_.parts.world.now();
+    const sim::sim_duration passed = at - std::exchange(last_run_at_, at);
+    const sim::sim_duration paused = passed - std::min(passed, to_size(longest_sleep));
+    link_.stage.shared<taken_time>().by_node[link_.node] +=
+        std::min(passed, paused + to_size(kernel_->take_delay()));
+  }
+
+  // Returns false if it has killed the guest.
+  bool watch_stop(const limit_clock& since) {
+    link_.stage.note_wait(link_.parts.world.now());
+    if (!since.has_passed(role_.options.stop_timeout)) return true;
+    const std::string late = "has not ended " + words_of(stop_limit, role_) + " after SIGTERM";
+    node_.log(late);
+    link_.parts.system.on_warning(absl::StrCat(node_.name(), " ", late, ", and is killed"));
+    kernel_->signal_all(SIGKILL);
+    return false;
+  }
+
+  // Returns when the caller needs a turn. While a fault explains a timeout, the call ends on time,
+  // so that the client goes on.
+  moment make_calls(caller& calls) {
+    if (calls.has_timed_out()) {
+      const bool ends_on_time = !link_.stage.calm_since() && judge_.is_timeout_explained();
+      const bool is_due = ends_on_time || !call_ || call_->has_passed(role_.options.timeout);
+      return is_due ? on_timeout() : never;
+    }
+    const std::optional<std::string> line = calls.next_line();
+    if (!line) return now() + calls.time_to_wait().count();
+    call_.emplace(link_);
+    kernel_->send_input(*line);
+    return now();
   }
 
   void on_line(output stream, const std::string& line) {
@@ -185,11 +220,11 @@ class guest_node {
     }
     if (caller_ && stream == output::standard && line.starts_with('{')) {
       const absl::Status fits = caller_->on_answer(line);
-      if (!fits.ok()) {
-        judge_.fail(
-            absl::IsDataLoss(fits) ? "acknowledged appends survive" : answer_check,
-            std::string{fits.message()});
-      }
+      const char* const survival = role_.options.calls == "rw-register"
+                                       ? "acknowledged writes survive"
+                                       : "acknowledged appends survive";
+      if (!fits.ok())
+        judge_.fail(absl::IsDataLoss(fits) ? survival : answer_check, std::string{fits.message()});
       return;
     }
     log_.on_line(line);
@@ -198,6 +233,7 @@ class guest_node {
   }
 
   moment on_timeout() {
+    progress_.on_timeout();
     judge_.on_timeout();
     log_.tail().add(
         "(the simulator ends it, because it has not answered " + caller_->open_line()
@@ -212,7 +248,7 @@ class guest_node {
     const bool is_excused = judge_.take_excuse() || status == 0;
     if (node_.stopping() || (status == 0 && link_.program.after_faults)) {
       finish(absl::OkStatus());
-    } else if (!is_excused && judge_.on_failure(status)) {
+    } else if (!is_excused && progress_.on_failure(status)) {
       finish(absl::UnavailableError(words_of_status(status)));
     } else {
       end_guest();
@@ -277,7 +313,7 @@ class guest_node {
   }
 
   void finish(const absl::Status& how) {
-    judge_.check_progress();
+    progress_.check();
     end_guest();
     result_ = how;
   }
@@ -297,11 +333,14 @@ class guest_node {
   std::optional<caller> caller_;
   std::unique_ptr<kernel> kernel_;
   guest_judge judge_{{node_, role_, link_, log_, kernel_, caller_}};
+  progress_watch progress_{{node_, role_, link_, log_, kernel_, caller_}, judge_};
   side_commands beside_{{node_, role_, link_, log_, kernel_, caller_}, judge_};
   callback_handle next_turn_;
   moment next_turn_at_ = 0;  // 0 during a turn
   moment starts_at_ = 0;     // after the guest has ended without an error
-  moment kill_at_ = never;
+  sim::sim_time last_run_at_ = 0;
+  std::optional<limit_clock> call_;     // since the last call was sent
+  std::optional<limit_clock> stop_;     // since SIGTERM
   std::optional<absl::Status> result_;  // the turn that sets it is the last
 };
 

@@ -14,10 +14,8 @@ namespace atomix::guest {
 
 namespace {
 
-constexpr const char* claim_of_checks = "the check passes";
-constexpr sim::sim_duration time_for_action = 10 * sim::second;
-constexpr sim::sim_duration time_for_setup = 60 * sim::second;
-constexpr sim::sim_duration time_for_check = 25 * sim::second;
+// Since when the setup or check of a node is due, through all its lives.
+using due_clocks = std::map<std::pair<std::size_t, sim::guest_phase>, limit_clock>;
 
 }  // namespace
 
@@ -48,11 +46,11 @@ void side_commands::start_due() {
 }
 
 void side_commands::start(command& one) {
-  one.since = now();
+  one.clock.emplace(of_.link);
   one.output =
       std::make_shared<line_output>("/dev/pts/0", [this, name = one.name](const std::string& line) {
         of_.log.on_line_of(name, line);
-        judge_.on_log_line(line);
+        judge_.on_log_line(line, guest_judge::source::side_command);
       });
   one.id = of_.guest->start_beside(one.text, one.output);
 }
@@ -61,7 +59,8 @@ void side_commands::collect() {
   // Those that are killed because the guest has ended say nothing.
   if (running_.empty() || !is_up()) return;
   for (command& each : running_) {
-    if (each.kind != purpose::action || now() <= each.since + time_for_action) continue;
+    const bool is_late = each.clock && each.clock->has_passed(of_.role.options.action_timeout);
+    if (each.kind != purpose::action || !is_late) continue;
     each.is_overdue = !of_.guest->status_of(each.id);
     of_.guest->kill(each.id);
   }
@@ -75,7 +74,8 @@ void side_commands::collect() {
 void side_commands::on_end(const command& one, int status) {
   one.output->finish_line();
   const output_tail tail = of_.log.on_end_of(one.name);
-  const std::string words = one.is_overdue ? "is killed after 10 s" : words_of_status(status);
+  const std::string words = one.is_overdue ? "is killed after " + words_of(action_limit, of_.role)
+                                           : words_of_status(status);
   of_.node.log(absl::StrCat(one.name, " ", words));
   const std::string failure = absl::StrCat(words, ".", tail.text());
   if (is_missing_command(status)) {
@@ -83,24 +83,28 @@ void side_commands::on_end(const command& one, int status) {
     return judge_.fail_briefly(
         sim::guest_start_check, absl::StrCat(subject, one.name, " ", failure));
   }
-  switch (one.kind) {
-    case purpose::action:
-      ++counts_[status == 0 ? "actions that succeeded" : "actions that failed"];
-      if (status != 0) on_failed_action(one, words);
-      return;
-    case purpose::setup:
-      if (status == 0) return of_.link.stage.reach(of_.link.node, sim::guest_phase::set_up);
-      last_failure_ = " The last attempt " + failure;
-      next_setup_at_ = now() + sim::second;
-      return;
-    case purpose::check:
-      if (status == 0) return of_.link.stage.reach(of_.link.node, sim::guest_phase::settled);
-      return judge_.fail_briefly(claim_of_checks, "its check " + failure, tail.last_line());
+  if (one.kind == purpose::action) {
+    ++counts_[status == 0 ? "actions that succeeded" : "actions that failed"];
+    if (status != 0) on_failed_action(one, words);
+    return;
   }
+  const bool is_setup = one.kind == purpose::setup;
+  if (status == 0) {
+    return of_.link.stage.reach(
+        of_.link.node, is_setup ? sim::guest_phase::set_up : sim::guest_phase::settled);
+  }
+  const auto ending = judge_.on_failed_side_command(status, one.clock.value().began());
+  if (!ending) return;
+  const std::string shown = ending->has_output ? words + "." + ending->report : failure;
+  if (!is_setup) return judge_.fail_briefly(claim_of_checks, "its check " + shown, ending->place);
+  last_failure_ = " The last attempt " + shown;
+  place_of_failure_ = ending->place;
+  next_setup_at_ = now() + sim::second;
 }
 
 void side_commands::on_failed_action(const command& one, const std::string& words) const {
-  if (of_.link.stage.shared<sim::fault_history>().explains_wait(one.since, now())) return;
+  if (of_.link.stage.shared<sim::fault_history>().explains_wait(one.clock.value().began(), now()))
+    return;
   of_.link.parts.system.on_warning(
       absl::Substitute(
           "without a fault to explain it, the action $0 $1. The trace shows its output",
@@ -115,16 +119,24 @@ void side_commands::check_progress() {
   if (!is_setup && !stage.is_check_due(node)) return;
   if (!is_setup && of_.role.options.check.empty() && (running_.empty() || !is_up()))
     return stage.reach(node, sim::guest_phase::settled);
-  if (now() <= stage.due_since(node, now()) + (is_setup ? time_for_setup : time_for_check)) return;
+  stage.note_wait(now());
+  // The last actions have their own limit.
+  if (!is_setup && is_up() && std::ranges::count(running_, purpose::action, &command::kind) != 0)
+    return;
+  const limit_clock& clock =
+      stage.shared<due_clocks>().try_emplace({node, stage.phase_of(node)}, of_.link).first->second;
+  const time_limit& limit = is_setup ? setup_limit : check_limit;
+  if (!clock.has_passed(of_.role.options.*limit.value)) return;
   const char* const claim = is_setup ? sim::guest_start_check : claim_of_checks;
-  const std::string overdue = is_setup ? "its setup has not succeeded within 60 s."
-                                       : "its check has not ended within 25 s.";
+  const char* const what = is_setup ? "its setup has not succeeded" : "its check has not ended";
+  const std::string overdue = absl::StrCat(what, " within ", words_of(limit, of_.role), ".");
   if (!is_up()) {
     return judge_.fail(
-        claim, overdue + " It runs only while the node's command runs and is ready.");
+        claim, overdue + " It runs only while the node's command runs and is ready.", what);
   }
-  const bool has_failed = is_setup && !last_failure_.empty();
-  judge_.fail_briefly(claim, overdue + (has_failed ? last_failure_ : of_.log.text_of_commands()));
+  is_setup && !last_failure_.empty()
+      ? judge_.fail_briefly(claim, overdue + last_failure_, place_of_failure_)
+      : judge_.fail_briefly(claim, overdue + of_.log.text_of_commands(), place_of_line(what));
 }
 
 std::map<std::string, std::uint64_t> side_commands::take_counts() {

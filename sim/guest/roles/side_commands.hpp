@@ -4,11 +4,13 @@
 #pragma once
 
 #include "sim/guest/roles/guest_judge.hpp"
+#include "sim/guest/roles/limit_clock.hpp"
 
 #include <cstdint>
 #include <list>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 
 namespace atomix::guest {
@@ -39,8 +41,8 @@ class side_commands {
     purpose kind = purpose::action;
     std::string name;
     std::string text;
-    pid_t id = 0;  // 0 until it has started
-    sim::sim_time since = 0;
+    pid_t id = 0;                           // 0 until it has started
+    std::optional<limit_clock> clock = {};  // since its start
     std::shared_ptr<line_output> output = {};
     bool is_overdue = false;
   };
@@ -56,6 +58,7 @@ class side_commands {
   std::list<command> running_;
   sim::sim_time next_setup_at_ = 0;
   std::string last_failure_;  // of the setup, with its output
+  failure_place place_of_failure_;
   std::map<std::string, std::uint64_t> counts_;
 };
 

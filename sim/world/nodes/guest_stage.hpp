@@ -66,16 +66,12 @@ class guest_stage {
   [[nodiscard]] bool is_check_due(std::size_t node) const {
     return phases_[node] == guest_phase::recovered && have_all_reached(guest_phase::recovered);
   }
-  /// Returns since when the node's setup or check is due. The first call sets that to `now`.
-  sim_time due_since(std::size_t node, sim_time now) {
-    const auto [found, is_new] = due_since_.try_emplace({node, phases_[node]}, now);
-    if (is_new) last_progress_ = now;
-    return found->second;
-  }
+  /// A guest is within a limit of its role, so the run's own limit does not apply yet.
+  void note_wait(sim_time now) { last_progress_ = now; }
   /// One of the node's last calls has succeeded, so it gets more time for the next.
   void note_progress(std::size_t node, sim_time now) { progress_[node] = last_progress_ = now; }
   [[nodiscard]] sim_time progress_of(std::size_t node) const { return progress_[node]; }
-  /// When a node last made such progress, or its setup or check became due; 0 if never.
+  /// When a node last made such progress, or was within such a limit; 0 if never.
   [[nodiscard]] sim_time last_progress() const { return last_progress_; }
 
   /// `starter` is null while the node is down.
@@ -123,7 +119,6 @@ class guest_stage {
   std::vector<action_starter> starters_;
   std::set<std::size_t> upgraded_;
   bool have_setups_begun_ = false;
-  std::map<std::pair<std::size_t, guest_phase>, sim_time> due_since_;
   std::vector<sim_time> progress_ = std::vector<sim_time>(nodes_.size());
   sim_time last_progress_ = 0;
   place_notes notes_;

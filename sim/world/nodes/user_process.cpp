@@ -59,6 +59,10 @@ void user_process::launch_if_due() {
   if (is_wanted_ && holds_ == 0 && !is_running()) launch();
 }
 
+bool user_process::runs_guest() const {
+  return place_.node && shared_.guests.nodes()[*place_.node].has_command;
+}
+
 // The time of day is a little off, as on computers with NTP.
 void user_process::boot() {
   constexpr sim_duration error_max = 5 * millisecond;
@@ -117,6 +121,8 @@ actors::program_setup user_process::setup_of_life(const actors::world& outside) 
   actors::program_setup setup;
   setup.name = place_.computer.name();
   setup.directory = node_directory;
+  // The node of a guest kills it at the `stop_timeout` of its role.
+  if (runs_guest()) setup.stop_timeout = std::chrono::days{365};
   if (place_.open_session) place_.open_session(running().system(), outside, setup);
   setup.log = [this](std::string_view line) {
     life_->environment->when_unblocked([this, text = std::string{line}] {
@@ -276,7 +282,7 @@ void user_process::on_event(computer_event what) {
 
 void user_process::heal() {
   is_healed_ = true;
-  health_.on_healed();
+  if (!runs_guest()) health_.on_healed();  // the `recovery_timeout` of its role limits its starts
   disk_.heal();
   if (is_running()) life_->environment->heal();
   if (program_.is_role) unpause();

@@ -86,6 +86,7 @@ class user_process final : public fault_target {
 
   void launch_if_due();
   void launch();
+  [[nodiscard]] bool runs_guest() const;
   void boot();
   [[nodiscard]] actors::program_setup setup_of_life(const actors::world& outside);
   void note(const std::string& text) const;
