@@ -24,8 +24,9 @@ atomix_test(
   LABELS sim)
 
 add_test(NAME checker.command COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/check_command_test.py")
+add_test(NAME checker.broken_systems COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/broken_systems_test.py")
 # Debian's Python has the client library.
 add_test(NAME checker.postgres COMMAND /usr/bin/python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/postgres_test.py")
 set_tests_properties(
-  checker.command checker.postgres
+  checker.command checker.broken_systems checker.postgres
   PROPERTIES LABELS e2e TIMEOUT 480 ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>;ATOMIX_SANITIZER=${ATOMIX_SANITIZER}")

@@ -4,6 +4,7 @@
 import json
 import os
 import shlex
+import signal
 import subprocess
 import tempfile
 import unittest
@@ -83,13 +84,22 @@ class Check(unittest.TestCase):
         self.assertEqual(check(read, "register", *pasted)[0], VALID, pasted)
 
     def test_jepsens_edn_is_read_by_the_rules_of_knossos(self):
-        for history in (NIL_AFTER_WRITE, FAILED_CAS):
-            code, said = check(history, "cas-register")
+        for history, flags in ((NIL_AFTER_WRITE, ("--nil", "unobserved")), (FAILED_CAS, ())):
+            code, said = check(history, "cas-register", *flags)
             self.assertEqual(code, VALID, said)
             self.assertIn("It is invalid with " + " ".join(STRICT), said)
             self.assertIn("by process 1", said)
-            report = json.loads(check(history, "cas-register", "-o", "json")[1])
+            report = json.loads(check(history, "cas-register", *flags, "-o", "json")[1])
             self.assertEqual((report["verdict"], report["invalid_with"]), ("valid", " ".join(STRICT)))
+            self.assertIn("by process 1", report["invalid_because"])
+
+    def test_a_verdict_that_depends_on_the_meaning_of_nil_is_unknown(self):
+        code, said = check(NIL_AFTER_WRITE, "register")
+        self.assertEqual(code, UNKNOWN, said)
+        self.assertRegex(said, "valid with --nil unobserved.*invalid with --nil observed.*by process 1")
+        nil_first = call(1, "read", "nil", "nil") + WRITE
+        self.assertEqual(check(nil_first, "register")[0], VALID)
+        self.assertEqual(check(nil_first + call(1, "read", "nil", 2), "register")[0], INVALID)
 
     def test_our_files_are_read_strictly(self):
         for history in (NIL_AFTER_WRITE, FAILED_CAS):
@@ -173,15 +183,80 @@ class Check(unittest.TestCase):
         code, said = check(history, "rw-register", "--isolation", "READ COMMITTED")
         self.assertEqual((code, "valid (4 transactions" in said), (VALID, True), said)
 
-    def test_times_and_indexes_that_contradict_the_lines_get_a_warning(self):
-        for field in ("time", "index"):
-            lines = (WRITE + call(1, "read", "nil", 1)).splitlines()
-            numbered = lambda numbers: "".join(f"{line[:-1]}, :{field} {n}}}\n" for line, n in zip(lines, numbers))
-            code, said = check(numbered((1, 2, 3, 4)), "register")
-            self.assertEqual((code, "warning" in said), (VALID, False), said)
-            code, said = check(numbered((3, 4, 1, 2)), "register", "-o", "json")
-            self.assertEqual(code, VALID, said)
-            self.assertIn(f"line 3: the :{field} is lower than that of an event before it, in line 2", json.loads(said.splitlines()[0])["warnings"][0])
+    def test_times_and_indexes_that_contradict_the_lines(self):
+        def numbered(history, field, *numbers):
+            return "".join(f"{line[:-1]}, :{field} {n}}}\n" for line, n in zip(history.splitlines(), numbers, strict=True))
+
+        fresh, early = WRITE + call(1, "read", "nil", 1), call(1, "read", "nil", 1) + WRITE
+        for field, unit in (("time", 1), ("time", 0.5), ("time", 10**9), ("index", 1)):
+            self.assertEqual(check(numbered(fresh, field, *(n * unit for n in (1, 2, 3, 4))), "register")[0], VALID)
+            for history, by_lines in ((fresh, VALID), (early, INVALID)):
+                swapped = numbered(history, field, *(n * unit for n in (3, 4, 1, 2)))
+                code, said = check(swapped, "register", "-o", "json")
+                self.assertEqual(code, UNKNOWN, said)
+                self.assertRegex(json.loads(said)["reason"], f"line 3: the :{field} is lower than .* in line 2.*--ignore times")
+                self.assertEqual(check(swapped, "register", "--ignore", "times")[0], by_lines)
+
+        # A client has taken its time a little before it wrote its line. Both orders give one verdict.
+        late = [n * 10**9 for n in (1, 3, 2, 4)]
+        code, said = check(numbered(fresh, "time", *late), "register")
+        self.assertEqual((code, "warning" in said), (VALID, True), said)
+        lists = call(0, "txn", "[[:append :x 1]]", "[[:append :x 1]]") + call(1, "txn", "[[:r :x nil]]", "[[:r :x [1]]]")
+        for times, expected in ((late, VALID), ([n * 10**9 for n in (3, 4, 1, 2)], UNKNOWN)):
+            with tempfile.NamedTemporaryFile("w") as file:
+                file.write(numbered(lists, "time", *times))
+                file.flush()
+                done = subprocess.run([PROGRAM, "check", file.name, "--model", "list-append"], capture_output=True, check=False)
+            self.assertEqual(done.returncode, expected, done.stdout)
+            self.assertEqual(check(numbered(lists, "time", *times), "list-append", "--isolation", "serializable")[0], VALID)
+
+    def test_a_mistyped_line_does_not_pass(self):
+        start = "0 :invoke :write 1\n0 :ok :write 1\n"
+        returns = ("1 :ok:read 2", "1:ok :read 2", "1 :ok,:read 2", "1 :OK :READ 2", "1 :okread 2", ":ok :read 2", "l :ok :read 2")
+        for lines in (*(f"1 :invoke :read nil\n{line}" for line in returns), "1 invoke read nil\n1 ok read 2", "1 :invoke:read nil\n1 :ok:read 2"):
+            with self.subTest(lines):
+                code, said = check(start + "2 :invoke :read nil\n2 :ok :read 1\n" + lines, "register")
+                self.assertEqual((code in (UNKNOWN, BAD_ARGUMENTS), "line " in said), (True, True), said)
+        self.assertEqual(check(start + "1 :ok:read 2", "register", "--ignore", "times,stray-lines")[0], VALID)
+        results = "INFO [12:00:01] jepsen.core - {:ok-count 1,\n :op {:process 0, :type :ok, :f :write},\n :ok \"#{1}\",\n :valid? true}\n"
+        self.assertEqual(check(start + results, "register")[0], VALID)
+
+    def test_operations_without_a_model_make_the_verdict_unknown(self):
+        history = WRITE.replace("}", ", :model :register}") + call(1, "read", "nil", 2).replace("}", ", :modle :register}")
+        code, said = check(history, None)
+        self.assertEqual(code, UNKNOWN, said)
+        self.assertRegex(said, "1 of 2 operations name no model.*line 3.*--ignore no-model")
+        self.assertEqual(check(history, None, "--ignore", "no-model")[0], VALID)
+
+    def test_a_false_cas_is_not_judged_as_sequential(self):
+        history = WRITE + call(0, "read", "nil", 1) + call(0, "cas", "[1 2]", "false")
+        code, said = check(history, "sequential")
+        self.assertEqual((code, "--ignore false-cas" in said), (UNKNOWN, True), said)
+        self.assertEqual(check(history, "sequential", "--ignore", "false-cas")[0], VALID)
+
+    def test_no_setting_is_ignored(self):
+        registers, ids = WRITE.replace("}", ", :model :register}"), call(0, "generate", "nil", 1).replace("}", ", :model :unique-ids}")
+        for history, *flags in ((registers, "--isolation", "serializable"), (registers, "--independent"), (ids, "--order"),
+                                (ids, "--nil", "unobserved"), (registers, "--ignore", "all")):
+            code, said = check(history, None, *flags)
+            self.assertEqual((code, flags[0] in said), (BAD_ARGUMENTS, True), said)
+        for seen, expected in ((0, VALID), ("nil", INVALID)):
+            self.assertEqual(check(call(0, "read", "nil", seen).replace("}", ", :init 0}"), "register", *STRICT)[0], expected)
+
+    def test_the_json_has_the_order_and_the_suggestions(self):
+        overlapping = op(1, "invoke", "read", "nil") + WRITE + op(1, "ok", "read", 1)
+        [order] = json.loads(check(overlapping, "register", "--order", "-o", "json")[1])["order"]
+        self.assertEqual([(each["process"], each["f"], each["line"]) for each in order["operations"]], [("0", "write", 2), ("1", "read", 1)])
+        self.assertEqual([each["text"] for each in order["operations"]], [line.strip() for line in check(overlapping, "register", "--order")[1].splitlines()[1:]])
+        report = json.loads(check(call(1, "read", "nil", 0), "register", "-o", "json")[1])
+        self.assertEqual((report["valid_with_init"], "<- impossible" in report["drawing"]), ("0", True))
+
+    def test_a_long_check_shows_progress_and_ends_at_one_sigterm(self):
+        with subprocess.Popen([PROGRAM, "check", "-", "--model", "register"], stdin=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as running:
+            self.assertRegex(running.stderr.readline(), r"standard input: still reading after 1\d s")
+            running.terminate()
+            self.assertEqual(running.stderr.read(), "", "the pipe closes when all processes of the check have ended")
+            self.assertEqual(running.wait(), -signal.SIGTERM)
 
     def test_a_console_log_loses_no_event(self):
         log = "INFO a b - {0}\t:invoke\t:write\t1\nINFO a b - {0}\t{1}\t1\n1\t:invoke\t:read\tnil\n1\t:ok\t:read\tnil\n"
@@ -214,7 +289,7 @@ class Check(unittest.TestCase):
             self.assertEqual(code, INVALID, said)
             self.assertRegex(said, f"(returned|with its result) {wrong}")
             code, said = check(start + call(0, f, argument, wrong), model)
-            self.assertEqual((code, "It is invalid with --nil observed" in said), (VALID, True), said)
+            self.assertEqual((code, "It is invalid with --nil observed" in said), (UNKNOWN, True), said)
 
     def test_a_level_is_only_for_transactions(self):
         self.assertEqual(check(WRITE, "register", "--isolation", "serializable")[0], BAD_ARGUMENTS)
