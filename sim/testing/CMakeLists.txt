@@ -1,6 +1,6 @@
 # atomix::testing, for users. Installed, with all that it needs.
 atomix_find_sources(sources *.cpp)
-set_source_files_properties(system_file.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(system_file.cpp standard_library/real_files.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 atomix_simulation_library(atomix_testing SOURCES ${sources} DEPENDS atomix_real atomix_sim atomix_guest
                           PRIVATE_DEPENDS $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 # For standard_library/. The wrap is a library, not an option, so that it reaches every program that links this one.

@@ -11,12 +11,14 @@ namespace atomix::testing {
 void link_clocks();
 void link_random_numbers();
 void link_real_calls();
+void link_real_files();
 
 /// Links all definitions of this folder into the calling program.
 inline void link_standard_library() {
   link_clocks();
   link_random_numbers();
   link_real_calls();
+  link_real_files();
 }
 
 }  // namespace atomix::testing

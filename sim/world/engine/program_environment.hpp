@@ -42,6 +42,10 @@ class program_environment {
   /// "starts a thread", and `stack` is shown to the user. Returns whether the call may go on: it
   /// may for `experiment::process`, which only gets a warning.
   virtual bool on_real_call(const std::string& what, const std::string& stack) = 0;
+  /// True where only the simulator's own code runs, as for a guest, and after the program's end.
+  [[nodiscard]] virtual bool may_change_real_files() const = 0;
+  /// Like `on_real_call`, for a change of a real file. That never goes on.
+  virtual void on_real_file(const std::string& what, const std::string& stack) = 0;
 };
 
 /// The environment of the program whose code runs on this thread now. Null: there is none.

@@ -10,6 +10,11 @@
 #include <utility>
 
 namespace atomix::sim {
+namespace {
+
+constexpr const char* real_call_check = "nodes stay in the simulator";
+
+}  // namespace
 
 process_environment::process_environment(
     const process_parts& parts,
@@ -99,11 +104,20 @@ bool process_environment::on_real_call(const std::string& what, const std::strin
   if (has_ended_) return true;
   const std::string sentence = absl::StrCat(program_.name, " ", what, "\n", stack);
   if (program_.is_role) {
-    parts_.findings.add("nodes stay in the simulator", sentence, computer());
+    parts_.findings.add(real_call_check, sentence, computer());
   } else {
     parts_.system.on_warning(sentence);
   }
   return !program_.is_role;
+}
+
+bool process_environment::may_change_real_files() const {
+  return has_ended_ || (link_ && link_->stage.nodes()[link_->node].has_command);
+}
+
+void process_environment::on_real_file(const std::string& what, const std::string& stack) {
+  const std::string sentence = absl::StrCat(program_.name, " ", what, "\n", stack);
+  parts_.findings.add(real_call_check, sentence, computer());
 }
 
 }  // namespace atomix::sim

@@ -61,6 +61,8 @@ class process_environment final : public actors::program_observer, public progra
   [[nodiscard]] std::uint64_t draw() override { return chance_.next(); }
   [[nodiscard]] prng& c_generator() override { return c_generator_; }
   bool on_real_call(const std::string& what, const std::string& stack) override;
+  [[nodiscard]] bool may_change_real_files() const override;
+  void on_real_file(const std::string& what, const std::string& stack) override;
 
  private:
   struct rare_path {

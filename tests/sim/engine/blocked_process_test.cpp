@@ -26,6 +26,8 @@ class blocking_program final : public actor_runner, public program_environment {
   bool on_real_call(const std::string& /*what*/, const std::string& /*stack*/) override {
     return false;
   }
+  [[nodiscard]] bool may_change_real_files() const override { return true; }
+  void on_real_file(const std::string& /*what*/, const std::string& /*stack*/) override {}
 
  private:
   world& world_;

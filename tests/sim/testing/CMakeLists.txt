@@ -30,6 +30,7 @@ atomix_test(
           property_test.cpp
           specified_by_test.cpp
           standard_library_test.cpp
+          real_files_test.cpp
           real_nodes_test.cpp
           task_test.cpp
           upgrade_test.cpp
