@@ -132,6 +132,7 @@ TEST(bank, is_linearizable_for_rapidcheck) {
   EXPECT_TRUE(rc::check("my resource is linearizable", [] {
     const auto plan = *testing::plans(savings, {.time = std::chrono::seconds{5}});
     const testing::result r = testing::run(savings, plan);
+    RC_PRE(!r.is_unknown());
     if (!r.ok()) RC_FAIL(r.text());
   }));
 }

@@ -19,6 +19,7 @@
 #include <absl/strings/substitute.h>
 
 #include <algorithm>
+#include <cstdio>
 #include <limits>
 #include <memory>
 #include <optional>
@@ -37,6 +38,7 @@ constexpr milliseconds calm_patience{30'000};
 constexpr milliseconds glance{20};
 /// Users' nodes go on without faults for this long, so that their last calls show what was lost.
 constexpr sim_duration last_calls_of_nodes = 3 * second;
+constexpr sim_duration progress_period = 10 * second;
 
 class one_run {
  public:
@@ -157,11 +159,23 @@ class one_run {
   bool is_over() {
     for (auto& [sentence, where] : faults_->troubles())
       report_.violations.push_back({"processes", std::move(sentence), now(), std::move(where)});
-    if (options_.interrupted && options_.interrupted()) {
+    if (!report_.is_interrupted && options_.interrupted && options_.interrupted()) {
+      report_.is_interrupted = true;
       doubt(absl::CancelledError("It was interrupted."));
-      return true;
     }
-    return !report_.violations.empty() || clients_->found_something();
+    show_progress();
+    return report_.is_interrupted || !report_.violations.empty() || clients_->found_something();
+  }
+
+  void show_progress() {
+    if (now() < progress_shown_at_ + progress_period) return;
+    progress_shown_at_ = now();
+    absl::FPrintF(
+        stderr,
+        "atomix: %d s: %s\n",
+        now() / second,
+        now() < duration() ? absl::StrCat("faults go on until ", duration() / second, " s")
+                           : "the faults have ended, and the last calls are running");
   }
 
   void violated(std::string property, std::string sentence) {
@@ -213,6 +227,8 @@ class one_run {
     report_.duration = now();
     report_.network = network_->counts();
     report_.fired = faults_->fired();
+    report_.asks_for_faults =
+        (!options_.plan && !options_.faults.empty()) || !options_.planned_faults().faults.empty();
     report_.idle_steps = faults_->idle().sentences();
     report_.counts = clients_->counts();
     report_.longest_stall = clients_->longest_stall();
@@ -315,6 +331,7 @@ class one_run {
   torture_record record_;
   torture_clock::time_point zero_;
   sim_time calm_from_ = 0;
+  sim_time progress_shown_at_ = 0;
   std::unique_ptr<fault_network> network_;
   std::unique_ptr<launch::local_cluster> cluster_;
   std::unique_ptr<real_faults> faults_;
@@ -322,6 +339,15 @@ class one_run {
 };
 
 }  // namespace
+
+sim::evidence torture_report::evidence() const {
+  sim::evidence seen{sim::one_run(!violations.empty(), !doubts.empty())};
+  if (!doubts.empty()) seen.doubt = doubts.front();
+  seen.is_interrupted = is_interrupted;
+  seen.asks_for_faults = asks_for_faults;
+  seen.has_effective_fault = !fired.empty();
+  return seen;
+}
 
 torture_report torture(const torture_options& options) {
   return one_run{options}.carry_out();

@@ -77,10 +77,11 @@ struct torture_report {
   sim::sim_time silent_from = 0;
   std::string kept_in;  ///< where logs and data are, if something was found
   std::string page;     ///< to open in a browser, if something was found or it was asked for
+  bool is_interrupted = false;
+  bool asks_for_faults = false;
 
-  [[nodiscard]] checker::verdict answer() const {
-    return verdict_of(one_run(!violations.empty(), !doubts.empty()));
-  }
+  [[nodiscard]] sim::evidence evidence() const;
+  [[nodiscard]] checker::verdict answer() const { return decide(evidence()).answer; }
 };
 
 /// Runs one test on real processes. They end with the calling thread, so that must live until this

@@ -3,6 +3,7 @@
 
 #include "sim/run/callback_check.hpp"
 #include "sim/run/circumstances.hpp"
+#include "sim/run/interruption.hpp"
 #include "sim/run/invariant_check.hpp"
 #include "sim/run/judge_calls.hpp"
 #include "sim/run/link_check.hpp"
@@ -101,7 +102,7 @@ class simulation {
     if (options_.about == nullptr) operator_.monitor(quiet_);
     workload_.expect_calm(quiet_, scenario_.cluster.session_timeout_ms * millisecond);
     until_broken([this, has_guests] { go_through(has_guests); });
-    if (options_.calm_end) {
+    if (options_.calm_end && !is_interrupted()) {
       judge_histories();
       system_->judge(book_);
       if (!world_.halted()) until_broken([this] { operator_.after_judgement(run_side_clusters); });
@@ -242,6 +243,7 @@ class simulation {
       if (world_.stuck())
         findings_.add("progress", "Actors run endlessly while no time passes.", "world");
       check_links(cluster_, quiet_, findings_);
+      if (is_interrupted()) world_.halt();
     }
   }
 

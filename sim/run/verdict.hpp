@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The verdict on one run or many, for all commands and for `atomix::testing`.
+/// \file The verdict on one run or many, for all commands and for `atomix::testing`. The rule is in
+/// docs/use/campaigns.md.
 #pragma once
 
 #include "sim/checker/history/verdict.hpp"
 
 #include <cstdint>
+#include <string>
+#include <vector>
 
 namespace atomix::sim {
 
@@ -14,27 +17,35 @@ struct run_counts {
   std::uint64_t inconclusive = 0;  ///< other runs that covered too little for a verdict
 };
 
-/// How many inconclusive runs a valid campaign may have. It always needs one that is not.
-enum class tolerance : std::uint8_t {
-  few,  ///< as many as chance explains: the default campaign has less than one in a hundred
-  few_or_half,
-  half,
-  all_but_one,
-};
-
-[[nodiscard]] constexpr checker::verdict verdict_of(
-    const run_counts& of, tolerance allowed = tolerance::all_but_one) {
-  if (of.found != 0) return checker::verdict::invalid;
-  const bool are_few = of.inconclusive <= 5 + of.runs * 3 / 100;
-  const bool are_most = of.inconclusive > of.runs / 2;
-  const bool are_too_many = of.inconclusive == of.runs || (allowed == tolerance::few && !are_few)
-                            || (allowed == tolerance::few_or_half && !are_few && are_most)
-                            || (allowed == tolerance::half && are_most);
-  return are_too_many ? checker::verdict::unknown : checker::verdict::valid;
-}
-
 [[nodiscard]] constexpr run_counts one_run(bool has_violation, bool has_doubt) {
   return {1, has_violation ? 1U : 0U, !has_violation && has_doubt ? 1U : 0U};
 }
+
+/// Something that was asked for, and was not checked.
+struct gap {
+  std::string reason;
+  std::string remedy;
+  const char* claim = nullptr;  ///< for `testing::finding`; null: the general one
+};
+
+/// All that a verdict rests on.
+struct evidence {
+  run_counts counts;
+  std::string doubt = {};   ///< why the first inconclusive run is so
+  std::uint64_t known = 0;  ///< those of `counts.found` that the user has accepted
+  bool is_interrupted = false;
+  bool asks_for_faults = false;
+  bool has_effective_fault = false;
+  std::vector<std::string> idle_kinds = {};  ///< kinds that the user named, and that had no effect
+  std::vector<gap> gaps = {};                ///< those that only the caller knows
+};
+
+struct decision {
+  checker::verdict answer = checker::verdict::unknown;
+  gap why = {};  ///< if the answer is unknown
+};
+
+/// Invalid after a violation, valid if all that was asked for was checked, and otherwise unknown.
+[[nodiscard]] decision decide(const evidence& seen);
 
 }  // namespace atomix::sim

@@ -133,6 +133,11 @@ experiment& experiment::consistent(
       built_in_workload{checker::workload::make(model, isolation, initial), initial});
 }
 
+experiment& experiment::unchecked(std::string object) {
+  unchecked_.push_back(std::move(object));
+  return *this;
+}
+
 resources::machine_registry experiment::machines(const claim_listener& broken) const {
   resources::machine_registry all = resources::builtin_machines();
   for (const auto& [name, type] : types_) {

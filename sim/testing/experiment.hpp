@@ -156,6 +156,9 @@ class experiment {
       std::string_view model,
       std::string_view isolation = {},
       const std::optional<checker::value>& initial = std::nullopt);
+  /// Accepts that no model checks the calls on this object or pattern: they are only for reports.
+  /// Other calls without a model make the verdict unknown.
+  experiment& unchecked(std::string object);
 
   // The rest is for the simulator.
   /// What `program` or `callbacks` has added. Exactly one of its two functions is set.
@@ -199,6 +202,8 @@ class experiment {
   [[nodiscard]] const last_look& look() const { return look_; }
   /// For the simulator: the models of `linearizable`, by object.
   [[nodiscard]] const std::map<std::string, model_maker>& models() const { return models_; }
+  /// For the simulator: what `unchecked` has added.
+  [[nodiscard]] const std::vector<std::string>& unchecked_objects() const { return unchecked_; }
   /// For the simulator: the types that replicas run. They report violated invariants to `broken`.
   [[nodiscard]] resources::machine_registry machines(const claim_listener& broken) const;
   /// Like `machines`, but with the types from before the upgrade.
@@ -248,6 +253,7 @@ class experiment {
   std::vector<claim_on<log_line>> log_claims_;
   last_look look_;
   std::map<std::string, model_maker> models_;
+  std::vector<std::string> unchecked_;
 };
 
 /// Creates the experiment. It is called once per run, and must always return an equal experiment.

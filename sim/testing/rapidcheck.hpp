@@ -5,6 +5,7 @@
 ///     rc::check("a bank keeps its money", [] {
 ///       const auto plan = *atomix::testing::plans(bank);
 ///       const auto r = atomix::testing::run(bank, plan);
+///       RC_PRE(!r.is_unknown());
 ///       if (!r.ok()) RC_FAIL(r.text());
 ///     });
 #pragma once

@@ -6,6 +6,7 @@
 #include "sim/testing/campaign/chosen_faults.hpp"
 #include "sim/testing/campaign/repro_file.hpp"
 #include "sim/testing/campaign/running_test.hpp"
+#include "sim/testing/campaign/verdicts.hpp"
 #include "sim/testing/guest_role.hpp"
 #include "sim/testing/user_subject.hpp"
 
@@ -93,11 +94,8 @@ result run_for_real(const experiment_maker& what, const options& how, const envi
     r.sums.faults[std::string{sim::to_string(kind)}] = count;
   for (const sim::fault& planned : real.planned_faults().faults)
     r.sums.planned_faults.emplace(sim::to_string(planned.kind));
-  if (r.sums.faults.empty() && (real.plan || real.steps || !real.faults.empty()))
-    r.sums.warnings.insert("no fault changed anything. Play another seed, a longer run, or a plan");
-  if (!report.doubts.empty())
-    r.found = finding{inconclusive_claim, report.doubts.front(), "the experiment"};
   if (!report.violations.empty()) r.found = finding_of(report.violations.front());
+  judge(r, report.evidence(), extent::real_run);
   r.report = report.page;
   r.again = "the same faults again, with other timing:\n  " + real.command + "\n";
   if (!report.kept_in.empty()) r.again += "logs and data: " + report.kept_in + "\n";

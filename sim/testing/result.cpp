@@ -97,12 +97,15 @@ std::string show_sums(const result& r) {
 
 }  // namespace
 
+bool result::is_unknown() const {
+  return found && !found->remedy.empty();
+}
+
 std::string result::text() const {
   std::string text;
-  if (found && found->claim == inconclusive_claim) {
-    text = "the verdict is unknown: " + found->sentence + "\n" + again;
-  } else if (found && (found->claim == unused_model_claim || found->claim == sometimes_claim)) {
-    text = "the test shows too little: " + found->sentence + "\n";
+  if (found && is_unknown()) {
+    text = absl::StrCat("the verdict is unknown: ", found->sentence, "\n  ", found->remedy, "\n");
+    text += again;
   } else if (found) {
     text = cause;
     absl::SubstituteAndAppend(

@@ -11,10 +11,11 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 namespace atomix::testing {
 
-/// The `finding::claim` if no check has failed, but every run was inconclusive.
+/// The `finding::claim` if no check has failed, but something that was asked for was not checked.
 inline constexpr const char* inconclusive_claim = "unknown verdict";
 /// The `finding::claim` if a declared model saw no successful call in any run.
 inline constexpr const char* unused_model_claim = "model without calls";
@@ -27,6 +28,7 @@ struct finding {
   std::string sentence;            ///< what was seen
   std::string where;               ///< replica or client
   std::chrono::nanoseconds at{0};  ///< since the start of the run
+  std::string remedy = {};         ///< if the verdict is unknown: what to do about it
 };
 
 /// Sums over all runs.
@@ -43,6 +45,8 @@ struct tally {
   std::map<std::string, std::uint64_t> sometimes = {};
   /// For the object or pattern of each declared model: its calls that returned ok; 0: none.
   std::map<std::string, std::uint64_t> checked_calls = {};
+  /// The first few objects that got calls, and are neither checked nor `experiment::unchecked`.
+  std::vector<std::string> objects_without_model = {};
   /// What is probably a mistake in the test, but does not fail it.
   std::set<std::string> warnings = {};
   /// The kinds of faults that a run planned or the options name. Kinds that are missing from
@@ -61,7 +65,7 @@ struct tally {
 
 /// The outcome of a test. Use it as `ASSERT_TRUE(result.ok()) << result;`
 struct result {
-  std::optional<finding> found;  ///< the violation; absent if the test passed
+  std::optional<finding> found;  ///< a violation or a gap; absent if the test passed
   std::uint64_t runs = 0;        ///< how many were played
   std::uint64_t seed = 0;        ///< of the last run: the one that failed, if one did
   std::uint64_t trace_hash = 0;  ///< of that run: equal in every process and on every computer
@@ -87,8 +91,10 @@ struct result {
   /// where, and which writes were lost.
   std::string cause = {};
 
-  /// True if the test passed: nothing was found.
+  /// True if the test passed: all that was asked for was checked, and nothing was found.
   [[nodiscard]] bool ok() const { return !found.has_value(); }
+  /// True if the test has not passed although no check has failed: see docs/use/campaigns.md.
+  [[nodiscard]] bool is_unknown() const;
   /// Describes the finding, the number of calls and faults that show it, and how to reproduce it.
   [[nodiscard]] std::string text() const;
 };

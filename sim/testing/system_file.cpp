@@ -25,18 +25,14 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 namespace atomix::guest {
 
 namespace {
-
-constexpr const char* usual_faults = "kill,stop,pause,power-cut,blackout,struck";
-constexpr const char* network_faults =
-    ",halves,isolate,isolated-leader,one-way,bridge,ring,chain,star,leader-sees-few,partial,"
-    "half-open,clogged,lossy,corrupting,slow-link,hunted-leader";
-constexpr const char* damage_faults = ",bit-rot,stray-write,bad-sector,emptied-disk,lost-disk";
 
 [[noreturn]] void refuse_at(const toml::node& place, const std::string& what) {
   throw toml::parse_error{what.c_str(), place.source()};
@@ -93,6 +89,15 @@ class table_reader {
     for (const toml::node& each : *list->as_array())
       into.push_back(each.ref<std::string>());
   }
+  void read(const char* key, std::vector<int>& into) {
+    const toml::node* const list = find(key);
+    if (list == nullptr) return;
+    const toml::array* const items = list->as_array();
+    if (items == nullptr || !(items->empty() || items->is_homogeneous<std::int64_t>()))
+      refuse_at(*list, absl::StrCat(key, " must be a list of whole numbers, such as [3]"));
+    for (const toml::node& each : *items)
+      into.push_back(each.value_or(-1));
+  }
   template <class Value>
   void read_exact(const char* key, Value& into, const char* expected) {
     const toml::node* const found = find(key);
@@ -135,6 +140,29 @@ void read_tables_of_role(table_reader& keys, testing::command_options& options) 
   keys.read("actions", options.actions);
 }
 
+std::string no_effect(const char* key, const std::string& why) {
+  return absl::StrCat(key, " has no effect, because ", why, ". Change that, or remove the key");
+}
+
+void refuse_idle_keys(const toml::table& role) {
+  // Each key, and the one that it needs.
+  constexpr std::pair<const char*, const char*> needs[] = {
+      {"timeout", "calls"},
+      {"rate", "calls"},
+      {"keys", "calls"},
+      {"image_limit", "image"},
+      {"setup_timeout", "setup"},
+      {"action_timeout", "actions"},
+      {"check_timeout", "check"}};
+  for (const auto& [key, needed] : needs) {
+    // The command of a role that runs after the faults is its check.
+    const bool is_implied =
+        needed == std::string_view{"check"} && role["after_faults"].value_or(false);
+    if (role.contains(key) && !role.contains(needed) && !is_implied)
+      refuse_at(*role.get(key), no_effect(key, absl::StrCat("the role has no ", needed)));
+  }
+}
+
 void add_role(
     const std::string& name, const toml::node& table, role_settings role, testing::experiment& to) {
   table_reader keys{table, "role." + name};
@@ -155,6 +183,9 @@ void add_role(
   keys.read("cpu_limit", options.cpu_limit);
   keys.read("faults", how.faults);
   keys.read("strict", options.strict);
+  keys.read("exit_codes", options.exit_codes);
+  for (const auto& [key, value] : time_limits)
+    keys.read(key, options.*value);
   keys.read("disk_damage", how.disk_damage);
   keys.read("after_faults", how.after_faults);
   read_tables_of_role(keys, options);
@@ -173,6 +204,7 @@ void add_role(
     const toml::node* const key = keys.all().get(wrong.substr(0, wrong.find(':')));
     refuse_at(key == nullptr ? table : *key, wrong);
   }
+  refuse_idle_keys(keys.all());
   to.nodes(name, count, testing::guest_role(std::move(checked)), how);
   if (const std::string wrong = to.mistake(); !wrong.empty()) refuse_at(table, wrong);
 }
@@ -190,31 +222,27 @@ testing::experiment read_roles(const toml::node& table, const role_settings& com
   return all;
 }
 
-// Requires: `read_roles` has accepted the table.
-std::vector<std::string> idle_settings(const toml::table& roles, bool has_damage_faults) {
-  std::vector<std::string> found;
-  for (const auto& [name, node] : roles) {
+bool cuts_power(sim::fault_kind kind) {
+  using enum sim::fault_kind;
+  return kind == power_loss || kind == blackout || kind == struck || kind == hunted_leader
+         || sim::damages_disk(kind);
+}
+
+// Requires: `read_roles` has accepted the roles.
+std::string idle_setting(const toml::table& file, const std::set<sim::fault_kind>& kinds) {
+  const auto at = [](const toml::table& table, const char* key, const char* why) {
+    return absl::StrCat("line ", table.get(key)->source().begin.line, ": ", no_effect(key, why));
+  };
+  for (const auto& [name, node] : *file["role"].as_table()) {
     const toml::table& role = *node.as_table();
-    const auto warn = [&found, &role](const char* key, const char* why) {
-      found.push_back(
-          absl::Substitute(
-              "line $0: $1 has no effect, because $2",
-              role.get(key)->source().begin.line,
-              key,
-              why));
-    };
-    for (const char* key : {"timeout", "rate", "keys"})
-      if (role.contains(key) && !role.contains("calls")) warn(key, "the role has no calls");
-    if (role.contains("image_limit") && !role.contains("image"))
-      warn("image_limit", "the role has no image");
     if (!role["disk_damage"].value_or(false)) continue;
-    if (!role["faults"].value_or(true)) {
-      warn("disk_damage", "the role has no faults");
-    } else if (!has_damage_faults) {
-      warn("disk_damage", "the file's faults damage no disk: add bit-rot, for example");
-    }
+    if (!role["faults"].value_or(true)) return at(role, "disk_damage", "the role has no faults");
+    if (std::ranges::none_of(kinds, sim::damages_disk))
+      return at(role, "disk_damage", "the file's faults have none such as bit-rot");
   }
-  return found;
+  if (file.contains("disk") && std::ranges::none_of(kinds, cuts_power))
+    return at(file, "disk", "the file's faults cut no power");
+  return {};
 }
 
 std::vector<std::string> read_known_failures(table_reader& keys) {
@@ -229,7 +257,8 @@ std::vector<std::string> read_known_failures(table_reader& keys) {
 
 system_file read_system(const toml::table& table, role_settings common) {
   table_reader keys{table, ""};
-  system_file read{{}, {.time = std::chrono::seconds{10}, .faults = usual_faults, .disk = "ext4"}};
+  system_file read{
+      {}, {.time = std::chrono::seconds{10}, .faults = testing::usual_faults, .disk = "ext4"}};
   toml::date date{2020, 1, 1};
   keys.read("time", read.options.time);
   keys.read("faults", read.options.faults);
@@ -250,33 +279,13 @@ system_file read_system(const toml::table& table, role_settings common) {
     return all;
   };
   const auto about = testing::describe_system(read.experiment, std::make_shared<testing::tally>());
-  if (!table.contains("faults") && about->nodes.size() > 1) read.options.faults += network_faults;
-  const auto takes_damage = [](const sim::user_node& node) {
-    return node.has_faults && node.has_disk_damage;
-  };
-  if (!table.contains("faults") && std::ranges::any_of(about->nodes, takes_damage))
-    read.options.faults += damage_faults;
-  if (!table.contains("faults") && std::ranges::none_of(about->nodes, &sim::user_node::has_faults))
-    read.options.faults = "none";
   const auto faults = testing::choose_faults(*about, read.options, false);
   if (!faults.ok()) {
     refuse_at(
         table.contains("faults") ? *table.get("faults") : table,
         absl::StrCat("faults: ", faults.status().message()));
   }
-  read.warnings =
-      idle_settings(*roles->as_table(), std::ranges::any_of(faults->kinds, sim::damages_disk));
-  const auto cuts_power = [](sim::fault_kind kind) {
-    using enum sim::fault_kind;
-    return kind == power_loss || kind == blackout || kind == struck || kind == hunted_leader
-           || sim::damages_disk(kind);
-  };
-  if (table.contains("disk") && std::ranges::none_of(faults->kinds, cuts_power)) {
-    read.warnings.push_back(
-        absl::Substitute(
-            "line $0: disk has no effect, because the file's faults cut no power",
-            table.get("disk")->source().begin.line));
-  }
+  read.idle_setting = idle_setting(table, faults->kinds);
   return read;
 }
 

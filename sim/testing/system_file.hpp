@@ -12,9 +12,10 @@ namespace atomix::guest {
 
 struct system_file {
   testing::experiment_maker experiment;
-  testing::options options;                ///< its time, faults and disk
-  std::vector<std::string> warnings = {};  ///< of settings that have no effect
-  std::vector<std::string> known = {};     ///< see `testing::search_options`
+  testing::options options;  ///< its time, faults and disk
+  /// A setting that has no effect with the file's own faults, with its line; empty: none.
+  std::string idle_setting = {};
+  std::vector<std::string> known = {};  ///< see `testing::search_options`
 };
 
 /// Errors: invalid_argument, with the path and the line.

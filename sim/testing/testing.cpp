@@ -43,14 +43,14 @@ void play_file(campaign& one, const options& how, const environment& chosen) {
   const std::string command = command_again("ATOMIX_REPLAY", path);
   one.play(*what, absl::StrCat(path, ", seed ", what->seed), command);
   if (chosen.insists_on_repro) one.shrink_failure(how, command);
-  one.judge(extent::part);
+  one.judge_scenario();
 }
 
 void play_chosen_seed(campaign& one, options how, const environment& chosen) {
   one.write_trace(chosen);
   how.runs = 1;
   one.play_seeds(how, chosen, false);
-  one.judge_seeds(how, extent::part);
+  one.judge_seeds(extent::part);
 }
 
 result carry_out(
@@ -61,17 +61,13 @@ result carry_out(
     return none.take();
   }
   if (!chosen->is_real) return simulate(what, adapted_to(*chosen, how), *chosen);
-  result real = run_for_real(what, adapted_to(*chosen, how), *chosen);
-  judge_coverage(real, extent::real_run);
-  return real;
+  return run_for_real(what, adapted_to(*chosen, how), *chosen);
 }
 
 // Plays a scenario that the test itself has chosen.
-result play_once(campaign& one, const std::optional<sim::scenario>& what) {
+void play_once(campaign& one, const std::optional<sim::scenario>& what) {
   if (what) one.play(*what, absl::StrCat("seed ", what->seed), command_again());
-  one.judge(extent::part);
   one.tell_again();
-  return one.take();
 }
 
 // In RC_PARAMS the last value of a key counts.
@@ -97,7 +93,7 @@ result simulate(const experiment_maker& what, const options& how, environment ch
     play_chosen_seed(all, how, chosen);
   } else {
     all.play_seeds(how, chosen, true);
-    all.judge_seeds(how, chosen.part.count == 1 ? extent::campaign : extent::part);
+    all.judge_seeds(chosen.part.count == 1 ? extent::campaign : extent::part);
   }
   all.tell_again(chosen);
   if (chosen.repro || chosen.seed || all.is_over())
@@ -120,15 +116,22 @@ result torture(const experiment_maker& what, const options& how) {
 
 result run(const experiment_maker& what, const options& how) {
   campaign one{what};
-  return play_once(one, one.draw(how));
+  play_once(one, one.draw(how));
+  one.judge_seeds(extent::part);
+  return one.take();
 }
 
 result run(const experiment_maker& what, const plan& how) {
   campaign one{what};
   if (one.is_over()) return one.take();
   one.play(how.what(), absl::StrCat("a plan with seed ", how.what().seed), command_of_plan(how));
-  one.judge(extent::part);
-  if (!one.is_over()) return one.take();
+  if (!one.is_over()) {
+    one.judge_scenario();
+    result r = one.take();
+    if (r.found && how.rapidcheck_seed())
+      r.found->remedy += " RC_PRE(!r.is_unknown()) lets RapidCheck draw another plan.";
+    return r;
+  }
   one.keep_repro();
   // Each smaller plan that fails replaces the report of the one before.
   one.write_report(read_environment().value_or(environment{}).report, false);
@@ -137,7 +140,9 @@ result run(const experiment_maker& what, const plan& how) {
 
 result replay(const experiment_maker& what, std::string_view repro) {
   campaign one{what};
-  return play_once(one, one.read(repro));
+  play_once(one, one.read(repro));
+  one.judge_scenario();
+  return one.take();
 }
 
 plan draw_plan(const experiment_maker& what, const options& how) {

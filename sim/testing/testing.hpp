@@ -28,7 +28,7 @@ namespace atomix::testing {
 
 /// Runs one seed after the other, until one fails; then shrinks that run. The first seed and the
 /// failing one are played twice: if the plays differ, the finding is "determinism". The test also
-/// fails if a model saw no successful call in any run, or if a `sometimes` never held.
+/// fails if something that it asks for was not checked: see `result::is_unknown`.
 ///
 /// The seed goes to the standard error before shrinking, and if the test crashes, hangs or is
 /// interrupted. `run` and `replay` print it too. Several threads may call these functions at once.

@@ -54,25 +54,6 @@ std::vector<sim::user_node> nodes_of(const experiment& what) {
   return all;
 }
 
-// A run may have any number of objects, so only the first few get a warning.
-void warn_of_no_model(const std::string& object, const declared_models& models, tally& sums) {
-  constexpr std::ptrdiff_t objects_max = 5;
-  const std::string start = no_model_warning;
-  const auto is_alike = [&start](const std::string& warning) {
-    return warning.starts_with(start);
-  };
-  if (std::ranges::count_if(sums.warnings, is_alike) >= objects_max) return;
-  std::string declared;
-  for (const auto& [name, make] : models)
-    absl::StrAppend(&declared, declared.empty() ? "'" : ", '", visible(name), "'");
-  sums.warnings.insert(
-      absl::Substitute(
-          "$0'$1': the experiment has $2. Add one with experiment::linearizable.",
-          start,
-          checker::brief_text(object),
-          models.empty() ? "no models" : "models for " + declared));
-}
-
 class user_subject final : public sim::system_under_test {
  public:
   user_subject(experiment what, sim::findings& f, std::shared_ptr<tally> sums)
@@ -232,14 +213,16 @@ class user_subject final : public sim::system_under_test {
   }
 
   void count_checked_calls() {
+    constexpr std::size_t others_max = 5;  // a run may have any number of objects
+    std::vector<std::string>& others = sums_->objects_without_model;
     std::map<std::string, std::uint64_t> successes;
     for (const sim::call_bar& call : *ended_)
       successes[call.object()] += call.is_ok() ? 1U : 0U;
     for (const auto& [object, count] : successes) {
       if (const declared_model* const declared = model_for(experiment_.models(), object)) {
         sums_->checked_calls[declared->first] += count;
-      } else {
-        warn_of_no_model(object, experiment_.models(), *sums_);
+      } else if (!is_among(experiment_.unchecked_objects(), object) && others.size() < others_max) {
+        others.push_back(checker::brief_text(object));
       }
     }
   }

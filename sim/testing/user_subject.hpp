@@ -10,9 +10,6 @@
 
 namespace atomix::testing {
 
-/// The start of the warning about an object that got calls and has no model.
-inline constexpr const char* no_model_warning = "No model checks the calls on ";
-
 /// Returns the description of the experiment's system. Its runs add their statistics to `sums`,
 /// which must outlive them.
 [[nodiscard]] std::shared_ptr<const sim::system_description> describe_system(

@@ -45,7 +45,7 @@ class Reports(SimTest):
         self.assertEqual({p.name for p in page.parent.iterdir()}, FILES)
         self.assertEqual((self.reports / "latest").resolve(), page.parent.resolve())
         self.assertTrue((page.parent / "results.edn").read_text().startswith("{:valid? true"))
-        checked = self.atomix("check", page.parent / "history.edn", code=0)
+        checked = self.atomix("check", page.parent / "history.edn", "--ignore", "no-model", code=0)
         for model in ("counter", "lock", "election", "map", "cas-register", "machine:set"):
             self.assertIn(f"{model}: valid", checked.stdout)
 
@@ -59,10 +59,11 @@ class Reports(SimTest):
         said = self.atomix("sim", "--seeds", "1..2", "--time", "1s", "--nodes", 3, "--clients", 2, "--faults", "none", code=0).stdout
         self.assertRegex(said, r"checked runs event-order 2, .*; never: .*changed-state")
 
-    def test_a_named_fault_that_never_happens_gets_a_warning(self):
+    def test_faults_that_never_happen_are_named_and_make_the_verdict_unknown(self):
         for seeds in (("--seed", 1), ("--seeds", "1..2")):
-            said = self.atomix("sim", *seeds, "--time", "4s", "--nodes", 1, "--clients", 1, "--faults", "lost-file", code=0).stdout
+            said = self.atomix("sim", *seeds, "--time", "4s", "--nodes", 1, "--clients", 1, "--faults", "lost-file", code=2).stdout
             self.assertIn("these faults never happened: lost-file.", said)
+            self.assertRegex(said, r"unknown: no fault had any effect\n  remedy ")
 
     def test_lost_files_bring_no_other_damage(self):
         said = self.atomix("sim", "--seeds", "1..4", "--time", "6s", "--nodes", 3, "--clients", 1, "--faults", "lost-file", code=0).stdout
@@ -115,7 +116,7 @@ class Reports(SimTest):
 
     def test_a_campaign_names_the_seeds_that_show_nothing(self):
         settings = ("--faults", "clients-cut", "--time", "10s", "--nodes", 1, "--clients", 1)
-        said = self.atomix("sim", "--seeds", "1..60", *settings, code=0).stdout
+        said = self.atomix("sim", "--seeds", "1..30", *settings, code=2).stdout
         seed = re.search(r"too few successful calls.*\n +seeds (\d+)", said)[1]
         self.assertIn("unknown: no call succeeded", self.atomix("sim", "--seed", seed, *settings, code=2).stdout)
 
@@ -128,7 +129,7 @@ class Reports(SimTest):
             (self.folder / "place").write_text("\n".join([settings, json.dumps(counted), rest]))
             said = self.atomix(*campaign, code=code).stdout
             self.assertIn("seeds 7 and more", said)
-            self.assertEqual("TOO MANY RUNS SHOW NOTHING" in said, code == 2)
+            self.assertEqual("runs are inconclusive, and at most 35 may be" in said, code == 2)
 
     def test_a_shrink_that_is_interrupted_writes_what_it_has(self):
         found = self.atomix("sim", "--seeds", "1..100", *BUG, "--stop-at-first", code=1).stdout
@@ -160,11 +161,11 @@ class Reports(SimTest):
             (self.folder / "plan.toml").write_text(f'time = "6s"\n[[step]]\nat = "0s"\nkill = "servers"\nfor = "{seconds}s"\n')
             self.atomix(*campaign, code=code)
 
-    def test_a_campaign_of_short_runs_fails_if_most_show_nothing(self):
+    def test_a_campaign_with_other_options_has_the_same_limit(self):
         campaign = ("sim", "--seeds", "1..1", "--time", "5s", "--faults", "none", "--progress", "place")
         self.atomix(*campaign, code=0)
         settings, sums, rest = (self.folder / "place").read_text().split("\n", 2)
-        for inconclusive, code in ((50, 0), (51, 2)):
+        for inconclusive, code in ((8, 0), (9, 2)):
             counted = json.loads(sums) | {"runs": 100, "inconclusive": inconclusive}
             (self.folder / "place").write_text("\n".join([settings, json.dumps(counted), rest]))
             self.atomix(*campaign, code=code)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/sim/search_command.hpp"
 
+#include "sim/run/interruption.hpp"
 #include "sim/testing/search/result_files.hpp"
 #include "sim/testing/search/search_loop.hpp"
 #include "sim/world/nodes/guest_stage.hpp"
@@ -8,7 +9,6 @@
 #include <absl/strings/str_format.h>
 
 #include <algorithm>
-#include <csignal>
 #include <iostream>
 #include <string>
 
@@ -16,22 +16,6 @@
 #include "tools/os/stopwatch.hpp"
 
 namespace atomix::tools {
-namespace {
-
-volatile std::sig_atomic_t is_search_interrupted = 0;
-
-// The first signal ends the search with its results so far, and the second ends the process.
-void notice_interruptions() {
-  struct sigaction action = {};
-  action.sa_handler = [](int) {
-    is_search_interrupted = 1;
-  };
-  action.sa_flags = static_cast<int>(SA_RESETHAND | SA_RESTART);
-  for (const int signal : {SIGINT, SIGTERM})
-    ::sigaction(signal, &action, nullptr);
-}
-
-}  // namespace
 
 void add_search_options(CLI::App& command, sim_flags& flags) {
   for (CLI::Option* const each :
@@ -82,7 +66,7 @@ int search_system(
       .report = flags.report,
       .json_file = flags.json_file,
       .junit_file = flags.junit_file,
-      .is_interrupted = [] { return is_search_interrupted != 0; }};
+      .is_interrupted = sim::is_interrupted};
   if (!flags.budget.empty()) {
     if (const absl::Status read = read_duration("--budget", flags.budget, limits.budget);
         !read.ok())
@@ -94,7 +78,6 @@ int search_system(
   testing::options how = file.options;
   how.jobs = std::max(1U, flags.jobs);
   how.shrink_runs = flags.shrink_tries;
-  notice_interruptions();
   const stopwatch watch;
   const testing::search_result r = testing::run_search(file.experiment, how, limits);
   const testing::finding problem = r.overall.found.value_or(testing::finding{});

@@ -2,6 +2,8 @@
 #include "tools/sim/sim_campaign.hpp"
 
 #include "sim/run/campaign_loop.hpp"
+#include "sim/run/interruption.hpp"
+#include "sim/testing/accidents/progress_watch.hpp"
 
 #include "raft/base/crc32c.hpp"
 
@@ -78,9 +80,8 @@ campaign::campaign(
 
 int campaign::carry_out() {
   load_progress();
-  const stop_signals signals;  // before the threads, which inherit the blocked signals
-  play_seeds(signals);
-  stop_signals::let_next_one_kill();
+  note_progress();
+  play_seeds();
   show_progress(true);
   std::cout << show_totals(sums_, watch_.seconds(), speeds_);
   if (!flags_.checks) std::cout << show_checks(sums_);
@@ -99,16 +100,9 @@ int campaign::carry_out() {
               << " failures; --reports-max sets the limit\n";
   }
   if (!all_written_) return exit_internal_error;
-  if (sums_.found != 0 || !reached_all_probes()) return exit_violation;
-  if (is_interrupted_) return exit_unknown;
-  // Short runs, and faults that the user has chosen, may well stop all calls of many runs.
-  const checker::verdict answer =
-      sim::verdict_of(sums_, is_default_mix() ? sim::tolerance::few : sim::tolerance::few_or_half);
-  if (answer == checker::verdict::unknown && sums_.inconclusive != sums_.runs) {
-    std::cout << "TOO MANY RUNS SHOW NOTHING: with the default faults and 20 s, less than 1 % do. "
-                 "Raise --time, or run one of the seeds above with --trace.\n";
-  }
-  return verdict_code(answer);
+  const sim::decision all = verdict();
+  std::cout << show_gap(all);
+  return verdict_code(all.answer);
 }
 
 bool campaign::is_default_mix() const {
@@ -116,18 +110,25 @@ bool campaign::is_default_mix() const {
          && flags_.nodes == 0 && flags_.clients == 0 && !flags_.disks_lie && flags_.plan.empty();
 }
 
-// A probe that an option excludes, or that short runs cannot reach, proves nothing by its absence.
-bool campaign::reached_all_probes() const {
-  const auto never = missing_probes(sums_);
-  const bool wants_all = sums_.runs >= probing_runs && is_default_mix() && flags_.bug.empty();
-  if (never.empty() || !wants_all) return true;
-  std::cout << "PROBES NEVER REACHED: a campaign of this size should reach all of them.\n";
-  for (const std::size_t i : never)
-    std::cout << "  " << probe_name(i) << ": " << probe_description(i) << "\n";
-  return false;
+sim::decision campaign::verdict() const {
+  sim::evidence seen = evidence_of(sums_, options_, flags_.faults);
+  seen.is_interrupted = is_interrupted_;
+  // A probe that an option excludes, or that short runs cannot reach, proves nothing by its
+  // absence.
+  if (sums_.runs < probing_runs || !is_default_mix() || !flags_.bug.empty())
+    return sim::decide(seen);
+  std::string never;
+  for (const std::size_t i : missing_probes(sums_))
+    absl::StrAppend(&never, "\n    ", probe_name(i), ": ", probe_description(i));
+  if (!never.empty()) {
+    seen.gaps.push_back(
+        {"these probes were never reached:" + never,
+         "A campaign of this size reaches all. Find out which change keeps the runs away."});
+  }
+  return sim::decide(seen);
 }
 
-void campaign::play_seeds(const stop_signals& signals) {
+void campaign::play_seeds() {
   const auto seed_of = [first = next_](std::uint64_t i) {
     return first + i;
   };
@@ -138,8 +139,8 @@ void campaign::play_seeds(const stop_signals& signals) {
   const std::uint64_t left = range_.size() - std::min(range_.size(), next_ - range_.first);
   sim::campaign_loop<played_seed> all{left, std::max(flags_.jobs, 1U), {}, {}, {}};
   all.start = [&](std::uint64_t i) {
-    is_interrupted_ = is_interrupted_ || signals.take() || is_reader_gone();
-    if (is_interrupted_) return absl::CancelledError();  // runs in progress finish first
+    is_interrupted_ = is_interrupted_ || sim::is_interrupted() || is_reader_gone();
+    if (is_interrupted_) return absl::CancelledError();
     threads.try_emplace(i, [&, i] {
       played_seed played = play(seed_of(i));
       const std::lock_guard guard{mutex};
@@ -157,6 +158,10 @@ void campaign::play_seeds(const stop_signals& signals) {
   };
   bool has_stopped = false;
   all.take = [&](std::uint64_t i, played_seed played) {
+    if (sim::is_interrupted()) {
+      is_interrupted_ = true;
+      return false;  // the run may have been cut short, so a campaign that continues repeats it
+    }
     has_stopped = !add(seed_of(i), std::move(played));
     return !has_stopped;
   };
@@ -200,7 +205,8 @@ bool campaign::add(std::uint64_t seed, played_seed played) {
     sim::run_options again = options_for(seed);
     again.record = true;
     report.record = sim::run(report.played, again).record;
-    if (!write_reports(report, std::nullopt, options_for(seed), flags_)) all_written_ = false;
+    if (!sim::is_interrupted() && !write_reports(report, std::nullopt, options_for(seed), flags_))
+      all_written_ = false;
   }
   if (is_bad) {
     if (played.parted) std::cout << "seed " << seed << ": " << played.parted->words();
@@ -213,7 +219,14 @@ bool campaign::add(std::uint64_t seed, played_seed played) {
   return !ends;
 }
 
+void campaign::note_progress() const {
+  testing::progress_watch::note(
+      absl::StrFormat(
+          "%d of %d seeds, %d with violations", sums_.runs, range_.size(), sums_.found));
+}
+
 void campaign::show_progress(bool last) {
+  note_progress();
   const bool terminal = isatty(STDERR_FILENO) != 0;
   const double now = watch_.seconds();
   if (!last && now - shown_at_ < (terminal ? 0.5 : 10)) return;

@@ -11,7 +11,6 @@
 #include <optional>
 #include <string>
 
-#include "tools/os/stop_signals.hpp"
 #include "tools/os/stopwatch.hpp"
 #include "tools/sim/sim_text.hpp"
 #include "tools/sim/sim_totals.hpp"
@@ -34,7 +33,7 @@ class campaign {
       std::function<void(std::uint64_t)> starting);
 
   /// Returns the exit code. Violations go to standard output as they are found, progress to
-  /// standard error if that is a terminal.
+  /// standard error.
   int carry_out();
   /// Returns the report of the first run that failed, if any.
   [[nodiscard]] const std::optional<sim::run_report>& failure() const { return failure_; }
@@ -47,14 +46,15 @@ class campaign {
     std::optional<sim::divergence> parted;
   };
 
-  void play_seeds(const stop_signals& signals);
+  void play_seeds();
   [[nodiscard]] sim::run_options options_for(std::uint64_t seed) const;
   /// Runs on any thread.
   [[nodiscard]] played_seed play(std::uint64_t seed) const;
   /// Returns false if this failure ends the campaign.
   [[nodiscard]] bool add(std::uint64_t seed, played_seed played);
-  /// Saves the progress, and shows it if standard error is a terminal.
+  /// Notes and saves the progress, and draws it if standard error is a terminal.
   void show_progress(bool last);
+  void note_progress() const;
   void draw_progress(double now, bool last) const;
   void load_progress();
   void save_progress() const;
@@ -64,7 +64,7 @@ class campaign {
   [[nodiscard]] std::string settings() const;
   /// Whether no option restricts the runs.
   [[nodiscard]] bool is_default_mix() const;
-  [[nodiscard]] bool reached_all_probes() const;
+  [[nodiscard]] sim::decision verdict() const;
 
   const sim_flags& flags_;
   const sim::run_options& options_;

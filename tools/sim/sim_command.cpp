@@ -3,8 +3,11 @@
 #include "actors/config/quantities.hpp"
 #include "sim/run/bug_zoo.hpp"
 #include "sim/run/divergence.hpp"
+#include "sim/run/interruption.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/scenario/scenario_file.hpp"
+#include "sim/testing/accidents/progress_watch.hpp"
+#include "sim/testing/campaign/verdicts.hpp"
 #include "sim/world/plans/fault_list.hpp"
 
 #include <CLI/CLI.hpp>
@@ -20,9 +23,11 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "tools/cli/simulator_commands.hpp"
 #include "tools/cli/verdict_codes.hpp"
+#include "tools/os/inherited_signals.hpp"
 #include "tools/os/stopwatch.hpp"
 #include "tools/sim/sim_campaign.hpp"
 #include "tools/sim/sim_failure.hpp"
@@ -60,6 +65,18 @@ void report_crash(int signal) {
   std::raise(signal);
 }
 
+sim::decision verdict_on(
+    const sim::run_report& report, const sim_flags& flags, const sim::run_options& options) {
+  const testing::totals one = totals_of(report);
+  sim::evidence seen =
+      flags.replay.empty() ? evidence_of(one, options, flags.faults) : testing::evidence_of(one);
+  if (!report.judged) {
+    seen.counts.inconclusive = 0;
+    seen.gaps.push_back({"--until ended the run before it was checked", "Leave out --until."});
+  }
+  return sim::decide(seen);
+}
+
 int play_one(const sim_flags& flags, const sim::scenario& what, sim::run_options options) {
   present_seed = what.seed;
   options.checkpoints = flags.twice;
@@ -70,15 +87,23 @@ int play_one(const sim_flags& flags, const sim::scenario& what, sim::run_options
     options.trace = print_trace_line;
   }
   const stopwatch watch;
+  testing::progress_watch::note(absl::StrCat("playing seed ", what.seed));
   const sim::run_report report = sim::run(what, options);
-  std::cout << show_run(report, watch.seconds(), how_to_repeat(flags, what.seed));
+  const sim::decision verdict = verdict_on(report, flags, options);
+  std::cout << show_run(report, verdict, watch.seconds(), how_to_repeat(flags, what.seed));
   if (flags.replay.empty() && report.ok())
     std::cout << show_absent_faults(flags.faults, totals_of(report));
   if (flags.probes) std::cout << table_of_probes(totals_of(report));
   if (flags.checks) std::cout << table_of_checks(totals_of(report));
   options.trace = nullptr;
   if (flags.twice) {
-    if (const auto parted = sim::find_divergence(what, options, report)) {
+    const auto parted = sim::find_divergence(what, options, report);
+    if (sim::is_interrupted()) {
+      const sim::decision cut_short = verdict_on(report, flags, options);
+      std::cout << "  twice        " << (report.ok() ? show_gap(cut_short) : "interrupted\n");
+      return verdict_code(cut_short.answer);
+    }
+    if (parted) {
       std::cout << parted->words();
       return exit_violation;
     }
@@ -87,8 +112,7 @@ int play_one(const sim_flags& flags, const sim::scenario& what, sim::run_options
   std::optional<sim::shrunk> small;
   if (!report.ok() && flags.shrink) small = make_small(report, options, flags);
   if (options.record && !write_reports(report, small, options, flags)) return exit_internal_error;
-  const bool has_doubt = !report.judged || !report.doubt.empty();
-  return verdict_code(sim::verdict_of(sim::one_run(!report.ok(), has_doubt)));
+  return verdict_code(verdict.answer);
 }
 
 bool plant_bug(const std::string& name) {
@@ -199,6 +223,7 @@ int run_service(const sim_flags& flags, std::optional<seed_range> seeds) {
   }
   for (const int signal : {SIGABRT, SIGSEGV, SIGBUS, SIGFPE, SIGILL})
     std::signal(signal, report_crash);
+  const testing::progress_watch progress{"preparing the first run"};
   if (!flags.replay.empty()) return replay(flags, options);
   if (seeds) return run_many(flags, options, *seeds);
   return play_one(flags, sim::scenario_of(options), options);
@@ -213,6 +238,9 @@ int sim_command(const sim_flags& flags, const CLI::App& command) {
     if (!range.ok()) return refuse_sim(range.status());
     seeds = *range;
   }
+  std::vector<int> signals{SIGINT, SIGTERM};
+  if (!was_ignored_at_start(SIGHUP)) signals.push_back(SIGHUP);
+  sim::interrupt_at(signals, exit_unknown);
   return command.count("--system") == 0 ? run_service(flags, seeds)
                                         : run_system(flags, command, seeds);
 }
@@ -224,8 +252,7 @@ void add_sim_command(CLI::App& app, int& exit_code) {
   CLI::App* const command = app.add_subcommand(
       "sim",
       "Run simulated clusters with faults from a seed and check what their clients see.\n"
-      "Exit codes: 0 valid, 1 a violation, 2 unknown (too few calls succeeded, or it was ended "
-      "early), "
+      "Exit codes: 0 valid, 1 a violation, 2 unknown (not all was checked), "
       "254 wrong arguments, 255 internal error.");
   command->add_option("--seed", flags->seed, "Seed of the run")->capture_default_str();
   command->add_option("--seeds", flags->seeds, "A range of seeds, A..B, instead of one");

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/sim/sim_failure.hpp"
 
+#include "sim/run/interruption.hpp"
 #include "sim/run/scenario/scenario_file.hpp"
+#include "sim/testing/accidents/progress_watch.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
@@ -14,7 +16,6 @@
 #include <iostream>
 #include <system_error>
 
-#include "tools/os/stop_signals.hpp"
 #include "tools/os/stopwatch.hpp"
 #include "tools/sim/sim_text.hpp"
 
@@ -44,21 +45,21 @@ sim::shrunk make_small(
   const stopwatch watch;
   sim::shrink_limits limits;
   limits.tries_max = flags.shrink_tries;
-  const stop_signals signals;
   std::cout.flush();
   bool is_cut_short = false;
   limits.out_of_time = [&] {
-    is_cut_short = is_cut_short || watch.seconds() > seconds_max || signals.take().has_value();
+    is_cut_short = is_cut_short || watch.seconds() > seconds_max || sim::is_interrupted();
     return is_cut_short;
   };
   const bool terminal = isatty(STDERR_FILENO) != 0;
   limits.progress = [&](const sim::scenario& smaller, std::size_t tries) {
-    if (!terminal) return;
-    std::cerr << absl::StrFormat(
-        "\rshrinking: %s after %d tries, %.0f s   ", show_size(smaller), tries, watch.seconds());
+    const std::string line =
+        absl::StrFormat("shrinking: %s after %d tries", show_size(smaller), tries);
+    testing::progress_watch::note(line);
+    if (terminal) std::cerr << absl::StrFormat("\r%s, %.0f s   ", line, watch.seconds());
   };
+  testing::progress_watch::note("shrinking: " + show_size(failed.played));
   sim::shrunk small = sim::shrink(failed.played, failed.violations.front(), quietly, limits);
-  stop_signals::let_next_one_kill();
   if (terminal) std::cerr << "\n";
   const std::string name = absl::StrCat("seed_", failed.played.seed);
   const std::string stem = absl::StrCat(flags.out, "/", name);

@@ -5,6 +5,7 @@
 #include "sim/report/store.hpp"
 #include "sim/report/text_sink.hpp"
 #include "sim/run/bug_zoo.hpp"
+#include "sim/run/interruption.hpp"
 #include "sim/run/scenario/scenario_file.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -56,7 +57,7 @@ bool write_reports(
   const std::string stamp = absl::StrCat("seed-", report.played.seed);
   sim::run_record full = *report.record;
   full.command = how_to_repeat(flags, report.played.seed);
-  if (!small) return write_one(std::move(full), flags, stamp);
+  if (!small || sim::is_interrupted()) return write_one(std::move(full), flags, stamp);
   const sim::repro what{small->smallest, flags.bug, small->found.property, small->found.sentence};
   sim::run_options again = options;
   again.record = true;

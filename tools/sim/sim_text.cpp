@@ -61,6 +61,12 @@ int verdict_code(checker::verdict v) {
   return v == checker::verdict::valid ? exit_valid : exit_violation;
 }
 
+std::string show_gap(const sim::decision& verdict) {
+  if (verdict.answer != checker::verdict::unknown) return {};
+  return absl::StrCat(
+      "unknown: ", verdict.why.reason, "\n  remedy       ", verdict.why.remedy, "\n");
+}
+
 std::string how_to_repeat(const sim_flags& flags, std::uint64_t seed) {
   const bool has_end = flags.until != 0 && (flags.seeds.empty() || !flags.replay.empty());
   const std::string until = has_end ? absl::StrCat(" --until ", flags.until) : "";
@@ -170,19 +176,21 @@ std::string focus_line(sim::run_focus focus) {
   return absl::StrCat("  focus        ", std::string{sim::to_string(focus)}, "\n");
 }
 
-std::string verdict_word(const sim::run_report& report) {
-  if (!report.ok()) return "VIOLATION";
-  if (!report.judged) return "unknown: --until ended the run before it was checked";
-  return report.doubt.empty() ? "valid" : "unknown: " + report.doubt;
+std::string verdict_lines(const sim::decision& verdict) {
+  if (verdict.answer == checker::verdict::unknown) return show_gap(verdict);
+  return verdict.answer == checker::verdict::valid ? "valid\n" : "VIOLATION\n";
 }
 
 }  // namespace
 
 std::string show_run(
-    const sim::run_report& report, double wall_seconds, const std::string& repeat) {
+    const sim::run_report& report,
+    const sim::decision& verdict,
+    double wall_seconds,
+    const std::string& repeat) {
   const double simulated = static_cast<double>(report.simulated) / 1e9;
   return absl::StrFormat(
-      "seed %d: %s\n%s"
+      "seed %d: %s%s"
       "  trace hash   %016x\n"
       "  simulated    %.1f s in %.2f s of real time (%.0f times as fast)\n"
       "  steps        %d actor steps, %d events\n"
@@ -195,7 +203,7 @@ std::string show_run(
       "  faults       %s\n%s"
       "  repeat with  %s\n",
       report.played.seed,
-      verdict_word(report),
+      verdict_lines(verdict),
       show_violations(report.violations),
       report.trace_hash,
       simulated,

@@ -4,6 +4,7 @@
 
 #include "sim/checker/check.hpp"
 #include "sim/run/run.hpp"
+#include "sim/run/verdict.hpp"
 
 #include <chrono>
 #include <map>
@@ -65,6 +66,8 @@ void print_trace_line(const std::string& line);
 /// These return "valid", "invalid" or "unknown", and the corresponding exit code.
 [[nodiscard]] const char* verdict_name(checker::verdict v);
 [[nodiscard]] int verdict_code(checker::verdict v);
+/// Returns the reason and the remedy of an unknown verdict; otherwise nothing.
+[[nodiscard]] std::string show_gap(const sim::decision& verdict);
 
 [[nodiscard]] std::string how_to_repeat(const sim_flags& flags, std::uint64_t seed);
 /// Returns the flags that all seeds have in common, such as " --time 20s --nodes 5".
@@ -82,7 +85,10 @@ void print_trace_line(const std::string& line);
 /// Returns a text such as "12 log.before_sync, 3 node.save_ordered".
 [[nodiscard]] std::string show_counts(const std::map<std::string, std::uint64_t>& counts);
 [[nodiscard]] std::string show_run(
-    const sim::run_report& report, double wall_seconds, const std::string& repeat);
+    const sim::run_report& report,
+    const sim::decision& verdict,
+    double wall_seconds,
+    const std::string& repeat);
 /// Returns the catalogue of bugs, one line each.
 [[nodiscard]] std::string show_bugs();
 /// Returns a text such as "3 replicas, 1 client, 2 faults, 4 calls, 1.2 s".

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/sim/sim_totals.hpp"
 
+#include "sim/testing/campaign/verdicts.hpp"
 #include "sim/world/plans/fault_list.hpp"
 
 #include <absl/strings/match.h>
@@ -53,6 +54,12 @@ std::string show_bad_runs(const testing::totals& all) {
 testing::totals totals_of(const sim::run_report& run) {
   const sim::workload_counts& of = run.clients;
   return testing::totals_of(run, {of.calls, of.acknowledged, of.failed, of.unknown, 0, 0, {}});
+}
+
+sim::evidence evidence_of(
+    const testing::totals& all, const sim::run_options& options, const std::string& list) {
+  if (options.plan) return testing::evidence_of(all);
+  return testing::evidence_of(all, list, options.faults, false);
 }
 
 std::vector<std::size_t> missing_probes(const testing::totals& all) {

@@ -11,6 +11,10 @@ namespace atomix::tools {
 
 /// Returns the totals of one run of the catalog.
 [[nodiscard]] testing::totals totals_of(const sim::run_report& run);
+/// Returns what the totals show of runs that were drawn from `options`. `list` is that of
+/// `--faults`.
+[[nodiscard]] sim::evidence evidence_of(
+    const testing::totals& all, const sim::run_options& options, const std::string& list);
 [[nodiscard]] std::vector<std::size_t> missing_probes(const testing::totals& all);
 /// Returns a warning if a kind that this list of `--faults` names has never happened.
 [[nodiscard]] std::string show_absent_faults(const std::string& list, const testing::totals& all);

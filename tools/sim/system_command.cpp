@@ -52,12 +52,7 @@ absl::StatusOr<testing::environment> choices_of(
   chosen.plays_twice = flags.twice;
   if (!seeds) chosen.seed = flags.seed;
   if (flags.trace || flags.trace_calls) chosen.on_trace = print_trace_line;
-  chosen.on_progress = [seeds, watch = stopwatch{}, told = 0.0](std::uint64_t runs) mutable {
-    constexpr double period = 10;
-    if (!seeds || watch.seconds() < told + period) return;
-    told = watch.seconds();
-    std::cerr << runs << " of " << seeds->size() << " seeds\n";
-  };
+  chosen.survives_interrupts = true;
   if (flags.replay.empty()) return chosen;
   const auto text = read_scenario_file(flags.replay);
   if (!text.ok()) return text.status();
@@ -72,23 +67,13 @@ int tell_result(const testing::result& r, bool is_one_run, double seconds) {
   const std::string claim = r.ok() ? "" : r.found->claim;
   if (claim == "options") return refuse_sim(r.found->sentence);
   if (claim == sim::guest_tracing_check) return refuse_sim(r.found->sentence, exit_internal_error);
-  const bool shows_too_little = claim == testing::inconclusive_claim
-                                || claim == testing::unused_model_claim
-                                || claim == testing::sometimes_claim;
-  const checker::verdict answer =
-      shows_too_little
-          ? checker::verdict::unknown
-          : sim::verdict_of({r.runs, r.ok() ? 0U : 1U, r.inconclusive}, sim::tolerance::half);
+  const checker::verdict failure =
+      r.is_unknown() ? checker::verdict::unknown : checker::verdict::invalid;
+  const checker::verdict answer = r.ok() ? checker::verdict::valid : failure;
   if (r.ok()) std::cout << verdict_name(answer) << "\n";
   std::cout << r.text();
-  if (answer == checker::verdict::valid && r.inconclusive > r.runs / 10) {
-    std::cout << absl::StrFormat(
-        "  warning: the verdict rests on only %d of %d runs. Play an inconclusive seed with "
-        "--seed and --trace to see why\n",
-        r.runs - r.inconclusive,
-        r.runs);
-  }
-  if (is_one_run) std::cout << absl::StrFormat("  trace hash: %016x\n", r.trace_hash);
+  if (is_one_run && r.runs != 0)
+    std::cout << absl::StrFormat("  trace hash: %016x\n", r.trace_hash);
   std::cout << absl::StrFormat("  real time: %.1f s\n", seconds);
   return verdict_code(answer);
 }
@@ -152,10 +137,10 @@ int run_system(const sim_flags& flags, const CLI::App& command, std::optional<se
                           : read_duration("--cores-at", flags.cores_at, debug.cores_at.emplace());
   auto file = guest::read_system_file(flags.system, debug);
   if (!file.ok()) return refuse_sim(file.status());
-  // These options replace the faults of the file, which some of the warnings are about.
-  const bool has_other_faults = command.count("--faults") + command.count("--plan") != 0;
-  for (const std::string& warning : has_other_faults ? std::vector<std::string>{} : file->warnings)
-    std::cerr << "warning: " << visible(flags.system) << ", " << warning << "\n";
+  const bool has_other_faults =
+      command.count("--faults") + command.count("--plan") + command.count("--replay") != 0;
+  if (!has_other_faults && !file->idle_setting.empty())
+    return refuse_sim(absl::StrCat(visible(flags.system), ", ", file->idle_setting));
   testing::options& how = file->options;
   if (command.count("--time") != 0) fits.Update(read_duration("--time", flags.time, how.time));
   if (command.count("--faults") != 0) how.faults = flags.faults;
@@ -180,13 +165,16 @@ int run_system(const sim_flags& flags, const CLI::App& command, std::optional<se
       return refuse_sim(absl::StrCat(flag, " has no effect without --shrink"));
   }
   const stopwatch watch;
-  const testing::result r = testing::simulate(file->experiment, how, *chosen);
+  testing::result r = testing::simulate(file->experiment, how, *chosen);
   const auto opens_core = [](const std::string& warning) {
     return warning.starts_with("gdb ");
   };
   if (debug.cores_at && std::ranges::none_of(r.sums.warnings, opens_core)) {
-    std::cerr
-        << "atomix sim: no core file was written, because no guest ran at or after --cores-at.\n";
+    const sim::gap no_core{
+        "no core file was written, because no guest ran at or after --cores-at",
+        "Choose an earlier moment."};
+    if (!r.ok()) std::cerr << "atomix sim: " << no_core.reason << "\n";
+    testing::judge(r, {.counts = {r.runs}, .gaps = {no_core}}, testing::extent::part);
   }
   return tell_result(r, !seeds, watch.seconds());
 }

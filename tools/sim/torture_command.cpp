@@ -100,6 +100,7 @@ std::string show(const torture_flags& flags, const torture_report& report) {
   text += show_violations(report.violations);
   for (const std::string& doubt : report.doubts)
     absl::StrAppend(&text, "  doubt        ", doubt, "\n");
+  text += show_gap(sim::decide(report.evidence()));
   if (!report.kept_in.empty())
     absl::StrAppend(&text, "  kept         logs and data in ", report.kept_in, "\n");
   if (!report.page.empty()) absl::StrAppend(&text, "  report       ", report.page, "\n");

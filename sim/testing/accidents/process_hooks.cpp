@@ -64,6 +64,8 @@ void pass_on(const hooked_signal& hooked, siginfo_t* info, void* context) {
   const bool is_one_shot = (static_cast<unsigned>(earlier.sa_flags) & SA_RESETHAND) != 0;
   if (earlier.sa_handler == SIG_DFL || is_one_shot) std::signal(hooked.number, SIG_DFL);
   if (earlier.sa_handler == SIG_DFL) {
+    // The first process of a container gets no signal that it does not handle.
+    if (::getpid() == 1) ::_exit(128 + hooked.number);
     std::raise(hooked.number);  // the signal is blocked until the handler returns
   } else if ((earlier.sa_flags & SA_SIGINFO) != 0) {
     earlier.sa_sigaction(hooked.number, info, context);

@@ -5,6 +5,8 @@
 #include <absl/strings/str_cat.h>
 #include <absl/strings/strip.h>
 
+#include <algorithm>
+
 namespace atomix::testing {
 namespace {
 
@@ -33,6 +35,12 @@ const declared_model* model_for(const declared_models& models, const std::string
     if (is_longer && matches_pattern(each.first, object)) best = &each;
   }
   return best;
+}
+
+bool is_among(const std::vector<std::string>& names, const std::string& object) {
+  return std::ranges::any_of(names, [&object](const std::string& name) {
+    return name == object || matches_pattern(name, object);
+  });
 }
 
 std::string scope_of(const declared_models& models, const std::string& object) {

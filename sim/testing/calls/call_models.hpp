@@ -12,6 +12,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace atomix::testing {
 
@@ -44,6 +45,9 @@ using declared_model = declared_models::value_type;
 /// null.
 [[nodiscard]] const declared_model* model_for(
     const declared_models& models, const std::string& object);
+
+/// Whether one of the names or patterns stands for `object`.
+[[nodiscard]] bool is_among(const std::vector<std::string>& names, const std::string& object);
 
 /// Returns the pattern of `object` if its model judges all that match it together; else `object`.
 [[nodiscard]] std::string scope_of(const declared_models& models, const std::string& object);

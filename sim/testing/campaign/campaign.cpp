@@ -3,6 +3,7 @@
 
 #include "sim/report/store.hpp"
 #include "sim/run/campaign_loop.hpp"
+#include "sim/run/interruption.hpp"
 #include "sim/run/scenario/scenario_file.hpp"
 #include "sim/testing/campaign/failure_views.hpp"
 #include "sim/testing/campaign/repro_file.hpp"
@@ -49,13 +50,13 @@ finding finding_of_difference(const run_outcome& played) {
 
 bool may_be_shrunk(const run_outcome& played) {
   const std::string& check = played.found.property;
-  return !played.ok() && check != sim::guest_start_check && check != sim::guest_tracing_check;
+  return !played.ok() && check != sim::guest_start_check && check != sim::guest_tracing_check
+         && !sim::is_interrupted();
 }
 
-// A run of guests can take minutes, so users interrupt their campaigns. Warnings may be too long
-// for the note that is printed then.
+// Warnings may be too long for the note that is printed at an interrupt.
 std::string summary_so_far(const result& r) {
-  if (r.sums.guests.empty()) return {};
+  if (r.runs == 0) return {};
   const std::string text = r.text();
   return ", after these runs:\n"
          + text.substr(0, std::min(text.find("\n  warning: "), text.size() - 1));
@@ -109,6 +110,7 @@ void campaign::play(
     const sim::scenario& what, const std::string& name, const std::string& command) {
   if (is_over()) return;
   watch_.begin("played " + name, command);
+  progress_watch::note("playing " + name);
   last_.what = what;
   runs_.follow_places(sim::place_learning::nothing, !what.placed.empty());
   add(what.seed, runs_.play(what));
@@ -152,27 +154,28 @@ void campaign::play_seeds(const options& how, const environment& chosen, bool co
     return children.start(i, {std::bind_front(answer, i), where_.hang_limit});
   };
   all.wait = [&](std::uint64_t first) -> std::pair<std::uint64_t, run_outcome> {
-    watch_seed("played", seed_of(first), summary_so_far(result_));
+    watch_seed("played", seed_of(first), chosen.survives_interrupts ? "" : summary_so_far(result_));
+    progress_watch::note(
+        absl::StrFormat("%d of %d seeds, playing seed %d", first, all.count, seed_of(first)));
     if (where_.jobs == 0) return {first, play(first)};
-    const auto [i, end] = children.wait();
-    return {i, outcome_of(end)};
+    const auto ended = children.wait();
+    if (!ended) return {first, {}};  // `add` ignores it
+    return {ended->first, outcome_of(ended->second)};
   };
   all.take = [&](std::uint64_t i, run_outcome played) {
     add(seed_of(i), std::move(played));
-    if (chosen.on_progress) chosen.on_progress(result_.runs);
-    return !is_over();
+    return !is_over() && !sim::is_interrupted();
   };
   require(all.play());
   children.end_all();
-  if (all.count == 0 && how.runs != 0)
-    result_.sums.warnings.insert("this shard has no seeds: there are fewer runs than shards");
   if (result_.runs == 0) return;
   last_.what = runs_.draw(result_.seed);
   if (!may_be_shrunk(last_.played)) return;
   shrink_failure(how, command_of_seed(result_.seed));
   // Further plays would add to the trace.
-  if (!last_.played.difference.empty() || runs_.is_traced()) return;
+  if (!last_.played.difference.empty() || runs_.is_traced() || sim::is_interrupted()) return;
   watch_seed("tried a disk like ext4 for", result_.seed);
+  progress_watch::note(absl::StrCat("trying seed ", result_.seed, " on a disk like ext4"));
   result_.happens_on_ext4 = happens_on_ext4(runs_, smallest_.value_or(last_), where_);
 }
 
@@ -187,10 +190,12 @@ run_outcome campaign::play_seed(std::uint64_t seed, bool compares) {
   const std::string violated = ", which had violated \"" + played.found.property + "\"";
   watch_seed("repeated", seed, played.ok() ? "" : violated);
   played.difference = runs_.difference_of(what);
+  if (sim::is_interrupted()) played.difference.clear();  // the second play was cut short
   return played;
 }
 
 void campaign::add(std::uint64_t seed, run_outcome played) {
+  if (sim::is_interrupted() && played.ok()) return;  // it may have been cut short
   result_.seed = seed;
   result_.trace_hash = played.trace_hash;
   sums_.add(played.sums);
@@ -231,16 +236,12 @@ void campaign::shrink_failure(const options& how, const std::string& command) {
   write_repro(how.directory);
 }
 
-void campaign::judge_seeds(const options& how, extent played) {
-  // Experiments with neither processes nor a plan have always passed in this case, and still do.
-  const sim::system_description& about = runs_.about();
-  const bool is_strict =
-      runs_.has_plan() || about.has_processes || about.embeds_replicas || !about.nodes.empty();
-  if (played == extent::campaign) judge_faults(result_, how, runs_.kinds());
-  const bool is_unknown = sim::verdict_of(sums_) == checker::verdict::unknown;
-  if (is_strict && !is_over() && result_.runs != 0 && is_unknown)
-    result_.found = finding{inconclusive_claim, last_.played.doubt, "the experiment"};
-  judge(played);
+void campaign::judge_scenario() {
+  judge(result_, evidence_of(sums_), extent::part);
+}
+
+void campaign::judge_seeds(extent played) {
+  judge(result_, runs_.evidence_of_drawn(sums_), played);
 }
 
 void campaign::keep_repro() {
@@ -261,6 +262,11 @@ void campaign::write_repro(const std::string& directory) {
 
 void campaign::tell_again(const environment& chosen) {
   if (result_.runs == 0) return;
+  if (result_.is_unknown() && result_.runs > 1) {
+    if (sums_.inconclusive_seeds.empty()) return;
+    const std::string seed = absl::StrCat(sums_.inconclusive_seeds.front());
+    return tell("the first inconclusive run", "ATOMIX_SEED", seed);
+  }
   // Of the seeds that pass, only the first is played twice. With this number of runs it is the last
   // one too.
   if (last_.played.ok() && !last_.played.difference.empty())
@@ -287,7 +293,8 @@ void campaign::tell(
 }
 
 void campaign::write_report(const std::string& directory, bool adds_whole_run) {
-  if (directory.empty() || result_.runs == 0) return;
+  if (directory.empty() || result_.runs == 0 || sim::is_interrupted()) return;
+  progress_watch::note("writing the report");
   const auto write = [&] {
     return write_pages(directory, adds_whole_run);
   };

@@ -2,6 +2,7 @@
 /// \file A campaign: the runs of one experiment, which add up to one result.
 #pragma once
 
+#include "sim/testing/accidents/progress_watch.hpp"
 #include "sim/testing/accidents/run_watch.hpp"
 #include "sim/testing/campaign/child_pool.hpp"
 #include "sim/testing/campaign/environment.hpp"
@@ -45,10 +46,10 @@ class campaign {
   /// Shrinks the last run, if it has failed and `how` asks for that. `command` repeats it.
   void shrink_failure(const options& how, const std::string& command);
 
-  /// Fails or warns if the runs covered too little.
-  void judge(extent played) { judge_coverage(result_, played); }
-  /// Like `judge`, for the runs that `play_seeds` has drawn.
-  void judge_seeds(const options& how, extent played);
+  /// Gives the verdict on a scenario that `play` has got.
+  void judge_scenario();
+  /// Gives the verdict on runs that this campaign has drawn.
+  void judge_seeds(extent played);
 
   /// Stores the last run in the result as a repro. This is for failures that RapidCheck shrinks.
   void keep_repro();
@@ -77,6 +78,7 @@ class campaign {
   fork_turn turn_;
   player runs_;
   run_watch watch_;
+  progress_watch progress_{"preparing the first run"};
   std::vector<std::string> host_files_;  // of the scenario file that was read
   failure last_;                         // the last run that was played; it may have passed
   std::optional<failure> smallest_;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/campaign/child_pool.hpp"
 
+#include "sim/run/interruption.hpp"
 #include "sim/testing/accidents/run_watch.hpp"
 #include "sim/testing/accidents/seed_note.hpp"
 
@@ -194,18 +195,14 @@ absl::Status child_pool::start(std::size_t number, const child_work& work) {
   return started;
 }
 
-std::pair<std::size_t, child_end> child_pool::wait() {
-  return wait_unless([] { return false; }).value();
-}
-
-std::optional<std::pair<std::size_t, child_end>> child_pool::wait_unless(
+std::optional<std::pair<std::size_t, child_end>> child_pool::wait(
     const std::function<bool()>& gives_up) {
   constexpr int asking_interval_ms = 200;
   const auto has_ended = [](const auto& each) {
     return each.second->has_ended();
   };
   while (std::ranges::none_of(children_, has_ended)) {
-    if (gives_up()) return std::nullopt;
+    if (sim::is_interrupted() || (gives_up && gives_up())) return std::nullopt;
     std::vector<pollfd> asked;
     for (const auto& [number, each] : children_)
       each->ask(asked);
@@ -221,7 +218,9 @@ std::optional<std::pair<std::size_t, child_end>> child_pool::wait_unless(
 absl::StatusOr<child_end> run_in_child(const child_work& work) {
   child_pool one;
   if (absl::Status started = one.start(0, work); !started.ok()) return started;
-  return one.wait().second;
+  auto ended = one.wait();
+  if (!ended) return absl::CancelledError("none: it was interrupted");
+  return std::move(ended->second);
 }
 
 }  // namespace atomix::testing

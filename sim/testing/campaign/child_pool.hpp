@@ -54,12 +54,10 @@ class child_pool {
 
   /// Errors: resource_exhausted – the system has no process, descriptor or memory left.
   [[nodiscard]] absl::Status start(std::size_t number, const child_work& work);
-  /// Waits for the next child that ends, and returns its number and how it ended.
-  /// Requires: one is running.
-  [[nodiscard]] std::pair<std::size_t, child_end> wait();
-  /// The same, but returns nothing soon after `gives_up` has become true.
-  [[nodiscard]] std::optional<std::pair<std::size_t, child_end>> wait_unless(
-      const std::function<bool()>& gives_up);
+  /// Waits for the next child that ends, and returns its number and how it ended. Returns nothing
+  /// soon after `sim::is_interrupted` or `gives_up` has become true. Requires: one is running.
+  [[nodiscard]] std::optional<std::pair<std::size_t, child_end>> wait(
+      const std::function<bool()>& gives_up = {});
   void end_all();
 
  private:
@@ -67,7 +65,7 @@ class child_pool {
   std::map<std::size_t, std::unique_ptr<child>> children_;
 };
 
-/// Starts one child, and waits for it. Errors: as `child_pool::start`.
+/// Starts one child, and waits for it. Errors: as `child_pool::start`; cancelled.
 [[nodiscard]] absl::StatusOr<child_end> run_in_child(const child_work& work);
 
 }  // namespace atomix::testing

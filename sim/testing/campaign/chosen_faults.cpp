@@ -37,7 +37,7 @@ absl::Status check_can_hit(sim::fault_kind kind, const sim::system_description& 
 }
 
 // Returns the kinds that "all" means in a list of faults.
-kind_set usual_kinds(const sim::system_description& about) {
+kind_set all_kinds(const sim::system_description& about) {
   kind_set all;
   for (const sim::fault_kind kind : sim::known_fault_kinds()) {
     if (!sim::needs_operator(kind) && sim::can_be_listed(kind) && check_can_hit(kind, about).ok())
@@ -46,11 +46,26 @@ kind_set usual_kinds(const sim::system_description& about) {
   return all;
 }
 
+kind_set usual_kinds(const sim::system_description& about) {
+  std::string list =
+      "kill,stop,pause,power-cut,blackout,struck,bit-rot,stray-write,bad-sector,emptied-disk,"
+      "lost-disk";
+  if (about.nodes.size() > 1) {
+    list +=
+        ",halves,isolate,isolated-leader,one-way,bridge,ring,chain,star,leader-sees-few,partial,"
+        "half-open,clogged,lossy,corrupting,slow-link,hunted-leader";
+  }
+  kind_set kinds = sim::parse_fault_kinds(list).value();
+  std::erase_if(kinds, [&about](sim::fault_kind kind) { return !check_can_hit(kind, about).ok(); });
+  return kinds;
+}
+
 absl::StatusOr<kind_set> parse_kinds(
     const std::string& text, const sim::system_description& about) {
   // The run itself reduces "all" to the kinds that apply.
   if (text == "all") return sim::parse_fault_kinds(text);
-  return sim::parse_fault_list(text, usual_kinds(about), [&about](sim::fault_kind kind) {
+  if (text == usual_faults) return usual_kinds(about);
+  return sim::parse_fault_list(text, all_kinds(about), [&about](sim::fault_kind kind) {
     return check_can_hit(kind, about);
   });
 }

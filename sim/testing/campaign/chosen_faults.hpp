@@ -14,6 +14,9 @@
 
 namespace atomix::testing {
 
+/// The list of faults of a system file that names none: those that most systems claim to survive.
+inline constexpr const char* usual_faults = "usual";
+
 struct chosen_faults {
   std::set<sim::fault_kind> kinds;
   std::shared_ptr<const sim::fitted_plan> plan;   ///< null: there is no plan file

@@ -41,8 +41,8 @@ struct environment {
 
   // Only `atomix sim --system` sets the rest.
   std::function<void(const std::string& line)> on_trace;  ///< takes the place of `trace`
-  std::function<void(std::uint64_t runs)> on_progress;
-  bool plays_twice = false;       ///< each seed, and not only the first one
+  bool survives_interrupts = false;                       ///< the caller prints the summary then
+  bool plays_twice = false;                               ///< each seed, and not only the first one
   bool insists_on_repro = false;  ///< never plays seeds in its place, and shrinks it if asked to
 };
 

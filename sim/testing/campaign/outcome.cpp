@@ -22,8 +22,7 @@ namespace {
 /// Visits what a child tells its parent.
 template <class Visit>
 void for_each_field(run_outcome& o, Visit visit) {
-  for (std::string* text :
-       {&o.found.property, &o.found.sentence, &o.found.where, &o.doubt, &o.difference})
+  for (std::string* text : {&o.found.property, &o.found.sentence, &o.found.where, &o.difference})
     visit(*text);
   visit(o.found.at);
   visit(o.found.happened);

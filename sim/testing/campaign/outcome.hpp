@@ -21,7 +21,6 @@ inline constexpr const char* expectation_check = "test assertion";
 struct run_outcome {
   sim::violation found;  ///< its property is empty if the run passed
   std::uint64_t trace_hash = 0;
-  std::string doubt;  ///< see `sim::run_report`
   totals sums;
   std::string difference;  ///< how a second play differed; empty: it did not, or there was none
   std::optional<std::uint64_t> died_in_step;  ///< see `accident::step`

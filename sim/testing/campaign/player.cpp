@@ -3,6 +3,7 @@
 
 #include "sim/run/divergence.hpp"
 #include "sim/testing/campaign/chosen_faults.hpp"
+#include "sim/testing/campaign/verdicts.hpp"
 #include "sim/testing/real_run.hpp"
 #include "sim/testing/user_subject.hpp"
 
@@ -26,6 +27,7 @@ absl::Status player::prepare(const options& how) {
   if (absl::Status valid = check_options(how); !valid.ok()) return valid;
   const auto chosen = choose_faults(about(), how, false);
   if (!chosen.ok()) return chosen.status();
+  list_of_faults_ = how.faults;
   options_.faults = chosen->kinds;
   options_.plan = chosen->plan;
   options_.steps = chosen->steps;
@@ -34,6 +36,11 @@ absl::Status player::prepare(const options& how) {
   options_.nodes = how.nodes;
   options_.clients = how.clients;
   return absl::OkStatus();
+}
+
+sim::evidence player::evidence_of_drawn(const totals& sums) const {
+  if (options_.plan) return evidence_of(sums);
+  return evidence_of(sums, list_of_faults_, options_.faults, has_plan());
 }
 
 sim::scenario player::draw(std::uint64_t seed) const {
@@ -60,9 +67,8 @@ run_outcome player::play(const sim::scenario& what, bool calm_end) {
   run_outcome played;
   if (!last_.ok()) played.found = last_.violations.front();
   played.trace_hash = last_.trace_hash;
-  played.doubt = last_.doubt;
-  played.places = std::move(last_.places);
   played.sums = totals_of(last_, *sums_);
+  played.places = std::move(last_.places);
   return played;
 }
 

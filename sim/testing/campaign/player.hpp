@@ -30,6 +30,8 @@ class player {
   [[nodiscard]] const std::set<sim::fault_kind>& kinds() const { return options_.faults; }
   /// Whether a plan file or the experiment's steps give faults.
   [[nodiscard]] bool has_plan() const { return options_.plan || options_.steps; }
+  /// Returns what the sums of runs from `draw` show.
+  [[nodiscard]] sim::evidence evidence_of_drawn(const totals& sums) const;
   /// Makes `play` write its trace to `path`. Errors: invalid_argument – the file cannot be written.
   [[nodiscard]] absl::Status write_trace(const std::string& path);
   void send_trace(std::function<void(const std::string&)> to) { options_.trace = std::move(to); }
@@ -52,6 +54,7 @@ class player {
  private:
   std::shared_ptr<tally> sums_ = std::make_shared<tally>();  // statistics of the current run
   sim::run_options options_;
+  std::string list_of_faults_;
   sim::run_report last_;
 };
 

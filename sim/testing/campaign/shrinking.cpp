@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/campaign/shrinking.hpp"
 
+#include "sim/run/interruption.hpp"
 #include "sim/run/shrink.hpp"
-#include "sim/testing/accidents/seed_note.hpp"
+#include "sim/testing/accidents/progress_watch.hpp"
 #include "sim/testing/campaign/place_shrinking.hpp"
 #include "sim/testing/campaign/real_stopwatch.hpp"
 
@@ -60,6 +61,7 @@ std::optional<bool> happens_on_ext4(player& runs, const failure& failed, const i
   for (other.cluster.disk_noise = 0; other.cluster.disk_noise < outcomes;
        ++other.cluster.disk_noise) {
     if (play(other).found.property == failed.played.found.property) return true;
+    if (sim::is_interrupted()) return std::nullopt;
   }
   return false;
 }
@@ -73,19 +75,17 @@ failure shrink(
   std::string size = failed.what.size_text();
   std::size_t tries = 0;
   const real_stopwatch watch;
-  std::chrono::milliseconds told{0};
   const auto time = how.shrink_time.count() == 0 && runs.about().has_guests
                         ? std::chrono::minutes{1}
                         : how.shrink_time;
   const auto has_used = [&](std::chrono::milliseconds allowed) {
-    return (time.count() != 0 && watch.elapsed() > allowed) || (is_interrupted && is_interrupted());
+    return (time.count() != 0 && watch.elapsed() > allowed) || sim::is_interrupted()
+           || (is_interrupted && is_interrupted());
   };
   const auto count_try = [&] {
     ++tries;
-    if (watch.elapsed() - told < std::chrono::seconds{5}) return;
-    told = watch.elapsed();
-    constexpr char line[] = "atomix: shrinking seed %d: run %d of at most %d, %s\n";
-    print_at_once(absl::StrFormat(line, failed.what.seed, tries, how.shrink_runs, size));
+    constexpr char line[] = "shrinking seed %d: run %d of at most %d, %s";
+    progress_watch::note(absl::StrFormat(line, failed.what.seed, tries, how.shrink_runs, size));
   };
   runs.follow_places(sim::place_learning::nothing, false);
   const auto play_places = [&](const sim::scenario& what) -> std::optional<run_outcome> {

@@ -28,6 +28,10 @@ void for_each_sum(Act act, Totals&... all) {
   act("effective", all.faults...);
   act("sometimes", all.sometimes...);
   act("checked_calls", all.checked_calls...);
+  act("objects_without_model", all.objects_without_model...);
+  act("doubt", all.doubt...);
+  act("aimed_faults", all.aimed_faults...);
+  act("fired_aimed_faults", all.fired_aimed_faults...);
   act("warnings_of_test", all.warnings...);
   act("planned_faults", all.planned_faults...);
   act("crashes", all.crashes...);
@@ -56,6 +60,9 @@ void for_each_sum(Act act, Totals&... all) {
 
 void add_sum(std::uint64_t& total, std::uint64_t more) {
   total += more;
+}
+void add_sum(std::string& first, const std::string& later) {
+  if (first.empty()) first = later;
 }
 void add_sum(named_counts& total, const named_counts& more) {
   for (const auto& [name, count] : more)
@@ -102,7 +109,12 @@ totals totals_of(const sim::run_report& run, tally counted) {
   static_cast<tally&>(one) = std::move(counted);
   static_cast<sim::run_counts&>(one) = sim::one_run(!run.ok(), !run.doubt.empty());
   if (one.found != 0) one.failed_seeds = {run.played.seed};
-  if (one.inconclusive != 0) one.inconclusive_seeds = {run.played.seed};
+  if (one.inconclusive != 0) {
+    one.inconclusive_seeds = {run.played.seed};
+    one.doubt = run.doubt;
+  }
+  one.aimed_faults = run.played.placed.size();
+  one.fired_aimed_faults = run.places.fired.size();
   if (!run.idle_steps.empty())
     one.idle_steps = {absl::StrCat("seed ", run.played.seed, ": ", run.idle_steps.front())};
   one.warnings.insert(run.idle_steps.begin(), run.idle_steps.end());

@@ -21,6 +21,9 @@ using named_counts = std::map<std::string, std::uint64_t>;
 struct totals : tally, sim::run_counts {
   std::vector<std::uint64_t> failed_seeds;
   std::vector<std::uint64_t> inconclusive_seeds;
+  std::string doubt;               ///< why the first inconclusive run is so
+  std::uint64_t aimed_faults = 0;  ///< those at places of guests
+  std::uint64_t fired_aimed_faults = 0;
   std::vector<std::string> idle_steps;  ///< the first of each run, with its seed
   std::uint64_t wall_ms = 0;            ///< the time that earlier processes have used
   std::uint64_t lost = 0;               ///< replicas

@@ -1,22 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/campaign/verdicts.hpp"
 
-#include "sim/testing/user_subject.hpp"
+#include "sim/run/interruption.hpp"
+#include "sim/testing/campaign/chosen_faults.hpp"
 
 #include <absl/strings/ascii.h>
 #include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
-#include <absl/strings/substitute.h>
 
+#include <algorithm>
 #include <map>
 #include <string>
 #include <vector>
 
 namespace atomix::testing {
 namespace {
-
-constexpr std::size_t hints_max = 5;
 
 /// Returns the names whose count is 0, quoted and separated by commas.
 std::string names_with_zero(const std::map<std::string, std::uint64_t>& counts) {
@@ -27,58 +26,91 @@ std::string names_with_zero(const std::map<std::string, std::uint64_t>& counts) 
   return absl::StrJoin(names, ", ");
 }
 
-// The warnings name the objects that got calls and have no model.
-std::string hints_at_objects(const tally& sums) {
-  std::string text;
-  std::size_t count = 0;
-  for (const std::string& warning : sums.warnings) {
-    if (warning.starts_with(no_model_warning) && ++count <= hints_max) text += "\n  " + warning;
+std::string list_of_objects(const std::vector<std::string>& objects) {
+  constexpr std::size_t shown_max = 5;
+  std::set<std::string> shown;
+  for (const std::string& object : objects) {
+    if (shown.size() < shown_max) shown.insert("'" + object + "'");
   }
-  return text;
+  return absl::StrJoin(shown, ", ");
+}
+
+void add_gaps_of_models(tally& sums, extent played, std::vector<sim::gap>& gaps) {
+  const std::string objects = list_of_objects(sums.objects_without_model);
+  const std::string without_model = "no model checks the calls on " + objects;
+  if (const std::string models = names_with_zero(sums.checked_calls); !models.empty()) {
+    std::string reason =
+        "the model of " + models + " saw no successful call, so it checked nothing";
+    const bool is_any_used =
+        std::ranges::any_of(sums.checked_calls, [](const auto& each) { return each.second != 0; });
+    if (played == extent::part && is_any_used) {
+      sums.warnings.insert(std::move(reason));
+    } else {
+      gaps.push_back(
+          {objects.empty() ? reason : absl::StrCat(reason, ", and ", without_model),
+           "Compare the name in linearizable() with those in call().",
+           unused_model_claim});
+    }
+  }
+  if (objects.empty()) return;
+  gaps.push_back(
+      {without_model,
+       "Correct the name, or add a model with experiment::linearizable. If the calls are only for "
+       "reports, name them in experiment::unchecked."});
+}
+
+void add_gap_of_sometimes(tally& sums, extent played, std::vector<sim::gap>& gaps) {
+  const std::string claims = names_with_zero(sums.sometimes);
+  if (claims.empty()) return;
+  std::string reason = absl::StrCat("no run made ", claims, " true");
+  if (played == extent::campaign) {
+    gaps.push_back(
+        {std::move(reason),
+         "Play more runs or other faults, or correct the claim.",
+         sometimes_claim});
+  } else {
+    sums.warnings.insert(std::move(reason));
+  }
 }
 
 }  // namespace
 
-void judge_coverage(result& r, extent played) {
-  if (!r.ok() || r.runs == 0) return;
-  if (const std::string models = names_with_zero(r.sums.checked_calls); !models.empty()) {
-    const std::string sentence = absl::Substitute(
-        "the model of $0 saw no successful call, so it checked nothing. Compare the name in "
-        "linearizable() with those in call()",
-        models);
-    if (played == extent::part) {
-      r.sums.warnings.insert(sentence);
-    } else {
-      r.found = finding{unused_model_claim, sentence + hints_at_objects(r.sums), "the experiment"};
-    }
-  }
-  if (const std::string claims = names_with_zero(r.sums.sometimes); !claims.empty()) {
-    const std::string sentence = absl::StrCat("no run made ", claims, " true");
-    if (played == extent::campaign && r.ok()) {
-      const char* const remedy = ". Play more runs or other faults, or correct the claim";
-      r.found = finding{sometimes_claim, sentence + remedy, "the experiment"};
-    } else {
-      r.sums.warnings.insert(sentence);
-    }
-  }
+sim::evidence evidence_of(const totals& sums) {
+  sim::evidence seen{static_cast<const sim::run_counts&>(sums), sums.doubt};
+  if (sums.runs > 1 && !sums.inconclusive_seeds.empty())
+    seen.doubt = absl::StrCat("seed ", sums.inconclusive_seeds.front(), ": ", sums.doubt);
+  seen.is_interrupted = sim::is_interrupted();
+  seen.asks_for_faults = !sums.planned_faults.empty() || sums.aimed_faults != 0;
+  seen.has_effective_fault = !sums.faults.empty() || sums.fired_aimed_faults != 0;
+  return seen;
 }
 
-void judge_faults(result& r, const options& how, const std::set<sim::fault_kind>& kinds) {
-  if (!r.ok() || r.runs == 0 || !how.plan_file.empty() || kinds.empty()) return;
-  // "all" also includes kinds that this experiment never draws.
-  const bool names_kinds = !absl::StartsWith(absl::StripAsciiWhitespace(how.faults), "all");
-  bool had_effect = false;
+sim::evidence evidence_of(
+    const totals& sums,
+    const std::string& list,
+    const std::set<sim::fault_kind>& kinds,
+    bool has_plan) {
+  sim::evidence seen = evidence_of(sums);
+  const bool is_usual = list == usual_faults;
+  seen.asks_for_faults = is_usual || !kinds.empty() || (has_plan && seen.asks_for_faults);
+  // "all" also includes kinds that this system never draws.
+  if (is_usual || absl::StartsWith(absl::StripAsciiWhitespace(list), "all")) return seen;
   for (const sim::fault_kind kind : kinds) {
-    const std::string name{sim::to_string(kind)};
-    if (names_kinds) r.sums.planned_faults.insert(name);
-    had_effect = had_effect || r.sums.faults.contains(name);
+    std::string name{sim::to_string(kind)};
+    if (!sums.faults.contains(name)) seen.idle_kinds.push_back(std::move(name));
   }
-  if (had_effect) return;
-  r.sums.warnings.insert(
-      absl::Substitute(
-          "no fault of \"$0\" changed anything. Name kinds that hit what the experiment uses, or "
-          "play longer runs",
-          how.faults));
+  return seen;
+}
+
+void judge(result& r, sim::evidence seen, extent played) {
+  if (!r.ok() || seen.counts.found > seen.known) return;
+  r.sums.planned_faults.insert(seen.idle_kinds.begin(), seen.idle_kinds.end());
+  add_gaps_of_models(r.sums, played, seen.gaps);
+  add_gap_of_sometimes(r.sums, played, seen.gaps);
+  const auto [answer, why] = sim::decide(seen);
+  if (answer == checker::verdict::valid) return;
+  const char* const claim = why.claim == nullptr ? inconclusive_claim : why.claim;
+  r.found = finding{claim, why.reason, "the experiment", {}, why.remedy};
 }
 
 }  // namespace atomix::testing

@@ -1,28 +1,38 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Judges whether a test without a violation has covered enough.
+/// \file Collects what `sim::decide` needs to know of a test's runs, and notes its decision.
 #pragma once
 
-#include "sim/testing/plan.hpp"
+#include "sim/run/verdict.hpp"
+#include "sim/testing/campaign/totals.hpp"
 #include "sim/testing/result.hpp"
 #include "sim/world/plans/fault_plan.hpp"
 
 #include <cstdint>
 #include <set>
+#include <string>
 
 namespace atomix::testing {
 
-/// How much of a test was played.
+/// How much of a test was played. Each run leaves out some programs, and `sometimes` is a claim
+/// about all runs, so only a whole campaign can miss them.
 enum class extent : std::uint8_t {
-  campaign,  ///< a model without calls fails, and so does a `sometimes` that never held
-  real_run,  ///< a model without calls fails; `sometimes` warns
-  part,      ///< one seed, a replay or a shard: both warn
+  campaign,  ///< each model needs a successful call, and each `sometimes` must have held
+  real_run,  ///< each model needs a successful call
+  part,      ///< one seed, a replay or a shard: some model needs a successful call
 };
 
-/// Adds a finding or warnings to a result that has runs and no finding.
-void judge_coverage(result& r, extent played);
+/// For runs whose faults were all given: by a scenario or a plan.
+[[nodiscard]] sim::evidence evidence_of(const totals& sums);
+/// For runs that drew faults from `kinds`, which is the parsed `list`. `has_plan`: they also had
+/// the steps of a plan.
+[[nodiscard]] sim::evidence evidence_of(
+    const totals& sums,
+    const std::string& list,
+    const std::set<sim::fault_kind>& kinds,
+    bool has_plan);
 
-/// Counts the kinds that `how.faults` names as planned, and warns if no fault changed anything.
-/// `kinds` is the parsed `how.faults`.
-void judge_faults(result& r, const options& how, const std::set<sim::fault_kind>& kinds);
+/// Adds the gaps that the sums of `r` show to `seen`, and gives `r` a finding if the verdict is
+/// unknown. A finding that it has already stays.
+void judge(result& r, sim::evidence seen, extent played);
 
 }  // namespace atomix::testing

@@ -55,6 +55,7 @@ std::string json_of_result(const search_result& r, const search_options& limits)
   j.update(json_of_progress(r.progress.back()));
   j["inconclusive"] = r.overall.inconclusive;
   j["problem"] = r.overall.found.value_or(finding{}).sentence;
+  j["remedy"] = r.overall.found.value_or(finding{}).remedy;
   j["groups"] = nlohmann::ordered_json::array();
   for (const failure_group& each : r.groups)
     j["groups"].push_back(json_of_group(each));
@@ -88,8 +89,13 @@ std::string junit_of_result(const search_result& r, const search_options& limits
       r.overall.ok() ? 0 : 1,
       known,
       seconds);
-  if (r.overall.found)
-    absl::StrAppendFormat(&xml, R"(<error message="%s"/>)", xml_text(r.overall.found->sentence));
+  if (const std::optional<finding>& problem = r.overall.found) {
+    absl::StrAppendFormat(
+        &xml,
+        R"(<error message="%s">%s</error>)",
+        xml_text(problem->sentence),
+        xml_text(problem->remedy));
+  }
   absl::StrAppend(&xml, "<system-out>", xml_text(r.overall.text()), "</system-out></testcase>\n");
   for (const failure_group& each : r.groups) {
     absl::StrAppendFormat(
@@ -131,10 +137,7 @@ std::string path_of_page(const search_options& limits) {
 checker::verdict verdict_of(const search_result& r) {
   if (r.ok()) return checker::verdict::valid;
   if (!std::ranges::all_of(r.groups, &failure_group::is_known)) return checker::verdict::invalid;
-  const std::string claim = r.overall.found.value_or(finding{}).claim;
-  const bool shows_too_little =
-      claim == inconclusive_claim || claim == unused_model_claim || claim == sometimes_claim;
-  return shows_too_little ? checker::verdict::unknown : checker::verdict::invalid;
+  return r.overall.is_unknown() ? checker::verdict::unknown : checker::verdict::invalid;
 }
 
 std::string text_of_group(const failure_group& group) {

@@ -2,7 +2,8 @@
 #include "sim/testing/search/search_loop.hpp"
 
 #include "sim/run/campaign_loop.hpp"
-#include "sim/testing/accidents/seed_note.hpp"
+#include "sim/run/interruption.hpp"
+#include "sim/testing/accidents/progress_watch.hpp"
 #include "sim/testing/campaign/real_stopwatch.hpp"
 #include "sim/testing/campaign/verdicts.hpp"
 #include "sim/testing/real_run.hpp"
@@ -56,7 +57,7 @@ class search_loop {
     note_progress();
     groups_.finish();
     found_.groups = groups_.groups();
-    judge();
+    give_verdict();
     require(write_result_files(found_, limits_));
     return std::move(found_);
   }
@@ -77,12 +78,17 @@ class search_loop {
   [[nodiscard]] absl::Status write_results_so_far() const {
     search_result so_far{groups_.groups(), {}, {progress()}};
     so_far.overall.runs = sums_.runs;
-    so_far.overall.found = too_little("the search has not ended");
+    so_far.overall.found = finding{
+        inconclusive_claim,
+        "the search has not ended",
+        "the experiment",
+        {},
+        "Let it run to its end."};
     return write_result_files(so_far, limits_);
   }
 
-  [[nodiscard]] static finding too_little(std::string sentence) {
-    return {inconclusive_claim, std::move(sentence), "the experiment"};
+  [[nodiscard]] bool is_interrupted() const {
+    return sim::is_interrupted() || groups_.is_interrupted();
   }
 
   void require(const absl::Status& valid) {
@@ -102,7 +108,7 @@ class search_loop {
       return start(run, children);
     };
     all.wait = [&](std::uint64_t first) -> std::pair<std::uint64_t, run_outcome> {
-      const auto ended = children.wait_unless([this] { return groups_.is_interrupted(); });
+      const auto ended = children.wait([this] { return is_interrupted(); });
       if (!ended) return {first, {}};  // `take_outcome` ignores it, and ends the loop
       return {ended->first, outcome_of(ended->second)};
     };
@@ -135,7 +141,7 @@ class search_loop {
 
   // The signal of a terminal also reaches the runs, so their outcomes no longer count after it.
   bool take_outcome(std::uint64_t run, run_outcome played) {
-    if (groups_.is_interrupted()) return false;
+    if (is_interrupted()) return false;
     sim::scenario what = std::move(playing_.extract(run).mapped());
     if (is_wrong_setup(played, run)) {
       found_.overall.found = finding_of(played.found);
@@ -143,10 +149,9 @@ class search_loop {
       return false;
     }
     sums_.add(played.sums);
-    if (!played.doubt.empty()) last_doubt_ = played.doubt;
     for (const std::string& file : played.places.files_without_places) {
       sums_.warnings.insert(
-          "no thread is held in " + visible(file)
+          "threads are held at few or no places in " + visible(file)
           + ", because it has no usable table of its functions");
     }
     if (!played.ok() && groups_.add({what, played}, progress())) require(write_results_so_far());
@@ -172,46 +177,44 @@ class search_loop {
     // A moment after each of the first runs, and later one whenever the runs have grown by 3 %.
     if (found_.progress.empty() || sums_.runs > found_.progress.back().runs * 33 / 32)
       note_progress();
-    if (watch_.elapsed() - shown_at_ < std::chrono::seconds{10}) return;
-    shown_at_ = watch_.elapsed();
-    std::string line = absl::StrCat("atomix: ", shown_at_.count() / 1'000);
-    if (limits_.budget.count() > 0) absl::StrAppend(&line, " of ", limits_.budget.count() / 1'000);
-    absl::StrAppend(&line, " s, ", sums_.runs, " runs, ");
+    std::string line = absl::StrCat(sums_.runs, " runs, ");
     if (limits_.aims) {
       absl::StrAppendFormat(
           &line, "%d places known, %d hit, ", atlas_.known_count(), atlas_.hit_count());
     }
-    print_at_once(
-        absl::StrFormat("%sfailed runs: %d, groups: %d\n", line, sums_.found, groups_.size()));
+    absl::StrAppendFormat(&line, "failed runs: %d, groups: %d", sums_.found, groups_.size());
+    if (limits_.budget.count() > 0)
+      absl::StrAppend(&line, "; the budget is ", limits_.budget.count() / 1'000, " s");
+    progress_watch::note(line);
   }
 
-  void judge() {
+  void give_verdict() {
     result& all = found_.overall;
     all.sums = static_cast<const tally&>(sums_);
     all.runs = sums_.runs;
     all.inconclusive = sums_.inconclusive;
     for (const std::string& text : groups_.idle_patterns())
       all.sums.warnings.insert("no failure matches the known pattern '" + visible(text) + "'");
-    if (groups_.is_interrupted()) all.sums.warnings.insert("the search was interrupted");
-    if (!found_.ok()) return;
-    if (groups_.is_interrupted()) {
-      all.found = too_little("the search has ended before its budget");
-    } else if (sums_.inconclusive > sums_.runs / 2) {
-      all.found = too_little(last_doubt_);
-    } else if (sums_.inconclusive + sums_.found == sums_.runs) {
-      all.found = too_little("no run has passed");
-    } else if (limits_.aims && atlas_.known_count() == 0) {
-      all.found = too_little(
-          "the search has found no place to aim at. It needs a role with faults, whose command "
-          "has several threads, writes files or prints lines after it is ready");
+    if (is_interrupted()) all.sums.warnings.insert("the search was interrupted");
+    sim::evidence seen = runs_.evidence_of_drawn(sums_);
+    seen.is_interrupted = is_interrupted();
+    for (const failure_group& each : found_.groups)
+      seen.known += each.is_known ? each.runs : 0;
+    if (limits_.aims) seen.doubt = sums_.doubt;  // a seed does not name an aimed run
+    if (limits_.aims && atlas_.known_count() == 0) {
+      seen.gaps.push_back(
+          {"the search has found no place to aim at",
+           "It needs a role with faults, whose command has several threads, writes files or prints "
+           "lines after it is ready."});
     }
-    judge_coverage(all, extent::campaign);
+    judge(all, std::move(seen), extent::campaign);
   }
 
   const options& how_;
   const search_options& limits_;
   const real_stopwatch watch_;
   const fork_turn turn_{true};
+  const progress_watch progress_{"0 runs, preparing the first ones"};
   player runs_;
   isolation where_;
   failure_groups groups_{runs_, how_, limits_, where_};
@@ -220,8 +223,6 @@ class search_loop {
   std::deque<std::pair<sim::scenario, sim::place_notes>> lessons_;  // of the runs from `learnt_` on
   std::uint64_t learnt_ = 0;
   totals sums_;
-  std::string last_doubt_;
-  std::chrono::milliseconds shown_at_{0};
   search_result found_;
 };
 

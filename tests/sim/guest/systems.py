@@ -24,10 +24,9 @@ class SystemTest(unittest.TestCase):
         shown = json.dumps([PROGRAM, str(HERE)])
         (self.folder / "system.toml").write_text(f"{head}[role.db]\ncommand = {json.dumps(command)}\nshow = {shown}\n{more}\n")
 
-    def play(self, *flags, code=VALID, system="system.toml", conclusive=True):
+    def play(self, *flags, code=VALID, system="system.toml"):
         done = subprocess.run([SIM, "sim", "--system", system, *map(str, flags)], cwd=self.folder, capture_output=True, text=True, timeout=900)
         self.assertEqual(done.returncode, code, (done.stdout + done.stderr)[-4000:])
-        self.assertEqual("the verdict rests on only" not in done.stdout, conclusive, done.stdout[-4000:])
         return done.stdout + done.stderr
 
     def output_of(self, command, *flags, more="", head=CALM):

@@ -67,7 +67,7 @@ simulated::experiment busy() {
     c.call("other", "write", 1).returned();
     c.sometimes(c.random().chance(1, 2), "heads");
   };
-  return stepping(write).linearizable("register", "register");
+  return stepping(write).linearizable("register", "register").unchecked("oth*");
 }
 
 simulated::experiment unlucky() {
@@ -90,16 +90,70 @@ TEST(verdict, fails_a_sometimes_that_never_held) {
   expect_said(r, "\"it steps\" " + std::to_string(r.sums.sometimes.at("it steps")));
 }
 
-TEST(verdict, only_warns_in_a_part_of_a_campaign) {
+TEST(verdict, of_a_part_of_a_campaign_needs_only_one_model_and_no_sometimes) {
+  const auto with_idle_model = [] {
+    return busy().linearizable("idle", "register");
+  };
+  EXPECT_TRUE(simulated::check(with_idle_model, short_runs(2)).is_unknown());
   for (const auto& [name, value] : {std::pair{"ATOMIX_SEED", "5"}, {"ATOMIX_SHARD", "1/2"}}) {
     const variable part{name, value};
-    const auto model = simulated::check(misnamed, short_runs(2));
+    const auto model = simulated::check(with_idle_model, short_runs(2));
     const auto claim = simulated::check(hopeful, short_runs(2));
     EXPECT_TRUE(model.ok() && claim.ok()) << model << claim;
-    expect_said(model, "warning: the model of \"register\"");
+    expect_said(model, "warning: the model of \"idle\"");
     expect_said(claim, "warning: no run made");
+    EXPECT_TRUE(simulated::check(misnamed, short_runs(2)).is_unknown());
   }
   EXPECT_TRUE(simulated::run(hopeful, short_runs(1)).ok());
+}
+
+/// Answers no call in `silent` of 100 runs.
+simulated::experiment_maker silent_in(std::uint64_t silent) {
+  const auto main = [silent](context& c) -> main_task {
+    const bool answers = !c.random().chance(silent, 100);
+    while (!c.stopping()) {
+      atomix::observed write = c.call("register", "write", 1);
+      co_await c.sleep(1s);
+      if (answers) write.returned();
+    }
+    co_return absl::OkStatus();
+  };
+  return [main] {
+    return simulated::experiment{}.without_cluster().nodes("node", 1, main).unchecked("register");
+  };
+}
+
+TEST(verdict, is_unknown_with_many_inconclusive_runs_and_names_the_first) {
+  const auto few = simulated::check(silent_in(3), short_runs(100));
+  EXPECT_TRUE(few.ok() && few.inconclusive != 0) << few;
+  const auto many = simulated::check(silent_in(25), short_runs(100));
+  ASSERT_TRUE(many.is_unknown()) << many;
+  expect_said(many, "of 100 runs are inconclusive, and at most 8 may be. The first: seed ");
+  expect_said(many, "ATOMIX_SEED=");
+}
+
+TEST(verdict, of_one_inconclusive_run_is_unknown_however_it_is_played) {
+  const auto make = silent_in(100);
+  EXPECT_TRUE(simulated::run(make, short_runs(1)).is_unknown());
+  EXPECT_TRUE(simulated::run(make, simulated::draw_plan(make, short_runs(1))).is_unknown());
+  const auto failing = [] {
+    const auto fail = [](context& c) -> main_task {
+      co_await c.sleep(1s);
+      c.require(false, "it works");
+      co_return absl::OkStatus();
+    };
+    return simulated::experiment{}.without_cluster().nodes("node", 1, fail);
+  };
+  const auto replayed = simulated::replay(make, simulated::check(failing, short_runs(1)).repro);
+  EXPECT_TRUE(replayed.is_unknown()) << replayed;
+  const variable seed{"ATOMIX_SEED", "5"};
+  EXPECT_TRUE(simulated::check(make, short_runs(9)).is_unknown());
+}
+
+TEST(verdict, is_unknown_if_a_named_fault_has_no_effect_in_a_hundred_runs) {
+  const auto r = simulated::check(busy, short_runs(100, "fail-sync,kill"));
+  ASSERT_TRUE(r.is_unknown()) << r;
+  expect_said(r, "these faults had no effect in any run: fail-sync\n");
 }
 
 TEST(verdict, of_a_failure_that_does_not_repeat_is_determinism) {
@@ -118,12 +172,12 @@ TEST(verdict, of_a_failure_that_does_not_repeat_is_determinism) {
 
 TEST(summary, tells_faults_with_and_without_effect) {
   const auto idle = simulated::check(busy, short_runs(10, "fail-sync"));
-  ASSERT_TRUE(idle.ok()) << idle;
+  ASSERT_TRUE(idle.is_unknown()) << idle;
   expect_said(idle, "\n  without effect: fail-sync\n");
-  expect_said(idle, "warning: no fault of \"fail-sync\" changed anything");
+  expect_said(idle, "unknown: no fault had any effect");
   const auto r = simulated::check(busy, short_runs(10, "fail-sync,kill"));
   expect_said(r, "\n  faults: kill ");
-  EXPECT_FALSE(absl::StrContains(r.text(), "changed anything")) << r;
+  EXPECT_TRUE(r.ok()) << r;
   EXPECT_FALSE(absl::StrContains(r.text(), "elections")) << r;
 }
 
@@ -194,7 +248,7 @@ TEST(shards, add_up_to_the_campaign) {
   EXPECT_EQ(heads, whole.sums.sometimes.at("heads"));
   EXPECT_EQ(runs_and_last_seeds, (decltype(runs_and_last_seeds){{3, 7}, {3, 8}, {2, 6}}));
   const variable shard{"ATOMIX_SHARD", "3/3"};
-  expect_said(simulated::check(busy, short_runs(2)), "warning: this shard has no seeds");
+  expect_said(simulated::check(busy, short_runs(2)), "unknown: no run was played");
 }
 
 TEST(campaign, refuses_wrong_variables) {

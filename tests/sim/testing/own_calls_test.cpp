@@ -67,13 +67,6 @@ verdict verdict_of_file(const sim::run_report& report) {
   return verdict::valid;
 }
 
-std::vector<std::string> without_model(const result& r) {
-  std::vector<std::string> warnings;
-  for (const std::string& warning : r.sums.warnings)
-    if (warning.starts_with(no_model_warning)) warnings.push_back(warning);
-  return warnings;
-}
-
 void write_and_lose(context& c) {
   c.call("key/a/x", "write", 1).returned();
   c.call("key/a/x", "read").returned(2);
@@ -106,7 +99,6 @@ TEST(own_calls, each_object_of_a_pattern_is_checked_by_itself) {
   EXPECT_EQ(r.sums.acknowledged, 4U);
   EXPECT_EQ(r.sums.failed, 1U);
   EXPECT_EQ(r.sums.unknown, 1U);
-  EXPECT_TRUE(without_model(r).empty());
 }
 
 TEST(own_calls, a_violation_has_the_moment_and_the_node_of_its_call) {
@@ -118,17 +110,19 @@ TEST(own_calls, a_violation_has_the_moment_and_the_node_of_its_call) {
   EXPECT_HAS(r.found->sentence, "key/a/x: The read by user1 that returned 2");
 }
 
-TEST(own_calls, calls_without_a_model_get_a_few_warnings) {
+TEST(own_calls, calls_without_a_model_make_the_verdict_unknown_unless_they_are_named) {
   const auto script = [](context& c) {
     for (int i = 0; i < 100; ++i)
       c.call(absl::StrCat("kye/", i), "write", i).returned();
+    c.call("key/a", "write", 1).returned();
   };
   const experiment what = scripted(script).linearizable("key/*", "register");
   const result r = run_once(what);
-  ASSERT_EQ(without_model(r).size(), 5U);
-  EXPECT_HAS(without_model(r).front(), "'kye/0': the experiment has models for 'key/*'");
-  EXPECT_EQ(
-      recorded(what).record->statistics.at("history"), "not checked: 100 calls have no model");
+  ASSERT_TRUE(r.is_unknown()) << r;
+  EXPECT_EQ(r.sums.objects_without_model.size(), 5U);
+  EXPECT_HAS(r.text(), "no model checks the calls on 'kye/0', ");
+  EXPECT_HAS(recorded(what).record->statistics.at("history"), "100 calls have no model");
+  EXPECT_TRUE(run_once(experiment{what}.unchecked("kye/*")).ok());
 }
 
 TEST(own_calls, a_wrong_shape_is_reported_as_such) {

@@ -23,6 +23,7 @@ simulated::options short_runs() {
 RC_GTEST_PROP(property, a_bank_is_linearizable_and_keeps_its_money, ()) {
   const auto plan = *simulated::plans(experiment_with<machine>, short_runs());
   const auto r = simulated::run(experiment_with<machine>, plan);
+  RC_PRE(!r.is_unknown());
   if (!r.ok()) RC_FAIL(r.text());
 }
 
@@ -36,17 +37,21 @@ simulated::experiment with_a_limit() {
   return e;
 }
 
+bool is_violated(const simulated::result& r) {
+  return !r.ok() && !r.is_unknown();
+}
+
 // Carol gets 100 at most at once: it takes two deposits or three, and nothing else.
 TEST(property, that_fails_shrinks_to_what_matters) {
   simulated::options how = short_runs();
-  for (how.seed = 2; simulated::run(with_a_limit, how).ok(); ++how.seed)
+  for (how.seed = 2; !is_violated(simulated::run(with_a_limit, how)); ++how.seed)
     ASSERT_LT(how.seed, 50U);
   // What RapidCheck does: the first smaller one that fails, and so on.
   simulated::plan failing = simulated::draw_plan(with_a_limit, how);
   for (bool smaller = true; smaller;) {
     smaller = false;
     for (const simulated::plan& each : failing.smaller()) {
-      if (simulated::run(with_a_limit, each).ok()) continue;
+      if (!is_violated(simulated::run(with_a_limit, each))) continue;
       failing = each;
       smaller = true;
       break;

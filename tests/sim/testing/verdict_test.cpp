@@ -8,31 +8,54 @@
 
 #include <chrono>
 #include <cstdint>
+#include <vector>
 
 namespace atomix::sim::verdict_test {
 namespace {
 
+using checker::verdict;
+
 /// The most inconclusive runs that a valid campaign of this size may have.
-std::uint64_t most_inconclusive(std::uint64_t runs, tolerance allowed) {
+std::uint64_t most_inconclusive(std::uint64_t runs) {
   std::uint64_t most = 0;
-  while (verdict_of({runs, 0, most + 1}, allowed) == checker::verdict::valid)
+  while (decide({{runs, 0, most + 1}}).answer == verdict::valid)
     ++most;
   return most;
 }
 
-TEST(campaign_verdict, each_tolerance_has_its_threshold) {
-  EXPECT_EQ(most_inconclusive(1'000, tolerance::few), 35U);
-  EXPECT_EQ(most_inconclusive(1'000, tolerance::few_or_half), 500U);
-  EXPECT_EQ(most_inconclusive(6, tolerance::few_or_half), 5U);
-  EXPECT_EQ(most_inconclusive(6, tolerance::half), 3U);
-  EXPECT_EQ(most_inconclusive(1'000, tolerance::all_but_one), 999U);
-  EXPECT_EQ(most_inconclusive(3, tolerance::few), 2U);
+TEST(campaign_verdict, allows_five_inconclusive_runs_plus_three_percent_but_never_all) {
+  EXPECT_EQ(most_inconclusive(1'000), 35U);
+  EXPECT_EQ(most_inconclusive(100), 8U);
+  EXPECT_EQ(most_inconclusive(6), 5U);
+  EXPECT_EQ(most_inconclusive(3), 2U);
+  EXPECT_EQ(most_inconclusive(1), 0U);
 }
 
-TEST(campaign_verdict, a_violation_outweighs_doubts) {
-  EXPECT_EQ(verdict_of(one_run(true, true)), checker::verdict::invalid);
-  EXPECT_EQ(verdict_of(one_run(false, true)), checker::verdict::unknown);
-  EXPECT_EQ(verdict_of(one_run(false, false)), checker::verdict::valid);
+TEST(campaign_verdict, each_gap_has_a_reason_and_a_remedy_and_yields_to_a_violation) {
+  const std::vector<evidence> gaps{
+      {.counts = {0, 0, 0}},
+      {.counts = {1, 0, 1}, .doubt = "no call succeeded"},
+      {.counts = {100, 0, 9}},
+      {.counts = {4, 4, 0}, .known = 4},
+      {.counts = {4, 2, 2}, .known = 2},
+      {.counts = {4, 0, 0}, .is_interrupted = true},
+      {.counts = {4, 0, 0}, .asks_for_faults = true},
+      {.counts = {100, 0, 0}, .has_effective_fault = true, .idle_kinds = {"kill"}},
+      {.counts = {4, 0, 0}, .gaps = {{"a model is idle", "Call it."}}}};
+  for (evidence seen : gaps) {
+    const auto [answer, why] = decide(seen);
+    EXPECT_EQ(answer, verdict::unknown) << why.reason;
+    EXPECT_FALSE(why.reason.empty() || why.remedy.empty()) << why.reason;
+    ++seen.counts.runs;
+    ++seen.counts.found;
+    EXPECT_EQ(decide(seen).answer, verdict::invalid) << why.reason;
+  }
+}
+
+TEST(campaign_verdict, accepts_known_failures_and_a_kind_that_few_runs_have_missed) {
+  EXPECT_EQ(decide({.counts = {4, 3, 0}, .known = 3}).answer, verdict::valid);
+  const evidence few{.counts = {99, 0, 0}, .has_effective_fault = true, .idle_kinds = {"kill"}};
+  EXPECT_EQ(decide(few).answer, verdict::valid);
 }
 
 TEST(campaign_totals, go_on_from_their_json) {
