@@ -14,6 +14,7 @@ atomix_test(
   testing_test
   SOURCES actor_test.cpp
           bank_test.cpp
+          broken_systems_test.cpp
           bug_test.cpp
           campaign_test.cpp
           documented_test.cpp
