@@ -255,6 +255,9 @@ scenario draw_without_cluster(const world& w, scenario_limits limits) {
   if (knobs.chance(1, 4)) drawn.cluster.grain = (100 * microsecond) << knobs.below(4);
   if (knobs.chance(1, 4)) drawn.cluster.step = (5 * microsecond) << knobs.below(4);
   drawn.faults = draw_faults(w, limits, run_focus::none, limits.time);
+  const bool has_calls = std::ranges::any_of(drawn.nodes, &user_node::calls_a_second);
+  if (has_calls && !limits.plan && !limits.steps)
+    leave_gap_for_guests(w.chance_for("gap"), limits.time, drawn.faults);
   return drawn;
 }
 
