@@ -16,21 +16,16 @@
 
 namespace atomix::guest {
 
-namespace {
-
-struct workloads_of_run {
-  std::map<std::string, std::unique_ptr<workload>> by_name;
+struct caller::shared_workload {
+  std::unique_ptr<workload> calls;
   std::uint64_t changes = 0;  // the calls that write
   bool has_changed = false;   // one of them has succeeded
+  std::uint64_t unsent = 0;   // planned calls whose node was down, or waited for an answer
   std::optional<std::uint64_t> changes_before_last_calls;
   std::map<std::size_t, std::uint64_t> last_calls;  // that have succeeded, by node
 };
 
-workload& workload_of(sim::guest_stage& stage, const testing::command_options& options) {
-  std::unique_ptr<workload>& shared = stage.shared<workloads_of_run>().by_name[options.calls];
-  if (shared == nullptr) shared = workload::make(options.calls, options.keys);
-  return *shared;
-}
+namespace {
 
 // Calls have only null, integers, plain words, lists and maps.
 // NOLINTNEXTLINE(misc-no-recursion)
@@ -60,7 +55,13 @@ constexpr std::chrono::milliseconds longest_wait{100};
 }  // namespace
 
 caller::caller(context& node, const role_settings& role, const sim::guest_link& link)
-    : node_(node), role_(role), link_(link), calls_(workload_of(link.stage, role.options)) {}
+    : node_(node),
+      role_(role),
+      link_(link),
+      all_(link.stage.shared<std::map<std::string, shared_workload>>()[role.options.calls]) {
+  if (all_.calls == nullptr) all_.calls = workload::make(role.options.calls, role.options.keys);
+  all_.calls->add_node(link.node);
+}
 
 std::string caller::object_of(const guest_call& call) const {
   return call.key.empty() ? role_.options.calls : role_.options.calls + "/" + call.key;
@@ -70,33 +71,38 @@ std::string caller::object_of(const guest_call& call) const {
 std::optional<guest_call> caller::due_call() {
   sim::guest_stage& stage = link_.stage;
   const sim::sim_time now = link_.parts.world.now();
+  std::deque<sim::planned_call>& planned = stage.calls_of(link_.node);
   if (stage.calm_since()) {
+    all_.unsent += planned.size();
+    planned.clear();
     stage.reach(link_.node, sim::guest_phase::has_called);
     if (now < not_before_ || !stage.have_all_reached(sim::guest_phase::has_called))
       return std::nullopt;
-    std::optional<guest_call> last = calls_.last_call(link_.node);
+    std::optional<guest_call> last = all_.calls->last_call(link_.node);
     if (!last) settle();
     return last;
   }
-  std::deque<sim::planned_call>& planned = stage.calls_of(link_.node);
   if (!ready_since_) ready_since_ = now;
-  while (!planned.empty() && planned.front().at < *ready_since_)
-    planned.pop_front();
+  for (; !planned.empty() && planned.front().at < *ready_since_; planned.pop_front())
+    ++all_.unsent;
   if (planned.empty() || planned.front().at > now) return std::nullopt;
   prng chance{planned.front().word};
   planned.pop_front();
-  return calls_.draw(chance, link_.node);
+  return all_.calls->draw(chance, link_.node);
 }
 
+// A shrunk scenario may plan hardly any call. It must pass once its bug is fixed.
 void caller::settle() {
-  constexpr std::uint64_t enough_changes = 3;
+  constexpr std::uint64_t enough_calls = 3;
   link_.stage.reach(link_.node, sim::guest_phase::recovered);
-  const workloads_of_run& all = link_.stage.shared<workloads_of_run>();
-  if (all.changes >= enough_changes && !all.has_changed) {
+  if (all_.changes + all_.unsent >= enough_calls && !all_.has_changed) {
     link_.parts.system.on_doubt(
-        "no call that writes has succeeded in a run, so its reads prove nothing. The trace shows "
-        "the output of the guests");
+        absl::StrCat(
+            "no call that writes has succeeded in a run of the workload ",
+            role_.options.calls,
+            ", so its reads prove nothing. The trace shows the output of the guests"));
   }
+  if (const std::optional<std::string> why = all_.calls->doubt()) link_.parts.system.on_doubt(*why);
 }
 
 std::optional<std::string> caller::next_line() {
@@ -112,7 +118,7 @@ std::optional<std::string> caller::next_line() {
           node_.call(object_of(*call), call->f, call->argument),
           link_.parts.world.now(),
           link_.stage.calm_since().has_value()});
-  link_.stage.shared<workloads_of_run>().changes += is_change(*call) ? 1U : 0U;
+  all_.changes += is_change(*call) ? 1U : 0U;
   last_turn_ = node_.now();
   return line + "\n";
 }
@@ -150,7 +156,7 @@ absl::Status caller::on_answer(const std::string& line) {
     fits = on_ok(ended, field_of(whole, "value"));
   } else if (type == value{"fail"}) {
     ended.record.failed();
-    calls_.on_fail(link_.node, ended.call);
+    all_.calls->on_fail(link_.node, ended.call);
   } else if (type != value{"info"}) {
     fits = absl::InvalidArgumentError(
         R"(An answer is one line of JSON, whose "type" is "ok", "fail" or "info".)");
@@ -162,17 +168,17 @@ absl::Status caller::on_answer(const std::string& line) {
 }
 
 absl::Status caller::on_ok(open_call& ended, const value& told) {
-  const answer result = calls_.on_ok(link_.node, ended.call, told);
+  const answer result = all_.calls->on_ok(link_.node, ended.call, told);
   if (!result.ok()) {
     return absl::InvalidArgumentError(
         absl::StrCat("Its \"value\" must be ", result.status().message(), "."));
   }
   *result ? ended.record.returned(**result) : ended.record.failed();
-  if (*result && *result != value{false} && is_change(ended.call))
-    link_.stage.shared<workloads_of_run>().has_changed = true;
+  if (*result && *result != value{false} && is_change(ended.call)) all_.has_changed = true;
   // A node that finds that it holds no lock has lost it, or never had it.
   if (!*result && ended.call.f == "release") add_possible(ended.call);
-  absl::Status last = ended.is_last ? calls_.on_last_result(link_.node, *result) : absl::OkStatus();
+  absl::Status last =
+      ended.is_last ? all_.calls->on_last_result(link_.node, *result) : absl::OkStatus();
   if (absl::IsUnavailable(last)) return absl::OkStatus();
   if (*result) not_before_ = 0;
   if (*result && ended.is_last) note_progress();
@@ -181,15 +187,14 @@ absl::Status caller::on_ok(open_call& ended, const value& told) {
 
 // A correct system needs at most one last call for each change, and a few for each key.
 void caller::note_progress() {
-  workloads_of_run& all = link_.stage.shared<workloads_of_run>();
-  if (!all.changes_before_last_calls) all.changes_before_last_calls = all.changes;
-  if (++all.last_calls[link_.node] <= *all.changes_before_last_calls + 3 * role_.options.keys)
+  if (!all_.changes_before_last_calls) all_.changes_before_last_calls = all_.changes;
+  if (++all_.last_calls[link_.node] <= *all_.changes_before_last_calls + 3 * role_.options.keys)
     link_.stage.note_progress(link_.node, link_.parts.world.now());
 }
 
 void caller::on_end() {
   open_.reset();
-  add_possible(calls_.on_end(link_.node));
+  add_possible(all_.calls->on_end(link_.node));
 }
 
 void caller::add_possible(const std::optional<guest_call>& call) {

@@ -34,6 +34,7 @@ class caller {
   [[nodiscard]] sim::sim_time open_since() const { return open_.value().since; }
 
  private:
+  struct shared_workload;
   struct open_call {
     guest_call call;
     std::string line;
@@ -53,7 +54,7 @@ class caller {
   context& node_;
   const role_settings& role_;
   const sim::guest_link& link_;
-  workload& calls_;
+  shared_workload& all_;  // of all nodes with this workload
   std::optional<sim::sim_time> ready_since_;
   sim::sim_time not_before_ = 0;  // a last call that has failed is repeated after a pause
   std::chrono::nanoseconds last_turn_{0};

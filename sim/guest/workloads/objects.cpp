@@ -106,6 +106,11 @@ class lock_calls final : public workload {
   std::optional<guest_call> on_end(std::size_t node) override {
     return held_.contains(node) ? std::optional{guest_call{"release", held_[node]}} : std::nullopt;
   }
+  [[nodiscard]] std::optional<std::string> doubt() const override {
+    if (nodes() > 1) return std::nullopt;
+    return "only one node makes the calls of the workload lock, so no node competes with it. Give "
+           "its role a count of 2 or more";
+  }
 
  private:
   guest_call next_call(std::size_t node, const std::string& wanted) {

@@ -55,8 +55,8 @@ class step_calls final : public workload {
     const bool fits = told.items() != nullptr
                       && std::ranges::equal(*call.argument.items(), *told.items(), completes);
     for (const value& step : *call.argument.items()) {
-      if (fits && step.items()->front() == value{"append"})
-        appended_[step.items()->at(1)].push_back(step.items()->back());
+      if (fits && step.items()->front() != value{"r"})
+        written_[step.items()->at(1)].push_back(step.items()->back());
     }
     return accept_if(
         fits,
@@ -69,24 +69,30 @@ class step_calls final : public workload {
   absl::Status on_last_result(std::size_t node, const std::optional<value>& result) override {
     for (const value& step : *result->items()) {
       const value& key = step.items()->at(1);
-      const std::vector<value>* const read = step.items()->back().items();
-      for (const value& element : appended_[key]) {
-        if (read != nullptr && std::ranges::count(*read, element) != 0) continue;
+      for (const value& written : written_[key]) {
+        if (may_follow(step.items()->back(), written)) continue;
         return absl::DataLossError(
             absl::Substitute(
-                "the last read of $0 lacks $1, whose append was acknowledged",
+                has_lists_
+                    ? "the last read of $0 lacks $1, whose append was acknowledged"
+                    : "the last read of $0 is null, although the write of $1 was acknowledged",
                 checker::to_text(key),
-                checker::to_text(element)));
+                checker::to_text(written)));
       }
     }
     return workload::on_last_result(node, result);
   }
 
  private:
+  // Weak levels may order the writes of a register in any way, so each of them may be the last.
+  [[nodiscard]] bool may_follow(const value& read, const value& written) const {
+    return !read.is_nil() && (!has_lists_ || std::ranges::count(*read.items(), written) != 0);
+  }
+
   bool has_lists_;
   std::size_t writes_ = 0;
   std::size_t used_ = keys();
-  std::map<value, std::vector<value>> appended_;  // by key
+  std::map<value, std::vector<value>> written_;  // by key: what was acknowledged
 };
 
 /// All accounts begin with 0, and may be overdrawn. So a system needs no set-up.

@@ -44,6 +44,8 @@ class workload {
   workload& operator=(const workload&) = delete;
   virtual ~workload() = default;
 
+  /// The node makes these calls. It may be added again.
+  void add_node(std::size_t node) { last_calls_done_.try_emplace(node); }
   [[nodiscard]] virtual guest_call draw(prng& chance, std::size_t node) = 0;
   /// Returns the node's next call after the faults, or nothing at the end. A call that has not
   /// succeeded is returned again.
@@ -61,12 +63,15 @@ class workload {
   [[nodiscard]] virtual std::optional<guest_call> on_end(std::size_t /*node*/) {
     return std::nullopt;
   }
+  /// Returns why the run proves nothing, whatever the answers are.
+  [[nodiscard]] virtual std::optional<std::string> doubt() const { return std::nullopt; }
 
  protected:
   [[nodiscard]] static std::string key_name(std::size_t number) {
     return "k" + std::to_string(number + 1);
   }
   [[nodiscard]] std::size_t keys() const { return keys_; }
+  [[nodiscard]] std::size_t nodes() const { return last_calls_done_.size(); }
   [[nodiscard]] std::string draw_key(prng& chance) const { return key_name(chance.below(keys_)); }
   /// No two calls of a run write the same value.
   [[nodiscard]] std::int64_t fresh_value() { return ++last_value_; }
@@ -75,7 +80,7 @@ class workload {
  private:
   std::size_t keys_;
   std::int64_t last_value_ = 0;
-  std::map<std::size_t, std::size_t> last_calls_done_;
+  std::map<std::size_t, std::size_t> last_calls_done_;  // for each node
 };
 
 using answer = absl::StatusOr<std::optional<value>>;
