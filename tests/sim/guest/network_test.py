@@ -3,11 +3,15 @@
 
 import json
 import re
+import shutil
+import subprocess
 import unittest
 
-from systems import HERE, SystemTest
+from systems import BAD_ARGUMENTS, HERE, SIM, SystemTest
 
 PEERS = f"exec /usr/bin/python3 {HERE}/peers.py"
+RESOLVERS = f"/usr/bin/python3 -B {HERE}/resolvers.py"
+IP = shutil.which("ip", path="/usr/sbin:/usr/bin:/sbin")
 NETWORK_FAULTS = ("halves", "isolate", "isolated-leader", "one-way", "bridge", "ring", "chain", "star", "leader-sees-few", "partial",
                   "half-open", "clogged", "lossy", "corrupting", "slow-link")
 

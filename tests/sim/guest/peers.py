@@ -9,6 +9,10 @@ import sys
 import threading
 import time
 
+# Python has no names for these.
+IP_PKTINFO, IP_MTU_DISCOVER, IP_RECVTTL, IP_MTU = 8, 10, 12, 14
+IP_PMTUDISC_DO = 2
+
 
 def pass_time(seconds):
     """The time of a guest is simulated, so this costs nothing, and no machine is too slow for it."""
@@ -104,4 +108,31 @@ def send_datagrams(host):
         pass_time(0.005)
 
 
-globals()[sys.argv[1]](*sys.argv[2:])
+def tell_headers():
+    port = socket.socket(type=socket.SOCK_DGRAM)
+    for option in (IP_PKTINFO, IP_RECVTTL, socket.IP_RECVTOS):
+        port.setsockopt(socket.IPPROTO_IP, option, 1)
+    port.bind(("", 9))
+    print("ready")
+    while True:
+        data, controls, _, _ = port.recvmsg(2000, 200)
+        info, ttl, tos = (value for _, _, value in controls)
+        print(f"seen: {len(data)} bytes to {socket.inet_ntoa(info[8:])} at {socket.if_indextoname(info[0])}, TTL {ttl[0]}, TOS {tos[0]}")
+
+
+def send_headers():
+    pass_time(2)
+    port = socket.socket(type=socket.SOCK_DGRAM)
+    port.setsockopt(socket.IPPROTO_IP, IP_MTU_DISCOVER, IP_PMTUDISC_DO)
+    port.connect(("db1", 9))
+    print("seen: mtu", port.getsockopt(socket.IPPROTO_IP, IP_MTU))
+    for size in (1473, 1472):
+        try:
+            port.sendmsg([bytes(size)], [(socket.IPPROTO_IP, socket.IP_TOS, bytes([2]))])
+        except OSError as error:
+            print("seen:", error.strerror)
+    pass_time(1000)
+
+
+if __name__ == "__main__":
+    globals()[sys.argv[1]](*sys.argv[2:])
