@@ -3,6 +3,7 @@
 
 #include "sim/guest/base/folder_alias.hpp"
 #include "sim/guest/base/root_path.hpp"
+#include "sim/guest/ip/name_server.hpp"
 #include "sim/guest/kernel/assertion_files.hpp"
 #include "sim/guest/roles/assertions.hpp"
 #include "sim/guest/roles/guests.hpp"
@@ -126,6 +127,7 @@ std::string run_preparation(const role_settings& role, kernel_setup setup, sim::
   output_tail tail;
   const auto own = std::ranges::find(setup.hosts, setup.host_name) - setup.hosts.begin();
   ip_stack network{to_size(own), setup.hosts.size(), [](const packet&) {}};
+  name_server names{network, setup.hosts};
   setup.network = &network;
   setup.disk_calls = setup.disk = &disk;
   setup.scratch = std::make_shared<sim::disk>(prng{0});
