@@ -109,13 +109,26 @@ void client_history::add_event(std::size_t session, recorded_event heard) {
   s.events.push_back(std::move(heard));
 }
 
+namespace {
+
+// A machine's refusal, as of an overdraft, is an answer that the log has to explain. The library
+// itself refuses calls with other codes.
+bool is_answered(const recorded_call& c) {
+  if (!c.returned || c.outcome != certainty::not_done) return c.ok();
+  using enum absl::StatusCode;
+  return c.was_applied || c.code == kFailedPrecondition || c.code == kNotFound
+         || c.code == kAlreadyExists || c.code == kOutOfRange;
+}
+
+}  // namespace
+
 // Describes a long time without a successful call. Clients that are idle, or still wait for the
 // first election, do not count.
 std::string client_history::lack_of_successes(sim_time end) const {
   constexpr sim_duration usual_wait = 3 * second;
   std::vector<sim_time> told{0, end};
   for (const recorded_call& c : calls_)
-    if (c.ok() && c.returned_at < end) told.push_back(c.returned_at);
+    if (is_answered(c) && c.returned_at < end) told.push_back(c.returned_at);
   std::ranges::sort(told);
   const auto gap = std::ranges::adjacent_find(
       told, [end](sim_time from, sim_time to) { return to - from > end / 10 * 9; });

@@ -107,6 +107,8 @@ void judge(result& r, sim::evidence seen, extent played) {
   r.sums.planned_faults.insert(seen.idle_kinds.begin(), seen.idle_kinds.end());
   add_gaps_of_models(r.sums, played, seen.gaps);
   add_gap_of_sometimes(r.sums, played, seen.gaps);
+  if (played == extent::campaign && r.sums.calls != 0 && r.sums.acknowledged == 0)
+    seen.gaps.push_back({"no call succeeded in any run", "Read in a trace why the calls fail."});
   const auto [answer, why] = sim::decide(seen);
   if (answer == checker::verdict::valid) return;
   const char* const claim = why.claim == nullptr ? inconclusive_claim : why.claim;
