@@ -5,7 +5,7 @@ import json
 import re
 import unittest
 
-from systems import CALM, HERE, INVALID, SystemTest
+from systems import CALM, HERE, INVALID, UNKNOWN, SystemTest
 
 FILES = 'prepare = "cd /data; touch log; head -c 12288 /dev/zero | tee promise >pages"\n'
 POWER_CUTS = 'time = "3s"\nfaults = "power-cut,struck"\n'
@@ -48,13 +48,13 @@ class Twins(SystemTest):
 
     def test_only_a_strict_role_crashes_in_its_first_start(self):
         head = 'time = "100ms"\nfaults = "kill,power-cut"\n'
-        self.compare("first_start", head, 'ready = "^ready"\nstrict = true', 100)
-        self.write(twin("first_start", "wrong"), 'never = "^BUG"\nready = "^ready"', head)
-        self.play("--seeds", "1..100")
+        self.compare("first_start", head, 'ready = "^ready"', 100)
+        self.write(twin("first_start", "wrong"), 'never = "^BUG"\nready = "^ready"\nstrict = false', head)
+        self.assertIn("no fault had any effect", self.play("--seeds", "1..100", code=UNKNOWN))
 
     def test_a_crash_in_a_first_start_is_shrunk_and_replayed(self):
         command = "[ -f /data/begun ] && [ ! -f /data/done ] && exit 1; touch /data/begun; sync; sync; touch /data/done; echo ready; sleep 1000"
-        self.write(f"({command}) || sleep 1000", 'ready = "^ready"\nstrict = true', 'time = "1s"\nfaults = "kill"\n')
+        self.write(f"({command}) || sleep 1000", 'ready = "^ready"', 'time = "1s"\nfaults = "kill"\n')
         said = self.play("--seeds", "1..200", "--shrink", code=INVALID)
         self.assertRegex(said, r"guests recover(.|\n)*after a crash in a first start(.|\n)*in a file call of its first start")
         self.assertIn("after a crash in a first start", self.play("--replay", *self.folder.glob("*.json"), code=INVALID))

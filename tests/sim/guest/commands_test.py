@@ -60,7 +60,7 @@ class Actions(SystemTest):
         self.assertRegex(self.play(*plan, code=INVALID), r"(?s)must never come.*its command a:\s+BAD")
 
     def test_one_that_hangs_does_not_keep_its_node_alive(self):
-        self.write("echo up; sleep 4; exit 1", 'actions.a = "sleep 100"')
+        self.write("echo up; sleep 4; exit 1", 'actions.a = "sleep 100"\nexit_codes = [1]')
         starts = logged(self.play("--trace", *self.plan('actions.a = "db1"\nfor = "3s"')), "up")
         self.assertLess(starts[1][0], 5.2)
 

@@ -45,7 +45,7 @@ class Results(SystemTest):
         self.play(*RUNS, "--stop-at-first", "--json", "found.json", code=INVALID)
         self.assertIn("deep", self.result()["groups"][-1]["title"])
         self.write_bugs(["shallow", "deep", "fixed long ago"])
-        said = self.play("--seeds", "1..30", code=VALID)
+        said = self.play("--seeds", "1..30", "--faults", "none", code=VALID)
         self.assertEqual(said.count("known failure in"), 2)
         self.assertIn("no failure matches the known pattern 'fixed long ago'", said)
 

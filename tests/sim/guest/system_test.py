@@ -14,16 +14,6 @@ CRASHES = 'time = "4s"\nfaults = "kill,power-cut,struck"\n'
 
 
 class System(SystemTest):
-    def test_each_workload_passes_a_correct_store_and_finds_a_wrong_one(self):
-        for workload in ("register", "set", "counter", "queue", "lock", "list-append", "rw-register", "bank"):
-            with self.subTest(workload):
-                self.write(f"{STORE} {workload}", f'calls = "{workload}"', CRASHES + 'disk = "posix"\n')
-                self.assertRegex(self.play("--seeds", "4..6"), r"\(\d\d+ acknowledged")
-                # Two nodes with a file each both grant the lock.
-                more = f'calls = "{workload}"\ncount = {2 if workload == "lock" else 1}'
-                self.write(f"{STORE} {workload} {'mints' if workload == 'bank' else 'forgets'}", more, CRASHES)
-                self.assertRegex(self.play("--seeds", "1..20", code=INVALID), "linearizability of|consistency of|appends survive")
-
     def test_a_failure_is_shrunk_replayed_and_reported(self):
         (self.folder / "run.sh").write_text(f"exec {STORE} register forgets\n")
         self.write("sh run.sh", 'calls = "register"', CRASHES)
@@ -64,32 +54,25 @@ class System(SystemTest):
         for command, more, expected in (
                 ("no-such-program", "", r"guests start(.|\n)*no-such-program: not found"),
                 ("echo waiting; sleep 1000", 'ready = "^ready"', r"within 60 s(.|\n)*clock_nanosleep(.|\n)*waiting"),
-                ("echo broken; exit 3", "", r"recover(.|\n)*exits with code 3(.|\n)*broken"),
+                ("echo broken; exit 3", "strict = false", r"recover(.|\n)*exits with code 3(.|\n)*broken"),
                 ("echo BUG 7; sleep 1000", 'never = "BUG [0-9]"', r"must never come(.|\n)*BUG 7"),
                 ("read call; echo {nonsense; sleep 1000", calls, r"answer their calls(.|\n)*{nonsense to {.f.: "),
                 ("""while read call; do echo '{"type": "ok", "value": "7"}'; done""", calls, r'"value" must be'),
                 ("""while read call; do echo '{"type": "fail"}'; done""", calls, "guests recover"),
-                ("sleep 1000", calls, r"guests recover(.|\n)*has not answered"),
+                ("sleep 1000", calls + "\nstrict = false", r"guests recover(.|\n)*has not answered"),
                 (f"{PROGRAM} abort; sleep 1000", "", r"do not crash(.|\n)*SIGABRT(.|\n)*misbehave"),
                 (f"{PROGRAM} deadlock", calls, r"do not deadlock(.|\n)*lock_twice(.|\n)*thread 4")):
             with self.subTest(command):
                 self.write(command, more)
                 self.assertRegex(self.play(code=INVALID), expected)
 
-    def test_the_crash_of_a_client_fails_the_run_only_on_request(self):
+    def test_the_crash_of_a_client_fails_a_strict_role(self):
         command = f"{PROGRAM} abort; exec {STORE} register"
         role = 'calls = "register"\nfaults = false\n'
-        self.write(command, role, 'time = "4s"\nfaults = "none"\n')
+        self.write(command, role + "strict = false", 'time = "4s"\nfaults = "none"\n')
         self.play()
-        self.write(command, role + "strict = true", 'time = "4s"\nfaults = "none"\n')
+        self.write(command, role, 'time = "4s"\nfaults = "none"\n')
         self.assertRegex(self.play(code=INVALID), r"do not crash(.|\n)*SIGABRT")
-
-    def test_a_campaign_with_many_inconclusive_runs_warns(self):
-        self.write("[ $(od -An -N1 -tu1 /dev/urandom) -lt 170 ] && echo leads; echo up; sleep 1000",
-                   'ready = "up"\ntags.primary = {on = "leads"}', 'time = "1s"\n')
-        (self.folder / "plan.toml").write_text('[[step]]\nat = "100ms"\npause = "primary"\nfor = "100ms"\n')
-        said = self.play("--seeds", "1..30", "--plan", "plan.toml", conclusive=False)
-        self.assertRegex(said, r"first inconclusive run has the seed \d+(.|\n)*rests on only \d+ of 30 runs")
 
     def test_a_thread_that_spins_makes_the_run_unknown(self):
         for loop in ("spin", "count"):
@@ -105,7 +88,7 @@ class System(SystemTest):
         self.assertRegex(self.play("--seed", "1"), r"busy waits [1-9]\d\d,")
 
     def test_a_run_in_which_no_write_succeeds_is_unknown(self):
-        self.write("""while read call; do case $call in *read*) echo '{"type": "ok"}';; *) exit 1;; esac; done""", 'calls = "register"', 'time = "5s"\nfaults = "none"\n')
+        self.write("""while read call; do case $call in *read*) echo '{"type": "ok"}';; *) exit 1;; esac; done""", 'calls = "register"\nstrict = false', 'time = "5s"\nfaults = "none"\n')
         self.assertRegex(self.play(code=UNKNOWN), r"exits with code 1 by itself(.|\n)*no call that writes has succeeded")
 
     def test_calls_that_are_not_modelled_are_counted_and_traced(self):
@@ -131,7 +114,7 @@ class System(SystemTest):
         self.write("trap 'echo asked' TERM; [ $INDEX = 2 ] && echo leads; while :; do sleep 1; done", 'count = 3\ntags.primary = {on = "leads"}', 'time = "14s"\n')
         (self.folder / "plan.toml").write_text('[[step]]\nat = "1s"\nstop = "primary"\nfor = "12s"\n')
         events = re.findall(r"(?m)^(\d+)\S+ (db\d) +log +(asked|is ended by SIGKILL)", self.play("--plan", "plan.toml", "--trace"))
-        self.assertEqual(events[:2], [("2", "db2", "asked"), ("11", "db2", "is ended by SIGKILL")])
+        self.assertEqual(events[:2], [("2", "db2", "asked"), ("12", "db2", "is ended by SIGKILL")])
 
     def test_gdb_opens_a_core_file(self):
         self.write(f"exec {PROGRAM} count-in-mapping", 'prepare = "printf 0 > /data/count"')

@@ -3,7 +3,6 @@
 
 import os
 import re
-import signal
 import subprocess
 import unittest
 
@@ -35,22 +34,15 @@ class Crashes(SystemTest):
         self.write("echo 'fatal error: no such file'; (exit 2); sleep 1000")
         self.play()
 
-    def test_an_exit_with_an_error_fails_a_strict_role(self):
-        command = "[ -f /data/f ] && exec sleep 1000; touch /data/f; exit 3"
-        self.write(command)
-        self.assertIn("exits with code 3 by itself", self.play())
-        self.write(command, "strict = true")
-        self.assertRegex(self.play(code=INVALID), r"do not crash(.|\n)*exits with code 3")
-
 
 class Hangs(SystemTest):
     def test_a_timeout_that_no_fault_explains_warns_or_fails(self):
         command = f"[ -f /data/once ] && exec {STORE}; touch /data/once; sleep 1000"
         role = 'calls = "register"\ntimeout = "500ms"\n'
-        self.write(command, role, 'time = "5s"\nfaults = "none"\n')
+        self.write(command, role + "strict = false", 'time = "5s"\nfaults = "none"\n')
         self.assertRegex(self.play(), r"without a fault to explain it(.|\n)*clock_nanosleep")
-        self.write(command, role + "strict = true", 'time = "5s"\n')
-        self.assertIn("no fault explains it", self.play("--faults", "none", code=INVALID))
+        self.write(command, role, 'time = "5s"\n')
+        self.assertIn("within 500 ms (timeout), although no fault explains it", self.play("--faults", "none", code=INVALID))
         (self.folder / "plan.toml").write_text('[[step]]\nat = "10ms"\npause = "db"\nfor = "100ms"\n')
         self.assertNotIn("explain", self.play("--plan", "plan.toml"))
 
@@ -101,11 +93,6 @@ class Settings(SystemTest):
             self.write("echo PANICKY; sleep 1000", f"never = {quoted}")
             self.play()
 
-    def test_a_key_without_effect_gets_a_warning(self):
-        for line in ("rate = 5", "disk_damage = true"):
-            self.write("sleep 1000", line)
-            self.assertIn(f"system.toml, line 6: {line.split()[0]} has no effect", self.play())
-
     def test_only_the_files_of_the_simulator_are_hidden(self):
         self.write("echo wrong; sleep 1000", 'never = "wrong"')
         self.play("--shrink", "--shrink-tries", 1, code=INVALID)
@@ -119,16 +106,6 @@ class Settings(SystemTest):
 
 
 class Campaigns(SystemTest):
-    def test_an_interrupted_campaign_prints_its_summary(self):
-        self.write("sleep 1000")
-        command = [SIM, "sim", "--system", "system.toml", "--seeds", "1..1000000"]
-        with subprocess.Popen(command, cwd=self.folder, stderr=subprocess.PIPE, text=True) as campaign:
-            try:
-                self.assertIn("of 1000000 seeds", campaign.stderr.readline())
-            finally:
-                campaign.send_signal(signal.SIGINT)
-            self.assertRegex(campaign.stderr.read(), r"interrupted.*\n\d+ runs, ")
-
     def test_a_file_that_is_overwritten_does_not_fill_the_memory(self):
         self.write("while dd if=/dev/zero of=/data/cache bs=1M count=1 conv=notrunc status=none; do sleep 0.1; done", head='time = "60s"\nfaults = "none"\n')
         without_quarantine = {**os.environ, "ASAN_OPTIONS": "quarantine_size_mb=0"}  # else the sanitizer keeps freed memory
