@@ -96,6 +96,15 @@ failure_place place_of_signal(const std::string& text) {
   return place_in(first_word_of(text), own_frame_in(text, foreign_stack::innermost), "");
 }
 
+failure_place place_of_abort(const std::string& text, const std::vector<std::string>& last_lines) {
+  const std::string frame = own_frame_in(text, foreign_stack::nothing);
+  if (last_lines.empty()) return place_in("SIGABRT", frame, "");
+  const failure_place cause = place_of_exit(last_lines, "", false);
+  if (frame.empty()) return {"SIGABRT: " + cause.name, "SIGABRT: " + cause.in_full};
+  const failure_place place = place_in("SIGABRT", frame, "");
+  return {place.name, absl::StrCat(place.name, ": ", cause.in_full)};
+}
+
 failure_place place_of_report(const printed_report& report) {
   if (report.kind == report_kind::rust) return place_of_rust_panic(report);
   if (report.kind == report_kind::sanitizer) return place_of_sanitizer_report(report);

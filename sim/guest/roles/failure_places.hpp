@@ -19,6 +19,9 @@ struct failure_place {
 [[nodiscard]] failure_place place_of_line(const std::string& line);
 /// For a text of the kernel's `on_crash`.
 [[nodiscard]] failure_place place_of_signal(const std::string& text);
+/// The same for SIGABRT. The last lines say why, and stand for a stack without the user's code.
+[[nodiscard]] failure_place place_of_abort(
+    const std::string& text, const std::vector<std::string>& last_lines);
 [[nodiscard]] failure_place place_of_report(const printed_report& report);
 /// Like `place_of_report`, and with the message: one function often refuses many kinds of files.
 [[nodiscard]] failure_place place_of_refusal(const printed_report& report);

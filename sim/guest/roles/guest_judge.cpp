@@ -195,10 +195,9 @@ void guest_judge::on_crash(const std::string& text) {
     const bool is_panic = signal == "SIGABRT" && !report->lines.front().starts_with("SIG");
     ending = {
         is_panic ? place_of_report(*report) : ending.place, ending.words, report->text(), true};
-  } else if (
-      const auto last = readers_[source::command].lines_since(0);
-      signal == "SIGABRT" && !last.empty()) {
-    absl::StrAppend(&ending.place.in_full, ": ", visible(last.back()));
+  } else if (signal == "SIGABRT") {
+    const auto lines = readers_[source::command].lines_since(now() - std::min(now(), sim::second));
+    ending.place = place_of_abort(text, lines);
   }
   if (!blames_missing_call(ending)) fail_for(crash_check, text, ending);
 }
