@@ -162,7 +162,9 @@ TEST(leading, functions_that_stop_late_overlap) {
 }
 
 TEST(leading, fenced_writes_stay_inside_their_grants) {
-  const simulated::result r = check({true, milliseconds{3'000}, false}, "all");
+  simulated::options longer = seeds(15);
+  longer.time = std::chrono::seconds{20};  // faults can fill a shorter run
+  const simulated::result r = check({true, milliseconds{3'000}, false}, "all", longer);
   EXPECT_TRUE(r.ok()) << r;
 }
 
