@@ -2,14 +2,11 @@
 #include "sim/guest/roles/assertions.hpp"
 
 #include "sim/checker/history/brief.hpp"
-#include "sim/guest/base/root_path.hpp"
 #include "sim/guest/roles/json_line.hpp"
 
 #include "raft/base/visible_text.hpp"
 
 #include <absl/strings/str_cat.h>
-
-#include <filesystem>
 
 namespace atomix::guest {
 
@@ -80,14 +77,6 @@ std::optional<failed_assertion> failure_or_hit(const std::string& line, context*
           + checker::brief(field_of(assertion, "details"))};
 }
 
-bool has_file(const std::string& root, const std::string& path) {
-  try {
-    return std::filesystem::exists(root + resolve_in_root(root.empty() ? "/" : root, path));
-  } catch (const std::filesystem::filesystem_error&) {
-    return false;  // a guest cannot reach it either
-  }
-}
-
 }  // namespace
 
 std::optional<failed_assertion> failure_in(const std::string& line) {
@@ -98,22 +87,10 @@ std::optional<failed_assertion> judge_assertion(const std::string& line, context
   return failure_or_hit(line, &node);
 }
 
-std::vector<std::string> warnings_of_lost_assertions(
-    const role_settings& role, const std::string& unfinished) {
-  const std::string library = "/usr/lib/libvoidstar.so";
-  std::vector<std::string> all;
-  if (!unfinished.empty()) {
-    all.push_back(
-        "a guest has ended within a message for assertions, which is not judged. Write each "
-        "message whole, with one call: "
-        + start_of_line(unfinished));
-  }
-  if (has_file(role.options.root, library)) {
-    all.push_back(
-        "the Antithesis SDKs write to " + library
-        + " if it exists, so their assertions are not judged. Remove that file from the role's root");
-  }
-  return all;
+std::string warning_of_unfinished_assertion(const std::string& begun) {
+  return "a guest has ended within a message for assertions, which is not judged. Write each "
+         "message whole, with one call: "
+         + start_of_line(begun);
 }
 
 }  // namespace atomix::guest

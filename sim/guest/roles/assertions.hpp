@@ -3,12 +3,10 @@
 #pragma once
 
 #include "actors/program/context.hpp"
-#include "sim/guest/settings/role_settings.hpp"
 
 #include <optional>
 #include <string>
 #include <utility>
-#include <vector>
 
 namespace atomix::guest {
 
@@ -21,9 +19,7 @@ using failed_assertion = std::pair<std::string, std::string>;
 /// Like `failure_in`. It also passes an assertion that must be reached on as `sometimes`.
 [[nodiscard]] std::optional<failed_assertion> judge_assertion(
     const std::string& line, context& node);
-/// Returns why assertions of a guest that ends may not have arrived. `unfinished` is a message that
-/// it has only begun, or empty.
-[[nodiscard]] std::vector<std::string> warnings_of_lost_assertions(
-    const role_settings& role, const std::string& unfinished);
+/// For a guest that has ended, and had only begun a message.
+[[nodiscard]] std::string warning_of_unfinished_assertion(const std::string& begun);
 
 }  // namespace atomix::guest

@@ -305,9 +305,8 @@ class guest_node {
         kernel_->host_files()};
     totals.counts.merge(beside_.take_counts());
     link_.parts.system.on_end_of_guest(totals);
-    for (const std::string& each :
-         warnings_of_lost_assertions(role_, kernel_->unfinished_assertion()))
-      link_.parts.system.on_warning(each);
+    if (const std::string begun = kernel_->unfinished_assertion(); !begun.empty())
+      link_.parts.system.on_warning(warning_of_unfinished_assertion(begun));
     ids_.last = kernel_->last_id();
     kernel_.reset();
   }

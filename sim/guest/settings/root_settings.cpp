@@ -170,6 +170,19 @@ absl::Status check_variables_arrive(const role_settings& role) {
   return absl::OkStatus();
 }
 
+absl::Status check_assertions_arrive(const testing::command_options& options) {
+  const std::string library = "/usr/lib/libvoidstar.so";
+  const std::string found = resolve_in_root(options.root.empty() ? "/" : options.root, library);
+  if (!std::filesystem::exists(options.root + found)) return absl::OkStatus();
+  return wrong_option(
+      options.image.empty() ? "root" : "image",
+      absl::StrCat(
+          "it has ",
+          library,
+          ". The Antithesis SDKs would write to that library, and their assertions would be lost. "
+          "Remove the file"));
+}
+
 absl::Status complete_or_throw(role_settings& role) {
   testing::command_options& options = role.options;
   if (!options.arguments.empty() && (options.image.empty() || !role.command.empty())) {
@@ -186,6 +199,7 @@ absl::Status complete_or_throw(role_settings& role) {
   absl::Status all = options.image.empty() ? absl::OkStatus() : take_from_image(role);
   if (all.ok() && !options.root.empty()) all = find_root(options);
   if (all.ok()) all = separate_volumes(options);
+  if (all.ok()) all = check_assertions_arrive(options);
   if (!all.ok()) return all;
   role.has_shell =
       options.root.empty()

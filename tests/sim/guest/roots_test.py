@@ -135,9 +135,9 @@ class Starts(RootTest):
                 self.write(command)
                 self.assertIn(printed, self.play("--trace"))
 
-    def test_a_library_that_would_take_the_assertions_is_named(self):
+    def test_a_library_that_would_take_the_assertions_is_refused(self):
         self.write_image(oci_files([SHELL, [file("usr/lib/libvoidstar.so")]], WAITS))
-        self.assertRegex(self.play(), "warning: .*/usr/lib/libvoidstar.so")
+        self.assertRegex(self.play(code=BAD_ARGUMENTS), "image: it has /usr/lib/libvoidstar.so")
 
 
 class Images(RootTest):
