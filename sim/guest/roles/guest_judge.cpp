@@ -272,7 +272,8 @@ void guest_judge::on_exit(int status) {
     if (WIFEXITED(status)
         && std::ranges::count(of_.role.options.exit_codes, WEXITSTATUS(status)) != 0)
       return;
-    if (of_.role.options.strict && !is_exit_explained()) {
+    has_excused_exit_ = of_.role.options.strict && is_exit_explained();
+    if (of_.role.options.strict && !has_excused_exit_) {
       if (of_.log.is_ready()) return fail_for_exit(ending);
       if (!endings_.unexplained_start) endings_.unexplained_start = ending;
     }

@@ -95,6 +95,8 @@ class guest_judge {
   /// Whether it has met a held port since the last call. That excuses its failure, for a time that
   /// `progress_watch` limits.
   [[nodiscard]] bool take_excuse() { return std::exchange(has_met_held_port_, false); }
+  /// Whether the command has ended with an error, and only a fault nearby has excused that.
+  [[nodiscard]] bool has_excused_exit() const { return has_excused_exit_; }
 
  private:
   [[nodiscard]] sim::sim_time now() const { return of_.link.parts.world.now(); }
@@ -118,6 +120,7 @@ class guest_judge {
   std::map<source, report_reader> readers_;
   bool has_told_deadlock_ = false;
   bool has_met_held_port_ = false;
+  bool has_excused_exit_ = false;
   bool is_closed_ = false;
 };
 

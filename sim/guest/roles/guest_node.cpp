@@ -304,6 +304,7 @@ class guest_node {
         kernel_->missing_calls(),
         kernel_->host_files()};
     totals.counts.merge(beside_.take_counts());
+    if (judge_.has_excused_exit()) totals.counts[sim::excused_exits] = 1;
     link_.parts.system.on_end_of_guest(totals);
     if (const std::string begun = kernel_->unfinished_assertion(); !begun.empty())
       link_.parts.system.on_warning(warning_of_unfinished_assertion(begun));

@@ -170,6 +170,8 @@ void campaign::play_seeds(const options& how, const environment& chosen, bool co
   children.end_all();
   if (result_.runs == 0) return;
   last_.what = runs_.draw(result_.seed);
+  if (first_excused_exit_ && !is_over() && !sim::is_interrupted())
+    play_without_faults(*first_excused_exit_);
   if (!may_be_shrunk(last_.played)) return;
   shrink_failure(how, command_of_seed(result_.seed));
   // Further plays would add to the trace.
@@ -177,6 +179,28 @@ void campaign::play_seeds(const options& how, const environment& chosen, bool co
   watch_seed("tried a disk like ext4 for", result_.seed);
   progress_watch::note(absl::StrCat("trying seed ", result_.seed, " on a disk like ext4"));
   result_.happens_on_ext4 = happens_on_ext4(runs_, smallest_.value_or(last_), where_);
+}
+
+// Some fault is near at almost any moment of a run, and so excuses a guest that always exits.
+void campaign::play_without_faults(std::uint64_t seed) {
+  watch_seed("played without faults the", seed);
+  progress_watch::note(absl::StrCat("playing seed ", seed, " without its faults"));
+  sim::scenario calm = runs_.draw(seed);
+  calm.faults.faults.clear();
+  const auto play = [&] {
+    return runs_.play(calm);
+  };
+  run_outcome played = where_.jobs == 0 ? play() : try_in_child(play, where_.hang_limit);
+  if (played.ok()) return;
+  result_.seed = seed;
+  result_.trace_hash = played.trace_hash;
+  result_.found = finding_of(played.found);
+  result_.sums.warnings.insert(
+      absl::StrCat(
+          "a fault excused an exit in the run of seed ",
+          seed,
+          ", but it also fails without faults"));
+  last_ = {std::move(calm), std::move(played)};
 }
 
 void campaign::watch_seed(const char* verb, std::uint64_t seed, const std::string& more) {
@@ -199,6 +223,8 @@ void campaign::add(std::uint64_t seed, run_outcome played) {
   result_.seed = seed;
   result_.trace_hash = played.trace_hash;
   sums_.add(played.sums);
+  if (!first_excused_exit_ && played.sums.guests.contains(sim::excused_exits))
+    first_excused_exit_ = seed;
   if (played.survived != nullptr)
     sums_.warnings.insert(absl::StrCat("the run of seed ", seed, " ", played.survived));
   if (played.sums.inconclusive != 0 && sums_.inconclusive == 1 && !played.sums.guests.empty())

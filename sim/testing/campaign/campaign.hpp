@@ -67,6 +67,7 @@ class campaign {
   void watch_seed(const char* verb, std::uint64_t seed, const std::string& more = {});
   [[nodiscard]] run_outcome play_seed(std::uint64_t seed, bool compares);
   void add(std::uint64_t seed, run_outcome played);
+  void play_without_faults(std::uint64_t seed);
   void compare_host_files();
   void write_repro(const std::string& directory);
   [[nodiscard]] sim::run_record record_of(const failure& shown) const;
@@ -82,6 +83,7 @@ class campaign {
   std::vector<std::string> host_files_;  // of the scenario file that was read
   failure last_;                         // the last run that was played; it may have passed
   std::optional<failure> smallest_;
+  std::optional<std::uint64_t> first_excused_exit_;  // the seed of that run
   totals sums_;
   result result_;
   std::string command_;  // the command that replays the run

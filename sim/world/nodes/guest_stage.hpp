@@ -29,6 +29,8 @@ namespace atomix::sim {
 
 /// The failures of these checks are the same for all seeds, so they are not shrunk.
 inline constexpr const char* guest_start_check = "guests start";
+/// The key in `guest_totals::counts` of the exits with an error that a fault may explain.
+inline constexpr const char* excused_exits = "excused exits";
 inline constexpr const char* guest_tracing_check = "guests can be traced";
 
 enum class guest_phase : std::uint8_t { starting, ready, set_up, has_called, recovered, settled };

@@ -150,15 +150,17 @@ class Excuses(Mortal):
 
     def test_a_fault_explains_only_an_exit_that_it_can_cause(self):
         online = "socket.socket()"
-        for start, ending, victim, code in ((online, "sys.exit(1)", "db2", VALID),
-                                            (online, "raise ConnectionResetError", "db2", VALID),
-                                            (online, "assert False", "db2", INVALID),
-                                            (online, "sys.exit(1)", "db1", INVALID),
-                                            ("", "sys.exit(1)", "db2", INVALID)):
+        for start, ending, victim, is_excused in ((online, "sys.exit(1)", "db2", True),
+                                                  (online, "raise ConnectionResetError", "db2", True),
+                                                  (online, "assert False", "db2", False),
+                                                  (online, "sys.exit(1)", "db1", False),
+                                                  ("", "sys.exit(1)", "db2", False)):
             with self.subTest(start=start, ending=ending, victim=victim):
                 self.build("once.py", f"import socket, sys, time\n{start}\ntime.sleep(4)\nopen('/data/f', 'w')\n{ending}")
                 self.write(f"[ $INDEX = 2 -o -f /data/f ] && {IDLE}; exec {PYTHON} once.py", "count = 2", 'time = "6s"\n')
-                self.play(*self.plan(f'kill = "{victim}"\nfor = "100ms"'), code=code)
+                # The program always exits, so the run without faults shows what the fault has hidden.
+                said = self.play(*self.plan(f'kill = "{victim}"\nfor = "100ms"'), code=INVALID)
+                self.assertEqual("also fails without faults" in said, is_excused, said)
 
     def test_a_watchdog_may_end_a_program_after_a_pause(self):
         self.write("while :; do t=$(date +%s); sleep 0.2; [ $(date +%s) -lt $((t + 2)) ] || exit 1; done", head='time = "5s"\n')
