@@ -95,10 +95,13 @@ class etcd_user {
             "progress follows all events");
     }
     world_.require(r.events_size() % 2 == 0, "a revision is not split");
-    for (int i = 0; i < r.events_size(); i += 2, ++events_)
+    for (int i = 0; i + 1 < r.events_size(); i += 2, ++events_) {
+      // The first write creates "shared". After `atomix init`, its revision comes from the clock.
+      std::int64_t& next = next_revisions_[r.watch_id()];
+      next = std::max(next, r.events(i + 1).kv().create_revision());
       world_.require(
-          r.events(i).kv().mod_revision() == next_revisions_[r.watch_id()]++,
-          "a watcher gets each revision once");
+          r.events(i).kv().mod_revision() == next++, "a watcher gets each revision once");
+    }
   }
 
   void write_then_read() {
