@@ -16,5 +16,6 @@ serve --address db4:7001 --join db1:7001,db2:7001,db3:7001 --no-new-cluster 2>&1
 status=${PIPESTATUS[0]}
 if grep -q "was removed from the cluster" /tmp/server.log; then
   rm -rf /data/removed && mv /data/atomix /data/removed && sync
+  exit 0  # no fault explains this exit, and the server's code does not tell it from other errors
 fi
 exit "$status"
