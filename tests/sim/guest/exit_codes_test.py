@@ -91,7 +91,8 @@ class Signals(SystemTest):
                 self.assertRegex(self.end(started, ending, UNKNOWN), summary)
 
     def test_an_interrupted_shrinking_keeps_the_failure(self):
-        self.write("[ -e /data/started ] && echo BUG; touch /data/started; sync; sleep 1000", 'never = "BUG"', 'time = "60s"\nfaults = "kill"\n')
+        self.write("[ -e /data/started ] && echo BUG; touch /data/started; sync; sleep 1000",
+                   'never = "BUG"', 'time = "60s"\nfaults = "kill"\n')
         started = self.start("--system", "system.toml", "--seeds", "1..99", "--shrink")
         self.assertTrue(any("Shrinking it" in line for line in started.stderr))
         started.send_signal(signal.SIGTERM)

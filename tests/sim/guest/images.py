@@ -78,7 +78,8 @@ def docker_files(layers, process, architecture="amd64"):
 def files_with_names(layer, process, name_of_layer):
     """The format of `docker save` as other tools write it: with names of their own, and a compressed layer."""
     manifest = [{"Config": "config.json", "Layers": [name_of_layer]}]
-    return {"config.json": configuration_of([layer], process, "amd64"), name_of_layer: gzip.compress(layer, 1), "manifest.json": json.dumps(manifest).encode()}
+    return {"config.json": configuration_of([layer], process, "amd64"), name_of_layer: gzip.compress(layer, 1),
+            "manifest.json": json.dumps(manifest).encode()}
 
 
 def files_of_several(images):
@@ -87,5 +88,6 @@ def files_of_several(images):
     if "manifest.json" in files:
         entries = [{**json.loads(each["manifest.json"])[0], "RepoTags": [tag]} for tag, each in images.items()]
         return {**files, "manifest.json": json.dumps(entries).encode()}
-    entries = [{**json.loads(each["index.json"])["manifests"][0], "annotations": {"org.opencontainers.image.ref.name": tag}} for tag, each in images.items()]
+    entries = [{**json.loads(each["index.json"])["manifests"][0], "annotations": {"org.opencontainers.image.ref.name": tag}}
+               for tag, each in images.items()]
     return {**files, "index.json": json.dumps({"manifests": entries}).encode()}
