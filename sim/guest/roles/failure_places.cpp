@@ -20,8 +20,9 @@ namespace atomix::guest {
 
 namespace {
 
-/// How likely a line gives the cause of an exit.
-enum class line_weight : std::uint8_t { farewell, plain, error, fatal };
+/// How likely a line gives the cause of an exit. A `bare_fatal` line only says that the program
+/// gives up, as "fatal: cannot continue" does.
+enum class line_weight : std::uint8_t { farewell, plain, bare_fatal, error, fatal };
 
 line_weight weight_of(const std::string& line) {
   static const pattern exit_code = *pattern::of("exit(s|ed|ing)?\\b.*(code|status)[ :=]*[0-9]");
@@ -31,8 +32,12 @@ line_weight weight_of(const std::string& line) {
   static const pattern error = *pattern::of(
       "\\berr\\b|error|exception|fail|cannot|can't|could not|unable|invalid|corrupt|unknown|assert"
       "|denied|not found|no such|not implemented|not supported");
+  static const pattern bare_fatal = *pattern::of(
+      "(^|(^|[^a-z ]|[0-9]z) *(fatal|panic|crit|critical|error)( error)?)\\W*(giving up|(cannot"
+      "|can't|could not|unable to) (continue|proceed|go on|recover|start))\\W*$");
   const std::string lower = absl::AsciiStrToLower(line);
   if (exit_code.is_in(lower)) return line_weight::farewell;
+  if (bare_fatal.is_in(lower)) return line_weight::bare_fatal;
   // "Cannot read the log. Exiting" has a cause, but "Fatal error, exiting" has none.
   constexpr std::ptrdiff_t letters_of_cause = 45;
   const auto is_letter = [](char c) {
@@ -54,6 +59,26 @@ std::string first_word_of(const std::string& text) {
 failure_place place_in(const std::string& what, const std::string& frame, const std::string& more) {
   const std::string name = visible(frame.empty() ? what : absl::StrCat(what, " in ", frame));
   return {name, more.empty() ? name : absl::StrCat(name, ": ", visible(more))};
+}
+
+// Two assertions of one function are two bugs.
+failure_place with_assertion(failure_place place, const std::string& assertion) {
+  if (!assertion.empty()) absl::StrAppend(&place.name, ": ", visible(assertion));
+  return place;
+}
+
+// glibc prints "Assertion `CONDITION' failed.", libstdc++ the same with other quotes, and musl
+// "Assertion failed: CONDITION (FILE: FUNCTION: LINE)".
+std::string assertion_in(const std::string& line) {
+  const auto between = [&line](std::string_view begin, std::string_view end) -> std::string {
+    const std::size_t at = line.find(begin);
+    const std::size_t last = line.rfind(end);
+    if (at == std::string::npos || last == std::string::npos || last < at + begin.size()) return {};
+    return "assert(" + line.substr(at + begin.size(), last - at - begin.size()) + ")";
+  };
+  if (line.starts_with("Assertion failed: ")) return between("Assertion failed: ", " (");
+  return between(
+      absl::StrContains(line, "Assertion `") ? "Assertion `" : "Assertion '", "' failed");
 }
 
 // "panicked at PLACE:" is followed by the message. Before Rust 1.73 it is "at 'MESSAGE', PLACE".
@@ -102,7 +127,8 @@ failure_place place_of_abort(const std::string& text, const std::vector<std::str
   const failure_place cause = place_of_exit(last_lines, "", false);
   if (frame.empty()) return {"SIGABRT: " + cause.name, "SIGABRT: " + cause.in_full};
   const failure_place place = place_in("SIGABRT", frame, "");
-  return {place.name, absl::StrCat(place.name, ": ", cause.in_full)};
+  return with_assertion(
+      {place.name, absl::StrCat(place.name, ": ", cause.in_full)}, assertion_in(last_lines.back()));
 }
 
 failure_place place_of_report(const printed_report& report) {
@@ -112,7 +138,9 @@ failure_place place_of_report(const printed_report& report) {
   const std::string frame = own_frame_in(report);
   if (frame.empty()) return place_of_line(message);
   const bool is_fatal_error = message.starts_with("fatal error: ");
-  return place_in(is_fatal_error ? "fatal error" : first_word_of(message), frame, message);
+  return with_assertion(
+      place_in(is_fatal_error ? "fatal error" : first_word_of(message), frame, message),
+      own_assertion_in(report));
 }
 
 failure_place place_of_refusal(const printed_report& report) {
@@ -126,15 +154,20 @@ failure_place place_of_refusal(const printed_report& report) {
 
 // The last line of a server that has run may have nothing to do with its exit.
 failure_place place_of_exit(
-    const std::vector<std::string>& last_lines, const std::string& stack, bool was_ready) {
+    const std::vector<std::string>& last_lines,
+    const std::string& stack,
+    bool was_ready,
+    int code) {
   const auto cause =
       std::ranges::max_element(last_lines.rbegin(), last_lines.rend(), {}, weight_of);
   const line_weight weight = cause == last_lines.rend() ? line_weight::farewell : weight_of(*cause);
-  if (weight >= (was_ready ? line_weight::error : line_weight::plain)) return place_of_line(*cause);
-  if (const std::string frame = own_frame_in(stack, foreign_stack::nothing); !frame.empty())
-    return place_in("exit", frame, "");
-  if (weight == line_weight::plain) return place_of_line(*cause);
-  return place_in("an exit without a message", "", "");
+  if (weight >= line_weight::error) return place_of_line(*cause);
+  const std::string frame = own_frame_in(stack, foreign_stack::nothing);
+  failure_place place =
+      frame.empty() ? place_in("an exit without a message", "", "") : place_in("exit", frame, "");
+  if (weight >= line_weight::plain && (!was_ready || frame.empty())) place = place_of_line(*cause);
+  if (code == 1) return place;
+  return {absl::StrCat(place.name, ", code ", code), absl::StrCat(place.in_full, ", code ", code)};
 }
 
 // Threads that wait for work are no part of the deadlock, and their number varies.

@@ -25,9 +25,12 @@ struct failure_place {
 [[nodiscard]] failure_place place_of_report(const printed_report& report);
 /// Like `place_of_report`, and with the message: one function often refuses many kinds of files.
 [[nodiscard]] failure_place place_of_refusal(const printed_report& report);
-/// For an exit without a report. `stack` may be empty.
+/// For an exit without a report. `stack` may be empty. The usual `code`, 1, is not named.
 [[nodiscard]] failure_place place_of_exit(
-    const std::vector<std::string>& last_lines, const std::string& stack, bool was_ready);
+    const std::vector<std::string>& last_lines,
+    const std::string& stack,
+    bool was_ready,
+    int code = 1);
 /// For a text of `kernel::stacks`.
 [[nodiscard]] failure_place place_of_deadlock(const std::string& stacks);
 

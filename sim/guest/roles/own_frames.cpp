@@ -25,6 +25,7 @@ enum class code_origin : std::uint8_t { own, package, runtime };
 struct stack_frame {
   std::string name;
   code_origin origin = code_origin::own;
+  std::string assertion = {};  ///< see `own_assertion_in`
 };
 using stack_frames = std::vector<stack_frame>;  // the innermost first
 
@@ -184,22 +185,37 @@ stack_frames frames_of_go(const std::vector<std::string>& lines) {
   return frames;
 }
 
-// `  File "PATH", line NUMBER, in FUNCTION`, the outermost first.
+// A traceback may lack the source, or have only the first line of a statement.
+std::string assertion_of_python(
+    const std::string& source, const std::string& line, const std::string& message) {
+  const std::string statement{absl::StripAsciiWhitespace(source)};
+  const bool is_shown = statement.starts_with("assert ") || statement.starts_with("raise ");
+  if (is_shown && !statement.ends_with('(')) return statement;
+  return is_shown || message.starts_with("AssertionError") ? "line " + line : "";
+}
+
+// `  File "PATH", line NUMBER, in FUNCTION` and its source, the outermost first.
 stack_frames frames_of_python(const std::vector<std::string>& lines) {
   stack_frames frames;
-  for (const std::string& line : lines) {
-    const std::vector<std::string> parts = absl::StrSplit(line, '"');
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    const std::vector<std::string> parts = absl::StrSplit(lines[i], '"');
     if (parts.size() != 3 || !parts[0].ends_with("  File ")) continue;
     const std::string& path = parts[1];
     const std::string function = text_after(parts[2], ", in ");
     const std::string file = text_after(path, "/");
     const bool is_package = absl::StrContains(path, "-packages/");
     const bool is_standard = absl::StrContains(path, "/lib/python") || path.starts_with("<frozen");
+    const code_origin origin = is_package ? code_origin::package : origin_of(function, is_standard);
+    const std::string line = text_before(text_after(parts[2], "line "), ",");
+    if (function == "<module>") {
+      frames.push_back({absl::StrCat(file, ":", line), origin});
+      continue;
+    }
+    const std::string source = i + 1 < lines.size() ? lines[i + 1] : "";
     frames.push_back(
-        {function == "<module>"
-             ? absl::StrCat(file, ":", text_before(text_after(parts[2], "line "), ","))
-             : absl::StrCat(function, " (", file, ")"),
-         is_package ? code_origin::package : origin_of(function, is_standard)});
+        {absl::StrCat(function, " (", file, ")"),
+         origin,
+         assertion_of_python(source, line, lines.back())});
   }
   std::ranges::reverse(frames);
   return frames;
@@ -211,18 +227,21 @@ stack_frames frames_of_java(const std::vector<std::string>& lines) {
   stack_frames frames;
   std::ptrdiff_t of_last_cause = 0;
   bool is_suppressed = false;
+  bool is_assertion = absl::StrContains(lines.front(), "java.lang.AssertionError");
   for (const std::string& each : lines) {
     const std::string line{absl::StripAsciiWhitespace(each)};
     if (line.starts_with("Suppressed: ")) is_suppressed = true;
     if (each.starts_with("Caused by: ")) {
       of_last_cause = 0;
       is_suppressed = false;
+      is_assertion = each.starts_with("Caused by: java.lang.AssertionError");
     }
     if (!line.starts_with("at ") || is_suppressed) continue;
     const std::string name =
         text_after(std::string{absl::StripAsciiWhitespace(text_before(line.substr(3), "("))}, "/");
     const bool is_standard = standard.is_in(name) || absl::StrContains(line, "node:");
-    frames.insert(frames.begin() + of_last_cause++, {name, origin_of(name, is_standard)});
+    const std::string source = is_assertion ? text_before(text_after(line, "("), ")") : "";
+    frames.insert(frames.begin() + of_last_cause++, {name, origin_of(name, is_standard), source});
   }
   return frames;
 }
@@ -257,6 +276,12 @@ std::string own_frame_in(const printed_report& report) {
   const stack_frames frames = frames_of_report(report);
   const stack_frame* const best = best_frame(frames);
   return best == nullptr ? "" : best->name;
+}
+
+std::string own_assertion_in(const printed_report& report) {
+  const stack_frames frames = frames_of_report(report);
+  const stack_frame* const best = best_frame(frames);
+  return best == nullptr ? "" : best->assertion;
 }
 
 }  // namespace atomix::guest

@@ -18,5 +18,8 @@ enum class foreign_stack : std::uint8_t { nothing, innermost };
 /// The same for the stack in a report; empty if it has none. Of an exception with causes, the last
 /// cause counts.
 [[nodiscard]] std::string own_frame_in(const printed_report& report);
+/// Returns the statement by which that function has asserted or raised, or else the number of its
+/// line. It is empty for other failures, because one bug may cause those at many lines.
+[[nodiscard]] std::string own_assertion_in(const printed_report& report);
 
 }  // namespace atomix::guest

@@ -52,11 +52,11 @@ class Groups(Mortal):
         table = (("address", "SIGSEGV in {}", "{}.*main"),
                  ("library", "SIGSEGV in {}", "{}.*main"),
                  ("recursion", "SIGSEGV in {}", "{0}.*{0}"),
-                 ("assert", "SIGABRT in {}", "{}.*main.*Assertion"),
+                 ("assert", 'SIGABRT in {}: assert(!IS("assert"))', "{}.*main.*Assertion"),
                  ("helper", "SIGABRT in {}", "die.*{}.*main.*broken"),
                  ("handler-exits", "SIGSEGV in {}", "{}.*main"),
                  ("handler-aborts", "SIGSEGV in {}", "{}.*main"),
-                 ("recovers", "exit in {}", "exits with code 3 by itself"),
+                 ("recovers", "exit in {}, code 3", "exits with code 3 by itself"),
                  ("exit", "exit in {}", "exit_codes.*{}.*main"),
                  ("message", "# ERROR {} has a gap at #x#", "shutting down"))
         self.build_c()
@@ -101,7 +101,8 @@ class Groups(Mortal):
 
     def test_python(self):
         self.build("mortal.py", mortals.PYTHON)
-        self.check(f"{PYTHON} mortal.py", [("assert", "AssertionError in {} (mortal.py)", "Traceback.*in {}.*broken")])
+        statement = 'assert sys.argv[1] != "assert", f"broken {{os.getpid()}}"'
+        self.check(f"{PYTHON} mortal.py", [("assert", "AssertionError in {} (mortal.py): " + statement, "Traceback.*in {}.*broken")])
         self.check(f"{PYTHON} mortal.py", [("abort", "SIGABRT: cannot {} entry #", "SIGABRT has ended")])
         self.check(f"2>/data/log {PYTHON} mortal.py", [("library", "json.decoder.JSONDecodeError in {} (mortal.py)", "in {}.*in loads")])
 
@@ -111,10 +112,30 @@ class Groups(Mortal):
         self.build("Mortal.java", mortals.JAVA, "javac")
         java = "java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC Mortal"
         self.check(java, [("uncaught", "java.lang.NumberFormatException in Mortal.{}", "cannot run.*Caused by.*Mortal.{}")])
+        self.assertIn("AssertionError in Mortal.main: Mortal.java:6", self.group_of(f"{java} assert")["title"])
         for function in ("apply", "flush"):
             role = f'ready = "^ready"\nupgrade = "{java} logged {function}"\nrecovery_timeout = "3s"'
             title = self.group_of("echo ready; " + IDLE, role)["title"]
             self.assertEqual(title, f'guests recover: db: java.lang.NumberFormatException in Mortal.{function}: For input string: "x#"')
+
+    def test_two_bugs_in_one_function_are_two_groups(self):
+        source = "#include <assert.h>\nint main(int n, char **a) { assert(*a[1] != '3'); assert(*a[1] != '4'); }"
+        self.build("two.c", source, "cc", "-o", "two")
+        source = "import sys\ndef f(n):\n  assert n != '3'\n  assert n != '4'\nf(sys.argv[1])"
+        self.build("two.py", source)
+        for command, locations in (
+            ("./two {}", [f"SIGABRT in main: assert(*a[1] != '{n}')" for n in (3, 4)]),
+            (PYTHON + " two.py {}", [f"AssertionError in f (two.py): assert n != '{n}'" for n in (3, 4)]),
+            (PYTHON + " - {} <two.py", [f"AssertionError in f (<stdin>): line {n}" for n in (3, 4)]),
+            ("exit {}", [f"an exit without a message, code {n}" for n in (3, 4)]),
+            ("echo working; exit {}", [f"working, code {n}" for n in (3, 4)]),
+            ("echo error: lost $(echo {} | tr 34 xy); echo fatal: cannot continue; exit 1", ["error: lost x", "error: lost y"]),
+            ("echo error: no peer; echo fatal: lost $(echo {} | tr 34 xy), cannot continue; exit 1",
+             [f"fatal: lost {each}, cannot continue" for each in "xy"]),
+        ):
+            for bug, location in zip((3, 4), locations):
+                with self.subTest(location):
+                    self.assertEqual(self.group_of(f"{SOME_TIME}; {command.format(bug)}")["title"], "guests do not crash: db: " + location)
 
     def test_a_deadlock_is_named_by_a_function_that_waits_for_a_lock(self):
         self.write(f"exec {PROGRAM} deadlock", 'ready = "^ready"')

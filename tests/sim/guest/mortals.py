@@ -124,6 +124,7 @@ public class Mortal {
     static void apply() { Integer.parseInt("x" + ProcessHandle.current().pid()); }
     static void flush() { Integer.parseInt("x" + ProcessHandle.current().pid()); }
     public static void main(String[] words) {
+        if (words[0].equals("assert")) throw new AssertionError();
         try {
             if (words[1].equals("apply")) apply(); else flush();
         } catch (RuntimeException cause) {
