@@ -2,6 +2,7 @@
 #include "sim/run/run.hpp"
 
 #include "sim/run/callback_check.hpp"
+#include "sim/run/callers.hpp"
 #include "sim/run/circumstances.hpp"
 #include "sim/run/interruption.hpp"
 #include "sim/run/invariant_check.hpp"
@@ -16,7 +17,6 @@
 #include "sim/service/history/log_order_check.hpp"
 #include "sim/service/operator/cluster_operator.hpp"
 #include "sim/service/workload/placed_programs.hpp"
-#include "sim/world/engine/numbered_names.hpp"
 #include "sim/world/faults/fault_schedule.hpp"
 #include "sim/world/nodes/fault_history.hpp"
 #include "sim/world/nodes/node_faults.hpp"
@@ -53,7 +53,7 @@ class simulation {
         about_(options.about == nullptr ? catalog_description() : *options.about),
         world_(what.seed),
         recorder_(recorder_if_asked()),
-        book_([this] { return world_.now(); }, names_of_callers()),
+        book_([this] { return world_.now(); }, names_of_callers(what, about_.embeds_replicas)),
         network_(world_, findings_),
         cluster_(
             world_,
@@ -103,6 +103,8 @@ class simulation {
     workload_.expect_calm(quiet_, scenario_.cluster.session_timeout_ms * millisecond);
     until_broken([this, has_guests] { go_through(has_guests); });
     if (options_.calm_end && !is_interrupted()) {
+      if (world_.halted() && !has_read_last_ && !are_calls_over(scenario_, processes_.guests()))
+        system_->on_doubt("the run has ended before its last calls");
       judge_histories();
       system_->judge(book_);
       if (!world_.halted()) until_broken([this] { operator_.after_judgement(run_side_clusters); });
@@ -213,15 +215,6 @@ class simulation {
     if (options_.calm_end) calm();
   }
 
-  [[nodiscard]] std::vector<std::string> names_of_callers() const {
-    std::vector<std::string> names = numbered_names("c", scenario_.cluster.clients);
-    for (std::size_t i = 0; about_.embeds_replicas && i < scenario_.cluster.replicas; ++i)
-      names.push_back(absl::StrCat("n", i + 1));
-    for (const user_node& node : scenario_.nodes)
-      names.push_back(node.name);
-    return names;
-  }
-
   // Skipped after another violation, because anything found then may only be its consequence.
   void judge_histories() {
     if (!findings_.empty() || !scenario_.has_cluster()) return;
@@ -289,6 +282,7 @@ class simulation {
     workload_.check_outcome(
         scenario_.cluster.format_1 != 0 && !faults_.are_all_in_core() && options_.about == nullptr);
     run_to_rest("the last reads");
+    has_read_last_ = !world_.halted();
     processes_.stop();
     run_to_rest("the processes");
     if (!scenario_.has_cluster()) return;
@@ -379,6 +373,7 @@ class simulation {
   node_faults node_faults_;
   placed_faults placed_{world_, faults_, processes_, node_faults_};
   fault_schedule schedule_;
+  bool has_read_last_ = false;
 };
 
 }  // namespace

@@ -125,6 +125,11 @@ class user_subject final : public sim::system_under_test {
   }
 
   void on_doubt(const std::string& sentence) override {
+    // A run that has halted has its reason already, and only the check of its history is left.
+    if (found_.where().halted()) {
+      end_ = history_end::cut_short;
+      return;
+    }
     early_doubt_ = sentence;
     on_warning(sentence);
   }
@@ -149,8 +154,7 @@ class user_subject final : public sim::system_under_test {
     ended_ = calls_.close();
     count_calls_of_nodes();
     count_checked_calls();
-    // After another violation, anything found here may only be its consequence.
-    if (!found_.empty()) return;
+    // Another violation has ended the run at once, so it is not the cause of what is found here.
     for (const sim::violation& v : verdict().violations)
       found_.add(v.property, v.sentence, v.where, v.happened);
     if (doubt_.empty()) doubt_ = verdict().doubt;
@@ -167,7 +171,8 @@ class user_subject final : public sim::system_under_test {
  private:
   const call_verdict& verdict() {
     if (!ended_) ended_ = calls_.close();
-    if (!verdict_) verdict_ = verdict_on(std::exchange(*ended_, {}), experiment_.models(), book_);
+    if (!verdict_)
+      verdict_ = verdict_on(std::exchange(*ended_, {}), experiment_.models(), book_, end_);
     return *verdict_;
   }
 
@@ -246,6 +251,7 @@ class user_subject final : public sim::system_under_test {
   // The calls, from the end of the run until its verdict.
   std::optional<std::vector<sim::call_bar>> ended_;
   std::optional<call_verdict> verdict_;
+  history_end end_ = history_end::whole;
   std::string doubt_;
   std::string early_doubt_;  // it has ended the run, and so is the cause of any other
 };

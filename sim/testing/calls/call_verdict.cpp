@@ -60,9 +60,11 @@ class object_judge {
       history_.operations.emplace_back(into.history.calls[number].op).key.reset();
   }
 
-  void judge(const sim::client_history* book) {
-    if (const auto* const ours = declared_.second.target<built_in_workload>())
-      return look_for_anomalies(*ours);
+  void judge(const sim::client_history* book, history_end end) {
+    if (const auto* const ours = declared_.second.target<built_in_workload>()) {
+      if (end == history_end::whole || !may_only_be_stale(*ours->model)) look_for_anomalies(*ours);
+      return;
+    }
     try {
       const std::unique_ptr<checker::model> model = declared_.second();
       if (model == nullptr) throw std::invalid_argument("its maker has returned null");
@@ -89,6 +91,18 @@ class object_judge {
   static std::string_view type_of(const checker::model& machine) {
     const std::string_view name = machine.name();
     return name.starts_with("machine:") ? name.substr(name.find(':') + 1) : name;
+  }
+
+  // Some models allow stale reads, except for the last one. Any read may be the last before a cut.
+  [[nodiscard]] bool may_only_be_stale(const checker::workload& model) const {
+    if (model.has_transactions()) return false;
+    const auto report = model.check(history_);
+    const auto is_of_last_read = [](const checker::anomaly& each) {
+      return each.name == "lost-element" || each.name == "lost-record"
+             || each.name == "wrong-balance";
+    };
+    return report.ok() && !report->anomalies.empty()
+           && std::ranges::all_of(report->anomalies, is_of_last_read);
   }
 
   void look_for_anomalies(const built_in_workload& ours) {
@@ -214,7 +228,8 @@ void prepare_for_report(sim::call_bar& call) {
 call_verdict verdict_on(
     std::vector<sim::call_bar> calls,
     const declared_models& models,
-    const sim::client_history* book) {
+    const sim::client_history* book,
+    history_end end) {
   std::map<std::string, std::vector<std::size_t>> objects;
   for (std::size_t i = 0; i < calls.size(); ++i)
     objects[scope_of(models, calls[i].object())].push_back(i);
@@ -222,7 +237,7 @@ call_verdict verdict_on(
   verdict.history.calls = std::move(calls);
   for (const auto& [object, numbers] : objects) {
     if (const declared_model* const declared = model_for(models, object)) {
-      object_judge{object, numbers, *declared, verdict}.judge(book);
+      object_judge{object, numbers, *declared, verdict}.judge(book, end);
     } else {
       verdict.history.checked.without_model += numbers.size();
     }

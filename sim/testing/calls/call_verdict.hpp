@@ -7,6 +7,7 @@
 #include "sim/testing/calls/call_models.hpp"
 #include "sim/world/engine/violations.hpp"
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -19,11 +20,15 @@ struct call_verdict {
   std::string doubt;                       ///< why an object was not decided; empty if all were
 };
 
+/// A history that is cut short lacks the last reads, after the faults.
+enum class history_end : std::uint8_t { whole, cut_short };
+
 /// `calls` are those of `call_book::close`. The search is bounded, and reads no clock. `book`
 /// has the sessions of the callers, and may be null.
 [[nodiscard]] call_verdict verdict_on(
     std::vector<sim::call_bar> calls,
     const declared_models& models,
-    const sim::client_history* book);
+    const sim::client_history* book,
+    history_end end);
 
 }  // namespace atomix::testing
