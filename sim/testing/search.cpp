@@ -12,6 +12,22 @@
 
 namespace atomix::testing {
 
+namespace {
+
+// Different messages may be different bugs, which the title does not tell apart.
+std::string lines_of_messages(const failure_group& group) {
+  if (group.messages.size() < 2) return {};
+  std::string text;
+  std::uint64_t others = group.runs;
+  for (const auto& [message, runs] : group.messages) {
+    absl::StrAppendFormat(&text, "  %d with %s\n", runs, message);
+    others -= runs;
+  }
+  return others == 0 ? text : text + absl::StrFormat("  %d with other messages\n", others);
+}
+
+}  // namespace
+
 bool search_result::ok() const {
   return overall.ok() && std::ranges::all_of(groups, &failure_group::is_known);
 }
@@ -28,6 +44,7 @@ std::string search_result::text() const {
         each.runs,
         overall.runs,
         each.title);
+    text += lines_of_messages(each);
   }
   text += overall.text();
   if (!progress.empty() && progress.back().known_places != 0) {

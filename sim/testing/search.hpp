@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <functional>
 #include <iosfwd>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -25,8 +26,8 @@ struct search_options {
   std::uint64_t runs = 0;       ///< the most runs; 0: no limit. `options::runs` is not used
   bool aims = true;             ///< false: plays the ordinary seeds, as `check` does
   bool stops_at_first = false;  ///< at the first failure that is not known
-  /// Regular expressions. A failure whose title matches one, with or without its numbers, is
-  /// counted and does not fail the test.
+  /// Titles of groups, or regular expressions for whole words of them. A failure that matches one,
+  /// with or without its numbers, is counted and does not fail the test.
   std::vector<std::string> known = {};
   std::string name = "search";  ///< of the system, for the files below
   std::string report = {};      ///< a directory for index.html, and a page for each group
@@ -56,6 +57,8 @@ struct failure_group {
   /// That failure: `found`, `seed`, `cause`, `repro`, `repro_file`, `again` and `report` are set,
   /// and after shrinking also `smallest` and `shown`.
   result example;
+  /// The first eight different messages of its failures, and the number of runs with each.
+  std::map<std::string, std::uint64_t> messages = {};
 };
 
 /// The outcome of a search. Use it as `ASSERT_TRUE(result.ok()) << result;`

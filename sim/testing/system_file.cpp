@@ -3,9 +3,9 @@
 
 #include "actors/base/toml_text.hpp"
 #include "actors/config/quantities.hpp"
-#include "sim/guest/base/pattern.hpp"
 #include "sim/testing/campaign/chosen_faults.hpp"
 #include "sim/testing/guest_role.hpp"
+#include "sim/testing/search/known_failures.hpp"
 #include "sim/testing/user_subject.hpp"
 #include "sim/world/plans/node_fault_plan.hpp"
 
@@ -245,16 +245,6 @@ std::string idle_setting(const toml::table& file, const std::set<sim::fault_kind
   return {};
 }
 
-std::vector<std::string> read_known_failures(table_reader& keys) {
-  std::vector<std::string> known;
-  keys.read("known", known, "patterns");
-  for (const std::string& each : known) {
-    if (const auto made = pattern::of(each); !made.ok())
-      refuse_at(*keys.all().get("known"), absl::StrCat("known: ", made.status().message()));
-  }
-  return known;
-}
-
 system_file read_system(const toml::table& table, role_settings common) {
   table_reader keys{table, ""};
   system_file read{
@@ -264,7 +254,7 @@ system_file read_system(const toml::table& table, role_settings common) {
   keys.read("faults", read.options.faults);
   keys.read("disk", read.options.disk);
   keys.read_exact("date", date, "a date without quotes, such as 2030-01-01");
-  read.known = read_known_failures(keys);
+  keys.read("known", read.known, "patterns");
   const toml::node* const roles = keys.find("role");
   keys.expect_no_others();
   if (read.options.time.count() < 100 || read.options.time > std::chrono::hours{4})
@@ -279,6 +269,10 @@ system_file read_system(const toml::table& table, role_settings common) {
     return all;
   };
   const auto about = testing::describe_system(read.experiment, std::make_shared<testing::tally>());
+  for (const std::string& each : read.known) {
+    if (const auto made = testing::known_failure::of(each, *about); !made.ok())
+      refuse_at(*table.get("known"), std::string{made.status().message()});
+  }
   const auto faults = testing::choose_faults(*about, read.options, false);
   if (!faults.ok()) {
     refuse_at(

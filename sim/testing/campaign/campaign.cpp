@@ -12,6 +12,8 @@
 #include "sim/testing/user_subject.hpp"
 #include "sim/world/nodes/guest_stage.hpp"
 
+#include "raft/base/visible_text.hpp"
+
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
 #include <absl/strings/str_replace.h>
@@ -98,6 +100,10 @@ std::optional<sim::scenario> campaign::read(std::string_view repro) {
   if (is_over()) return std::nullopt;
   if (std::string note = sim::note_on_version(*parsed); !note.empty())
     sums_.warnings.insert(std::move(note));
+  // The run may have another failure before the one that the file was written for.
+  runs_.accept([recorded = parsed->check](const std::string& claim, const failure_name&) {
+    return !recorded.empty() && claim != recorded;
+  });
   host_files_ = std::move(parsed->host_files);
   return std::move(parsed->what);
 }
@@ -225,6 +231,8 @@ void campaign::add(std::uint64_t seed, run_outcome played) {
   sums_.add(played.sums);
   if (!first_excused_exit_ && played.sums.guests.contains(sim::excused_exits))
     first_excused_exit_ = seed;
+  for (const failure_name& other : played.others)
+    sums_.warnings.insert("the run has another failure: " + visible(other.title));
   if (played.survived != nullptr)
     sums_.warnings.insert(absl::StrCat("the run of seed ", seed, " ", played.survived));
   if (played.sums.inconclusive != 0 && sums_.inconclusive == 1 && !played.sums.guests.empty())

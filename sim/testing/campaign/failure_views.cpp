@@ -5,6 +5,7 @@
 
 #include <absl/strings/str_cat.h>
 
+#include <algorithm>
 #include <cstddef>
 
 namespace atomix::testing {
@@ -52,6 +53,9 @@ sim::run_record record_of(const player& runs, const failure& shown) {
     record.valid = false;
     record.findings.insert(record.findings.begin(), {v.property, v.sentence, v.where, v.moment()});
   }
+  const auto& claim = shown.played.found.property;
+  const auto own = std::ranges::find(record.findings, claim, &sim::reported_violation::check);
+  if (own != record.findings.end()) std::rotate(record.findings.begin(), own, own + 1);
   return record;
 }
 

@@ -17,6 +17,9 @@
 #include <vector>
 
 namespace atomix::testing {
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(failure_name, title, in_full, has_place)
+
 namespace {
 
 /// Visits what a child tells its parent.
@@ -29,6 +32,7 @@ void for_each_field(run_outcome& o, Visit visit) {
   visit(o.trace_hash);
   visit(o.sums);
   visit(o.places);
+  visit(o.others);
 }
 
 using nlohmann::json;
@@ -90,11 +94,18 @@ sim::violation violation_of_death(const child_end& end) {
 
 }  // namespace
 
+failure_name name_of_failure(const std::string& claim, const sim::place_notes& at) {
+  if (at.place_of_failure.empty()) return {claim, claim};
+  return {claim + ": " + at.place_of_failure, claim + ": " + at.line_of_failure, true};
+}
+
 // GoogleTest keeps a failed EXPECT in the memory of the child, where the test would never see it.
 std::string answer_of(const std::function<run_outcome()>& play) {
   const bool had_failed = has_test_failed();
   run_outcome played = play();
-  if (played.ok() && !had_failed && has_test_failed()) {
+  if ((played.ok() || played.is_accepted) && !had_failed && has_test_failed()) {
+    if (!played.ok()) played.others.push_back(played.name());
+    played.places.place_of_failure.clear();
     played.found = {
         expectation_check,
         "an assertion of GoogleTest failed in this run. Its message is in the output above",

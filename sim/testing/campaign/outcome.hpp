@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace atomix::testing {
 
@@ -17,6 +18,15 @@ namespace atomix::testing {
 inline constexpr const char* crash_check = "crash";
 inline constexpr const char* hang_check = "endless loop";
 inline constexpr const char* expectation_check = "test assertion";
+
+/// What a failure is called in a summary, and in `known`.
+struct failure_name {
+  std::string title;       ///< the claim, and the place if there is one
+  std::string in_full;     ///< the same with its message and numbers
+  bool has_place = false;  ///< only the failures of guests have one
+};
+
+[[nodiscard]] failure_name name_of_failure(const std::string& claim, const sim::place_notes& at);
 
 struct run_outcome {
   sim::violation found;  ///< its property is empty if the run passed
@@ -26,7 +36,10 @@ struct run_outcome {
   std::optional<std::uint64_t> died_in_step;  ///< see `accident::step`
   const char* survived = nullptr;             ///< see `accident::what`: the child went on after it
   sim::place_notes places;
+  std::vector<failure_name> others;  ///< the failures of the run besides `found`
+  bool is_accepted = false;          ///< see `player::accept`. A child does not send it
 
+  [[nodiscard]] failure_name name() const { return name_of_failure(found.property, places); }
   [[nodiscard]] bool ok() const { return found.property.empty(); }
   /// Whether it violates the same claim at the same place. Requires: `other` has failed.
   [[nodiscard]] bool fails_like(const run_outcome& other) const {

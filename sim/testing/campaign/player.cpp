@@ -7,8 +7,10 @@
 #include "sim/testing/real_run.hpp"
 #include "sim/testing/user_subject.hpp"
 
+#include <cstddef>
 #include <fstream>
 #include <utility>
+#include <vector>
 
 namespace atomix::testing {
 
@@ -65,11 +67,30 @@ run_outcome player::play(const sim::scenario& what, bool calm_end) {
   how.calm_end = calm_end;
   last_ = sim::run(what, how);
   run_outcome played;
-  if (!last_.ok()) played.found = last_.violations.front();
   played.trace_hash = last_.trace_hash;
   played.sums = totals_of(last_, *sums_);
   played.places = std::move(last_.places);
+  if (!last_.ok()) choose_failure(played);
   return played;
+}
+
+// Only the first failure of a run can be that of a guest, and so have a place.
+void player::choose_failure(run_outcome& played) const {
+  const std::vector<sim::violation>& all = last_.violations;
+  std::vector<failure_name> names{name_of_failure(all.front().property, played.places)};
+  for (std::size_t i = 1; i < all.size(); ++i)
+    names.push_back(name_of_failure(all[i].property, {}));
+  std::size_t chosen = 0;
+  while (accepts_ && chosen < all.size() && accepts_(all[chosen].property, names[chosen]))
+    ++chosen;
+  played.is_accepted = chosen == all.size();
+  if (played.is_accepted) chosen = 0;
+  if (chosen != 0) played.places.place_of_failure.clear();
+  played.found = all[chosen];
+  std::erase_if(names, [title = names[chosen].title](const failure_name& each) {
+    return each.title == title;
+  });
+  played.others = std::move(names);
 }
 
 std::string player::difference_of(const sim::scenario& what) const {

@@ -9,9 +9,11 @@
 #include <absl/status/status.h>
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <set>
 #include <string>
+#include <utility>
 
 namespace atomix::testing {
 
@@ -42,6 +44,11 @@ class player {
   }
   /// Makes `draw` aim some crashes at the first start of any guest.
   void crash_first_starts() { options_.crashes_first_starts = true; }
+  /// A run may have several failures. Makes `play` return one that this accepts only if the run has
+  /// no other.
+  void accept(std::function<bool(const std::string& claim, const failure_name&)> these) {
+    accepts_ = std::move(these);
+  }
 
   [[nodiscard]] bool is_traced() const { return options_.trace != nullptr; }
 
@@ -52,6 +59,9 @@ class player {
   [[nodiscard]] std::string difference_of(const sim::scenario& what) const;
 
  private:
+  void choose_failure(run_outcome& played) const;
+
+  std::function<bool(const std::string&, const failure_name&)> accepts_;
   std::shared_ptr<tally> sums_ = std::make_shared<tally>();  // statistics of the current run
   sim::run_options options_;
   std::string list_of_faults_;

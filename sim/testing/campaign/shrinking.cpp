@@ -103,9 +103,18 @@ failure shrink(
   limits.progress = [&size](const sim::scenario& less, std::size_t) {
     size = less.size_text();
   };
-  limits.play = [&](const sim::scenario& what, const sim::run_options& played) {
+  // Another failure may end the run first. The history is still checked, but only with `calm_end`.
+  const sim::violation& wanted = failed.played.found;
+  const bool follows_other = wanted.happened && !failed.played.others.empty();
+  limits.play = [&](const sim::scenario& what, sim::run_options played) {
     count_try();
-    if (where.jobs == 0) return sim::run(what, played).violations;
+    played.calm_end = played.calm_end || follows_other;
+    if (where.jobs == 0) {
+      std::vector<sim::violation> found = sim::run(what, played).violations;
+      const auto own = std::ranges::find(found, wanted.property, &sim::violation::property);
+      if (follows_other) found.erase(found.begin(), own);
+      return found;
+    }
     const run_outcome tried = try_in_child(
         [&] { return runs.play(what, played.calm_end); }, limit_of_tries(failed, where));
     return tried.fails_like(failed.played) ? std::vector{tried.found}

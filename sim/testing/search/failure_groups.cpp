@@ -12,7 +12,11 @@
 
 #include "raft/base/visible_text.hpp"
 
+#include <absl/strings/ascii.h>
+#include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
+#include <absl/strings/str_split.h>
 #include <absl/strings/substitute.h>
 
 #include <algorithm>
@@ -25,29 +29,47 @@ namespace {
 
 constexpr const char* determinism = "determinism";
 
+// Times, addresses and other long numbers would make each message a different one.
+std::string without_long_numbers(const std::string& message) {
+  constexpr std::ptrdiff_t digits_max = 4;
+  std::vector<std::string> words = absl::StrSplit(message, ' ', absl::SkipEmpty{});
+  for (std::string& word : words) {
+    if (absl::StrContains(word, "0x")
+        || std::ranges::count_if(word, absl::ascii_isdigit) > digits_max)
+      word = sim::without_numbers(word);
+  }
+  return absl::StrJoin(words, " ");
+}
+
+void count_run(failure_group& group, const run_outcome& played) {
+  constexpr std::size_t messages_max = 8;
+  ++group.runs;
+  const std::string message = without_long_numbers(
+      played.name().has_place ? played.places.line_of_failure : played.found.property);
+  if (group.messages.size() < messages_max || group.messages.contains(message))
+    ++group.messages[message];
+}
+
 }  // namespace
 
 absl::Status failure_groups::prepare() {
   for (const std::string& text : limits_.known) {
-    const auto made = guest::pattern::of(text);
-    if (!made.ok()) {
-      return absl::InvalidArgumentError(
-          absl::StrCat("known: '", visible(text), "': ", made.status().message()));
-    }
-    known_.push_back(*made);
+    auto made = known_failure::of(text, runs_.about());
+    if (!made.ok()) return made.status();
+    known_.push_back(*std::move(made));
   }
+  runs_.accept([this](const std::string&, const failure_name& failed) {
+    return std::ranges::any_of(known_, [&](const auto& each) { return each.accepts(failed); });
+  });
   return absl::OkStatus();
 }
 
-// A title may be pasted into `known`, although it is no pattern for itself.
-std::optional<std::string> failure_groups::match_known(
-    const std::string& title, const std::string& with_numbers) {
+std::optional<std::string> failure_groups::match_known(const failure_name& failed) {
   std::optional<std::string> first;
-  for (std::size_t i = 0; i < known_.size(); ++i) {
-    const std::string& text = limits_.known[i];
-    if (text != title && !known_[i].is_in(title) && !known_[i].is_in(with_numbers)) continue;
-    used_patterns_.insert(text);
-    if (!first) first = text;
+  for (const known_failure& each : known_) {
+    if (!each.accepts(failed)) continue;
+    used_entries_.insert(each.text());
+    if (!first) first = each.text();
   }
   return first;
 }
@@ -62,15 +84,12 @@ failure_groups::entry* failure_groups::find(const group_key& key) {
 // A line with random words would begin a new group in each run.
 failure_groups::group_key failure_groups::key_of(const run_outcome& played) {
   constexpr std::ptrdiff_t groups_max = 20;
-  const std::string claim = finding_of(played.found).claim;
-  const auto title_at = [&claim](const std::string& place) {
-    return place.empty() ? claim : absl::StrCat(claim, ": ", place);
-  };
-  group_key key{title_at(played.places.place_of_failure), false};
-  if (const auto pattern = match_known(key.title, title_at(played.places.line_of_failure)))
-    return {*pattern, true};
+  for (const failure_name& other : played.others)
+    static_cast<void>(match_known(other));
+  if (const auto text = match_known(played.name())) return {*text, true};
+  group_key key{played.name().title, false};
   if (find(key) != nullptr || count_of_unknown() < groups_max) return key;
-  return {title_at("further places"), false};
+  return {played.found.property + ": further places", false};
 }
 
 run_outcome failure_groups::play(const sim::scenario& what, bool explains) const {
@@ -93,18 +112,19 @@ bool failure_groups::add(failure failed, const search_progress& now) {
           "a run violated \"$0\", but its second play differed. A program depends on more than its "
           "input, such as a file of the host that changes",
           key.title);
-      const auto pattern = match_known(determinism, determinism);
+      const auto pattern = match_known({determinism, determinism});
       key = {pattern.value_or(determinism), pattern.has_value()};
     }
   }
   if (entry* const earlier = find(key)) {
-    ++earlier->group.runs;
+    count_run(earlier->group, failed.played);
     return false;
   }
   entry& added = all_.emplace_back(
-      entry{{key.title, key.is_known, 1, now, {}}, std::move(failed), watch.elapsed()});
+      entry{{key.title, key.is_known, 0, now, {}}, std::move(failed), watch.elapsed()});
   result& example = added.group.example;
   const run_outcome& played = added.shown.played;
+  count_run(added.group, played);
   example.seed = added.shown.what.seed;
   example.found = played.difference.empty()
                       ? finding_of(played.found)
@@ -209,10 +229,10 @@ std::vector<failure_group> failure_groups::groups() const {
   return groups;
 }
 
-std::vector<std::string> failure_groups::idle_patterns() const {
+std::vector<std::string> failure_groups::warnings() const {
   std::vector<std::string> idle;
-  for (const std::string& text : limits_.known)
-    if (!used_patterns_.contains(text)) idle.push_back(text);
+  for (const known_failure& each : known_)
+    if (!used_entries_.contains(each.text())) idle.push_back(each.warning_if_idle());
   return idle;
 }
 

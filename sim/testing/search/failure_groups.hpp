@@ -2,9 +2,9 @@
 /// \file Sorts the failures of a search into groups, and makes one example of each easy to read.
 #pragma once
 
-#include "sim/guest/base/pattern.hpp"
 #include "sim/testing/campaign/shrinking.hpp"
 #include "sim/testing/search.hpp"
+#include "sim/testing/search/known_failures.hpp"
 
 #include <absl/status/status.h>
 
@@ -24,7 +24,7 @@ class failure_groups {
       player& runs, const options& how, const search_options& limits, const isolation& where)
       : runs_(runs), how_(how), limits_(limits), where_(where) {}
 
-  /// Errors: invalid_argument – a pattern of `known` is wrong.
+  /// Errors: invalid_argument – an entry of `known` is wrong.
   [[nodiscard]] absl::Status prepare();
   /// Counts a failed run. The first one of a group is played again, and gets a scenario file.
   /// Returns whether it is such a first one.
@@ -38,8 +38,8 @@ class failure_groups {
   }
   [[nodiscard]] std::size_t size() const { return all_.size(); }
   [[nodiscard]] std::vector<failure_group> groups() const;
-  /// The patterns of `known` that no failure has matched.
-  [[nodiscard]] std::vector<std::string> idle_patterns() const;
+  /// Returns one for each entry of `known` that no failure has matched.
+  [[nodiscard]] std::vector<std::string> warnings() const;
 
  private:
   struct entry {
@@ -52,9 +52,8 @@ class failure_groups {
     bool is_known = false;
   };
 
-  /// Returns the first pattern of `known` that matches, and notes all that do.
-  [[nodiscard]] std::optional<std::string> match_known(
-      const std::string& title, const std::string& with_numbers);
+  /// Returns the first entry of `known` that matches, and notes all that do.
+  [[nodiscard]] std::optional<std::string> match_known(const failure_name& failed);
   /// Returns the group of a failure, or null if it would begin a new one.
   [[nodiscard]] entry* find(const group_key& key);
   [[nodiscard]] group_key key_of(const run_outcome& played);
@@ -67,8 +66,8 @@ class failure_groups {
   const options& how_;
   const search_options& limits_;
   const isolation& where_;
-  std::vector<guest::pattern> known_;
-  std::set<std::string> used_patterns_;
+  std::vector<known_failure> known_;
+  std::set<std::string> used_entries_;
   std::vector<entry> all_;
 };
 

@@ -41,6 +41,7 @@ nlohmann::ordered_json json_of_group(const failure_group& group) {
       {"claim", shown.claim},
       {"known", group.is_known},
       {"runs", group.runs},
+      {"messages", group.messages},
       {"first", json_of_progress(group.first)},
       {"cause", example.cause},
       {"node", shown.where},

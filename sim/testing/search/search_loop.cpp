@@ -23,6 +23,7 @@
 #include <deque>
 #include <limits>
 #include <map>
+#include <optional>
 #include <utility>
 
 namespace atomix::testing {
@@ -54,6 +55,7 @@ class search_loop {
   search_result take() && {
     if (!found_.overall.ok()) return std::move(found_);
     play_all();
+    if (first_excused_exit_ && !is_interrupted()) play_without_faults(*first_excused_exit_);
     note_progress();
     groups_.finish();
     found_.groups = groups_.groups();
@@ -149,6 +151,8 @@ class search_loop {
       return false;
     }
     sums_.add(played.sums);
+    if (!first_excused_exit_ && played.sums.guests.contains(sim::excused_exits))
+      first_excused_exit_ = what.seed;
     for (const std::string& file : played.places.files_without_places) {
       sums_.warnings.insert(
           "threads are held at few or no places in " + visible(file)
@@ -159,6 +163,18 @@ class search_loop {
     show_progress();
     const bool is_budget_used = limits_.budget.count() > 0 && watch_.elapsed() >= limits_.budget;
     return !is_budget_used && (!limits_.stops_at_first || groups_.count_of_unknown() == 0);
+  }
+
+  // Some fault is near at almost any moment of a run, and so excuses a guest that always exits.
+  void play_without_faults(std::uint64_t seed) {
+    if (limits_.stops_at_first && groups_.count_of_unknown() != 0) return;
+    sim::scenario calm = runs_.draw(seed);
+    calm.faults.faults.clear();
+    const run_outcome played = try_in_child([&] { return runs_.play(calm); }, where_.hang_limit);
+    if (played.ok() || is_interrupted()) return;
+    sums_.add(played.sums);
+    sums_.warnings.insert("a fault excused an exit, but that run also fails without faults");
+    groups_.add({std::move(calm), played}, progress());
   }
 
   [[nodiscard]] static bool is_wrong_setup(const run_outcome& played, std::uint64_t run) {
@@ -193,8 +209,8 @@ class search_loop {
     all.sums = static_cast<const tally&>(sums_);
     all.runs = sums_.runs;
     all.inconclusive = sums_.inconclusive;
-    for (const std::string& text : groups_.idle_patterns())
-      all.sums.warnings.insert("no failure matches the known pattern '" + visible(text) + "'");
+    for (const std::string& text : groups_.warnings())
+      all.sums.warnings.insert(text);
     if (is_interrupted()) all.sums.warnings.insert("the search was interrupted");
     sim::evidence seen = runs_.evidence_of_drawn(sums_);
     seen.is_interrupted = is_interrupted();
@@ -222,6 +238,7 @@ class search_loop {
   std::map<std::uint64_t, sim::scenario> playing_;
   std::deque<std::pair<sim::scenario, sim::place_notes>> lessons_;  // of the runs from `learnt_` on
   std::uint64_t learnt_ = 0;
+  std::optional<std::uint64_t> first_excused_exit_;  // the seed of that run
   totals sums_;
   search_result found_;
 };

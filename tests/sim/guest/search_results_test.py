@@ -70,6 +70,57 @@ class Results(SystemTest):
         self.assertEqual({each for each in groups if groups[each]["known"]}, {"error 404", title})
         self.assertIn("error 500", groups["output that must never come: db: BUG: error #"]["sentence"])
 
+    def test_a_pasted_title_accepts_its_group_alone(self):
+        title = "output that must never come: db: {}".format
+        for line, other in (("BUG in flush", "BUG in flush_index"), ("BUG in flush", "BUG in flush again"), ("BUG | db", "BUG"),
+                            ("BUG: a.b", "BUG: a_b"), ("BUG: f(x[", "BUG: f"), ("BUG: *p?", "BUG:")):
+            with self.subTest(line=line, other=other):
+                self.write_lines(f"0|2|4|6) echo '{line}';; *) echo '{other}';;", [title(line)])
+                self.assertEqual({name: each["known"] for name, each in self.groups_of("1..6").items()}, {title(line): True, title(other): False})
+
+    def test_a_pattern_matches_whole_words(self):
+        for pattern in ("flush", "f.ush|none", "\nflush\n", "^output.*: BUG flush", " flush"):
+            for other in ("BUG flush_index", "BUG reflush"):
+                with self.subTest(pattern=pattern, other=other):
+                    self.write_lines(f"0|2|4|6) echo 'BUG flush: x';; *) echo '{other}';;", [pattern])
+                    groups = self.groups_of("1..6")
+                    self.assertTrue(groups.pop(pattern)["known"])
+                    self.assertEqual(list(groups), [f"output that must never come: db: {other}"])
+
+    def test_the_summary_shows_the_different_messages_of_a_group(self):
+        self.write_lines('0|2|4|6) echo "BUG 404 at 10000$n";; *) echo "BUG 500 at 10000$n";;', [])
+        said = self.play("--seeds", "1..6", "--shrink-tries", 0, "--json", "found.json", code=INVALID)
+        self.assertRegex(said, r"in 6 of 6 runs: .*\n  \d with db: BUG 404 at #\n  \d with db: BUG 500 at #\n")
+        self.assertEqual(sum(self.result()["groups"][0]["messages"].values()), 6)
+
+    def write_store(self, workload, mistake, complaint, known):
+        """The store is killed once. After its restart, and some calls, it prints the complaint."""
+        (self.folder / "plan.toml").write_text('[[step]]\nat = "1s"\nkill = "db"\nfor = "100ms"\n')
+        command = f"[ -f /data/f ] && (sleep 1; echo {complaint} >&2) & sleep 0.01; touch /data/f; exec /usr/bin/python3 -S {HERE}/file_store.py {workload} {mistake}"
+        self.write(command, f'calls = "{workload}"\nnever = "^BUG"', f'time = "4s"\nknown = {json.dumps(known)}\n')
+        return "--plan", "plan.toml", "--seeds", "1..2", "--json", "found.json"
+
+    def test_a_known_failure_hides_no_wrong_answer_before_it(self):
+        said = self.play(*self.write_store("set", "forgets", "BUG", ["BUG"]), "--shrink-tries", 8, code=INVALID)
+        [group] = self.result()["groups"]
+        self.assertRegex(group["title"], "^linearizability of")
+        self.assertNotIn("no failure matches", said)
+        self.assertIn(f'"{group["claim"]}" is violated', self.play("--replay", group["scenario_file"], code=INVALID))
+        self.assertIn(f"another failure: {group['claim']}", self.play("--plan", "plan.toml", code=INVALID))
+        self.play(*self.write_store("set", "forgets", "BUG", [group["title"]]), "--shrink-tries", 0, code=INVALID)
+        self.assertEqual([each["claim"] for each in self.result()["groups"]], ["output that must never come"])
+
+    def test_a_history_that_a_known_failure_cuts_short_is_no_violation(self):
+        """A bank may answer with old balances, except in its last read. To the checker, a forgetful one does that."""
+        for workload, mistake in (("set", ""), ("list-append", ""), ("bank", "forgets")):
+            with self.subTest(workload):
+                self.assertIn("all have known failures", self.play(*self.write_store(workload, mistake, "BUG", ["BUG"]), code=UNKNOWN))
+
+    def test_a_list_of_known_failures_hides_no_exit_that_a_fault_excuses_by_chance(self):
+        (self.folder / "plan.toml").write_text('[[step]]\nat = "100ms"\npause = "db"\nfor = "2s"\n')
+        self.write("[ -f /data/f ] && exec sleep 1000; touch /data/f; sleep 2; exit 1", head='time = "3s"\nknown = ["BUG"]\n')
+        self.assertIn("also fails without faults", self.play("--plan", "plan.toml", "--seeds", "1..2", "--shrink-tries", 0, code=INVALID))
+
     def test_known_failures_with_random_words_take_no_room_from_new_ones(self):
         self.write_lines("0) ;; 1) echo BUG: data lost $word;; *) echo BUG: slow client $word;;", ["slow client"])
         groups = self.groups_of("1..60")
@@ -162,8 +213,9 @@ class Results(SystemTest):
         ):
             with self.subTest(flags):
                 self.assertIn(error, self.play("--search", *flags, code=BAD_ARGUMENTS))
-        self.write_bugs(["("])
-        self.assertIn("known", self.play("--search", code=BAD_ARGUMENTS))
+        for pattern in ("(", "a) b"):
+            self.write_bugs([pattern])
+            self.assertIn("known", self.play("--search", code=BAD_ARGUMENTS))
 
 
 if __name__ == "__main__":
