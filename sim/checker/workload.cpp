@@ -4,6 +4,7 @@
 #include "sim/checker/history/brief.hpp"
 #include "sim/checker/history/cat.hpp"
 #include "sim/checker/models/models.hpp"
+#include "sim/checker/seen_changes.hpp"
 #include "sim/checker/transactions/isolation_check.hpp"
 #include "sim/checker/workloads/register_calls.hpp"
 #include "sim/checker/workloads/workloads.hpp"
@@ -103,6 +104,11 @@ absl::StatusOr<anomaly_report> workload::judge(const transaction_history& h) con
   auto report = check_isolation(h, level_, may_go_on_);
   if (!report.ok()) return report;
   if (joins_keys()) report->strongest.reset();
+  const bool needs_proof = requires_proof_ && report->answer == verdict::valid;
+  if (const char* const why = needs_proof ? lack_of_proof(h) : nullptr) {
+    report->doubt(why);
+    report->strongest.reset();
+  }
   if (is_repeatable_read_) {
     report->notes.emplace_back(
         "repeatable-read means serializable here. PostgreSQL's level of that name is "
@@ -157,9 +163,21 @@ absl::StatusOr<anomaly_report> workload::check_objects(const history& h) const {
   return report;
 }
 
+// Each call for an id shows the state.
+const char* workload::lack_of_proof_in(const history& h) const {
+  if (!requires_proof_ || model_ == "unique-ids") return nullptr;
+  return lack_of_proof(h, [this](const history& reads) {
+    const auto report = check_objects(reads);
+    return report.ok() && report->answer == verdict::invalid;
+  });
+}
+
 absl::StatusOr<anomaly_report> workload::check(const history& h) const {
-  return from_source(
-      h.source, has_transactions() || joins_keys() ? check_transactions(h) : check_objects(h));
+  if (has_transactions() || joins_keys()) return from_source(h.source, check_transactions(h));
+  auto report = from_source(h.source, check_objects(h));
+  if (!report.ok() || report->answer != verdict::valid) return report;
+  if (const char* const why = lack_of_proof_in(h)) report->doubt(why);
+  return report;
 }
 
 absl::StatusOr<anomaly_report> workload::check(

@@ -52,6 +52,10 @@ class workload {
   /// answer is unknown, because the check cannot judge what that call saw.
   void ignore_false_cas() { ignores_false_cas_ = true; }
 
+  /// Makes the answer unknown for a history that proves nothing: see seen_changes.hpp. That suits a
+  /// whole test, but not one of its objects or runs.
+  void require_proof() { requires_proof_ = true; }
+
   /// Errors: invalid_argument – an operation does not fit, or the level needs an order that the
   ///         history lacks.
   [[nodiscard]] absl::StatusOr<anomaly_report> check(const history& h) const;
@@ -66,12 +70,14 @@ class workload {
   [[nodiscard]] transaction_history empty_history() const;
   [[nodiscard]] absl::StatusOr<anomaly_report> check_transactions(const history& h) const;
   [[nodiscard]] absl::StatusOr<anomaly_report> check_objects(const history& h) const;
+  [[nodiscard]] const char* lack_of_proof_in(const history& h) const;
   [[nodiscard]] absl::StatusOr<anomaly_report> judge(const transaction_history& h) const;
 
   std::string model_;
   isolation level_;
   bool is_repeatable_read_ = false;
   bool ignores_false_cas_ = false;
+  bool requires_proof_ = false;
   std::optional<value> initial_;
   std::function<bool()> may_go_on_;
 };

@@ -113,8 +113,9 @@ class file_check {
   // Keeps no transaction as it is written. Returns nothing if the file must be read again, because
   // the order of its times needs a check too.
   std::optional<int> check_in_pieces() {
-    const auto model = make_workload(flags_.model, initial_);
+    auto model = make_workload(flags_.model, initial_);
     if (!model.ok()) return refuse_check(model.status());
+    model->require_proof();
     check_input input{path_, progress_};
     const auto report = model->check(input.text(), input.name(), begin_reading());
     if (const absl::Status read = input.finish(); !read.ok()) return refuse_check(read);
@@ -204,8 +205,9 @@ class file_check {
       checker::modelled_part part, bool is_whole, check_page* page) const {
     if (!workload::knows(part.model))
       return check_for_linearizability(flags_, std::move(part), is_whole, page);
-    const auto model = make_workload(part.model, part.initial);
+    auto model = make_workload(part.model, part.initial);
     if (!model.ok()) return model.status();
+    if (is_whole) model->require_proof();
     const stopwatch watch;
     const auto report = model->check(part.operations);
     if (!report.ok()) return report.status();

@@ -4,6 +4,7 @@
 #include "sim/checker/drawing.hpp"
 #include "sim/checker/history/brief.hpp"
 #include "sim/checker/models/models.hpp"
+#include "sim/checker/seen_changes.hpp"
 #include "sim/checker/suggestions.hpp"
 #include "sim/world/record/marks.hpp"
 
@@ -13,8 +14,6 @@
 #include <absl/strings/substitute.h>
 
 #include <algorithm>
-#include <set>
-#include <string_view>
 #include <utility>
 
 #include "tools/os/stopwatch.hpp"
@@ -129,33 +128,6 @@ void add_suggestions(
       other->explanation);
 }
 
-// Machines and transactions judge each result, but one that only confirms a change shows no state.
-bool shows_state(const checker::model& model, const checker::operation& op) {
-  if (model.ignores_result(op)) return false;
-  if (model.observes(op) || (!model.has_sessions() && op.f != "txn")) return true;
-  return !checker::only_confirms(op) && op.result != checker::value{true};
-}
-
-// Returns why a valid history proves nothing; null if it proves something.
-const char* lack_of_results(const checker::history& h, const checker::model& model) {
-  // A cas that failed has an answer too, and the end of a crashed session never returns.
-  std::set<std::string_view> answered{"cas", "end-session"};
-  bool has_success = false;
-  for (const checker::operation& op : h.operations) {
-    if (op.known != checker::certainty::ok) continue;
-    if (shows_state(model, op)) return nullptr;
-    has_success = true;
-    answered.insert(op.f);
-  }
-  if (!has_success) return "No operation succeeded, so there is nothing to judge.";
-  const auto is_unanswered_read = [&](const checker::operation& op) {
-    if (op.f == "txn") return model.observes(op);
-    return !model.ignores_result(op) && !answered.contains(op.f);
-  };
-  if (std::ranges::none_of(h.operations, is_unanswered_read)) return nullptr;
-  return "No read succeeded, so there is nothing to judge. End the test with a read that succeeds.";
-}
-
 // `observed` is the result with nil as a value. The history is valid only without that.
 void doubt_nil(const absl::StatusOr<checker::check_report>& observed, check_outcome& outcome) {
   const bool is_undecided = observed.ok() && observed->answer == verdict::unknown;
@@ -208,8 +180,9 @@ absl::StatusOr<check_outcome> check_for_linearizability(
   if (!report.ok()) return report.status();
   if (absl::Status s = checker::check_results_of_writes(h, **model); !s.ok()) return s;
   const bool is_valid = report->answer == verdict::valid;
-  if (const char* const why = is_valid && is_whole ? lack_of_results(h, **model) : nullptr)
-    return unknown_outcome(h.source, h.operations.size(), why);
+  const char* const lack =
+      is_valid && is_whole ? checker::lack_of_proof(h, **model, limits_from_now(flags)) : nullptr;
+  if (lack != nullptr) return unknown_outcome(h.source, h.operations.size(), lack);
   if (page != nullptr) page->add(*report, part.numbers);
   check_outcome outcome = outcome_of(h, *report, watch.seconds());
   if (is_valid && observed) {

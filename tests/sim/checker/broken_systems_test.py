@@ -36,7 +36,8 @@ TEXTS = ('"a"', '"b"')
 # The calls of one process: the operation, its argument, its correct result, and the result of a system that stores nothing.
 CALLS = {
     "register": REGISTER, "cas-register": REGISTER, "sequential": REGISTER,
-    "multi-register": [(f, *(v.replace(":w ", ":write ").replace(":r ", ":read ") for v in rest)) for f, *rest in transactions(":w", (1, 2))],
+    "multi-register": [(f, *(v.replace(":w ", ":write ").replace(":r ", ":read ") for v in rest))
+                       for f, *rest in transactions(":w", (1, 2))],
     "rw-register": transactions(":w", (1, 2)),
     "list-append": transactions(":append", ("[1]", "[1 2]")),
     "counter": twice("add", (1, 1), "read", 0, (1, 2)),
@@ -65,7 +66,8 @@ def answered(calls):
 def silent_histories(calls):
     return {"has no calls": "",
             "dies at once": event("invoke", *calls[0][:2]),
-            "never answers": "".join(event("invoke", f, argument, i) + event("info", f, argument, i) for i, (f, argument, *_) in enumerate(calls)),
+            "never answers": "".join(event("invoke", f, argument, i) + event("info", f, argument, i)
+                                     for i, (f, argument, *_) in enumerate(calls)),
             "refuses all": "".join(event("invoke", f, argument) + event("fail", f, argument) for f, argument, *_ in calls)}
 
 
@@ -74,8 +76,26 @@ def wrong_histories(calls):
     histories = {"stores nothing": answered((f, argument, empty) for f, argument, _, empty in calls),
                  "answers a constant": answered((*call[:2], reads[0][2]) if call in reads else call for call in calls)}
     if reads[0][0] not in ("acquire", "run"):
-        histories["answers no read"] = "".join(event("invoke", *call[:2], 1 + i) if call in reads else answered([call]) for i, call in enumerate(calls))
+        histories["answers no read"] = "".join(event("invoke", *call[:2], 1 + i) if call in reads else answered([call])
+                                               for i, call in enumerate(calls))
     return histories
+
+
+def unproved_histories(calls):
+    """None has a wrong result, and none shows that a write was kept."""
+    reads = [call for call in calls if call[:2] == calls[-1][:2]]
+    writes = [call for call in calls if call not in reads]
+    if not writes or reads[0][0] in ("acquire", "run"):
+        return {}
+    empty_read = answered([(*reads[0][:2], reads[0][3])])
+
+    def ended(kind):
+        return "".join(event("invoke", *call[:2], i) + event(kind, *call[:2], i) for i, call in enumerate(writes, 1))
+
+    return {"has only writes": answered(writes),
+            "reads only at first": empty_read + answered(writes),
+            "refuses each write": ended("fail") + empty_read * 2,
+            "answers no write": ended("info") + empty_read * 2}
 
 
 class BrokenSystems(unittest.TestCase):
@@ -95,7 +115,8 @@ class BrokenSystems(unittest.TestCase):
             self.assertEqual("reason" in report, report["verdict"] == "unknown", report)
 
     def test_no_broken_system_passes(self):
-        said = subprocess.run([PROGRAM, "check", "-", "--model", "?"], input=answered(REGISTER), capture_output=True, text=True, check=False).stderr
+        said = subprocess.run([PROGRAM, "check", "-", "--model", "?"], input=answered(REGISTER),
+                              capture_output=True, text=True, check=False).stderr
         models = said.split("use one of ")[1].strip().split(", ")
         self.assertLess(set(CALLS), set(models))
         for model in models:
@@ -107,7 +128,23 @@ class BrokenSystems(unittest.TestCase):
                     calls = [("end-session", "nil", "nil")]
                     self.expect(model, answered(calls), silent_histories(calls))
                 else:
-                    self.expect(model, answered(CALLS[model]), silent_histories(CALLS[model]) | wrong_histories(CALLS[model]))
+                    calls = CALLS[model]
+                    self.expect(model, answered(calls), silent_histories(calls) | wrong_histories(calls) | unproved_histories(calls))
+
+    def test_one_read_of_a_write_is_enough_and_reads_alone_need_none(self):
+        for model in ("register", "sequential", "list-append", "rw-register", "set-full", "queue", "counter", "log"):
+            write, read = CALLS[model][:2]
+            histories = {"only reads": answered([(*read[:2], read[3])]),
+                         "a write without an answer is read": event("invoke", *write[:2], 1) + answered([read]),
+                         "another key is not read": answered([write, read]).replace("}", ", :key 1}")
+                         + answered([write]).replace("}", ", :key 2}")}
+            if model in ("set-full", "log"):  # they promise to account for each element
+                del histories["another key is not read"]
+            for name, text in histories.items():
+                with self.subTest(model=model, history=name):
+                    done = subprocess.run([PROGRAM, "check", "-", "--model", model], input=text,
+                                          capture_output=True, text=True, check=False, timeout=60)
+                    self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
 
 if __name__ == "__main__":
