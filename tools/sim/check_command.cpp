@@ -9,10 +9,8 @@
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
 #include <absl/strings/substitute.h>
-#include <unistd.h>
 
 #include <chrono>
-#include <csignal>
 #include <filesystem>
 #include <memory>
 #include <set>
@@ -23,6 +21,7 @@
 #include "tools/os/memory_guard.hpp"
 #include "tools/sim/check_file.hpp"
 #include "tools/sim/check_input.hpp"
+#include "tools/sim/check_interruption.hpp"
 #include "tools/sim/check_outcome.hpp"
 
 namespace atomix::tools {
@@ -36,13 +35,6 @@ absl::Status check_model_flags(
   if (!workload::knows(flags.model) && flags.isolation.empty()) return absl::OkStatus();
   const absl::Status made = workload::make(flags.model, flags.isolation, initial).status();
   return made.ok() ? check_options_apply(flags, {flags.model}) : made;
-}
-
-// The kernel gives the first process of a container no default action for a signal.
-void let_signals_end_first_process() {
-  if (::getpid() != 1) return;
-  for (const int signal : {SIGINT, SIGTERM})
-    std::signal(signal, [](int number) { ::_exit(128 + number); });
 }
 
 // Returns where the page of a history goes. Histories of one name get numbers.
@@ -77,7 +69,7 @@ int check_files(check_flags& flags) {
       *bytes);
   if (flags.report.ends_with(".html") && flags.files.size() > 1)
     return refuse_check("--report: several histories need a directory, not one page");
-  let_signals_end_first_process();
+  check_interruption interruption{flags};
   int code = exit_valid;
   std::set<std::string> pages;
   for (const std::string& file : flags.files) {
@@ -88,6 +80,7 @@ int check_files(check_flags& flags) {
     code = worse(
         code,
         ended ? *ended : tell(flags, unknown_outcome(check_input::name_of(file), {}, no_memory)));
+    interruption.on_end_of_file(code);
   }
   return code;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/sim/check_outcome.hpp"
 
+#include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
 
 #include <algorithm>
@@ -13,23 +14,24 @@
 namespace atomix::tools {
 namespace {
 
-// Prints one object per line. Names in histories need not be UTF-8, but JSON must be.
-void print_json(const check_outcome& outcome) {
+// One object per line. Names in histories need not be UTF-8, but JSON must be.
+std::string json_line_of(const check_outcome& outcome) {
   nlohmann::ordered_json j;
   j["file"] = outcome.source;
   j["verdict"] = verdict_name(outcome.answer);
   if (!outcome.reasons.empty()) j["reason"] = absl::StrJoin(outcome.reasons, " ");
   j.update(outcome.fields);
   if (!outcome.warnings.empty()) j["warnings"] = outcome.warnings;
-  std::cout << j.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) << "\n";
+  return j.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
 }
 
-void print_text(const check_outcome& outcome) {
-  std::cout << outcome.source << ": " << verdict_name(outcome.answer)
-            << (outcome.summary.empty() ? "" : " (" + outcome.summary + ")") << "\n";
+std::string lines_of(const check_outcome& outcome) {
+  const std::string summary = outcome.summary.empty() ? "" : " (" + outcome.summary + ")";
+  std::string text =
+      absl::StrCat(outcome.source, ": ", verdict_name(outcome.answer), summary, "\n");
   for (const std::string& reason : outcome.reasons)
-    std::cout << "  " << reason << "\n";
-  std::cout << outcome.details;
+    absl::StrAppend(&text, "  ", reason, "\n");
+  return text + outcome.details;
 }
 
 }  // namespace
@@ -44,14 +46,14 @@ check_outcome unknown_outcome(
   return outcome;
 }
 
+std::string output_of(const check_flags& flags, const check_outcome& outcome) {
+  return flags.wants_json() ? json_line_of(outcome) : lines_of(outcome);
+}
+
 int tell(const check_flags& flags, const check_outcome& outcome) {
   for (const std::string& warning : outcome.warnings)
     std::cerr << "atomix check: warning: " << outcome.source << ": " << warning << "\n";
-  if (flags.wants_json()) {
-    print_json(outcome);
-  } else {
-    print_text(outcome);
-  }
+  std::cout << output_of(flags, outcome);
   return verdict_code(outcome.answer);
 }
 

@@ -35,6 +35,8 @@ struct check_outcome {
 [[nodiscard]] check_outcome unknown_outcome(
     std::string source, std::optional<std::size_t> operations, std::string why);
 
+/// Returns the lines that `tell` prints on standard output.
+[[nodiscard]] std::string output_of(const check_flags& flags, const check_outcome& outcome);
 /// Prints the outcome as text or JSON, and returns its exit code.
 [[nodiscard]] int tell(const check_flags& flags, const check_outcome& outcome);
 

@@ -256,7 +256,23 @@ class Check(unittest.TestCase):
             self.assertRegex(running.stderr.readline(), r"standard input: still reading after 1\d s")
             running.terminate()
             self.assertEqual(running.stderr.read(), "", "the pipe closes when all processes of the check have ended")
-            self.assertEqual(running.wait(), -signal.SIGTERM)
+            self.assertEqual(running.wait(), UNKNOWN)
+
+    def test_a_signal_keeps_the_verdicts_so_far_and_names_the_rest(self):
+        with tempfile.TemporaryDirectory() as folder:
+            first, pipe = os.path.join(folder, "first"), os.path.join(folder, "pipe")
+            os.mkfifo(pipe)
+            for ending, seen, verdict, code in ((signal.SIGTERM, 1, "valid", UNKNOWN), (signal.SIGTERM, 2, "invalid", INVALID),
+                                                (signal.SIGINT, 2, "invalid", INVALID)):
+                with open(first, "w") as file:
+                    file.write(WRITE + call(1, "read", "nil", seen))
+                command = [PROGRAM, "check", first, pipe, first, "--model", "register", "-o", "json"]
+                # The pipe opens when its check begins.
+                with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as running, open(pipe, "w"):
+                    running.send_signal(ending)
+                    reports = [json.loads(line) for line in running.stdout]
+                self.assertEqual((running.returncode, [each["verdict"] for each in reports]), (code, [verdict, "unknown", "unknown"]))
+                self.assertIn("interrupted", reports[1]["reason"])
 
     def test_a_console_log_loses_no_event(self):
         log = "INFO a b - {0}\t:invoke\t:write\t1\nINFO a b - {0}\t{1}\t1\n1\t:invoke\t:read\tnil\n1\t:ok\t:read\tnil\n"
