@@ -66,8 +66,11 @@ std::optional<failed_assertion> failure_or_hit(const std::string& line, context*
   const bool must_hit = has_field(assertion, "must_hit", true);
   const bool holds = has_field(assertion, "condition", true);
   const bool is_sometimes = has_field(assertion, "assert_type", "sometimes");
-  if (must_hit && node != nullptr)
-    node->sometimes(is_hit && (!is_sometimes || holds), claim_of(assertion));
+  if (must_hit && node != nullptr) {
+    node->sometimes(
+        is_hit && (!is_sometimes || holds),
+        claim_of(assertion) + (is_sometimes ? "" : " is reached"));
+  }
   const bool fails =
       has_field(assertion, "assert_type", "reachability") ? !must_hit : !is_sometimes && !holds;
   if (!is_hit || !fails) return std::nullopt;

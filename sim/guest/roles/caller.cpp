@@ -119,6 +119,7 @@ std::optional<std::string> caller::next_line() {
           link_.parts.world.now(),
           link_.stage.calm_since().has_value()});
   all_.changes += is_change(*call) ? 1U : 0U;
+  if (call->f == "cas") ++counts_[sent_cas];
   last_turn_ = node_.now();
   return line + "\n";
 }
@@ -175,6 +176,7 @@ absl::Status caller::on_ok(open_call& ended, const value& told) {
   }
   *result ? ended.record.returned(**result) : ended.record.failed();
   if (*result && *result != value{false} && is_change(ended.call)) all_.has_changed = true;
+  if (ended.call.f == "cas") ++counts_[answered_cas];
   // A node that finds that it holds no lock has lost it, or never had it.
   if (!*result && ended.call.f == "release") add_possible(ended.call);
   absl::Status last =

@@ -4,12 +4,14 @@
 
 #include "actors/program/context.hpp"
 #include "sim/guest/settings/role_settings.hpp"
+#include "sim/guest/workloads/campaign_gaps.hpp"
 #include "sim/guest/workloads/workload.hpp"
 #include "sim/world/nodes/guest_stage.hpp"
 
 #include <chrono>
 #include <optional>
 #include <string>
+#include <utility>
 
 namespace atomix::guest {
 
@@ -28,6 +30,8 @@ class caller {
   [[nodiscard]] absl::Status on_answer(const std::string& line);
   /// The guest has ended, so an open call stays unknown.
   void on_end();
+  /// Returns what it adds to `guest_totals::counts`, since the last call.
+  [[nodiscard]] guest_counts take_counts() { return std::exchange(counts_, {}); }
   /// The line of the call that has no answer yet; empty if there is none.
   [[nodiscard]] std::string open_line() const { return open_ ? open_->line : ""; }
   /// When that call was sent. Requires: there is one.
@@ -59,6 +63,7 @@ class caller {
   sim::sim_time not_before_ = 0;  // a last call that has failed is repeated after a pause
   std::chrono::nanoseconds last_turn_{0};
   std::optional<open_call> open_;
+  guest_counts counts_;
 };
 
 }  // namespace atomix::guest

@@ -22,8 +22,6 @@ namespace {
 
 using sim::guest_phase;
 
-constexpr const char* crash_check = "guests do not crash";
-
 sim::sim_duration recovery_time_of(const role_settings& role) {
   return static_cast<sim::sim_duration>(
       std::chrono::nanoseconds{role.options.recovery_timeout}.count());
@@ -65,6 +63,10 @@ void guest_judge::fail_for(
                              : may_blame_others ? of_.log.text_of_servers()
                                                 : "";
   fail_briefly(claim, absl::StrCat(sentence, ending.report, output), ending.place);
+}
+
+void guest_judge::fail_for_crash(const std::string& sentence, const guest_ending& ending) {
+  if (!blames_missing_call(ending)) fail_for(crash_check, sentence, ending);
 }
 
 void guest_judge::fail_briefly(
@@ -146,12 +148,16 @@ bool guest_judge::may_have_lost_peer() const {
          || std::ranges::any_of(stage.shared<guest_endings>(), has_just_exited);
 }
 
+bool guest_judge::may_be_disturbed() const {
+  return has_met_held_port_ || may_have_lost_peer() || faults_.explains_lost_time(host(), now());
+}
+
 // Some fault is near at almost any moment of a run, so that alone must not excuse an exception.
 bool guest_judge::is_exit_explained() {
   if (may_give_up() || has_met_held_port_) return true;
   const printed_report* const report = readers_[source::command].last_report(now());
   if (report != nullptr && is_uncaught(*report) && !is_about_peer(*report)) return false;
-  return may_have_lost_peer() || faults_.explains_lost_time(host(), now());
+  return may_be_disturbed();
 }
 
 bool guest_judge::is_timeout_explained() const {
@@ -178,7 +184,7 @@ void guest_judge::look_for_crash(const std::string& line, source from) {
 void guest_judge::on_log_line(const std::string& line, source from) {
   look_for_crash(line, from);
   if (of_.role.never.is_in(line))
-    fail("output that must never come", "has printed a line that matches its pattern never", line);
+    fail(never_check, "has printed a line that matches its pattern never", line);
 }
 
 // A program gives up with `abort` or a trap, and SIGBUS is how a mapped file reports an error.
@@ -199,7 +205,7 @@ void guest_judge::on_crash(const std::string& text) {
     const auto lines = readers_[source::command].lines_since(now() - std::min(now(), sim::second));
     ending.place = place_of_abort(text, lines);
   }
-  if (!blames_missing_call(ending)) fail_for(crash_check, text, ending);
+  fail_for_crash(text, ending);
 }
 
 void guest_judge::on_exit_of_process(int code) {
@@ -211,8 +217,7 @@ void guest_judge::on_exit_of_process(int code) {
         !of_.role.options.strict || (is_about_peer(*panic) && may_have_lost_peer());
     if ((may_give_up() && !is_wrong_address(*panic)) || (is_mere_client() && is_accepted))
       return of_.node.log(text);
-    const guest_ending ending = ending_with(*panic, "has panicked");
-    if (!blames_missing_call(ending)) fail_for(crash_check, text, ending);
+    fail_for_crash(text, ending_with(*panic, "has panicked"));
   }
 }
 
@@ -231,7 +236,11 @@ guest_ending guest_judge::ending_of(int status, source from, sim::sim_time since
     const std::string stack = exit && status == W_EXITCODE(exit->code, 0) ? exit->stack : "";
     const sim::sim_time recently = now() - std::min(now(), 5 * sim::second);
     ending = {
-        place_of_exit(reader.lines_since(was_ready ? recently : since), stack, was_ready),
+        place_of_exit(
+            reader.lines_since(was_ready ? recently : since),
+            stack,
+            was_ready,
+            WIFEXITED(status) ? WEXITSTATUS(status) : 1),
         words_of_status(status)};
     if (!WIFEXITED(status) && was_ready) ending.place = place_of_line(ending.words);
     if (!own_frame_in(stack, foreign_stack::nothing).empty())
@@ -272,8 +281,9 @@ void guest_judge::on_exit(int status) {
     if (WIFEXITED(status)
         && std::ranges::count(of_.role.options.exit_codes, WEXITSTATUS(status)) != 0)
       return;
-    has_excused_exit_ = of_.role.options.strict && is_exit_explained();
-    if (of_.role.options.strict && !has_excused_exit_) {
+    if (of_.role.options.strict && is_exit_explained()) {
+      note_excused_exit();
+    } else if (of_.role.options.strict) {
       if (of_.log.is_ready()) return fail_for_exit(ending);
       if (!endings_.unexplained_start) endings_.unexplained_start = ending;
     }

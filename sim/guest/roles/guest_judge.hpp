@@ -20,6 +20,8 @@
 namespace atomix::guest {
 
 inline constexpr const char* answer_check = "guests answer their calls";
+inline constexpr const char* crash_check = "guests do not crash";
+inline constexpr const char* never_check = "output that must never come";
 inline constexpr const char* recovery_check = "guests recover";
 inline constexpr const char* claim_of_checks = "the check passes";
 
@@ -67,6 +69,8 @@ class guest_judge {
   /// Like `fail`, without the output of the guest.
   void fail_briefly(
       const std::string& claim, const std::string& sentence, const failure_place& place = {});
+  /// Like `fail_for`, unless a missing system call is the cause. Needs a running guest.
+  void fail_for_crash(const std::string& sentence, const guest_ending& ending);
   /// A fault has ended the node, so nothing that the guest does from now on is a failure.
   void close() { is_closed_ = true; }
   [[nodiscard]] bool is_closed() const { return is_closed_; }
@@ -95,8 +99,13 @@ class guest_judge {
   /// Whether it has met a held port since the last call. That excuses its failure, for a time that
   /// `progress_watch` limits.
   [[nodiscard]] bool take_excuse() { return std::exchange(has_met_held_port_, false); }
-  /// Whether the command has ended with an error, and only a fault nearby has excused that.
+  /// Whether the command or a thread has ended with an error that only a fault nearby has excused.
   [[nodiscard]] bool has_excused_exit() const { return has_excused_exit_; }
+  void note_excused_exit() { has_excused_exit_ = true; }
+  /// Whether its disk excuses any exit. This and the next need a running guest.
+  [[nodiscard]] bool may_give_up() const;
+  /// Whether a fault may be the reason for a lost connection or a timeout.
+  [[nodiscard]] bool may_be_disturbed() const;
 
  private:
   [[nodiscard]] sim::sim_time now() const { return of_.link.parts.world.now(); }
@@ -107,7 +116,6 @@ class guest_judge {
   /// Ends the run as unknown, and returns true, if a call that is not modelled is the cause.
   bool blames_missing_call(const guest_ending& ending);
   [[nodiscard]] std::string last_output(const std::string& claim) const;
-  [[nodiscard]] bool may_give_up() const;
   [[nodiscard]] bool is_mere_client() const;
   [[nodiscard]] bool may_have_lost_peer() const;
   [[nodiscard]] bool is_exit_explained();

@@ -11,6 +11,7 @@
 #include "sim/guest/roles/progress_watch.hpp"
 #include "sim/guest/roles/side_commands.hpp"
 #include "sim/guest/scheduler/kernel.hpp"
+#include "sim/guest/workloads/campaign_gaps.hpp"
 #include "sim/world/engine/random_delay.hpp"
 #include "sim/world/nodes/process_environment.hpp"
 
@@ -108,10 +109,8 @@ class guest_node {
   void start() {
     const std::vector<sim::user_node>& nodes = link_.stage.nodes();
     sim::disk& disk = link_.disk.media();
-    if (!disk.facts_of(data_folder)) {
-      if (const absl::Status s = install_data(role_, nodes, link_.node, disk); !s.ok())
-        throw tracing_error{std::string{s.message()}};
-    }
+    if (!disk.facts_of(data_folder))
+      judge_preparation(install_data(role_, nodes, link_.node, disk));
     kernel_setup setup = setup_of(role_, nodes, link_.node);
     setup.rules = rules_;
     if (link_.stage.is_upgraded(link_.node)) {
@@ -143,9 +142,18 @@ class guest_node {
     log_.on_start();
     judge_.on_start();
     last_run_at_ = link_.parts.world.now();
+    young_.emplace(link_);
     if (places() != nullptr) places()->on_start(log_.is_ready());
     if (!role_.options.calls.empty()) caller_.emplace(node_, role_, link_);
     kernel_ = std::make_unique<kernel>(std::move(setup));
+  }
+
+  void judge_preparation(const absl::StatusOr<preparation>& done) {
+    if (!done.ok()) throw tracing_error{std::string{done.status().message()}};
+    if (const auto& wrong = done->violation)
+      return judge_.fail_briefly(wrong->claim, wrong->sentence, wrong->place);
+    for (const std::string& line : done->assertions)
+      on_line(output::assertions, line);
   }
 
   // Syncs are fast until the guest is ready, because some programs make hundreds at their start.
@@ -165,6 +173,7 @@ class guest_node {
     beside_.start_due();
     const moment next = kernel_->run();
     note_taken_time();
+    if (young_ && young_->has_passed(std::chrono::milliseconds{250})) young_.reset();
     beside_.collect();
     link_.parts.world.mix(sim::trace_kind::log, link_.process, kernel_->fingerprint());
     if (const std::optional<std::uint16_t> port = stack_.take_held_port())
@@ -292,6 +301,13 @@ class guest_node {
     drop_kernel();
   }
 
+  // Whether it has done nothing that a fault could disturb. Nodes in C++ may do more.
+  [[nodiscard]] bool is_start_empty() const {
+    return young_ && kernel_->last_id() == ids_.last + 1 && !kernel_->ends().has_used_network()
+           && !link_.program.after_faults && network_.has_only_guests()
+           && link_.disk.media().list(data_folder).value_or(std::vector<std::string>{}).empty();
+  }
+
   void drop_kernel() {
     if (kernel_ == nullptr) return;
     const stop_counts& counts = kernel_->counts();
@@ -304,6 +320,8 @@ class guest_node {
         kernel_->missing_calls(),
         kernel_->host_files()};
     totals.counts.merge(beside_.take_counts());
+    if (caller_) totals.counts.merge(caller_->take_counts());
+    if (is_start_empty()) totals.counts[empty_starts] = 1;
     if (judge_.has_excused_exit()) totals.counts[sim::excused_exits] = 1;
     link_.parts.system.on_end_of_guest(totals);
     if (const std::string begun = kernel_->unfinished_assertion(); !begun.empty())
@@ -339,6 +357,7 @@ class guest_node {
   moment next_turn_at_ = 0;  // 0 during a turn
   moment starts_at_ = 0;     // after the guest has ended without an error
   sim::sim_time last_run_at_ = 0;
+  std::optional<limit_clock> young_;    // since the start, while that was a moment ago
   std::optional<limit_clock> call_;     // since the last call was sent
   std::optional<limit_clock> stop_;     // since SIGTERM
   std::optional<absl::Status> result_;  // the turn that sets it is the last

@@ -6,13 +6,12 @@
 #include "sim/guest/ip/name_server.hpp"
 #include "sim/guest/kernel/assertion_files.hpp"
 #include "sim/guest/roles/assertions.hpp"
+#include "sim/guest/roles/guest_judge.hpp"
 #include "sim/guest/roles/guests.hpp"
 #include "sim/guest/roles/output_tail.hpp"
 #include "sim/guest/scheduler/kernel.hpp"
 #include "sim/world/engine/time_of_day.hpp"
 #include "sim/world/hosts/computer.hpp"
-
-#include "raft/base/visible_text.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
@@ -25,6 +24,7 @@
 #include <cstring>
 #include <filesystem>
 #include <fstream>
+#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -118,13 +118,56 @@ void make_writable_directory(const std::string& root, const std::string& path, s
   load_tree(root + path, on, path);
 }
 
-// Returns what has gone wrong. The command runs outside of any run, with a time of its own.
+struct prepared_data {
+  sim::disk disk{prng{0}};
+  preparation told;
+};
+
+/// Looks for the violations that any other command of a role can have.
+class preparation_output {
+ public:
+  preparation_output(const role_settings& role, preparation& into) : role_(role), into_(into) {}
+
+  void on_line(output stream, const std::string& line) {
+    if (stream == output::assertions) {
+      into_.assertions.insert(line);
+      if (const auto failed = failure_in(line)) fail(failed->first, failed->second, {});
+      return;
+    }
+    if (stream != output::redirected_errors) tail_.add(line);
+    if (stream != output::redirected_errors && role_.never.is_in(line))
+      fail(never_check, "a line matches the pattern never", place_of_line(line));
+    reader_.add(line, 0);
+    if (const auto report = reader_.take_sanitizer_report())
+      fail(crash_check, "a sanitizer reports:" + report->text(), place_of_report(*report));
+  }
+  void on_crash(const std::string& text) { fail(crash_check, text, place_of_signal(text)); }
+  void on_exit(int code) {
+    if (const auto panic = reader_.take_panic(code))
+      fail(crash_check, "a panic has ended a process:" + panic->text(), place_of_report(*panic));
+  }
+  [[nodiscard]] std::string text() const { return tail_.text(); }
+
+ private:
+  void fail(const std::string& claim, const std::string& sentence, failure_place place) {
+    if (into_.violation) return;
+    into_.violation = {claim, absl::StrCat("in prepare, ", sentence, text()), std::move(place)};
+  }
+
+  const role_settings& role_;
+  preparation& into_;
+  output_tail tail_;
+  report_reader reader_;
+};
+
+// Returns why the command has failed. It runs outside of any run, with a time of its own.
 // No other computer answers it.
-std::string run_preparation(const role_settings& role, kernel_setup setup, sim::disk& disk) {
+std::string run_preparation(const role_settings& role, kernel_setup setup, prepared_data& into) {
+  sim::disk& disk = into.disk;
   const moment day_ahead = first_day + shift_of_date(role) - 3600 * second;
   constexpr moment patience = 600 * second;
   moment now = 0;
-  output_tail tail;
+  preparation_output printed{role, into.told};
   const auto own = std::ranges::find(setup.hosts, setup.host_name) - setup.hosts.begin();
   ip_stack network{to_size(own), setup.hosts.size(), [](const packet&) {}};
   name_server names{network, setup.hosts};
@@ -139,14 +182,9 @@ std::string run_preparation(const role_settings& role, kernel_setup setup, sim::
   setup.day_ahead = [day_ahead] {
     return day_ahead;
   };
-  std::optional<failed_assertion> failed;
-  setup.on_line = [&tail, &failed](output stream, const std::string& line) {
-    if (stream == output::standard || stream == output::errors) tail.add(line);
-    if (stream == output::assertions && !failed) failed = failure_in(line);
-  };
-  setup.on_crash = [&tail](const std::string& text) {
-    tail.add(text.substr(0, text.find('\n')));
-  };
+  setup.on_line = std::bind_front(&preparation_output::on_line, &printed);
+  setup.on_crash = std::bind_front(&preparation_output::on_crash, &printed);
+  setup.on_exit = std::bind_front(&preparation_output::on_exit, &printed);
   setup.show_call = nullptr;
   setup.has_input = false;
   kernel alone{std::move(setup)};
@@ -154,24 +192,23 @@ std::string run_preparation(const role_settings& role, kernel_setup setup, sim::
     now = next;
     next = alone.run();
   }
-  if (failed) return absl::StrCat("violates \"", visible(failed->first), "\": ", failed->second);
-  if (alone.status() == 0) return {};
+  if (into.told.violation || alone.status() == 0) return {};
   return (alone.status() ? words_of_status(*alone.status())
                          : "has not ended after 10 simulated minutes")
-         + tail.text();
+         + printed.text();
 }
 
-absl::StatusOr<std::unique_ptr<sim::disk>> make_data(
+absl::StatusOr<std::unique_ptr<prepared_data>> make_data(
     const role_settings& role, kernel_setup setup) {
   const std::string subject = "the data of " + setup.host_name + " cannot be prepared: ";
-  auto disk = std::make_unique<sim::disk>(prng{0});
+  auto made = std::make_unique<prepared_data>();
   try {
     for (const std::string& volume : setup.volumes)
-      make_writable_directory(role.options.root, volume, *disk);
-    if (!role.options.data.empty()) load_tree(role.options.data, *disk, data_folder);
+      make_writable_directory(role.options.root, volume, made->disk);
+    if (!role.options.data.empty()) load_tree(role.options.data, made->disk, data_folder);
     setup.command = role.options.prepare;
     const std::string wrong =
-        setup.command.empty() ? "" : run_preparation(role, std::move(setup), *disk);
+        setup.command.empty() ? "" : run_preparation(role, std::move(setup), *made);
     if (!wrong.empty()) return absl::InvalidArgumentError(subject + "its command " + wrong);
   } catch (const spinning_guest& where) {
     return absl::InvalidArgumentError(
@@ -179,7 +216,7 @@ absl::StatusOr<std::unique_ptr<sim::disk>> make_data(
   } catch (const std::runtime_error& wrong) {
     return absl::InvalidArgumentError(subject + wrong.what());
   }
-  return disk;
+  return made;
 }
 
 }  // namespace
@@ -231,17 +268,18 @@ moment shift_of_date(const role_settings& role) {
              : 0;
 }
 
-absl::Status install_data(
+absl::StatusOr<preparation> install_data(
     const role_settings& role,
     const std::vector<sim::user_node>& nodes,
     std::size_t node,
     sim::disk& disk) {
   static std::mutex guard;
-  static std::map<std::string, std::unique_ptr<sim::disk>> prepared;
+  static std::map<std::string, std::unique_ptr<prepared_data>> prepared;
   kernel_setup setup = setup_of(role, nodes, node);
   const testing::command_options& options = role.options;
   const std::string key = absl::StrJoin(
       {options.prepare,
+       options.never,
        options.data,
        options.folder,
        options.root,
@@ -255,11 +293,12 @@ absl::Status install_data(
     if (!made.ok()) return made.status();
     prepared[key] = *std::move(made);
   }
-  for (const std::string& name : prepared[key]->list("/").value_or(std::vector<std::string>{}))
-    copy_tree(*prepared[key], disk, "/" + name);
+  prepared_data& data = *prepared[key];
+  for (const std::string& name : data.disk.list("/").value_or(std::vector<std::string>{}))
+    copy_tree(data.disk, disk, "/" + name);
   disk.sync_directory("/").IgnoreError();
   disk.complete_syncs();
-  return absl::OkStatus();
+  return data.told;
 }
 
 void copy_temporary_files(const role_settings& role, sim::disk& scratch) {
@@ -275,7 +314,7 @@ void copy_temporary_files(const role_settings& role, sim::disk& scratch) {
 absl::Status prepare_data(
     const role_settings& role, const std::vector<sim::user_node>& nodes, std::size_t node) {
   sim::disk unused{prng{0}};
-  return install_data(role, nodes, node, unused);
+  return install_data(role, nodes, node, unused).status();
 }
 
 bool is_missing_command(int status) {

@@ -3,14 +3,29 @@
 #pragma once
 
 #include "sim/guest/kernel/kernel_setup.hpp"
+#include "sim/guest/roles/failure_places.hpp"
 #include "sim/guest/settings/role_settings.hpp"
 #include "sim/world/plans/run_hosts.hpp"
 
 #include <cstdint>
+#include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 namespace atomix::guest {
+
+/// What the command `prepare` has printed. It runs only once, so each run judges this.
+struct preparation {
+  struct failure {
+    std::string claim;
+    std::string sentence;
+    failure_place place = {};
+  };
+
+  std::optional<failure> violation;  ///< the first
+  std::set<std::string> assertions;  ///< their lines
+};
 
 /// Returns the setup for the node's command, without its disks, network, clocks and callbacks.
 [[nodiscard]] kernel_setup setup_of(
@@ -18,8 +33,8 @@ namespace atomix::guest {
 /// Returns what the role's `date` adds to the time of day.
 [[nodiscard]] moment shift_of_date(const role_settings& role);
 /// Gives `disk` the folder /data and the other volumes, with the prepared files. They are durable.
-/// Errors: invalid_argument, with the output of the command that has failed.
-[[nodiscard]] absl::Status install_data(
+/// Errors: invalid_argument, with the output of a command that has failed without a violation.
+[[nodiscard]] absl::StatusOr<preparation> install_data(
     const role_settings& role,
     const std::vector<sim::user_node>& nodes,
     std::size_t node,

@@ -15,7 +15,7 @@ namespace {
 
 class register_calls final : public workload {
  public:
-  using workload::workload;
+  register_calls(std::size_t keys, bool has_cas) : workload(keys), has_cas_(has_cas) {}
 
   guest_call draw(prng& chance, std::size_t /*node*/) override {
     const std::string key = draw_key(chance);
@@ -23,8 +23,9 @@ class register_calls final : public workload {
     if (kind < 2) return {"read", key};
     const value next = fresh_value();
     const value newest = std::exchange(newest_[key], next);
-    return kind < 4 || newest.is_nil() ? guest_call{"write", key, next}
-                                       : guest_call{"cas", key, value::of({newest, next})};
+    return kind < 4 || newest.is_nil() || !has_cas_
+               ? guest_call{"write", key, next}
+               : guest_call{"cas", key, value::of({newest, next})};
   }
   answer on_ok(std::size_t /*node*/, const guest_call& call, const value& told) override {
     if (call.f == "write") return accept_confirmation(call, told);
@@ -33,6 +34,7 @@ class register_calls final : public workload {
   }
 
  private:
+  bool has_cas_;
   std::map<std::string, value> newest_;  // by key: what the last call wants to write
 };
 
@@ -124,7 +126,8 @@ class lock_calls final : public workload {
 }  // namespace
 
 std::unique_ptr<workload> make_object_workload(const std::string& name, std::size_t keys) {
-  if (name == "register") return std::make_unique<register_calls>(keys);
+  if (name.starts_with("register"))
+    return std::make_unique<register_calls>(keys, name == "register");
   if (name == "queue") return std::make_unique<queue_calls>(keys);
   if (name == "lock") return std::make_unique<lock_calls>(keys);
   return std::make_unique<adding_calls>(keys, name == "set");

@@ -12,6 +12,7 @@ namespace atomix::guest {
 absl::StatusOr<workload_facts> facts_of_workload(const std::string& name) {
   constexpr workload_facts all[] = {
       {"register", "cas-register", true},
+      {"register-without-cas", "register", true},
       {"set", "set", true},
       {"counter", "counter", true},
       {"queue", "queue", true},

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/campaign/verdicts.hpp"
 
+#include "sim/guest/workloads/campaign_gaps.hpp"
 #include "sim/run/interruption.hpp"
 #include "sim/testing/campaign/chosen_faults.hpp"
 
@@ -73,6 +74,20 @@ void add_gap_of_sometimes(tally& sums, extent played, std::vector<sim::gap>& gap
   }
 }
 
+void add_gaps_of_guests(result& r, extent played, sim::evidence& seen) {
+  if (const auto call = guest::call_without_success(r.sums.guests)) {
+    if (played == extent::campaign) {
+      seen.gaps.push_back({call->reason, call->remedy});
+    } else {
+      r.sums.warnings.insert(call->reason);
+    }
+  }
+  const bool has_other_checks = r.has_cluster || r.sums.calls != 0 || !r.sums.sometimes.empty();
+  if (!seen.asks_for_faults || has_other_checks) return;
+  if (const auto idle = guest::lack_of_work(r.sums.guests))
+    seen.gaps.push_back({idle->reason, idle->remedy});
+}
+
 }  // namespace
 
 sim::evidence evidence_of(const totals& sums) {
@@ -109,6 +124,7 @@ void judge(result& r, sim::evidence seen, extent played) {
   add_gap_of_sometimes(r.sums, played, seen.gaps);
   if (played == extent::campaign && r.sums.calls != 0 && r.sums.acknowledged == 0)
     seen.gaps.push_back({"no call succeeded in any run", "Read in a trace why the calls fail."});
+  add_gaps_of_guests(r, played, seen);
   const auto [answer, why] = sim::decide(seen);
   if (answer == checker::verdict::valid) return;
   const char* const claim = why.claim == nullptr ? inconclusive_claim : why.claim;

@@ -19,7 +19,8 @@ WRITES_WITH_STDIO = """
 int main(int count, char** words) {
   FILE* file = fopen(words[1], "w");
   int f = fileno(file);
-  if (fchmod(f, 0644) || chmod(words[1], 0644) || futimens(f, NULL) || ftruncate(f, 0) || fsync(f) || flock(f, LOCK_EX) || lseek(f, 0, SEEK_END))
+  if (fchmod(f, 0644) || chmod(words[1], 0644) || futimens(f, NULL) || ftruncate(f, 0) || fsync(f)
+      || flock(f, LOCK_EX) || lseek(f, 0, SEEK_END))
     return perror("no file"), pause();
   fprintf(file, "%s\\n", words[2]);
   return pause();
@@ -28,7 +29,8 @@ int main(int count, char** words) {
 
 
 def assertion(**fields):
-    usual = {"hit": True, "must_hit": True, "assert_type": "always", "message": "no debt", "condition": False, "details": {"text": '}"\\'}}
+    usual = {"hit": True, "must_hit": True, "assert_type": "always", "message": "no debt", "condition": False,
+             "details": {"text": '}"\\'}}
     return json.dumps({"antithesis_assert": {**usual, **fields}})
 
 
@@ -63,16 +65,14 @@ class Assertions(SystemTest):
             with self.subTest(first=first, second=second):
                 said = self.play_script(f'exec 3> {FALLBACK}; printf %s "$(head -c 30 {first})" >&3; (cat {second}; echo) >&3; '
                                         f'printf "%s\\n" "$(tail -c +31 {first})" >&3', code)
-                self.assertIn(VIOLATED if code else '"no debt" 2', said)
+                self.assertIn(VIOLATED if code else '"no debt is reached" 2', said)
 
     def test_every_command_is_judged(self):
         fails = json.dumps(f"cat fails >> {FALLBACK}; sleep 1")
-        for keys in (f"setup = {fails}", f"check = {fails}", f"[role.client]\nfaults = false\ncommand = {fails}"):
+        for keys in (f"setup = {fails}", f"check = {fails}", f"prepare = {fails}", f"[role.client]\nfaults = false\ncommand = {fails}"):
             with self.subTest(keys):
                 self.write("sleep 1000", keys)
                 self.assertIn(VIOLATED, self.play(code=INVALID))
-        self.write("sleep 1000", f"prepare = {fails}")
-        self.assertIn('its command violates "no debt"', self.play(code=BAD_ARGUMENTS))
 
     def test_what_cannot_be_read_fails_the_run(self):
         for text, remedy in (("no debt: false", "on one line"),

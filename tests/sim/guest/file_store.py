@@ -45,6 +45,9 @@ def sync(path):
 
 sync("/data")  # a kill may have come between a rename and its sync
 for call in map(json.loads, sys.stdin):
+    if MISTAKE == "lacks-cas" and call["f"] == "cas":
+        print('{"type": "fail"}')
+        continue
     result = answer(call["f"], call.get("key"), call["value"])
     with open("/data/new", "w") as file:
         json.dump(state, file)
