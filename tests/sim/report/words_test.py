@@ -9,7 +9,7 @@ SIM = pathlib.Path(__file__).resolve().parents[3] / "sim"
 WORDS = (SIM / "report/page/words.js").read_text()
 # Checks are named where they object: the first text of a finding or a violation, or a constant `..._check`.
 NAMED = re.compile(
-    r'(?:\b(?:add|object|add_state|check|report)\(|(?<![.>])\bfail\(|\bviolation_by_call\(\s*book_,|\bviolation_by_replicas\(|\bhistory_violation(?: o)?|\bpush_back\(|_check =)'
+    r'(?:\b(?:add|object|add_state|check|report)\(|(?<![.>])\bfail(?:_for)?\(|\bviolation_by_call\(\s*book_,|\bviolation_by_replicas\(|\bhistory_violation(?: o)?|(?<!gaps\.)\bpush_back\(|_check =)'
     r'\s*(?:atomic \? )?\{?\s*"([a-z][a-z ,-]*)"(?: : "([a-z]+)")?[,;]')
 
 
@@ -22,7 +22,8 @@ def known(table):
 def checks():
     sources = [p.read_text() for p in (*SIM.rglob("*.cpp"), *SIM.glob("run/*.hpp"), *SIM.glob("service/workload/*.hpp"),
                                        *SIM.glob("service/operator/*/*.hpp"), SIM / "testing/campaign/outcome.hpp",
-                                       SIM / "service/history/workload_verdict.hpp", *SIM.glob("world/nodes/*.hpp"))
+                                       SIM / "service/history/workload_verdict.hpp", *SIM.glob("world/nodes/*.hpp"),
+                                       *SIM.glob("guest/roles/*.hpp"))
                if not p.is_relative_to(SIM / "checker")]  # it names anomalies
     return {name for text in sources for names in NAMED.findall(text) for name in names if name}
 
