@@ -2,6 +2,7 @@
 // One life of a node that runs a guest: gives the kernel its turns, and has its events judged.
 #include "sim/guest/roles/assertions.hpp"
 #include "sim/guest/roles/caller.hpp"
+#include "sim/guest/roles/exception_watch.hpp"
 #include "sim/guest/roles/guest_judge.hpp"
 #include "sim/guest/roles/guest_log.hpp"
 #include "sim/guest/roles/guests.hpp"
@@ -136,7 +137,10 @@ class guest_node {
     };
     setup.on_line = std::bind_front(&guest_node::on_line, this);
     setup.on_crash = std::bind_front(&guest_judge::on_crash, &judge_);
-    setup.on_exit = std::bind_front(&guest_judge::on_exit_of_process, &judge_);
+    setup.on_exit = [this](int code) {
+      judge_.on_exit_of_process(code);
+      exceptions_.on_exit_of_process(code);
+    };
     if (role_.debug.shows_calls && link_.parts.world.trace().is_read())
       setup.show_call = std::bind_front(&guest_node::show, this);
     log_.on_start();
@@ -179,6 +183,7 @@ class guest_node {
     if (const std::optional<std::uint16_t> port = stack_.take_held_port())
       judge_.on_held_port(*port);
     if (const std::optional<int> status = kernel_->status()) return on_exit(*status);
+    exceptions_.check();
     write_cores_if_due();
     if (next == never && kernel_->is_deadlocked()) judge_.on_deadlock();
     if (stop_) return watch_stop(*stop_) ? next : now();
@@ -221,6 +226,7 @@ class guest_node {
   }
 
   void on_line(output stream, const std::string& line) {
+    if (stream != output::assertions) exceptions_.on_line(line);
     if (stream == output::redirected_errors) return judge_.look_for_crash(line);
     if (stream == output::assertions) {
       if (const auto failed = judge_assertion(line, node_))
@@ -252,6 +258,7 @@ class guest_node {
   }
 
   moment on_exit(int status) {
+    exceptions_.on_exit(status);
     judge_.on_exit(status);
     node_.log(words_of_status(status));
     const bool is_excused = judge_.take_excuse() || status == 0;
@@ -353,6 +360,7 @@ class guest_node {
   guest_judge judge_{{node_, role_, link_, log_, kernel_, caller_}};
   progress_watch progress_{{node_, role_, link_, log_, kernel_, caller_}, judge_};
   side_commands beside_{{node_, role_, link_, log_, kernel_, caller_}, judge_};
+  exception_watch exceptions_{{node_, role_, link_, log_, kernel_, caller_}, judge_};
   callback_handle next_turn_;
   moment next_turn_at_ = 0;  // 0 during a turn
   moment starts_at_ = 0;     // after the guest has ended without an error

@@ -65,6 +65,9 @@ class kernel {
   /// For a callback of the setup: the whole stack of the thread that has caused it, if there is
   /// one.
   [[nodiscard]] std::string stack_of_running_thread() const;
+  /// For a callback of the setup: the thread that has caused it; null if there is none.
+  [[nodiscard]] const thread* running_thread() const { return node_.serving; }
+  [[nodiscard]] pid_t main_command() const { return main_command_; }
   [[nodiscard]] const end_watch& ends() const { return scheduler_.ends(); }
   /// See `scheduler::take_delay`.
   [[nodiscard]] moment take_delay() { return scheduler_.take_delay(); }
