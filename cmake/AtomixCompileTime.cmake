@@ -108,14 +108,14 @@ function(atomix_compile_together target)
   if(count LESS 2)
     return()
   endif()
-  execute_process(COMMAND python3 -B tools/source_batches.py ${together} WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}"
+  execute_process(COMMAND python3 -B tools/dev/source_batches.py ${together} WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}"
                   OUTPUT_VARIABLE batches COMMAND_ERROR_IS_FATAL ANY)
   foreach(path batch IN ZIP_LISTS together batches)
     string(APPEND includes_of_${batch} "#include \"${path}\"\n")
   endforeach()
   list(REMOVE_DUPLICATES batches)
   foreach(batch IN LISTS batches)
-    set(unit "${CMAKE_CURRENT_BINARY_DIR}/Unity/${target}_${batch}.cpp")  # tools/lint knows the folder's name
+    set(unit "${CMAKE_CURRENT_BINARY_DIR}/Unity/${target}_${batch}.cpp")  # tools/dev/lint knows the folder's name
     file(CONFIGURE OUTPUT "${unit}" CONTENT "${includes_of_${batch}}" @ONLY)
     list(PREPEND sources "${unit}")
   endforeach()

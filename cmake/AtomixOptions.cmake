@@ -11,7 +11,7 @@ if(ATOMIX_SANITIZER)
   add_link_options(-fsanitize=${ATOMIX_SANITIZER})
 endif()
 
-# Profile-guided optimisation and line coverage, g++ only: see tools/build_for_campaigns and tools/sim_coverage.
+# Profile-guided optimisation and line coverage, g++ only: see tools/dev/build_for_campaigns and tools/dev/sim_coverage.
 if(ATOMIX_PROFILE STREQUAL "record")
   add_compile_options(-fprofile-generate -fprofile-update=single)
   add_link_options(-fprofile-generate)

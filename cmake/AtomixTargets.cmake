@@ -1,6 +1,6 @@
 # Static libraries and tests. Generated Protobuf code has libraries of its own: it does not follow our warnings.
 
-# All that protoc generates: tools/lint needs the headers before anything else is built.
+# All that protoc generates: tools/dev/lint needs the headers before anything else is built.
 add_custom_target(atomix_generated_code)
 
 function(atomix_protos name)

@@ -129,5 +129,5 @@ if(ATOMIX_INSTALL)
 endif()
 
 if(ATOMIX_PEERS)
-  add_subdirectory(competitors)
+  add_subdirectory(benchmarks/competitors)
 endif()

@@ -25,7 +25,7 @@ set_tests_properties(examples.installed PROPERTIES COST 200)  # it starts first,
 # These only read headers, and so can run before the build.
 set_tests_properties(examples.headers examples.mistakes PROPERTIES LABELS style)
 
-# The sources of the projects in this folder, so that tools/lint finds them. Those projects build them.
+# The sources of the projects in this folder, so that tools/dev/lint finds them. Those projects build them.
 add_library(example_project_sources OBJECT EXCLUDE_FROM_ALL fetched_client/main.cpp no_experiment.cpp plugin/host.cpp plugin/plugin.cpp)
 target_include_directories(example_project_sources PRIVATE "${PROJECT_BINARY_DIR}/umbrellas")
 target_link_libraries(example_project_sources PRIVATE atomix_context atomix_options)

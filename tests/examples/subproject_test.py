@@ -22,7 +22,7 @@ CHECKOUT = os.path.join(WORK, "checkout")
 FETCHED = os.path.join(WORK, "fetched")
 OURS = "_deps/atomix-build/"
 
-sys.path[:0] = [os.path.join(SOURCE, "tools"), os.path.join(SOURCE, "tests", "tools")]
+sys.path[:0] = [os.path.join(SOURCE, "tools", "dev"), os.path.join(SOURCE, "tests", "tools")]
 from project_files import project_files  # noqa: E402
 from cluster import Cluster  # noqa: E402
 

@@ -1,4 +1,4 @@
-# One target for each parser that reads what others wrote. `tools/fuzz` builds a program of each for libFuzzer (preset
+# One target for each parser that reads what others wrote. `tools/dev/fuzz` builds a program of each for libFuzzer (preset
 # `fuzz`). Every other build has one program for all targets of a world, which plays the files in corpus/ as tests.
 function(atomix_fuzz_target name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "SOURCES;DEPENDS")
@@ -25,7 +25,7 @@ endfunction()
 
 # The targets are compiled as one source, because most of their time goes into headers.
 function(atomix_replay_program name profile)
-  set(targets "${CMAKE_CURRENT_BINARY_DIR}/Unity/${name}.cpp")  # tools/lint looks for sources in folders of this name
+  set(targets "${CMAKE_CURRENT_BINARY_DIR}/Unity/${name}.cpp")  # tools/dev/lint looks for sources in folders of this name
   file(GENERATE OUTPUT "${targets}" CONTENT "#include <tests/fuzz/replay.hpp>\n$<TARGET_PROPERTY:${name},ATOMIX_TARGETS>")
   add_executable(${name} "${targets}")
   target_link_libraries(${name} PRIVATE fuzz_replay atomix_options)

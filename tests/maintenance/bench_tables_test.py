@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""tools/bench_tables: a row of each table, with little data."""
+"""tools/benchmarks/run tables: a row of each table, with little data."""
 
 import os
 import re
@@ -10,17 +10,17 @@ from pathlib import Path
 
 from scratch_project import ROOT, output_of
 
-sys.path.insert(0, str(ROOT / "tools"))
+sys.path.insert(0, str(ROOT / "tools/benchmarks"))
 import restart_times  # noqa: E402
 import transfer_times  # noqa: E402
 
 PROGRAM = os.environ["ATOMIX_PROGRAM"]
-TOOL = runpy.run_path(str(ROOT / "tools/bench_tables"))
+TOOL = runpy.run_path(str(ROOT / "tools/benchmarks/bench_tables.py"))
 
 
 class Rows(unittest.TestCase):
     def test_fail_over(self):
-        said = output_of("bench_tables", "--program", PROGRAM, "--only=fail-over", "--trials=1")
+        said = output_of("benchmarks/run", "tables", "--program", PROGRAM, "--only=fail-over", "--trials=1")
         for signal in ("TERM", "KILL", "STOP"):
             self.assertRegex(said, rf"\| SIG{signal} \| 1( \| \d+ ms){{4}} \|")
 
@@ -37,7 +37,7 @@ class Rows(unittest.TestCase):
 
 class RowsUnderFullLoad(unittest.TestCase):
     def test_all_tables_of_the_page(self):
-        said = output_of("bench_tables", "--program", PROGRAM, "--build", Path(PROGRAM).parents[1], "--scale=0.05")
+        said = output_of("benchmarks/run", "tables", "--program", PROGRAM, "--build", Path(PROGRAM).parents[1], "--scale=0.05")
         for name in TOOL["WRITES"]:
             self.assertRegex(said, rf"\| `{name}` \| .* \| [1-9][\d,]* \| [\d.]+ \|")
         page = (ROOT / "docs/operate/performance.md").read_text(encoding="utf-8")

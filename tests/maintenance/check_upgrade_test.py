@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""tools/check_upgrade, from the present program to itself. `tools/test --full upgrade` upgrades from the last release."""
+"""tools/dev/check_upgrade, from the present program to itself. `tools/test --full upgrade` upgrades from the last release."""
 
 import contextlib
 import os
@@ -29,7 +29,7 @@ def servers_in(folder):
 
 class CheckUpgrade(unittest.TestCase):
     def test_each_member_is_replaced_and_goes_back_under_load(self):
-        said = output_of("check_upgrade", "--old", PROGRAM, "--new", PROGRAM)
+        said = output_of("dev/check_upgrade", "--old", PROGRAM, "--new", PROGRAM)
         self.assertEqual(re.findall(r"^([\w ]+ n\d): ", said, re.M),
                          [f"{step} n{n}" for step in ("upgrade", "back", "upgrade again") for n in (1, 2, 3)])
         self.assertIn("n3 is old, and follows\nn3 is old, and leads\n", said)
@@ -38,7 +38,7 @@ class CheckUpgrade(unittest.TestCase):
 
     def test_a_program_that_does_not_start_is_reported_with_its_log(self):
         broken = scratch_project(self, (), {"atomix": "#!/bin/sh\necho cannot start >&2\nexit 3\n"}) / "atomix"
-        done = run_script("check_upgrade", "--old", broken, "--new", PROGRAM)
+        done = run_script("dev/check_upgrade", "--old", broken, "--new", PROGRAM)
         self.assertEqual(done.returncode, 1)
         self.assertRegex(done.stderr, r"^check_upgrade: n\d ended with 3:\ncannot start")
 
@@ -46,7 +46,7 @@ class CheckUpgrade(unittest.TestCase):
 class Stopping(unittest.TestCase):
     def test_a_signal_ends_the_servers_and_removes_their_data(self):
         folder = scratch_project(self, (), {})
-        command = ROOT / "tools/check_upgrade", "--old", PROGRAM, "--new", PROGRAM
+        command = ROOT / "tools/dev/check_upgrade", "--old", PROGRAM, "--new", PROGRAM
         with Process(*command, env={"TMPDIR": str(folder), "PYTHONDONTWRITEBYTECODE": "1"}) as script:
             script.line_with("upgrade n1", patience=60)
             self.assertTrue(servers_in(folder))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""tools/compare_peers: every kind of work, briefly, with our own client, on our port and on etcd."""
+"""tools/benchmarks/run peers: every kind of work, briefly, with our own client, on our port and on etcd."""
 
 import json
 import os
@@ -17,7 +17,7 @@ class ComparePeers(unittest.TestCase):
     def test_one_round(self):
         folder = scratch_project(self, (), {})
         # A virtual disk can stall for 0.2 s, and each load must finish an operation.
-        said = output_of("compare_peers", "--systems", ",".join(SYSTEMS), "--cases", CASES, "--rounds=1", "--seconds=0.4",
+        said = output_of("benchmarks/run", "peers", "--systems", ",".join(SYSTEMS), "--cases", CASES, "--rounds=1", "--seconds=0.4",
                          "--warmup=0.01", "--keys=10", "--listed=600", "--connections=1", "--build", BUILD,
                          "--program", os.environ["ATOMIX_PROGRAM"], "--data", folder / "data", "--json", folder / "results")
         results = [json.loads(line) for line in (folder / "results").read_text(encoding="utf-8").splitlines()]
@@ -34,7 +34,7 @@ class ComparePeers(unittest.TestCase):
         self.assertEqual(os.listdir(folder / "data"), [])
 
     def test_the_page_is_not_written_without_etcd(self):
-        done = run_script("compare_peers", "--docs", "--systems=etcd", "--etcd=no-such-program")
+        done = run_script("benchmarks/run", "peers", "--docs", "--systems=etcd", "--etcd=no-such-program")
         self.assertEqual(done.returncode, 1)
         self.assertIn("--docs needs etcd: no program no-such-program", done.stderr)
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""tools/count_costs with callgrind. tests/tools/costs_test.py runs it with strace."""
+"""tools/benchmarks/run costs with callgrind. tests/tools/costs_test.py runs it with strace."""
 
 import os
 import unittest
@@ -9,7 +9,8 @@ from scratch_project import output_of
 
 class CountCosts(unittest.TestCase):
     def test_instructions_and_allocations_of_a_write(self):
-        said = output_of("count_costs", "--program", os.environ["ATOMIX_PROGRAM"], "--only=valgrind", "--cases=write:1", "--seconds=2")
+        said = output_of("benchmarks/run", "costs", "--program", os.environ["ATOMIX_PROGRAM"], "--only=valgrind",
+                         "--cases=write:1", "--seconds=2")
         for role in ("leader", "follower", "client"):
             self.assertRegex(said, rf"\| write \| 1 \| {role} \|  \| [1-9][\d,]+ \| [\d.]+ \|")
 

@@ -1,12 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
-"""tools/format and tools/check_style.py see a contributor's new files before `git add`, and leave the user's own files alone."""
+"""tools/dev/format and tools/dev/check_style.py see a contributor's new files before `git add`, and leave the user's own files alone."""
 
 import subprocess
 import unittest
 
 from scratch_project import output_of, run_script, scratch_project
 
-COPIES = ("tools/format", "tools/check_style.py", "tools/draw_order.py", "tools/project_files.py", ".clang-format", ".gitignore")
+COPIES = ("tools/dev/format", "tools/dev/check_style.py", "tools/dev/draw_order.py", "tools/dev/project_files.py",
+          ".clang-format", ".gitignore")
 UNTIDY, TIDY = "int  x ;\n", "int x;\n"
 
 
@@ -19,7 +20,7 @@ class Files(unittest.TestCase):
         return root
 
     def formatted(self, root):
-        output_of("format", root=root)
+        output_of("dev/format", root=root)
         return sorted(str(path.relative_to(root)) for path in root.rglob("*.?pp") if path.read_text(encoding="utf-8") == TIDY)
 
     def test_format_changes_new_files_only_in_the_folders_of_the_project(self):
@@ -28,7 +29,8 @@ class Files(unittest.TestCase):
 
     def test_both_checks_name_a_new_file(self):
         root = self.project(["net/old.cpp"], ["net/new.cpp", "mine.cpp"])
-        for command, finding in ((("format", "--check"), "net/new.cpp: run tools/format"), (("check_style.py",), "net/new.cpp:1: spdx")):
+        findings = {("dev/format", "--check"): "net/new.cpp: run tools/dev/format", ("dev/check_style.py",): "net/new.cpp:1: spdx"}
+        for command, finding in findings.items():
             with self.subTest(command=command):
                 done = run_script(*command, root=root)
                 self.assertNotEqual(done.returncode, 0)

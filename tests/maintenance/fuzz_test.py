@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""tools/fuzz, with clang and libFuzzer."""
+"""tools/dev/fuzz, with clang and libFuzzer."""
 
 import re
 import unittest
@@ -24,10 +24,10 @@ extern "C" int LLVMFuzzerTestOneInput(const char* data, unsigned long size) {
 
 class TinyProject(unittest.TestCase):
     def test_a_crash_is_found_and_made_small(self):
-        root = cmake_project(self, "fuzz", TARGETS, {
+        root = cmake_project(self, "dev/fuzz", TARGETS, {
             "tests/fuzz/CMakeLists.txt": FUZZERS, "tests/fuzz/sound.cpp": PARSER % "false", "tests/fuzz/faulty.cpp": PARSER % "true",
             "tests/fuzz/corpus/sound/first": "ab!", "tests/fuzz/corpus/faulty/first": "ab!"})
-        done = run_script("fuzz", "--time=1s", root=root)
+        done = run_script("dev/fuzz", "--time=1s", root=root)
         self.assertEqual(done.returncode, 1, done.stdout + done.stderr)
         self.assertRegex(done.stdout, r"sound: 1 of 1 s, [1-9][\d,]* runs, .* nothing found")
         self.assertRegex(done.stdout, r"faulty: .* FOUND")
@@ -36,7 +36,7 @@ class TinyProject(unittest.TestCase):
 
 class ThisProject(unittest.TestCase):
     def test_one_parser(self):
-        self.assertRegex(output_of("fuzz", "address", "--time=1s"), r"address: 1 of 1 s, [1-9][\d,]* runs, .* nothing found")
+        self.assertRegex(output_of("dev/fuzz", "address", "--time=1s"), r"address: 1 of 1 s, [1-9][\d,]* runs, .* nothing found")
 
 
 if __name__ == "__main__":

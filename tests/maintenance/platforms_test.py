@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What a user of another system is told, and the arguments of tools/check_platforms."""
+"""What a user of another system is told, and the arguments of tools/dev/check_platforms."""
 
 import os
 import re
@@ -35,7 +35,7 @@ class OtherSystems(unittest.TestCase):
                 self.assertRegex(done.stderr, rf"\n +{re.escape(name)} +{least} ")
 
     def test_an_unknown_part_is_refused_before_any_work(self):
-        done = call(ROOT / "tools/check_platforms", "debian-11")
+        done = call(ROOT / "tools/dev/check_platforms", "debian-11")
         self.assertEqual(done.returncode, 2)
         self.assertIn("choose from debian-12, debian-13, conda, own-caf, archive, arm64", done.stderr)
 

@@ -13,7 +13,7 @@ import unittest
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "tools/testing"))
+sys.path.insert(0, str(ROOT / "tools/dev/runner"))
 from inputs import Inputs  # noqa: E402
 
 # Notes that it ran, and then does what the file `orders/NAME` says.
@@ -60,7 +60,7 @@ case(long scripts CONFIGURATIONS Full)
     "tests/deeper.py": "",
     "data/a.txt": "1",
     "tools/setup": "#!/bin/sh\n",
-    "tools/lint": "#!/bin/sh\nexec python3 -B tests/case.py lint\n",
+    "tools/dev/lint": "#!/bin/sh\nexec python3 -B tests/case.py lint\n",
     "CMakePresets.json": json.dumps({
         "version": 6,
         "configurePresets": [{"name": "release", "generator": "Ninja", "binaryDir": "${sourceDir}/build/release"}],
@@ -73,7 +73,7 @@ PRODUCT = {"alone", "waits_a", "waits_b", "program", "data", "undeclared"}
 class Runner(unittest.TestCase):
     def setUp(self):
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="atomix test ")))
-        shutil.copytree(ROOT / "tools/testing", self.root / "tools/testing")
+        shutil.copytree(ROOT / "tools/dev/runner", self.root / "tools/dev/runner")
         shutil.copy(ROOT / "tools/test", self.root / "tools")
         for name, text in FILES.items():
             self.write(name, text)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""tools/lint_scripts in tiny projects, with the real linters and the real rules."""
+"""tools/dev/lint_scripts in tiny projects, with the real linters and the real rules."""
 
 import os
 import shutil
@@ -13,7 +13,7 @@ from scratch_project import ROOT, scratch_project  # noqa: E402
 
 UNLINTED = "tests/style/unlinted_scripts.txt"
 UNLINTED_COUNT_MAX = 94  # never rises
-COPIES = ("tools/lint_scripts", "tools/project_files.py", ".flake8", ".eslintrc.json")
+COPIES = ("tools/dev/lint_scripts", "tools/dev/project_files.py", ".flake8", ".eslintrc.json")
 BAD_PYTHON, BAD_SHELL, BAD_JAVASCRIPT = "import os\n", "# shellcheck shell=sh\nrm $1\n", "nowhere();\n"
 
 
@@ -23,7 +23,7 @@ class LintScripts(unittest.TestCase):
         root = scratch_project(self, COPIES, {UNLINTED: listed, **files})
         subprocess.run(["git", "init", "--quiet"], cwd=root, check=True)
         subprocess.run(["git", "add", "."], cwd=root, check=True)
-        done = subprocess.run([sys.executable, "-B", root / "tools/lint_scripts"], env={**os.environ, **variables},
+        done = subprocess.run([sys.executable, "-B", root / "tools/dev/lint_scripts"], env={**os.environ, **variables},
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
         return done.returncode, done.stdout
 
@@ -78,7 +78,7 @@ class LintScripts(unittest.TestCase):
     def test_a_missing_linter_fails(self):
         programs = scratch_project(self, (), {})
         (programs / "shellcheck").symlink_to(shutil.which("shellcheck"))
-        self.assertEqual(self.lint({}, PATH=str(programs)), (1, "tools/lint_scripts: missing flake8, eslint: run tools/setup\n"))
+        self.assertEqual(self.lint({}, PATH=str(programs)), (1, "tools/dev/lint_scripts: missing flake8, eslint: run tools/setup\n"))
 
     def test_a_linter_that_crashes_fails(self):
         programs = scratch_project(self, (), {"flake8": "#!/bin/sh\necho broken >&2\nexit 1\n"})

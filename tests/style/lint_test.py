@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""tools/lint finds in a batch of sources what clang-tidy finds in each of them."""
+"""tools/dev/lint finds in a batch of sources what clang-tidy finds in each of them."""
 
 import contextlib
 import importlib.machinery
@@ -13,7 +13,7 @@ import types
 import unittest
 from unittest import mock
 
-TOOLS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "tools")
+TOOLS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "tools", "dev")
 sys.path.insert(0, TOOLS)
 import source_batches  # noqa: E402
 
@@ -36,7 +36,7 @@ class Batches(unittest.TestCase):
         self.folder = self.enterContext(tempfile.TemporaryDirectory())
 
     def check(self, *texts):
-        """What tools/lint says about these sources, read as one batch: their exit codes and their output."""
+        """What tools/dev/lint says about these sources, read as one batch: their exit codes and their output."""
         sources = {os.path.join(self.folder, f"{i}.cpp"): text for i, text in enumerate(texts)}
         for path, text in sources.items():
             with open(path, "w", encoding="utf-8") as file:

@@ -1,13 +1,13 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Proves that tools/check_style.py finds what it promises to find: each row plants one violation."""
+"""Proves that tools/dev/check_style.py finds what it promises to find: each row plants one violation."""
 
 import os
 import sys
 import tempfile
 import unittest
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "tools"))
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "tools", "dev"))
 import check_style  # noqa: E402
 
 SPDX = "// SPDX-License-Identifier: Apache-2.0\n"

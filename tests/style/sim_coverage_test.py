@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""tools/sim_coverage on a tiny project, with the real compiler options, g++ and gcov."""
+"""tools/dev/sim_coverage on a tiny project, with the real compiler options, g++ and gcov."""
 
 import sys
 import unittest
@@ -51,18 +51,18 @@ def rows(text):
 
 class SimCoverage(unittest.TestCase):
     def test_random_runs_then_all_tests_then_more_seeds(self):
-        root = cmake_project(self, "sim_coverage", TARGETS, SOURCES)
-        self.assertEqual(rows(output_of("sim_coverage", "--seeds=1..1", root=root)), [
+        root = cmake_project(self, "dev/sim_coverage", TARGETS, SOURCES)
+        self.assertEqual(rows(output_of("dev/sim_coverage", "--seeds=1..1", root=root)), [
             "Not reached by random runs:", "net/tcp.cpp: 1", "raft/core.cpp: 4-6 9", "",
             "Sources without counters:", "actors/forgotten.cpp", "",
             "FOLDER LINES RANDOM RUNS", "net 1 0 0.0 %", "raft 6 3 50.0 %", "resources 3 3 100.0 %", "tools/etcd 1 1 100.0 %",
             "all 11 7 63.6 %"])
 
-        both = rows(output_of("sim_coverage", "--seeds=1..1", "--tests", root=root))
+        both = rows(output_of("dev/sim_coverage", "--seeds=1..1", "--tests", root=root))
         self.assertEqual(both[4:7], ["Not reached by all tests:", "net/tcp.cpp: 1", "raft/core.cpp: 4-6"])
         self.assertEqual(both[-1], "all 11 7 63.6 % 4 36.4 %")
 
-        more = rows(output_of("sim_coverage", "--seeds=2..2", "--add", root=root))
+        more = rows(output_of("dev/sim_coverage", "--seeds=2..2", "--add", root=root))
         self.assertIn("raft/core.cpp: 9", more, "what the tests reached is not added")
         self.assertEqual(more[-1], "all 11 9 81.8 %")
 

@@ -253,7 +253,7 @@ class Cluster:
 
     def close(self) -> None:
         for process in self.processes.values():
-            if "ATOMIX_COVERAGE" in os.environ:  # set by tools/sim_coverage: a killed process writes no counters
+            if "ATOMIX_COVERAGE" in os.environ:  # set by tools/dev/sim_coverage: a killed process writes no counters
                 process.terminate()
                 with contextlib.suppress(subprocess.TimeoutExpired):
                     process.wait(5)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""tools/count_costs, and the counts that do not depend on timing."""
+"""tools/benchmarks/run costs, and the counts that do not depend on timing."""
 
 import os
 import re
@@ -9,13 +9,13 @@ import unittest
 
 from cluster import PROGRAM
 
-TOOL = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "tools", "count_costs")
+TOOL = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "tools", "benchmarks", "run")
 
 
 def count_costs(*arguments):
     environment = {**os.environ, "LSAN_OPTIONS": "detect_leaks=0"}  # the search for leaks does not work under strace
-    return subprocess.run([sys.executable, "-B", TOOL, "--program", PROGRAM, *arguments], env=environment, capture_output=True, text=True,
-                          check=False)
+    return subprocess.run([sys.executable, "-B", TOOL, "costs", "--program", PROGRAM, *arguments], env=environment,
+                          capture_output=True, text=True, check=False)
 
 
 class Costs(unittest.TestCase):

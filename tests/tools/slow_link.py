@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A TCP proxy on loopback that delays frames, and counts what snapshots cost on it. For tests and for tools/bench_tables."""
+"""A TCP proxy on loopback that delays frames, and counts what snapshots cost on it. For tests and for tools/benchmarks/run tables."""
 
 from __future__ import annotations
 

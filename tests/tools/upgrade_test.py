@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""`atomix upgrade`, on three members that begin with data directories of format 1. tools/check_upgrade mixes programs."""
+"""`atomix upgrade`, on three members that begin with data directories of format 1. tools/dev/check_upgrade mixes programs."""
 
 import json
 import shutil

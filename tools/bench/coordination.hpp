@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file `atomix bench work`: locks, leases, transactions, lists, watches and idle clients.
-/// tools/competitors/etcd_load does the same work through etcd's client.
+/// tools/benchmarks/competitors/etcd_load does the same work through etcd's client.
 #pragma once
 
 #include "tools/bench/load.hpp"

@@ -14,7 +14,7 @@ from pathlib import Path
 from systems import HERE, INVALID, SIM, VALID, SystemTest
 
 ROOT = HERE.parents[2]
-sys.path.insert(0, str(ROOT / "tools"))
+sys.path.insert(0, str(ROOT / "tools/benchmarks"))
 import deep_bugs  # noqa: E402
 
 PROGRAM = Path(os.environ["DEEP_BUGS"])
@@ -122,7 +122,7 @@ class Search(SystemTest):
             self.assertGreater(self.search("--search", "--seeds", "1..1", code=VALID, system=example)["known_places"], 1000)
 
     def test_the_benchmark_prints_its_table(self):
-        command = [ROOT / "tools/bench_search", "--build", Path(SIM).parents[1], "--trials", "1", "--budget", "3s", "overdraft"]
+        command = [ROOT / "tools/benchmarks/run", "search", "--build", Path(SIM).parents[1], "--trials", "1", "--budget", "3s", "overdraft"]
         done = subprocess.run(command, capture_output=True, text=True, timeout=300)
         self.assertTrue(re.search(r"(?m)^\| overdraft \| .* \| not found \| passes \|$", done.stdout), done.stdout + done.stderr)
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""tools/bug_zoo: what it stores, when its replay hunts, and what it does not count as finding a bug."""
+"""tools/dev/bug_zoo: what it stores, when its replay hunts, and what it does not count as finding a bug."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
-TOOL = ROOT / "tools" / "bug_zoo"
+TOOL = ROOT / "tools/dev/bug_zoo"
 PROGRAM = os.environ["ATOMIX_PROGRAM"]
 EASY = "M47"  # the first seeds find it, but only with calls
 RARE = "M51"  # it needs a lock, and a client with too many calls
@@ -58,7 +58,7 @@ class BugZoo(unittest.TestCase):
         self.assertEqual(list(self.folder.iterdir()), [self.scenario])
         self.assertEqual(self.scenario.read_bytes(), stale)
 
-        command = re.findall(r"Store a new one: tools/bug_zoo (.*)", output)
+        command = re.findall(r"Store a new one: tools/dev/bug_zoo (.*)", output)
         self.assertEqual(len(command), 1, output)
         self.assertIn(f"stored: {self.scenario}", self.run_tool(*shlex.split(command[0]), code=0))
         check = json.loads(self.scenario.read_bytes())["check"]
@@ -72,7 +72,7 @@ class BugZoo(unittest.TestCase):
         self.assertIn("its scenario no longer fails, and 2 seeds do not find it", output)
 
     def test_a_bug_without_a_scenario_fails(self) -> None:
-        self.assertIn("it has no scenario. Store one: tools/bug_zoo", self.replay(code=1))
+        self.assertIn("it has no scenario. Store one: tools/dev/bug_zoo", self.replay(code=1))
 
     def test_a_scenario_without_a_bug_fails(self) -> None:
         self.write_scenario()

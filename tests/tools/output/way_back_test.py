@@ -13,7 +13,7 @@ import transcript
 from cluster import PROGRAM
 from session import RELEASES, SESSION, Session, verbs_of
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "tools"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "tools/dev"))
 from release_builds import LAST_RELEASE  # noqa: E402
 
 VERBS = verbs_of(Path(PROGRAM))
