@@ -8,7 +8,7 @@ import sys
 import unittest
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "maintenance"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "dev"))
 from scratch_project import ROOT, scratch_project  # noqa: E402
 
 UNLINTED = "tests/style/unlinted_scripts.txt"

@@ -5,7 +5,7 @@ import sys
 import unittest
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "maintenance"))
+sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "dev"))
 from scratch_project import cmake_project, output_of  # noqa: E402
 
 TARGETS = """include_directories(.)

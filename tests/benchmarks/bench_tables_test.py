@@ -8,7 +8,8 @@ import sys
 import unittest
 from pathlib import Path
 
-from scratch_project import ROOT, output_of
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "dev"))
+from scratch_project import ROOT, output_of  # noqa: E402
 
 sys.path.insert(0, str(ROOT / "tools/benchmarks"))
 import restart_times  # noqa: E402

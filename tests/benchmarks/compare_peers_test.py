@@ -3,10 +3,12 @@
 
 import json
 import os
+import sys
 import unittest
 from pathlib import Path
 
-from scratch_project import output_of, run_script, scratch_project
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "dev"))
+from scratch_project import output_of, run_script, scratch_project  # noqa: E402
 
 SYSTEMS = ("atomix", "atomix-etcd", "etcd")
 CASES = "write:1,follower:1,read:2,lock:3,renew:3,txn:3,list:2,pages:2,watch:6,idle:5"

@@ -2,9 +2,12 @@
 """tools/benchmarks/run costs with callgrind. tests/tools/costs_test.py runs it with strace."""
 
 import os
+import sys
 import unittest
+from pathlib import Path
 
-from scratch_project import output_of
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "dev"))
+from scratch_project import output_of  # noqa: E402
 
 
 class CountCosts(unittest.TestCase):
