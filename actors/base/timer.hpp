@@ -3,6 +3,8 @@
 /// clock, which the simulator and tests drive.
 #pragma once
 
+#include "actors/base/message_type.hpp"
+
 #include <caf/all.hpp>
 
 #include <functional>
@@ -34,4 +36,4 @@ class timer {
 
 }  // namespace atomix::actors
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::timer_due)
+ATOMIX_MESSAGE(timer_due)

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/base/connection.hpp"
+#include "actors/base/message_type.hpp"
 #include "actors/base/world.hpp"
 #include "actors/session/direct/direct_port.hpp"
 #include "actors/session/session_mailbox.hpp"
@@ -29,11 +30,11 @@ struct session_timer {
 
 }  // namespace atomix::actors
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::calls_due)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::session_tick)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::session_close)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::events_handled)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::session_timer)
+ATOMIX_MESSAGE(calls_due)
+ATOMIX_MESSAGE(session_tick)
+ATOMIX_MESSAGE(session_close)
+ATOMIX_MESSAGE(events_handled)
+ATOMIX_MESSAGE(session_timer)
 
 namespace atomix::actors {
 

@@ -5,6 +5,7 @@
 
 #include "actors/base/alarm.hpp"
 #include "actors/base/connection.hpp"
+#include "actors/base/message_type.hpp"
 #include "actors/session/direct/direct_requests.hpp"
 #include "actors/session/direct/direct_services.hpp"
 
@@ -71,9 +72,9 @@ direct_actor::behavior_type direct_behavior(
 
 }  // namespace atomix::actors
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::open_port)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::serve_requests)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::send_request)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::send_answer)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::peer_named)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(atomix::actors::direct_timeout)
+ATOMIX_MESSAGE(open_port)
+ATOMIX_MESSAGE(serve_requests)
+ATOMIX_MESSAGE(send_request)
+ATOMIX_MESSAGE(send_answer)
+ATOMIX_MESSAGE(peer_named)
+ATOMIX_MESSAGE(direct_timeout)
