@@ -21,7 +21,7 @@ elseif(ATOMIX_PROFILE STREQUAL "use")
 elseif(ATOMIX_PROFILE STREQUAL "lines")
   # Counters for the product's own functions only, wherever their templates are instantiated. Tests have threads.
   add_compile_options(--coverage -fprofile-update=atomic
-                      "-fprofile-filter-files=/raft/\;/net/\;/resources/\;/actors/\;/tools/etcd/\;/tools/http/"
+                      "-fprofile-filter-files=/raft/\;/net/\;/resources/\;/actors/\;/server/etcd/\;/server/http/"
                       "-fprofile-exclude-files=/sim/service/resources/\;\\.pb\\.")
   add_link_options(--coverage)
 endif()

@@ -1,4 +1,5 @@
 atomix_find_sources(sources *.cpp)
+list(FILTER sources EXCLUDE REGEX "^etcd/")  # a library of its own
 set(cold ${sources})
 list(FILTER cold INCLUDE REGEX "^(epilogues|operator|resources|workload)/")
 list(REMOVE_ITEM sources ${cold})

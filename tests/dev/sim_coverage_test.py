@@ -9,7 +9,7 @@ from scratch_project import output_of
 class ThisProject(unittest.TestCase):
     def test_random_runs_reach_each_layer(self):
         said = output_of("dev/sim_coverage", "--seeds=1..2")
-        for folder in ("raft/core", "net", "resources/host", "actors/node", "tools/etcd"):
+        for folder in ("raft/core", "net", "resources/host", "actors/node", "server/etcd"):
             self.assertRegex(said, rf"\n{folder} +\d+ +[1-9]\d* +[\d.]+ %")
 
 

@@ -3,6 +3,7 @@
 #include "tools/cli/arguments.hpp"
 
 #include "actors/config/quantities.hpp"
+#include "command_line/strict_arguments.hpp"
 
 #include <absl/strings/str_split.h>
 
@@ -11,10 +12,10 @@
 #include <vector>
 
 #include "tests/fuzz/target.hpp"
-#include "tools/cli/strict_arguments.hpp"
 
 namespace {
 
+using namespace atomix;
 using namespace atomix::tools;
 
 struct given : call_arguments {

@@ -50,9 +50,9 @@ class stage {
 };
 
 /// A leader without others, and its clients.
-class server {
+class fake_server {
  public:
-  explicit server(stage& on) : stage_(on) {
+  explicit fake_server(stage& on) : stage_(on) {
     actors::world outside;
     outside.network = &network_;
     actors::replica_setup setup;
@@ -74,14 +74,14 @@ class server {
     caf::anon_send(all_.gateway, lead);
     stage_.run();
   }
-  ~server() {
+  ~fake_server() {
     caf::anon_send_exit(all_.gateway, caf::exit_reason::kill);
     caf::anon_send_exit(all_.applier, caf::exit_reason::kill);
     caf::anon_send_exit(all_.node, caf::exit_reason::kill);
     stage_.run();
   }
-  server(const server&) = delete;
-  server& operator=(const server&) = delete;
+  fake_server(const fake_server&) = delete;
+  fake_server& operator=(const fake_server&) = delete;
 
   template <class Message>
   void tell_gateway(Message message) {
@@ -106,7 +106,7 @@ class server {
 int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   // Never destroyed: at the end of the process CAF's own statics would be gone before it.
   static stage& everybody = *new stage;
-  server subject{everybody};
+  fake_server subject{everybody};
   net::connection_id client;
   for (net::frame& f : fuzz::frames_in(fuzz::text_of(data, size))) {
     // Each greeting is of the next one.

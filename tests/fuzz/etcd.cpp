@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // What clients send to the port of etcd's API: HTTP/1.1, HTTP/2, gRPC and JSON, down to the store.
+#include "server/etcd/front_end.hpp"
+#include "server/http/protocol.hpp"
+
 #include "resources/access/machine.hpp"
 #include "resources/local/local_invoker.hpp"
 
 #include "tests/fuzz/target.hpp"
-#include "tools/etcd/front_end.hpp"
-#include "tools/http/protocol.hpp"
 
 int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace atomix;
-  using namespace tools::etcd;
+  using namespace server::etcd;
   silence_protobuf();
   local_replica replica{resources::access::with_rules(resources::builtin_machines())};
   cluster_access access;
@@ -33,9 +34,9 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   caller from;
 
   std::string_view input = fuzz::text_of(data, size);
-  const auto serve = input.starts_with(tools::http::http2_mark) ? tools::http::serve_http2
-                                                                : tools::http::serve_http1;
-  const tools::http::port_rules rules;
+  const auto serve = input.starts_with(server::http::http2_mark) ? server::http::serve_http2
+                                                                 : server::http::serve_http1;
+  const server::http::port_rules rules;
   auto protocol = serve({services, rules, from, [] {}});
   for (std::uint64_t now_ms = 0; !input.empty() && !protocol->is_over(); now_ms += 100) {
     const std::string_view piece = input.substr(0, 1 + size % 97);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A `snapshot.db` of etcd, as an import reads it.
 #include "tests/fuzz/target.hpp"
-#include "tools/import/snapshot_source.hpp"
+#include "tools/cli/import/snapshot_source.hpp"
 
 int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const auto source =

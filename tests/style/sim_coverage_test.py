@@ -9,7 +9,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "dev"))
 from scratch_project import cmake_project, output_of  # noqa: E402
 
 TARGETS = """include_directories(.)
-add_library(product raft/core.cpp net/tcp.cpp tools/etcd/kv.cpp empty.cpp)
+add_library(product raft/core.cpp net/tcp.cpp server/etcd/kv.cpp empty.cpp)
 link_libraries(product)
 add_executable(atomix-sim sim/main.cpp)
 add_executable(unit tests/unit.cpp)
@@ -36,7 +36,7 @@ void step(char seed) {
 }
 """,
     "net/tcp.cpp": "int dial() { return 1; }\n",  # no program contains it
-    "tools/etcd/kv.cpp": '#include "resources/map.hpp"\nint range() { return get(0); }\n',
+    "server/etcd/kv.cpp": '#include "resources/map.hpp"\nint range() { return get(0); }\n',
     "empty.cpp": "",
     "actors/forgotten.cpp": "int in_no_target() { return 1; }\n",
     # Its arguments are: sim --seeds A..B
@@ -55,7 +55,7 @@ class SimCoverage(unittest.TestCase):
         self.assertEqual(rows(output_of("dev/sim_coverage", "--seeds=1..1", root=root)), [
             "Not reached by random runs:", "net/tcp.cpp: 1", "raft/core.cpp: 4-6 9", "",
             "Sources without counters:", "actors/forgotten.cpp", "",
-            "FOLDER LINES RANDOM RUNS", "net 1 0 0.0 %", "raft 6 3 50.0 %", "resources 3 3 100.0 %", "tools/etcd 1 1 100.0 %",
+            "FOLDER LINES RANDOM RUNS", "net 1 0 0.0 %", "raft 6 3 50.0 %", "resources 3 3 100.0 %", "server/etcd 1 1 100.0 %",
             "all 11 7 63.6 %"])
 
         both = rows(output_of("dev/sim_coverage", "--seeds=1..1", "--tests", root=root))

@@ -1,6 +1,6 @@
 # The program with real processes on loopback. Each file is one theme.
 foreach(theme quiet_states backups verbs all_verbs formats group messaging tasks shell lock_run job_control server leadership membership surroundings crash snapshots recover
-              tls certificates access revocation configuration admin monitoring health mistakes releases upgrade limits kinds store sessions space crowds costs
+              tls certificates access revocation configuration health mistakes releases upgrade limits kinds store sessions space crowds costs
               bench_work damage input_costs blocked_log relays distance operator_reports identity stored_scenarios)
   add_test(NAME tools.${theme} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${theme}_test.py")
   set_tests_properties(tools.${theme} PROPERTIES LABELS e2e TIMEOUT 480 ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>")
@@ -15,13 +15,6 @@ foreach(theme output way_back)
                                                  ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>;PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR}")
 endforeach()
 set_property(TEST tools.output tools.stored_scenarios APPEND PROPERTY ENVIRONMENT ATOMIX_HAS_GUESTS=${ATOMIX_HAS_GUESTS})
-
-# etcd's API, with Debian's Python: it has the client library.
-foreach(theme etcd etcd_answers etcd_audit etcd_costs etcd_locks etcd_move etcd_operations etcd_passwords etcd_patroni)
-  add_test(NAME tools.${theme} COMMAND /usr/bin/python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/etcd/${theme}_test.py")
-  set_tests_properties(tools.${theme} PROPERTIES LABELS e2e TIMEOUT 480
-                                                 ENVIRONMENT "ATOMIX_PROGRAM=$<TARGET_FILE:atomix>;PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR}")
-endforeach()
 
 # Real servers under faults, about a minute. A pause of the machine would spoil the verdict.
 add_test(NAME tools.torture COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/torture_test.py")
@@ -40,20 +33,15 @@ set_tests_properties(tools.demo PROPERTIES LABELS e2e TIMEOUT 60 RESOURCE_LOCK p
 
 atomix_test(
   tools_test
-  SOURCES admin/disk_forecast_test.cpp
-          admin/resource_tables_test.cpp
-          bench/histogram_test.cpp
-          etcd/logins_test.cpp
-          etcd/renewals_test.cpp
-          jobs/job_front_test.cpp
-          jobs/lock_loss_test.cpp
+  SOURCES cli/bench/histogram_test.cpp
+          cli/jobs/job_front_test.cpp
+          cli/jobs/lock_loss_test.cpp
           cli/quantities_test.cpp
           cli/read_in_parts_test.cpp
-          os/child_process_test.cpp
-          "${PROJECT_SOURCE_DIR}/tools/admin/resource_tables.cpp"
-          "${PROJECT_SOURCE_DIR}/tools/jobs/command_work.cpp"
-          "${PROJECT_SOURCE_DIR}/tools/jobs/job_front.cpp"
-          "${PROJECT_SOURCE_DIR}/tools/jobs/watchdog_link.cpp"
-          "${PROJECT_SOURCE_DIR}/tools/os/process_tree.cpp"
-          "${PROJECT_SOURCE_DIR}/tools/jobs/waiting_command.cpp"
-  DEPENDS atomix_command_line atomix_etcd atomix_resources atomix_backup_check atomix_net absl::span rapidcheck_gtest)
+          cli/os/child_process_test.cpp
+          "${PROJECT_SOURCE_DIR}/tools/cli/jobs/command_work.cpp"
+          "${PROJECT_SOURCE_DIR}/tools/cli/jobs/job_front.cpp"
+          "${PROJECT_SOURCE_DIR}/tools/cli/jobs/watchdog_link.cpp"
+          "${PROJECT_SOURCE_DIR}/tools/cli/os/process_tree.cpp"
+          "${PROJECT_SOURCE_DIR}/tools/cli/jobs/waiting_command.cpp"
+  DEPENDS atomix_cli atomix_command_line atomix_etcd atomix_resources atomix_backup_check atomix_net absl::span rapidcheck_gtest)

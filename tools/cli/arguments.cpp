@@ -1,44 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/cli/arguments.hpp"
 
-#include "actors/config/quantities.hpp"
+#include "command_line/strict_arguments.hpp"
 
 #include "net/address.hpp"
 
-#include "tools/cli/strict_arguments.hpp"
-
 namespace atomix::tools {
-namespace {
-
-// Returns the error message for a CLI11 validator; empty if there is no error.
-template <class T>
-std::string complaint_of(const absl::StatusOr<T>& parsed) {
-  return parsed.ok() ? std::string{} : std::string(parsed.status().message());
-}
-
-}  // namespace
-
-CLI::Option* add_duration(
-    CLI::App& app,
-    const std::string& flag,
-    std::chrono::milliseconds& into,
-    const std::string& description) {
-  CLI::Option* option = app.add_option_function<std::string>(
-      flag, [&into](const std::string& text) { into = parse_duration(text).value(); }, description);
-  return option->type_name("DURATION")
-      ->default_str(format_duration(into))
-      ->check([](const std::string& t) { return complaint_of(parse_duration(t)); });
-}
-
-CLI::Option* add_size(
-    CLI::App& app, const std::string& flag, std::uint64_t& into, const std::string& description) {
-  CLI::Option* option = app.add_option_function<std::string>(
-      flag, [&into](const std::string& text) { into = parse_size(text).value(); }, description);
-  return option->type_name("SIZE")->default_str(size_text(into))->check([](const std::string& t) {
-    return complaint_of(parse_size(t));
-  });
-}
-
 void add_output(CLI::App& app, output_format& into) {
   add_choice<output_format>(
       app,
@@ -57,32 +24,15 @@ void add_no_header(CLI::App& app, output_format& into) {
       "--no-header", leave_out, "For pipes: only the lines, with a tab between their columns");
 }
 
-void add_tls(CLI::App& app, tls_options& into) {
-  const auto file =
-      [&app](const char* flag, const char* variable, std::string& path, const char* what) {
-        app.add_option(flag, path, what)->type_name("FILE")->envname(variable);
-      };
-  file("--tls-cert", "ATOMIX_TLS_CERT", into.certificate, "Own certificate, PEM; turns TLS on");
-  file("--tls-key", "ATOMIX_TLS_KEY", into.key, "Its private key");
-  file("--tls-ca", "ATOMIX_TLS_CA", into.ca, "Certificate authorities to trust");
-  file("--tls-crl", "ATOMIX_TLS_CRL", into.crl, "Their revocation lists");
-  add_choice<std::optional<tls_mode>>(
-      app,
-      "--tls",
-      into.mode,
-      {{"require", tls_mode::require}, {"allow", tls_mode::allow}},
-      "With --tls-cert: require (the default), or allow connections without TLS too")
-      ->type_name("MODE")
-      ->envname("ATOMIX_TLS");
-}
-
 void add_connect(CLI::App& app, call_arguments& into) {
   app.add_option("--connect", into.servers, "Addresses of members, at least one: HOST:PORT,...")
       ->type_name("SERVERS")
       ->envname("ATOMIX_CONNECT")
       ->capture_default_str()
-      ->check([](const std::string& text) { return complaint_of(net::parse_addresses(text)); });
-  add_tls(app, into.tls);
+      ->check([](const std::string& text) {
+        return std::string{net::parse_addresses(text).status().message()};
+      });
+  server::add_tls(app, into.tls);
 }
 
 void add_cluster_name(CLI::App& app, call_arguments& into) {
@@ -109,15 +59,6 @@ void add_consistency(CLI::App& app, consistency& into) {
        {"local", consistency::local}},
       "Consistency of the answer: atomic, sequential or local")
       ->type_name("LEVEL");
-}
-
-CLI::Option* add_kind(CLI::App& app, const std::string& name, member_kind& into) {
-  std::vector<std::pair<std::string, member_kind>> kinds;
-  for (const auto kind : {member_kind::active, member_kind::passive, member_kind::reserve})
-    kinds.emplace_back(to_string(kind), kind);
-  const char* const help =
-      "active: votes; passive: has all data and serves reads; reserve: only waits";
-  return add_choice(app, name, into, kinds, help)->type_name("KIND");
 }
 
 void add_ttl(CLI::App& app, std::chrono::milliseconds& into) {

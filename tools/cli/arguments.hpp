@@ -2,6 +2,11 @@
 /// \file Options that several commands share.
 #pragma once
 
+#include "command_line/output.hpp"
+#include "command_line/text_checks.hpp"
+#include "command_line/unit_options.hpp"
+#include "server/shared_options.hpp"
+
 #include "resources/handle/consistency.hpp"
 
 #include <CLI/CLI.hpp>
@@ -14,20 +19,8 @@
 
 #include "tools/cli/call.hpp"
 #include "tools/cli/follow.hpp"
-#include "tools/cli/output.hpp"
-#include "tools/cli/text_checks.hpp"
 
 namespace atomix::tools {
-
-/// These add options with units, as `quantities.hpp` parses them. The current value of `into` is
-/// the default.
-CLI::Option* add_duration(
-    CLI::App& app,
-    const std::string& flag,
-    std::chrono::milliseconds& into,
-    const std::string& description);
-CLI::Option* add_size(
-    CLI::App& app, const std::string& flag, std::uint64_t& into, const std::string& description);
 
 /// Adds `-o table|json`.
 void add_output(CLI::App& app, output_format& into);
@@ -43,11 +36,8 @@ void add_request_options(
     CLI::App& app,
     call_arguments& into,
     const std::string& timeout_help = "Give up after this long without an answer");
-/// Adds `--tls-cert` and the others, also from ATOMIX_TLS_CERT and so on.
-void add_tls(CLI::App& app, tls_options& into);
 /// Adds `--consistency atomic|sequential|local`.
 void add_consistency(CLI::App& app, consistency& into);
-CLI::Option* add_kind(CLI::App& app, const std::string& name, member_kind& into);
 /// Adds `--ttl DURATION`.
 void add_ttl(CLI::App& app, std::chrono::milliseconds& into);
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file What `atomix bench type` measures of a resource type: a write that its users make often.
-/// Each type defines it beside its verbs, in tools/resources/TYPE_command.cpp.
+/// Each type defines it beside its verbs, in tools/cli/resources/TYPE_command.cpp.
 #pragma once
 
 #include "actors/client.hpp"

@@ -4,6 +4,8 @@
 #pragma once
 
 #include "actors/client.hpp"
+#include "command_line/output.hpp"
+#include "command_line/stop_signals.hpp"
 
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
@@ -15,8 +17,7 @@
 #include <optional>
 #include <string>
 
-#include "tools/cli/output.hpp"
-#include "tools/os/stop_signals.hpp"
+#include "tools/cli/failure.hpp"
 
 namespace atomix::tools {
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/cli/follow.hpp"
 
+#include "command_line/stop_signals.hpp"
+
 #include <atomic>
 #include <memory>
 #include <optional>
 #include <utility>
-
-#include "tools/os/stop_signals.hpp"
 
 namespace atomix::tools {
 namespace {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/cli/kept_arguments.hpp"
 
+#include "command_line/strict_arguments.hpp"
+
 #include <cstddef>
 #include <optional>
 #include <string_view>
-
-#include "tools/cli/strict_arguments.hpp"
 
 namespace atomix::tools {
 namespace {

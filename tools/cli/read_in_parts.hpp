@@ -2,14 +2,14 @@
 /// \file Lists that may be larger than one answer of the cluster.
 #pragma once
 
+#include "command_line/output.hpp"
+
 #include <absl/status/statusor.h>
 
 #include <algorithm>
 #include <cstddef>
 #include <iterator>
 #include <vector>
-
-#include "tools/cli/output.hpp"
 
 namespace atomix::tools {
 

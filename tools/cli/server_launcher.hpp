@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "tools/os/child_process.hpp"
+#include "tools/cli/os/child_process.hpp"
 
 namespace atomix::tools {
 

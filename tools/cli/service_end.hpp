@@ -3,10 +3,9 @@
 #pragma once
 
 #include "actors/client.hpp"
+#include "command_line/output.hpp"
 
 #include <functional>
-
-#include "tools/cli/output.hpp"
 
 namespace atomix::tools {
 

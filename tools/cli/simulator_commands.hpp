@@ -11,9 +11,5 @@ namespace atomix::tools {
 void add_sim_command(CLI::App& app, int& exit_code);
 void add_check_command(CLI::App& app, int& exit_code);
 void add_torture_command(CLI::App& app, int& exit_code);
-/// Adds clients of the etcd port to some runs of these commands. Call it before any run.
-void add_port_program();
-/// Adds list-append on a store to some runs, likewise.
-void add_list_program();
 
 }  // namespace atomix::tools

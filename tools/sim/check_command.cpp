@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix check`: does this history fit its model?
 #include "actors/config/quantities.hpp"
+#include "command_line/memory_guard.hpp"
+#include "command_line/output.hpp"
+#include "command_line/strict_arguments.hpp"
 #include "sim/checker/formats/edn.hpp"
 #include "sim/checker/models/model.hpp"
 #include "sim/checker/workload.hpp"
@@ -15,10 +18,7 @@
 #include <memory>
 #include <set>
 
-#include "tools/cli/output.hpp"
 #include "tools/cli/simulator_commands.hpp"
-#include "tools/cli/strict_arguments.hpp"
-#include "tools/os/memory_guard.hpp"
 #include "tools/sim/check_file.hpp"
 #include "tools/sim/check_input.hpp"
 #include "tools/sim/check_interruption.hpp"

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/sim/check_file.hpp"
 
+#include "command_line/stopwatch.hpp"
 #include "sim/checker/formats/line_order.hpp"
 #include "sim/world/record/escape.hpp"
 
@@ -13,7 +14,6 @@
 #include <numeric>
 #include <utility>
 
-#include "tools/os/stopwatch.hpp"
 #include "tools/sim/check_input.hpp"
 #include "tools/sim/check_verdicts.hpp"
 

@@ -2,6 +2,8 @@
 /// \file The arguments of `atomix check`, and how it refuses them.
 #pragma once
 
+#include "command_line/verdict_codes.hpp"
+
 #include <absl/status/status.h>
 
 #include <algorithm>
@@ -10,8 +12,6 @@
 #include <string>
 #include <string_view>
 #include <vector>
-
-#include "tools/cli/verdict_codes.hpp"
 
 namespace atomix::tools {
 

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/sim/check_interruption.hpp"
 
+#include "command_line/inherited_signals.hpp"
+
 #include <unistd.h>
 
 #include <csignal>
 #include <iostream>
 
-#include "tools/os/inherited_signals.hpp"
 #include "tools/sim/check_input.hpp"
 #include "tools/sim/check_outcome.hpp"
 

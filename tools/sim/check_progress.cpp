@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/sim/check_progress.hpp"
 
+#include "command_line/stopwatch.hpp"
+
 #include <absl/strings/str_format.h>
 
 #include <chrono>
@@ -8,8 +10,6 @@
 #include <cstdio>
 #include <mutex>
 #include <utility>
-
-#include "tools/os/stopwatch.hpp"
 
 namespace atomix::tools {
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/sim/check_verdicts.hpp"
 
+#include "command_line/stopwatch.hpp"
 #include "sim/checker/drawing.hpp"
 #include "sim/checker/history/brief.hpp"
 #include "sim/checker/models/models.hpp"
@@ -16,7 +17,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "tools/os/stopwatch.hpp"
 #include "tools/sim/sim_text.hpp"
 
 namespace atomix::tools {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/sim/search_command.hpp"
 
+#include "command_line/stopwatch.hpp"
+#include "command_line/verdict_codes.hpp"
 #include "sim/run/interruption.hpp"
 #include "sim/testing/search/result_files.hpp"
 #include "sim/testing/search/search_loop.hpp"
@@ -11,9 +13,6 @@
 #include <algorithm>
 #include <iostream>
 #include <string>
-
-#include "tools/cli/verdict_codes.hpp"
-#include "tools/os/stopwatch.hpp"
 
 namespace atomix::tools {
 

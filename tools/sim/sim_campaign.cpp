@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/sim/sim_campaign.hpp"
 
+#include "command_line/output.hpp"
+#include "command_line/verdict_codes.hpp"
 #include "sim/run/campaign_loop.hpp"
 #include "sim/run/interruption.hpp"
 #include "sim/testing/accidents/progress_watch.hpp"
@@ -23,8 +25,6 @@
 #include <thread>
 #include <utility>
 
-#include "tools/cli/output.hpp"
-#include "tools/cli/verdict_codes.hpp"
 #include "tools/sim/sim_report.hpp"
 
 namespace atomix::tools {

@@ -2,6 +2,7 @@
 /// \file Runs many seeds independently, on a few threads.
 #pragma once
 
+#include "command_line/stopwatch.hpp"
 #include "sim/run/divergence.hpp"
 #include "sim/run/run.hpp"
 
@@ -11,7 +12,6 @@
 #include <optional>
 #include <string>
 
-#include "tools/os/stopwatch.hpp"
 #include "tools/sim/sim_text.hpp"
 #include "tools/sim/sim_totals.hpp"
 

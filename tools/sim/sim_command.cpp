@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix sim`: runs seeds in the simulator and says what they found.
 #include "actors/config/quantities.hpp"
+#include "command_line/inherited_signals.hpp"
+#include "command_line/stopwatch.hpp"
+#include "command_line/verdict_codes.hpp"
 #include "sim/run/bug_zoo.hpp"
 #include "sim/run/divergence.hpp"
 #include "sim/run/interruption.hpp"
@@ -26,9 +29,6 @@
 #include <vector>
 
 #include "tools/cli/simulator_commands.hpp"
-#include "tools/cli/verdict_codes.hpp"
-#include "tools/os/inherited_signals.hpp"
-#include "tools/os/stopwatch.hpp"
 #include "tools/sim/sim_campaign.hpp"
 #include "tools/sim/sim_failure.hpp"
 #include "tools/sim/sim_report.hpp"

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/sim/sim_failure.hpp"
 
+#include "command_line/stopwatch.hpp"
 #include "sim/run/interruption.hpp"
 #include "sim/run/scenario/scenario_file.hpp"
 #include "sim/testing/accidents/progress_watch.hpp"
@@ -16,7 +17,6 @@
 #include <iostream>
 #include <system_error>
 
-#include "tools/os/stopwatch.hpp"
 #include "tools/sim/sim_text.hpp"
 
 namespace atomix::tools {

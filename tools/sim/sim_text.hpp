@@ -2,6 +2,7 @@
 /// \file The flags of `atomix sim`, and what it prints.
 #pragma once
 
+#include "command_line/verdict_codes.hpp"
 #include "sim/checker/check.hpp"
 #include "sim/run/run.hpp"
 #include "sim/run/verdict.hpp"
@@ -11,8 +12,6 @@
 #include <span>
 #include <string>
 #include <vector>
-
-#include "tools/cli/verdict_codes.hpp"
 
 namespace atomix::tools {
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/sim/system_command.hpp"
 
+#include "command_line/stopwatch.hpp"
+#include "command_line/verdict_codes.hpp"
 #include "sim/testing/campaign/campaign.hpp"
 #include "sim/testing/campaign/running_test.hpp"
 #include "sim/testing/system_file.hpp"
@@ -19,8 +21,6 @@
 #include <string>
 #include <vector>
 
-#include "tools/cli/verdict_codes.hpp"
-#include "tools/os/stopwatch.hpp"
 #include "tools/sim/search_command.hpp"
 
 namespace atomix::tools {

@@ -1,8 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix torture`: real processes under faults, with a check of what their clients were told.
 #include "actors/config/quantities.hpp"
+#include "command_line/output.hpp"
+#include "command_line/stop_signals.hpp"
+#include "command_line/strict_arguments.hpp"
+#include "command_line/verdict_codes.hpp"
 #include "sim/real/torture_run.hpp"
 #include "sim/run/bug_zoo.hpp"
+#include "sim/service/etcd/list_program.hpp"
+#include "sim/service/etcd/list_store.hpp"
 #include "sim/world/record/escape.hpp"
 
 #include "net/tls/tls_credentials.hpp"
@@ -21,14 +27,8 @@
 #include <string>
 
 #include "tools/cli/arguments.hpp"
-#include "tools/cli/output.hpp"
 #include "tools/cli/server_launcher.hpp"
 #include "tools/cli/simulator_commands.hpp"
-#include "tools/cli/strict_arguments.hpp"
-#include "tools/cli/verdict_codes.hpp"
-#include "tools/etcd/simulated/list_program.hpp"
-#include "tools/etcd/simulated/list_store.hpp"
-#include "tools/os/stop_signals.hpp"
 #include "tools/sim/sim_text.hpp"
 
 namespace atomix::tools {
@@ -114,7 +114,7 @@ std::string beside_this(const char* program) {
 
 // Opens the server's port for etcd's clients, and tells the clients of it.
 std::vector<std::string> flags_of_port(const launch::local_process& server) {
-  auto& known = ports_of_servers().addresses;
+  auto& known = simulated_etcd::ports_of_servers().addresses;
   if (!known.contains(server.name)) known.emplace(server.name, server.spare);
   return {"--etcd-listen", server.spare};
 }
@@ -122,7 +122,7 @@ std::vector<std::string> flags_of_port(const launch::local_process& server) {
 // Servers and clients share one certificate. Another program may have no port for etcd's clients.
 std::shared_ptr<server_launcher> launcher_of(
     const std::vector<std::string>& command, const tls_options& tls, bool is_ours) {
-  ports_of_servers().tls = tls;
+  simulated_etcd::ports_of_servers().tls = tls;
   std::vector<std::string> flags{"--segment-size", "1MiB"};
   if (tls.loaded != nullptr) {
     flags.insert(flags.end(), {"--tls-cert", tls.certificate, "--tls-key", tls.key});
@@ -214,7 +214,7 @@ int torture_command(torture_flags& flags, const CLI::App& given) {
     return refuse_torture(std::string{chosen.message()});
   if (absl::Status loaded = load_tls(flags.options.tls); !loaded.ok())
     return refuse_torture(std::string{loaded.message()});
-  flags.options.sure_program = list_program_name;
+  flags.options.sure_program = simulated_etcd::list_program_name;
   flags.options.command = command_to_repeat(flags);
   if (absl::Status chosen = choose_server(flags); !chosen.ok())
     return refuse_torture(std::string{chosen.message()});
@@ -265,7 +265,7 @@ void add_torture_command(CLI::App& app, int& exit_code) {
   command->add_option(
       "--bug", flags->bug, "Run the servers with this bug of atomix sim --list-bugs");
   command->add_flag("--trace", flags->trace, "Print faults, sessions and the results of calls");
-  add_tls(*command, o.tls);
+  server::add_tls(*command, o.tls);
   command->callback(
       [flags, command, &exit_code] { exit_code = torture_command(*flags, *command); });
 }

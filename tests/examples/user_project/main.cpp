@@ -10,7 +10,7 @@
 
 #include <cstdio>
 
-#include "tools/cli/output.hpp"
+#include "tools/cli/call.hpp"
 
 static_assert(app::net::of_the_user + app::resources::of_the_user + app::tools::of_the_user == 3);
 

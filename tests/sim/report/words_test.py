@@ -24,7 +24,8 @@ def checks():
                                        *SIM.glob("service/operator/*/*.hpp"), SIM / "testing/campaign/outcome.hpp",
                                        SIM / "service/history/workload_verdict.hpp", *SIM.glob("world/nodes/*.hpp"),
                                        *SIM.glob("guest/roles/*.hpp"))
-               if not p.is_relative_to(SIM / "checker")]  # it names anomalies
+               # The checker names anomalies, and etcd's clients name HTTP headers.
+               if not p.is_relative_to(SIM / "checker") and not p.is_relative_to(SIM / "service/etcd")]
     return {name for text in sources for names in NAMED.findall(text) for name in names if name}
 
 

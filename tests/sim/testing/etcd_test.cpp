@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The services of etcd's API run in simulated processes, under all faults.
+#include "server/etcd/front_end.hpp"
 #include "sim/testing/testing.hpp"
 
 #include <gtest/gtest.h>
 
-#include "tools/etcd/front_end.hpp"
-
-namespace atomix::tools::etcd {
+namespace atomix::server::etcd {
 namespace {
 
 // Writes one key of its own and a shared one in each transaction, and watches both. So a watcher
@@ -166,4 +165,4 @@ TEST(etcd_services, watchers_get_each_revision_once_and_progress_after_it) {
 }
 
 }  // namespace
-}  // namespace atomix::tools::etcd
+}  // namespace atomix::server::etcd

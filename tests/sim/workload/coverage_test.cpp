@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Compares what the clients of campaigns send with the Protobuf descriptors: every operation of the
 // catalog and every request of etcd's port must be sent, and each of their fields must vary.
+#include "server/etcd/api.hpp"
 #include "sim/run/run.hpp"
+#include "sim/service/etcd/port_program.hpp"
 #include "sim/service/resources/machine_messages.hpp"
 #include "sim/service/workload/system_under_test.hpp"
 
@@ -15,9 +17,6 @@
 #include <map>
 #include <set>
 #include <string>
-
-#include "tools/etcd/etcd.pb.h"
-#include "tools/etcd/simulated/port_program.hpp"
 
 namespace atomix::sim {
 namespace {
@@ -147,10 +146,11 @@ class campaign_coverage {
   campaign_coverage() {
     expect_catalog(resources::catalog{});
     expect_port();
-    tools::add_observed_port_program([this](const std::string& method, const any_message& request) {
-      fields_.add("etcd", request);
-      unused_methods_.erase(method.substr(method.rfind('.') + 1));
-    });
+    simulated_etcd::add_observed_port_program(
+        [this](const std::string& method, const any_message& request) {
+          fields_.add("etcd", request);
+          unused_methods_.erase(method.substr(method.rfind('.') + 1));
+        });
     about_ = std::make_shared<system_description>(catalog_description());
     about_->begin = [this](findings& found) {
       return std::make_unique<observed_catalog>(
@@ -203,7 +203,7 @@ class campaign_coverage {
   void expect_port() {
     namespace kv = resources::store::proto;
     expect_all("etcd", resources::op_list<kv::Range, kv::Put, kv::Remove, kv::Txn, kv::Compact>{});
-    const google::protobuf::FileDescriptor& api = *tools::etcd::api::Empty::descriptor()->file();
+    const google::protobuf::FileDescriptor& api = *server::etcd::api::Empty::descriptor()->file();
     for (int i = 0; i < api.message_type_count(); ++i) {
       const Descriptor& type = *api.message_type(i);
       if (std::string_view{type.name()}.ends_with("Request")) fields_.expect("etcd", type);

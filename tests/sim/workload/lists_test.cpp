@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The program "lists" passes on our store, and fails if its calls are told something wrong.
 #include "sim/run/run.hpp"
+#include "sim/service/etcd/list_program.hpp"
 #include "sim/service/workload/system_under_test.hpp"
 
 #include <gtest/gtest.h>
-
-#include "tools/etcd/simulated/list_program.hpp"
 
 namespace atomix::sim::lists_test {
 namespace {
@@ -23,9 +22,9 @@ void hide_commits(program_parts& parts) {
 
 TEST(lists, are_judged_with_both_ways_to_the_store) {
   static bool hides = false;  // the catalog keeps its programs
-  add_to_catalog(tools::list_program_name, [](program_parts parts, client_holdings&) {
+  add_to_catalog(simulated_etcd::list_program_name, [](program_parts parts, client_holdings&) {
     if (hides) hide_commits(parts);
-    return tools::make_list_program(std::move(parts));
+    return simulated_etcd::make_list_program(std::move(parts));
   });
   run_options options;
   options.time = 10 * second;

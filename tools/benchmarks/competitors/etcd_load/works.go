@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// The kinds of work. tools/bench/coordination.cpp has the same ones for our own client.
+// The kinds of work. tools/cli/bench/coordination.cpp has the same ones for our own client.
 
 package main
 
