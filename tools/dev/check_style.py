@@ -37,10 +37,10 @@ WINGS = {
     "sim/world/": (INTERFACES, ("engine/", "record/", "recording/", "network/", "disk/", "hosts/", "plans/", "faults/", "nodes/")),
     "sim/guest/": ((*INTERFACES, "actors/config/", "sim/world/", "sim/checker/"), ("",)),
     "sim/service/": (
-        (*PRODUCT, "sim/world/", "sim/checker/"),
+        (*PRODUCT, "server/", "sim/world/", "sim/checker/"),
         ("counts/", "resources/", "wire/", "damage/", "history/", "invariants/", "cluster/", "faults/", "operator/context/",
          "operator/requests/", "operator/mistakes/", "operator/invariants/", "operator/disaster/", "operator/access/", "operator/", "epilogues/",
-         "workload/"),
+         "workload/", "etcd/"),
     ),
     "sim/": (
         (*PRODUCT, "sim/world/", "sim/checker/", "sim/guest/", "sim/service/"), ("report/", "run/scenario/", "run/", "real/", "testing/"),
@@ -61,6 +61,8 @@ LAYERS = {
     "resources/": (("instrumentation/", "raft/base/", "resources/"), ("std", "absl/", "google/protobuf/", "cxxabi.h")),
     "actors/": (("instrumentation/", "raft/", "net/", "resources/", "actors/"), ANY),
     "actors/launch/": (("actors/client.hpp", "actors/launch/"), ("std", "absl/", "posix")),
+    "command_line/": (("raft/base/", "actors/config/", "command_line/"), ("std", "absl/", "posix", "CLI/", "nlohmann/")),
+    "server/": ((*PRODUCT, "command_line/", "server/"), ANY),
     "sim/checker/": (("instrumentation/", "raft/base/", "resources/", "actors/history/", "sim/checker/"), ANY),
     "tools/": (ANY, ANY),
     "tests/": (ANY, ANY),
@@ -74,7 +76,7 @@ for wing, (outside, folders) in WINGS.items():
 LAYERS["sim/world/record/"] = ((*LAYERS["sim/world/record/"][0], "sim/checker/history/"), ANY)
 
 # Inside of these folders: subfolder -> the other subfolders that it may use. "" stands for the files at the top,
-# "*" for all subfolders that are not named here. No subfolder may use the top, but for Protobuf messages.
+# "*" for all subfolders that are not named here. A subfolder may use the top only if it lists "", or for Protobuf messages.
 REPLICA_ACTORS = ("node", "peers", "gateway", "applier", "snapshots")
 SUBFOLDERS: dict[str, dict[str, tuple[str, ...]]] = {
     "actors/": {
@@ -105,12 +107,13 @@ SUBFOLDERS: dict[str, dict[str, tuple[str, ...]]] = {
         "transactions": ("history",), "workloads": ("history", "models"),
         "": ("history", "formats", "models", "search", "transactions", "workloads"),
     },
+    "server/": {"http": (), "etcd": ("http",), "admin": ("http",), "": ("admin", "etcd")},
+    "tools/cli/": {
+        "os": (), "": ("os",), "import": ("",), "jobs": ("os", ""), "bench": ("os", ""),
+        "cluster": ("os", "", "import"), "resources": ("os", "", "jobs", "import"),
+    },
     "tools/": {
-        "os": (), "http": (), "etcd": ("http",), "admin": ("os", "cli", "http"), "cli": ("os",), "benchmarks/competitors": ("bench",),
-        **{folder: ("os", "cli") for folder in ("jobs", "bench", "")}, "sim": ("os", "cli", "http", "etcd", "etcd/simulated"),
-        "etcd/simulated": ("cli", "http", "etcd"),
-        "server": ("os", "cli", "admin", "etcd"), "cluster": ("os", "cli", "admin", "etcd", "import"),
-        "import": ("cli",), "resources": ("os", "cli", "jobs", "import"),
+        "": (), "cli": (), "sim": ("cli",), "benchmarks/competitors": ("cli",),
     },
 }
 
@@ -124,7 +127,8 @@ PURE = ("raft/core/", "resources/")
 # Handles are not here: the threads of the user, of the session and of callbacks share them.
 ONE_THREAD = ("raft/core/", "resources/host/", "resources/state/", "resources/machine/", "resources/*/machine")
 # Code that has the real world as its job, and hands time and chance to the rest.
-REAL_WORLD = ("actors/runtime/", "actors/history/history_file", "net/tcp", "net/udp", "tools/", "actors/launch/", "sim/real/")
+REAL_WORLD = ("actors/runtime/", "actors/history/history_file", "net/tcp", "net/udp", "command_line/", "server/", "tools/",
+              "actors/launch/", "sim/real/")
 TEST_TIME = "tests/real_time.hpp"
 # Code that defines the functions of the standard library for users' nodes, and its tests.
 STANDARD_LIBRARY = ("sim/testing/standard_library/", "tests/sim/testing/standard_library_test.cpp", "tests/sim/testing/own_time_test.cpp")
@@ -143,7 +147,8 @@ BANS = [
         "std::map, std::set or a sorted vector: order must not depend on a hash"),
     Ban("floating-point", PURE, (), r"\b(float|double)\b", "integers, with the unit in the name"),
     # `task<> sleep(...)` declares a coroutine, which waits for a timer.
-    Ban("sleep", EVERYWHERE, ("tools/", "actors/launch/", "sim/real/", TEST_TIME, *STANDARD_LIBRARY, "tests/sim/guest/deep_bugs/twin.hpp"),
+    Ban("sleep", EVERYWHERE, ("server/admin/", "tools/", "actors/launch/", "sim/real/", TEST_TIME, *STANDARD_LIBRARY,
+                              "tests/sim/guest/deep_bugs/twin.hpp"),
         r"\bsleep_(for|until)\b|absl::SleepFor|(?<![\w.>])(?<!\w::)(?<!task<> )(u|nano)?sleep\(\s*[^)\s]",
         "a timer or an event"),
     Ban("poll", ("tests/",), (TEST_TIME,),
@@ -155,7 +160,7 @@ BANS = [
         "actors/config/json_shape.hpp: with a callback, the parser's cost is quadratic"),
     Ban("stream-iterator", EVERYWHERE, ("tests/",), r"\bistreambuf_iterator\b",
         "std::getline or `<< file.rdbuf()`: with the iterator, a failed read throws"),
-    Ban("cout", EVERYWHERE, ("tools/", "examples/"), r"std::cout\b", "a returned text, or a sink that is handed in"),
+    Ban("cout", EVERYWHERE, ("command_line/", "tools/", "examples/"), r"std::cout\b", "a returned text, or a sink that is handed in"),
 ]
 # The functions of the Python tests that may sleep: the one that polls, those whose job is to delay, and that of a guest.
 MAY_SLEEP = {"tests/tools/cluster.py": "wait_until", "tests/tools/slow_link.py": "_write", "tests/tools/linked_cluster.py": "_write",
@@ -171,7 +176,7 @@ NAMES_BANNED = ("util", "utils", "common", "helper", "helpers", "misc", "manager
 WORD_BANNED = "FIX" + "ME"
 
 # Folders whose README.md is their parent's: many of one shape, described once.
-README_OF_PARENT = ("actors/*", "resources/*", "tools/*", "sim/*", "tests/*", "examples/*")
+README_OF_PARENT = ("actors/*", "resources/*", "server/*", "tools/*", "sim/*", "tests/*", "examples/*")
 
 # (file, rule) -> reason; for the rules `size` and `function-size` the reason starts with the allowed number.
 EXCEPTIONS: dict[tuple[str, str], str] = {}
