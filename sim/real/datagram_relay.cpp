@@ -38,12 +38,12 @@ void datagram_relay::pass(network_path& path, const net::address& to, const std:
     return;
   }
   const auto is_harmed = [&](std::uint32_t per_thousand) {
-    const bool is_hit = paths_.chance.chance(per_thousand, 1'000);
+    const bool is_hit = paths_.rng.chance(per_thousand, 1'000);
     path.effects.harmed += is_hit ? 1 : 0;
     return is_hit;
   };
   const auto later = [&] {
-    return path.harm.delay + std::chrono::milliseconds{paths_.chance.between(1, 50)};
+    return path.harm.delay + std::chrono::milliseconds{paths_.rng.between(1, 50)};
   };
   const link_harm& harm = path.harm;
   if (is_harmed(harm.flipped_per_thousand) || is_harmed(harm.unreliable_per_thousand)) return;

@@ -28,13 +28,13 @@ namespace atomix::sim::real {
 /// client.
 using host_pair = std::pair<host_id, host_id>;  // from, to
 
-/// What happens to bytes in one direction. The chances apply to each piece that is read.
+/// What happens to bytes in one direction. The probabilities apply to each piece that is read.
 struct link_harm {
   std::chrono::milliseconds delay{0};
   std::uint32_t flipped_per_thousand = 0;  ///< one bit of the piece is flipped
   std::uint32_t broken_per_thousand = 0;   ///< the connection is reset instead
-  /// The chance that a datagram is lost. The same chance applies to being late, and to being
-  /// repeated.
+  /// The probability that a datagram is lost. The same probability applies to being late, and to
+  /// being repeated.
   std::uint32_t unreliable_per_thousand = 0;
 };
 

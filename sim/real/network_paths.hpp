@@ -23,7 +23,7 @@ struct network_path {
 /// Used by the network's thread only.
 struct network_paths {
   network_paths(std::size_t hosts, std::uint64_t seed)
-      : all(hosts, std::vector<network_path>(hosts)), chance(seed) {}
+      : all(hosts, std::vector<network_path>(hosts)), rng(seed) {}
 
   [[nodiscard]] network_path& path(host_id from, host_id to) { return all[from][to]; }
   [[nodiscard]] bool is_open(host_id from, host_id to) const { return all[from][to].blocks == 0; }
@@ -34,7 +34,7 @@ struct network_paths {
   std::vector<std::string> names;              // of the members
   std::vector<pid_t> processes;                // of the members; empty without TLS
   std::optional<run_addresses> computers;      // in a user's run
-  prng chance;
+  prng rng;
   network_counts counts;
 };
 

@@ -77,15 +77,15 @@ void proxied_connection::arrived(lane& l, std::string_view bytes) {
   if (dialler_) {
     const auto [from, to] = way(l);
     auto& [blocks, harm, effects] = paths_.path(from, to);
-    const bool breaks = paths_.chance.chance(harm.broken_per_thousand, 1'000);
-    const bool flips = !breaks && paths_.chance.chance(harm.flipped_per_thousand, 1'000);
+    const bool breaks = paths_.rng.chance(harm.broken_per_thousand, 1'000);
+    const bool flips = !breaks && paths_.rng.chance(harm.flipped_per_thousand, 1'000);
     if (blocks != 0) ++effects.cut;
     if (breaks || flips || harm.delay.count() != 0) ++effects.harmed;
     if (breaks) return reset();
     if (flips) {
       ++paths_.counts.flips;
-      char& hit = p.bytes[paths_.chance.below(p.bytes.size())];
-      hit = static_cast<char>(hit ^ static_cast<char>(1U << paths_.chance.below(8)));
+      char& hit = p.bytes[paths_.rng.below(p.bytes.size())];
+      hit = static_cast<char>(hit ^ static_cast<char>(1U << paths_.rng.below(8)));
     }
     p.due += harm.delay;
   }

@@ -26,17 +26,17 @@ fault_plan torture_options::planned_faults() const {
   std::erase_if(limits.kinds, [](fault_kind kind) { return !real_fault_kinds().contains(kind); });
   fault_plan drawn;
   if (plan) {
-    drawn = plan->faults(seeded.chance_for("faults"));
+    drawn = plan->faults(seeded.rng_for("faults"));
   } else if (members != 0) {
-    drawn = draw_fault_plan(seeded.chance_for("faults"), limits);
-    add_process_faults(seeded.chance_for("process faults"), limits, drawn);
+    drawn = draw_fault_plan(seeded.rng_for("faults"), limits);
+    add_process_faults(seeded.rng_for("process faults"), limits, drawn);
   }
   if (about == nullptr) return drawn;
-  const fault_plan own = steps ? steps->faults(seeded.chance_for("steps")) : fault_plan{};
+  const fault_plan own = steps ? steps->faults(seeded.rng_for("steps")) : fault_plan{};
   drawn.faults.insert(drawn.faults.end(), own.faults.begin(), own.faults.end());
   limits.kinds = plan ? std::set<fault_kind>{} : faults;
   const fault_pools pools{hosts(), about->has_processes};
-  pools.add_faults(seeded.chance_for("node faults"), limits, drawn);
+  pools.add_faults(seeded.rng_for("node faults"), limits, drawn);
   return drawn;
 }
 

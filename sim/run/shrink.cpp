@@ -22,7 +22,7 @@ class shrinker {
         limits_(limits),
         result_{failing, found, 0},
         failing_(failing),
-        chance_(failing.seed) {
+        rng_(failing.seed) {
     options_.trace = nullptr;
     options_.checkpoints = false;
   }
@@ -80,7 +80,7 @@ class shrinker {
     const std::size_t count = std::min(parts_max, left / 2);
     for (std::size_t i = 0; i < count && !over() && !has_few(best()); ++i) {
       const shrunk smallest = result_;
-      if (!fails(part_of(failing_, chance_))) continue;
+      if (!fails(part_of(failing_, rng_))) continue;
       descend(1);
       if (size_of(best()) >= size_of(smallest.smallest)) {
         result_.smallest = smallest.smallest;
@@ -272,7 +272,7 @@ class shrinker {
   std::uint64_t noises_ = 1;  ///< noise seeds to try for each step
   shrunk result_;
   const scenario& failing_;
-  prng chance_;  ///< picks the parts for `look_elsewhere`
+  prng rng_;  ///< picks the parts for `look_elsewhere`
 };
 
 }  // namespace

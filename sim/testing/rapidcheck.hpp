@@ -23,9 +23,9 @@ namespace atomix::testing {
 /// of its own (RC_PARAMS="seed=..."). At small sizes runs are short.
 [[nodiscard]] inline rc::Gen<plan> plans(experiment_maker what, options how = {}) {
   return [what = std::move(what), how = std::move(how)](const rc::Random& random, int size) {
-    rc::Random chance = random;
+    rc::Random rng = random;
     options drawn = how;
-    drawn.seed = chance.next();
+    drawn.seed = rng.next();
     drawn.time = std::max<std::chrono::milliseconds>(
         std::chrono::milliseconds{500}, how.time * (size + 10) / (rc::kNominalSize + 10));
     plan first{draw_plan(what, drawn), rc::detail::configuration().testParams.seed};

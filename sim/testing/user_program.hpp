@@ -37,7 +37,7 @@ class user_program final : public sim::program, public client {
   [[nodiscard]] std::size_t of_clients() const override { return of_clients_; }
   [[nodiscard]] std::chrono::nanoseconds now() const override;
   [[nodiscard]] future<void> pass(std::chrono::nanoseconds duration) override;
-  [[nodiscard]] prng& chance() override { return parts().chance; }
+  [[nodiscard]] prng& chance() override { return parts().rng; }
   [[nodiscard]] bool stopping() const override { return program::stopping(); }
   void require(bool holds, std::string_view claim, std::string detail) override;
   [[nodiscard]] observed call(

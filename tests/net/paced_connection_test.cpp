@@ -126,14 +126,14 @@ TEST_F(paced_pair, steady_traffic_on_a_fast_link_needs_few_receipts) {
 
 TEST_F(paced_pair, frames_of_all_sizes_arrive_whole_and_in_order) {
   there.bytes_per_ms = 5'000;
-  prng chance{7};
+  prng rng{7};
   std::vector<std::string> sent;
   while (sent.size() < 300) {
-    sent.emplace_back(chance.below(1U << chance.below(19)), static_cast<char>(sent.size()));
+    sent.emplace_back(rng.below(1U << rng.below(19)), static_cast<char>(sent.size()));
     const std::string bytes = frame_with(sent.back());
-    const std::size_t cut = chance.between(1, bytes.size());
+    const std::size_t cut = rng.between(1, bytes.size());
     sender.send(bytes.substr(0, cut), shared_bytes{bytes.substr(cut)}, now);
-    if (chance.chance(1, 4)) run_until_arrived(chance.below(sent.size() + 1));
+    if (rng.chance(1, 4)) run_until_arrived(rng.below(sent.size() + 1));
   }
   run_until_arrived(sent.size());
   ASSERT_EQ(arrived.size(), sent.size()) << outcome;

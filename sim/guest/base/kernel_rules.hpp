@@ -12,7 +12,7 @@ namespace atomix::guest {
 
 /// The defaults are the mildest choices. A role's `prepare` runs with them.
 struct kernel_rules {
-  [[nodiscard]] static kernel_rules drawn(prng chance);
+  [[nodiscard]] static kernel_rules drawn(prng rng);
 
   moment mean_sync_time = 0;           ///< comes on top of the disk's, once the node is ready
   std::uint64_t preempted_one_in = 0;  ///< so often others run before a call returns; 0: never

@@ -47,7 +47,7 @@ struct kernel_setup {
   raft::file_system* disk_calls = nullptr;  ///< see `disk_access`
   std::shared_ptr<sim::disk> scratch;       ///< for /tmp and /dev/shm
   ip_stack* network = nullptr;
-  prng chance{0};
+  prng rng{0};
   std::function<moment()> monotonic;
   std::function<moment()> day_ahead;  ///< the time of day minus `monotonic`
   /// Draws how long a thread waits for a sync. If it is empty, `disk_calls` lets the time pass.

@@ -38,7 +38,7 @@ struct node_state {
   [[nodiscard]] std::string random_bytes(word count) {
     std::string bytes;
     while (std::ssize(bytes) < count)
-      bytes += bytes_of(setup.chance.next());
+      bytes += bytes_of(setup.rng.next());
     return bytes.substr(0, to_size(count));
   }
   /// Returns null if there is none, or it has ended.

@@ -21,10 +21,10 @@ namespace {
 constexpr moment tick = 10 * millisecond;
 constexpr word pages_of_process = 1024;
 
-std::string random_uuid(prng& chance) {
+std::string random_uuid(prng& rng) {
   std::string id;
   for (const char c : std::string_view{"xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx\n"})
-    id += c == 'x' ? "0123456789abcdef"[chance.below(16)] : c;
+    id += c == 'x' ? "0123456789abcdef"[rng.below(16)] : c;
   return id;
 }
 
@@ -129,7 +129,7 @@ void add_status_files(
 
 void add_statistics(node_state& node, invented_files& all) {
   constexpr const char* uuid = "/proc/sys/kernel/random/uuid";
-  all[uuid] = invented_file::made_by(uuid, [&node] { return random_uuid(node.setup.chance); });
+  all[uuid] = invented_file::made_by(uuid, [&node] { return random_uuid(node.setup.rng); });
   const auto add = [&all](const std::string& path, const std::function<std::string()>& make) {
     all[path].open = [path, make](int) {
       return make_live_file(path, make);

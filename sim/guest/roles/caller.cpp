@@ -86,9 +86,9 @@ std::optional<guest_call> caller::due_call() {
   for (; !planned.empty() && planned.front().at < *ready_since_; planned.pop_front())
     ++all_.unsent;
   if (planned.empty() || planned.front().at > now) return std::nullopt;
-  prng chance{planned.front().word};
+  prng rng{planned.front().word};
   planned.pop_front();
-  return all_.calls->draw(chance, link_.node);
+  return all_.calls->draw(rng, link_.node);
 }
 
 // A shrunk scenario may plan hardly any call. It must pass once its bug is fixed.

@@ -90,22 +90,22 @@ void guest_network::send(std::size_t node, const packet& leaving) {
     if (const packet_sink& gateway = guests_.at(node).gateway) gateway(leaving);
     return;
   }
-  prng chance = links_.noise(hosts_[node], hosts_[*to]);
+  prng rng = links_.noise(hosts_[node], hosts_[*to]);
   if (leaving.kind != packet_kind::data || leaving.bytes.size() < 2 || links_.calm()
-      || !chance.chance(1, 8))
-    return carry(leaving, chance);
+      || !rng.chance(1, 8))
+    return carry(leaving, rng);
   packet first = leaving;
   packet rest = leaving;
-  first.bytes.resize(chance.between(1, leaving.bytes.size() - 1));
+  first.bytes.resize(rng.between(1, leaving.bytes.size() - 1));
   first.is_last = false;
   rest.bytes.erase(0, first.bytes.size());
   rest.offset = first.end();
-  carry(first, chance);
-  carry(rest, chance);
+  carry(first, rng);
+  carry(rest, rng);
 }
 
 // Guests never get altered bytes. A checksum drops a datagram, and a connection breaks.
-void guest_network::carry(const packet& leaving, prng& chance) {
+void guest_network::carry(const packet& leaving, prng& rng) {
   constexpr std::uint64_t all_ppm = 1'000'000;
   const sim::host_id from = host_of(leaving.from);
   const sim::host_id to = host_of(leaving.to);
@@ -117,12 +117,12 @@ void guest_network::carry(const packet& leaving, prng& chance) {
   }
   ++counts.carried;
   const auto is_harmed = [&](std::uint32_t ppm) {
-    const bool is_hit = ppm != 0 && chance.chance(ppm, all_ppm);
+    const bool is_hit = ppm != 0 && rng.chance(ppm, all_ppm);
     counts.harmed += is_hit ? 1 : 0;
     return is_hit;
   };
   const sim::link_quality& quality = links_.quality(from, to);
-  sim::sim_duration delay = links_.delay(from, to, chance);
+  sim::sim_duration delay = links_.delay(from, to, rng);
   if (is_harmed(quality.corrupt_ppm)) {
     sim::record_fate(world_, draw(leaving, now), message_fate::corrupted);
     const packet reset{packet_kind::reset, leaving.from, leaving.to, leaving.connection};
@@ -131,7 +131,7 @@ void guest_network::carry(const packet& leaving, prng& chance) {
   }
   if (is_harmed(quality.lost_ppm))
     return sim::record_fate(world_, draw(leaving, now), message_fate::lost);
-  if (is_harmed(quality.reordered_ppm)) delay <<= chance.between(1, 6);
+  if (is_harmed(quality.reordered_ppm)) delay <<= rng.between(1, 6);
   sim::sim_time at = now + delay;
   if (leaving.kind != packet_kind::datagram && !links_.is_worsened(from, to)) {
     sim::sim_time& last = guests_.at(*leaving.from.ip.host()).last_arrival[*leaving.to.ip.host()];
@@ -139,7 +139,7 @@ void guest_network::carry(const packet& leaving, prng& chance) {
   }
   post(leaving, at, message_fate::arrived);
   if (is_harmed(quality.repeated_ppm))
-    post(leaving, now + (delay << chance.between(1, 4)), message_fate::repeated);
+    post(leaving, now + (delay << rng.between(1, 4)), message_fate::repeated);
 }
 
 // The event belongs to no process: the kernel of a paused node still answers.

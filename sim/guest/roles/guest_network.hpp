@@ -48,7 +48,7 @@ class guest_network {
 
   [[nodiscard]] sim::host_id host_of(const ip_port& end) const { return hosts_[*end.ip.host()]; }
   void send(std::size_t node, const packet& leaving);
-  void carry(const packet& leaving, prng& chance);
+  void carry(const packet& leaving, prng& rng);
   void post(const packet& leaving, sim::sim_time at, sim::message_fate fate);
   void arrive(const packet& arrived, std::uint64_t arrow, sim::message_fate fate);
   void tick();

@@ -128,7 +128,7 @@ class guest_node {
     setup.last_id = ids_.last;
     setup.draw_sync_time = std::bind_front(&guest_node::draw_sync_time, this);
     setup.before_sync = std::bind_front(&sim::node_disk::excuse_next_sync, &link_.disk);
-    setup.chance = node_.random().fork();
+    setup.rng = node_.random().fork();
     setup.monotonic = [this] {
       return now();
     };
@@ -348,7 +348,7 @@ class guest_node {
   sim::process_environment& clocks_ =
       dynamic_cast<sim::process_environment&>(*sim::running_environment());
   const sim::guest_link link_ = clocks_.link().value();
-  const kernel_rules rules_ = kernel_rules::drawn(link_.parts.world.chance_for("kernel of guests"));
+  const kernel_rules rules_ = kernel_rules::drawn(link_.parts.world.rng_for("kernel of guests"));
   used_ids& ids_ = link_.stage.shared<std::map<std::size_t, used_ids>>()[link_.node];
   guest_log log_{node_, role_, link_};
   guest_network& network_ = guest_network::of(link_);

@@ -175,7 +175,7 @@ std::string run_preparation(const role_settings& role, kernel_setup setup, prepa
   setup.disk_calls = setup.disk = &disk;
   setup.scratch = std::make_shared<sim::disk>(prng{0});
   copy_temporary_files(role, *setup.scratch);
-  setup.chance = prng{number_of_path(setup.host_name)};
+  setup.rng = prng{number_of_path(setup.host_name)};
   setup.monotonic = [&now] {
     return now;
   };

@@ -84,7 +84,7 @@ std::string text_of_result(word result) {
 }  // namespace
 
 scheduler::scheduler(node_state& node)
-    : node_(node), switches_one_in_(std::uint64_t{1} << node.setup.chance.below(6)) {}
+    : node_(node), switches_one_in_(std::uint64_t{1} << node.setup.rng.below(6)) {}
 
 bool scheduler::step() {
   node_.clock.set_day_ahead(node_.setup.day_ahead());
@@ -94,9 +94,9 @@ bool scheduler::step() {
   const std::vector<std::shared_ptr<thread>> all = node_.threads;
   if (all.empty()) return false;
   const auto last = to_size(std::ranges::find(all, last_, &thread::id) - all.begin());
-  if (last < all.size() && !node_.setup.chance.chance(1, switches_one_in_) && try_step(*all[last]))
+  if (last < all.size() && !node_.setup.rng.chance(1, switches_one_in_) && try_step(*all[last]))
     return true;
-  const std::size_t first = node_.setup.chance.below(all.size());
+  const std::size_t first = node_.setup.rng.below(all.size());
   for (std::size_t i = 0; i < all.size(); ++i) {
     thread& next = *all[(first + i) % all.size()];
     if (!try_step(next)) continue;
@@ -237,7 +237,7 @@ void scheduler::finish_call(thread& t, word result) {
 bool scheduler::delays_return(thread& t, word number, word result) {
   kernel_setup& setup = node_.setup;
   const auto happens = [&setup](std::uint64_t one_in) {
-    return one_in != 0 && setup.chance.chance(1, one_in);
+    return one_in != 0 && setup.rng.chance(1, one_in);
   };
   const moment now = node_.clock.now();
   if (!node_.syncs_of_call.empty()) {
@@ -245,11 +245,11 @@ bool scheduler::delays_return(thread& t, word number, word result) {
   } else if (const std::optional<moment> held = holds_.after_call(t, number, result)) {
     delay(t, {now, now + *held, {}, true});
   } else if (happens(setup.rules.late_one_in)) {
-    const moment by = 16 << setup.chance.below(12);
+    const moment by = 16 << setup.rng.below(12);
     delay(t, {now, now + by * microsecond});
     if (setup.show_call) setup.show_call(absl::StrCat("[", t.id, "] is late by ", by, " µs"));
   } else if (node_.threads.size() > 1 && happens(setup.rules.preempted_one_in)) {
-    t.preempted_until = counts_.stops + (std::uint64_t{1} << setup.chance.below(7));
+    t.preempted_until = counts_.stops + (std::uint64_t{1} << setup.rng.below(7));
   } else {
     return false;
   }
@@ -311,7 +311,7 @@ void scheduler::run(thread& t, bool passes_call) {
   t.spin = {};
   if (trap.held_for) delay(t, {node_.clock.now(), node_.clock.after(*trap.held_for), {}, true});
   if (t.is_at_call || trap.held_for) return;
-  const emulated instruction = emulate_instruction(*t.real, node_.clock.now(), node_.setup.chance);
+  const emulated instruction = emulate_instruction(*t.real, node_.clock.now(), node_.setup.rng);
   counts_.stops_for_clock += instruction == emulated::clock ? 1 : 0;
   charge(t, instruction == emulated::clock, never);
   if (instruction != emulated::nothing || t.has_ended) return;

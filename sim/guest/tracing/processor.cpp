@@ -82,7 +82,7 @@ std::array<std::uint32_t, 4> cpuid_of(std::uint32_t leaf) {
   return found == leaves.end() ? std::array<std::uint32_t, 4>{} : found->second;
 }
 
-bool draw_random(user_regs_struct& r, std::string_view code, prng& chance) {
+bool draw_random(user_regs_struct& r, std::string_view code, prng& rng) {
   const std::size_t size = code.size();
   const auto take = [&code] {
     const auto first = static_cast<unsigned char>(code.front());
@@ -94,7 +94,7 @@ bool draw_random(user_regs_struct& r, std::string_view code, prng& chance) {
   if (code.size() < 3 || !code.starts_with("\xcd\xc7")) return false;
   code.remove_prefix(2);
   auto& target = general_register(r, (take() & 7U) | (rex & 1U) << 3U);
-  const std::uint64_t drawn = chance.next();
+  const std::uint64_t drawn = rng.next();
   target = (rex & 8U) != 0 ? drawn
            : is_short      ? (target & ~0xffffULL) | (drawn & 0xffffU)
                            : drawn >> 32U;
@@ -115,7 +115,7 @@ void patch_code(const tracee& guest, std::optional<address> only_at) {
   }
 }
 
-emulated emulate_instruction(tracee& guest, std::int64_t now_ns, prng& chance) {
+emulated emulate_instruction(tracee& guest, std::int64_t now_ns, prng& rng) {
   if (guest.fault().si_signo != SIGSEGV || guest.fault().si_code != SI_KERNEL)
     return emulated::nothing;
   user_regs_struct& r = guest.registers();
@@ -129,7 +129,7 @@ emulated emulate_instruction(tracee& guest, std::int64_t now_ns, prng& chance) {
     return emulated::clock;
   }
   if (!code.starts_with("\xcd\xa2"))
-    return draw_random(r, code, chance) ? emulated::other : emulated::nothing;
+    return draw_random(r, code, rng) ? emulated::other : emulated::nothing;
   std::tie(r.rax, r.rbx, r.rcx, r.rdx) =
       std::tuple_cat(cpuid_of(static_cast<std::uint32_t>(r.rax)));
   r.rip += 2;

@@ -21,7 +21,7 @@ void patch_code(const tracee& guest, std::optional<address> only_at = std::nullo
 
 enum class emulated : std::uint8_t { nothing, clock, other };
 /// Carries out the instruction at which the guest has faulted, if it is one of these.
-[[nodiscard]] emulated emulate_instruction(tracee& guest, std::int64_t now_ns, prng& chance);
+[[nodiscard]] emulated emulate_instruction(tracee& guest, std::int64_t now_ns, prng& rng);
 
 /// The features of `cpuid` in edx, which `AT_HWCAP` repeats.
 inline constexpr std::uint32_t basic_features = 0x078b'fbff;

@@ -23,12 +23,12 @@ class log_calls final : public workload {
   using workload::workload;
 
   // A node mostly follows each log. Now and then it reads older records again.
-  guest_call draw(prng& chance, std::size_t node) override {
-    const std::string key = draw_key(chance);
-    if (chance.chance(3, 5)) return {"append", key, fresh_value()};
+  guest_call draw(prng& rng, std::size_t node) override {
+    const std::string key = draw_key(rng);
+    if (rng.chance(3, 5)) return {"append", key, fresh_value()};
     const std::vector<std::int64_t>& known = acknowledged_[key];
-    if (known.empty() || chance.chance(3, 4)) return {"read", key, next_[{node, key}]};
-    return {"read", key, known[chance.below(known.size())]};
+    if (known.empty() || rng.chance(3, 4)) return {"read", key, next_[{node, key}]};
+    return {"read", key, known[rng.below(known.size())]};
   }
 
   std::optional<guest_call> last_call(std::size_t node) override {

@@ -17,9 +17,9 @@ class register_calls final : public workload {
  public:
   register_calls(std::size_t keys, bool has_cas) : workload(keys), has_cas_(has_cas) {}
 
-  guest_call draw(prng& chance, std::size_t /*node*/) override {
-    const std::string key = draw_key(chance);
-    const std::uint64_t kind = chance.below(5);
+  guest_call draw(prng& rng, std::size_t /*node*/) override {
+    const std::string key = draw_key(rng);
+    const std::uint64_t kind = rng.below(5);
     if (kind < 2) return {"read", key};
     const value next = fresh_value();
     const value newest = std::exchange(newest_[key], next);
@@ -43,10 +43,10 @@ class adding_calls final : public workload {
  public:
   adding_calls(std::size_t keys, bool is_set) : workload(keys), is_set_(is_set) {}
 
-  guest_call draw(prng& chance, std::size_t /*node*/) override {
-    const std::string key = draw_key(chance);
-    return chance.chance(1, 5) ? guest_call{"read", key}
-                               : guest_call{"add", key, is_set_ ? fresh_value() : 1};
+  guest_call draw(prng& rng, std::size_t /*node*/) override {
+    const std::string key = draw_key(rng);
+    return rng.chance(1, 5) ? guest_call{"read", key}
+                            : guest_call{"add", key, is_set_ ? fresh_value() : 1};
   }
   answer on_ok(std::size_t /*node*/, const guest_call& call, const value& told) override {
     if (call.f == "add") return accept_confirmation(call, told);
@@ -62,10 +62,10 @@ class queue_calls final : public workload {
  public:
   using workload::workload;
 
-  guest_call draw(prng& chance, std::size_t /*node*/) override {
-    const std::string key = draw_key(chance);
-    return chance.chance(2, 5) ? guest_call{"dequeue", key}
-                               : guest_call{"enqueue", key, fresh_value()};
+  guest_call draw(prng& rng, std::size_t /*node*/) override {
+    const std::string key = draw_key(rng);
+    return rng.chance(2, 5) ? guest_call{"dequeue", key}
+                            : guest_call{"enqueue", key, fresh_value()};
   }
   std::optional<guest_call> last_call(std::size_t node) override {
     std::optional<guest_call> call = workload::last_call(node);
@@ -86,9 +86,7 @@ class lock_calls final : public workload {
  public:
   using workload::workload;
 
-  guest_call draw(prng& chance, std::size_t node) override {
-    return next_call(node, draw_key(chance));
-  }
+  guest_call draw(prng& rng, std::size_t node) override { return next_call(node, draw_key(rng)); }
   std::optional<guest_call> last_call(std::size_t node) override {
     const std::size_t done = last_calls_done(node);
     return done < keys() || held_.contains(node) ? std::optional{next_call(node, key_name(done))}

@@ -19,12 +19,12 @@ class step_calls final : public workload {
  public:
   step_calls(std::size_t keys, bool has_lists) : workload(keys), has_lists_(has_lists) {}
 
-  guest_call draw(prng& chance, std::size_t /*node*/) override {
+  guest_call draw(prng& rng, std::size_t /*node*/) override {
     constexpr std::size_t writes_per_key = 16;
-    std::vector<value> steps(chance.between(1, 4));
+    std::vector<value> steps(rng.between(1, 4));
     for (value& step : steps) {
-      const std::string key = key_name(writes_ / writes_per_key + chance.below(keys()));
-      const bool writes = chance.chance(1, 2);
+      const std::string key = key_name(writes_ / writes_per_key + rng.below(keys()));
+      const bool writes = rng.chance(1, 2);
       step = writes ? value::of({has_lists_ ? "append" : "w", key, fresh_value()})
                     : value::of({"r", key, {}});
       writes_ += writes ? 1 : 0;
@@ -100,17 +100,17 @@ class bank_calls final : public workload {
  public:
   explicit bank_calls(std::size_t keys) : workload(std::max<std::size_t>(2, keys)) {}
 
-  guest_call draw(prng& chance, std::size_t /*node*/) override {
-    if (chance.chance(1, 3)) return read();
-    const std::size_t from = chance.below(keys());
-    const std::size_t to = (from + chance.between(1, keys() - 1)) % keys();
+  guest_call draw(prng& rng, std::size_t /*node*/) override {
+    if (rng.chance(1, 3)) return read();
+    const std::size_t from = rng.below(keys());
+    const std::size_t to = (from + rng.between(1, keys() - 1)) % keys();
     return {
         "transfer",
         {},
         value::map_of(
             {{value::word("from"), key_name(from)},
              {value::word("to"), key_name(to)},
-             {value::word("amount"), chance.between(1, 100)}})};
+             {value::word("amount"), rng.between(1, 100)}})};
   }
   std::optional<guest_call> last_call(std::size_t node) override {
     return last_calls_done(node) == 0 ? std::optional{read()} : std::nullopt;

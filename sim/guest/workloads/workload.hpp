@@ -46,7 +46,7 @@ class workload {
 
   /// The node makes these calls. It may be added again.
   void add_node(std::size_t node) { last_calls_done_.try_emplace(node); }
-  [[nodiscard]] virtual guest_call draw(prng& chance, std::size_t node) = 0;
+  [[nodiscard]] virtual guest_call draw(prng& rng, std::size_t node) = 0;
   /// Returns the node's next call after the faults, or nothing at the end. A call that has not
   /// succeeded is returned again.
   [[nodiscard]] virtual std::optional<guest_call> last_call(std::size_t node);
@@ -72,7 +72,7 @@ class workload {
   }
   [[nodiscard]] std::size_t keys() const { return keys_; }
   [[nodiscard]] std::size_t nodes() const { return last_calls_done_.size(); }
-  [[nodiscard]] std::string draw_key(prng& chance) const { return key_name(chance.below(keys_)); }
+  [[nodiscard]] std::string draw_key(prng& rng) const { return key_name(rng.below(keys_)); }
   /// No two calls of a run write the same value.
   [[nodiscard]] std::int64_t fresh_value() { return ++last_value_; }
   [[nodiscard]] std::size_t& last_calls_done(std::size_t node) { return last_calls_done_[node]; }

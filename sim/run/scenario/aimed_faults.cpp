@@ -61,16 +61,16 @@ void add_aimed_faults(prng rng, const plan_limits& limits, fault_plan& plan) {
 }
 
 void add_resets_during_bursts(
-    prng chance, const plan_limits& limits, std::vector<planned_call>& calls, fault_plan& to) {
+    prng rng, const plan_limits& limits, std::vector<planned_call>& calls, fault_plan& to) {
   constexpr std::uint64_t burst_max = 12;
   if (!limits.kinds.contains(fault_kind::client_reset)) return;
   for (std::span rest{calls}; !rest.empty();) {
     const std::span burst =
-        rest.first(std::min<std::size_t>(chance.between(1, burst_max), rest.size()));
+        rest.first(std::min<std::size_t>(rng.between(1, burst_max), rest.size()));
     rest = rest.subspan(burst.size());
     for (planned_call& call : burst)
       call.at = burst.front().at;
-    const sim_time at = burst.front().at + ((50 * microsecond) << chance.below(8));
+    const sim_time at = burst.front().at + ((50 * microsecond) << rng.below(8));
     if (at >= limits.duration) break;
     to.faults.push_back(
         {.kind = fault_kind::client_reset,

@@ -16,6 +16,6 @@ void add_aimed_faults(prng rng, const plan_limits& limits, fault_plan& plan);
 /// Moves the calls together into bursts, and resets the connections of one client during each. At a
 /// random time, a reset would seldom meet several calls and their events that are under way.
 void add_resets_during_bursts(
-    prng chance, const plan_limits& limits, std::vector<planned_call>& calls, fault_plan& to);
+    prng rng, const plan_limits& limits, std::vector<planned_call>& calls, fault_plan& to);
 
 }  // namespace atomix::sim

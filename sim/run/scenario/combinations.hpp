@@ -10,6 +10,6 @@ namespace atomix::sim {
 /// Adds disk work that spans elections, sessions that become overdue together, goals of balancing
 /// beside options, and late cuts of the log. Faults are added only if the limits allow their kind,
 /// and end within `limits.duration`.
-void draw_combinations(prng chance, const plan_limits& limits, scenario& drawn);
+void draw_combinations(prng rng, const plan_limits& limits, scenario& drawn);
 
 }  // namespace atomix::sim

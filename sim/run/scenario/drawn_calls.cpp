@@ -19,14 +19,14 @@ constexpr sim_duration pause_between_calls = 250 * millisecond;
 
 /// Draws the programs of a run. Each run omits some types of resource, and one in eight keeps only
 /// one.
-std::vector<std::size_t> draw_programs(prng chance, prng alone, std::size_t count) {
+std::vector<std::size_t> draw_programs(prng rng, prng alone, std::size_t count) {
   std::vector<std::size_t> drawn;
   if (alone.chance(1, 8)) return {alone.below(count)};
   for (std::size_t i = 0; i < count; ++i) {
     // Pick about five programs. A run with more finds no more bugs, and takes longer.
-    if (chance.chance(5, std::max<std::uint64_t>(count, 8))) drawn.push_back(i);
+    if (rng.chance(5, std::max<std::uint64_t>(count, 8))) drawn.push_back(i);
   }
-  if (drawn.empty()) drawn.push_back(chance.below(count));
+  if (drawn.empty()) drawn.push_back(rng.below(count));
   return drawn;
 }
 
@@ -34,13 +34,13 @@ std::vector<std::size_t> draw_programs(prng chance, prng alone, std::size_t coun
 void add_calls(
     std::vector<planned_call>& calls,
     planned_call call,
-    prng chance,
+    prng rng,
     sim_duration pause,
     sim_time end) {
   for (;;) {
-    call.at += pause / 4 + draw_exponential(chance, pause * 3 / 4);
+    call.at += pause / 4 + draw_exponential(rng, pause * 3 / 4);
     if (call.at >= end) return;
-    call.word = chance.next();
+    call.word = rng.next();
     calls.push_back(call);
   }
 }
@@ -53,7 +53,7 @@ bool is_library_program(std::size_t position) {
 
 /// Each of the library's programs takes the place of another one, so that runs do not get longer.
 void add_programs(
-    prng chance,
+    prng rng,
     const scenario_limits& limits,
     const scenario& drawn,
     std::vector<std::size_t>& programs) {
@@ -64,12 +64,12 @@ void add_programs(
     // Only tasks read the time of day. An element goes back only to a queue of the newest version.
     const bool is_needed = name == limits.sure_program
                            || (name == "schedules" && drawn.faults.has(fault_kind::wrong_clock));
-    const bool is_drawn = chance.chance(1, is_library_program(i) ? 4 : 3);
+    const bool is_drawn = rng.chance(1, is_library_program(i) ? 4 : 3);
     if ((!is_drawn && !is_needed) || (name == "giving-up" && drawn.cluster.has_upgrade())) continue;
     added.push_back(i);
     if (is_library_program(i) && programs.size() > 3) {
       programs.erase(
-          programs.begin() + static_cast<std::ptrdiff_t>(chance.below(programs.size() - 1)));
+          programs.begin() + static_cast<std::ptrdiff_t>(rng.below(programs.size() - 1)));
     }
   }
   programs.insert(programs.end(), added.begin(), added.end());
@@ -80,26 +80,26 @@ void add_programs(
 std::vector<planned_call> draw_calls(
     const world& w, const scenario_limits& limits, const scenario& drawn, bool is_catalog) {
   std::vector<planned_call> calls;
-  auto programs = draw_programs(w.chance_for("programs"), w.chance_for("alone"), limits.programs);
+  auto programs = draw_programs(w.rng_for("programs"), w.rng_for("alone"), limits.programs);
   sim_duration pause = pause_between_calls;
   // The last program has most of the calls of every type, and all listeners and caches.
   const std::size_t various = limits.programs - 1;
   if (limits.focus == run_focus::sessions && programs.back() != various)
     programs.push_back(various);
   if (limits.focus == run_focus::one_type) {
-    prng which = w.chance_for("one type");
+    prng which = w.rng_for("one type");
     programs = {which.chance(1, 2) ? various : which.below(limits.programs)};
     pause /= 5;  // as many calls as five programs make
   }
-  if (is_catalog) add_programs(w.chance_for("added programs"), limits, drawn, programs);
+  if (is_catalog) add_programs(w.rng_for("added programs"), limits, drawn, programs);
   for (std::size_t client = 0; client < limits.clients; ++client) {
     for (const std::size_t program : programs) {
-      const prng chance = w.chance_for(absl::StrCat("calls ", client, " ", program));
+      const prng rng = w.rng_for(absl::StrCat("calls ", client, " ", program));
       // Its calls are spread over all types, and some kinds of them would hardly be made.
       const bool is_spread = is_catalog && program == various && pause == pause_between_calls;
       const sim_duration own =
           is_catalog && is_library_program(program) ? pause_between_calls : pause;
-      add_calls(calls, {0, client, program, 0}, chance, is_spread ? pause / 3 : own, limits.time);
+      add_calls(calls, {0, client, program, 0}, rng, is_spread ? pause / 3 : own, limits.time);
     }
   }
   std::sort(calls.begin(), calls.end(), [](const auto& a, const auto& b) {

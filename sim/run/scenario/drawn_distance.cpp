@@ -7,14 +7,14 @@
 
 namespace atomix::sim {
 
-void draw_steady_distance(prng chance, const std::set<fault_kind>& allowed, scenario& drawn) {
+void draw_steady_distance(prng rng, const std::set<fault_kind>& allowed, scenario& drawn) {
   std::vector<fault_kind> kinds;
   std::ranges::copy_if(allowed, std::back_inserter(kinds), is_distance);
   if (kinds.empty() || drawn.time <= 3 * second || drawn.cluster.has_upgrade()) return;
-  if (!chance.chance(1, allowed.size() > 4 ? 4 : 2)) return;
+  if (!rng.chance(1, allowed.size() > 4 ? 4 : 2)) return;
   const plan_limits limits{drawn.time, drawn.cluster.replicas, drawn.cluster.clients, allowed};
-  const sim_time start = chance.below(3 * second);
-  fault only = draw_fault(chance, kinds[chance.below(kinds.size())], start, limits);
+  const sim_time start = rng.below(3 * second);
+  fault only = draw_fault(rng, kinds[rng.below(kinds.size())], start, limits);
   only.duration = drawn.time - only.start;
   drawn.faults.faults = {only};
   drawn.network = {drawn.network.base, drawn.network.tail};

@@ -10,7 +10,7 @@ namespace atomix::sim {
 
 /// Makes one of the allowed kinds of distance the only fault of some runs, for all of their time.
 /// Only then can a check demand that sessions stay.
-void draw_steady_distance(prng chance, const std::set<fault_kind>& allowed, scenario& drawn);
+void draw_steady_distance(prng rng, const std::set<fault_kind>& allowed, scenario& drawn);
 
 /// Removes wrong clocks if one could be a majority.
 void spare_clocks_of_majorities(scenario& drawn);

@@ -25,26 +25,26 @@
 namespace atomix::sim {
 namespace {
 
-cluster_options draw_cluster(prng chance, const scenario_limits& limits) {
+cluster_options draw_cluster(prng rng, const scenario_limits& limits) {
   cluster_options drawn;
   drawn.replicas = limits.nodes;
   drawn.clients = limits.clients;
   drawn.disks_lie = limits.disks_lie;
   drawn.disks = limits.disks;
-  drawn.drift_ppm = std::uint64_t{100} << chance.below(7);
-  const auto scale = static_cast<unsigned>(chance.between(1, 3));
+  drawn.drift_ppm = std::uint64_t{100} << rng.below(7);
+  const auto scale = static_cast<unsigned>(rng.between(1, 3));
   drawn.timing.election_ticks = 20 * scale;
   drawn.timing.heartbeat_ticks = 4 * scale;
   return drawn;
 }
 
-link_quality draw_network(prng chance) {
+link_quality draw_network(prng rng) {
   link_quality drawn;
-  drawn.base = (std::uint64_t{50} << chance.below(7)) * microsecond;
-  drawn.tail = drawn.base / 4 * chance.between(0, 8);
+  drawn.base = (std::uint64_t{50} << rng.below(7)) * microsecond;
+  drawn.tail = drawn.base / 4 * rng.between(0, 8);
   // A third of the runs have connections like TCP's. A third let frames overtake each other, and a
   // third also lose and repeat a few all the time.
-  const std::uint64_t kind = chance.below(3);
+  const std::uint64_t kind = rng.below(3);
   if (kind >= 1) drawn.reordered_ppm = 20'000;
   if (kind == 2) drawn.lost_ppm = drawn.repeated_ppm = 2'000;
   return drawn;
@@ -52,38 +52,38 @@ link_quality draw_network(prng chance) {
 
 /// Draws the replicas that are healed in the end: all in half of the cases, and otherwise a
 /// majority.
-std::uint64_t draw_core(prng chance, std::size_t replicas) {
-  if (chance.chance(1, 2)) return ~std::uint64_t{0};
+std::uint64_t draw_core(prng rng, std::size_t replicas) {
+  if (rng.chance(1, 2)) return ~std::uint64_t{0};
   std::uint64_t core = (std::uint64_t{1} << replicas) - 1;
   for (std::size_t left = (replicas - 1) / 2; left > 0; --left)
-    core &= ~(std::uint64_t{1} << chance.below(replicas));
-  return core | (chance.next() << 32U);
+    core &= ~(std::uint64_t{1} << rng.below(replicas));
+  return core | (rng.next() << 32U);
 }
 
 /// Draws the replicas that clients are not told of. Clients can learn of these only from a replica
 /// that is up, so one that they know must be in the core.
-std::uint64_t draw_untold(prng chance, const scenario& s) {
-  if (chance.chance(1, 2)) return 0;
+std::uint64_t draw_untold(prng rng, const scenario& s) {
+  if (rng.chance(1, 2)) return 0;
   const std::uint64_t all = (std::uint64_t{1} << s.cluster.replicas) - 1;
   // In half of the cases, clients are told of a single replica.
-  const std::uint64_t one = std::uint64_t{1} << chance.below(s.cluster.replicas);
-  const std::uint64_t untold = all & (chance.chance(1, 2) ? ~one : chance.next());
+  const std::uint64_t one = std::uint64_t{1} << rng.below(s.cluster.replicas);
+  const std::uint64_t untold = all & (rng.chance(1, 2) ? ~one : rng.next());
   return (s.core & all & ~untold) == 0 ? 0 : untold;
 }
 
 /// Adds a permanent fault of a minority, after the cluster has recovered from all others and with
 /// time left to recover again. Returns whether it added one.
-bool strike_minority(scenario& drawn, const scenario_limits& limits, prng& chance) {
+bool strike_minority(scenario& drawn, const scenario_limits& limits, prng& rng) {
   const std::optional<sim_time> over = drawn.faults.end();
   if (!over) return false;
-  const sim_time start = *over + time_to_find_back + chance.between(0, 1'000) * millisecond;
+  const sim_time start = *over + time_to_find_back + rng.between(0, 1'000) * millisecond;
   if (start + time_to_find_back + 2 * second > limits.time) return false;
   const auto one =
-      draw_lasting_fault(chance, {limits.time, limits.nodes, limits.clients, limits.kinds}, start);
+      draw_lasting_fault(rng, {limits.time, limits.nodes, limits.clients, limits.kinds}, start);
   if (!one) return false;
   drawn.faults.faults.push_back(*one);
   // With this timeout, sessions outlive the fault, whichever process it hits.
-  if (chance.chance(1, 2)) drawn.cluster.session_timeout_ms = 10'000;
+  if (rng.chance(1, 2)) drawn.cluster.session_timeout_ms = 10'000;
   return true;
 }
 
@@ -92,10 +92,10 @@ void draw_beginning(
     const world& w, const scenario_limits& limits, bool may_be_old, scenario& drawn) {
   // No program of format 1 had versions of types.
   if (drawn.cluster.before.term != 0 && !limits.has_versions && !limits.has_upgrade)
-    drawn.cluster.format_1 = w.chance_for("format").below(2);
+    drawn.cluster.format_1 = w.rng_for("format").below(2);
   // Forming a cluster needs all replicas, so then all of them must come back in the end.
   const bool all_come_back = drawn.faults.end().has_value();
-  if (drawn.focus == run_focus::forming || (all_come_back && w.chance_for("blank").chance(1, 6))) {
+  if (drawn.focus == run_focus::forming || (all_come_back && w.rng_for("blank").chance(1, 6))) {
     drawn.cluster.blank = 1;
     drawn.cluster.before = {};
     drawn.cluster.format_1 = 0;
@@ -103,7 +103,7 @@ void draw_beginning(
   }
   // Some replicas begin with an older version. Calls that need a newer feature are refused until
   // all have it.
-  prng programs = w.chance_for("older programs");
+  prng programs = w.rng_for("older programs");
   const bool is_format_1 = drawn.cluster.format_1 != 0;
   const std::uint64_t all = (std::uint64_t{1} << drawn.cluster.replicas) - 1;
   if (limits.has_upgrade
@@ -112,23 +112,23 @@ void draw_beginning(
     drawn.cluster.older_programs = limits.has_upgrade || programs.chance(1, 2) ? all : some;
     drawn.cluster.older_types = limits.has_upgrade || is_format_1 || programs.chance(1, 2) ? 1 : 0;
     drawn.core = ~std::uint64_t{0};
-    draw_upgrade(w.chance_for("upgrade steps"), limits.time, drawn.cluster);
+    draw_upgrade(w.rng_for("upgrade steps"), limits.time, drawn.cluster);
   }
-  if (may_be_old || limits.has_upgrade) draw_finish(w.chance_for("finish"), drawn.cluster);
+  if (may_be_old || limits.has_upgrade) draw_finish(w.rng_for("finish"), drawn.cluster);
 }
 
 /// A server with a new name needs a rule to join, unless all members share a certificate.
-void draw_access_rules(prng chance, scenario& drawn) {
+void draw_access_rules(prng rng, scenario& drawn) {
   if (drawn.focus == run_focus::rules) {
     drawn.cluster.format_1 = drawn.cluster.older_programs = drawn.cluster.older_types = 0;
     drawn.cluster.rollbacks = 0;
-  } else if (!chance.chance(1, 5) || drawn.cluster.has_upgrade()) {
+  } else if (!rng.chance(1, 5) || drawn.cluster.has_upgrade()) {
     return;
   }
   const bool has_newcomers = std::ranges::any_of(drawn.faults.faults, [](const fault& f) {
     return f.kind == fault_kind::removed_member || needs_operator(f.kind);
   });
-  const bool shares = has_newcomers || chance.chance(1, 4);
+  const bool shares = has_newcomers || rng.chance(1, 4);
   drawn.cluster.access_rules = shares ? shared_certificate : own_certificates;
 }
 
@@ -136,7 +136,7 @@ void draw_access_rules(prng chance, scenario& drawn) {
 run_focus focus_of(const world& w, const scenario_limits& limits, bool is_quiet) {
   if (limits.focus) return *limits.focus;
   const bool has_most_kinds = limits.kinds.size() > all_fault_kinds().size() / 2;
-  return has_most_kinds && !is_quiet ? draw_focus(w.chance_for("focus")) : run_focus::none;
+  return has_most_kinds && !is_quiet ? draw_focus(w.rng_for("focus")) : run_focus::none;
 }
 
 /// Draws the values that the limits leave open.
@@ -171,21 +171,21 @@ fault_plan draw_faults(
   const plan_limits plan{time, limits.nodes, limits.clients, limits.kinds};
   fault_plan drawn;
   if (limits.plan) {
-    drawn = limits.plan->faults(w.chance_for("faults"));
+    drawn = limits.plan->faults(w.rng_for("faults"));
   } else if (limits.has_cluster) {
-    drawn = draw_fault_plan(w.chance_for("faults"), plan);
-    if (limits.has_processes) add_process_faults(w.chance_for("process faults"), plan, drawn);
-    drawn = draw_focus_faults(w.chance_for("focus faults"), focus, plan, std::move(drawn));
+    drawn = draw_fault_plan(w.rng_for("faults"), plan);
+    if (limits.has_processes) add_process_faults(w.rng_for("process faults"), plan, drawn);
+    drawn = draw_focus_faults(w.rng_for("focus faults"), focus, plan, std::move(drawn));
   }
   if (limits.steps) {
-    for (const fault& f : limits.steps->faults(w.chance_for("steps")).faults)
+    for (const fault& f : limits.steps->faults(w.rng_for("steps")).faults)
       drawn.faults.push_back(f);
   }
   if (limits.has_processes || !limits.user_nodes.empty() || limits.steps) {
     const fault_pools pools{
         {limits.nodes, limits.clients, limits.user_nodes}, limits.has_processes};
-    pools.add_faults(w.chance_for("node faults"), plan, drawn);
-    aim_at_file_calls(w.chance_for("file calls"), plan, drawn);
+    pools.add_faults(w.rng_for("node faults"), plan, drawn);
+    aim_at_file_calls(w.rng_for("file calls"), plan, drawn);
   }
   return drawn;
 }
@@ -193,12 +193,11 @@ fault_plan draw_faults(
 /// Whether no frame of the run is lost, repeated or overtaken within its connection. Together with
 /// the runs that draw no such fault, this holds for more than half of ours.
 bool has_only_tcp(const world& w, const scenario_limits& limits, bool own_programs) {
-  return !own_programs && !limits.plan && limits.kinds.size() > 4
-         && w.chance_for("tcp").chance(2, 5);
+  return !own_programs && !limits.plan && limits.kinds.size() > 4 && w.rng_for("tcp").chance(2, 5);
 }
 
 /// Adapts the knobs to the faults that were drawn.
-void fit_to_faults(prng chance, scenario& drawn) {
+void fit_to_faults(prng rng, scenario& drawn) {
   using enum fault_kind;
   const auto has = std::bind_front(&fault_plan::has, &drawn.faults);
   // This constant shapes the state, and a recovery replays the log on a thread that lacks it.
@@ -209,33 +208,32 @@ void fit_to_faults(prng chance, scenario& drawn) {
     drawn.cluster.constants.at(static_cast<std::size_t>(constant::paced_window_bytes)) = 0;
   if (!has(changed_state)) return;
   drawn.cluster.compare_ms = std::min<std::uint64_t>(drawn.cluster.compare_ms, 300);
-  drawn.cluster.compared_bytes = chance.between(1'000, 8'000);
+  drawn.cluster.compared_bytes = rng.between(1'000, 8'000);
 }
 
 /// Draws the network, and the knobs and past of the cluster.
 void draw_settings(
     const world& w, const scenario_limits& limits, bool own_programs, scenario& drawn) {
-  drawn.cluster = draw_cluster(w.chance_for("cluster"), limits);
-  drawn.network = draw_network(w.chance_for("network"));
+  drawn.cluster = draw_cluster(w.rng_for("cluster"), limits);
+  drawn.network = draw_network(w.rng_for("network"));
   if (has_only_tcp(w, limits, own_programs))
     drawn.network = {drawn.network.base, drawn.network.tail};
-  draw_knobs(w.chance_for("knobs"), drawn.network, drawn.cluster);
-  if (!own_programs) draw_constants(w.chance_for("constants"), drawn.network, drawn.cluster);
+  draw_knobs(w.rng_for("knobs"), drawn.network, drawn.cluster);
+  if (!own_programs) draw_constants(w.rng_for("constants"), drawn.network, drawn.cluster);
   // Clients allow for clocks that differ by a tenth (`session_lease`); these clocks differ by up to
   // half of that.
-  if (w.chance_for("drift").chance(1, 6)) drawn.cluster.drift_ppm = 25'000;
-  drawn.cluster.before = cluster_age::draw(w.chance_for("earlier life"));
+  if (w.rng_for("drift").chance(1, 6)) drawn.cluster.drift_ppm = 25'000;
+  drawn.cluster.before = cluster_age::draw(w.rng_for("earlier life"));
   const bool may_lose_power = limits.kinds.contains(fault_kind::power_loss);
-  if (may_lose_power && w.chance_for("cut starts").chance(1, 3)) drawn.cluster.starts_until_cut = 4;
+  if (may_lose_power && w.rng_for("cut starts").chance(1, 3)) drawn.cluster.starts_until_cut = 4;
   // Snapshots are taken anywhere from every few entries to hardly ever.
-  if (auto chance = w.chance_for("snapshots"); chance.chance(3, 4))
-    drawn.cluster.snapshot_bytes = std::uint64_t{256} << chance.below(10);
-  if (!own_programs) draw_session_limits(w.chance_for("session limits"), drawn.cluster);
-  if (!own_programs) draw_extremes(w.chance_for("extremes"), drawn.cluster);
-  if (own_programs) draw_slices(w.chance_for("slices"), drawn.cluster);
-  if (!own_programs || limits.has_upgrade)
-    draw_comparison(w.chance_for("comparison"), drawn.cluster);
-  draw_focus_knobs(w.chance_for("focus knobs"), drawn.focus, drawn.cluster);
+  if (auto rng = w.rng_for("snapshots"); rng.chance(3, 4))
+    drawn.cluster.snapshot_bytes = std::uint64_t{256} << rng.below(10);
+  if (!own_programs) draw_session_limits(w.rng_for("session limits"), drawn.cluster);
+  if (!own_programs) draw_extremes(w.rng_for("extremes"), drawn.cluster);
+  if (own_programs) draw_slices(w.rng_for("slices"), drawn.cluster);
+  if (!own_programs || limits.has_upgrade) draw_comparison(w.rng_for("comparison"), drawn.cluster);
+  draw_focus_knobs(w.rng_for("focus knobs"), drawn.focus, drawn.cluster);
 }
 
 /// Here only the allowed kinds of faults lose datagrams or make clocks drift much.
@@ -246,10 +244,10 @@ scenario draw_without_cluster(const world& w, scenario_limits limits) {
   drawn.nodes = limits.user_nodes;
   drawn.cluster.disks = limits.disks;
   drawn.cluster.replicas = drawn.cluster.clients = limits.nodes = limits.clients = 0;
-  drawn.network = draw_network(w.chance_for("network"));
+  drawn.network = draw_network(w.rng_for("network"));
   if (!limits.kinds.contains(fault_kind::lossy))
     drawn.network = {drawn.network.base, drawn.network.tail};
-  prng knobs = w.chance_for("knobs");
+  prng knobs = w.rng_for("knobs");
   const std::uint64_t drift_ppm = std::uint64_t{100} << knobs.below(7);
   drawn.cluster.drift_ppm = limits.kinds.contains(fault_kind::clock_rate) ? drift_ppm : 100;
   if (knobs.chance(1, 4)) drawn.cluster.grain = (100 * microsecond) << knobs.below(4);
@@ -257,7 +255,7 @@ scenario draw_without_cluster(const world& w, scenario_limits limits) {
   drawn.faults = draw_faults(w, limits, run_focus::none, limits.time);
   const bool has_calls = std::ranges::any_of(drawn.nodes, &user_node::calls_a_second);
   if (has_calls && !limits.plan && !limits.steps)
-    leave_gap_for_guests(w.chance_for("gap"), limits.time, drawn.faults);
+    leave_gap_for_guests(w.rng_for("gap"), limits.time, drawn.faults);
   return drawn;
 }
 
@@ -271,14 +269,14 @@ scenario draw_scenario(scenario_limits limits) {
   if (limits.steps) limits.clients = limits.steps->world().clients;
   const bool own_programs = limits.programs != 0;
   // Some runs have no faults after the first quarter, to show what goes wrong by itself.
-  prng lulls = w.chance_for("quiet");
+  prng lulls = w.rng_for("quiet");
   const bool may_be_quiet =
       lulls.chance(1, 6) && !limits.has_upgrade && !limits.plan && !limits.steps;
   scenario drawn;
   drawn.nodes = limits.user_nodes;
   limits.focus = drawn.focus = focus_of(w, limits, may_be_quiet);
-  draw_focus_size(w.chance_for("focus size"), drawn.focus, limits.nodes, limits.clients);
-  complete(limits, w.chance_for("size"));
+  draw_focus_size(w.rng_for("focus size"), drawn.focus, limits.nodes, limits.clients);
+  complete(limits, w.rng_for("size"));
   drawn.seed = limits.seed;
   drawn.time = limits.time;
   draw_settings(w, limits, own_programs, drawn);
@@ -291,32 +289,32 @@ scenario draw_scenario(scenario_limits limits) {
       return f.kind == fault_kind::lossy && !f.is_step;
     });
   }
-  if (is_free) leave_gap(w.chance_for("gap"), limits.time, drawn.faults);
-  draw_file_damage(w.chance_for("mending"), limits, {own_programs, quiet}, drawn);
-  if (is_free && !quiet) add_aimed_faults(w.chance_for("aimed faults"), whole, drawn.faults);
-  prng lasting = w.chance_for("lasting");
+  if (is_free) leave_gap(w.rng_for("gap"), limits.time, drawn.faults);
+  draw_file_damage(w.rng_for("mending"), limits, {own_programs, quiet}, drawn);
+  if (is_free && !quiet) add_aimed_faults(w.rng_for("aimed faults"), whole, drawn.faults);
+  prng lasting = w.rng_for("lasting");
   const bool struck = quiet && lasting.chance(2, 3) && strike_minority(drawn, limits, lasting);
   if (drawn.faults.has(fault_kind::hunted_leader))
-    draw_short_appends(w.chance_for("short appends"), drawn.network, drawn.cluster);
-  drawn.core = draw_core(w.chance_for("core"), limits.nodes);
+    draw_short_appends(w.rng_for("short appends"), drawn.network, drawn.cluster);
+  drawn.core = draw_core(w.rng_for("core"), limits.nodes);
   // Replacing a member, or forming a new cluster, needs a majority of the others, so all are
   // healed.
   if (std::ranges::any_of(drawn.faults.faults, changes_members, &fault::kind))
     drawn.core = ~std::uint64_t{0};
   if (limits.plan || limits.steps || limits.embeds_replicas) drawn.core = ~std::uint64_t{0};
   draw_beginning(w, limits, !quiet && !own_programs && !limits.plan, drawn);
-  if (!own_programs && !limits.plan) draw_access_rules(w.chance_for("access rules"), drawn);
-  if (is_free && !quiet) draw_combinations(w.chance_for("combinations"), whole, drawn);
-  drawn.cluster.untold = draw_untold(w.chance_for("untold"), drawn);
+  if (!own_programs && !limits.plan) draw_access_rules(w.rng_for("access rules"), drawn);
+  if (is_free && !quiet) draw_combinations(w.rng_for("combinations"), whole, drawn);
+  drawn.cluster.untold = draw_untold(w.rng_for("untold"), drawn);
   if (is_free && !quiet && drawn.focus == run_focus::none)
-    draw_steady_distance(w.chance_for("distance"), limits.kinds, drawn);
+    draw_steady_distance(w.rng_for("distance"), limits.kinds, drawn);
   spare_clocks_of_majorities(drawn);
-  fit_to_faults(w.chance_for("fit"), drawn);
+  fit_to_faults(w.rng_for("fit"), drawn);
   if (limits.has_calls) drawn.calls = draw_calls(w, limits, drawn, !own_programs);
   if (drawn.cluster.format_1 != 0 && !own_programs && !leave_first_types(drawn.calls))
     drawn.cluster.format_1 = 0;
   if (resets_during_bursts(drawn.focus, drawn.cluster))
-    add_resets_during_bursts(w.chance_for("resets"), whole, drawn.calls, drawn.faults);
+    add_resets_during_bursts(w.rng_for("resets"), whole, drawn.calls, drawn.faults);
   // In half of the quiet runs, clients are silent too from the middle on. Only timers act then.
   if (quiet && !struck && lulls.chance(1, 2))
     std::erase_if(drawn.calls, [&](const planned_call& c) { return c.at > limits.time / 2; });

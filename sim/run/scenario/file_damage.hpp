@@ -13,6 +13,6 @@ struct kind_of_run {
 
 /// Runs of users' programs get such damage only if they name its fault.
 /// Requires: the other faults are drawn.
-void draw_file_damage(prng chance, const scenario_limits& limits, kind_of_run run, scenario& drawn);
+void draw_file_damage(prng rng, const scenario_limits& limits, kind_of_run run, scenario& drawn);
 
 }  // namespace atomix::sim

@@ -140,33 +140,33 @@ const focus_recipe& recipe_of(run_focus focus) {
 }
 
 template <class Item>
-Item draw_one_of(prng& chance, const std::vector<Item>& items) {
-  return items[chance.below(items.size())];
+Item draw_one_of(prng& rng, const std::vector<Item>& items) {
+  return items[rng.below(items.size())];
 }
 
-fault_trigger draw_trigger(prng& chance, const focus_recipe& recipe, sim_duration longest) {
+fault_trigger draw_trigger(prng& rng, const focus_recipe& recipe, sim_duration longest) {
   fault_trigger trigger;
   // Some triggers wait for a probe of any part of the product.
-  trigger.at = chance.chance(1, 8) ? static_cast<probe>(chance.below(probes))
-                                   : draw_one_of(chance, recipe.moments);
-  trigger.skip = chance.chance(2, 3) ? 0 : chance.between(1, 2);
+  trigger.at =
+      rng.chance(1, 8) ? static_cast<probe>(rng.below(probes)) : draw_one_of(rng, recipe.moments);
+  trigger.skip = rng.chance(2, 3) ? 0 : rng.between(1, 2);
   // The delay ranges from less than one message to several round trips with syncs.
-  if (chance.chance(1, 2)) trigger.delay = (50 * microsecond) << chance.below(10);
+  if (rng.chance(1, 2)) trigger.delay = (50 * microsecond) << rng.below(10);
   // Most faults are short, so that a run has time for many episodes.
-  const sim_duration brief = chance.between(50, 1'200) * millisecond;
-  trigger.length = chance.chance(1, 8) ? longest : std::min(longest, brief);
+  const sim_duration brief = rng.between(50, 1'200) * millisecond;
+  trigger.length = rng.chance(1, 8) ? longest : std::min(longest, brief);
   return trigger;
 }
 
 /// Draws a fault that waits for its trigger from the start of `cause` until a while after its end.
 fault draw_strike(
-    prng& chance, const focus_recipe& recipe, const fault& cause, const plan_limits& limits) {
-  const auto& kinds = chance.chance(1, 2) ? recipe.strikes : common_strikes();
-  const fault_kind kind = draw_one_of(chance, kinds);
-  fault f = draw_fault(chance, kind, cause.start, limits);
+    prng& rng, const focus_recipe& recipe, const fault& cause, const plan_limits& limits) {
+  const auto& kinds = rng.chance(1, 2) ? recipe.strikes : common_strikes();
+  const fault_kind kind = draw_one_of(rng, kinds);
+  fault f = draw_fault(rng, kind, cause.start, limits);
   f.aim = draw_one_of<fault_aim>(
-      chance, {fault_aim::source, fault_aim::source, fault_aim::leader, recipe.partner});
-  const fault_trigger trigger = draw_trigger(chance, recipe, f.duration);
+      rng, {fault_aim::source, fault_aim::source, fault_aim::leader, recipe.partner});
+  const fault_trigger trigger = draw_trigger(rng, recipe, f.duration);
   // No replica takes part in this probe, so the fault must hit a client.
   if (trigger.at == probe::bus_message_arrives && !aims_at_client(kind)) {
     f.kind = fault_kind::client_reset;
@@ -179,19 +179,15 @@ fault draw_strike(
 
 /// Adds one episode to the plan, and returns how long its cause lasts.
 sim_duration add_episode(
-    prng chance,
-    const focus_recipe& recipe,
-    sim_time at,
-    const plan_limits& limits,
-    fault_plan& to) {
-  const focus_cause drawn = draw_one_of(chance, recipe.causes);
-  fault cause = draw_fault(chance, drawn.kind, at, limits);
-  const std::uint64_t longest_ms = chance.between(drawn.longest_ms / 4 + 1, drawn.longest_ms);
+    prng rng, const focus_recipe& recipe, sim_time at, const plan_limits& limits, fault_plan& to) {
+  const focus_cause drawn = draw_one_of(rng, recipe.causes);
+  fault cause = draw_fault(rng, drawn.kind, at, limits);
+  const std::uint64_t longest_ms = rng.between(drawn.longest_ms / 4 + 1, drawn.longest_ms);
   cause.duration = std::min(cause.duration, longest_ms * millisecond);
   cause.aim = drawn.aim;
   // The strikes come first, because the cause may reach their probe at once.
-  for (std::uint64_t left = chance.between(1, 3); left > 0; --left)
-    to.faults.push_back(draw_strike(chance, recipe, cause, limits));
+  for (std::uint64_t left = rng.between(1, 3); left > 0; --left)
+    to.faults.push_back(draw_strike(rng, recipe, cause, limits));
   to.faults.push_back(cause);
   return cause.duration;
 }
@@ -201,11 +197,11 @@ constexpr sim_duration lossy_ending = 2 * second;
 /// The next change of leader or restart hides that a lost message is never sent again. So the last
 /// episode has no such fault: the cluster recovers from its cause while many messages are lost.
 void add_lossy_ending(
-    prng chance, const focus_recipe& recipe, const plan_limits& limits, fault_plan& to) {
+    prng rng, const focus_recipe& recipe, const plan_limits& limits, fault_plan& to) {
   const sim_time begin = limits.duration - lossy_ending;
-  const focus_cause drawn = draw_one_of(chance, recipe.causes);
+  const focus_cause drawn = draw_one_of(rng, recipe.causes);
   const sim_duration lasts = std::min(lossy_ending, drawn.longest_ms * millisecond);
-  fault cause = draw_fault(chance, drawn.kind, begin - lasts, limits);
+  fault cause = draw_fault(rng, drawn.kind, begin - lasts, limits);
   cause.duration = std::min(cause.duration, lasts);
   cause.start = begin - cause.duration;
   cause.aim = drawn.aim;
@@ -254,31 +250,31 @@ absl::StatusOr<std::optional<run_focus>> parse_focus(std::string_view text) {
       absl::StrCat("No focus is called \"", std::string{text}, "\"; there are: ", known, "."));
 }
 
-run_focus draw_focus(prng chance) {
+run_focus draw_focus(prng rng) {
   std::vector<run_focus> lots;
   for (std::size_t i = 0; i < focus_recipes().size(); ++i)
     lots.insert(lots.end(), focus_recipes()[i].share, static_cast<run_focus>(i));
-  return draw_one_of(chance, lots);
+  return draw_one_of(rng, lots);
 }
 
-void draw_focus_size(prng chance, run_focus focus, std::size_t& replicas, std::size_t& clients) {
+void draw_focus_size(prng rng, run_focus focus, std::size_t& replicas, std::size_t& clients) {
   if (focus == run_focus::none) return;
-  if (replicas == 0) replicas = draw_one_of(chance, recipe_of(focus).replicas);
-  if (clients == 0) clients = draw_one_of(chance, recipe_of(focus).clients);
+  if (replicas == 0) replicas = draw_one_of(rng, recipe_of(focus).replicas);
+  if (clients == 0) clients = draw_one_of(rng, recipe_of(focus).clients);
 }
 
-void draw_focus_knobs(prng chance, run_focus focus, cluster_options& drawn) {
+void draw_focus_knobs(prng rng, run_focus focus, cluster_options& drawn) {
   if (focus == run_focus::snapshots || focus == run_focus::one_type || focus == run_focus::rules)
-    drawn.snapshot_bytes = std::uint64_t{256} << chance.below(5);
-  if (focus == run_focus::repair) drawn.snapshot_bytes = std::uint64_t{1'024} << chance.below(7);
+    drawn.snapshot_bytes = std::uint64_t{256} << rng.below(5);
+  if (focus == run_focus::repair) drawn.snapshot_bytes = std::uint64_t{1'024} << rng.below(7);
   // The log is cut by whole segments.
   if (focus == run_focus::snapshots || focus == run_focus::repair)
     drawn.segment_bytes = segment_bytes_min;
   // Then a transfer is still under way when the next snapshots are taken.
-  if (focus == run_focus::snapshots && prng{chance}.fork().chance(1, 2)) drawn.part_bytes = 256;
+  if (focus == run_focus::snapshots && prng{rng}.fork().chance(1, 2)) drawn.part_bytes = 256;
   if (focus != run_focus::sessions && focus != run_focus::one_type) return;
   drawn.session_timeout_ms = std::min<std::uint64_t>(drawn.session_timeout_ms, 2'500);
-  if (drawn.slice_bytes == 0 && chance.chance(2, 3)) drawn.starved_actor = starved_applier;
+  if (drawn.slice_bytes == 0 && rng.chance(2, 3)) drawn.starved_actor = starved_applier;
 }
 
 // A late applier still has replies and events under way when a client has reconnected.
@@ -286,12 +282,11 @@ bool resets_during_bursts(run_focus focus, const cluster_options& drawn) {
   return focus == run_focus::sessions && drawn.starved_actor == starved_applier;
 }
 
-fault_plan draw_focus_faults(
-    prng chance, run_focus focus, const plan_limits& limits, fault_plan mix) {
+fault_plan draw_focus_faults(prng rng, run_focus focus, const plan_limits& limits, fault_plan mix) {
   if (focus == run_focus::none) return mix;
   // A cluster is formed once, at the start; the rest of that run keeps all faults of the mix.
   const bool is_forming = focus == run_focus::forming;
-  const std::uint64_t eighths_kept = is_forming ? 8 : chance.below(3);
+  const std::uint64_t eighths_kept = is_forming ? 8 : rng.below(3);
   fault_plan plan;
   for (const fault& f : mix.faults) {
     // Stalls, and what the operator does once, hardly disturb the episodes. A lost replica would
@@ -299,18 +294,18 @@ fault_plan draw_focus_faults(
     const bool is_single_act = needs_operator(f.kind) && f.duration <= millisecond;
     const bool stays = is_single_act || f.kind == fault_kind::client_stalled;
     const bool is_kept = stays || is_of_connecting(f.kind);
-    if (!costs_replicas(f.kind) && (is_kept || chance.chance(eighths_kept, 8)))
+    if (!costs_replicas(f.kind) && (is_kept || rng.chance(eighths_kept, 8)))
       plan.faults.push_back(f);
   }
   sim_time end = is_forming ? std::min(limits.duration, 3 * millisecond) : limits.duration;
-  if (!is_forming && limits.duration >= 4 * lossy_ending && chance.chance(1, 3)) {
+  if (!is_forming && limits.duration >= 4 * lossy_ending && rng.chance(1, 3)) {
     end -= 2 * lossy_ending;
-    add_lossy_ending(chance.fork(), recipe_of(focus), limits, plan);
+    add_lossy_ending(rng.fork(), recipe_of(focus), limits, plan);
   }
-  for (sim_time at = is_forming ? 0 : chance.between(500, 1'500) * millisecond; at < end;) {
-    const sim_duration lasts = add_episode(chance.fork(), recipe_of(focus), at, limits, plan);
-    at += is_forming ? chance.between(1, 3) * millisecond
-                     : lasts / 2 + chance.between(700, 2'200) * millisecond;
+  for (sim_time at = is_forming ? 0 : rng.between(500, 1'500) * millisecond; at < end;) {
+    const sim_duration lasts = add_episode(rng.fork(), recipe_of(focus), at, limits, plan);
+    at += is_forming ? rng.between(1, 3) * millisecond
+                     : lasts / 2 + rng.between(700, 2'200) * millisecond;
   }
   std::erase_if(plan.faults, [&](const fault& f) { return !limits.kinds.contains(f.kind); });
   std::ranges::stable_sort(plan.faults, {}, &fault::start);

@@ -37,14 +37,14 @@ enum class run_focus : std::uint8_t {
 /// The short faults of one replica that suit any moment.
 [[nodiscard]] const std::vector<fault_kind>& common_strikes();
 
-[[nodiscard]] run_focus draw_focus(prng chance);
+[[nodiscard]] run_focus draw_focus(prng rng);
 
 /// If there is a focus, replaces `replicas` and `clients`, where they are 0, with numbers that suit
 /// it.
-void draw_focus_size(prng chance, run_focus focus, std::size_t& replicas, std::size_t& clients);
+void draw_focus_size(prng rng, run_focus focus, std::size_t& replicas, std::size_t& clients);
 
 /// Changes the settings that the focus needs.
-void draw_focus_knobs(prng chance, run_focus focus, cluster_options& drawn);
+void draw_focus_knobs(prng rng, run_focus focus, cluster_options& drawn);
 
 /// Whether a run with this focus and these settings resets clients during bursts of calls.
 [[nodiscard]] bool resets_during_bursts(run_focus focus, const cluster_options& drawn);
@@ -52,6 +52,6 @@ void draw_focus_knobs(prng chance, run_focus focus, cluster_options& drawn);
 /// Keeps a share of `mix`, and adds episodes: a fault that starts the work in focus, and faults
 /// that wait for a moment of that work. Without a focus the result is `mix`.
 [[nodiscard]] fault_plan draw_focus_faults(
-    prng chance, run_focus focus, const plan_limits& limits, fault_plan mix);
+    prng rng, run_focus focus, const plan_limits& limits, fault_plan mix);
 
 }  // namespace atomix::sim

@@ -49,7 +49,7 @@ scenario with_commands_of_roles(scenario drawn) {
   const std::size_t others = drawn.faults.faults.size();
   for (const auto& [role, hosts] : roles) {
     const user_node& first = drawn.nodes[hosts.front() - drawn.hosts().first_node()];
-    prng rng = world{drawn.seed}.chance_for("commands of " + role);
+    prng rng = world{drawn.seed}.rng_for("commands of " + role);
     if (first.has_upgrade) add_rolling_upgrade(drawn, hosts, rng.fork());
     for (const std::string& name : first.actions)
       add_action(drawn, name, hosts, rng.fork());
@@ -63,12 +63,12 @@ scenario with_calls_of_guests(scenario drawn) {
   for (std::size_t node = 0; node < drawn.nodes.size(); ++node) {
     const std::uint64_t rate = drawn.nodes[node].calls_a_second;
     if (rate == 0) continue;
-    prng chance = world{drawn.seed}.chance_for("calls of " + drawn.nodes[node].name);
-    const std::uint64_t burst = std::uint64_t{1} << chance.below(3);
+    prng rng = world{drawn.seed}.rng_for("calls of " + drawn.nodes[node].name);
+    const std::uint64_t burst = std::uint64_t{1} << rng.below(3);
     for (sim_time at = 0;
-         (at += chance.chance(1, burst) ? 1 + draw_exponential(chance, burst * second / rate) : 0)
+         (at += rng.chance(1, burst) ? 1 + draw_exponential(rng, burst * second / rate) : 0)
          < drawn.time;)
-      drawn.calls.push_back({at, node, planned_call::of_node, chance.next()});
+      drawn.calls.push_back({at, node, planned_call::of_node, rng.next()});
     std::ranges::stable_sort(drawn.calls, {}, &planned_call::at);
   }
   return drawn;
@@ -86,14 +86,14 @@ scenario with_crash_in_first_start(
     if (each.has_faults && (hits_all ? each.is_guest : each.is_strict))
       victims.push_back(drawn.hosts().first_node() + node);
   }
-  prng chance = world{drawn.seed}.chance_for("first start");
-  if (crashes.empty() || victims.empty() || !chance.chance(1, 4)) return drawn;
-  fault crash{.kind = crashes[chance.below(crashes.size())]};
-  crash.duration = chance.between(50, 500) * millisecond;
+  prng rng = world{drawn.seed}.rng_for("first start");
+  if (crashes.empty() || victims.empty() || !rng.chance(1, 4)) return drawn;
+  fault crash{.kind = crashes[rng.below(crashes.size())]};
+  crash.duration = rng.between(50, 500) * millisecond;
   crash.aim = fault_aim::hosts;
-  crash.group = bit_of(victims[chance.below(victims.size())]);
-  const std::uint64_t most_work = std::uint64_t{32} << chance.below(7);
-  crash.file_work = chance.between(1, most_work);
+  crash.group = bit_of(victims[rng.below(victims.size())]);
+  const std::uint64_t most_work = std::uint64_t{32} << rng.below(7);
+  crash.file_work = rng.between(1, most_work);
   crash.in_first_start = true;
   drawn.faults.faults.insert(drawn.faults.faults.begin(), crash);
   return drawn;

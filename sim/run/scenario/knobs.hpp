@@ -100,30 +100,30 @@ void each_knob(Options& o, Visit visit) {
 void make_usual(cluster_options& o, std::size_t which);
 
 /// Draws the knobs by swarm testing (Groce et al., ISSTA 2012): half of all runs use the defaults,
-/// and in the others each knob is turned down with a chance of one half. Appends get very small
-/// only on fast networks: after the faults, a lagging follower must catch up within the time that
-/// the checks allow.
-void draw_knobs(prng chance, const link_quality& network, cluster_options& drawn);
+/// and in the others each knob is turned down with a probability of one half. Appends get very
+/// small only on fast networks: after the faults, a lagging follower must catch up within the time
+/// that the checks allow.
+void draw_knobs(prng rng, const link_quality& network, cluster_options& drawn);
 /// For runs that repeatedly strike the leader: allows one entry in each append, so that leaders
 /// fall between two entries and followers' logs end differently (paper figure 8). This applies only
 /// on fast networks, as in `draw_knobs`.
-void draw_short_appends(prng chance, const link_quality& network, cluster_options& drawn);
+void draw_short_appends(prng rng, const link_quality& network, cluster_options& drawn);
 /// Draws small limits for sessions. Use this only with programs that tolerate refused calls.
-void draw_session_limits(prng chance, cluster_options& drawn);
+void draw_session_limits(prng rng, cluster_options& drawn);
 /// Draws settings for states that the defaults reach only after much data or time: snapshots in
 /// many slices and parts, large containers, resource limits, sessions that end at any delay, and
 /// the drills.
-void draw_extremes(prng chance, cluster_options& drawn);
+void draw_extremes(prng rng, cluster_options& drawn);
 /// Draws small values for the constants of the product, again by swarm testing.
-void draw_constants(prng chance, const link_quality& network, cluster_options& drawn);
+void draw_constants(prng rng, const link_quality& network, cluster_options& drawn);
 /// Draws settings that split snapshots into many slices. Users' machines get no other extremes.
-void draw_slices(prng chance, cluster_options& drawn);
+void draw_slices(prng rng, cluster_options& drawn);
 /// Draws how often replicas compare their states, and the size of the slices.
-void draw_comparison(prng chance, cluster_options& drawn);
+void draw_comparison(prng rng, cluster_options& drawn);
 /// Draws how fast the older versions are replaced in a run of this length, and which are rolled
 /// back.
-void draw_upgrade(prng chance, sim_duration time, cluster_options& drawn);
+void draw_upgrade(prng rng, sim_duration time, cluster_options& drawn);
 /// Draws when the operator finishes the upgrade, if the run has one.
-void draw_finish(prng chance, cluster_options& drawn);
+void draw_finish(prng rng, cluster_options& drawn);
 
 }  // namespace atomix::sim

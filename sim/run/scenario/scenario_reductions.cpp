@@ -39,13 +39,13 @@ std::uint64_t without_bit(std::uint64_t group, std::size_t bit) {
 
 /// Returns a core of all replicas, or all but one. All are needed if clients were told of only
 /// some, or if something begins only once all members have met.
-std::uint64_t some_core(const scenario& s, prng& chance) {
-  const bool everybody = chance.chance(1, 2);
-  const std::uint64_t left_out = chance.below(s.cluster.replicas);
+std::uint64_t some_core(const scenario& s, prng& rng) {
+  const bool everybody = rng.chance(1, 2);
+  const std::uint64_t left_out = rng.below(s.cluster.replicas);
   const cluster_options& c = s.cluster;
   if (everybody || c.replicas < few_replicas || (c.untold | c.blank | c.older_programs) != 0)
     return ~std::uint64_t{0};
-  const std::uint64_t down_for_good = chance.next() << 32U;
+  const std::uint64_t down_for_good = rng.next() << 32U;
   return (((std::uint64_t{1} << s.cluster.replicas) - 1) & ~(std::uint64_t{1} << left_out))
          | down_for_good;
 }
@@ -208,18 +208,18 @@ std::vector<scenario> more_usual(const scenario& s) {
   return all;
 }
 
-scenario part_of(const scenario& s, prng& chance) {
-  const sim_duration length = std::min(s.time, (1 * second) << chance.below(4));
-  const sim_time begin = chance.between(0, s.time - length);
+scenario part_of(const scenario& s, prng& rng) {
+  const sim_duration length = std::min(s.time, (1 * second) << rng.below(4));
+  const sim_time begin = rng.between(0, s.time - length);
   scenario part = ending_at(s, begin + length);
   if (begin != 0) part = without_time(std::move(part), 0, begin);
-  part.seed = chance.next();
-  if (chance.chance(1, 2)) {
+  part.seed = rng.next();
+  if (rng.chance(1, 2)) {
     while (part.cluster.replicas > few_replicas)
       part = without_last_replica(std::move(part));
-    part.core = some_core(part, chance);
+    part.core = some_core(part, rng);
   }
-  if (chance.chance(1, 2)) {
+  if (rng.chance(1, 2)) {
     while (part.cluster.clients > 1)
       part = without_client(part, part.cluster.clients - 1);
   }

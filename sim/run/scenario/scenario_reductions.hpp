@@ -56,7 +56,7 @@ template <class List>
 
 /// Returns a random section of 1 to 8 seconds, with other noise. In half of the cases it has one
 /// client and 3 replicas, of which all or all but one must answer in the end.
-[[nodiscard]] scenario part_of(const scenario& s, prng& chance);
+[[nodiscard]] scenario part_of(const scenario& s, prng& rng);
 /// Whether `s` is small enough to read at a glance: at most 3 replicas, 4 faults and 6 calls.
 [[nodiscard]] bool has_few(const scenario& s);
 

@@ -61,7 +61,7 @@ bool client_pool::is_connecting(std::size_t i) const {
 
 std::shared_ptr<actors::session> client_pool::open_session(std::size_t i) {
   client_state& m = *clients_[i];
-  m.actor_world.seed = m.box.chance().next();
+  m.actor_world.seed = m.box.rng().next();
   ++m.sessions;
   actors::session_options options = session_options(m.sessions == 1);
   options.label = "client " + std::to_string(i);

@@ -48,7 +48,7 @@ cluster::cluster(
   properties_.know_clocks([this](node_id one) { return computer_of(replica_of(one)).clock_ms(); });
   properties_.know_links([this](node_id one, node_id other) { return are_linked(one, other); });
   // Addresses are passed on as text, and those with colons are parsed differently.
-  const char* const network = w.chance_for("addresses").chance(1, 2) ? "n" : "fd00::";
+  const char* const network = w.rng_for("addresses").chance(1, 2) ? "n" : "fd00::";
   for (std::size_t i = 0; i < options.replicas; ++i) {
     members_.push_back(
         {absl::StrCat("n", i + 1), net::address{absl::StrCat(network, i + 1), member_port}});
@@ -71,7 +71,7 @@ void cluster::add_replica(std::size_t number) {
   auto added = std::unique_ptr<replica_state>(
       new replica_state{{world_, network_, self.name, self.address.host, options_.drift_ppm}});
   added->media = std::make_unique<disk>(
-      options_.disk_chance(world_.chance_for("media of " + self.name)), options_.disks);
+      options_.disk_rng(world_.rng_for("media of " + self.name)), options_.disks);
   added->manner.lies = options_.disks_lie;
   added->manner.has_tiny_steps = options_.slice_bytes != 0;
   added->uuid = absl::StrFormat("00000000-0000-4000-8000-%012d", number);
@@ -157,8 +157,8 @@ actors::replica_setup cluster::setup_of(std::size_t replica) {
 /// acknowledged entries must survive that.
 void cluster::interrupt_start(replica_state& m) {
   if (options_.starts_until_cut == 0 || m.manner.lies || m.had_rot) return;
-  prng chance = world_.chance_for(absl::StrCat("start ", ++m.starts, " of ", m.box.name()));
-  if (!chance.chance(1, options_.starts_until_cut)) return;
+  prng rng = world_.rng_for(absl::StrCat("start ", ++m.starts, " of ", m.box.name()));
+  if (!rng.chance(1, options_.starts_until_cut)) return;
   raft::log_options options = log_options_of(m);
   for (const actors::member& each : members_)
     options.members.push_back(each.name);
@@ -186,7 +186,7 @@ void cluster::start(std::size_t replica) {
       m.box.port(),
       m.media.get(),
       m.worker.get(),
-      m.box.chance().next(),
+      m.box.rng().next(),
       checked_log_of(m),
       m.observer.get(),
   };
@@ -205,7 +205,7 @@ void cluster::start(std::size_t replica) {
     const char* const actor = starvable_actors.at(options_.starved_actor - 1);
     // A node that is very late would lose elections.
     const bool is_node = std::string_view{actor} == "node";
-    prng rng = m.box.chance().fork();
+    prng rng = m.box.rng().fork();
     const sim_duration longest = (4 * millisecond) << (is_node ? 0 : rng.between(2, 4));
     coordinator::of(m.box.system()).starve({actor, longest, rng});
   }

@@ -107,15 +107,15 @@ class cluster {
   /// before that. If it cannot rejoin, it must refuse to start. Returns a description.
   /// Requires: not `is_mending`.
   [[nodiscard]] std::optional<std::string> damage_log(
-      std::size_t replica, damage_kind how, prng chance, permanence lasts);
+      std::size_t replica, damage_kind how, prng rng, permanence lasts);
   /// Undoes temporary damage.
   void repair_log(std::size_t replica);
   [[nodiscard]] bool has_lasting_damage(std::size_t replica) const;
   /// See `sim::rot_file`.
   [[nodiscard]] std::string rot_file(
-      std::size_t replica, rot_place where, prng& chance, index_t after);
+      std::size_t replica, rot_place where, prng& rng, index_t after);
   /// See `sim::lose_file`. The disk is exempt from the check of durability until `note_intact`.
-  [[nodiscard]] std::optional<file_loss> lose_file(std::size_t replica, prng& chance);
+  [[nodiscard]] std::optional<file_loss> lose_file(std::size_t replica, prng& rng);
   void note_intact(std::size_t replica);
   /// The scrubber has read all files twice and left no damage: no earlier loss excuses anything.
   void note_scrubbed(std::size_t replica);

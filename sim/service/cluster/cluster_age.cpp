@@ -13,9 +13,9 @@ namespace atomix::sim {
 namespace {
 
 /// Returns a number of 1 to `bits` bits. All lengths are equally likely.
-std::uint64_t of_any_length(prng& chance, std::uint64_t bits) {
-  const std::uint64_t length = chance.between(1, bits);
-  return (chance.next() | (1ULL << 63U)) >> (64 - length);
+std::uint64_t of_any_length(prng& rng, std::uint64_t bits) {
+  const std::uint64_t length = rng.between(1, bits);
+  return (rng.next() | (1ULL << 63U)) >> (64 - length);
 }
 
 }  // namespace
@@ -34,10 +34,10 @@ std::set<std::string> newest_features() {
       actors::feature_snapshots};
 }
 
-cluster_age cluster_age::draw(prng chance) {
-  if (!chance.chance(1, 4)) return {};
-  const std::uint64_t term = of_any_length(chance, 47);
-  return {term, of_any_length(chance, 41)};
+cluster_age cluster_age::draw(prng rng) {
+  if (!rng.chance(1, 4)) return {};
+  const std::uint64_t term = of_any_length(rng, 47);
+  return {term, of_any_length(rng, 41)};
 }
 
 raft::configuration cluster_age::first_configuration(

@@ -26,7 +26,7 @@ struct cluster_age {
   std::uint64_t time_ms = 0;  ///< the log time at the start of the run
 
   /// Draws an age of any magnitude that a cluster may reach: up to 10^14 terms and 70 years.
-  [[nodiscard]] static cluster_age draw(prng chance);
+  [[nodiscard]] static cluster_age draw(prng rng);
   struct founder {
     node_id number;
     raft::member_facts facts;

@@ -62,7 +62,7 @@ void cluster::empty_disk(std::size_t replica) {
   emptied_.push_back(std::exchange(m.media, nullptr));
   const std::size_t number = emptied_.size();
   m.media = std::make_unique<disk>(
-      world_.chance_for(absl::StrFormat("new media %d", number)), options_.disks);
+      world_.rng_for(absl::StrFormat("new media %d", number)), options_.disks);
   m.uuid = absl::StrFormat("00000000-0000-4000-9%03d-%012d", number, m.box.host());
   m.format = raft::format_with_members;
   m.installed = program_age::newer;

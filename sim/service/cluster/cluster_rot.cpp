@@ -22,9 +22,9 @@ bool cluster::can_rejoin(std::size_t replica) const {
 }
 
 std::optional<std::string> cluster::damage_log(
-    std::size_t replica, damage_kind how, prng chance, permanence lasts) {
+    std::size_t replica, damage_kind how, prng rng, permanence lasts) {
   replica_state& m = *replicas_[replica];
-  const auto damage = sim::damage_log(*m.media, how, chance);
+  const auto damage = sim::damage_log(*m.media, how, rng);
   if (!damage) return std::nullopt;
   m.had_rot = true;
   m.damaged_segment = damage->path;
@@ -59,16 +59,16 @@ void cluster::on_refusal_for_damage(std::size_t replica, const absl::Status& why
   world_.after(0, process_id{}, [this, replica] { end(replica, ending::killed); });
 }
 
-std::string cluster::rot_file(std::size_t replica, rot_place where, prng& chance, index_t after) {
+std::string cluster::rot_file(std::size_t replica, rot_place where, prng& rng, index_t after) {
   replica_state& m = *replicas_[replica];
-  std::string words = sim::rot_file(*m.media, where, chance, after);
+  std::string words = sim::rot_file(*m.media, where, rng, after);
   m.had_rot = m.had_rot || !words.empty();
   return words;
 }
 
-std::optional<file_loss> cluster::lose_file(std::size_t replica, prng& chance) {
+std::optional<file_loss> cluster::lose_file(std::size_t replica, prng& rng) {
   replica_state& m = *replicas_[replica];
-  auto loss = sim::lose_file(*m.media, m.has_closed_log, chance);
+  auto loss = sim::lose_file(*m.media, m.has_closed_log, rng);
   if (!loss) return std::nullopt;
   m.had_rot = m.lacks_file = true;
   m.lost_files.insert(loss->path);

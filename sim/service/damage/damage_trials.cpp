@@ -25,11 +25,11 @@ namespace {
 
 class damage_trial {
  public:
-  damage_trial(const drilled_directory& directory, raft::scanned_log log, prng chance)
+  damage_trial(const drilled_directory& directory, raft::scanned_log log, prng rng)
       : directory_(directory),
         model_(directory.model),
         log_(std::move(log)),
-        chance_(chance),
+        rng_(rng),
         copy_(directory.media.copy_of_media()),
         options_(directory.options),
         owner_(
@@ -40,17 +40,17 @@ class damage_trial {
   std::string run() {
     if (owner_.format < oldest_format_for_log())
       return "older programs would accept a directory that they cannot read";
-    switch (chance_.below(12)) {
+    switch (rng_.below(12)) {
       case 0:
         return start_as_another_member();
       case 1:
-        return chance_.chance(1, 2) ? write_newer_text() : write_foreign_header();
+        return rng_.chance(1, 2) ? write_newer_text() : write_foreign_header();
       case 2:
-        return chance_.chance(1, 2) ? write_foreign_record() : restore_over_it();
+        return rng_.chance(1, 2) ? write_foreign_record() : restore_over_it();
       case 3:
         return damage_while_open();
       case 4:
-        return chance_.chance(1, 2) ? remove_all_snapshots() : erase_last_segment();
+        return rng_.chance(1, 2) ? remove_all_snapshots() : erase_last_segment();
       default:
         return damage_file();
     }
@@ -76,7 +76,7 @@ class damage_trial {
   }
 
   std::string start_as_another_member() {
-    const std::uint64_t which = chance_.below(uses_members_file() ? 3 : 2);
+    const std::uint64_t which = rng_.below(uses_members_file() ? 3 : 2);
     std::string& name = which == 0   ? options_.cluster
                         : which == 1 ? options_.node
                                      : options_.members.back();
@@ -85,7 +85,7 @@ class damage_trial {
   }
 
   std::string write_newer_text() {
-    const bool of_members = uses_members_file() && chance_.chance(1, 2);
+    const bool of_members = uses_members_file() && rng_.chance(1, 2);
     const std::string name = of_members ? "members" : "identity";
     const char* const text =
         of_members ? "atomix members, format 9\n" : "atomix data directory, format 9\n";
@@ -98,7 +98,7 @@ class damage_trial {
     std::string bytes = read_data_file(*copy_, name);
     auto header = raft::decode_segment_header(bytes);
     if (!header) return {};
-    const std::uint64_t which = chance_.below(log_.current > owner_.first ? 6 : 3);
+    const std::uint64_t which = rng_.below(log_.current > owner_.first ? 6 : 3);
     if (which == 0) ++header->version;
     if (which == 1) header->uuid.back() = 'f';
     if (which == 2) ++header->sequence;
@@ -119,7 +119,7 @@ class damage_trial {
 
   std::string write_foreign_record() {
     if (log_.position == 0) return {};
-    const bool is_newer = chance_.chance(1, 2);
+    const bool is_newer = rng_.chance(1, 2);
     raft::record_header header;
     header.last_of_batch = true;
     header.batch = log_.next_batch;
@@ -148,10 +148,10 @@ class damage_trial {
     raft::opened_log found;
     const auto opened = raft::log::open(*copy_, options_, found);
     if (!opened.ok()) return "it does not start: " + opened.status().ToString();
-    const raft::entry& hit = log_.recovered.entries[chance_.below(log_.recovered.entries.size())];
+    const raft::entry& hit = log_.recovered.entries[rng_.below(log_.recovered.entries.size())];
     const raft::entry_location& place = log_.index.at(hit.id.index);
     const std::string path = data_path(raft::segment_name(place.sequence));
-    const std::uint64_t at = place.offset + chance_.below(raft::record_bytes(hit.data.size()));
+    const std::uint64_t at = place.offset + rng_.below(raft::record_bytes(hit.data.size()));
     const char byte = copy_->media_of(path, at, 1).front();
     copy_->overwrite(path, at, std::string(1, static_cast<char>(byte ^ 1)));
     if (absl::IsDataLoss((*opened)->read(hit.id.index, 1).status())) return {};
@@ -175,7 +175,7 @@ class damage_trial {
 
   std::string damage_file() {
     const std::vector<std::string> names = data_files(*copy_);
-    const std::string& name = names[chance_.below(names.size())];
+    const std::string& name = names[rng_.below(names.size())];
     const bool is_snapshot = !raft::snapshots_among({name}).empty();
     const bool is_newest = name == raft::snapshot_name(model_.newest_snapshot().id.index);
     // No record shows yet that the log has restarted after this snapshot, so damage would go
@@ -198,26 +198,25 @@ class damage_trial {
 
   /// Damage of the last batch looks like a torn write. Format 1 does not count its segments.
   std::string damage_last_segment(const std::string& name) {
-    if (owner_.format > 1 && chance_.chance(1, 4)) return remove(name);
+    if (owner_.format > 1 && rng_.chance(1, 4)) return remove(name);
     const std::uint64_t end = log_.last_batch.value_or(raft::byte_range{}).begin;
     std::string bytes = read_data_file(*copy_, name);
     if (end == 0) return {};
-    const std::string how = alter_bytes(bytes, end, chance_);
+    const std::string how = alter_bytes(bytes, end, rng_);
     return replace(name, bytes, how);
   }
 
   std::string damage_anywhere(const std::string& name) {
     std::string bytes = read_data_file(*copy_, name);
     const std::size_t used = size_without_zeros(bytes);
-    const std::uint64_t kind = chance_.below(6);
+    const std::uint64_t kind = rng_.below(6);
     if (kind == 0 || used == 0) return remove(name);
-    if (kind == 1)
-      return replace(name, bytes.substr(0, chance_.below(used)), "the loss of the end");
+    if (kind == 1) return replace(name, bytes.substr(0, rng_.below(used)), "the loss of the end");
     if (kind == 2) {
       const std::string old = read_data_file(*directory_.earlier_image.copy_of_media(), name);
       return replace(name, old, "an earlier version");
     }
-    const std::string how = alter_bytes(bytes, used, chance_);
+    const std::string how = alter_bytes(bytes, used, rng_);
     return replace(name, bytes, how);
   }
 
@@ -235,7 +234,7 @@ class damage_trial {
   const drilled_directory& directory_;
   const storage_model& model_;
   const raft::scanned_log log_;  // the log as it was before the damage
-  prng chance_;
+  prng rng_;
   std::unique_ptr<disk> copy_;
   raft::log_options options_;
   const raft::identity owner_;
@@ -243,13 +242,13 @@ class damage_trial {
 
 }  // namespace
 
-std::string try_damage(const drilled_directory& directory, prng chance) {
+std::string try_damage(const drilled_directory& directory, prng rng) {
   auto log = recover_copy(directory.media);
   if (!log.ok()) return "it cannot be read: " + log.status().ToString();
   const storage_model& model = directory.model;
   const std::string difference = model.difference(log->recovered, model.newest_snapshot());
   if (!difference.empty()) return "without its unsynced writes " + difference;
-  return damage_trial{directory, *std::move(log), chance}.run();
+  return damage_trial{directory, *std::move(log), rng}.run();
 }
 
 }  // namespace atomix::sim

@@ -21,6 +21,6 @@ struct drilled_directory {
 };
 
 /// Runs one trial. Returns the violation; empty if there is none.
-[[nodiscard]] std::string try_damage(const drilled_directory& directory, prng chance);
+[[nodiscard]] std::string try_damage(const drilled_directory& directory, prng rng);
 
 }  // namespace atomix::sim

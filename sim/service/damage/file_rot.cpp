@@ -29,28 +29,28 @@ struct byte_span {
   std::uint64_t end = 0;
 };
 
-std::optional<byte_span> place_in_file(const disk& media, rot_place where, prng& chance) {
+std::optional<byte_span> place_in_file(const disk& media, rot_place where, prng& rng) {
   const auto intact = media.copy_of_cache(disk::with_rot::no);
   std::vector<std::string> names = data_files(*intact);
   const std::vector<index_t> snapshots = raft::snapshots_among(names);
   if (where == rot_place::newest_snapshot && !snapshots.empty())
     names = {raft::snapshot_name(snapshots.front())};
   if (names.empty()) return std::nullopt;
-  const std::string& name = names[chance.below(names.size())];
+  const std::string& name = names[rng.below(names.size())];
   const std::string bytes = read_data_file(*intact, name);
   const std::size_t used = size_without_zeros(bytes);
-  return byte_span{name, 0, used == 0 || chance.chance(1, 8) ? bytes.size() : used};
+  return byte_span{name, 0, used == 0 || rng.chance(1, 8) ? bytes.size() : used};
 }
 
 std::optional<byte_span> place_in_log(
-    const disk& media, rot_place where, prng& chance, index_t after) {
+    const disk& media, rot_place where, prng& rng, index_t after) {
   auto log = scan_cache(media, disk::with_rot::no);
   if (!log) return std::nullopt;
   auto& entries = log->recovered.entries;
   std::erase_if(entries, [after](const raft::entry& e) { return e.id.index <= after; });
   if (entries.empty()) return std::nullopt;
   const bool is_last = where == rot_place::last_record;
-  const raft::entry& e = is_last ? entries.back() : entries[chance.below(entries.size())];
+  const raft::entry& e = is_last ? entries.back() : entries[rng.below(entries.size())];
   const raft::entry_location at = log->index.at(e.id.index);
   const std::uint64_t data = at.offset + raft::record_header_bytes;
   return byte_span{
@@ -81,22 +81,22 @@ std::string damage_in_cache(const disk& media) {
   return found->snapshots.damaged.empty() ? "" : found->snapshots.damaged.front();
 }
 
-std::string rot_file(disk& media, rot_place where, prng& chance, index_t after) {
+std::string rot_file(disk& media, rot_place where, prng& rng, index_t after) {
   const bool is_in_log = where == rot_place::recovered_entry || where == rot_place::last_record;
   const auto span =
-      is_in_log ? place_in_log(media, where, chance, after) : place_in_file(media, where, chance);
+      is_in_log ? place_in_log(media, where, rng, after) : place_in_file(media, where, rng);
   if (!span || span->begin == span->end) return {};
-  const std::uint64_t at = chance.between(span->begin, span->end - 1);
+  const std::uint64_t at = rng.between(span->begin, span->end - 1);
   const std::string path = data_path(span->name);
-  if (where != rot_place::any_file || chance.chance(3, 4)) {
-    media.rot(path, at, std::string(1, static_cast<char>(1U << chance.below(8))));
+  if (where != rot_place::any_file || rng.chance(3, 4)) {
+    media.rot(path, at, std::string(1, static_cast<char>(1U << rng.below(8))));
     return absl::StrCat("a flipped bit in ", path, " at offset ", at);
   }
   const std::uint64_t sector = at / pages::sector_bytes * pages::sector_bytes;
   media.rot(
       path,
       sector,
-      random_bytes(chance, std::min<std::uint64_t>(pages::sector_bytes, span->end - sector)));
+      random_bytes(rng, std::min<std::uint64_t>(pages::sector_bytes, span->end - sector)));
   return absl::StrCat("a garbled sector in ", path, " at offset ", sector);
 }
 

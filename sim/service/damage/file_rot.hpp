@@ -27,7 +27,7 @@ enum class rot_place : std::uint8_t {
 
 /// Flips a bit, or garbles a sector. Returns a description; empty if there is no such place.
 /// Of recovered entries, it takes one that follows `after`.
-[[nodiscard]] std::string rot_file(disk& media, rot_place where, prng& chance, index_t after = {});
+[[nodiscard]] std::string rot_file(disk& media, rot_place where, prng& rng, index_t after = {});
 
 /// Whether a file that the replica needs has a damaged byte that it would use.
 [[nodiscard]] bool has_harmful_rot(const disk& media);

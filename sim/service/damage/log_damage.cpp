@@ -33,10 +33,10 @@ std::string path_of(std::uint64_t sequence) {
 
 /// Returns a byte of any entry, or of anything in the last segment before the last batch: its
 /// header, votes, or replaced entries.
-std::optional<record_place> draw_byte(const raft::scanned_log& log, prng& chance) {
+std::optional<record_place> draw_byte(const raft::scanned_log& log, prng& rng) {
   const raft::byte_range& last = *log.last_batch;
-  if (last.begin > 0 && chance.chance(1, 3))
-    return record_place{path_of(last.sequence), chance.below(last.begin)};
+  if (last.begin > 0 && rng.chance(1, 3))
+    return record_place{path_of(last.sequence), rng.below(last.begin)};
   const auto proven = [&](const raft::entry_location& at) {
     return at.sequence < last.sequence || at.offset < last.begin;
   };
@@ -45,19 +45,19 @@ std::optional<record_place> draw_byte(const raft::scanned_log& log, prng& chance
     end = end.next();
   const std::uint64_t count = end.value() - log.index.start().value();
   if (count == 0) return std::nullopt;
-  const index_t chosen{log.index.start().value() + 1 + chance.below(count)};
+  const index_t chosen{log.index.start().value() + 1 + rng.below(count)};
   const raft::entry_location at = log.index.at(chosen);
   const raft::entry* const entry = log.recovered.find(chosen);
   const std::size_t bytes = raft::record_bytes(entry == nullptr ? 0 : entry->data.size());
-  return record_place{path_of(at.sequence), at.offset + chance.below(bytes)};
+  return record_place{path_of(at.sequence), at.offset + rng.below(bytes)};
 }
 
 /// Both sectors are in the last segment, before the last batch. The data of one lands in the other.
-std::optional<log_damage> misdirect_write(disk& media, const raft::byte_range& last, prng& chance) {
+std::optional<log_damage> misdirect_write(disk& media, const raft::byte_range& last, prng& rng) {
   const std::uint64_t count = last.begin / sector;
   if (count < 2) return std::nullopt;
-  const std::uint64_t meant = chance.below(count) * sector;
-  const std::uint64_t met = chance.below(count) * sector;
+  const std::uint64_t meant = rng.below(count) * sector;
+  const std::uint64_t met = rng.below(count) * sector;
   const std::string path = path_of(last.sequence);
   const std::string written = media.media_of(path, meant, sector);
   std::string differences = media.media_of(path, met, sector);
@@ -71,23 +71,23 @@ std::optional<log_damage> misdirect_write(disk& media, const raft::byte_range& l
 
 }  // namespace
 
-std::optional<log_damage> damage_log(disk& media, damage_kind kind, prng chance) {
+std::optional<log_damage> damage_log(disk& media, damage_kind kind, prng rng) {
   const auto log = recover_copy(media);
   if (!log.ok() || !log->last_batch) return std::nullopt;
   const raft::byte_range& last = *log->last_batch;
-  const auto hit = draw_byte(*log, chance);
+  const auto hit = draw_byte(*log, rng);
   // The media may still hold a segment that the process has removed.
   if (!hit || !media.facts_of(hit->path) || !media.facts_of(path_of(last.sequence)))
     return std::nullopt;
   const std::uint64_t begin = hit->offset / sector * sector;
   switch (kind) {
     case damage_kind::flipped_bit:
-      media.rot(hit->path, hit->offset, std::string(1, static_cast<char>(1U << chance.below(8))));
+      media.rot(hit->path, hit->offset, std::string(1, static_cast<char>(1U << rng.below(8))));
       return log_damage{
           hit->path,
           absl::StrCat("a bit of ", hit->path, " at offset ", hit->offset, " is flipped")};
     case damage_kind::stray_write:
-      return misdirect_write(media, last, chance);
+      return misdirect_write(media, last, rng);
     case damage_kind::bad_sector:
       // Only a sector that is not written any more, because a write would make it readable again.
       if (hit->path == path_of(last.sequence) && begin + sector > last.begin) return std::nullopt;

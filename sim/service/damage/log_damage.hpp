@@ -33,7 +33,7 @@ struct log_damage {
 
 /// Damages the log. A copy of the media stays intact, for the checks. Returns nothing if the log is
 /// too short.
-[[nodiscard]] std::optional<log_damage> damage_log(disk& media, damage_kind kind, prng chance);
+[[nodiscard]] std::optional<log_damage> damage_log(disk& media, damage_kind kind, prng rng);
 
 inline constexpr const char* data_directory = "/data";  ///< of each replica, on its own disk
 

@@ -26,7 +26,7 @@ std::vector<index_t> intact_snapshots(disk& media) {
 
 }  // namespace
 
-std::string damage_newest_snapshot(disk& media, prng chance) {
+std::string damage_newest_snapshot(disk& media, prng rng) {
   const auto copy = media.copy_of_media();
   const std::vector<index_t> snapshots = intact_snapshots(*copy);
   // Other checks report a log that cannot be read.
@@ -39,7 +39,7 @@ std::string damage_newest_snapshot(disk& media, prng chance) {
   const std::string name = raft::snapshot_name(snapshots.front());
   const std::string intact = read_data_file(*copy, name);
   std::string damaged = intact;
-  const std::string how = alter_bytes(damaged, damaged.size(), chance);
+  const std::string how = alter_bytes(damaged, damaged.size(), rng);
   if (damaged == intact) return {};
   media.overwrite(data_path(name), 0, damaged);
   return absl::StrCat(how, " of ", name);

@@ -13,6 +13,6 @@ namespace atomix::sim {
 /// Alters the newest intact snapshot, if the log reaches back to the one before it. No recovery is
 /// tried with the damage: a replica that cannot start afterwards has a bug. Returns a description;
 /// empty if the disk is as before.
-[[nodiscard]] std::string damage_newest_snapshot(disk& media, prng chance);
+[[nodiscard]] std::string damage_newest_snapshot(disk& media, prng rng);
 
 }  // namespace atomix::sim

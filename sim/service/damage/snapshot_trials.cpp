@@ -38,21 +38,21 @@ bool has_parts(disk& media, const std::vector<std::string>& parts) {
 }
 
 /// Checks the bytes in pieces of random sizes, as a client does that saves a backup.
-bool passes_stream_check(std::string_view bytes, prng& chance) {
+bool passes_stream_check(std::string_view bytes, prng& rng) {
   raft::snapshot_stream_check check;
   for (const std::size_t most = bytes.size() / 4 + 1; !bytes.empty();) {
-    const std::string_view piece = bytes.substr(0, chance.between(1, most));
+    const std::string_view piece = bytes.substr(0, rng.between(1, most));
     if (!check.add(piece).ok()) return false;
     bytes.remove_prefix(piece.size());
   }
   return check.finish().ok() && check.index() == tried_entry.index;
 }
 
-std::string damage_snapshot_bytes(std::string& bytes, prng& chance) {
+std::string damage_snapshot_bytes(std::string& bytes, prng& rng) {
   constexpr std::size_t block = layout::header_bytes + layout::block_data_bytes;
-  const std::uint64_t kind = chance.below(bytes.size() > 2 * block ? 6 : 4);
-  if (kind < 2) return alter_bytes(bytes, bytes.size(), chance);
-  if (kind == 2) bytes.resize(chance.below(bytes.size()));
+  const std::uint64_t kind = rng.below(bytes.size() > 2 * block ? 6 : 4);
+  if (kind < 2) return alter_bytes(bytes, bytes.size(), rng);
+  if (kind == 2) bytes.resize(rng.below(bytes.size()));
   if (kind == 3) bytes += '\0';
   if (kind == 4) bytes.resize(layout::header_bytes + block);
   if (kind == 5) bytes.erase(layout::header_bytes + block, block);
@@ -60,8 +60,8 @@ std::string damage_snapshot_bytes(std::string& bytes, prng& chance) {
 }
 
 /// Raises the version or the codec of a one-block file, as a newer version would write it.
-std::string of_newer_program(std::string bytes, prng& chance) {
-  bytes[chance.chance(1, 2) ? layout::magic.size() : layout::header_bytes + layout::at_codec] = 2;
+std::string of_newer_program(std::string bytes, prng& rng) {
+  bytes[rng.chance(1, 2) ? layout::magic.size() : layout::header_bytes + layout::at_codec] = 2;
   const std::string_view all = bytes;
   const std::uint32_t crc = crc32c(
       all.substr(layout::header_bytes + layout::at_block_size),
@@ -98,11 +98,11 @@ absl::Status write_snapshot(
   return raft::put_in_place(media, data_directory, draft, path, true);
 }
 
-std::string try_snapshot_file(prng chance, bool is_large) {
+std::string try_snapshot_file(prng rng, bool is_large) {
   std::vector<std::string> parts{""};
-  parts.push_back(random_bytes(chance, is_large ? 2 * layout::block_data_bytes : 700));
-  parts.push_back(random_bytes(chance, chance.below(40)));
-  disk written{chance.fork()};
+  parts.push_back(random_bytes(rng, is_large ? 2 * layout::block_data_bytes : 700));
+  parts.push_back(random_bytes(rng, rng.below(40)));
+  disk written{rng.fork()};
   absl::Status done = written.make_directory(data_directory);
   done.Update(written.sync_directory("/"));
   done.Update(write_snapshot(written, snapshot_start(tried_entry), parts));
@@ -110,27 +110,26 @@ std::string try_snapshot_file(prng chance, bool is_large) {
   const auto media = written.copy_of_media();
   if (!done.ok() || !has_parts(*media, parts)) return "a snapshot lacks what was written to it";
   const std::string intact = read_data_file(*media, tried_name());
-  if (!passes_stream_check(intact, chance)) return "an intact snapshot is refused as a backup";
+  if (!passes_stream_check(intact, rng)) return "an intact snapshot is refused as a backup";
   const auto check = [&](const std::string& bytes) {
     write_data_file(*media, tried_name(), bytes);
     return raft::check_snapshot(*media, data_path(tried_name())).status();
   };
   for (int trials = 0; trials < 4; ++trials) {
     std::string bytes = intact;
-    const std::string how = damage_snapshot_bytes(bytes, chance);
-    if (bytes != intact && (!absl::IsDataLoss(check(bytes)) || passes_stream_check(bytes, chance)))
+    const std::string how = damage_snapshot_bytes(bytes, rng);
+    if (bytes != intact && (!absl::IsDataLoss(check(bytes)) || passes_stream_check(bytes, rng)))
       return "a snapshot is not refused as damaged, although it has " + how;
   }
   const bool has_one_block =
       intact.size() < drawn(constant::snapshot_block_bytes, layout::block_data_bytes);
-  if (!has_one_block || absl::IsFailedPrecondition(check(of_newer_program(intact, chance))))
-    return {};
+  if (!has_one_block || absl::IsFailedPrecondition(check(of_newer_program(intact, rng)))) return {};
   return "a snapshot of a newer program is not refused as such";
 }
 
-std::string try_restore(prng chance, raft::log_options options) {
+std::string try_restore(prng rng, raft::log_options options) {
   options.fresh_format = 2;
-  disk media{chance.fork()};
+  disk media{rng.fork()};
   const auto restore = [&options](disk& to) {
     return raft::restore_directory(to, options, tried_entry.index, [&to] {
       return write_snapshot(to, snapshot_start(tried_entry), {});
@@ -138,7 +137,7 @@ std::string try_restore(prng chance, raft::log_options options) {
   };
   if (auto s = restore(media); !s.ok()) return "it fails: " + s.ToString();
   for (int trials = 0; trials < 3; ++trials) {
-    const auto left = media.copy_after_crash(chance.fork());
+    const auto left = media.copy_after_crash(rng.fork());
     if (data_files(*left).empty()) continue;
     if (std::string problem = check_restored(*left, options); !problem.empty()) return problem;
     const bool is_complete = !read_data_file(*left, "identity").empty();
@@ -152,7 +151,7 @@ std::string try_restore(prng chance, raft::log_options options) {
   if (const auto opened = raft::log::open(*media.copy_of_media(), options, found).status();
       !opened.ok())
     return "its directory does not start: " + opened.ToString();
-  if (chance.chance(1, 2)) media.overwrite(data_path("origin"), 30, "?");
+  if (rng.chance(1, 2)) media.overwrite(data_path("origin"), 30, "?");
   media.overwrite(data_path(tried_name()), 0, "?");
   return check_restored(media, options);
 }

@@ -21,9 +21,9 @@ namespace atomix::sim {
 
 /// Checks that a snapshot returns its parts, and that both readers notice damage. A large one has
 /// several blocks.
-[[nodiscard]] std::string try_snapshot_file(prng chance, bool is_large);
+[[nodiscard]] std::string try_snapshot_file(prng rng, bool is_large);
 /// Checks that a restore that loses power can be repeated, and that its directory never starts
 /// without the snapshot.
-[[nodiscard]] std::string try_restore(prng chance, raft::log_options options);
+[[nodiscard]] std::string try_restore(prng rng, raft::log_options options);
 
 }  // namespace atomix::sim

@@ -48,27 +48,27 @@ void write_data_file(disk& media, const std::string& name, std::string_view byte
   ATOMIX_CHECK(file.ok() && (*file)->write(0, bytes).ok(), "a healthy disk can be written to");
 }
 
-std::string random_bytes(prng& chance, std::size_t size) {
+std::string random_bytes(prng& rng, std::size_t size) {
   constexpr std::size_t word = sizeof(std::uint64_t);
   std::string bytes(size + word, '\0');
   for (std::size_t at = 0; at < size; at += word)
-    raft::put(bytes.data() + at, chance.next());
+    raft::put(bytes.data() + at, rng.next());
   bytes.resize(size);
   return bytes;
 }
 
-std::string alter_bytes(std::string& bytes, std::size_t end, prng& chance) {
+std::string alter_bytes(std::string& bytes, std::size_t end, prng& rng) {
   constexpr std::size_t sector = pages::sector_bytes;
   // Favour the header: it is short, but most of the checks concern it.
-  const std::size_t at = chance.below(chance.chance(1, 4) ? std::min<std::size_t>(end, 176) : end);
-  if (chance.chance(2, 3)) {
-    bytes[at] = static_cast<char>(static_cast<unsigned char>(bytes[at]) ^ (1U << chance.below(8)));
+  const std::size_t at = rng.below(rng.chance(1, 4) ? std::min<std::size_t>(end, 176) : end);
+  if (rng.chance(2, 3)) {
+    bytes[at] = static_cast<char>(static_cast<unsigned char>(bytes[at]) ^ (1U << rng.below(8)));
     return absl::StrCat("a flipped bit at offset ", at);
   }
   const std::size_t begin = at / sector * sector;
   const std::size_t size = std::min(sector, end - begin);
   std::string other;
-  if (chance.chance(1, 2)) other = bytes.substr(chance.below(end) / sector * sector, size);
+  if (rng.chance(1, 2)) other = bytes.substr(rng.below(end) / sector * sector, size);
   other.resize(size);
   bytes.replace(begin, size, other);
   return absl::StrCat("an overwritten sector at offset ", begin);

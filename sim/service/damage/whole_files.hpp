@@ -25,9 +25,9 @@ namespace atomix::sim {
 /// Creates or replaces the file.
 void write_data_file(disk& media, const std::string& name, std::string_view bytes);
 
-[[nodiscard]] std::string random_bytes(prng& chance, std::size_t size);
+[[nodiscard]] std::string random_bytes(prng& rng, std::size_t size);
 /// Flips a bit, or overwrites a sector, among the first `end` bytes. That may change nothing.
 /// Returns a description. Requires: 0 < end <= bytes.size().
-std::string alter_bytes(std::string& bytes, std::size_t end, prng& chance);
+std::string alter_bytes(std::string& bytes, std::size_t end, prng& rng);
 
 }  // namespace atomix::sim

@@ -14,16 +14,16 @@ void run_bare_drills(
   const cluster_options& options = context.cluster.options();
   if (options.storage_steps != 0 && !w.halted()) {
     const std::string problem = run_storage_drill(
-        w.chance_for("storage drill"),
+        w.rng_for("storage drill"),
         options.storage_steps,
         {options.disks, options.storage_cuts != 0});
     if (!problem.empty()) context.report("storage drill", problem, "disk");
   }
   // A drill's trace is long, so the drill is traced only if it fails, by playing it again.
-  const prng chance = w.chance_for("core drill");
-  if (options.core_rounds == 0 || w.halted() || run_core_drill(chance, options.core_rounds).empty())
+  const prng rng = w.rng_for("core drill");
+  if (options.core_rounds == 0 || w.halted() || run_core_drill(rng, options.core_rounds).empty())
     return;
-  context.report("core drill", run_core_drill(chance, options.core_rounds, trace), "cores");
+  context.report("core drill", run_core_drill(rng, options.core_rounds, trace), "cores");
 }
 
 void run_side_clusters(operator_context& context) {
@@ -34,9 +34,9 @@ void run_side_clusters(operator_context& context) {
   for (host_id host = 0; host < c.replicas() + c.clients(); ++host)
     c.computer_of(host).pause();
   const uncounted apart;  // probes measure what faults reach
-  if (drill == drill_of_kinds) run_kinds_drill(context, w.chance_for("scripted drill"));
-  if (drill == drill_of_reads) run_reads_drill(context, w.chance_for("scripted drill"));
-  if (c.options().audit_rounds != 0 && !w.halted()) run_audit(context, w.chance_for("audit"));
+  if (drill == drill_of_kinds) run_kinds_drill(context, w.rng_for("scripted drill"));
+  if (drill == drill_of_reads) run_reads_drill(context, w.rng_for("scripted drill"));
+  if (c.options().audit_rounds != 0 && !w.halted()) run_audit(context, w.rng_for("audit"));
 }
 
 }  // namespace atomix::sim

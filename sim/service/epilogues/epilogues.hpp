@@ -16,8 +16,8 @@ void run_bare_drills(
 void run_side_clusters(operator_context& context);
 
 // The parts of `run_side_clusters`, each in a file of its own.
-void run_kinds_drill(operator_context& context, prng chance);
-void run_reads_drill(operator_context& context, prng chance);
-void run_audit(operator_context& context, prng chance);
+void run_kinds_drill(operator_context& context, prng rng);
+void run_reads_drill(operator_context& context, prng rng);
+void run_audit(operator_context& context, prng rng);
 
 }  // namespace atomix::sim

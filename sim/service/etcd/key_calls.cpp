@@ -37,16 +37,16 @@ absl::Status too_large_for_etcd() {
 
 void key_calls::write() {
   sim::store_draws draw = draws();
-  const std::uint64_t kind = chance_.below(16);
+  const std::uint64_t kind = rng_.below(16);
   if (kind < 2) return write_as_it_is<kv::RemoveResult>(rpcs::delete_range, draw.removal());
   if (kind == 2) return maintain();
   if (kind > 7) return transact(draw.writing_txn());
   kv::Put put = draw.put();
-  if (chance_.chance(1, 16)) {
+  if (rng_.chance(1, 16)) {
     // Make the request exactly as large as the limit, or one byte larger.
     put.set_value(std::string(200, '.'));
     put.mutable_value()->append(
-        port_.limits().request_bytes + chance_.below(2) - put.ByteSizeLong(), '.');
+        port_.limits().request_bytes + rng_.below(2) - put.ByteSizeLong(), '.');
   }
   write_as_it_is<kv::PutResult>(rpcs::put, put);
 }
@@ -60,9 +60,8 @@ void key_calls::write_as_it_is(const rpc& method, const Request& request) {
 
 // The port sets the limit of steps, whatever the client says.
 void key_calls::transact(kv::Txn request) {
-  if (chance_.chance(1, 32)) {
-    kv::Txn& within =
-        chance_.chance(1, 2) ? request : *request.add_failure()->mutable_request_txn();
+  if (rng_.chance(1, 32)) {
+    kv::Txn& within = rng_.chance(1, 2) ? request : *request.add_failure()->mutable_request_txn();
     kv::Compare& unknown = *within.add_compare();
     unknown.set_key("a");
     // NOLINTNEXTLINE(clang-analyzer-optin.core.EnumCastOutOfRange): clients can send any number.
@@ -84,7 +83,7 @@ void key_calls::transact(kv::Txn request) {
 
 // Sends the writes and the compaction at once, so that the compaction overtakes watchers.
 void key_calls::write_and_compact() {
-  const auto writes = static_cast<std::int64_t>(chance_.between(2, 4));
+  const auto writes = static_cast<std::int64_t>(rng_.between(2, 4));
   caller_.add_ends(static_cast<std::size_t>(writes));
   for (std::int64_t i = 0; i < writes; ++i) {
     kv::Put put;
@@ -93,7 +92,7 @@ void key_calls::write_and_compact() {
   }
   kv::Compact compaction;
   compaction.set_revision(
-      caller_.revision_told_to_anybody() + writes - static_cast<std::int64_t>(chance_.below(3)));
+      caller_.revision_told_to_anybody() + writes - static_cast<std::int64_t>(rng_.below(3)));
   const auto answer = [](const kv::Usage& usage) {
     return done_at(usage.revision());
   };
@@ -121,15 +120,14 @@ void key_calls::maintain() {
   };
   kv::Compact compaction;
   compaction.set_revision(caller_.revision_told_to_anybody());
-  if (chance_.chance(1, 2))
-    port_.cluster().store().command<kv::Usage>(compaction, [](const auto&) {});
+  if (rng_.chance(1, 2)) port_.cluster().store().command<kv::Usage>(compaction, [](const auto&) {});
   caller_.ask<server::etcd::api::Done>(rpcs::defragment, server::etcd::api::Empty{}, check);
 }
 
 void key_calls::count_up() {
   kv::Range read;
   read.set_key(counter_key);
-  read.set_serializable(chance_.chance(2, 3));
+  read.set_serializable(rng_.chance(2, 3));
   read_range(read, [this, read](const kv::RangeResult& found) {
     const kv::Entry before = found.kvs().empty() ? kv::Entry{} : found.kvs(0);
     port_.require(
@@ -150,18 +148,18 @@ void key_calls::count_up() {
 // Only a few long reads run at a time.
 void key_calls::read() {
   sim::store_draws draw = draws();
-  if (chance_.chance(1, 4)) return transact(draw.reading_txn());
-  if (chance_.chance(1, 4)) {
+  if (rng_.chance(1, 4)) return transact(draw.reading_txn());
+  if (rng_.chance(1, 4)) {
     auto pages = draw.ranged<kv::Range>();
-    pages.set_limit(static_cast<std::int64_t>(chance_.between(1, 2)));
+    pages.set_limit(static_cast<std::int64_t>(rng_.between(1, 2)));
     return read_pages(pages);
   }
-  const std::size_t reads = chance_.chance(1, 8) ? 8 : 1;
+  const std::size_t reads = rng_.chance(1, 8) ? 8 : 1;
   caller_.add_ends(reads - 1);
   for (std::size_t i = 0; i < reads; ++i) {
     kv::Range range = draw.range();
     // NOLINTNEXTLINE(clang-analyzer-optin.core.EnumCastOutOfRange): clients can send any number.
-    if (chance_.chance(1, 64)) range.set_sort_order(static_cast<kv::Range::Order>(3));
+    if (rng_.chance(1, 64)) range.set_sort_order(static_cast<kv::Range::Order>(3));
     read_range(range, [this](const auto&) { caller_.succeed(); });
   }
 }

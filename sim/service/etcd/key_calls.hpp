@@ -29,7 +29,7 @@ class key_calls {
 
   port_caller& caller_;
   simulated_port& port_ = caller_.port();
-  prng& chance_ = caller_.chance();
+  prng& rng_ = caller_.rng();
   const lease_calls& leases_;
 };
 

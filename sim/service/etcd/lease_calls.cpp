@@ -41,10 +41,9 @@ std::string lease_calls::key_with(std::int64_t lease) {
 
 void lease_calls::use_lease() {
   if (lease_.id == 0) return with_lease([this] { caller_.succeed(); });
-  const std::int64_t id =
-      chance_.chance(1, 2) ? lease_.id : caller_.draws(lease_.id).shared_lease();
+  const std::int64_t id = rng_.chance(1, 2) ? lease_.id : caller_.draws(lease_.id).shared_lease();
   constexpr std::array<std::int64_t, 6> seconds{-1, 0, 1, 3, 5, 9'000'000'001};
-  switch (chance_.below(8)) {
+  switch (rng_.below(8)) {
     case 0:
       return revoke(id);
     case 1:
@@ -55,10 +54,10 @@ void lease_calls::use_lease() {
     case 4:
     case 5: {
       const std::int64_t shared = caller_.draws(lease_.id).shared_lease();
-      return grant(shared, seconds.at(chance_.below(seconds.size())), nullptr);
+      return grant(shared, seconds.at(rng_.below(seconds.size())), nullptr);
     }
     default: {
-      const std::size_t streams = chance_.between(1, 2);
+      const std::size_t streams = rng_.between(1, 2);
       caller_.add_ends(streams - 1);
       for (std::size_t i = 0; i < streams; ++i)
         renew();
@@ -71,8 +70,8 @@ void lease_calls::with_lease(const std::function<void()>& then) {
   const sim::sim_duration lifetime = static_cast<std::uint64_t>(lease_.ttl_s) * sim::second;
   if (lease_.id != 0 && port_.now() < lease_.renewed + lifetime) return then();
   const auto unique = -static_cast<std::int64_t>(((port_.now() + 1) * 16) + caller_.number());
-  const std::int64_t id = chance_.chance(1, 3) ? unique : 0;
-  const auto ttl_s = static_cast<std::int64_t>(chance_.between(2, 6));
+  const std::int64_t id = rng_.chance(1, 3) ? unique : 0;
+  const auto ttl_s = static_cast<std::int64_t>(rng_.between(2, 6));
   grant(id, ttl_s, [this, then, sent = port_.now()](const LeaseResponse& r) {
     kv::Put put;
     put.set_key(key_with(r.id()));
@@ -106,9 +105,9 @@ void lease_calls::grant(
 
 // Each request of the stream gets one answer, in order.
 void lease_calls::renew() {
-  std::vector<std::int64_t> ids(chance_.between(1, 8));
+  std::vector<std::int64_t> ids(rng_.between(1, 8));
   for (std::int64_t& each : ids)
-    each = chance_.chance(1, 2) ? caller_.draws(lease_.id).shared_lease() : lease_.id;
+    each = rng_.chance(1, 2) ? caller_.draws(lease_.id).shared_lease() : lease_.id;
   const auto answers = std::make_shared<std::size_t>(0);
   const auto sent = port_.cluster().record();
   const auto check = [=, this, began = port_.now()](const LeaseResponse& answer, const open_call&) {
@@ -134,9 +133,9 @@ void lease_calls::renew() {
     caller_.end(how);
   };
   const auto stream =
-      port_.open<LeaseResponse>(rpcs::keep_alive, {chance_.chance(1, 5)}, check, ended);
+      port_.open<LeaseResponse>(rpcs::keep_alive, {rng_.chance(1, 5)}, check, ended);
   // Some renewals come after a pause, like those of a client that keeps its lease.
-  const sim::sim_duration pause = ids.size() <= 3 ? chance_.below(2) * 450 * sim::millisecond : 0;
+  const sim::sim_duration pause = ids.size() <= 3 ? rng_.below(2) * 450 * sim::millisecond : 0;
   for (std::size_t i = 0; i < ids.size(); ++i) {
     server::etcd::api::LeaseRequest request;
     request.set_id(ids[i]);
@@ -145,7 +144,7 @@ void lease_calls::renew() {
     });
   }
   port_.after(((ids.size() - 1) * (pause + 1)) + 1, [stream] { stream->end_input(); });
-  if (chance_.chance(1, 4)) port_.stop_reading(stream, 200 * sim::millisecond);
+  if (rng_.chance(1, 4)) port_.stop_reading(stream, 200 * sim::millisecond);
 }
 
 void lease_calls::check_end_of_lease() {
@@ -173,7 +172,7 @@ void lease_calls::revoke(std::int64_t id) {
 void lease_calls::read_lease(std::int64_t id) {
   server::etcd::api::LeaseRequest request;
   request.set_id(id);
-  request.set_keys(chance_.chance(2, 3));
+  request.set_keys(rng_.chance(2, 3));
   kv::TimeToLive op;
   op.set_id(id);
   op.set_keys(request.keys());

@@ -39,7 +39,7 @@ class lease_calls {
 
   port_caller& caller_;
   simulated_port& port_ = caller_.port();
-  prng& chance_ = caller_.chance();
+  prng& rng_ = caller_.rng();
   own_lease lease_;
 };
 

@@ -72,8 +72,8 @@ class list_program final : public sim::program {
 
  private:
   void operate() override {
-    uses_port_ = parts().chance.chance(1, 2);
-    left_ = parts().chance.between(1, 3);
+    uses_port_ = parts().rng.chance(1, 2);
+    left_ = parts().rng.between(1, 3);
     transact(draw_steps());
   }
 
@@ -92,14 +92,14 @@ class list_program final : public sim::program {
 
   // A branch of a transaction puts each key at most once.
   list_steps draw_steps() {
-    prng& chance = parts().chance;
+    prng& rng = parts().rng;
     list_steps steps;
-    for (std::uint64_t count = chance.between(1, steps_max); count > 0; --count) {
-      list_step step{at().now() / sim::second + chance.below(keys_in_use)};
+    for (std::uint64_t count = rng.between(1, steps_max); count > 0; --count) {
+      list_step step{at().now() / sim::second + rng.below(keys_in_use)};
       const auto appends_there = [&step](const list_step& s) {
         return s.key == step.key && s.appended;
       };
-      if (chance.chance(1, 2) && std::ranges::none_of(steps, appends_there))
+      if (rng.chance(1, 2) && std::ranges::none_of(steps, appends_there))
         step.appended = ++appends_ * parts().clients + parts().number;
       steps.push_back(step);
     }

@@ -149,12 +149,11 @@ class real_port_store final : public list_store {
   explicit real_port_store(const sim::program_parts& client)
       : world_(client.at),
         process_(client.process),
-        chance_(client.at.chance_for("ports of " + client.client)) {}
+        rng_(client.at.rng_for("ports of " + client.client)) {}
 
   void run(const list_request& request, receiver done) override {
     const auto& all = ports_of_servers().addresses;
-    const auto server =
-        std::next(all.begin(), static_cast<std::ptrdiff_t>(chance_.below(all.size())));
+    const auto server = std::next(all.begin(), static_cast<std::ptrdiff_t>(rng_.below(all.size())));
     running_ =
         std::async(std::launch::async, post_transaction, server->second, in_etcds_terms(request));
     poll(std::move(done));
@@ -172,7 +171,7 @@ class real_port_store final : public list_store {
 
   sim::world& world_;
   sim::process_id process_;
-  prng chance_;
+  prng rng_;
   std::future<absl::StatusOr<list_response>> running_;
   std::shared_ptr<bool> life_ = std::make_shared<bool>();
 };

@@ -82,9 +82,9 @@ bool awaits_other_reply(
 // Without a lease of the caller, the key stays for a minute if its holder goes.
 void lock_calls::lock() {
   contender c;
-  c.own.set_name(chance_.chance(1, 16) ? "0lock of " + caller_.name() : "0lock");
+  c.own.set_name(rng_.chance(1, 16) ? "0lock of " + caller_.name() : "0lock");
   c.has_key_for_lease = c.own.name() == "0lock";
-  c.is_candidate = !c.has_key_for_lease && chance_.chance(1, 2);
+  c.is_candidate = !c.has_key_for_lease && rng_.chance(1, 2);
   if (!c.has_key_for_lease) return contend(c);
   leases_.with_lease([this, c] {
     contender leased = c;
@@ -94,11 +94,11 @@ void lock_calls::lock() {
 }
 
 void lock_calls::campaign() {
-  if ((observed_.stream == nullptr || observed_.stream->has_ended()) && chance_.chance(1, 2))
+  if ((observed_.stream == nullptr || observed_.stream->has_ended()) && rng_.chance(1, 2))
     observe();
-  if (chance_.chance(1, 6)) return read_leader();
+  if (rng_.chance(1, 6)) return read_leader();
   leases_.with_lease([this] {
-    contender c{{}, absl::StrCat(caller_.name(), " ", chance_.below(100)), true};
+    contender c{{}, absl::StrCat(caller_.name(), " ", rng_.below(100)), true};
     c.own.set_name(election_name);
     c.own.set_lease(leases_.own());
     contend(c);
@@ -144,7 +144,7 @@ void lock_calls::contend(const contender& c) {
                            : caller_.ask<server::etcd::api::LockResponse>(
                                  rpcs::lock, plain, on_lock, {.explains = explains});
   port_.after(
-      chance_.between(1, 1'500) * sim::millisecond, [this, c, waiting] { give_up(c, waiting); });
+      rng_.between(1, 1'500) * sim::millisecond, [this, c, waiting] { give_up(c, waiting); });
 }
 
 // A call whose key is the first in line must win. Some others are repeated before they are
@@ -155,7 +155,7 @@ void lock_calls::give_up(const contender& c, const simulated_port::call& waiting
   const auto leave = [this, c, waiting, key](std::int64_t stuck_at) {
     if (waiting->has_ended()) return;
     port_.require(stuck_at == 0, key + " is the first in line, and still waits");
-    const bool repeats = c.own.lease() != 0 && chance_.chance(1, 4);
+    const bool repeats = c.own.lease() != 0 && rng_.chance(1, 4);
     if (repeats) contend(c);
     port_.cancel(waiting);
     if (!repeats) check_leaving(key, waiting->exchanges);
@@ -176,7 +176,7 @@ void lock_calls::give_up(const contender& c, const simulated_port::call& waiting
     };
     await({[waiting] { return waiting->has_ended(); }, is_for_its_turn, leave});
   };
-  if (chance_.chance(1, 4)) return leave(0);
+  if (rng_.chance(1, 4)) return leave(0);
   port_.cluster().store().query<kv::TxnResult>(
       query, consistency::atomic, caller_.while_alive(decide));
 }
@@ -251,8 +251,8 @@ void lock_calls::hold(const contender& c) {
           "an observer is not told of the leader");
     };
     if (stuck_at != 0) port_.claim(has_lost);
-    port_.after(chance_.below(700) * sim::millisecond, [this, c] {
-      const bool proclaims = c.is_candidate && chance_.chance(2, 3);
+    port_.after(rng_.below(700) * sim::millisecond, [this, c] {
+      const bool proclaims = c.is_candidate && rng_.chance(2, 3);
       proclaims ? proclaim(c) : release(c);
     });
   };
@@ -267,8 +267,8 @@ void lock_calls::hold(const contender& c) {
 void lock_calls::proclaim(const contender& c) {
   server::etcd::api::ProclaimRequest request;
   *request.mutable_leader() = c.own;
-  request.set_value(absl::StrCat(caller_.name(), " says ", chance_.below(100)));
-  const std::uint64_t kind = chance_.below(12);
+  request.set_value(absl::StrCat(caller_.name(), " says ", rng_.below(100)));
+  const std::uint64_t kind = rng_.below(12);
   if (kind < 3) request.mutable_leader()->set_rev(c.own.rev() - 1);
   if (kind == 3) request.clear_leader();
   expected_end wanted{.has_one_step = true};
@@ -288,7 +288,7 @@ void lock_calls::proclaim(const contender& c) {
     });
     return how == absl::UnknownError("election: not leader");
   };
-  const bool resigns = kind == 0 || (kind == 3 && chance_.chance(1, 2));
+  const bool resigns = kind == 0 || (kind == 3 && rng_.chance(1, 2));
   const auto check = [=, this](const server::etcd::api::Done& done, const open_call&) {
     port_.claim([=, at = done.header().revision()](const sim::specified_keys& keys) {
       const kv::Entry now = entry_at(keys, at, c.own.key());
@@ -341,7 +341,7 @@ void lock_calls::release(const contender& c) {
 
 void lock_calls::read_leader() {
   server::etcd::api::LeaderRequest request;
-  request.set_name(chance_.chance(1, 8) ? "0" : election_name);
+  request.set_name(rng_.chance(1, 8) ? "0" : election_name);
   const auto explains = [this, request](const absl::Status& how, const open_call& call) {
     const auto result =
         call.exchanges->empty() ? std::nullopt : call.exchanges->front()->answer<kv::TxnResult>();
@@ -384,7 +384,7 @@ void lock_calls::observe() {
   };
   stop_observing();
   observed_ = {port_.open<server::etcd::api::LeaderResponse>(
-      rpcs::observe, {chance_.chance(1, 5)}, check, ended)};
+      rpcs::observe, {rng_.chance(1, 5)}, check, ended)};
   server::etcd::api::LeaderRequest request;
   request.set_name(election_name);
   port_.send(observed_.stream, rpcs::observe, request);

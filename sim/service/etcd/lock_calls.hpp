@@ -55,7 +55,7 @@ class lock_calls {
 
   port_caller& caller_;
   simulated_port& port_ = caller_.port();
-  prng& chance_ = caller_.chance();
+  prng& rng_ = caller_.rng();
   lease_calls& leases_;
   observation observed_;
 };

@@ -20,15 +20,15 @@ void login_calls::log_in() {
     port_.require(login_.stream->has_ended(), "a stream outlives the password of its token");
     port_.cancel(std::exchange(login_.stream, nullptr));
   }
-  if (chance_.chance(1, login_.password.empty() ? 2 : 6)) {
-    login_.password = chance_.chance(1, 6) ? "" : absl::StrCat("secret ", login_.changes);
+  if (rng_.chance(1, login_.password.empty() ? 2 : 6)) {
+    login_.password = rng_.chance(1, 6) ? "" : absl::StrCat("secret ", login_.changes);
     ++login_.changes;
     cluster.set_password(login_.password);
     return port_.after(300 * sim::millisecond, [this] { log_in(); });
   }
-  if (chance_.chance(1, 8)) cluster.skip_time_of_day(chance_.chance(1, 2) ? 3'400 : 3'700);
-  if (login_.token.empty() ? chance_.chance(3, 4) : chance_.chance(1, 3)) return authenticate();
-  if (chance_.chance(7, 8)) return use_token();
+  if (rng_.chance(1, 8)) cluster.skip_time_of_day(rng_.chance(1, 2) ? 3'400 : 3'700);
+  if (login_.token.empty() ? rng_.chance(3, 4) : rng_.chance(1, 3)) return authenticate();
+  if (rng_.chance(7, 8)) return use_token();
   const bool may_not_know = !cluster.has_told_passwords();
   const auto check = [this, may_not_know](
                          const server::etcd::api::AuthStatusResponse& got, const open_call&) {
@@ -42,11 +42,11 @@ void login_calls::log_in() {
 }
 
 void login_calls::authenticate() {
-  const bool is_right = chance_.chance(3, 4);
+  const bool is_right = rng_.chance(3, 4);
   server::etcd::api::AuthenticateRequest request;
   request.set_name(port_cluster::principal);
   request.set_password(is_right ? login_.password : absl::StrCat("secret ", login_.changes + 1));
-  expected_end wanted{call_terms{.is_json = chance_.chance(1, 4), .has_certificate = false}};
+  expected_end wanted{call_terms{.is_json = rng_.chance(1, 4), .has_certificate = false}};
   if (!is_right) {
     wanted.refusal = absl::InvalidArgumentError(
         "etcdserver: authentication failed, invalid user ID or password");
@@ -61,7 +61,7 @@ void login_calls::authenticate() {
     login_.token = got.token();
     login_.token_changes = login_.changes;
     login_.token_given_s = port_.cluster().time_of_day_s();
-    chance_.chance(1, 2) ? log_in() : caller_.succeed();
+    rng_.chance(1, 2) ? log_in() : caller_.succeed();
   };
   caller_.ask<server::etcd::api::AuthenticateResponse>(rpcs::authenticate, request, keep, wanted);
 }
@@ -71,8 +71,8 @@ void login_calls::use_token() {
   const std::int64_t age_s = port_.cluster().time_of_day_s() - login_.token_given_s;
   const bool is_used = login_.used_tokens.contains(login_.token);
   if (login_.password.empty() || (!is_used && age_s > 3'500 && age_s < 3'600)) return keys_.read();
-  const std::uint64_t kind = login_.token.empty() ? 0 : chance_.below(6);
-  call_terms terms{.is_json = chance_.chance(1, 4), .has_certificate = false};
+  const std::uint64_t kind = login_.token.empty() ? 0 : rng_.below(6);
+  call_terms terms{.is_json = rng_.chance(1, 4), .has_certificate = false};
   if (kind != 0) terms.token = login_.token;
   // A forged token that would last longer.
   if (kind == 1) terms.token.insert(terms.token.find('.') + 1, "9");

@@ -36,7 +36,7 @@ class login_calls {
 
   port_caller& caller_;
   simulated_port& port_ = caller_.port();
-  prng& chance_ = caller_.chance();
+  prng& rng_ = caller_.rng();
   key_calls& keys_;
   login login_;
 };

@@ -87,8 +87,8 @@ void member_calls::read_status() {
 void member_calls::use_alarms() {
   using server::etcd::api::AlarmRequest;
   AlarmRequest request;
-  if (chance_.chance(1, 2))
-    request.set_action(chance_.chance(1, 2) ? AlarmRequest::ACTIVATE : AlarmRequest::DEACTIVATE);
+  if (rng_.chance(1, 2))
+    request.set_action(rng_.chance(1, 2) ? AlarmRequest::ACTIVATE : AlarmRequest::DEACTIVATE);
   const auto check = [this, request](
                          const server::etcd::api::AlarmResponse& got, const open_call& c) {
     server::etcd::api::AlarmResponse wanted;
@@ -107,9 +107,9 @@ void member_calls::use_alarms() {
 
 void member_calls::move_leader() {
   const std::vector<cluster_member>& all = port_.cluster().members();
-  const cluster_member target = chance_.chance(1, 6)
+  const cluster_member target = rng_.chance(1, 6)
                                     ? cluster_member{"stranger", "", member_kind::passive}
-                                    : all[chance_.below(all.size())];
+                                    : all[rng_.below(all.size())];
   server::etcd::api::MoveLeaderRequest request;
   request.set_targetid(server::etcd::id_of(target.name));
   const auto check = [this, target](const server::etcd::api::Done&, const open_call&) {
@@ -150,7 +150,7 @@ void member_calls::probe() {
       "/readyz",
       "/health?exclude=NOSPACE",
       "/health"};
-  const std::size_t which = chance_.below(paths.size() + 1);
+  const std::size_t which = rng_.below(paths.size() + 1);
   if (which == paths.size()) {
     const auto check = [this](const server::etcd::api::Serving& answer, const open_call& c) {
       check_serving(answer.status() == 1, c);

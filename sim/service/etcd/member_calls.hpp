@@ -23,7 +23,7 @@ class member_calls {
 
   port_caller& caller_;
   simulated_port& port_ = caller_.port();
-  prng& chance_ = caller_.chance();
+  prng& rng_ = caller_.rng();
   bool was_serving_ = false;
 };
 

@@ -66,7 +66,7 @@ std::int64_t port_caller::revision_told_to_anybody() const {
 }
 
 sim::store_draws port_caller::draws(std::int64_t lease) {
-  return {chance_, {told_, absl::StrCat(name_, " ", port_.now() / sim::millisecond), lease}};
+  return {rng_, {told_, absl::StrCat(name_, " ", port_.now() / sim::millisecond), lease}};
 }
 
 call_terms port_caller::terms_for(const expected_end& wanted) {

@@ -124,7 +124,7 @@ class port_caller {
   /// Random operations, some of which use `lease`.
   [[nodiscard]] sim::store_draws draws(std::int64_t lease);
   [[nodiscard]] simulated_port& port() { return port_; }
-  [[nodiscard]] prng& chance() { return chance_; }
+  [[nodiscard]] prng& rng() { return rng_; }
   [[nodiscard]] const std::string& name() const { return name_; }
   [[nodiscard]] std::size_t number() const { return number_; }
   [[nodiscard]] bool are_clocks_trusted() const { return holdings_.clocks_trusted; }
@@ -139,7 +139,7 @@ class port_caller {
   const std::string name_;
   const std::size_t number_;
   const on_end done_;
-  prng chance_{0};
+  prng rng_{0};
   std::size_t open_ends_ = 0;  // of the present operation
   std::int64_t told_ = 1;
 };

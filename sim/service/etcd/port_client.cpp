@@ -10,20 +10,20 @@ port_client::port_client(
     request_observer observer,
     port_caller::on_end done)
     : caller_(client, holdings, std::move(cluster), std::move(observer), std::move(done)),
-      favourite_(client.at.chance_for("favourite call of etcd's port").next()) {
-  prng chance = client.at.chance_for("limits of etcd's store");
+      favourite_(client.at.rng_for("favourite call of etcd's port").next()) {
+  prng rng = client.at.rng_for("limits of etcd's store");
   kv::Configure tiny;
-  tiny.set_slice_keys_max(chance.chance(2, 3) ? 2 : 40);
+  tiny.set_slice_keys_max(rng.chance(2, 3) ? 2 : 40);
   tiny.set_history_bytes(8'000);
-  if (chance.chance(1, 6)) tiny.set_quota_bytes(2'500);
+  if (rng.chance(1, 6)) tiny.set_quota_bytes(2'500);
   port_.cluster().store().command<kv::Usage>(tiny, [](const auto&) {});
 }
 
 // A third of the operations are of one kind in each run, so that clients contend.
-void port_client::operate(prng chance) {
-  chance_ = chance;
+void port_client::operate(prng rng) {
+  rng_ = rng;
   caller_.begin();
-  if (chance_.chance(1, 100) && !port_.cluster().is_denied()) return revoke_rule();
+  if (rng_.chance(1, 100) && !port_.cluster().is_denied()) return revoke_rule();
   using operation = void (*)(port_client&);
   constexpr operation write = [](port_client& c) {
     c.keys_.write();
@@ -53,7 +53,7 @@ void port_client::operate(prng chance) {
       [](port_client& c) { c.locks_.campaign(); },
       [](port_client& c) { c.ask_member(); },
       [](port_client& c) { c.logins_.log_in(); }};
-  const std::uint64_t which = chance_.chance(1, 3) ? favourite_ : chance_.next();
+  const std::uint64_t which = rng_.chance(1, 3) ? favourite_ : rng_.next();
   operations.at(which % operations.size())(*this);
 }
 
@@ -65,7 +65,7 @@ void port_client::ask_member() {
       &member_calls::move_leader,
       &member_calls::probe,
       &member_calls::probe};
-  const std::uint64_t which = chance_.below(operations.size() + 1);
+  const std::uint64_t which = rng_.below(operations.size() + 1);
   which == operations.size() ? misuse() : (members_.*operations.at(which))();
 }
 
@@ -88,22 +88,22 @@ void port_client::wind_up() {
 }
 
 void port_client::watch() {
-  const std::uint64_t choice = chance_.below(8);
+  const std::uint64_t choice = rng_.below(8);
   if (choice < 4 && watchers_.size() < 5) {
     sim::store_draws draw = caller_.draws(leases_.own());
-    watchers_.add(chance_, draw, caller_.revision_told_to_anybody());
+    watchers_.add(rng_, draw, caller_.revision_told_to_anybody());
   }
-  if (choice == 4) watchers_.cancel_one(chance_);
-  if (choice == 5) watchers_.disturb(chance_);
-  if (chance_.chance(1, 2)) watchers_.request_progress(caller_.revision_told_to_anybody());
-  chance_.chance(1, 2) ? keys_.write() : caller_.succeed();
+  if (choice == 4) watchers_.cancel_one(rng_);
+  if (choice == 5) watchers_.disturb(rng_);
+  if (rng_.chance(1, 2)) watchers_.request_progress(caller_.revision_told_to_anybody());
+  rng_.chance(1, 2) ? keys_.write() : caller_.succeed();
 }
 
 // A check of the watchers' rights that is under way may delay the next one.
 void port_client::revoke_rule() {
   port_.cluster().deny(true);
   const bool lasts =
-      port_.cluster().open_queries() == 0 && watchers_.size() != 0 && chance_.chance(1, 2);
+      port_.cluster().open_queries() == 0 && watchers_.size() != 0 && rng_.chance(1, 2);
   port_.after((lasts ? 4'800 : 300) * sim::millisecond, [this, lasts] {
     port_.after(200 * sim::millisecond, [this, lasts] {
       if (lasts && port_.cluster().is_denied()) watchers_.expect_none();
@@ -117,9 +117,9 @@ void port_client::misuse() {
   const auto unused = [this](const server::etcd::api::Done&, const open_call&) {
     caller_.succeed();
   };
-  const bool is_json = chance_.chance(1, 2);
+  const bool is_json = rng_.chance(1, 2);
   const kv::Put put = caller_.draws(leases_.own()).put();
-  const std::uint64_t kind = chance_.below(5);
+  const std::uint64_t kind = rng_.below(5);
   if (kind == 0) {
     caller_.ask<server::etcd::api::Done>(
         rpcs::add_user, put, unused, {call_terms{is_json}, absl::UnimplementedError("")});

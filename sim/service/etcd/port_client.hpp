@@ -22,7 +22,7 @@ class port_client {
       port_caller::on_end done);
 
   /// Begins an operation of one or several calls.
-  void operate(prng chance);
+  void operate(prng rng);
   /// Starts an operation that succeeds once all watchers have caught up, and the port is ready.
   void wind_up();
 
@@ -34,7 +34,7 @@ class port_client {
 
   port_caller caller_;
   simulated_port& port_ = caller_.port();
-  prng& chance_ = caller_.chance();
+  prng& rng_ = caller_.rng();
   const std::uint64_t favourite_;
   port_watchers watchers_{port_};
   lease_calls leases_{caller_};

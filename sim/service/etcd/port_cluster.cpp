@@ -127,7 +127,7 @@ port_cluster::port_cluster(
       number_(client.number),
       session_(std::move(session)),
       is_connected_(std::move(is_connected)),
-      noise_(client.at.chance_for("cluster of the port of " + client.client)) {
+      noise_(client.at.rng_for("cluster of the port of " + client.client)) {
   // Each client is a member. The last two members have no vote, and no port.
   for (std::size_t i = 0; i < client.clients + 2; ++i)
     members_.push_back({absl::StrCat("member ", i), absl::StrCat("host", i, ":1")});

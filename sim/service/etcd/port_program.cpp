@@ -38,7 +38,7 @@ class port_program final : public sim::program {
       client_.emplace(
           parts(), holdings_, std::move(cluster), observer_, [this](const auto& how) { end(how); });
     }
-    client_->operate(parts().chance);
+    client_->operate(parts().rng);
   }
   void read_outcome() override {
     began();

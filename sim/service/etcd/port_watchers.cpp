@@ -37,23 +37,23 @@ void port_watchers::forget_stream() {
   next_id_ = 0;
 }
 
-void port_watchers::add(prng& chance, sim::store_draws& draw, std::int64_t told) {
+void port_watchers::add(prng& rng, sim::store_draws& draw, std::int64_t told) {
   api::WatchRequest request;
   creation& create = *request.mutable_create_request() = draw.ranged<creation>();
-  if (chance.chance(1, 2)) create.set_start_revision(chance.chance(1, 12) ? -1 : draw.revision());
-  if (chance.chance(1, 2)) create.set_watch_id(static_cast<std::int64_t>(chance.below(8)) - 1);
-  create.set_progress_notify(chance.chance(1, 2));
-  create.set_prev_kv(chance.chance(1, 2));
-  create.set_fragment(chance.chance(1, 2));
+  if (rng.chance(1, 2)) create.set_start_revision(rng.chance(1, 12) ? -1 : draw.revision());
+  if (rng.chance(1, 2)) create.set_watch_id(static_cast<std::int64_t>(rng.below(8)) - 1);
+  create.set_progress_notify(rng.chance(1, 2));
+  create.set_prev_kv(rng.chance(1, 2));
+  create.set_fragment(rng.chance(1, 2));
   for (const auto filter : {creation::NOPUT, creation::NODELETE})
-    if (chance.chance(1, 6)) create.add_filters(filter);
+    if (rng.chance(1, 6)) create.add_filters(filter);
   asked_.emplace_back(create, freshness{told, port_.cluster().local_reads()});
   send(request);
 }
 
 // The cancellation of a watcher that does not exist gets no answer.
-void port_watchers::cancel_one(prng& chance) {
-  const auto which = static_cast<std::ptrdiff_t>(chance.below(watchers_.size() + 1));
+void port_watchers::cancel_one(prng& rng) {
+  const auto which = static_cast<std::ptrdiff_t>(rng.below(watchers_.size() + 1));
   cancel(which == std::ssize(watchers_) ? 99 : std::next(watchers_.begin(), which)->first);
 }
 
@@ -71,10 +71,10 @@ void port_watchers::request_progress(std::int64_t told) {
   send(request);
 }
 
-void port_watchers::disturb(prng& chance) {
+void port_watchers::disturb(prng& rng) {
   if (stream_ == nullptr) return;
-  if (chance.chance(3, 4))
-    return port_.stop_reading(stream_, chance.between(100, 3'000) * sim::millisecond);
+  if (rng.chance(3, 4))
+    return port_.stop_reading(stream_, rng.between(100, 3'000) * sim::millisecond);
   port_.cancel(stream_);
   forget_stream();
 }

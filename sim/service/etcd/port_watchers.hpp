@@ -18,11 +18,11 @@ class port_watchers {
  public:
   explicit port_watchers(simulated_port& port) : port_(port) {}
 
-  void add(prng& chance, sim::store_draws& draw, std::int64_t told);
-  void cancel_one(prng& chance);
+  void add(prng& rng, sim::store_draws& draw, std::int64_t told);
+  void cancel_one(prng& rng);
   void request_progress(std::int64_t told);
   /// Stops reading responses for some time, or ends the stream.
-  void disturb(prng& chance);
+  void disturb(prng& rng);
   /// Cancels the watchers that have all events through `told`, and asks for progress unless the
   /// others get notices. Once none is left, closes the stream and returns true.
   [[nodiscard]] bool wind_up(std::int64_t told);

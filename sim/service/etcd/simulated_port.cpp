@@ -5,11 +5,11 @@ namespace atomix::simulated_etcd {
 namespace {
 
 // With tiny sizes, a few events fill a response, a fragment or a stream.
-server::etcd::service_limits draw_service_limits(prng& chance) {
+server::etcd::service_limits draw_service_limits(prng& rng) {
   server::etcd::service_limits limits{.request_bytes = 1'024};
   limits.progress_interval = std::chrono::milliseconds{700};
-  if (chance.chance(1, 4)) limits.txn_ops = 4;
-  if (chance.chance(1, 3)) return limits;
+  if (rng.chance(1, 4)) limits.txn_ops = 4;
+  if (rng.chance(1, 3)) return limits;
   limits.unread_bytes = 100;
   limits.response_bytes = 60;
   limits.fragment_bytes = 40;
@@ -36,7 +36,7 @@ simulated_port::simulated_port(
       claims_(client.claim),
       client_(client.client),
       observer_(std::move(observer)),
-      noise_(client.at.chance_for("port of " + client.client)),
+      noise_(client.at.rng_for("port of " + client.client)),
       limits_(draw_service_limits(noise_)),
       services_(cluster_->access(), identity_in(*cluster_), limits_) {
   tick();

@@ -38,7 +38,7 @@ class exchange_hunt final : public frame_watcher {
   cluster& cluster_;
   cluster_faults& actions_;
   fault fault_;
-  prng chance_{0};
+  prng rng_{0};
   sim_time next_strike_ = 0;
   sim_time last_strike_ = 0;  // the latest one that is over when the fault ends
   std::array<unsigned, exchanges> strikes_{};

@@ -46,7 +46,7 @@ leader_hunt::leader_hunt(world& w, cluster& c, cluster_faults& actions, const fa
       actions_(actions),
       fault_(f),
       end_(w.now() + f.duration),
-      chance_((f.target << 40U) ^ (f.group << 16U) ^ f.detail) {}
+      rng_((f.target << 40U) ^ (f.group << 16U) ^ f.detail) {}
 
 void leader_hunt::stepped(std::size_t replica, const raft::status& now, const raft::effects& out) {
   const bool leads = now.role == raft::role_name::leader;
@@ -90,7 +90,7 @@ void leader_hunt::hunt_newcomers() {
 /// The client learns late that its session is open, and is cut off right after that. So it learns
 /// nothing more about how long its session lives.
 void leader_hunt::strike_newcomer(const fault& one) {
-  const fault pause = one.with_duration(chance_.between(300, 2'000) * millisecond);
+  const fault pause = one.with_duration(rng_.between(300, 2'000) * millisecond);
   const fault cut = one.with_duration(one.duration - pause.duration);
   const host_pairs pairs = pairs_around(cluster_.host_of_client(one.target), actions_.hosts());
   // The client wakes, and handles its queued input before the partition begins.
@@ -115,17 +115,17 @@ void leader_hunt::hunt_replica(
   const bool is_new = std::exchange(terms_[replica], now.state.term) != now.state.term;
   if (!is_new && !(leader && appends_a_command(out))) return;
   // Half of the leaders are struck only when they append a command.
-  if (leader && is_new && chance_.chance(1, 2)) return;
-  fault one = fault_.with_duration(chance_.between(100, 900) * millisecond);
+  if (leader && is_new && rng_.chance(1, 2)) return;
+  fault one = fault_.with_duration(rng_.between(100, 900) * millisecond);
   one.target = replica;
-  one.detail = chance_.below(64);
+  one.detail = rng_.below(64);
   struck_[replica] = world_.now() + one.duration;
   note_strike("n", replica);
   leader ? strike_leader(one) : strike_candidate(one);
 }
 
 void leader_hunt::strike_leader(const fault& one) {
-  switch (chance_.below(8)) {
+  switch (rng_.below(8)) {
     case 0:
       return strike_process(one, std::nullopt);
     case 1:
@@ -142,7 +142,7 @@ void leader_hunt::strike_leader(const fault& one) {
 }
 
 void leader_hunt::strike_candidate(const fault& one) {
-  switch (chance_.below(6)) {
+  switch (rng_.below(6)) {
     case 0:
       return strike_process(one, std::nullopt);
     case 1:
@@ -156,8 +156,8 @@ void leader_hunt::strike_candidate(const fault& one) {
 
 /// Strikes between two steps: at once, or after some of the target's messages have arrived.
 void leader_hunt::strike_process(fault one, std::optional<ending> how) {
-  const std::uint64_t waits = chance_.below(2);
-  const sim_duration wait = waits * chance_.between(50, 3'000) * microsecond;
+  const std::uint64_t waits = rng_.below(2);
+  const sim_duration wait = waits * rng_.between(50, 3'000) * microsecond;
   one.detail = 0;
   actions_.schedule(wait, [&actions = actions_, one, how] {
     how ? actions.crash(one, one.target, *how) : actions.harm_replica(one, fault_kind::paused);
@@ -166,19 +166,19 @@ void leader_hunt::strike_process(fault one, std::optional<ending> how) {
 
 /// Slows the voters' disks, so that their votes arrive when the candidate is in a later term.
 void leader_hunt::slow_down_voters(const fault& one) {
-  const std::uint64_t slower = chance_.between(1'000, 8'000);
+  const std::uint64_t slower = rng_.between(1'000, 8'000);
   std::vector<std::size_t> voters;
   for (std::size_t i = 0; i < cluster_.replicas(); ++i)
     if (i != one.target) voters.push_back(i);
-  actions_.slow_disks(one.with_duration(chance_.between(5, 50) * millisecond), voters, slower);
+  actions_.slow_disks(one.with_duration(rng_.between(5, 50) * millisecond), voters, slower);
 }
 
 /// Cuts the links within the current step, so that its messages are dropped too. The target is cut
 /// off from all hosts; or it only receives; or it reaches only the clients and one replica.
 void leader_hunt::cut_off(const fault& one) {
   const host_id host = cluster_.host_of_replica(one.target);
-  const host_id spared = cluster_.host_of_replica(chance_.below(cluster_.replicas()));
-  const std::uint64_t how = chance_.below(3);
+  const host_id spared = cluster_.host_of_replica(rng_.below(cluster_.replicas()));
+  const std::uint64_t how = rng_.below(3);
   host_pairs pairs = pairs_around(host, actions_.hosts());
   std::erase_if(pairs, [&](const auto& pair) {
     const host_id other = pair.first == host ? pair.second : pair.first;

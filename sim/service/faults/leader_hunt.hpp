@@ -36,7 +36,7 @@ class leader_hunt {
   cluster_faults& actions_;
   fault fault_;
   sim_time end_;
-  prng chance_;
+  prng rng_;
   // The replicas or clients that were struck, and until when.
   std::map<std::size_t, sim_time> struck_;
   std::map<std::size_t, term_t> terms_;  // the term in which each replica last had the hunted role

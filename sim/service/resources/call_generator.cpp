@@ -35,35 +35,34 @@ void call_generator::wait_for_events() {
   wait_for(untyped().events_handled(), inspect);
 }
 
-std::string call_generator::draw_text(prng& chance) {
-  if (chance.chance(1, 2)) return common_values[chance.below(std::size(common_values))];
+std::string call_generator::draw_text(prng& rng) {
+  if (rng.chance(1, 2)) return common_values[rng.below(std::size(common_values))];
   return absl::StrCat(parts_.client, " ", ++written_);
 }
 
-std::optional<std::string> call_generator::draw_optional_text(prng& chance) {
-  if (chance.chance(1, 4)) return std::nullopt;
-  return draw_text(chance);
+std::optional<std::string> call_generator::draw_optional_text(prng& rng) {
+  if (rng.chance(1, 4)) return std::nullopt;
+  return draw_text(rng);
 }
 
-std::chrono::milliseconds call_generator::draw_time_to_live(prng& chance) const {
-  if (!has_everything() || chance.chance(1, 2)) return {};
-  const auto ms = static_cast<std::int64_t>(chance.between(1, 2'000));
+std::chrono::milliseconds call_generator::draw_time_to_live(prng& rng) const {
+  if (!has_everything() || rng.chance(1, 2)) return {};
+  const auto ms = static_cast<std::int64_t>(rng.between(1, 2'000));
   if (ms % 32 == 1) return std::chrono::milliseconds{-1};
   // Some durations need more than 32 bits of milliseconds, and some are the largest possible.
   if (ms % 32 == 0) return std::chrono::milliseconds{std::numeric_limits<std::int64_t>::max()};
   return std::chrono::milliseconds{ms % 4 == 0 ? ms + (std::int64_t{1} << 32U) : ms};
 }
 
-std::chrono::milliseconds call_generator::draw_patience(
-    prng& chance, std::uint64_t limit_ms) const {
-  if (has_everything() && chance.chance(1, 32)) return std::chrono::milliseconds{-1};
-  return std::chrono::milliseconds{chance.chance(1, 16) ? 0 : chance.below(limit_ms)};
+std::chrono::milliseconds call_generator::draw_patience(prng& rng, std::uint64_t limit_ms) const {
+  if (has_everything() && rng.chance(1, 32)) return std::chrono::milliseconds{-1};
+  return std::chrono::milliseconds{rng.chance(1, 16) ? 0 : rng.below(limit_ms)};
 }
 
-freshness call_generator::draw_level(prng& chance) {
+freshness call_generator::draw_level(prng& rng) {
   constexpr freshness levels[] = {
       std::nullopt, consistency::atomic, consistency::sequential, consistency::local};
-  return levels[chance.below(std::size(levels))];
+  return levels[rng.below(std::size(levels))];
 }
 
 }  // namespace atomix::sim

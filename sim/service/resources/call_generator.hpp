@@ -113,7 +113,7 @@ class call_generator {
   virtual void unbind() = 0;
 
   /// Begins a call, or a few at once.
-  virtual void call(prng& chance) = 0;
+  virtual void call(prng& rng) = 0;
   /// Begins to release what the client holds. Returns false if it holds nothing.
   virtual bool let_go() { return false; }
   /// The final read of a run. It fails until all listeners, workers, caches and consumers are
@@ -124,11 +124,11 @@ class call_generator {
   void remove();
   void wait_for_events();
   /// Replaces the handle by a copy that `with` makes, and at times `temporary`.
-  virtual void change_default_level(prng& chance) = 0;
+  virtual void change_default_level(prng& rng) = 0;
 
   /// Subscribes a listener. The result is empty if this type has no listeners.
   [[nodiscard]] virtual subscription listen(
-      prng& /*chance*/, const std::shared_ptr<listener_check>& /*check*/) {
+      prng& /*rng*/, const std::shared_ptr<listener_check>& /*check*/) {
     return {};
   }
 
@@ -184,14 +184,14 @@ class call_generator {
   }
   /// Draws one of a few texts, so that conditions sometimes hold, or a new text, which tells an old
   /// answer from a new one.
-  [[nodiscard]] std::string draw_text(prng& chance);
-  [[nodiscard]] std::optional<std::string> draw_optional_text(prng& chance);
+  [[nodiscard]] std::string draw_text(prng& rng);
+  [[nodiscard]] std::optional<std::string> draw_optional_text(prng& rng);
   /// Draws a time to live; none for the repertoire `modelled`. A few are negative.
-  [[nodiscard]] std::chrono::milliseconds draw_time_to_live(prng& chance) const;
+  [[nodiscard]] std::chrono::milliseconds draw_time_to_live(prng& rng) const;
   /// Draws a timeout below `limit_ms`. A few are negative, except for the repertoire `modelled`.
-  [[nodiscard]] std::chrono::milliseconds draw_patience(prng& chance, std::uint64_t limit_ms) const;
+  [[nodiscard]] std::chrono::milliseconds draw_patience(prng& rng, std::uint64_t limit_ms) const;
   /// Draws a consistency level. Sometimes it is none, so that the handle's level applies.
-  [[nodiscard]] static freshness draw_level(prng& chance);
+  [[nodiscard]] static freshness draw_level(prng& rng);
 
  private:
   generator_parts parts_;

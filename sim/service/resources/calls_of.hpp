@@ -42,13 +42,13 @@ class calls_of : public call_generator {
     events_.cancel();
     monitor_.reset();
   }
-  void change_default_level(prng& chance) override {
+  void change_default_level(prng& rng) override {
     if constexpr (requires { it().with(default_level_); }) {
-      default_level_ = draw_level(chance).value_or(consistency::atomic);
+      default_level_ = draw_level(rng).value_or(consistency::atomic);
       handle_ = it().with(default_level_);
     }
     if constexpr (requires { it().temporary(); }) {
-      is_temporary_ = is_temporary_ || chance.chance(1, 4);
+      is_temporary_ = is_temporary_ || rng.chance(1, 4);
       if (is_temporary_) handle_ = it().temporary();
     }
   }
@@ -85,8 +85,8 @@ class calls_of : public call_generator {
 
   /// Draws which changes to listen to: additions, removals, or all.
   template <class Kind>
-  [[nodiscard]] static std::optional<Kind> draw_kind(prng& chance) {
-    const std::uint64_t kind = chance.below(3);
+  [[nodiscard]] static std::optional<Kind> draw_kind(prng& rng) {
+    const std::uint64_t kind = rng.below(3);
     if (kind == 0) return std::nullopt;
     return kind == 1 ? Kind::added : Kind::removed;
   }

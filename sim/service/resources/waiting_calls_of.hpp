@@ -72,16 +72,16 @@ class granting_calls_of : public waiting_calls_of<Handle, Machine> {
   }
   void session_left() override { held_.clear(); }
 
-  void call(prng& chance) override {
+  void call(prng& rng) override {
     forget_lost();
-    if (chance.chance(1, 5)) return call_other(chance);
-    if (held_.size() < chance.between(1, 2)) return request(chance);
-    if (chance.chance(3, 4)) return release();
+    if (rng.chance(1, 5)) return call_other(rng);
+    if (held_.size() < rng.between(1, 2)) return request(rng);
+    if (rng.chance(3, 4)) return release();
     const index_t token = held_.begin()->first;
     this->template query<waiting_proto::Check, waiting_proto::Answer>(consistency::atomic, token)
         .from(this->it().check(token));
     // A dropped call and a dropped guard must both leave nothing held.
-    if (chance.chance(1, 2)) return drop_a_call();
+    if (rng.chance(1, 2)) return drop_a_call();
     const grant_guard guard{held_.extract(token).mapped().grant};
   }
   bool let_go() override {
@@ -92,9 +92,9 @@ class granting_calls_of : public waiting_calls_of<Handle, Machine> {
   }
 
  protected:
-  virtual void request(prng& chance) = 0;
+  virtual void request(prng& rng) = 0;
   /// Makes a call that neither waits nor releases.
-  virtual void call_other(prng& chance) = 0;
+  virtual void call_other(prng& rng) = 0;
 
   /// Returns the largest capacity that the resource may have had since `moment`.
   [[nodiscard]] virtual std::uint64_t total_since(call_moment moment) const = 0;

@@ -24,7 +24,7 @@ void generated_calls::use(
        holdings.beliefs_of(resource),
        holdings.notes_of(resource),
        *this,
-       at().chance_for(absl::StrCat("handle of ", resource, " at ", parts().client)),
+       at().rng_for(absl::StrCat("handle of ", resource, " at ", parts().client)),
        parts().claim}));
 }
 

@@ -43,7 +43,7 @@ class giving_up_program final : public library_program {
 
  protected:
   void operate() override {
-    prng& rng = parts().chance;
+    prng& rng = parts().rng;
     has_called_ = true;
     // From less than a message to an outage.
     const sim_duration patience = (20 * microsecond) << rng.below(16);

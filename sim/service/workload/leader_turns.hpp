@@ -74,7 +74,7 @@ class leader_turns {
   client_holdings& holdings_;
   const std::function<bool()> is_leaving_;
   role_table& table_ = holdings_.shared<role_table>("leading");
-  prng rng_ = parts_.at.chance_for("turns of " + parts_.client);
+  prng rng_ = parts_.at.rng_for("turns of " + parts_.client);
   std::map<std::uint64_t, turn> turns_;
   std::uint64_t last_turn_ = 0;
   sim_time fails_until_ = 0;

@@ -55,7 +55,7 @@ class leading_program final : public library_program {
 
  protected:
   void operate() override {
-    prng& rng = parts().chance;
+    prng& rng = parts().rng;
     const bool is_first = !std::exchange(has_called_, true);
     if (is_first || at().now() / second % 5 == 0) return change_candidates(rng);
     if (rng.chance(1, 8)) return release_behind_fence(rng.chance(1, 2));

@@ -53,7 +53,7 @@ class lease_program final : public library_program {
 
  protected:
   void operate() override {
-    prng& rng = parts().chance;
+    prng& rng = parts().rng;
     if (session()->clock() == nullptr || (lease_.is_held() && rng.chance(15, 16)))
       return finish_at_once();
     drop();

@@ -19,7 +19,7 @@ class resource_program final : public generated_calls {
   [[nodiscard]] std::string_view name() const override { return type_.name; }
 
  protected:
-  void operate() override { uses().front()->call(parts().chance); }
+  void operate() override { uses().front()->call(parts().rng); }
 
  private:
   const resource_type& type_;

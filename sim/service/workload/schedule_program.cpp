@@ -32,7 +32,7 @@ class schedule_program final : public library_program {
 
  protected:
   void operate() override {
-    prng& rng = parts().chance;
+    prng& rng = parts().rng;
     if (rng.chance(1, 2)) return finish_at_once();
     has_submitted_ = true;
     if (!std::exchange(is_working_, true))

@@ -25,7 +25,7 @@ class any_resource : public handle {
 class various_program final : public generated_calls {
  public:
   various_program(program_parts p, client_holdings& holdings)
-      : generated_calls(std::move(p)), noise_(at().chance_for("listeners of " + parts().client)) {
+      : generated_calls(std::move(p)), noise_(at().rng_for("listeners of " + parts().client)) {
     for (const resource_type& type : resource_types()) {
       const std::string name = "odd " + std::string{type.name};
       use(type, name, repertoire::everything, holdings);
@@ -51,25 +51,25 @@ class various_program final : public generated_calls {
 
  protected:
   void operate() override {
-    prng& chance = parts().chance;
-    if (chance.chance(1, 64)) return closes_.chance(1, 8) ? leave_during_poll() : leave();
-    if (chance.chance(1, 64)) return mistake_one_for_another();
-    call_generator& use = draw_resource(chance);
-    if (chance.chance(1, 20)) return use.remove();
-    if (chance.chance(1, 64)) return use.wait_for_events();
-    if (chance.chance(1, 8)) use.change_default_level(chance);
-    const listener_check* const added = chance.chance(1, 6) ? listen(use, chance) : nullptr;
+    prng& rng = parts().rng;
+    if (rng.chance(1, 64)) return closes_.chance(1, 8) ? leave_during_poll() : leave();
+    if (rng.chance(1, 64)) return mistake_one_for_another();
+    call_generator& use = draw_resource(rng);
+    if (rng.chance(1, 20)) return use.remove();
+    if (rng.chance(1, 64)) return use.wait_for_events();
+    if (rng.chance(1, 8)) use.change_default_level(rng);
+    const listener_check* const added = rng.chance(1, 6) ? listen(use, rng) : nullptr;
     if (added != nullptr) return added->wait_until_ready();
-    use.call(chance);
+    use.call(rng);
   }
 
  private:
   // Half of the calls go to one resource for some seconds, so that clients contend for it. In half
   // of the runs it gets most calls, and stays the same: then outages hit the state that handles
   // keep about it.
-  [[nodiscard]] call_generator& draw_resource(prng& chance) {
+  [[nodiscard]] call_generator& draw_resource(prng& rng) {
     const bool stays = first_favourite_ >= favourites / 2;
-    if (chance.chance(1, stays ? 8 : 2)) return *uses()[chance.below(uses().size())];
+    if (rng.chance(1, stays ? 8 : 2)) return *uses()[rng.below(uses().size())];
     return *uses()[(first_favourite_ + (stays ? 0 : at().now() / (4 * second))) % uses().size()];
   }
 
@@ -98,7 +98,7 @@ class various_program final : public generated_calls {
   // Deletes a resource through a handle of the wrong type. The resource must stay intact.
   void mistake_one_for_another() {
     const auto types = resource_types();
-    const std::size_t one = parts().chance.below(types.size());
+    const std::size_t one = parts().rng.below(types.size());
     const std::size_t other = (one + 1) % types.size();
     const any_resource mistaken{session_, "odd " + std::string{types[one].name}, types[other].name};
     wait_for_call(as_caller(), mistaken.destroy());
@@ -106,10 +106,10 @@ class various_program final : public generated_calls {
 
   // There are several subscriptions, so one change may reach a session twice. Null if the type has
   // no listeners.
-  [[nodiscard]] const listener_check* listen(call_generator& use, prng& chance) {
-    const std::size_t which = chance.below(subscriptions_.size());
-    const auto check = std::make_shared<listener_check>(as_caller(), chance.chance(1, 2));
-    subscription fresh = use.listen(chance, check);
+  [[nodiscard]] const listener_check* listen(call_generator& use, prng& rng) {
+    const std::size_t which = rng.below(subscriptions_.size());
+    const auto check = std::make_shared<listener_check>(as_caller(), rng.chance(1, 2));
+    subscription fresh = use.listen(rng, check);
     if (!fresh.is_active()) return nullptr;
     check->watch(fresh);
     drop(which);
@@ -127,8 +127,8 @@ class various_program final : public generated_calls {
   static constexpr std::uint64_t favourites = 1U << 16U;
 
   prng noise_;
-  prng closes_ = at().chance_for("closes of " + parts().client);
-  std::uint64_t first_favourite_ = at().chance_for("favourite resource").below(favourites);
+  prng closes_ = at().rng_for("closes of " + parts().client);
+  std::uint64_t first_favourite_ = at().rng_for("favourite resource").below(favourites);
   std::shared_ptr<invoker> session_;
   std::array<subscription, subscriptions_max> subscriptions_;
   std::array<std::shared_ptr<listener_check>, subscriptions_max> checks_;

@@ -30,7 +30,7 @@ void program::start(const std::vector<planned_call>& calls) {
 void program::call(std::uint64_t word) {
   if (stopping_ || over_ || leaving_ || sees_deadline_passed() || busy_) return;
   busy_ = true;
-  parts_.chance = prng{word};
+  parts_.rng = prng{word};
   operate();
 }
 

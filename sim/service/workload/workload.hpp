@@ -51,7 +51,7 @@ struct program_parts {
   std::size_t number = 0;             ///< the client's number
   std::size_t clients = 1;            ///< the number of clients
   std::size_t position = 0;           ///< the program's position in `system_description::programs`
-  prng chance{0};                     ///< randomness for the current call
+  prng rng{0};                        ///< randomness for the current call
   std::function<void()> leave = {};   ///< closes the client's session; it gets another one
   std::function<void()> expire = {};  ///< abandons the session without closing it
   claim_sink claim = {};

@@ -34,7 +34,7 @@ class aimer {
       : run_(std::move(drawn)),
         known_(known),
         limits_(limits),
-        chance_(sim::world{run_.seed}.chance_for("search")) {
+        rng_(sim::world{run_.seed}.rng_for("search")) {
     using enum sim::fault_kind;
     if (allows({killed, struck})) crashes_.push_back(placed_effect::kill);
     if (allows({power_loss, blackout, struck})) crashes_.push_back(placed_effect::power_cut);
@@ -75,7 +75,7 @@ class aimer {
   }
   template <class List>
   typename List::value_type one_of(const List& all) {
-    return all[chance_.below(all.size())];
+    return all[rng_.below(all.size())];
   }
   // Of two places, the one with the lower count.
   const known_place& rarer_of(
@@ -85,7 +85,7 @@ class aimer {
     return second.*count < first.*count ? second : first;
   }
   void keep_ordinary_faults(std::uint64_t in_quarters) {
-    if (chance_.chance(in_quarters, 4) || limits_.keeps_faults) return;
+    if (rng_.chance(in_quarters, 4) || limits_.keeps_faults) return;
     std::erase_if(run_.faults.faults, [](const sim::fault& f) { return !sim::is_of_role(f.kind); });
   }
 
@@ -95,14 +95,14 @@ class aimer {
   // share.
   void add_holds(std::size_t node, const place_list& places, std::uint64_t skipping_eighths) {
     constexpr std::uint64_t holds_max = 400;
-    const sim::sim_duration mean = 4 * millisecond << 2 * chance_.below(4);
+    const sim::sim_duration mean = 4 * millisecond << 2 * rng_.below(4);
     const std::uint64_t count =
         places.empty() ? 0 : std::clamp<std::uint64_t>(run_.time / mean, 1, holds_max);
     for (std::uint64_t i = 0; i < count; ++i) {
       const known_place& place = rarer_of(places, &known_place::fired);
-      sim::placed_fault hold{node, chance_.below(run_.time), *place.at};
-      if (chance_.chance(skipping_eighths, 8)) hold.skip = chance_.below(2U << chance_.below(6));
-      hold.length = 1 + chance_.below(2 * mean);
+      sim::placed_fault hold{node, rng_.below(run_.time), *place.at};
+      if (rng_.chance(skipping_eighths, 8)) hold.skip = rng_.below(2U << rng_.below(6));
+      hold.length = 1 + rng_.below(2 * mean);
       if (!place.makes_others_spin) run_.placed.push_back(std::move(hold));
     }
   }
@@ -120,7 +120,7 @@ class aimer {
     std::map<std::string_view, place_list> by_file;
     for (const known_place* each : places)
       by_file[each->at->text].push_back(each);
-    const auto position = static_cast<std::ptrdiff_t>(chance_.below(by_file.size()));
+    const auto position = static_cast<std::ptrdiff_t>(rng_.below(by_file.size()));
     return std::next(by_file.begin(), position)->second;
   }
 
@@ -138,7 +138,7 @@ class aimer {
         return (each->traits & wanted) != 0;
       });
       if (places.empty()) places.assign(all.begin(), all.end());
-      if (chance_.chance(1, 2)) places = in_one_file(places);
+      if (rng_.chance(1, 2)) places = in_one_file(places);
       // All mutexes share a few atomic instructions, so the first hit is seldom the right one.
       add_holds(node, places, wanted == traits::is_atomic ? 7 : 2);
     }
@@ -161,22 +161,21 @@ class aimer {
     run_.placed.insert(run_.placed.end(), chain.rbegin(), chain.rend());
   }
 
-  sim::sim_duration downtime() { return 1 + chance_.below(200 * millisecond); }
+  sim::sim_duration downtime() { return 1 + rng_.below(200 * millisecond); }
 
   // Half of the faults wait from the same moment as the one before, so that they follow it closely.
   sim::sim_time next_start() {
-    if (!run_.placed.empty() && chance_.chance(1, 2)) return run_.placed.back().start;
-    return chance_.below(run_.time * 3 / 4);
+    if (!run_.placed.empty() && rng_.chance(1, 2)) return run_.placed.back().start;
+    return rng_.below(run_.time * 3 / 4);
   }
 
   void crash_at_files() {
     keep_ordinary_faults(1);
     const bool cuts_power = crashes_.back() == placed_effect::power_cut;
-    for (std::uint64_t left = 2U << chance_.below(3); left > 0; --left) {
+    for (std::uint64_t left = 2U << rng_.below(3); left > 0; --left) {
       const std::size_t node = one_of(targets_);
-      const bool follows_output = cuts_power
-                                  && !places_of(node, place_kind::unsynced_output).empty()
-                                  && chance_.chance(1, 3);
+      const bool follows_output =
+          cuts_power && !places_of(node, place_kind::unsynced_output).empty() && rng_.chance(1, 3);
       const auto places =
           places_of(node, follows_output ? place_kind::unsynced_output : place_kind::file_call);
       if (places.empty()) continue;
@@ -189,17 +188,17 @@ class aimer {
   // Many lines are only printed after another fault, so most of these runs keep the ordinary ones.
   void interrupt() {
     keep_ordinary_faults(3);
-    for (std::uint64_t left = 2U << chance_.below(3); left > 0; --left) {
+    for (std::uint64_t left = 2U << rng_.below(3); left > 0; --left) {
       const std::size_t node = one_of(targets_);
-      const bool crashes = interruptions_.empty() || (!crashes_.empty() && chance_.chance(1, 3));
+      const bool crashes = interruptions_.empty() || (!crashes_.empty() && rng_.chance(1, 3));
       const bool is_at_file =
-          !crashes && !places_of(node, place_kind::file_call).empty() && chance_.chance(1, 4);
+          !crashes && !places_of(node, place_kind::file_call).empty() && rng_.chance(1, 4);
       const auto places = places_of(node, is_at_file ? place_kind::file_call : place_kind::line);
       if (places.empty()) continue;
       sim::placed_fault f{node, next_start(), *rarer_of(places, &known_place::hits).at};
       f.effect = one_of(crashes ? crashes_ : interruptions_);
-      f.length = crashes ? downtime() : 1 + chance_.below(250 * millisecond << chance_.below(5));
-      if (chance_.chance(1, 2)) f.delay = chance_.below(millisecond << chance_.below(7));
+      f.length = crashes ? downtime() : 1 + rng_.below(250 * millisecond << rng_.below(5));
+      if (rng_.chance(1, 2)) f.delay = rng_.below(millisecond << rng_.below(7));
       add_with_causes(f);
     }
   }
@@ -207,7 +206,7 @@ class aimer {
   sim::scenario run_;
   const atlas& known_;
   const aiming_limits& limits_;
-  prng chance_;
+  prng rng_;
   std::vector<std::size_t> targets_;
   std::vector<placed_effect> crashes_;
   std::vector<placed_effect> interruptions_;

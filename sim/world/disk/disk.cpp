@@ -88,9 +88,9 @@ class disk::held_lock final : public raft::directory_lock {
   inode_ref file_;  // keeps its address, which is the key, from being used again
 };
 
-disk::disk(prng chance, disk_model model)
-    : chance_(chance.fork()),
-      crashes_(chance),
+disk::disk(prng rng, disk_model model)
+    : rng_(rng.fork()),
+      crashes_(rng),
       root_(std::make_shared<inode>()),
       changes_(std::make_unique<disk_parts::write_back>(model)),
       mappings_(std::make_unique<disk_parts::mappings>()) {
@@ -241,9 +241,9 @@ void disk::kill() {
 void disk::crash() {
   const disk_parts::cache_record before{root_};
   // Each crash has its own random stream, so that what one tears does not affect the next.
-  prng chance = crashes_.fork();
+  prng rng = crashes_.fork();
   ++media_version_;
-  changes_->crash(root_, chance, counts_);
+  changes_->crash(root_, rng, counts_);
   named_bytes_ = recount_links(root_);
   end_process();
   last_loss_ = before.describe_changes(root_);
@@ -268,7 +268,7 @@ std::unique_ptr<raft::file> disk::handle_of(inode_ref file, std::string path) {
 absl::Status disk::write(const inode_ref& target, std::uint64_t offset, std::string_view data) {
   absl::Status error = write_fault_.due();
   if (!error.ok()) {
-    data = data.substr(0, static_cast<std::size_t>(chance_.below(data.size() + 1)));
+    data = data.substr(0, static_cast<std::size_t>(rng_.below(data.size() + 1)));
   } else if (const std::uint64_t size = target->cache.size(); offset + data.size() > size) {
     const std::uint64_t used = used_bytes();
     const std::uint64_t rest_of_page = cuts_at_pages_ ? (0 - size) % pages::page_bytes : 0;

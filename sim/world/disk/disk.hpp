@@ -80,7 +80,7 @@ struct file_facts {
 /// written again.
 class disk final : public raft::file_system {
  public:
-  explicit disk(prng chance, disk_model model = disk_model::posix);
+  explicit disk(prng rng, disk_model model = disk_model::posix);
   ~disk() override;
 
   /// Makes all syncs so far durable, because the virtual time of their jobs has passed.
@@ -124,9 +124,9 @@ class disk final : public raft::file_system {
   /// A number that changes whenever the result of `copy_of_media` would.
   [[nodiscard]] std::uint64_t media_version() const { return media_version_; }
   /// Returns a disk that holds what `crash` could leave of this one now.
-  [[nodiscard]] std::unique_ptr<disk> copy_after_crash(prng chance) const;
+  [[nodiscard]] std::unique_ptr<disk> copy_after_crash(prng rng) const;
   /// Returns a disk with the same files, synced or not, but without this one's faults.
-  [[nodiscard]] std::unique_ptr<disk> clone(prng chance) const;
+  [[nodiscard]] std::unique_ptr<disk> clone(prng rng) const;
   /// Replaces all files by those of `other`, and ends the process. Faults and counts stay.
   void take_files_of(disk& other);
   /// Whether the file has writes that no sync has covered. False if there is no such file.
@@ -219,7 +219,7 @@ class disk final : public raft::file_system {
   void forget_link(const inode_ref& file);
   [[nodiscard]] std::unique_ptr<disk> another_with(inode_ref root) const;
 
-  prng chance_;   // decides how much of a failing write is written
+  prng rng_;      // decides how much of a failing write is written
   prng crashes_;  // seeds a generator for each crash
   disk_counts counts_;
   std::vector<std::string> altered_;

@@ -25,8 +25,8 @@ std::unique_ptr<disk> disk::copy_of_cache(with_rot keeps) const {
   return another_with(durable_copy(root_, disk_parts::in_cache, keeps == with_rot::yes));
 }
 
-std::unique_ptr<disk> disk::clone(prng chance) const {
-  auto copy = std::make_unique<disk>(chance, changes_->model());
+std::unique_ptr<disk> disk::clone(prng rng) const {
+  auto copy = std::make_unique<disk>(rng, changes_->model());
   copy->altered_ = altered_;
   copy->root_ = root_;
   copy->named_bytes_ = named_bytes_;
@@ -37,8 +37,8 @@ std::unique_ptr<disk> disk::clone(prng chance) const {
   return copy;
 }
 
-std::unique_ptr<disk> disk::copy_after_crash(prng chance) const {
-  auto copy = clone(chance);
+std::unique_ptr<disk> disk::copy_after_crash(prng rng) const {
+  auto copy = clone(rng);
   copy->crash();
   return copy;
 }
@@ -47,7 +47,7 @@ void disk::take_files_of(disk& other) {
   std::swap(root_, other.root_);
   changes_->swap_changes(*other.changes_);
   std::swap(named_bytes_, other.named_bytes_);
-  chance_ = other.chance_;
+  rng_ = other.rng_;
   crashes_ = other.crashes_;
   ++media_version_;
   end_process();

@@ -35,11 +35,7 @@ void report_power_cut(world& w, const std::string& computer, const disk& media) 
 }
 
 disk_worker::disk_worker(world& w, process_id owner, disk& d, disk_manner& manner)
-    : world_(w),
-      owner_(owner),
-      disk_(d),
-      manner_(manner),
-      chance_(w.chance_of_life(owner, "disk")) {}
+    : world_(w), owner_(owner), disk_(d), manner_(manner), rng_(w.rng_of_life(owner, "disk")) {}
 
 disk_worker::~disk_worker() {
   *alive_ = false;
@@ -123,9 +119,9 @@ void disk_worker::finish(actors::disk_lane lane, std::function<void()> done) {
 }
 
 sim_duration disk_worker::draw_latency(actors::disk_lane lane, std::uint64_t written_bytes) {
-  if (lane == actors::disk_lane::machines) return chance_.between(1, 50) * microsecond;
-  sim_duration latency = 50 * microsecond + draw_exponential(chance_, 100 * microsecond);
-  if (chance_.chance(1, 300)) latency += 20 * millisecond;
+  if (lane == actors::disk_lane::machines) return rng_.between(1, 50) * microsecond;
+  sim_duration latency = 50 * microsecond + draw_exponential(rng_, 100 * microsecond);
+  if (rng_.chance(1, 300)) latency += 20 * millisecond;
   if (lane != actors::disk_lane::log) latency *= 4;
   latency += written_bytes * second / manner_.bytes_per_second;
   // The latency is capped, so that even the slowest work ends before the fault-free window begins.

@@ -74,7 +74,7 @@ class disk_worker final : public actors::disk_worker {
   process_id owner_;
   disk& disk_;
   disk_manner& manner_;
-  prng chance_;
+  prng rng_;
   lane_state lanes_[actors::disk_lanes];
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

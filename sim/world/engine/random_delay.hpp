@@ -10,6 +10,6 @@ namespace atomix::sim {
 
 /// Draws an exponentially distributed duration, at most 64 times `mean`. It uses integers, so every
 /// computer gets the same result.
-[[nodiscard]] sim_duration draw_exponential(prng& chance, sim_duration mean);
+[[nodiscard]] sim_duration draw_exponential(prng& rng, sim_duration mean);
 
 }  // namespace atomix::sim

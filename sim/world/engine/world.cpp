@@ -16,7 +16,7 @@ world::world(std::uint64_t seed) : seed_(seed) {
   processes_.push_back(std::make_unique<process_entry>());
 }
 
-prng world::chance_for(std::string_view name) const {
+prng world::rng_for(std::string_view name) const {
   prng mixer{seed_ ^ (std::uint64_t{crc32c(name)} << 32U)};
   return prng{mixer.next() ^ crc32c(name, 1)};
 }
@@ -27,14 +27,14 @@ process_id world::add_process(std::string name) {
   process_entry& made = *processes_.back();
   made.life = ++lives_[name];
   made.name = std::move(name);
-  made.pick = chance_of_life(added, "scheduler");
+  made.pick = rng_of_life(added, "scheduler");
   made.turn = made.pick.next();
   return added;
 }
 
-prng world::chance_of_life(process_id who, std::string_view purpose) const {
+prng world::rng_of_life(process_id who, std::string_view purpose) const {
   const process_entry& one = entry(who);
-  return chance_for(absl::StrCat(std::string{purpose}, " of ", one.name, " in life ", one.life));
+  return rng_for(absl::StrCat(std::string{purpose}, " of ", one.name, " in life ", one.life));
 }
 
 const std::string& world::name_of(process_id who) const {

@@ -47,12 +47,12 @@ class world {
   [[nodiscard]] sim_time now() const { return now_; }
   /// A generator for the caller alone; depends on the seed and `name` only, so that what one
   /// part draws does not shift what another sees.
-  [[nodiscard]] prng chance_for(std::string_view name) const;
+  [[nodiscard]] prng rng_for(std::string_view name) const;
 
   [[nodiscard]] process_id add_process(std::string name);
   [[nodiscard]] const std::string& name_of(process_id who) const;
   /// A generator for one life of a computer: depends on its name and on how often it has lived.
-  [[nodiscard]] prng chance_of_life(process_id who, std::string_view purpose) const;
+  [[nodiscard]] prng rng_of_life(process_id who, std::string_view purpose) const;
   [[nodiscard]] bool is_alive(process_id who) const;
   /// Marks the process as a user's. `environment` must live until the process ends.
   void set_environment(process_id who, program_environment& environment) {

@@ -135,13 +135,13 @@ void fault_schedule::strike(hunt& h, host_id host, const std::string& tag) {
   const int most = std::max(1, (std::popcount(peers) - 1) / 2);
   std::erase_if(h.struck, [now = hooks_.now()](const auto& each) { return each.second <= now; });
   if ((peers & bit_of(host)) == 0 || std::popcount(tags_.holders(peers, tag)) > most) return;
-  if (std::ssize(h.struck) >= most || h.struck.contains(host) || h.chance.chance(1, 2)) return;
-  fault blow{.kind = kinds[h.chance.below(std::size(kinds))], .group = bit_of(host)};
+  if (std::ssize(h.struck) >= most || h.struck.contains(host) || h.rng.chance(1, 2)) return;
+  fault blow{.kind = kinds[h.rng.below(std::size(kinds))], .group = bit_of(host)};
   blow.aim = fault_aim::hosts;
   blow.others = peers & ~blow.group;
-  blow.duration = h.chance.between(100, 2'000) * millisecond;
-  const sim_duration delay = h.chance.below(millisecond << h.chance.below(10));
-  const sim_duration wait = delay * h.chance.below(2);
+  blow.duration = h.rng.between(100, 2'000) * millisecond;
+  const sim_duration delay = h.rng.below(millisecond << h.rng.below(10));
+  const sim_duration wait = delay * h.rng.below(2);
   blow.start = hooks_.now() + wait;
   h.struck[host] = blow.start + blow.duration;
   fault hunted = h.planned.with_duration(0);

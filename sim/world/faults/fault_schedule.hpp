@@ -40,7 +40,7 @@ class fault_schedule {
  private:
   struct hunt {
     fault planned;
-    prng chance;
+    prng rng;
     std::map<host_id, sim_time> struck = {};  // the hosts that were struck, and until when
   };
 

@@ -19,14 +19,14 @@ computer::computer(
     : fault_target(w, n.paths().add_host(host), true),
       network_(n),
       name_(std::move(name)),
-      chance_(w.chance_for("machine " + name_)),
+      rng_(w.rng_for("machine " + name_)),
       drift_ppm_(drift_ppm) {
   draw_clock();
 }
 
 void computer::draw_clock() {
-  const std::uint64_t drift = chance_.below(2 * drift_ppm_ + 1);
-  const sim_time offset = chance_.between(1, 3'600) * second;
+  const std::uint64_t drift = rng_.below(2 * drift_ppm_ + 1);
+  const sim_time offset = rng_.between(1, 3'600) * second;
   clock_ = local_clock{offset, 1'000'000 - drift_ppm_ + drift};
 }
 

@@ -21,7 +21,7 @@ struct hardware_options {
   /// Changes what power cuts leave on the disks, and nothing else.
   std::uint64_t disk_noise = 0;
 
-  [[nodiscard]] prng disk_chance(prng drawn) const {
+  [[nodiscard]] prng disk_rng(prng drawn) const {
     return disk_noise == 0 ? drawn : prng{drawn.next() ^ disk_noise};
   }
 };
@@ -38,7 +38,7 @@ class computer final : public fault_target {
   [[nodiscard]] const std::string& name() const { return name_; }
   /// The computer's own generator, so that what happens to other computers does not change its
   /// numbers.
-  [[nodiscard]] prng& chance() { return chance_; }
+  [[nodiscard]] prng& rng() { return rng_; }
   /// The clock with which a process on this computer starts.
   [[nodiscard]] const local_clock& clock_at_start() const { return clock_; }
 
@@ -78,7 +78,7 @@ class computer final : public fault_target {
 
   network& network_;
   std::string name_;
-  prng chance_;
+  prng rng_;
   std::uint64_t drift_ppm_;
   local_clock clock_;
   std::function<void(computer_event)> watcher_;

@@ -83,20 +83,20 @@ void datagram_network::send(place from, const net::address& remote, std::string_
   }
   ++counts.carried;
   const link_quality& quality = links_.quality(from.first, to.first);
-  prng chance = links_.noise(from.first, to.first);
+  prng rng = links_.noise(from.first, to.first);
   const auto is_harmed = [&](std::uint32_t ppm) {
-    const bool is_hit = chance.chance(ppm, all_ppm);
+    const bool is_hit = rng.chance(ppm, all_ppm);
     counts.harmed += is_hit ? 1 : 0;
     return is_hit;
   };
-  sim_duration delay = links_.delay(from.first, to.first, chance);
+  sim_duration delay = links_.delay(from.first, to.first, rng);
   // UDP's checksum drops it.
   if (is_harmed(quality.corrupt_ppm)) return drop(message_fate::corrupted);
   if (is_harmed(quality.lost_ppm)) return drop(message_fate::lost);
-  if (is_harmed(quality.reordered_ppm)) delay <<= chance.between(1, 6);
+  if (is_harmed(quality.reordered_ppm)) delay <<= rng.between(1, 6);
   post(from, to, delay, bytes, message_fate::arrived);
   if (is_harmed(quality.repeated_ppm))
-    post(from, to, delay << chance.between(1, 8), bytes, message_fate::repeated);
+    post(from, to, delay << rng.between(1, 8), bytes, message_fate::repeated);
 }
 
 void datagram_network::post(

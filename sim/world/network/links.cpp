@@ -25,7 +25,7 @@ host_id links::add_host(const std::string& name) {
   for (auto& row : directions_) {
     while (row.size() < up_.size()) {
       row.emplace_back();
-      row.back().key = chance_.next();
+      row.back().key = rng_.next();
     }
   }
   return added;

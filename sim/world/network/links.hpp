@@ -51,7 +51,7 @@ struct link_counts {
 /// more.
 class links {
  public:
-  explicit links(const world& w) : chance_(w.chance_for("links")) {}
+  explicit links(const world& w) : rng_(w.rng_for("links")) {}
 
   [[nodiscard]] host_id add_host(const std::string& name);
   [[nodiscard]] std::size_t hosts() const { return up_.size(); }
@@ -111,7 +111,7 @@ class links {
     return directions_[from][to];
   }
 
-  prng chance_;
+  prng rng_;
   link_quality normal_;
   bool calm_ = false;
   std::map<std::string, host_id> by_name_;

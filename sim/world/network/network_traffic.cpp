@@ -44,11 +44,11 @@ std::vector<net::frame> frames_in(std::string bytes) {
   return frames;
 }
 
-void flip_a_bit(std::string& frame, prng& chance) {
+void flip_a_bit(std::string& frame, prng& rng) {
   // Half of the flips hit the header, where a parser has the least means to detect them.
   const std::size_t header = std::min(net::frame_header_bytes, frame.size());
-  const std::size_t at = chance.below(chance.chance(1, 2) ? header : frame.size());
-  const auto bit = static_cast<unsigned>(chance.below(8));
+  const std::size_t at = rng.below(rng.chance(1, 2) ? header : frame.size());
+  const auto bit = static_cast<unsigned>(rng.below(8));
   frame[at] = static_cast<char>(static_cast<unsigned char>(frame[at]) ^ (1U << bit));
 }
 
@@ -171,15 +171,15 @@ sim_duration network::harm_channel(end_ref from, std::string& bytes) {
   const host_id sender = find(from)->host;
   side& receiver = *find(from.other());
   const link_quality& quality = links_.quality(sender, receiver.host);
-  prng chance = links_.noise(sender, receiver.host);
+  prng rng = links_.noise(sender, receiver.host);
   sim_duration late = 0;
-  while (late < longest_delay && chance.chance(quality.lost_ppm, million))
+  while (late < longest_delay && rng.chance(quality.lost_ppm, million))
     late = 2 * late + first_timeout;
-  if (chance.chance(quality.reordered_ppm, million))
-    late += 2 * links_.delay(sender, receiver.host, chance);
-  const bool is_altered = chance.chance(quality.corrupt_ppm, million);
+  if (rng.chance(quality.reordered_ppm, million))
+    late += 2 * links_.delay(sender, receiver.host, rng);
+  const bool is_altered = rng.chance(quality.corrupt_ppm, million);
   if (is_altered) {
-    flip_a_bit(bytes, chance);
+    flip_a_bit(bytes, rng);
     receiver.altered = true;
   }
   if (is_altered || late != 0) ++links_.counts(sender, receiver.host).harmed;
@@ -196,11 +196,11 @@ void network::send_frames_apart(end_ref from, std::string_view bytes) {
   while (!bytes.empty()) {
     std::string frame{bytes.substr(0, first_frame_size(bytes))};
     bytes.remove_prefix(frame.size());
-    prng chance = links_.noise(sender.host, receiver.host);
-    const std::uint64_t corrupt = chance.below(million);
-    const std::uint64_t repeated = chance.below(million);
-    const std::uint64_t lost = chance.below(million);
-    const std::uint64_t reordered = chance.below(million);
+    prng rng = links_.noise(sender.host, receiver.host);
+    const std::uint64_t corrupt = rng.below(million);
+    const std::uint64_t repeated = rng.below(million);
+    const std::uint64_t lost = rng.below(million);
+    const std::uint64_t reordered = rng.below(million);
     if (corrupt < quality.corrupt_ppm || repeated < quality.repeated_ppm || lost < quality.lost_ppm
         || reordered < quality.reordered_ppm)
       ++links_.counts(sender.host, receiver.host).harmed;
@@ -210,12 +210,12 @@ void network::send_frames_apart(end_ref from, std::string_view bytes) {
     if (corrupt < quality.corrupt_ppm) {
       ++counts_.frames_corrupted;
       draw_dropped(from.other(), frame, message_fate::corrupted);
-      flip_a_bit(frame, chance);
+      flip_a_bit(frame, rng);
       receiver.altered = true;
     }
     if (repeated < quality.repeated_ppm) {
       ++counts_.frames_repeated;
-      const sim_duration wait = links_.delay(sender.host, receiver.host, chance) * 2;
+      const sim_duration wait = links_.delay(sender.host, receiver.host, rng) * 2;
       post_delivery(
           from.other(), std::max(opening, world_.now() + wait), frame, message_fate::repeated);
     }
@@ -227,7 +227,7 @@ void network::send_frames_apart(end_ref from, std::string_view bytes) {
     }
     if (reordered < quality.reordered_ppm) {
       ++counts_.frames_reordered;
-      const sim_duration wait = links_.delay(sender.host, receiver.host, chance) * 3;
+      const sim_duration wait = links_.delay(sender.host, receiver.host, rng) * 3;
       post_delivery(
           from.other(),
           std::max(opening, world_.now() + wait),
@@ -289,11 +289,11 @@ void network::arrive(end_ref to, std::string bytes, std::uint64_t arrow, message
   if (sender.is_channel && !receiver->altered)
     return receiver->handler->received(to.id(), frames_in(std::move(bytes)));
   // In one case of eight, a single write is split over several reads.
-  prng chance = links_.noise(sender.host, receiver->host);
+  prng rng = links_.noise(sender.host, receiver->host);
   std::string_view rest = bytes;
-  std::uint64_t cuts = links_.calm() || !chance.chance(1, 8) ? 0 : chance.between(1, 4);
+  std::uint64_t cuts = links_.calm() || !rng.chance(1, 8) ? 0 : rng.between(1, 4);
   for (; cuts > 0 && rest.size() > 1; --cuts) {
-    const std::size_t cut = chance.between(1, rest.size() - 1);
+    const std::size_t cut = rng.between(1, rest.size() - 1);
     hand_over(to, rest.substr(0, cut));
     if (find_open(to) == nullptr) return;
     rest.remove_prefix(cut);
@@ -327,9 +327,9 @@ void network::watch_for_break(end_ref from) {
   if (sender.breaking) return;
   sender.breaking = true;
   const host_id to = find(from.other())->host;
-  prng chance = links_.noise(sender.host, to);
-  const sim_duration wait = chance.between(1'000, 3'000) * millisecond;
-  const bool patient = chance.chance(1, 2);
+  prng rng = links_.noise(sender.host, to);
+  const sim_duration wait = rng.between(1'000, 3'000) * millisecond;
+  const bool patient = rng.chance(1, 2);
   world_.after(wait, sender.process, [this, from, to, patient] {
     side* const waiting = find_open(from);
     if (waiting == nullptr) return;

@@ -23,10 +23,7 @@ constexpr sim_duration longest_call = 5 * second;
 
 node_disk::node_disk(
     world& w, std::string lane, const std::string& name, const hardware_options& options)
-    : world_(w),
-      lane_(std::move(lane)),
-      options_(options),
-      chance_(w.chance_for("media of " + name)) {
+    : world_(w), lane_(std::move(lane)), options_(options), rng_(w.rng_for("media of " + name)) {
   manner_.on_job = [this] {
     if (!counts_weights_) count_down(1, false);
   };
@@ -36,7 +33,7 @@ node_disk::node_disk(
 }
 
 std::unique_ptr<disk> node_disk::new_disk() {
-  auto made = std::make_unique<disk>(options_.disk_chance(chance_.fork()), options_.disks);
+  auto made = std::make_unique<disk>(options_.disk_rng(rng_.fork()), options_.disks);
   ATOMIX_CHECK(
       made->make_directory(node_directory).ok() && made->sync_directory("/").ok(),
       "a new disk can be written to");
@@ -90,7 +87,7 @@ void node_disk::count_down(std::uint64_t work, bool is_in_call) {
 }
 
 sim_duration node_disk::draw_sync_time() {
-  const sim_duration usual = 50 * microsecond + draw_exponential(chance_, 100 * microsecond);
+  const sim_duration usual = 50 * microsecond + draw_exponential(rng_, 100 * microsecond);
   return std::min(usual * manner_.slower, longest_call);
 }
 
@@ -136,7 +133,7 @@ void node_disk::crash_in_step(bool has_power) {
   if (at_crash_ != nullptr) return;
   ++crashes_.in_calls;
   if (before_end_) std::exchange(before_end_, nullptr)(has_power);
-  at_crash_ = media().clone(options_.disk_chance(chance_.fork()));
+  at_crash_ = media().clone(options_.disk_rng(rng_.fork()));
   had_power_at_crash_ = has_power;
 }
 
@@ -179,8 +176,8 @@ std::string node_disk::damage(fault_kind kind) {
   constexpr std::uint64_t sector_bytes = 512;
   const auto files = sizes_of_files();
   if (files.empty()) return {};
-  const auto& [path, size] = files[chance_.below(files.size())];
-  const std::uint64_t offset = chance_.below(size);
+  const auto& [path, size] = files[rng_.below(files.size())];
+  const std::uint64_t offset = rng_.below(size);
   const std::uint64_t sector = offset / sector_bytes * sector_bytes;
   const std::string place = absl::StrCat(" at byte ", offset, " of ", visible(path));
   if (kind == fault_kind::bad_sector) {
@@ -192,7 +189,7 @@ std::string node_disk::damage(fault_kind kind) {
   std::string bytes =
       media().media_of(path, first, is_one_bit ? 1 : std::min(sector_bytes, size - sector));
   for (char& each : bytes) {
-    const std::uint64_t flipped = is_one_bit ? 1U << chance_.below(8) : chance_.between(1, 255);
+    const std::uint64_t flipped = is_one_bit ? 1U << rng_.below(8) : rng_.between(1, 255);
     each = static_cast<char>(static_cast<unsigned char>(each) ^ flipped);
   }
   media().overwrite(path, first, bytes);

@@ -91,7 +91,7 @@ class node_disk {
   world& world_;
   std::string lane_;
   const hardware_options& options_;
-  prng chance_;
+  prng rng_;
   std::unique_ptr<disk> media_ = new_disk();
   std::unique_ptr<disk> at_crash_;  // the files at `crash_in_step`
   std::shared_ptr<disk> scratch_;

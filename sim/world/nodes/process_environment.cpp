@@ -27,7 +27,7 @@ process_environment::process_environment(
       owner_(owner),
       day_ahead_(time_of_day_ns - owner.clock().local(parts.world.now())),
       on_tag_(std::move(on_tag)),
-      chance_(parts.world.chance_of_life(owner.id(), "standard library")) {}
+      rng_(parts.world.rng_of_life(owner.id(), "standard library")) {}
 
 void process_environment::when_unblocked(std::function<void()> act) {
   world& w = parts_.world;
@@ -72,13 +72,12 @@ bool process_environment::rarely(std::string_view name) {
   auto found = rare_paths_.find(name);
   if (found == rare_paths_.end()) {
     const std::string purpose = "rarely " + std::string{name};
-    prng of_run = w.chance_for(purpose);
+    prng of_run = w.rng_for(purpose);
     const std::uint64_t one_in = of_run.chance(1, 2) ? 0 : std::uint64_t{4} << of_run.below(5);
-    found =
-        rare_paths_.emplace(name, rare_path{one_in, w.chance_of_life(owner_.id(), purpose)}).first;
+    found = rare_paths_.emplace(name, rare_path{one_in, w.rng_of_life(owner_.id(), purpose)}).first;
   }
   rare_path& path = found->second;
-  if (is_healed_ || path.one_in == 0 || !path.chance.chance(1, path.one_in)) return false;
+  if (is_healed_ || path.one_in == 0 || !path.rng.chance(1, path.one_in)) return false;
   w.note(trace_kind::log, owner_.id(), crc32c(name), [&] {
     return "takes the rare path '" + visible(name) + "'";
   });

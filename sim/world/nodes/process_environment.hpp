@@ -58,7 +58,7 @@ class process_environment final : public actors::program_observer, public progra
   [[nodiscard]] sim_time time_of_day_ns() const override { return monotonic_ns() + day_ahead_; }
   void skip_time(sim_duration length) override;
   void on_clock_read() override;
-  [[nodiscard]] std::uint64_t draw() override { return chance_.next(); }
+  [[nodiscard]] std::uint64_t draw() override { return rng_.next(); }
   [[nodiscard]] prng& c_generator() override { return c_generator_; }
   bool on_real_call(const std::string& what, const std::string& stack) override;
   [[nodiscard]] bool may_change_real_files() const override;
@@ -67,7 +67,7 @@ class process_environment final : public actors::program_observer, public progra
  private:
   struct rare_path {
     std::uint64_t one_in = 0;  // 0: never in this run
-    prng chance;
+    prng rng;
   };
 
   void release_up_to(sim_time due);
@@ -78,8 +78,8 @@ class process_environment final : public actors::program_observer, public progra
   const process& owner_;
   sim_time day_ahead_;  // the time of day minus the monotonic clock
   std::function<void(const std::string&, bool)> on_tag_;
-  prng chance_;
-  prng c_generator_ = chance_.fork();
+  prng rng_;
+  prng c_generator_ = rng_.fork();
   sim_duration skipped_ = 0;
   sim_time last_read_at_ = 0;  // by the world's clock
   std::uint64_t reads_at_that_moment_ = 0;

@@ -69,7 +69,7 @@ void user_process::boot() {
   world& w = parts_.world;
   has_power_ = true;
   clock_ = place_.computer.clock_at_start();
-  const sim_duration ahead = w.chance_for("time of day of " + name()).below(2 * error_max);
+  const sim_duration ahead = w.rng_for("time of day of " + name()).below(2 * error_max);
   day_ahead_ =
       first_time_of_day_ms * millisecond + w.now() + ahead - error_max - clock_.local(w.now());
   if (program_.is_role) parts_.network.paths().set_power(host(), true);
@@ -105,7 +105,7 @@ void user_process::launch() {
       life_->port.get(),
       life_->files.get(),
       life_->worker.get(),
-      w.chance_of_life(id, "program").next(),
+      w.rng_of_life(id, "program").next(),
       log_to_trace(w, id)};
   outside.timer = running().timer();
   note("starts");

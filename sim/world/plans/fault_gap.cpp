@@ -40,8 +40,8 @@ bool fills(
   return std::max(longest, end - std::min(end, from)) < gap / 3;
 }
 
-void open_gap(prng chance, sim_duration time, sim_duration gap, fault_plan& plan) {
-  const sim_time begin = chance.between(time / 5, time / 10 * 9 - gap);
+void open_gap(prng rng, sim_duration time, sim_duration gap, fault_plan& plan) {
+  const sim_time begin = rng.between(time / 5, time / 10 * 9 - gap);
   std::erase_if(plan.faults, [begin, gap](const fault& f) {
     return !lets_calls_pass(f) && f.start >= begin && f.start < begin + gap;
   });
@@ -51,15 +51,14 @@ void open_gap(prng chance, sim_duration time, sim_duration gap, fault_plan& plan
 
 }  // namespace
 
-void leave_gap(prng chance, sim_duration time, fault_plan& plan) {
+void leave_gap(prng rng, sim_duration time, fault_plan& plan) {
   if (time >= 3 * usual_gap && fills(plan, time, usual_gap, lets_calls_pass))
-    open_gap(chance, time, usual_gap, plan);
+    open_gap(rng, time, usual_gap, plan);
 }
 
-void leave_gap_for_guests(prng chance, sim_duration time, fault_plan& plan) {
+void leave_gap_for_guests(prng rng, sim_duration time, fault_plan& plan) {
   const sim_duration gap = std::min(usual_gap, time / 20 * 7);
-  if (time > usual_gap && fills(plan, time, gap, only_delays_calls))
-    open_gap(chance, time, gap, plan);
+  if (time > usual_gap && fills(plan, time, gap, only_delays_calls)) open_gap(rng, time, gap, plan);
 }
 
 }  // namespace atomix::sim

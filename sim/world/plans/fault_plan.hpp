@@ -188,22 +188,21 @@ struct plan_limits {
 [[nodiscard]] bool spares_majority(const fault& f, std::size_t replicas);
 
 /// Draws a fault of this kind that starts at `at`. Requires: `at` is within the limits.
-[[nodiscard]] fault draw_fault(
-    prng& chance, fault_kind kind, sim_time at, const plan_limits& limits);
+[[nodiscard]] fault draw_fault(prng& rng, fault_kind kind, sim_time at, const plan_limits& limits);
 
 /// Draws a fault that hinders a minority from `start` until the end. Returns nothing if no such
 /// kind is allowed, or there is no minority.
 [[nodiscard]] std::optional<fault> draw_lasting_fault(
-    prng chance, const plan_limits& limits, sim_time start);
+    prng rng, const plan_limits& limits, sim_time start);
 
 /// Appends faults of some of `limits.kinds`, at a drawn rate, without those of the operator.
-void draw_accidents(prng chance, const plan_limits& limits, fault_plan& plan);
+void draw_accidents(prng rng, const plan_limits& limits, fault_plan& plan);
 
 /// Adds faults of those `limits.kinds` that hit users' processes or their computers.
-void add_process_faults(prng chance, const plan_limits& limits, fault_plan& plan);
+void add_process_faults(prng rng, const plan_limits& limits, fault_plan& plan);
 
 /// Swarm testing (Groce et al., ISSTA 2012): each run first drops half of the kinds, so that rare
 /// mixes and long undisturbed runs of one kind come up too.
-[[nodiscard]] fault_plan draw_fault_plan(prng chance, const plan_limits& limits);
+[[nodiscard]] fault_plan draw_fault_plan(prng rng, const plan_limits& limits);
 
 }  // namespace atomix::sim

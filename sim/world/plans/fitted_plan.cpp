@@ -123,9 +123,9 @@ std::string mistake_in_lists(const plan_step& step, const plan_world& w) {
         || std::ranges::any_of(targets, is_role))
       return "with a tag, the step takes two lists: one tag, and another tag or names";
   }
-  prng chance{1};
+  prng rng{1};
   for (std::size_t round = 0; round < 64; ++round)
-    if (!faults_of_round(step, w, chance, {round, 0, 0}).empty()) return {};
+    if (!faults_of_round(step, w, rng, {round, 0, 0}).empty()) return {};
   return "the step hits nobody: its lists cut no link";
 }
 
@@ -213,10 +213,10 @@ absl::StatusOr<std::shared_ptr<const fitted_plan>> fitted_plan::fit(
   return std::make_shared<const fitted_plan>(fitted_plan{*std::move(file), std::move(world)});
 }
 
-fault_plan fitted_plan::faults(prng chance) const {
+fault_plan fitted_plan::faults(prng rng) const {
   fault_plan plan;
   for (const plan_step& step : file_.steps) {
-    prng own = chance.fork();
+    prng own = rng.fork();
     const auto draw = [&own](duration_range range) {
       return own.between(range.least, range.most);
     };

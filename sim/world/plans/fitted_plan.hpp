@@ -34,8 +34,8 @@ class fitted_plan {
 
   /// The world, with all its sizes filled in.
   [[nodiscard]] const plan_world& world() const { return world_; }
-  /// Draws the faults. The simulator and real runs get the same ones from the same `chance`.
-  [[nodiscard]] fault_plan faults(prng chance) const;
+  /// Draws the faults. The simulator and real runs get the same ones from the same `rng`.
+  [[nodiscard]] fault_plan faults(prng rng) const;
 
  private:
   fitted_plan(plan_file file, plan_world world)

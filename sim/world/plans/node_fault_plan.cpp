@@ -9,48 +9,47 @@
 namespace atomix::sim {
 namespace {
 
-std::uint64_t draw_one_of(prng& chance, std::uint64_t hosts) {
+std::uint64_t draw_one_of(prng& rng, std::uint64_t hosts) {
   const std::vector<host_id> all = hosts_in(hosts);
-  return bit_of(all[chance.below(all.size())]);
+  return bit_of(all[rng.below(all.size())]);
 }
 
 // Draws a subset of `hosts`. It is usually a minority, and sometimes more.
-std::uint64_t draw_some_of(prng& chance, std::uint64_t hosts) {
+std::uint64_t draw_some_of(prng& rng, std::uint64_t hosts) {
   const auto count = static_cast<std::uint64_t>(std::popcount(hosts));
-  const std::uint64_t most =
-      chance.chance(1, 8) ? count : std::max<std::uint64_t>(1, (count - 1) / 2);
+  const std::uint64_t most = rng.chance(1, 8) ? count : std::max<std::uint64_t>(1, (count - 1) / 2);
   std::uint64_t some = 0;
-  for (std::uint64_t left = chance.between(1, most); left > 0; --left)
-    some |= draw_one_of(chance, hosts);
+  for (std::uint64_t left = rng.between(1, most); left > 0; --left)
+    some |= draw_one_of(rng, hosts);
   return some;
 }
 
 // Programs make from a few to millions of calls in a burst, so the scale is logarithmic. That
 // favours the first calls of a burst, so half of the draws are even over some dozens of calls.
-std::uint64_t draw_file_work(prng& chance) {
-  if (chance.chance(1, 2)) return chance.between(64, 512);
-  const std::uint64_t bits = chance.chance(1, 8) ? chance.between(13, 22) : chance.between(4, 12);
-  return chance.between(1, std::uint64_t{1} << bits);
+std::uint64_t draw_file_work(prng& rng) {
+  if (rng.chance(1, 2)) return rng.between(64, 512);
+  const std::uint64_t bits = rng.chance(1, 8) ? rng.between(13, 22) : rng.between(4, 12);
+  return rng.between(1, std::uint64_t{1} << bits);
 }
 
 // Returns a crash like `f` that falls into the file calls of a start at `at`, or does not happen.
-fault crash_in_start(prng& chance, fault f, sim_time at, const plan_limits& limits) {
+fault crash_in_start(prng& rng, fault f, sim_time at, const plan_limits& limits) {
   f.start = at;
-  f.duration = std::min(chance.between(50, 500) * millisecond, limits.duration - at);
+  f.duration = std::min(rng.between(50, 500) * millisecond, limits.duration - at);
   f.detail = 0;
-  f.file_work = chance.between(1, std::uint64_t{16} << chance.below(6));
+  f.file_work = rng.between(1, std::uint64_t{16} << rng.below(6));
   return f;
 }
 
 // Many programs never ask a name server, so these faults take no turn from the other kinds. They
 // come in a third of the runs, or in all if only a few kinds are allowed.
-std::vector<fault> draw_name_outages(prng chance, const plan_limits& limits) {
+std::vector<fault> draw_name_outages(prng rng, const plan_limits& limits) {
   std::vector<fault> outages;
   if (!limits.kinds.contains(fault_kind::dns_outage)) return outages;
-  if (limits.kinds.size() > 4 && !chance.chance(1, 3)) return outages;
-  for (sim_time at = chance.between(200, 1'500) * millisecond; at < limits.duration;) {
-    outages.push_back(draw_fault(chance, fault_kind::dns_outage, at, limits));
-    at += outages.back().duration + chance.between(2'000, 10'000) * millisecond;
+  if (limits.kinds.size() > 4 && !rng.chance(1, 3)) return outages;
+  for (sim_time at = rng.between(200, 1'500) * millisecond; at < limits.duration;) {
+    outages.push_back(draw_fault(rng, fault_kind::dns_outage, at, limits));
+    at += outages.back().duration + rng.between(2'000, 10'000) * millisecond;
   }
   return outages;
 }
@@ -80,11 +79,11 @@ bool fault_pools::can_hit(fault_kind kind) const {
   return std::ranges::any_of(pools_, [kind](const pool& each) { return each.takes(kind); });
 }
 
-fault fault_pools::aim(prng& chance, const fault& drawn) const {
+fault fault_pools::aim(prng& rng, const fault& drawn) const {
   std::uint64_t all = 0;
   for (const pool& each : pools_)
     all |= each.takes(drawn.kind) ? each.hosts : 0;
-  const std::uint64_t one = draw_one_of(chance, all);
+  const std::uint64_t one = draw_one_of(rng, all);
   const std::uint64_t peers =
       std::ranges::find_if(pools_, [one](const pool& p) { return (p.hosts & one) != 0; })->hosts;
   fault f{.kind = drawn.kind, .start = drawn.start, .duration = drawn.duration};
@@ -96,10 +95,10 @@ fault fault_pools::aim(prng& chance, const fault& drawn) const {
       f.others = one;
       [[fallthrough]];
     case fault_kind::halves:
-      f.group = chance.next() & bits_of(0, hosts_);
+      f.group = rng.next() & bits_of(0, hosts_);
       break;
     case fault_kind::partial:
-      f.group = draw_some_of(chance, peers);
+      f.group = draw_some_of(rng, peers);
       [[fallthrough]];
     case fault_kind::ring:
     case fault_kind::chain:
@@ -108,16 +107,16 @@ fault fault_pools::aim(prng& chance, const fault& drawn) const {
       break;
     case fault_kind::killed:
     case fault_kind::power_loss:
-      f.group = draw_some_of(chance, peers);
+      f.group = draw_some_of(rng, peers);
       break;
     case fault_kind::blackout:
       f.group = all;
       break;
     case fault_kind::dns_outage:
-      f.group = chance.chance(1, 2) ? all : draw_some_of(chance, peers);
+      f.group = rng.chance(1, 2) ? all : draw_some_of(rng, peers);
       break;
     case fault_kind::leader_sees_few:
-      f.others = chance.chance(1, 2) ? peers : peers & ~draw_some_of(chance, peers);
+      f.others = rng.chance(1, 2) ? peers : peers & ~draw_some_of(rng, peers);
       f.detail = 0;  // both ways
       [[fallthrough]];
     case fault_kind::isolated_leader:
@@ -132,29 +131,29 @@ fault fault_pools::aim(prng& chance, const fault& drawn) const {
   return f;
 }
 
-void fault_pools::add_faults(prng chance, plan_limits limits, fault_plan& plan) const {
+void fault_pools::add_faults(prng rng, plan_limits limits, fault_plan& plan) const {
   std::erase_if(limits.kinds, [this](fault_kind kind) {
     const bool hits_all_links = kind == fault_kind::lossy || kind == fault_kind::corrupting;
     return !can_hit(kind) || (hits_all_links && has_cluster_);
   });
   limits.replicas = limits.clients = 1;  // the targets are drawn again
   fault_plan drawn;
-  draw_accidents(chance.fork(), limits, drawn);
+  draw_accidents(rng.fork(), limits, drawn);
   for (const fault& f : drawn.faults)
-    plan.faults.push_back(aim(chance, f));
+    plan.faults.push_back(aim(rng, f));
   // Among all kinds, few faults would fall into a file call. These cost a program without files
   // nothing.
-  if (limits.kinds.contains(fault_kind::struck) && chance.chance(2, 3)) {
-    const sim_duration scale = (125 * millisecond) << chance.below(3);
-    for (sim_time at = 0; (at += chance.between(scale, 8 * scale)) < limits.duration;) {
-      fault cut = draw_fault(chance, fault_kind::struck, at, limits);
-      cut.duration = std::min(cut.duration, chance.between(scale / 2, 2 * scale));
-      plan.faults.push_back(aim(chance, cut));
+  if (limits.kinds.contains(fault_kind::struck) && rng.chance(2, 3)) {
+    const sim_duration scale = (125 * millisecond) << rng.below(3);
+    for (sim_time at = 0; (at += rng.between(scale, 8 * scale)) < limits.duration;) {
+      fault cut = draw_fault(rng, fault_kind::struck, at, limits);
+      cut.duration = std::min(cut.duration, rng.between(scale / 2, 2 * scale));
+      plan.faults.push_back(aim(rng, cut));
     }
   }
-  const std::vector<fault> outages = draw_name_outages(chance.fork(), limits);
+  const std::vector<fault> outages = draw_name_outages(rng.fork(), limits);
   for (const fault& f : outages)
-    plan.faults.push_back(aim(chance, f));
+    plan.faults.push_back(aim(rng, f));
   std::ranges::stable_sort(plan.faults, {}, &fault::start);
   limit_damage_to_minorities(plan.faults);
 }
@@ -177,30 +176,30 @@ void fault_pools::limit_damage_to_minorities(std::vector<fault>& faults) const {
   }
 }
 
-void aim_at_file_calls(prng chance, const plan_limits& limits, fault_plan& plan) {
+void aim_at_file_calls(prng rng, const plan_limits& limits, fault_plan& plan) {
   using enum fault_kind;
   std::vector<fault> crashes;  // drawn ones, whose hosts are known in advance
   for (fault& f : plan.faults) {
     const fault_kind effect = facts_of(f.kind).effect;
     if (f.aim != fault_aim::hosts && !needs_processes(f.kind)) continue;
     if (effect != killed && effect != power_loss && effect != struck) continue;
-    if (effect == struck || waits_to_crash(f)) f.file_work = draw_file_work(chance);
+    if (effect == struck || waits_to_crash(f)) f.file_work = draw_file_work(rng);
     if (limits.kinds.contains(f.kind) && f.tags == fault_tags{} && !f.trigger && !f.lasting)
       crashes.push_back(f);
   }
   if (crashes.empty()) return;
   // A program creates its files at its first start, and recovers them at each later one.
-  if (chance.chance(1, 2)) {
-    crashes.push_back(crash_in_start(chance, crashes[chance.below(crashes.size())], 0, limits));
+  if (rng.chance(1, 2)) {
+    crashes.push_back(crash_in_start(rng, crashes[rng.below(crashes.size())], 0, limits));
     plan.faults.push_back(crashes.back());
   }
   for (const fault& f : crashes) {
     const sim_time back = f.start + f.duration;
     const bool has_time = back + 2 * second < limits.duration && f.duration > 10 * millisecond;
     const bool is_end_known = f.start == 0 || !crashes_only_in_file_call(f);
-    if (!has_time || !is_end_known || !chance.chance(1, 3)) continue;
-    fault& cut = plan.faults.emplace_back(crash_in_start(chance, f, back - millisecond, limits));
-    if (f.aim == fault_aim::hosts && limits.kinds.contains(struck) && chance.chance(1, 2))
+    if (!has_time || !is_end_known || !rng.chance(1, 3)) continue;
+    fault& cut = plan.faults.emplace_back(crash_in_start(rng, f, back - millisecond, limits));
+    if (f.aim == fault_aim::hosts && limits.kinds.contains(struck) && rng.chance(1, 2))
       cut.kind = struck;
   }
   std::ranges::stable_sort(plan.faults, {}, &fault::start);

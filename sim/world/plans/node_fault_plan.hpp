@@ -30,9 +30,9 @@ class fault_pools {
   /// Whether a drawn fault of this kind can hit one of them.
   [[nodiscard]] bool can_hit(fault_kind kind) const;
   /// Returns `drawn`, aimed at some of these computers. Requires: `can_hit(drawn.kind)`.
-  [[nodiscard]] fault aim(prng& chance, const fault& drawn) const;
+  [[nodiscard]] fault aim(prng& rng, const fault& drawn) const;
   /// Adds faults of those `limits.kinds` that can hit them.
-  void add_faults(prng chance, plan_limits limits, fault_plan& plan) const;
+  void add_faults(prng rng, plan_limits limits, fault_plan& plan) const;
 
  private:
   struct pool {
@@ -53,6 +53,6 @@ class fault_pools {
 
 /// Lets the crashes of users' programs that wait for a file call fall into any call, and adds power
 /// cuts during the recovery from some crashes.
-void aim_at_file_calls(prng chance, const plan_limits& limits, fault_plan& plan);
+void aim_at_file_calls(prng rng, const plan_limits& limits, fault_plan& plan);
 
 }  // namespace atomix::sim

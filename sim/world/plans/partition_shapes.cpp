@@ -51,11 +51,11 @@ host_pairs figure_of(
 
 // Returns a random quarter, half or three quarters of the one-way links between the hosts `among`.
 host_pairs some_of(const fault& f, std::uint64_t among, const host_counts& hosts) {
-  prng chance{(f.target << 8U) ^ f.detail};
+  prng rng{(f.target << 8U) ^ f.detail};
   const std::uint64_t quarters = quarters_cut_by(f);
   return only(all_pairs(hosts), [&](host_id from, host_id to) {
     const bool theirs = is_in(f.group, from) || is_in(f.group, to);
-    return is_in(among, from) && is_in(among, to) && theirs && chance.chance(quarters, 4);
+    return is_in(among, from) && is_in(among, to) && theirs && rng.chance(quarters, 4);
   });
 }
 

@@ -11,10 +11,10 @@ namespace {
 
 class step_round {
  public:
-  step_round(const plan_step& step, const plan_world& w, prng& chance, const plan_round& round)
+  step_round(const plan_step& step, const plan_world& w, prng& rng, const plan_round& round)
       : step_(step),
         world_(w),
-        chance_(chance),
+        rng_(rng),
         number_(round.number),
         base_{
             .kind = step.action.of_server,
@@ -50,7 +50,7 @@ class step_round {
     const auto [first, count] = span_of(t, world_);
     if (t.which == pick::all) return bits_of(first, count);
     std::size_t which = t.which == pick::each ? number_ % count : t.number;
-    if (t.which == pick::any) which = chance_.below(count);
+    if (t.which == pick::any) which = rng_.below(count);
     const auto bit = [&which, from = first] {
       return bit_of(from + which);
     };
@@ -130,19 +130,19 @@ class step_round {
   }
 
   void draw() {
-    const auto place = static_cast<std::ptrdiff_t>(chance_.below(step_.kinds.size()));
+    const auto place = static_cast<std::ptrdiff_t>(rng_.below(step_.kinds.size()));
     const fault_kind kind = *std::next(step_.kinds.begin(), place);
     const plan_limits limits{
         world_.time, std::max<std::size_t>(world_.servers, 1), world_.clients, {}};
-    const fault f = draw_fault(chance_, kind, base_.start, limits).with_duration(base_.duration);
+    const fault f = draw_fault(rng_, kind, base_.start, limits).with_duration(base_.duration);
     const fault_pools pools{world_.hosts(), world_.has_processes};
-    const bool hits_user = pools.can_hit(kind) && (!world_.has_cluster || chance_.chance(1, 2));
-    made_.push_back(hits_user ? pools.aim(chance_, f) : f);
+    const bool hits_user = pools.can_hit(kind) && (!world_.has_cluster || rng_.chance(1, 2));
+    made_.push_back(hits_user ? pools.aim(rng_, f) : f);
   }
 
   void await_tag() {
     const duration_range range = step_.after.value_or(duration_range{});
-    const sim_duration delay = chance_.between(range.least, range.most);
+    const sim_duration delay = rng_.between(range.least, range.most);
     for (fault& f : made_) {
       f.tags.awaited = step_.when;
       f.trigger = fault_trigger{.skip = number_, .delay = delay, .length = f.duration};
@@ -152,7 +152,7 @@ class step_round {
 
   const plan_step& step_;
   const plan_world& world_;
-  prng& chance_;
+  prng& rng_;
   std::size_t number_;
   fault base_;
   std::uint64_t picked_ = 0;
@@ -186,8 +186,8 @@ bool is_of_user(const plan_target& t) {
 }
 
 std::vector<fault> faults_of_round(
-    const plan_step& step, const plan_world& w, prng& chance, const plan_round& round) {
-  return step_round{step, w, chance, round}.faults();
+    const plan_step& step, const plan_world& w, prng& rng, const plan_round& round) {
+  return step_round{step, w, rng, round}.faults();
 }
 
 }  // namespace atomix::sim

@@ -27,6 +27,6 @@ struct plan_round {
 };
 /// Requires: the names of the step are resolved.
 [[nodiscard]] std::vector<fault> faults_of_round(
-    const plan_step& step, const plan_world& w, prng& chance, const plan_round& round);
+    const plan_step& step, const plan_world& w, prng& rng, const plan_round& round);
 
 }  // namespace atomix::sim

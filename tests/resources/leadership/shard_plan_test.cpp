@@ -34,15 +34,15 @@ void expect_even_and_whole(std::size_t count, const std::vector<shard_list>& pla
   EXPECT_EQ(all, wanted);
 }
 
-void let_members_come_and_go(std::size_t count, prng& chance) {
+void let_members_come_and_go(std::size_t count, prng& rng) {
   std::vector<shard_list> plan = plan_shards(count, {shard_list{}});
   for (int step = 0; step < 200; ++step) {
     std::vector<shard_list> claims = plan;
     std::size_t needed = count / (plan.size() + 1);
-    if (plan.size() == 1 || chance.chance(1, 2)) {
+    if (plan.size() == 1 || rng.chance(1, 2)) {
       claims.emplace_back();
     } else {
-      const auto gone = claims.begin() + static_cast<std::ptrdiff_t>(chance.below(claims.size()));
+      const auto gone = claims.begin() + static_cast<std::ptrdiff_t>(rng.below(claims.size()));
       needed = gone->size();
       claims.erase(gone);
     }
@@ -50,16 +50,16 @@ void let_members_come_and_go(std::size_t count, prng& chance) {
     expect_even_and_whole(count, plan);
     EXPECT_EQ(moved_between(claims, plan), needed);
     // One member has published its new part, and the others have not.
-    const std::size_t first = chance.below(plan.size());
+    const std::size_t first = rng.below(plan.size());
     claims[first] = plan[first];
     EXPECT_EQ(plan_shards(count, claims), plan);
   }
 }
 
 TEST(shard_plan, members_that_come_and_go_move_only_their_own_part) {
-  prng chance{1};
+  prng rng{1};
   for (const std::size_t count : {1U, 5U, 16U, 100U})
-    let_members_come_and_go(count, chance);
+    let_members_come_and_go(count, rng);
 }
 
 TEST(shard_plan, only_a_claim_is_read_as_one) {

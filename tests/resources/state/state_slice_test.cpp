@@ -32,13 +32,13 @@ struct nested_state {
   auto state() { return fields(deep, pairs, repeated, perhaps, tree, not_compared{own}); }
 };
 
-nested_state drawn_state(prng& chance) {
+nested_state drawn_state(prng& rng) {
   nested_state s;
-  const auto small = [&chance] {
-    return static_cast<int>(chance.below(6));
+  const auto small = [&rng] {
+    return static_cast<int>(rng.below(6));
   };
   std::vector<int> numbers;
-  for (std::uint64_t left = chance.below(60); left > 0; --left) {
+  for (std::uint64_t left = rng.below(60); left > 0; --left) {
     const int a = small();
     const int b = small();
     s.deep[std::to_string(a)][b].push_back(std::to_string(left));
@@ -51,10 +51,10 @@ nested_state drawn_state(prng& chance) {
 }
 
 TEST(state_slices, joined_are_the_whole_state_and_each_is_bounded) {
-  prng chance{1};
+  prng rng{1};
   for (int round = 0; round < 200; ++round) {
-    const nested_state s = drawn_state(chance);
-    const std::size_t budget = chance.below(400);
+    const nested_state s = drawn_state(rng);
+    const std::size_t budget = rng.below(400);
     state_writer whole{newest_version, state_writer::scope::compared};
     walk_state(s, whole);
     state_writer joined;
@@ -70,14 +70,14 @@ TEST(state_slices, joined_are_the_whole_state_and_each_is_bounded) {
 }
 
 TEST(state_slices, end_although_the_state_changes_between_them) {
-  prng chance{2};
+  prng rng{2};
   for (int round = 0; round < 50; ++round) {
     hashing_walk sink;
     state_position at;
     int slices = 0;
     do {
       state_slice slice{sink, at, 200};
-      walk_slice(drawn_state(chance), slice);
+      walk_slice(drawn_state(rng), slice);
       at = slice.next();
       ASSERT_LT(++slices, 1'000);
     } while (!at.empty());

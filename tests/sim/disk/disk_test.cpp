@@ -70,24 +70,24 @@ std::set<std::string> outcomes(disk_model model, const std::function<void(disk&)
 
 constexpr disk_model both_models[] = {disk_model::posix, disk_model::ext4};
 
-std::string draw_path(prng& chance) {
+std::string draw_path(prng& rng) {
   std::string path;
-  for (std::uint64_t depth = chance.between(1, 3); depth > 0; --depth) {
-    const char name = "abc"[chance.below(3)];
-    path += chance.chance(1, 8) ? "//" : chance.chance(1, 16) ? "/./" : "/";
+  for (std::uint64_t depth = rng.between(1, 3); depth > 0; --depth) {
+    const char name = "abc"[rng.below(3)];
+    path += rng.chance(1, 8) ? "//" : rng.chance(1, 16) ? "/./" : "/";
     path += name;
   }
-  if (chance.chance(1, 10)) path += chance.chance(1, 2) ? "/.." : "/.";
-  if (chance.chance(1, 20)) path += chance.chance(1, 4) ? "/" + std::string(256, 'x') : "/a";
-  return chance.chance(1, 10) ? path + "/" : path;
+  if (rng.chance(1, 10)) path += rng.chance(1, 2) ? "/.." : "/.";
+  if (rng.chance(1, 20)) path += rng.chance(1, 4) ? "/" + std::string(256, 'x') : "/a";
+  return rng.chance(1, 10) ? path + "/" : path;
 }
 
-// Makes one call that `chance` draws, so that two file systems can get the same one.
+// Makes one call that `rng` draws, so that two file systems can get the same one.
 absl::Status call_at_random(
-    file_system& files, const std::string& root, prng chance, std::string& words) {
-  const std::string path = root + draw_path(chance);
-  const std::string other = root + draw_path(chance);
-  const std::uint64_t kind = chance.below(10);
+    file_system& files, const std::string& root, prng rng, std::string& words) {
+  const std::string path = root + draw_path(rng);
+  const std::string other = root + draw_path(rng);
+  const std::uint64_t kind = rng.below(10);
   words = absl::StrCat("call ", kind, " of ", path, " and ", other);
   if (kind == 0) return files.remove(path);
   if (kind == 1) return files.remove_directory(path);
@@ -97,9 +97,9 @@ absl::Status call_at_random(
   if (kind <= 6) return files.rename(path, other);
   const auto file = files.open(path, kind == 7 ? open_mode::existing : open_mode::create);
   if (!file.ok()) return file.status();
-  const std::string bytes = absl::StrCat(chance.below(100));
-  const absl::Status written = (*file)->write(chance.below(3), bytes);
-  return chance.chance(1, 4) ? (*file)->truncate(chance.below(3)) : written;
+  const std::string bytes = absl::StrCat(rng.below(100));
+  const absl::Status written = (*file)->write(rng.below(3), bytes);
+  return rng.chance(1, 4) ? (*file)->truncate(rng.below(3)) : written;
 }
 
 TEST(disk, answers_like_the_real_file_system) {
@@ -108,9 +108,9 @@ TEST(disk, answers_like_the_real_file_system) {
     const std::string root = absl::StrCat(::testing::TempDir(), "atomix-disk-", ::getpid());
     disk simulated{prng{seed}, disk_model::posix};
     must(real->make_directory(root));
-    prng chance{seed};
+    prng rng{seed};
     for (int i = 0; i < 150 && !HasFailure(); ++i) {
-      const prng call = chance.fork();
+      const prng call = rng.fork();
       std::string words;
       const absl::Status expected = call_at_random(*real, root, call, words);
       const absl::Status got = call_at_random(simulated, "", call, words);
@@ -159,14 +159,14 @@ TEST(disk, leaves_a_file_one_name_after_two_renames) {
 TEST(disk, is_a_tree_after_any_crash_and_loses_nothing_after_a_kill) {
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
     disk d{prng{seed}, both_models[seed % 2]};
-    prng chance{seed};
+    prng rng{seed};
     for (int i = 0; i < 200; ++i) {
       std::string words;
-      call_at_random(d, "", chance.fork(), words).IgnoreError();
-      if (chance.chance(1, 4)) d.complete_syncs();
-      if (!chance.chance(1, 25)) continue;
+      call_at_random(d, "", rng.fork(), words).IgnoreError();
+      if (rng.chance(1, 4)) d.complete_syncs();
+      if (!rng.chance(1, 25)) continue;
       const std::string before = tree_of(d);
-      d.take_files_of(*d.clone(chance.fork()));
+      d.take_files_of(*d.clone(rng.fork()));
       d.kill();
       ASSERT_EQ(tree_of(d), before);
       d.crash();

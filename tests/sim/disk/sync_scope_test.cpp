@@ -21,10 +21,10 @@ class limited_sync : public ::testing::TestWithParam<disk_model> {
     disk_.complete_syncs();
   }
 
-  void write_somewhere(prng& chance) {
-    const std::size_t offset = chance.below(file_bytes);
-    const auto filler = static_cast<char>(chance.next());
-    const std::string bytes(chance.between(1, file_bytes - offset), filler);
+  void write_somewhere(prng& rng) {
+    const std::size_t offset = rng.below(file_bytes);
+    const auto filler = static_cast<char>(rng.next());
+    const std::string bytes(rng.between(1, file_bytes - offset), filler);
     EXPECT_TRUE(file_->write(offset, bytes).ok());
     cached_.replace(offset, bytes.size(), bytes);
   }
@@ -41,17 +41,17 @@ class limited_sync : public ::testing::TestWithParam<disk_model> {
 };
 
 TEST_P(limited_sync, covers_exactly_its_range_as_it_was_at_its_start) {
-  prng chance{7};
+  prng rng{7};
   std::string expected = cached_;
   for (int round = 0; round < 2'000; ++round) {
-    write_somewhere(chance);
+    write_somewhere(rng);
     const std::string at_start = cached_;
     sync_scope scope{disk_.last_change()};
-    if (chance.chance(7, 8)) {
-      scope.begin = chance.below(file_bytes);
-      scope.end = chance.between(scope.begin + 1, file_bytes);
+    if (rng.chance(7, 8)) {
+      scope.begin = rng.below(file_bytes);
+      scope.end = rng.between(scope.begin + 1, file_bytes);
     }
-    if (chance.chance(1, 2)) write_somewhere(chance);
+    if (rng.chance(1, 2)) write_somewhere(rng);
     sync(scope);
     const std::size_t size = scope.end - scope.begin;
     expected.replace(scope.begin, size, at_start, scope.begin, size);

@@ -64,7 +64,7 @@ class backup_drill : public drill {
   }
 
   [[nodiscard]] wire::SnapshotPart save_a_value() {
-    EXPECT_TRUE(succeeds(value<std::string>{connect(), "text"}.set(random_bytes(chance_, 1'000))));
+    EXPECT_TRUE(succeeds(value<std::string>{connect(), "text"}.set(random_bytes(rng_, 1'000))));
     return ask_for_snapshot();
   }
 

@@ -112,7 +112,7 @@ class drill : public ::testing::TestWithParam<std::uint64_t>,
       const std::string& problem,
       const std::string& words) const;
 
-  prng chance_ = context().world.chance_for("drill");
+  prng rng_ = context().world.rng_for("drill");
 
  private:
   template <class T>

@@ -115,7 +115,7 @@ TEST_P(handle_drill, resources_are_listed_up_to_the_limit_of_an_answer) {
 }
 
 TEST_P(handle_drill, numbers_are_stored_as_text) {
-  const auto number = static_cast<std::int64_t>(chance_.next() >> 1U);
+  const auto number = static_cast<std::int64_t>(rng_.next() >> 1U);
   use_codec(number, absl::StrCat(number), "1x");
   use_codec(-number, absl::StrCat(-number), "9223372036854775808");
 }

@@ -51,7 +51,7 @@ class start_drill : public drill {
   /// Leaves the only member stopped, with entries behind a snapshot. Returns the snapshot's name.
   [[nodiscard]] std::string use_and_stop() {
     const value<std::string> text{connect(), "text"};
-    EXPECT_TRUE(succeeds(text.set(random_bytes(chance_, 40))));
+    EXPECT_TRUE(succeeds(text.set(random_bytes(rng_, 40))));
     const index_t snapshot{ask_for_snapshot().index()};
     EXPECT_FALSE(snapshot.is_none()) << "a member takes a snapshot on request";
     EXPECT_TRUE(succeeds(text.set("behind the snapshot")));
@@ -141,7 +141,7 @@ TEST_P(start_drill, a_snapshot_with_other_parts_or_machines_is_refused) {
     const absl::StatusCode code = i == 0 ? kFailedPrecondition : kDataLoss;
     part_list parts = intact;
     for (int cuts = 0; cuts < 8; ++cuts) {
-      parts[i] = intact[i].substr(0, cuts == 0 ? 0 : chance_.below(intact[i].size()));
+      parts[i] = intact[i].substr(0, cuts == 0 ? 0 : rng_.below(intact[i].size()));
       EXPECT_TRUE(is_error(start_with(head, parts), code, "snapshot"))
           << "part " << i << " is cut to " << parts[i].size() << " bytes";
     }
@@ -221,7 +221,7 @@ TEST_P(init_drill, the_log_begins_at_the_clock_whenever_the_power_fails) {
   context().wait(2 * second);
   ASSERT_FALSE(present_leader().has_value());
   order_all();
-  context().wait(chance_.between(1, 20) * millisecond, millisecond);
+  context().wait(rng_.between(1, 20) * millisecond, millisecond);
   for (std::size_t i = 0; i < size(); ++i) {
     member(i).end(ending::power_loss);
     ASSERT_TRUE(is_ok(member(i).start()));

@@ -21,8 +21,8 @@ class blocking_program final : public actor_runner, public program_environment {
   [[nodiscard]] sim_time time_of_day_ns() const override { return world_.now(); }
   void skip_time(sim_duration /*length*/) override {}
   void on_clock_read() override {}
-  [[nodiscard]] std::uint64_t draw() override { return chance_.next(); }
-  [[nodiscard]] prng& c_generator() override { return chance_; }
+  [[nodiscard]] std::uint64_t draw() override { return rng_.next(); }
+  [[nodiscard]] prng& c_generator() override { return rng_; }
   bool on_real_call(const std::string& /*what*/, const std::string& /*stack*/) override {
     return false;
   }
@@ -31,7 +31,7 @@ class blocking_program final : public actor_runner, public program_environment {
 
  private:
   world& world_;
-  prng chance_{1};
+  prng rng_{1};
 };
 
 TEST(blocked_process, costs_few_events_after_a_pause) {

@@ -27,24 +27,24 @@ int living = 0;
 struct chatter_state {
   chatter_state() { ++living; }
   ~chatter_state() { --living; }
-  prng chance{0};
+  prng rng{0};
   std::vector<caf::actor> friends;
   caf::actor self_too;  // a circle that only a thorough kill breaks
   std::uint64_t pings = 0;
 };
 
 caf::behavior chatter(caf::stateful_actor<chatter_state>* self, std::uint64_t seed) {
-  self->state.chance = prng{seed};
+  self->state.rng = prng{seed};
   self->state.self_too = caf::actor{self};
   self->delayed_send(self, std::chrono::milliseconds{1}, tick::value);
   return {
       [=](tick) {
         auto& s = self->state;
-        const std::uint64_t wait = s.chance.between(100, 5'000);
+        const std::uint64_t wait = s.rng.between(100, 5'000);
         self->delayed_send(self, std::chrono::microseconds{wait}, tick::value);
         if (s.friends.empty()) return;
-        const std::size_t chosen = s.chance.below(s.friends.size());
-        self->send(s.friends[chosen], ping::value, s.chance.next());
+        const std::size_t chosen = s.rng.below(s.friends.size());
+        self->send(s.friends[chosen], ping::value, s.rng.next());
       },
       [=](ping, std::uint64_t more) {
         auto& s = self->state;

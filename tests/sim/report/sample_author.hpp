@@ -79,7 +79,7 @@ class sample_author {
   void clocks();
   void statistics();
 
-  sim_duration latency() { return chance_.between(400, 2'600) * microsecond; }
+  sim_duration latency() { return rng_.between(400, 2'600) * microsecond; }
   static std::size_t leader_at(sim_time at) { return at < new_leader ? 0 : 2; }
   static std::uint64_t term_at(sim_time at) { return at < new_leader ? 3 : 4; }
 
@@ -93,7 +93,7 @@ class sample_author {
     if (cut && from != 7 && to != 7) return message_fate::swallowed;
     if ((from == 3 || to == 3) && within(at, dark_from, dark_to)) return message_fate::unread;
     if (!within(at, lossy_from, lossy_to)) return message_fate::arrived;
-    const std::uint64_t draw = chance_.below(100);
+    const std::uint64_t draw = rng_.below(100);
     if (draw < 8) return message_fate::lost;
     if (draw < 11) return message_fate::corrupted;
     return draw < 14 ? message_fate::repeated : message_fate::arrived;
@@ -111,7 +111,7 @@ class sample_author {
   }
 
   bool with_bug_;
-  prng chance_{7};
+  prng rng_{7};
   run_record record_;
   std::vector<std::pair<sim_time, std::pair<std::size_t, std::uint64_t>>> planned_;
   std::uint64_t index_ = 0;

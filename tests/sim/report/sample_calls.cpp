@@ -25,9 +25,9 @@ void sample_author::plan_calls(std::size_t client, std::uint64_t program) {
   sim_time at = (800 + 37 * client + 61 * program) * millisecond;
   while (at < whole - second) {
     planned_.push_back({at, {client, program}});
-    at += chance_.between(70, 200) * millisecond;
+    at += rng_.between(70, 200) * millisecond;
     const bool no_leader = within(at, cut_from, new_leader);
-    if (no_leader) at = new_leader + chance_.between(30, 120) * millisecond;
+    if (no_leader) at = new_leader + rng_.between(30, 120) * millisecond;
     if (client == 2 && within(at, cut_from - 200 * millisecond, cut_to))
       at = cut_to + 80 * millisecond;
   }
@@ -36,7 +36,7 @@ void sample_author::plan_calls(std::size_t client, std::uint64_t program) {
 void sample_author::call(sim_time at, std::size_t client, std::uint64_t program) {
   const std::size_t lane = replicas + client;
   const std::size_t leader = leader_at(at);
-  const bool write = chance_.chance(1, 2);
+  const bool write = rng_.chance(1, 2);
   const char* const object = program == 0 ? "r1" : "hits";
   const char* const f = !write ? "get" : program == 0 ? "set" : "add";
   call_bar c = sample_call(client, 2 * client + program, object, f, at);
@@ -45,8 +45,8 @@ void sample_author::call(sim_time at, std::size_t client, std::uint64_t program)
   log(lane, at, "client", absl::StrCat(object, " ", f, "(", argument, ")"));
   const sim_time asked = send(lane, leader, at, absl::StrCat(object, " ", f));
   if (asked == 0) {
-    const certainty known = chance_.chance(1, 2) ? certainty::failed : certainty::unknown;
-    if (!chance_.chance(1, 6)) c.end(known, at + 900 * millisecond, 0);
+    const certainty known = rng_.chance(1, 2) ? certainty::failed : certainty::unknown;
+    if (!rng_.chance(1, 6)) c.end(known, at + 900 * millisecond, 0);
     c.error = "deadline exceeded";
     record_.calls.push_back(c);
     return;
@@ -94,12 +94,12 @@ sim_time sample_author::replicate(sim_time at, std::size_t leader, const std::st
     if (there == 0) continue;
     record_.disk.push_back(
         {to, there, there + 200 * microsecond, "write", "entry " + std::to_string(index_)});
-    const sim_time saved = there + chance_.between(700, 2'500) * microsecond;
+    const sim_time saved = there + rng_.between(700, 2'500) * microsecond;
     record_.disk.push_back({to, there + 200 * microsecond, saved, "sync", ""});
     send(to, leader, saved, absl::StrCat("append-reply term=", term, " match=", index_));
     acks.push_back(saved + latency());
     e.saved[to] = saved;
-    e.committed[to] = saved + chance_.between(60, 100) * millisecond;
+    e.committed[to] = saved + rng_.between(60, 100) * millisecond;
   }
   record_.disk.push_back(
       {leader, at, at + 2 * millisecond, "sync", "entry " + std::to_string(index_)});

@@ -106,8 +106,8 @@ void sample_author::disk() {
 
 void sample_author::clocks() {
   for (std::size_t lane = 0; lane < replicas; ++lane) {
-    std::int64_t offset = static_cast<std::int64_t>(chance_.below(40'000'000)) - 20'000'000;
-    const std::int64_t drift = static_cast<std::int64_t>(chance_.below(400'000)) - 200'000;
+    std::int64_t offset = static_cast<std::int64_t>(rng_.below(40'000'000)) - 20'000'000;
+    const std::int64_t drift = static_cast<std::int64_t>(rng_.below(400'000)) - 200'000;
     for (sim_time at = 0; at < whole; at += 2 * second, offset += drift)
       record_.clocks.push_back(
           {lane, at, offset + (lane == 2 && at > 40 * second ? 25'000'000 : 0)});

@@ -178,11 +178,11 @@ TEST(without_time, closes_the_gap) {
 TEST(part, is_a_subset_of_its_scenario) {
   const auto all = all_fault_kinds();
   const scenario whole = draw(7, 20 * second, {all.begin(), all.end()});
-  prng chance{1};
+  prng rng{1};
   std::set<std::size_t> replicas;
   std::set<sim_duration> lengths;
   for (int i = 0; i < 100; ++i) {
-    const scenario part = part_of(whole, chance);
+    const scenario part = part_of(whole, rng);
     replicas.insert(part.cluster.replicas);
     lengths.insert(part.time);
     EXPECT_LE(part.cluster.clients, whole.cluster.clients);

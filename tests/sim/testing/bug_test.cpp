@@ -253,7 +253,7 @@ TEST(bug, a_callback_throws) {
 }
 
 /// Draws from something else than its client.
-simulated::experiment with_own_chance() {
+simulated::experiment with_own_rng() {
   simulated::experiment e;
   e.machine<machine>().program("deposit", [](simulated::client& c) -> simulated::task<> {
     static std::int64_t sum = 0;
@@ -263,7 +263,7 @@ simulated::experiment with_own_chance() {
 }
 
 TEST(bug, a_program_is_no_function_of_its_seed) {
-  const auto r = simulated::check(with_own_chance, seeds(2));
+  const auto r = simulated::check(with_own_rng, seeds(2));
   ASSERT_FALSE(r.ok());
   EXPECT_EQ(r.found->claim, "determinism");
   EXPECT_NE(r.found->sentence.find("at event"), std::string::npos) << r.found->sentence;

@@ -21,13 +21,13 @@ class etcd_user {
 
   void step() {
     services_.tick(static_cast<std::uint64_t>(world_.now() / std::chrono::milliseconds{1}));
-    prng& chance = world_.random();
-    if (watches_ == nullptr || chance.chance(1, 60)) {
+    prng& rng = world_.random();
+    if (watches_ == nullptr || rng.chance(1, 60)) {
       watches_ = open("Watch/Watch");
       next_revisions_.clear();
     }
-    if (next_revisions_.size() < 4 && chance.chance(1, 8)) create_watcher(chance);
-    if (chance.chance(1, 4)) {
+    if (next_revisions_.size() < 4 && rng.chance(1, 8)) create_watcher(rng);
+    if (rng.chance(1, 4)) {
       api::WatchRequest request;
       request.mutable_progress_request();
       send(*watches_, request);
@@ -66,16 +66,16 @@ class etcd_user {
     return is_there;
   }
 
-  void create_watcher(prng& chance) {
+  void create_watcher(prng& rng) {
     api::WatchRequest request;
     auto& create = *request.mutable_create_request();
     create.set_key("a");
     create.set_range_end("z");
     create.set_progress_notify(true);
     create.set_watch_id(++last_id_);
-    if (chance.chance(2, 3))
+    if (rng.chance(2, 3))
       create.set_start_revision(
-          std::max<std::int64_t>(2, written_ + 5 - static_cast<std::int64_t>(chance.below(40))));
+          std::max<std::int64_t>(2, written_ + 5 - static_cast<std::int64_t>(rng.below(40))));
     starts_[last_id_] = create.start_revision();
     send(*watches_, request);
   }

@@ -119,10 +119,10 @@ measurement::measurement(const options& o) : options_{o} {
 std::string measurement::next_key() {
   std::uint64_t number = keys_used_++;
   if (options_.op != "fill") {
-    chance_ ^= chance_ << 13;
-    chance_ ^= chance_ >> 7;
-    chance_ ^= chance_ << 17;
-    number = chance_ % options_.keys;
+    rng_ ^= rng_ << 13;
+    rng_ ^= rng_ >> 7;
+    rng_ ^= rng_ << 17;
+    number = rng_ % options_.keys;
   }
   char text[32];
   std::snprintf(text, sizeof text, "/bench/k%08llu", static_cast<unsigned long long>(number));

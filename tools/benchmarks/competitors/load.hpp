@@ -68,7 +68,7 @@ class measurement {
 
   options options_;
   std::string value_;
-  std::uint64_t chance_ = 0x9e3779b97f4a7c15;
+  std::uint64_t rng_ = 0x9e3779b97f4a7c15;
   unsigned keys_used_ = 0;
   phase phase_ = phase::warming_up;
   std::int64_t begin_ns_ = 0;

@@ -26,14 +26,14 @@ absl::Status write_once(const counter& c) {
 }
 
 absl::StatusOr<microseconds> measure_one(
-    launch::local_cluster& cluster, int signal, const counter& c, prng& chance) {
+    launch::local_cluster& cluster, int signal, const counter& c, prng& rng) {
   const absl::StatusOr<std::size_t> leader = cluster.wait_until_in_sync(trial_timeout);
   if (!leader.ok()) return leader.status();
   for (int i = 0; i < 20; ++i)
     if (absl::Status written = write_once(c); !written.ok()) return written;
   // Wait a second, because members delay dialling one that has restarted twice within a second. The
   // random part makes every moment between two heartbeats equally likely.
-  std::this_thread::sleep_for(microseconds{1'000'000 + chance.below(100'000)});
+  std::this_thread::sleep_for(microseconds{1'000'000 + rng.below(100'000)});
   const auto signalled = std::chrono::steady_clock::now();
   cluster.signal(*leader, signal);
   absl::Status written = write_once(c);
@@ -57,10 +57,10 @@ absl::StatusOr<std::vector<microseconds>> measure_failover(
   const absl::StatusOr<client> c = client::connect(options);
   if (!c.ok()) return c.status();
   const auto number = c->get<counter>("failover");
-  prng chance{static_cast<std::uint64_t>(signal)};
+  prng rng{static_cast<std::uint64_t>(signal)};
   std::vector<microseconds> durations;
   for (std::size_t i = 0; i < trials; ++i) {
-    const absl::StatusOr<microseconds> one = measure_one(cluster, signal, number, chance);
+    const absl::StatusOr<microseconds> one = measure_one(cluster, signal, number, rng);
     if (!one.ok()) {
       return absl::Status(
           one.status().code(),

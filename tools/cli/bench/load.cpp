@@ -90,12 +90,12 @@ class lane : public std::enable_shared_from_this<lane> {
 
   void begin_one() {
     ++outstanding_;
-    const std::uint64_t chance = random_.below(2 * options_.keys);
-    const std::string key = key_of(chance / 2);
+    const std::uint64_t drawn = random_.below(2 * options_.keys);
+    const std::string key = key_of(drawn / 2);
     const bool write =
-        options_.kind == load_kind::write || (options_.kind == load_kind::mixed && chance % 2 == 0);
+        options_.kind == load_kind::write || (options_.kind == load_kind::mixed && drawn % 2 == 0);
     if (write_) {
-      return write_(chance / 2, [self = shared_from_this(), started = steady::now()](bool ok) {
+      return write_(drawn / 2, [self = shared_from_this(), started = steady::now()](bool ok) {
         self->complete(started, ok);
       });
     }

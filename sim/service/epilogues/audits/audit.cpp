@@ -23,8 +23,7 @@ constexpr sim_duration time_to_recover = 5 * second;
 
 class audit_run {
  public:
-  audit_run(operator_context& context, prng chance)
-      : chance_(chance), cluster_(context, chance_.fork()) {}
+  audit_run(operator_context& context, prng rng) : rng_(rng), cluster_(context, rng_.fork()) {}
   audit_run(const audit_run&) = delete;
   audit_run& operator=(const audit_run&) = delete;
   ~audit_run() { cluster_.end_clients(); }
@@ -35,12 +34,12 @@ class audit_run {
     for (; rounds > 0 && cluster_.goes_on(); --rounds) {
       cluster_.begin_round();
       act();
-      disturb({cluster_, subjects_, chance_, [this] { act(); }});
+      disturb({cluster_, subjects_, rng_, [this] { act(); }});
       await_agreement();
       for (const subject_pointer& each : subjects_)
-        if (cluster_.goes_on()) each->end_round(chance_);
+        if (cluster_.goes_on()) each->end_round(rng_);
     }
-    if (cluster_.goes_on() && chance_.chance(1, 3)) fill_cluster(cluster_, chance_);
+    if (cluster_.goes_on() && rng_.chance(1, 3)) fill_cluster(cluster_, rng_);
   }
 
  private:
@@ -58,7 +57,7 @@ class audit_run {
         audit_watches,
         audit_bus};
     for (std::size_t i = 0; i < subjects_per_audit; ++i) {
-      std::swap(makers.at(i), makers.at(chance_.between(i, makers.size() - 1)));
+      std::swap(makers.at(i), makers.at(rng_.between(i, makers.size() - 1)));
       subjects_.push_back(makers.at(i)(cluster_));
     }
     for (const auto make : {audit_sessions, audit_calls, audit_mistakes})
@@ -66,10 +65,10 @@ class audit_run {
   }
 
   void act() {
-    for (std::uint64_t left = chance_.below(12); left > 0 && cluster_.goes_on(); --left) {
-      audit_subject& subject = *subjects_[chance_.below(subjects_per_audit)];
-      subject.act(cluster_.any_client(chance_), chance_);
-      cluster_.pause(chance_);
+    for (std::uint64_t left = rng_.below(12); left > 0 && cluster_.goes_on(); --left) {
+      audit_subject& subject = *subjects_[rng_.below(subjects_per_audit)];
+      subject.act(cluster_.any_client(rng_), rng_);
+      cluster_.pause(rng_);
     }
   }
 
@@ -130,19 +129,19 @@ class audit_run {
     }
   }
 
-  prng chance_;
+  prng rng_;
   audit_cluster cluster_;
   std::vector<subject_pointer> subjects_;
 };
 
 }  // namespace
 
-void run_audit(operator_context& context, prng chance) {
+void run_audit(operator_context& context, prng rng) {
   context.world.set_grain(1);
   context.world.set_step_time(0);
   context.world.set_visit_time(0);
   const without_blocking on_the_only_thread;
-  audit_run{context, chance}.play(context.cluster.options().audit_rounds);
+  audit_run{context, rng}.play(context.cluster.options().audit_rounds);
 }
 
 }  // namespace atomix::sim

@@ -13,13 +13,13 @@ audit_client::audit_client(operator_context& context, audit_client_setup setup)
   const certificate own{setup_.name, context.network.paths().name_of(setup_.host)};
   client_.show(setup_.has_tls ? own : certificate{});
 
-  prng chance = context.world.chance_of_life(id(), "audit client");
+  prng rng = context.world.rng_of_life(id(), "audit client");
   actors::session_options options = setup_.options;
   options.label = setup_.name;
   std::ranges::replace(options.label, ' ', '\t');  // the leader shows spaces
   if (setup_.callback_delay) {
     for (const sim_duration delay : {*setup_.callback_delay, sim_duration{0}})
-      queues_.push_back(std::make_shared<delayed_callbacks>(context.world, id(), delay, chance));
+      queues_.push_back(std::make_shared<delayed_callbacks>(context.world, id(), delay, rng));
     options.callbacks = queues_.front();
     options.notices = queues_.back();
   }

@@ -12,15 +12,15 @@
 
 namespace atomix::sim {
 
-audit_cluster::audit_cluster(operator_context& context, prng chance)
-    : side_cluster(context, "audit", "errors have causes"), chance_(chance) {
+audit_cluster::audit_cluster(operator_context& context, prng rng)
+    : side_cluster(context, "audit", "errors have causes"), rng_(rng) {
   set_delay(link_.base, true);
 }
 
 bool audit_cluster::start() {
-  const std::size_t count = chance_.chance(1, 2) ? 1 : 3;
+  const std::size_t count = rng_.chance(1, 2) ? 1 : 3;
   const auto adjust =
-      [this, bytes = std::uint64_t{8'192} << chance_.below(6)](actors::replica_setup& setup) {
+      [this, bytes = std::uint64_t{8'192} << rng_.below(6)](actors::replica_setup& setup) {
         setup.snapshot_bytes = bytes;
         setup.registry = resources::access::with_rules(setup.registry);
         if (has_rules_) setup.tls = tls_mode::require;
@@ -32,7 +32,7 @@ bool audit_cluster::start() {
       audit_client_setup{"auditor", context().host(), has_rules_, {}, options_with(60'000)});
   if (has_rules_)
     value_of(access_control{auditor_->session()}.allow({"auditor", access_level::own, ""}));
-  for (std::size_t i = chance_.between(2, 3); i > 0; --i)
+  for (std::size_t i = rng_.between(2, 3); i > 0; --i)
     clients_.push_back(&add_client(add_host(i)));
   return goes_on();
 }
@@ -85,10 +85,10 @@ actors::session_options audit_cluster::options_with(std::uint64_t timeout_ms) co
 
 audit_client& audit_cluster::add_client(host_id host) {
   audit_client_setup setup{absl::StrCat("user ", all_clients_.size() + 1), host, has_rules_};
-  setup.options = options_with(chance_.chance(3, 4) ? 1'000 : 2'500);
+  setup.options = options_with(rng_.chance(3, 4) ? 1'000 : 2'500);
   setup.options.outstanding_max = 64;
   setup.options.operation_bytes_max = 2'048;
-  if (chance_.chance(3, 4)) setup.callback_delay = millisecond << chance_.below(5);
+  if (rng_.chance(3, 4)) setup.callback_delay = millisecond << rng_.below(5);
   for (const char* prefix : {shared_prefix, free_prefix}) {
     if (!has_rules_) break;
     const access_rule rule{setup.name, access_level::write, prefix};
@@ -100,8 +100,8 @@ audit_client& audit_cluster::add_client(host_id host) {
   return added;
 }
 
-audit_client& audit_cluster::any_client(prng& chance) const {
-  std::size_t place = chance.below(clients_.size());
+audit_client& audit_cluster::any_client(prng& rng) const {
+  std::size_t place = rng.below(clients_.size());
   if (clients_[place]->is_closed()) ++place;  // a round closes at most one client
   return *clients_[place % clients_.size()];
 }
@@ -127,7 +127,7 @@ void audit_cluster::begin_round() {
       each->end();
       each = &add_client(each->host());
     }
-    if (each->lacks(access_level::write) && chance_.chance(1, 2))
+    if (each->lacks(access_level::write) && rng_.chance(1, 2))
       set_level(*each, access_level::write);
     each->begin_round();
   }
@@ -153,8 +153,8 @@ void audit_cluster::check_error(
 
 // --- Waiting
 
-void audit_cluster::pause(prng& chance) const {
-  if (chance.chance(2, 3)) wait(chance.between(1, (link_.base * 2) << chance.below(6)));
+void audit_cluster::pause(prng& rng) const {
+  if (rng.chance(2, 3)) wait(rng.between(1, (link_.base * 2) << rng.below(6)));
 }
 
 std::vector<session_info> audit_cluster::sessions(session_id after) {

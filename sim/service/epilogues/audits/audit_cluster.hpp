@@ -24,7 +24,7 @@ inline constexpr sim_duration time_to_tell = 150 * millisecond;
 // The servers report to the record, so it is a base that outlives them.
 class audit_cluster : private commit_record, public side_cluster {
  public:
-  audit_cluster(operator_context& context, prng chance);
+  audit_cluster(operator_context& context, prng rng);
 
   /// Starts the servers and the clients. Returns false after a violation.
   [[nodiscard]] bool start();
@@ -48,7 +48,7 @@ class audit_cluster : private commit_record, public side_cluster {
   /// Returns the clients that are open, or were closed in this round.
   [[nodiscard]] const std::vector<audit_client*>& clients() const { return clients_; }
   /// Requires: some client is open.
-  [[nodiscard]] audit_client& any_client(prng& chance) const;
+  [[nodiscard]] audit_client& any_client(prng& rng) const;
   void set_cut_off(const audit_client& client, bool is_cut_off) const;
   /// Returns when the rule is in force.
   void set_level(audit_client& client, access_level level);
@@ -65,7 +65,7 @@ class audit_cluster : private commit_record, public side_cluster {
   // These let the world run.
   void wait(sim_duration time) const { context().wait(time, time); }
   /// Waits for a random time: from one message to several commands, and often not at all.
-  void pause(prng& chance) const;
+  void pause(prng& rng) const;
   /// Sends `request` on a new connection of the client.
   [[nodiscard]] absl::StatusOr<wire::Response> ask(
       const audit_client& by,
@@ -84,9 +84,9 @@ class audit_cluster : private commit_record, public side_cluster {
   audit_client& add_client(host_id host);
   [[nodiscard]] actors::session_options options_with(std::uint64_t timeout_ms) const;
 
-  prng chance_;
-  const bool has_rules_ = chance_.chance(1, 2);
-  const link_quality link_{(100 * microsecond) << chance_.below(4)};
+  prng rng_;
+  const bool has_rules_ = rng_.chance(1, 2);
+  const link_quality link_{(100 * microsecond) << rng_.below(4)};
   bool has_deletion_ = false;
   std::unique_ptr<audit_client> auditor_;
   std::deque<audit_client> all_clients_;

@@ -21,7 +21,7 @@ class audit_subject {
   virtual ~audit_subject() = default;
 
   /// Makes one call, or a few. It waits for no answer, because `client` may be cut off.
-  virtual void act(audit_client& /*client*/, prng& /*chance*/) {}
+  virtual void act(audit_client& /*client*/, prng& /*rng*/) {}
   /// Begins to delete the subject's resource.
   virtual void destroy() {}
   virtual void before_close(const audit_client& /*client*/) {}
@@ -36,7 +36,7 @@ class audit_subject {
   /// Returns how much longer than usual this round's notices may take.
   [[nodiscard]] virtual sim_duration notice_time() const { return 0; }
   /// Called when all agree, and no call is in progress. Forgets what has ended.
-  virtual void end_round(prng& /*chance*/) {}
+  virtual void end_round(prng& /*rng*/) {}
 
  protected:
   [[nodiscard]] audit_cluster& scene() const { return cluster_; }

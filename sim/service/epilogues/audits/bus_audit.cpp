@@ -20,7 +20,7 @@ class bus_audit final : public audit_subject {
  public:
   using audit_subject::audit_subject;
 
-  void act(audit_client& client, prng& chance) override {
+  void act(audit_client& client, prng& rng) override {
     const bus mine{client.session(), truth_.name()};
     if (!ports_.contains(client.name())) {
       const std::string& host = scene().context().network.paths().name_of(client.host());
@@ -31,7 +31,7 @@ class bus_audit final : public audit_subject {
       return &each.by == &client;
     };
     if (const auto own = std::ranges::find_if(consumers_, is_its); own != consumers_.end()) {
-      if (chance.chance(1, 3)) consumers_.erase(own);
+      if (rng.chance(1, 3)) consumers_.erase(own);
       return;
     }
     const auto answer = [this, name = client.name()](const std::string& message) {
@@ -57,7 +57,7 @@ class bus_audit final : public audit_subject {
     return absl::StrCat("the bus has ", routes, " consumers, and its clients have ", believed);
   }
 
-  void end_round(prng& chance) override {
+  void end_round(prng& rng) override {
     consumers_.remove_if([](const consumer& each) { return !each.is_active(); });
     if (consumers_.empty()) return expect_error(absl::StatusCode::kNotFound, 0);
     std::set<std::string> answered;
@@ -65,8 +65,7 @@ class bus_audit final : public audit_subject {
       answered.insert(scene().value_of(truth_.send(audited_topic, "")));
     for (const consumer& each : consumers_)
       if (!answered.contains(each.by.name())) scene().report("bus", "a consumer misses its turn");
-    if (chance.chance(1, 4))
-      expect_error(absl::StatusCode::kDeadlineExceeded, chance.between(40, 120));
+    if (rng.chance(1, 4)) expect_error(absl::StatusCode::kDeadlineExceeded, rng.between(40, 120));
   }
 
  private:

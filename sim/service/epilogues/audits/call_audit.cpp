@@ -23,22 +23,22 @@ class call_audit final : public audit_subject {
       scene().value_of(lock{auditor(), name}.acquire());
   }
 
-  void end_round(prng& chance) override {
-    const audit_client& client = scene().any_client(chance);
-    switch (chance.below(24)) {
+  void end_round(prng& rng) override {
+    const audit_client& client = scene().any_client(rng);
+    switch (rng.below(24)) {
       case 0:
         return exceed_limits(client);
       case 1:
       case 2:
-        return list_resources(client, chance);
+        return list_resources(client, rng);
       case 3:
       case 4:
         return look_at_holders(client);
       case 5:
-        return connect_without_rule(chance);
+        return connect_without_rule(rng);
       case 6:
       case 7:
-        return combine_futures(client, chance);
+        return combine_futures(client, rng);
       default:
         return;
     }
@@ -56,7 +56,7 @@ class call_audit final : public audit_subject {
   }
 
   /// Continuations run in the order of the commands, whatever was made of their futures.
-  void combine_futures(const audit_client& client, prng& chance) const {
+  void combine_futures(const audit_client& client, prng& rng) const {
     const counter count = counter_of(client);
     std::int64_t sum = scene().value_of(count.get());
     const auto seen = std::make_shared<std::vector<std::int64_t>>();
@@ -64,10 +64,10 @@ class call_audit final : public audit_subject {
       seen->push_back(n.value_or(0));
     };
     std::vector<std::int64_t> due;
-    for (std::uint64_t left = chance.between(2, 8); left > 0; --left) {
+    for (std::uint64_t left = rng.between(2, 8); left > 0; --left) {
       const future<std::int64_t> call = count.increment_and_get();
       ++sum;
-      const std::uint64_t how = chance.below(4);
+      const std::uint64_t how = rng.below(4);
       if (how == 0) {
         cancel(call);
         continue;
@@ -129,12 +129,12 @@ class call_audit final : public audit_subject {
   }
 
   /// A client without an access rule must end, or keep trying until it has one.
-  void connect_without_rule(prng& chance) {
+  void connect_without_rule(prng& rng) {
     if (!scene().has_rules()) return;
     const audit_client& like = scene().auditor();
     audit_client_setup setup{absl::StrCat("stranger ", ++strangers_), like.host(), true};
     setup.options = like.options();
-    setup.options.ends_if_refused = chance.chance(1, 2);
+    setup.options.ends_if_refused = rng.chance(1, 2);
     const audit_client stranger{scene().context(), setup};
     actors::session& link = stranger.link();
     const session_state due =
@@ -158,13 +158,13 @@ class call_audit final : public audit_subject {
            || (name.starts_with(shared_prefix) && !client.lacks(access_level::read));
   }
 
-  void list_resources(const audit_client& client, prng& chance) const {
+  void list_resources(const audit_client& client, prng& rng) const {
     const auto all = scene().value_of(actors::resources_after(*auditor(), "", 0, ""));
     if (all.empty()) return expect(false, "the list of resources is empty");
-    const std::string any = all[chance.below(all.size())].name;
-    const std::string after = chance.chance(1, 2) ? any : "";
-    const std::string prefix = chance.chance(1, 2) ? shared_prefix : "";
-    const std::size_t count = chance.below(4);
+    const std::string any = all[rng.below(all.size())].name;
+    const std::string after = rng.chance(1, 2) ? any : "";
+    const std::string prefix = rng.chance(1, 2) ? shared_prefix : "";
+    const std::size_t count = rng.below(4);
     std::vector<std::string> due;
     for (const resource_name& each : all) {
       const bool is_wanted = each.name > after && each.name.starts_with(prefix);

@@ -17,20 +17,20 @@ constexpr sim_duration time_to_close_client = 1 * second + 10 * millisecond;
 class orderly_close {
  public:
   explicit orderly_close(const audit_round& round)
-      : round_(round), cluster_(round.cluster), client_(cluster_.any_client(round.chance)) {}
+      : round_(round), cluster_(round.cluster), client_(cluster_.any_client(round.rng)) {}
 
   void play() {
-    prng& chance = round_.chance;
-    const std::uint64_t trouble = chance.below(8);
+    prng& rng = round_.rng;
+    const std::uint64_t trouble = rng.below(8);
     if (trouble == 0) cut_off();
-    if (trouble == 1) end_leader(cluster_, chance);
-    for (std::uint64_t left = chance.between(1, 24); left > 0; --left)
+    if (trouble == 1) end_leader(cluster_, rng);
+    for (std::uint64_t left = rng.between(1, 24); left > 0; --left)
       calls_.push_back(counter{client_.session(), name_}.increment_and_get());
-    if (chance.chance(1, 2)) cluster_.pause(chance);
+    if (rng.chance(1, 2)) cluster_.pause(rng);
     close();
     if (trouble == 2) {
-      cluster_.pause(chance);
-      end_leader(cluster_, chance);
+      cluster_.pause(rng);
+      end_leader(cluster_, rng);
     }
     if (trouble != 0) cluster_.recover();
     if (!cluster_.wait_until([this] { return end_->has_value(); })) report("does not return");
@@ -118,7 +118,7 @@ class orderly_close {
 class expulsion {
  public:
   explicit expulsion(const audit_round& round)
-      : round_(round), cluster_(round.cluster), client_(cluster_.any_client(round.chance)) {}
+      : round_(round), cluster_(round.cluster), client_(cluster_.any_client(round.rng)) {}
 
   void play() {
     expect(end_session(client_, true) == absl::StatusCode::kNotFound, "is released while open");
@@ -134,7 +134,7 @@ class expulsion {
     round_.act();
 
     const sim_time least = since + client_.timeout() * 4 / 10;
-    const bool releases = round_.chance.chance(1, 2);
+    const bool releases = round_.rng.chance(1, 2);
     if (!releases && cluster_.now() < least) cluster_.wait(least - cluster_.now());
     if (cluster_.now() > least) return;
     expect(standing() == session_info::standing::closed, "is not listed as closed");

@@ -17,8 +17,8 @@ namespace atomix::sim {
 class delayed_callbacks final : public callback_queue,
                                 public std::enable_shared_from_this<delayed_callbacks> {
  public:
-  delayed_callbacks(world& where, process_id owner, sim_duration delay_max, prng chance)
-      : world_(where), owner_(owner), delay_max_(delay_max), chance_(chance) {}
+  delayed_callbacks(world& where, process_id owner, sim_duration delay_max, prng rng)
+      : world_(where), owner_(owner), delay_max_(delay_max), rng_(rng) {}
 
   void post(std::function<void()> callback) override {
     if (has_ended_) return;
@@ -41,7 +41,7 @@ class delayed_callbacks final : public callback_queue,
 
  private:
   void run_later() {
-    world_.after(chance_.below(delay_max_ + 1), owner_, [self = shared_from_this()] {
+    world_.after(rng_.below(delay_max_ + 1), owner_, [self = shared_from_this()] {
       if (self->is_blocked_) return;
       for (const auto& each : std::exchange(self->waiting_, {}))
         resources::run_callback({"A callback"}, each);
@@ -51,7 +51,7 @@ class delayed_callbacks final : public callback_queue,
   world& world_;
   process_id owner_;
   sim_duration delay_max_;
-  prng chance_;
+  prng rng_;
   std::vector<std::function<void()>> waiting_;
   bool is_blocked_ = false;
   bool has_ended_ = false;

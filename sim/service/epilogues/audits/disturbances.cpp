@@ -94,23 +94,23 @@ void await_refusal(audit_cluster& cluster, const audit_client& client) {
 
 void cut_off_client(const audit_round& round) {
   audit_cluster& cluster = round.cluster;
-  audit_client& client = cluster.any_client(round.chance);
+  audit_client& client = cluster.any_client(round.rng);
   const sim_time since = cluster.now();
   client.note_outage();
   cluster.set_cut_off(client, true);
   round.act();
   await_suspension(cluster, client, since);
-  if (round.chance.chance(3, 4)) {
+  if (round.rng.chance(3, 4)) {
     await_losses(round, client, since);
     round.act();
-    if (round.chance.chance(1, 4)) await_refusal(cluster, client);
+    if (round.rng.chance(1, 4)) await_refusal(cluster, client);
   }
   cluster.set_cut_off(client, false);
 }
 
 void stall_client(const audit_round& round) {
   audit_cluster& cluster = round.cluster;
-  audit_client& client = cluster.any_client(round.chance);
+  audit_client& client = cluster.any_client(round.rng);
   const sim_time since = cluster.now();
   client.note_outage();
   cluster.context().world.stall(client.id());
@@ -124,8 +124,8 @@ void stall_client(const audit_round& round) {
 
 void change_leader(const audit_round& round) {
   audit_cluster& cluster = round.cluster;
-  if (cluster.size() == 1 || round.chance.chance(1, 2)) {
-    end_leader(cluster, round.chance);
+  if (cluster.size() == 1 || round.rng.chance(1, 2)) {
+    end_leader(cluster, round.rng);
     round.act();
   } else {
     cluster.note_outage_of_all();
@@ -153,16 +153,16 @@ void delete_resources(const audit_round& round) {
 
 void change_rule(const audit_round& round) {
   if (!round.cluster.has_rules()) return;
-  audit_client& client = round.cluster.any_client(round.chance);
-  const bool may_read = round.chance.chance(1, 2) && !client.lacks(access_level::read);
+  audit_client& client = round.cluster.any_client(round.rng);
+  const bool may_read = round.rng.chance(1, 2) && !client.lacks(access_level::read);
   round.cluster.set_level(client, may_read ? access_level::read : access_level::none);
 }
 
 }  // namespace
 
-void end_leader(audit_cluster& cluster, prng& chance) {
+void end_leader(audit_cluster& cluster, prng& rng) {
   cluster.note_outage_of_all();
-  cluster.leading_server().end(chance.chance(3, 4) ? ending::killed : ending::power_loss);
+  cluster.leading_server().end(rng.chance(3, 4) ? ending::killed : ending::power_loss);
 }
 
 void disturb(const audit_round& round) {
@@ -185,7 +185,7 @@ void disturb(const audit_round& round) {
       give_commands,
       delete_resources,
       delete_resources};
-  if (const disturbance drawn = all[round.chance.below(std::size(all))]) drawn(round);
+  if (const disturbance drawn = all[round.rng.below(std::size(all))]) drawn(round);
   round.act();
 }
 

@@ -14,7 +14,7 @@ namespace atomix::sim {
 struct audit_round {
   audit_cluster& cluster;
   const std::vector<subject_pointer>& subjects;
-  prng& chance;
+  prng& rng;
   std::function<void()> act;  ///< the clients make a few calls
 };
 
@@ -22,7 +22,7 @@ struct audit_round {
 void disturb(const audit_round& round);
 
 /// Kills the leader, or cuts its power. `audit_cluster::recover` starts it again.
-void end_leader(audit_cluster& cluster, prng& chance);
+void end_leader(audit_cluster& cluster, prng& rng);
 
 /// A client closes its session right after a burst of commands.
 void close_client(const audit_round& round);

@@ -17,13 +17,13 @@ class election_audit final : public audit_subject {
  public:
   using audit_subject::audit_subject;
 
-  void act(audit_client& client, prng& chance) override {
+  void act(audit_client& client, prng& rng) override {
     const auto open = std::ranges::find_if(
         candidacies_, [&](const candidacy& c) { return &c.by == &client && !c.is_over(); });
-    if (open == candidacies_.end()) return run(client, chance);
-    if (open->is_resigning() || !open->entered.is_ready() || chance.chance(1, 2)) return;
+    if (open == candidacies_.end()) return run(client, rng);
+    if (open->is_resigning() || !open->entered.is_ready() || rng.chance(1, 2)) return;
     const fenced_grant lead = open->handle.leadership(open->epoch());
-    open->is_released = lead.is_held() && chance.chance(1, 2);
+    open->is_released = lead.is_held() && rng.chance(1, 2);
     open->resigned = open->is_released ? lead.release() : open->handle.resign();
   }
 
@@ -56,7 +56,7 @@ class election_audit final : public audit_subject {
     return believed == listed.size() ? "" : "the election has a candidate that no client knows";
   }
 
-  void end_round(prng& /*chance*/) override {
+  void end_round(prng& /*rng*/) override {
     for (const candidacy& each : candidacies_)
       if (each.is_over()) unused_.insert_or_assign(each.by.name(), each.handle);
     candidacies_.remove_if([](const candidacy& each) { return each.is_over(); });
@@ -99,14 +99,14 @@ class election_audit final : public audit_subject {
 
   /// Some candidates listen for losses only at the end of the round, and they must hear of an
   /// earlier one.
-  void run(audit_client& client, prng& chance) {
+  void run(audit_client& client, prng& rng) {
     const auto used = unused_.extract(client.name());
     candidacy& one = candidacies_.emplace_back(
         candidacy{
             client,
             used ? used.mapped() : election{client.session(), truth_.name()},
             absl::StrCat("run ", ++runs_)});
-    if (chance.chance(3, 4)) one.listen();
+    if (rng.chance(3, 4)) one.listen();
     one.entered = one.handle.run(one.text, [this, to = one.told](index_t epoch) {
       if (!to->lost.empty()) scene().report("clients are told", "a lost election is reported won");
       to->elected.push_back(epoch);

@@ -47,17 +47,17 @@ class grant_audit final : public audit_subject {
  public:
   using audit_subject::audit_subject;
 
-  void act(audit_client& client, prng& chance) override {
+  void act(audit_client& client, prng& rng) override {
     std::vector<request*> open;
     for (request& each : requests_)
       if (&each.by == &client && each.is_open()) open.push_back(&each);
-    if (open.size() < (is_lock ? 1 : chance.between(1, 3))) return ask(client, chance);
-    request& one = *open[chance.below(open.size())];
-    if (one.call && chance.chance(2, 3)) return give_up(one, chance);
+    if (open.size() < (is_lock ? 1 : rng.between(1, 3))) return ask(client, rng);
+    request& one = *open[rng.below(open.size())];
+    if (one.call && rng.chance(2, 3)) return give_up(one, rng);
     collect(one);
-    if (!one.grant || !one.grant->is_held() || chance.chance(1, 3)) return;
+    if (!one.grant || !one.grant->is_held() || rng.chance(1, 3)) return;
     one.is_released = true;
-    if (chance.chance(1, 2)) return static_cast<void>(one.grant->release());
+    if (rng.chance(1, 2)) return static_cast<void>(one.grant->release());
     const grant_guard guard{*one.grant};
   }
 
@@ -98,7 +98,7 @@ class grant_audit final : public audit_subject {
         believed.waiting);
   }
 
-  void end_round(prng& /*chance*/) override {
+  void end_round(prng& /*rng*/) override {
     requests_.remove_if([](const request& each) { return !each.is_open(); });
   }
 
@@ -124,20 +124,20 @@ class grant_audit final : public audit_subject {
     [[nodiscard]] bool is_open() const { return is_waiting || (grant && grant->is_held()); }
   };
 
-  void ask(audit_client& client, prng& chance) {
+  void ask(audit_client& client, prng& rng) {
     request& one = requests_.emplace_back(
-        request{client, Handle{client.session(), truth_.name()}, chance.between(1, 2)});
+        request{client, Handle{client.session(), truth_.name()}, rng.between(1, 2)});
     if constexpr (is_lock) one.of_handle = one.handle.on_lost(one.lost_by_handle);
     one.call = ask_for_grant(one.handle, one.amount);
-    if (!chance.chance(1, 4)) return;
-    scene().pause(chance);
-    give_up(one, chance);
+    if (!rng.chance(1, 4)) return;
+    scene().pause(rng);
+    give_up(one, rng);
   }
 
   /// Requires: the request has a call.
-  void give_up(request& one, prng& chance) {
+  void give_up(request& one, prng& rng) {
     if (std::exchange(one.is_given_up, true)) return;
-    const std::uint64_t how = chance.below(5);
+    const std::uint64_t how = rng.below(5);
     if (how == 0) return one.call->cancel();
     const auto go_on = [](const granted&) {
       return ready_future<void>(absl::OkStatus());
@@ -154,7 +154,7 @@ class grant_audit final : public audit_subject {
     }
     if (how == 2) *one.arrived = call.get_for({});
     one.is_waiting = one.arrived->has_value();
-    scene().pause(chance);
+    scene().pause(rng);
   }
 
   void collect(request& one) {

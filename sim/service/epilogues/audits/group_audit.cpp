@@ -16,14 +16,14 @@ class group_audit final : public audit_subject {
  public:
   using audit_subject::audit_subject;
 
-  void act(audit_client& client, prng& chance) override {
+  void act(audit_client& client, prng& rng) override {
     const auto open = std::ranges::find_if(
         members_, [&](const membership& m) { return &m.by == &client && !m.is_over(); });
     if (open == members_.end()) return join(client);
     if (open->is_busy()) return;
-    switch (chance.below(8)) {
+    switch (rng.below(8)) {
       case 0:
-        return leave(*open, chance);
+        return leave(*open, rng);
       case 1:
         open->may_be_removed = true;
         return static_cast<void>(truth_.remove_member(open->id));
@@ -66,7 +66,7 @@ class group_audit final : public audit_subject {
     return believed == listed.size() ? "" : "the group has a member that no client knows";
   }
 
-  void end_round(prng& /*chance*/) override {
+  void end_round(prng& /*rng*/) override {
     members_.remove_if([](const membership& each) { return each.is_over(); });
     for (membership& each : members_) {
       each.term = term_.leader == each.id ? term_.term : index_t{};
@@ -113,10 +113,10 @@ class group_audit final : public audit_subject {
     one.of_removals = handle.on_removed(one.removed);
   }
 
-  static void leave(membership& one, prng& chance) {
+  static void leave(membership& one, prng& rng) {
     const fenced_grant lead = one.handle.leadership(one.term);
     one.gives_term_up = true;
-    one.left = lead.is_held() && chance.chance(1, 2) ? lead.release() : one.handle.leave();
+    one.left = lead.is_held() && rng.chance(1, 2) ? lead.release() : one.handle.leave();
   }
 
   void update(const membership& one) {

@@ -19,17 +19,16 @@ class lease_audit final : public audit_subject {
  public:
   using audit_subject::audit_subject;
 
-  void act(audit_client& client, prng& chance) override {
+  void act(audit_client& client, prng& rng) override {
     const auto held = std::ranges::find_if(leases_, [&](kept_lease& each) {
       return &each.by == &client && collect(each) && each.lease.is_held();
     });
-    if (held == leases_.end() || (leases_.size() < 4 && chance.chance(1, 3)))
-      return keep(client, chance);
-    if (chance.chance(1, 4)) {
+    if (held == leases_.end() || (leases_.size() < 4 && rng.chance(1, 3))) return keep(client, rng);
+    if (rng.chance(1, 4)) {
       const future<void> lost = held->lease.lost();
       leases_.erase(held);
       if (!lost.is_ready()) scene().report("clients are told", "a dropped lease is not lost");
-    } else if (chance.chance(1, held->ttl == 0 ? 16 : 4)) {
+    } else if (rng.chance(1, held->ttl == 0 ? 16 : 4)) {
       held->is_revoked = true;
       static_cast<void>(truth_.revoke(held->lease.id()));
     }
@@ -81,7 +80,7 @@ class lease_audit final : public audit_subject {
     return {};
   }
 
-  void end_round(prng& /*chance*/) override {
+  void end_round(prng& /*rng*/) override {
     // A lease that is lost after the last read is still in the store.
     leases_.remove_if([](const kept_lease& each) { return each.is_checked; });
   }
@@ -97,9 +96,9 @@ class lease_audit final : public audit_subject {
     bool is_checked = false;  // its loss was checked
   };
 
-  void keep(audit_client& client, prng& chance) {
+  void keep(audit_client& client, prng& rng) {
     const store<> mine{client.session(), truth_.name()};
-    const std::chrono::milliseconds ttl{chance.chance(1, 6) ? 0 : chance.between(600, 2'400)};
+    const std::chrono::milliseconds ttl{rng.chance(1, 6) ? 0 : rng.between(600, 2'400)};
     leases_.push_back(
         {client,
          static_cast<sim_duration>(ttl.count()) * millisecond,

@@ -14,8 +14,8 @@ class listener_audit final : public audit_subject {
  public:
   using audit_subject::audit_subject;
 
-  void act(audit_client& client, prng& chance) override {
-    if (chance.chance(1, 2)) return static_cast<void>(truth_.set(++written_));
+  void act(audit_client& client, prng& rng) override {
+    if (rng.chance(1, 2)) return static_cast<void>(truth_.set(++written_));
     if (listeners_.size() >= 4) listeners_.pop_front();
     listener& one =
         listeners_.emplace_back(listener{client, number{client.session(), truth_.name()}});
@@ -35,7 +35,7 @@ class listener_audit final : public audit_subject {
     return {};
   }
 
-  void end_round(prng& /*chance*/) override {
+  void end_round(prng& /*rng*/) override {
     listeners_.remove_if(
         [](const listener& each) { return !each.changes.is_active() || each.by.is_closed(); });
     for (listener& each : listeners_) {

@@ -30,15 +30,15 @@ class mistake_audit final : public audit_subject {
  public:
   using audit_subject::audit_subject;
 
-  void end_round(prng& chance) override {
-    const audit_client& client = scene().any_client(chance);
-    switch (chance.below(24)) {
+  void end_round(prng& rng) override {
+    const audit_client& client = scene().any_client(rng);
+    switch (rng.below(24)) {
       case 0:
         return throw_in_callbacks(client);
       case 1:
         return read_another_type(client);
       case 2:
-        return take_another_type(client, chance);
+        return take_another_type(client, rng);
       default:
         return;
     }
@@ -90,12 +90,12 @@ class mistake_audit final : public audit_subject {
     expect_error(scene().finish(number.get_and_set(1)).status(), code, certainty::unknown);
   }
 
-  void take_another_type(const audit_client& client, prng& chance) const {
+  void take_another_type(const audit_client& client, prng& rng) const {
     const queue<std::string> texts{auditor(), name_ + " in a queue"};
     scene().value_of(texts.offer("first"));
     scene().value_of(texts.offer("second"));
     const queue<std::int64_t> numbers{client.session(), texts.name()};
-    const bool polls = chance.chance(1, 2);
+    const bool polls = rng.chance(1, 2);
     const bool fails =
         polls ? !scene().finish(numbers.poll()).ok() : !scene().finish(numbers.take()).ok();
     static_cast<void>(scene().wait_until([&client] { return client.is_idle(); }, time_to_tell));

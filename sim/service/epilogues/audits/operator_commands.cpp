@@ -63,7 +63,7 @@ operator_command kind_command(const extra_server& member, member_kind kind) {
 
 class commanding_operator {
  public:
-  commanding_operator(audit_cluster& cluster, prng& chance) : cluster_(cluster), chance_(chance) {}
+  commanding_operator(audit_cluster& cluster, prng& rng) : cluster_(cluster), rng_(rng) {}
 
   /// Asks the leader. `meanwhile` may end the leader's process.
   void give(const operator_command& command, const std::function<void()>& meanwhile = nullptr) {
@@ -81,9 +81,9 @@ class commanding_operator {
   }
 
   void set_quota() {
-    const std::uint64_t drawn[] = {0, chance_.between(1, 65'535), (1U << 30U) + chance_.below(4)};
+    const std::uint64_t drawn[] = {0, rng_.between(1, 65'535), (1U << 30U) + rng_.below(4)};
     const operator_command command =
-        quota_command(drawn[std::min<std::uint64_t>(chance_.below(6), 2)]);
+        quota_command(drawn[std::min<std::uint64_t>(rng_.below(6), 2)]);
     give_through_faults(command);
     if (command.due != absl::StatusCode::kOk) return;
     if (status().quota_bytes != command.request.set_quota().bytes())
@@ -93,13 +93,13 @@ class commanding_operator {
   /// Ends with all members as voters.
   void set_balance() {
     const std::uint64_t all = cluster_.size();
-    if (chance_.chance(1, 4)) give(balance_command({0, 1}));
-    give_through_faults(balance_command({all, chance_.below(3)}));
+    if (rng_.chance(1, 4)) give(balance_command({0, 1}));
+    give_through_faults(balance_command({all, rng_.below(3)}));
     operator_command by_hand = kind_command(cluster_.member(0), member_kind::passive);
     by_hand.due = absl::StatusCode::kFailedPrecondition;
     give(by_hand);
-    if (all > 1 && chance_.chance(1, 3)) {
-      const std::uint64_t fewer = chance_.between(1, all - 1);
+    if (all > 1 && rng_.chance(1, 3)) {
+      const std::uint64_t fewer = rng_.between(1, all - 1);
       reach_goal({fewer, all - fewer});
       reach_goal({all, 0});
     }
@@ -127,15 +127,15 @@ class commanding_operator {
     all[7].mutable_finish_upgrade();
     all[8].mutable_snapshot()->set_client(1);
     if (cluster_.size() > 1) {
-      const wire::Request& request = all[chance_.below(5)];
+      const wire::Request& request = all[rng_.below(5)];
       const extra_server& follower = cluster_.member(cluster_.present_leader().value_or(0) + 1);
       const auto answer = cluster_.ask(cluster_.auditor(), follower, request);
       expect(request, answer, absl::StatusCode::kUnavailable);
     }
     for (int i = 0; i < 3 && cluster_.has_rules(); ++i) {
-      const wire::Request& request = all[chance_.below(std::size(all))];
+      const wire::Request& request = all[rng_.below(std::size(all))];
       const auto answer =
-          cluster_.ask(cluster_.any_client(chance_), cluster_.leading_server(), request);
+          cluster_.ask(cluster_.any_client(rng_), cluster_.leading_server(), request);
       expect(request, answer, absl::StatusCode::kPermissionDenied);
     }
   }
@@ -150,10 +150,10 @@ class commanding_operator {
  private:
   /// A command may be repeated.
   void give_through_faults(const operator_command& command) {
-    if (chance_.chance(1, 6)) {
+    if (rng_.chance(1, 6)) {
       give(command, [this] {
-        cluster_.pause(chance_);
-        end_leader(cluster_, chance_);
+        cluster_.pause(rng_);
+        end_leader(cluster_, rng_);
         cluster_.recover();
       });
     }
@@ -193,7 +193,7 @@ class commanding_operator {
   }
 
   audit_cluster& cluster_;
-  prng& chance_;
+  prng& rng_;
 };
 
 /// How much data a cluster must take, and may take.
@@ -203,14 +203,14 @@ struct data_bounds {
   const char* reason = "";  ///< the reason in the error beyond these bounds
 };
 
-data_bounds limit_by_quota(audit_cluster& cluster, prng& chance) {
-  const std::uint64_t quota = chance.between(64, 96) << 10U;
-  commanding_operator{cluster, chance}.give(quota_command(quota));
+data_bounds limit_by_quota(audit_cluster& cluster, prng& rng) {
+  const std::uint64_t quota = rng.between(64, 96) << 10U;
+  commanding_operator{cluster, rng}.give(quota_command(quota));
   return {quota / 2, quota + quota / 16, "quota"};
 }
 
-data_bounds limit_by_disks(audit_cluster& cluster, prng& chance) {
-  const std::uint64_t bytes = chance.between(400, 600) << 10U;
+data_bounds limit_by_disks(audit_cluster& cluster, prng& rng) {
+  const std::uint64_t bytes = rng.between(400, 600) << 10U;
   for (std::size_t i = 0; i < cluster.size(); ++i)
     cluster.member(i).media().set_size(bytes);
   cluster.wait(2'200 * millisecond);  // lets the members check their disks
@@ -220,9 +220,9 @@ data_bounds limit_by_disks(audit_cluster& cluster, prng& chance) {
 }  // namespace
 
 void give_commands(const audit_round& round) {
-  commanding_operator giver{round.cluster, round.chance};
+  commanding_operator giver{round.cluster, round.rng};
   for (int i = 0; i < 2 && round.cluster.goes_on(); ++i) {
-    switch (round.chance.below(6)) {
+    switch (round.rng.below(6)) {
       case 0:
         giver.set_quota();
         break;
@@ -236,7 +236,7 @@ void give_commands(const audit_round& round) {
         giver.give_wrongly();
         break;
       case 4:
-        take_snapshot(round.cluster, round.cluster.member(round.chance.below(3)), round.chance);
+        take_snapshot(round.cluster, round.cluster.member(round.rng.below(3)), round.rng);
         break;
       default:
         save_and_restore(round);
@@ -245,14 +245,14 @@ void give_commands(const audit_round& round) {
   }
 }
 
-void fill_cluster(audit_cluster& cluster, prng& chance) {
+void fill_cluster(audit_cluster& cluster, prng& rng) {
   const auto expect = [&cluster](bool holds, const std::string& otherwise) {
     if (!holds) cluster.report("data is refused in time", otherwise);
   };
   const data_bounds room =
-      chance.chance(2, 3) ? limit_by_quota(cluster, chance) : limit_by_disks(cluster, chance);
+      rng.chance(2, 3) ? limit_by_quota(cluster, rng) : limit_by_disks(cluster, rng);
   const map<std::uint64_t, std::string> data{cluster.auditor().session(), "data"};
-  const std::string content(chance.between(room.least / 16, room.least / 8), '.');
+  const std::string content(rng.between(room.least / 16, room.least / 8), '.');
   std::uint64_t accepted = 0;
   absl::Status last = cluster.finish(data.set(accepted, content));
   while (last.ok() && ++accepted * content.size() <= room.most)
@@ -263,7 +263,7 @@ void fill_cluster(audit_cluster& cluster, prng& chance) {
           && absl::StrContains(last.message(), room.reason) && bytes >= room.least,
       absl::StrCat("after ", bytes, " of ", room.most, " bytes, a write gets ", last.ToString()));
   expect(cluster.value_of(data.size()) == accepted, "a refused write has had an effect");
-  cluster.value_of(chance.chance(1, 2) ? data.clear() : data.destroy());
+  cluster.value_of(rng.chance(1, 2) ? data.clear() : data.destroy());
   const sim_time until = cluster.now() + 5 * second;
   while (!cluster.finish(data.set(0, content)).ok() && cluster.goes_on()) {
     expect(cluster.now() < until, "writes are refused long after a deletion");

@@ -18,25 +18,25 @@ class queue_audit final : public audit_subject {
  public:
   using audit_subject::audit_subject;
 
-  void act(audit_client& client, prng& chance) override {
+  void act(audit_client& client, prng& rng) override {
     const numbers mine{client.session(), truth_.name()};
-    switch (chance.below(12)) {
+    switch (rng.below(12)) {
       case 0:
         return takes_.push_back({client, mine.take(std::chrono::hours{1})});
       case 1:
         return takes_.push_back({client, mine.poll()});
       case 2:
         takes_.push_back({client, mine.take(std::chrono::hours{1})});
-        scene().pause(chance);
+        scene().pause(rng);
         [[fallthrough]];
       case 3:
-        return cancel(chance);
+        return cancel(rng);
       case 4:
       case 5:
       case 6:
-        return drop_takes(client, mine, chance);
+        return drop_takes(client, mine, rng);
       case 7:
-        return drop_poll(client, mine, chance);
+        return drop_poll(client, mine, rng);
       default:
         unread_.insert(++offered_);
         static_cast<void>(truth_.offer(offered_));
@@ -63,7 +63,7 @@ class queue_audit final : public audit_subject {
     return present_.empty() || takes_.empty() ? "" : text + " while a take waits";
   }
 
-  void end_round(prng& /*chance*/) override {
+  void end_round(prng& /*rng*/) override {
     unread_ = {present_.begin(), present_.end()};
     if (!std::ranges::is_sorted(present_)) {
       scene().report(
@@ -81,32 +81,32 @@ class queue_audit final : public audit_subject {
     bool is_cancelled = false;
   };
 
-  void cancel(prng& chance) {
+  void cancel(prng& rng) {
     if (takes_.empty()) return;
-    take& one = chance.chance(1, 2) ? takes_.front() : takes_.back();
+    take& one = rng.chance(1, 2) ? takes_.front() : takes_.back();
     one.is_cancelled = true;
     one.call.cancel();
   }
 
   /// Drops `take` calls at any step, and in any order.
-  void drop_takes(const audit_client& client, const numbers& mine, prng& chance) {
+  void drop_takes(const audit_client& client, const numbers& mine, prng& rng) {
     std::list<future<std::uint64_t>> calls;
-    for (std::uint64_t left = chance.between(1, 3); left > 0; --left) {
+    for (std::uint64_t left = rng.between(1, 3); left > 0; --left) {
       calls.push_back(mine.take());
       droppers_.push_back(&client);
     }
     while (!calls.empty()) {
-      scene().pause(chance);
-      chance.chance(1, 2) ? calls.pop_front() : calls.pop_back();
+      scene().pause(rng);
+      rng.chance(1, 2) ? calls.pop_front() : calls.pop_back();
     }
   }
 
-  void drop_poll(audit_client& client, const numbers& mine, prng& chance) {
+  void drop_poll(audit_client& client, const numbers& mine, prng& rng) {
     const future<numbers::maybe> call = mine.poll();
     // Half of the callers look for the result before they drop the future.
     if (++dropped_polls_ % 2 == 0 && call.get_for({})) return takes_.push_back({client, call});
     droppers_.push_back(&client);
-    scene().pause(chance);
+    scene().pause(rng);
   }
 
   /// Takes the result of the call. Returns false if that is still in progress.

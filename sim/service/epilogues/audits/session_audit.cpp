@@ -24,10 +24,10 @@ class session_audit final : public audit_subject {
     return absl::StrCat("the leader lists ", listed.size(), " sessions, not ", open);
   }
 
-  void end_round(prng& chance) override {
-    if (!chance.chance(1, 8)) return;
+  void end_round(prng& rng) override {
+    if (!rng.chance(1, 8)) return;
     const std::vector<session_info> all = scene().sessions();
-    const std::size_t skipped = chance.below(all.size() + 1);
+    const std::size_t skipped = rng.below(all.size() + 1);
     if (skipped == 0) return;
     if (scene().sessions(session_id{all[skipped - 1].id}).size() != all.size() - skipped)
       scene().report("operators get true answers", "a page of the sessions begins elsewhere");

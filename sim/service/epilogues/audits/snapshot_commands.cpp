@@ -37,7 +37,7 @@ std::string download_backup(
   wire::SnapshotRequest& wanted = *request.mutable_snapshot();
   wanted.set_client(cluster.now() | 1U);
   wanted.set_at_least(at_least.value());
-  wanted.set_bytes_max(256U << round.chance.below(5));
+  wanted.set_bytes_max(256U << round.rng.below(5));
   std::string bytes;
   while (cluster.goes_on()) {
     const promise<wire::Response> answer;
@@ -59,10 +59,10 @@ std::string download_backup(
 /// The member that is asked takes other snapshots meanwhile, or has a full disk.
 std::string save_backup_from_any(const audit_round& round, index_t at_least) {
   audit_cluster& cluster = round.cluster;
-  extra_server& server = cluster.member(round.chance.below(3));
-  if (&server == &cluster.leading_server() || round.chance.chance(2, 3)) {
+  extra_server& server = cluster.member(round.rng.below(3));
+  if (&server == &cluster.leading_server() || round.rng.chance(2, 3)) {
     return download_backup(round, server, at_least, [&] {
-      if (round.chance.chance(1, 16)) take_snapshot(cluster, server, round.chance);
+      if (round.rng.chance(1, 16)) take_snapshot(cluster, server, round.rng);
     });
   }
   static_cast<void>(cluster.wait_until([&] { return server.view().applied >= at_least; }));
@@ -83,8 +83,8 @@ void restore_backup(const audit_round& round, disk& media, const actors::snapsho
       "r:1",
       context.new_uuid(),
       context.new_uuid(),
-      index_t{saved.start.id.index.value() + round.chance.below(4)},
-      round.chance.chance(1, 2)};
+      index_t{saved.start.id.index.value() + round.rng.below(4)},
+      round.rng.chance(1, 2)};
   const absl::Status done = actors::restore_snapshot(media, audit_backup_path, as);
   if (as.begins_behind == saved.start.id.index)
     return expect_of_snapshot(cluster, !done.ok(), "a restored log repeats an index");
@@ -111,7 +111,7 @@ void restore_backup(const audit_round& round, disk& media, const actors::snapsho
 
 }  // namespace
 
-void take_snapshot(audit_cluster& cluster, extra_server& server, prng& chance) {
+void take_snapshot(audit_cluster& cluster, extra_server& server, prng& rng) {
   const std::size_t logged = server.log().size();
   const index_t at_least = write_once_more(cluster);
   wire::Request request;
@@ -122,7 +122,7 @@ void take_snapshot(audit_cluster& cluster, extra_server& server, prng& chance) {
   order.set_without_data(true);
   order.set_cuts_log(true);
   // The server may have such a snapshot already.
-  if (chance.chance(1, 4)) {
+  if (rng.chance(1, 4)) {
     wire::Request first = request;
     first.mutable_snapshot()->set_cuts_log(false);
     cluster.ask(cluster.auditor(), server, first).IgnoreError();

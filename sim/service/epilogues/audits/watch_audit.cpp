@@ -17,9 +17,9 @@ class watch_audit final : public audit_subject {
     scene().value_of(truth_.put(watched_key, ""));
   }
 
-  void act(audit_client& client, prng& chance) override {
-    if (chance.chance(2, 3))
-      return static_cast<void>(truth_.put(chance.chance(3, 4) ? watched_key : "other", ""));
+  void act(audit_client& client, prng& rng) override {
+    if (rng.chance(2, 3))
+      return static_cast<void>(truth_.put(rng.chance(3, 4) ? watched_key : "other", ""));
     if (followers_.size() >= 3) followers_.pop_front();
     const store<> mine{client.session(), truth_.name()};
     follower& one = followers_.emplace_back(follower{client, mine.mirror(watched_key)});
@@ -45,7 +45,7 @@ class watch_audit final : public audit_subject {
     return {};
   }
 
-  void end_round(prng& /*chance*/) override {
+  void end_round(prng& /*rng*/) override {
     followers_.remove_if([this](const follower& each) {
       return each.watch.ended().is_ready() || (scene().has_deletion() && each.is_new);
     });

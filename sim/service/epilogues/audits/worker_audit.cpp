@@ -16,15 +16,15 @@ class worker_audit final : public audit_subject {
  public:
   using audit_subject::audit_subject;
 
-  void act(audit_client& client, prng& chance) override {
+  void act(audit_client& client, prng& rng) override {
     const auto active = std::ranges::find_if(
         workers_, [&](const worker& each) { return &each.by == &client && each.is_active(); });
-    if (active == workers_.end()) return start(client, chance.between(1, 2));
-    const std::uint64_t what = chance.below(10);
+    if (active == workers_.end()) return start(client, rng.between(1, 2));
+    const std::uint64_t what = rng.below(10);
     if (what < 2) return stop(*active, what == 0);
     if (what < 6 || tries_.empty()) return static_cast<void>(truth_.submit(ended_sessions_));
     const auto one =
-        std::next(tries_.begin(), static_cast<std::ptrdiff_t>(chance.below(tries_.size())));
+        std::next(tries_.begin(), static_cast<std::ptrdiff_t>(rng.below(tries_.size())));
     if (what < 8) return finish(one);
     cancelled_.insert(one->task.number);
     static_cast<void>(truth_.cancel(one->task.number));
@@ -73,7 +73,7 @@ class worker_audit final : public audit_subject {
     return absl::StrCat("the list has ", registered, " workers, and its clients have ", places);
   }
 
-  void end_round(prng& /*chance*/) override {
+  void end_round(prng& /*rng*/) override {
     ended_sessions_ = ended_sessions();
     done_.clear();
     workers_.remove_if([this](const worker& each) {

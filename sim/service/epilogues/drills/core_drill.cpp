@@ -22,7 +22,7 @@ namespace {
 /// Node `i` has the id i + 1. A removed node goes on running, and a new member is a new node.
 class core_drill {
  public:
-  core_drill(prng chance, const line_reader& trace) : chance_(chance) {
+  core_drill(prng rng, const line_reader& trace) : rng_(rng) {
     if (trace) {
       world_.trace().listen([this, trace](trace_kind, process_id, const std::string& text) {
         trace(absl::StrCat("core drill, round ", round_, ": ", text));
@@ -30,13 +30,13 @@ class core_drill {
     }
     timing_.election_ticks = 6;
     timing_.heartbeat_ticks = 2;
-    if (chance_.chance(1, 2)) timing_.append_bytes_max = 1;
-    if (chance_.chance(1, 4)) timing_.inflight_bytes_max = 1;
-    if (chance_.chance(1, 2)) timing_.cache_bytes_max = 1;
+    if (rng_.chance(1, 2)) timing_.append_bytes_max = 1;
+    if (rng_.chance(1, 4)) timing_.inflight_bytes_max = 1;
+    if (rng_.chance(1, 2)) timing_.cache_bytes_max = 1;
     checks_.know_timing(timing_);
     raft::configuration first;
     first.cluster = "drill";
-    for (std::uint64_t number = chance_.between(3, 5); number > 0; --number)
+    for (std::uint64_t number = rng_.between(3, 5); number > 0; --number)
       first.voters.insert(node_id{number});
     const shared_bytes founding{raft::encode(first)};
     while (nodes_.size() < first.voters.size())
@@ -71,18 +71,18 @@ class core_drill {
     return ((nodes >> id.value()) & 1U) != 0;
   }
   [[nodiscard]] bare_node& node_of(node_id id) { return nodes_[id.value() - 1]; }
-  [[nodiscard]] node_id any_node() { return node_id{chance_.between(1, nodes_.size())}; }
+  [[nodiscard]] node_id any_node() { return node_id{rng_.between(1, nodes_.size())}; }
   /// Returns the leader in half of the cases, if there is one, and otherwise any node.
   [[nodiscard]] node_id victim() {
     const auto leader = std::ranges::find_if(nodes_, &bare_node::leads);
-    const bool is_hit = chance_.chance(1, 2) && leader != nodes_.end();
+    const bool is_hit = rng_.chance(1, 2) && leader != nodes_.end();
     return is_hit ? leader->core()->view().self : any_node();
   }
 
   node_id add_node(std::vector<raft::entry> log) {
     raft::options options = timing_;
     const node_id id = options.self = node_id{nodes_.size() + 1};
-    options.seed = chance_.next();
+    options.seed = rng_.next();
     checks_.add_node(id, absl::StrCat("node ", id.value()));
     const auto send = [this, id](raft::outbound m) {
       post(id, std::move(m));
@@ -92,10 +92,10 @@ class core_drill {
   }
 
   void post(node_id from, raft::outbound m) {
-    if (chance_.chance(lost_percent_, 100)) return;
-    const bool is_late = !is_healed_ && chance_.chance(1, 40);
-    const std::uint64_t due = round_ + (is_late ? chance_.between(1, 30) : 0);
-    if (is_late && chance_.chance(1, 2)) under_way_.push_back({from, m, round_});
+    if (rng_.chance(lost_percent_, 100)) return;
+    const bool is_late = !is_healed_ && rng_.chance(1, 40);
+    const std::uint64_t due = round_ + (is_late ? rng_.between(1, 30) : 0);
+    if (is_late && rng_.chance(1, 2)) under_way_.push_back({from, m, round_});
     under_way_.push_back({from, std::move(m), due});
   }
 
@@ -107,47 +107,47 @@ class core_drill {
   }
 
   void disturb() {
-    if (chance_.chance(1, calm_rounds_)) {
-      const std::uint64_t shape = chance_.below(4);
+    if (rng_.chance(1, calm_rounds_)) {
+      const std::uint64_t shape = rng_.below(4);
       apart_ = shape == 0 ? 0 : std::uint64_t{1} << victim().value();
       if (shape == 1) apart_ |= std::uint64_t{1} << any_node().value();
-      lost_percent_ = chance_.chance(1, 4) ? 25 : 0;
-      slow_disks_ = chance_.chance(1, 2) ? 0 : std::uint64_t{1} << victim().value();
+      lost_percent_ = rng_.chance(1, 4) ? 25 : 0;
+      slow_disks_ = rng_.chance(1, 2) ? 0 : std::uint64_t{1} << victim().value();
       remark("the nodes that are cut off: ", apart_);
       remark("the nodes with slow disks: ", slow_disks_);
     }
-    if (chance_.chance(1, 2 * calm_rounds_)) {
+    if (rng_.chance(1, 2 * calm_rounds_)) {
       const node_id crashed = victim();
       node_of(crashed).crash();
       remark("a crash of node ", std::uint64_t{1} << crashed.value());
     }
-    if (!chance_.chance(1, calm_rounds_)) return;
+    if (!rng_.chance(1, calm_rounds_)) return;
     const node_id lost = victim();
     node_of(any_node()).step(raft::peer_lost{lost});
   }
 
   void lead(bare_node& leader) {
-    for (std::uint64_t count = chance_.below(3); count > 0; --count) {
+    for (std::uint64_t count = rng_.below(3); count > 0; --count) {
       const shared_bytes command{absl::StrCat(++requests_)};
       leader.step(raft::propose{{{raft::entry_kind::command, command}}});
     }
-    if (chance_.chance(1, 6)) leader.step(raft::read{++requests_});
-    if (chance_.chance(1, 40)) leader.step(raft::transfer{any_node()});
-    if (chance_.chance(1, 20) && leader.core()->may_reconfigure()) change_members(leader);
+    if (rng_.chance(1, 6)) leader.step(raft::read{++requests_});
+    if (rng_.chance(1, 40)) leader.step(raft::transfer{any_node()});
+    if (rng_.chance(1, 20) && leader.core()->may_reconfigure()) change_members(leader);
   }
 
   void change_members(bare_node& leader) {
     raft::configuration next = leader.core()->members();
-    const auto place = static_cast<std::ptrdiff_t>(chance_.below(next.voters.size()));
+    const auto place = static_cast<std::ptrdiff_t>(rng_.below(next.voters.size()));
     const node_id voter = *std::next(next.voters.begin(), place);
-    if (has_spares_ && next.successors.empty() && chance_.chance(2, 3)) {
+    if (has_spares_ && next.successors.empty() && rng_.chance(2, 3)) {
       change_kind(next, voter);
-    } else if (next.voters.size() > 3 && next.learners.empty() && chance_.chance(1, 2)) {
+    } else if (next.voters.size() > 3 && next.learners.empty() && rng_.chance(1, 2)) {
       next.voters.erase(voter);
     } else if (nodes_.size() < nodes_max && next.learners.empty()) {
       const node_id newcomer = add_node({});
       next.learners.insert(newcomer);
-      if (chance_.chance(1, 2)) next.successors[newcomer] = voter;
+      if (rng_.chance(1, 2)) next.successors[newcomer] = voter;
     } else {
       next.limits["changes"] = ++requests_;
     }
@@ -155,12 +155,12 @@ class core_drill {
   }
 
   void change_kind(raft::configuration& c, node_id voter) {
-    const member_kind kind = member_kind_from(chance_.between(1, 2));
+    const member_kind kind = member_kind_from(rng_.between(1, 2));
     if (c.spares.empty()) return c.voters.size() > 1 ? raft::make_spare(c, voter, kind) : void();
     const node_id spare = c.spares.begin()->first;
-    if (chance_.chance(1, 3)) return raft::make_spare(c, spare, kind);
+    if (rng_.chance(1, 3)) return raft::make_spare(c, spare, kind);
     c.spares.erase(spare);
-    if (chance_.chance(1, 2)) return;
+    if (rng_.chance(1, 2)) return;
     c.learners.erase(spare);
     c.voters.insert(spare);
     raft::make_spare(c, voter, kind);
@@ -169,7 +169,7 @@ class core_drill {
   void play_round() {
     ++round_;
     for (bare_node& node : nodes_) {
-      if (node.core() == nullptr && chance_.chance(1, 4)) node.start();
+      if (node.core() == nullptr && rng_.chance(1, 4)) node.start();
       node.tick();
     }
     for (int hop = 0; hop < 2 && found_.empty(); ++hop) {
@@ -181,7 +181,7 @@ class core_drill {
   }
 
   void deliver(envelope& e) {
-    if (e.due > round_ || chance_.chance(1, 5)) return under_way_.push_back(std::move(e));
+    if (e.due > round_ || rng_.chance(1, 5)) return under_way_.push_back(std::move(e));
     bare_node& to = node_of(e.message.to);
     if (to.core() == nullptr || has(apart_, e.from) != has(apart_, e.message.to)) return;
     if (const absl::Status sound = raft::check_against(*to.core(), e.message.body); !sound.ok())
@@ -191,14 +191,14 @@ class core_drill {
 
   void work(node_id id) {
     bare_node& node = node_of(id);
-    if (!has(slow_disks_, id) || chance_.chance(1, 8)) {
-      for (std::uint64_t saves = chance_.below(16); saves > 0; --saves)
+    if (!has(slow_disks_, id) || rng_.chance(1, 8)) {
+      for (std::uint64_t saves = rng_.below(16); saves > 0; --saves)
         node.finish_save();
       node.finish_loads();
     }
-    if (chance_.chance(1, 8)) node.report_applied();
-    if (chance_.chance(1, hops_between_snapshots_)) node.take_snapshot();
-    if (chance_.chance(1, 6)) node.finish_fetch();
+    if (rng_.chance(1, 8)) node.report_applied();
+    if (rng_.chance(1, hops_between_snapshots_)) node.take_snapshot();
+    if (rng_.chance(1, 6)) node.finish_fetch();
     const node_id sender = node.needs_snapshot_of();
     if (!sender.is_none()) node.begin_fetch(node_of(sender).snapshot());
   }
@@ -225,10 +225,10 @@ class core_drill {
     }
   }
 
-  prng chance_;
-  const std::uint64_t calm_rounds_ = std::uint64_t{4} << chance_.below(3);
-  const std::uint64_t hops_between_snapshots_ = std::uint64_t{4} << chance_.below(6);
-  const bool has_spares_ = prng{chance_}.fork().chance(1, 3);
+  prng rng_;
+  const std::uint64_t calm_rounds_ = std::uint64_t{4} << rng_.below(3);
+  const std::uint64_t hops_between_snapshots_ = std::uint64_t{4} << rng_.below(6);
+  const bool has_spares_ = prng{rng_}.fork().chance(1, 3);
   raft::options timing_;
   world world_{0};  // only for findings and the trace
   findings found_{world_};
@@ -246,9 +246,9 @@ class core_drill {
 
 }  // namespace
 
-std::string run_core_drill(prng chance, std::uint64_t rounds, const line_reader& trace) {
+std::string run_core_drill(prng rng, std::uint64_t rounds, const line_reader& trace) {
   const uncounted no_probes;
-  return core_drill{chance, trace}.run(rounds);
+  return core_drill{rng, trace}.run(rounds);
 }
 
 }  // namespace atomix::sim

@@ -16,6 +16,6 @@ using line_reader = std::function<void(const std::string&)>;
 /// A round is one tick of each node. Returns the first violation; empty if there is none. It
 /// reaches no probes. `trace` gets a line for each message and fault.
 [[nodiscard]] std::string run_core_drill(
-    prng chance, std::uint64_t rounds, const line_reader& trace = {});
+    prng rng, std::uint64_t rounds, const line_reader& trace = {});
 
 }  // namespace atomix::sim

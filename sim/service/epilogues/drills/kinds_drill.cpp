@@ -15,7 +15,7 @@ namespace {
 
 class kinds_drill {
  public:
-  kinds_drill(side_cluster& cluster, prng chance) : cluster_(cluster), chance_(chance) {
+  kinds_drill(side_cluster& cluster, prng rng) : cluster_(cluster), rng_(rng) {
     for (std::size_t i = 0; i < cluster.size(); ++i)
       add(cluster.member(i));
   }
@@ -29,7 +29,7 @@ class kinds_drill {
     cluster_.expect("a reserve has no log", reserve.view().raft.last.index.is_none());
     cluster_.expect_status(
         "a wrong name", set_kind("x", member_kind::passive), kNotFound, "no member");
-    extra_server& spare = *servers_.at(chance_.chance(1, 2) ? "t3" : "r");
+    extra_server& spare = *servers_.at(rng_.chance(1, 2) ? "t3" : "r");
     spare.end(ending::killed);
     await_kinds(2, &spare == &reserve ? 1 : 0, &spare == &reserve ? 0 : 1);
     cluster_.expect_status(
@@ -43,7 +43,7 @@ class kinds_drill {
     remove_a_reserve();
     for (int round = 0; round < 6 && cluster_.goes_on(); ++round) {
       const cluster_member one = any_member();
-      const member_kind kind = member_kind_from(chance_.below(3));
+      const member_kind kind = member_kind_from(rng_.below(3));
       const bool is_last =
           one.kind == member_kind::active && kind != one.kind && count(one.kind) == 1;
       cluster_.expect_status(
@@ -65,12 +65,12 @@ class kinds_drill {
       await("a member that is gone is not available", [&] {
         return !is_available(lost.setup().name);
       });
-      if (chance_.chance(1, 2)) disturb_another();
+      if (rng_.chance(1, 2)) disturb_another();
       await_kinds(3, backups, 1 - backups);
       if (is_removed) {
         join(absl::StrCat("new", round), member_kind::active);
       } else {
-        if (chance_.chance(1, 3)) lost.empty_disk();
+        if (rng_.chance(1, 3)) lost.empty_disk();
         lost.start_or_report();
       }
       await_kinds(3, backups, 2 - backups);
@@ -131,7 +131,7 @@ class kinds_drill {
 
   /// Takes `server` out of service. Returns true if it is no longer a member.
   bool take_away(extra_server& server) {
-    const std::uint64_t how = chance_.below(4);
+    const std::uint64_t how = rng_.below(4);
     if (how == 0) {
       remove(server.setup().name);
       await("a removed member stops", [&] { return !server.is_running(); });
@@ -147,12 +147,12 @@ class kinds_drill {
   // Disturbs a second member at about the time when the leader replaces the first.
   void disturb_another() {
     operator_context& context = cluster_.context();
-    context.wait(chance_.below(2'000) * millisecond);
+    context.wait(rng_.below(2'000) * millisecond);
     extra_server& other = *servers_.at(any_member().name);
     if (!other.is_running()) return;
-    const bool pauses = chance_.chance(1, 2);
+    const bool pauses = rng_.chance(1, 2);
     pauses ? context.world.pause(other.id()) : other.end(ending::killed);
-    context.wait(chance_.below(2'000) * millisecond);
+    context.wait(rng_.below(2'000) * millisecond);
     pauses ? context.world.unpause(other.id()) : static_cast<void>(other.start_or_report());
   }
 
@@ -191,7 +191,7 @@ class kinds_drill {
     if (change.what == kind::left) heard_.erase(change.member.name);
   }
   [[nodiscard]] cluster_member any_member() {
-    return std::next(heard_.begin(), static_cast<std::ptrdiff_t>(chance_.below(heard_.size())))
+    return std::next(heard_.begin(), static_cast<std::ptrdiff_t>(rng_.below(heard_.size())))
         ->second;
   }
   [[nodiscard]] bool is_available(const std::string& name) const {
@@ -242,7 +242,7 @@ class kinds_drill {
   }
 
   side_cluster& cluster_;
-  prng chance_;
+  prng rng_;
   std::map<std::string, extra_server*> servers_;
   std::map<std::string, cluster_member> heard_;
   cluster_leader leader_;
@@ -258,10 +258,10 @@ class kinds_drill {
 
 }  // namespace
 
-void run_kinds_drill(operator_context& context, prng chance) {
-  const bool is_balanced = chance.chance(2, 3);
-  const std::uint64_t backups = chance.below(2);
-  const std::uint64_t snapshot_bytes = std::uint64_t{512} << chance.below(8);
+void run_kinds_drill(operator_context& context, prng rng) {
+  const bool is_balanced = rng.chance(2, 3);
+  const std::uint64_t backups = rng.below(2);
+  const std::uint64_t snapshot_bytes = std::uint64_t{512} << rng.below(8);
   const auto adjust = [=](actors::replica_setup& setup) {
     setup.snapshot_bytes = snapshot_bytes;
     setup.replace_after = std::chrono::seconds{1};
@@ -269,9 +269,9 @@ void run_kinds_drill(operator_context& context, prng chance) {
     if (!is_balanced && setup.name == "t3") setup.kind = member_kind::passive;
   };
   side_cluster cluster{context};
-  cluster.set_delay((200 * microsecond) << chance.below(7));
+  cluster.set_delay((200 * microsecond) << rng.below(7));
   if (!cluster.found(is_balanced ? 5 : 3, adjust)) return;
-  kinds_drill drill{cluster, chance};
+  kinds_drill drill{cluster, rng};
   is_balanced ? drill.balance(backups) : drill.set_by_hand();
 }
 

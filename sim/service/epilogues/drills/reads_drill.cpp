@@ -195,9 +195,9 @@ class reads_drill {
 
 }  // namespace
 
-void run_reads_drill(operator_context& context, prng chance) {
-  const bool has_tls = chance.chance(1, 2);
-  const member_kind kind = member_kind_from(chance.below(2));
+void run_reads_drill(operator_context& context, prng rng) {
+  const bool has_tls = rng.chance(1, 2);
+  const member_kind kind = member_kind_from(rng.below(2));
   const auto adjust = [=](actors::replica_setup& setup) {
     setup.registry = resources::access::with_rules(setup.registry);
     if (has_tls) setup.tls = tls_mode::require;
@@ -214,15 +214,14 @@ void run_reads_drill(operator_context& context, prng chance) {
   if (!cluster.await_leader() || !member.start_or_report()) return;
   context.wait(2 * second);
 
-  reads_drill drill{cluster, member, chance.chance(1, 2)};
+  reads_drill drill{cluster, member, rng.chance(1, 2)};
   drill.read_what_is_written();
   drill.read_while_an_event_is_late();
   if (!has_tls) drill.read_from_another_cluster();
   context.wait(200 * millisecond);  // lets the member apply all that the reader has seen
   if (context.world.halted()) return;
-  if (chance.chance(1, 3))
-    return has_tls ? drill.revoke_the_rule() : drill.read_without_the_member();
-  has_tls ? drill.outlast_the_lease(chance.between(6'000, 7'100) * millisecond)
+  if (rng.chance(1, 3)) return has_tls ? drill.revoke_the_rule() : drill.read_without_the_member();
+  has_tls ? drill.outlast_the_lease(rng.between(6'000, 7'100) * millisecond)
           : drill.read_without_a_leader();
 }
 

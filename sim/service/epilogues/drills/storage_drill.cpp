@@ -26,16 +26,14 @@ namespace {
 
 class storage_drill {
  public:
-  storage_drill(prng chance, const storage_drill_options& how)
-      : chance_(chance),
-        media_(chance_.fork(), how.model),
-        cuts_at_any_time_(how.cuts_at_any_time) {
+  storage_drill(prng rng, const storage_drill_options& how)
+      : rng_(rng), media_(rng_.fork(), how.model), cuts_at_any_time_(how.cuts_at_any_time) {
     options_.directory = data_directory;
     options_.cluster = "drill";
     options_.node = "n1";
     options_.members = {"n1", "n2", "n3"};
     options_.fresh_uuid = "00000000-0000-4000-b000-000000000001";
-    options_.fresh_format = chance_.chance(1, 3) ? 1 : 2;
+    options_.fresh_format = rng_.chance(1, 3) ? 1 : 2;
     // A recovery reads a MiB at a time.
     options_.segment_bytes = is_large_ ? 2U << 20U : 4U << 10U;
   }
@@ -48,9 +46,9 @@ class storage_drill {
       step();
     }
     doing_ = "snapshot files";
-    note(try_snapshot_file(chance_.fork(), is_large_));
+    note(try_snapshot_file(rng_.fork(), is_large_));
     doing_ = "a restore";
-    note(try_restore(chance_.fork(), options_));
+    note(try_restore(rng_.fork(), options_));
     return violation_;
   }
 
@@ -64,15 +62,15 @@ class storage_drill {
   void step() {
     const absl::Status result = with_faults([this] { return operate(); });
     lose_power_on_copies();
-    if (!result.ok() && (!survives_errors_ || chance_.chance(1, 2))) return restart();
-    if (chance_.chance(1, 10)) return restart();
+    if (!result.ok() && (!survives_errors_ || rng_.chance(1, 2))) return restart();
+    if (rng_.chance(1, 10)) return restart();
     complete();
-    if (chance_.chance(1, 12)) return restart();
+    if (rng_.chance(1, 12)) return restart();
     if (!is_restart_due_) check_read();
-    if (!chance_.chance(1, 3)) return;
+    if (!rng_.chance(1, 3)) return;
     doing_ = "a copy of the disk";
-    note(try_damage({media_, *earlier_image_, options_, model_}, chance_.fork()));
-    if (chance_.chance(1, 4)) earlier_image_ = media_.copy_of_media();
+    note(try_damage({media_, *earlier_image_, options_, model_}, rng_.fork()));
+    if (rng_.chance(1, 4)) earlier_image_ = media_.copy_of_media();
   }
 
   void complete() {
@@ -84,10 +82,10 @@ class storage_drill {
   absl::Status with_faults(Work work) {
     const absl::Status error = absl::InternalError("The device reports an error.");
     const disk_counts before = media_.counts();
-    const std::uint64_t kind = chance_.below(16);
-    if (kind < 3) media_.fail_next_sync(error, chance_.below(2 + 2 * kind));
-    if (kind == 3) media_.fail_next_write(error, chance_.below(3));
-    if (kind == 4) media_.space_bytes(media_.used_bytes() + chance_.below(200));
+    const std::uint64_t kind = rng_.below(16);
+    if (kind < 3) media_.fail_next_sync(error, rng_.below(2 + 2 * kind));
+    if (kind == 3) media_.fail_next_write(error, rng_.below(3));
+    if (kind == 4) media_.space_bytes(media_.used_bytes() + rng_.below(200));
     absl::Status result = work();
     media_.forget_faults();
     const disk_counts& now = media_.counts();
@@ -103,10 +101,10 @@ class storage_drill {
     survives_errors_ = false;
     // The log's other jobs may come between a snapshot and its cut, and a cut may be repeated.
     const bool has_snapshot = !model_.newest_snapshot().id.index.is_none();
-    if (cuts_at_any_time_ ? has_snapshot && chance_.chance(1, is_cut_due_ ? 4 : 16)
-                          : is_cut_due_ && chance_.chance(2, 3))
+    if (cuts_at_any_time_ ? has_snapshot && rng_.chance(1, is_cut_due_ ? 4 : 16)
+                          : is_cut_due_ && rng_.chance(2, 3))
       return cut();
-    const std::uint64_t kind = is_restart_due_ ? 0 : chance_.below(20);
+    const std::uint64_t kind = is_restart_due_ ? 0 : rng_.below(20);
     if (kind < 12) return append();
     if (kind < 16) return kind == 12 ? install_snapshot() : take_snapshot();
     doing_ = "prepare";
@@ -118,24 +116,24 @@ class storage_drill {
     raft::save_batch batch;
     const raft::entry_id last = model_.last();
     const std::uint64_t open = last.index.value() - model_.newest_snapshot().id.index.value();
-    const std::uint64_t replaced = chance_.chance(1, 5) ? chance_.below(open + 1) : 0;
+    const std::uint64_t replaced = rng_.chance(1, 5) ? rng_.below(open + 1) : 0;
     batch.state = model_.state();
     batch.state_changed = replaced > 0 || batch.state.term < last.term || batch.state.term.is_none()
-                          || chance_.chance(1, 4);
+                          || rng_.chance(1, 4);
     if (batch.state_changed) {
       batch.state.term = std::max(batch.state.term, last.term).next();
-      batch.state.vote = node_id{chance_.below(4)};
+      batch.state.vote = node_id{rng_.below(4)};
     }
     index_t index{last.index.value() - replaced};
-    for (std::uint64_t count = chance_.below(4); count > 0; --count) {
+    for (std::uint64_t count = rng_.below(4); count > 0; --count) {
       index = index.next();
-      const bool configures = chance_.chance(1, 16);
-      const std::uint64_t most = options_.segment_bytes / (chance_.chance(1, 24) ? 1 : 8);
+      const bool configures = rng_.chance(1, 16);
+      const std::uint64_t most = options_.segment_bytes / (rng_.chance(1, 24) ? 1 : 8);
       batch.entries.push_back(
           {{batch.state.term, index},
            configures ? raft::entry_kind::configuration : raft::entry_kind::command,
            log_time{step_},
-           shared_bytes{random_bytes(chance_, chance_.below(most))}});
+           shared_bytes{random_bytes(rng_, rng_.below(most))}});
     }
     return batch;
   }
@@ -143,9 +141,9 @@ class storage_drill {
   absl::Status append() {
     doing_ = is_restart_due_ ? "append after an installed snapshot" : "append";
     std::vector<raft::save_batch> batches;
-    const std::uint64_t count = chance_.between(1, 3);
+    const std::uint64_t count = rng_.between(1, 3);
     const std::uint64_t restart_at =
-        std::exchange(is_restart_due_, false) ? chance_.below(count) : count;
+        std::exchange(is_restart_due_, false) ? rng_.below(count) : count;
     while (batches.size() < count) {
       raft::save_batch batch = draw_batch();
       if (batches.size() == restart_at) batch.begins_behind = model_.newest_snapshot().id.index;
@@ -167,7 +165,7 @@ class storage_drill {
     if (first > model_.last().index.value() || is_format_1) return append();
     doing_ = "snapshot";
     return place_snapshot(
-        model_.find(index_t{chance_.between(first, model_.last().index.value())})->id);
+        model_.find(index_t{rng_.between(first, model_.last().index.value())})->id);
   }
 
   /// Installs a snapshot whose last entry is not in the log. Its index is before, at or after the
@@ -175,7 +173,7 @@ class storage_drill {
   absl::Status install_snapshot() {
     doing_ = "install a snapshot";
     const std::uint64_t first = model_.newest_snapshot().id.index.value() + 1;
-    const std::uint64_t near_end = model_.last().index.value() + chance_.below(4);
+    const std::uint64_t near_end = model_.last().index.value() + rng_.below(4);
     const term_t term = std::max(model_.state().term, model_.last().term).next();
     is_restart_due_ = true;
     kept_behind_ = index_t{std::max(first + 1, near_end) - 1};
@@ -186,7 +184,7 @@ class storage_drill {
     const raft::log_start start = snapshot_start(last);
     model_.add_snapshot(start);
     is_cut_due_ = true;
-    return write_snapshot(media_, start, {random_bytes(chance_, chance_.below(1'200))});
+    return write_snapshot(media_, start, {random_bytes(rng_, rng_.below(1'200))});
   }
 
   absl::Status cut() {
@@ -205,8 +203,8 @@ class storage_drill {
   }
 
   void check_read() {
-    const index_t from{chance_.between(1, model_.last().index.value() + 1)};
-    const std::size_t bytes_max = chance_.below(2 * options_.segment_bytes);
+    const index_t from{rng_.between(1, model_.last().index.value() + 1)};
+    const std::size_t bytes_max = rng_.below(2 * options_.segment_bytes);
     const auto read = log_->read(from, bytes_max);
     const std::string what = absl::StrCat("a read from index ", from.value());
     if (!read.ok())
@@ -232,7 +230,7 @@ class storage_drill {
 
   void lose_power_on_copies() {
     for (int copies = has_many_calls_ ? 3 : 1; copies > 0; --copies) {
-      const auto copy = media_.copy_after_crash(chance_.fork());
+      const auto copy = media_.copy_after_crash(rng_.fork());
       raft::opened_log found;
       const absl::Status opened = raft::log::open(*copy, options_, found).status();
       if (!opened.ok()) return note("after a power loss it does not start: " + opened.ToString());
@@ -242,7 +240,7 @@ class storage_drill {
 
   void restart() {
     log_.reset();
-    chance_.chance(1, 3) ? media_.crash() : media_.kill();
+    rng_.chance(1, 3) ? media_.crash() : media_.kill();
     open();
   }
 
@@ -276,8 +274,8 @@ class storage_drill {
       note("a second process can use the directory");
   }
 
-  prng chance_;
-  const bool is_large_ = chance_.chance(1, 32);
+  prng rng_;
+  const bool is_large_ = rng_.chance(1, 32);
   disk media_;
   const bool cuts_at_any_time_;
   std::unique_ptr<disk> earlier_image_ = media_.copy_of_media();
@@ -298,12 +296,12 @@ class storage_drill {
 
 }  // namespace
 
-std::string run_storage_drill(prng chance, std::uint64_t steps, const storage_drill_options& how) {
+std::string run_storage_drill(prng rng, std::uint64_t steps, const storage_drill_options& how) {
   const uncounted no_probes;
   const absl::Cleanup restore = [listener = listen_to_fault_points(nullptr)] {
     listen_to_fault_points(listener);
   };
-  return storage_drill{chance, how}.run(steps);
+  return storage_drill{rng, how}.run(steps);
 }
 
 }  // namespace atomix::sim

@@ -20,6 +20,6 @@ struct storage_drill_options {
 
 /// Returns the first violation; empty if there is none. It reaches no probes or fault points.
 [[nodiscard]] std::string run_storage_drill(
-    prng chance, std::uint64_t steps, const storage_drill_options& how = {});
+    prng rng, std::uint64_t steps, const storage_drill_options& how = {});
 
 }  // namespace atomix::sim

@@ -33,13 +33,13 @@ void take_if_free(const lock& wanted) {
 
 rule_administrator::rule_administrator(operator_context& context)
     : context_(context),
-      chance_(context.world.chance_for("rule administrator")),
+      rng_(context.world.rng_for("rule administrator")),
       client_(context, client_options_for(context.cluster)),
-      key_chance_(context.world.chance_for("rules by key")),
-      kind_chance_(context.world.chance_for("kinds of rules")) {
+      key_rng_(context.world.rng_for("rules by key")),
+      kind_rng_(context.world.rng_for("kinds of rules")) {
   for (const char* principal : {"alice", "bob"}) {
     tenant& added =
-        tenants_.emplace_back(context, principal, chance_.below(context.cluster.clients()));
+        tenants_.emplace_back(context, principal, rng_.below(context.cluster.clients()));
     repeat(200 * millisecond, [&added] { added.act(); });
     repeat(120 * millisecond, [&added] { added.keys().act(); });
   }
@@ -52,7 +52,7 @@ rule_administrator::rule_administrator(operator_context& context)
 }
 
 void rule_administrator::repeat(sim_duration mean, std::function<void()> act) {
-  const sim_duration wait = mean / 4 + draw_exponential(chance_, mean * 3 / 4);
+  const sim_duration wait = mean / 4 + draw_exponential(rng_, mean * 3 / 4);
   context_.world.after(
       wait, process_id{}, [this, life = std::weak_ptr{accepted_}, mean, act = std::move(act)] {
         if (life.expired() || context_.faults.is_healed()) return;
@@ -65,7 +65,7 @@ void rule_administrator::repeat(sim_duration mean, std::function<void()> act) {
 
 void rule_administrator::change_rule() {
   if (change_ && !change_->is_ready()) return;
-  if (chance_.chance(1, 25)) {
+  if (rng_.chance(1, 25)) {
     change_ = rules_.clear();
     return;
   }
@@ -74,11 +74,11 @@ void rule_administrator::change_rule() {
     change_ = rules_.allow({administrator_name, access_level::own, ""});
     return;
   }
-  tenant& one = chance_.chance(1, 2) ? tenants_.front() : tenants_.back();
-  const bool writes = chance_.chance(1, 2);
-  const auto level = static_cast<access_level>(chance_.below(2) + (writes ? 2 : 0));
-  const char* const prefix = chance_.chance(1, 8) ? guarded::value : guarded::prefix;
-  change_ = rules_.allow({one.principal(), level, prefix, kind_chance_.chance(1, 2)});
+  tenant& one = rng_.chance(1, 2) ? tenants_.front() : tenants_.back();
+  const bool writes = rng_.chance(1, 2);
+  const auto level = static_cast<access_level>(rng_.below(2) + (writes ? 2 : 0));
+  const char* const prefix = rng_.chance(1, 8) ? guarded::value : guarded::prefix;
+  change_ = rules_.allow({one.principal(), level, prefix, kind_rng_.chance(1, 2)});
   static_cast<void>(value_.set(absl::StrCat("after change ", ++produced_)));
   if (!one.trail().empty()) one.write_and_read();
 }
@@ -86,20 +86,20 @@ void rule_administrator::change_rule() {
 // Most of the time a tenant may write its own keys, and do nothing with others.
 void rule_administrator::change_key_rule() {
   if (!change_ || !change_->is_ready()) return;
-  const tenant& one = key_chance_.chance(1, 2) ? tenants_.front() : tenants_.back();
+  const tenant& one = key_rng_.chance(1, 2) ? tenants_.front() : tenants_.back();
   const auto prefixes = key_prefixes_of(one);
-  const std::size_t which = key_chance_.chance(1, 2) ? 0 : key_chance_.below(prefixes.size());
-  auto level = static_cast<access_level>(key_chance_.below(3));
-  if (key_chance_.chance(1, 2)) level = which == 0 ? access_level::write : access_level::none;
+  const std::size_t which = key_rng_.chance(1, 2) ? 0 : key_rng_.below(prefixes.size());
+  auto level = static_cast<access_level>(key_rng_.below(3));
+  if (key_rng_.chance(1, 2)) level = which == 0 ? access_level::write : access_level::none;
   static_cast<void>(
-      rules_.allow({one.principal(), level, prefixes.at(which), kind_chance_.chance(1, 2)}));
+      rules_.allow({one.principal(), level, prefixes.at(which), kind_rng_.chance(1, 2)}));
 }
 
 void rule_administrator::use_store() {
   if (!change_ || !change_->is_ready()) return;
   const resources::store::remote keys{client_.shared_session(), shared_store};
-  if (key_chance_.chance(3, 4))
-    return send_drawn_operation(keys, key_chance_, {1, "of nobody"}, [](const auto&) {});
+  if (key_rng_.chance(3, 4))
+    return send_drawn_operation(keys, key_rng_, {1, "of nobody"}, [](const auto&) {});
   store_proto::Configure limits;
   limits.set_history_bytes(2'000);
   keys.command<store_proto::Usage>(limits, [](const auto&) {});
@@ -122,7 +122,7 @@ void rule_administrator::start_impostor() {
 }
 
 void rule_administrator::produce() {
-  switch (chance_.below(6)) {
+  switch (rng_.below(6)) {
     case 0:
       return offer_element();
     case 1:
@@ -157,7 +157,7 @@ void rule_administrator::submit_task() {
 void rule_administrator::start_intruder() {
   if (intruder_ != nullptr) return check_intruder();
   const cluster& c = context_.cluster;
-  const std::string& name = c.members()[chance_.below(c.replicas())].name;
+  const std::string& name = c.members()[rng_.below(c.replicas())].name;
   actors::replica_setup setup = c.setup_for({name, context_.new_address()});
   setup.address = setup.listen.to_string();
   for (const actors::member& m : c.members())
@@ -225,9 +225,8 @@ bool rule_administrator::use_store_under_fixed_rules() {
   };
   for (const tenant& each : tenants_) {
     const auto prefixes = key_prefixes_of(each);
-    const auto own = static_cast<access_level>(key_chance_.between(1, 2));
-    const std::array levels{
-        own, access_level::write, static_cast<access_level>(key_chance_.below(2))};
+    const auto own = static_cast<access_level>(key_rng_.between(1, 2));
+    const std::array levels{own, access_level::write, static_cast<access_level>(key_rng_.below(2))};
     for (std::size_t i = 0; i < prefixes.size(); ++i) {
       const access_rule rule{
           each.principal(),
@@ -237,7 +236,7 @@ bool rule_administrator::use_store_under_fixed_rules() {
       if (!allow(rule)) return false;
     }
     // An exact rule must not open the keys that begin with it. An unfinished upgrade refuses it.
-    if (!kind_chance_.chance(1, 2)) continue;
+    if (!kind_rng_.chance(1, 2)) continue;
     const auto exact = rules_.allow({each.principal(), access_level::write, prefixes.at(3)});
     if (!context_.wait_until([&exact] { return exact.is_ready(); }, time_to_settle)) return false;
   }
@@ -268,7 +267,7 @@ bool rule_administrator::revoke_under_waiting_calls() {
     each.wait_for_all();
   submit_task();
   context_.wait(700 * millisecond);
-  last_level_ = chance_.chance(1, 2) ? access_level::read : access_level::none;
+  last_level_ = rng_.chance(1, 2) ? access_level::read : access_level::none;
   if (!allow_all(last_level_)) return false;
   check_list({tenants_.front().principal(), last_level_, guarded::prefix});
   // Each tenant keeps the rule for one key, so that it can open sessions.

@@ -60,7 +60,7 @@ class rule_administrator {
   [[nodiscard]] auto persist(const Call& call) -> decltype(call().get());
 
   operator_context& context_;
-  prng chance_;
+  prng rng_;
   std::uint64_t produced_ = 0;
   const std::shared_ptr<accepted_work> accepted_ = std::make_shared<accepted_work>();
   standalone_client client_;
@@ -72,8 +72,8 @@ class rule_administrator {
   const tasks<> tasks_{client_.shared_session(), guarded::tasks};
   std::optional<future<bool>> change_;             // the last change of a rule
   access_level last_level_ = access_level::write;  // the tenants' level after the faults
-  prng key_chance_;
-  prng kind_chance_;  // whether a rule is exact
+  prng key_rng_;
+  prng kind_rng_;  // whether a rule is exact
   std::unique_ptr<standalone_client> impostor_;
   std::list<tenant> tenants_;
   std::unique_ptr<extra_server> intruder_;

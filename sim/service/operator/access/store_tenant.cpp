@@ -11,11 +11,11 @@
 namespace atomix::sim {
 namespace {
 
-actors::session_options options_of_port(const cluster& servers, prng& chance) {
+actors::session_options options_of_port(const cluster& servers, prng& rng) {
   actors::session_options options = client_options_for(servers);
   options.calls_for_others = true;
   options.keeps_local_reads_at_member = true;
-  if (chance.chance(1, 2)) options.read_from = options.servers[chance.below(servers.replicas())];
+  if (rng.chance(1, 2)) options.read_from = options.servers[rng.below(servers.replicas())];
   return options;
 }
 
@@ -27,11 +27,11 @@ store_tenant::store_tenant(
     std::shared_ptr<observed_session> own,
     std::size_t client)
     : home_(principal.substr(0, 1) + "/"),
-      chance_(context.world.chance_for("store of tenant " + principal)),
+      rng_(context.world.rng_for("store of tenant " + principal)),
       own_(std::move(own)),
       member_(
           context,
-          options_of_port(context.cluster, chance_),
+          options_of_port(context.cluster, rng_),
           "",
           context.cluster.host_of_client(client)),
       by_member_(
@@ -42,11 +42,11 @@ store_tenant::store_tenant(
 
 void store_tenant::act() {
   constexpr std::size_t under_way_max = 4;
-  const std::shared_ptr<observed_session>& by = chance_.chance(1, 2) ? own_ : by_member_;
+  const std::shared_ptr<observed_session>& by = rng_.chance(1, 2) ? own_ : by_member_;
   if (state_->under_way == under_way_max || by->is_opening()) return;
   ++state_->under_way;
   const store_draws::terms near{state_->revision, absl::StrCat(home_, ++values_), 0, home_};
-  send_drawn_operation({by, shared_store}, chance_, near, [state = state_](const auto& revision) {
+  send_drawn_operation({by, shared_store}, rng_, near, [state = state_](const auto& revision) {
     --state->under_way;
     state->revision = revision.value_or(state->revision);
   });

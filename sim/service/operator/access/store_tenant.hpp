@@ -43,7 +43,7 @@ class store_tenant {
   };
 
   const std::string home_;
-  prng chance_;
+  prng rng_;
   std::uint64_t values_ = 0;
   const std::shared_ptr<progress> state_ = std::make_shared<progress>();
   const std::shared_ptr<observed_session> own_;

@@ -34,7 +34,7 @@ bool is_pending(const std::optional<future<T>>& call) {
 tenant::tenant(operator_context& context, std::string principal, std::size_t client)
     : context_(context),
       principal_(std::move(principal)),
-      chance_(context.world.chance_for("tenant " + principal_)),
+      rng_(context.world.rng_for("tenant " + principal_)),
       client_(
           context,
           tenant_options(context.cluster),
@@ -46,7 +46,7 @@ tenant::tenant(operator_context& context, std::string principal, std::size_t cli
 
 void tenant::act() {
   if (session_->is_opening()) return;
-  switch (chance_.below(13)) {
+  switch (rng_.below(13)) {
     case 0:
       return write_and_read();
     case 1:
@@ -68,7 +68,7 @@ void tenant::act() {
     case 9:
       return static_cast<void>(group_.join());
     case 10:
-      return static_cast<void>(chance_.chance(1, 3) ? value_.destroy() : group_.force_destroy());
+      return static_cast<void>(rng_.chance(1, 3) ? value_.destroy() : group_.force_destroy());
     case 11:
       return act_as_administrator();
     default:
@@ -79,7 +79,7 @@ void tenant::act() {
 // None of these calls changes the rules while there are none.
 void tenant::act_as_administrator() {
   const access_control rules{session_};
-  const std::uint64_t kind = chance_.below(4);
+  const std::uint64_t kind = rng_.below(4);
   if (kind == 0) return static_cast<void>(rules.list());
   if (kind == 1) return static_cast<void>(rules.allow({principal_, access_level::own, "guarded/"}));
   if (kind == 2) {
@@ -102,8 +102,7 @@ void tenant::act_as_administrator() {
 
 void tenant::write_and_read() {
   static_cast<void>(value_.set(absl::StrCat(principal_, " ", ++writes_)));
-  static_cast<void>(
-      value_.get(chance_.chance(1, 2) ? consistency::atomic : consistency::sequential));
+  static_cast<void>(value_.get(rng_.chance(1, 2) ? consistency::atomic : consistency::sequential));
 }
 
 void tenant::wait_for_all() {
@@ -140,7 +139,7 @@ std::string tenant::waits_at(access_level level) const {
 }
 
 void tenant::watch(subscription& kept, const atomix::value<std::string>& of) {
-  if (!kept.is_active() || chance_.chance(1, 4)) kept = of.on_change([](const auto&) {});
+  if (!kept.is_active() || rng_.chance(1, 4)) kept = of.on_change([](const auto&) {});
 }
 
 void tenant::take() {

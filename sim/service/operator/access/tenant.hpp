@@ -89,7 +89,7 @@ class tenant {
 
   operator_context& context_;
   const std::string principal_;
-  prng chance_;
+  prng rng_;
   std::uint64_t writes_ = 0;
   const std::shared_ptr<progress> state_ = std::make_shared<progress>();
   standalone_client client_;

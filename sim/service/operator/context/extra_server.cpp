@@ -40,7 +40,7 @@ absl::Status extra_server::start(actors::core_observer* observer) {
     log_ += text + '\n';
     to_trace(level, text);
   };
-  const std::uint64_t seed = where.chance_of_life(who, "server").next();
+  const std::uint64_t seed = where.rng_of_life(who, "server").next();
   actors::world outside{port_.get(), media_.get(), worker_.get(), seed, log, observer};
   outside.time_of_day_ms = time_of_day_of(where, seed);
   auto started = actors::replica_actors::start(process_->system(), outside, setup_);

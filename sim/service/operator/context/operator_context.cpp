@@ -66,7 +66,7 @@ void operator_context::create_host() {
   port_->use_for_operator();
   actor_world_.network = port_.get();
   actor_world_.timer = process_->timer();
-  actor_world_.seed = world.chance_for(operator_name).next();
+  actor_world_.seed = world.rng_for(operator_name).next();
 }
 
 host_id operator_context::host() {
@@ -94,7 +94,7 @@ std::string operator_context::new_uuid() {
 }
 
 std::unique_ptr<disk> operator_context::new_disk() {
-  return std::make_unique<disk>(world.chance_for(absl::StrCat("operator's media ", ++drawn_)));
+  return std::make_unique<disk>(world.rng_for(absl::StrCat("operator's media ", ++drawn_)));
 }
 
 void operator_context::announce(const fault& f, told_fault what, condition mattered) const {
@@ -237,8 +237,8 @@ actors::cluster_health operator_context::health_of(
   return actors::judge_health(ask_all(servers), first, between);
 }
 
-std::string operator_context::damage_snapshot_of(std::size_t replica, prng chance) {
-  std::string words = damage_newest_snapshot(cluster.disk_of(replica), chance);
+std::string operator_context::damage_snapshot_of(std::size_t replica, prng rng) {
+  std::string words = damage_newest_snapshot(cluster.disk_of(replica), rng);
   if (!words.empty()) damaged_.insert(replica);
   return words;
 }

@@ -72,7 +72,7 @@ class operator_context : public operator_parts {
   void note_need(std::set<std::string> features) { needed_.merge(features); }
   [[nodiscard]] const std::set<std::string>& needed_features() const { return needed_; }
   /// See `damage_newest_snapshot`.
-  [[nodiscard]] std::string damage_snapshot_of(std::size_t replica, prng chance);
+  [[nodiscard]] std::string damage_snapshot_of(std::size_t replica, prng rng);
   [[nodiscard]] std::size_t damaged_snapshots(std::size_t replica) const {
     return damaged_.count(replica);
   }

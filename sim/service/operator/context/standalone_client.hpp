@@ -35,7 +35,7 @@ class standalone_client {
             host ? context.network.paths().name_of(*host) : operator_name,
             local_clock{}),
         port_(context.network.attach(host ? *host : context.host(), process_.id())),
-        seed_(context.world.chance_of_life(process_.id(), "client").next()) {
+        seed_(context.world.rng_of_life(process_.id(), "client").next()) {
     if (!principal.empty()) port_->show({principal});
     context.cluster.traffic().expect_refusals(process_.id());
   }

@@ -62,7 +62,7 @@ class disaster {
         cluster_(context.cluster),
         fault_(f),
         replica_(replica),
-        chance_(context.world.chance_for("disaster")),
+        rng_(context.world.rng_for("disaster")),
         watch_(context) {}
 
   /// `source` is the last entry of the old cluster that the new one must have.
@@ -74,7 +74,7 @@ class disaster {
     prepare_with_disk_errors(prepare);
     if (!prepare_on_good_disk(prepare) || !check_state(source)) return;
     start(0);
-    if (chance_.chance(1, 2)) bring_back_old_member();
+    if (rng_.chance(1, 2)) bring_back_old_member();
     if (!wait_for_client()) return;
     check_revisions();
     grow();
@@ -117,14 +117,14 @@ class disaster {
   void prepare_with_disk_errors(const preparation& prepare) {
     disk& media = first().media();
     const absl::Status error = absl::InternalError("The device reports an error.");
-    for (std::uint64_t attempts = chance_.below(3); attempts > 0 && !is_prepared_; --attempts) {
-      chance_.chance(1, 2) ? media.fail_next_write(error, chance_.below(8))
-                           : media.fail_next_sync(error, chance_.below(8));
+    for (std::uint64_t attempts = rng_.below(3); attempts > 0 && !is_prepared_; --attempts) {
+      rng_.chance(1, 2) ? media.fail_next_write(error, rng_.below(8))
+                        : media.fail_next_sync(error, rng_.below(8));
       is_prepared_ = prepare(media).ok();
       media.forget_faults();
       if (is_prepared_) return;
       media.complete_syncs();
-      chance_.chance(1, 2) ? media.crash() : media.kill();
+      rng_.chance(1, 2) ? media.crash() : media.kill();
       check_unfinished(media);
     }
   }
@@ -240,11 +240,11 @@ class disaster {
     }
     for (int round = 0; round < 6 && !context_.world.halted(); ++round) {
       add(1);
-      context_.wait(chance_.between(1, 400) * millisecond);
-      const std::size_t victim = chance_.below(servers_.size());
+      context_.wait(rng_.between(1, 400) * millisecond);
+      const std::size_t victim = rng_.below(servers_.size());
       if (!servers_[victim]->is_running()) continue;
-      servers_[victim]->end(chance_.chance(1, 2) ? ending::killed : ending::power_loss);
-      context_.wait(chance_.between(1, 400) * millisecond);
+      servers_[victim]->end(rng_.chance(1, 2) ? ending::killed : ending::power_loss);
+      context_.wait(rng_.between(1, 400) * millisecond);
       start(victim);
     }
   }
@@ -307,7 +307,7 @@ class disaster {
   cluster& cluster_;
   const fault fault_;
   const std::size_t replica_;  // the first new server takes this replica's name and address
-  prng chance_;
+  prng rng_;
   session_watch watch_;
   bool is_prepared_ = false;
   std::vector<std::string> stores_;  // the stores in the restored state

@@ -27,25 +27,25 @@ void damaged_files::begin(const fault& f) {
     return can_all_rejoin() && context_.is_settled() && !context_.faults.is_healed();
   };
   context_.when(can_act, f.start + f.duration / 2, [this, &c, f] {
-    prng chance{f.start ^ (f.group << 16U) ^ f.detail};
-    const std::size_t first = chance.chance(1, 3) ? c.leader().value_or(f.target) : f.target;
-    if (chance.chance(1, 3)) return damage_in_partition(first % c.replicas(), f, chance);
-    const std::uint64_t count = chance.between(1, (c.replicas() - 1) / 2);
+    prng rng{f.start ^ (f.group << 16U) ^ f.detail};
+    const std::size_t first = rng.chance(1, 3) ? c.leader().value_or(f.target) : f.target;
+    if (rng.chance(1, 3)) return damage_in_partition(first % c.replicas(), f, rng);
+    const std::uint64_t count = rng.between(1, (c.replicas() - 1) / 2);
     for (std::size_t i = 0; i < count; ++i)
-      damage((first + i) % c.replicas(), f, chance.fork());
+      damage((first + i) % c.replicas(), f, rng.fork());
   });
 }
 
-void damaged_files::damage_in_partition(std::size_t apart, const fault& f, prng chance) {
+void damaged_files::damage_in_partition(std::size_t apart, const fault& f, prng rng) {
   cluster& c = context_.cluster;
-  const bool others_restart = chance.chance(1, 2);
+  const bool others_restart = rng.chance(1, 2);
   const sim_time now = context_.world.now();
   const sim_time end = others_restart ? f.start + f.duration : now + f.duration / 2;
   const fault cut = f.with_duration(others_restart ? (end - now) * 3 / 4 : end - now);
   context_.faults.partition(cut, pairs_around(c.host_of_replica(apart), context_.faults.hosts()));
   c.reserve_damage(true);
   context_.world.after(end - now, process_id{}, [&c] { c.reserve_damage(false); });
-  if (!others_restart) return damage_after_each_repair(apart, f, end, chance);
+  if (!others_restart) return damage_after_each_repair(apart, f, end, rng);
   context_.faults.schedule(cut.duration / 4, [this, &c, apart] {
     for (std::size_t i = 0; i < c.replicas(); ++i) {
       if (i == apart || !c.is_running(i)) continue;
@@ -54,11 +54,11 @@ void damaged_files::damage_in_partition(std::size_t apart, const fault& f, prng 
     }
   });
   const absence missed{apart, c.properties().committed(), end};
-  context_.faults.schedule(cut.duration, [=, this] { damage_on_return(missed, f, chance); });
+  context_.faults.schedule(cut.duration, [=, this] { damage_on_return(missed, f, rng); });
 }
 
 // The scrubber is quick here, so the damage comes between the leader's first word and its entries.
-void damaged_files::damage_on_return(const absence& missed, const fault& f, prng chance) {
+void damaged_files::damage_on_return(const absence& missed, const fault& f, prng rng) {
   const cluster& c = context_.cluster;
   if (context_.world.now() >= missed.until) return;
   const std::optional<std::size_t> leader = c.leader();
@@ -67,30 +67,30 @@ void damaged_files::damage_on_return(const absence& missed, const fault& f, prng
   };
   if (!leader || known_leader(missed.replica) != known_leader(*leader)) {
     return context_.faults.schedule(
-        200 * microsecond, [=, this] { damage_on_return(missed, f, chance); });
+        200 * microsecond, [=, this] { damage_on_return(missed, f, rng); });
   }
   if (*leader == missed.replica) return;
   const bool is_loss = f.kind == fault_kind::lost_file;
-  for (std::uint64_t left = is_loss ? 1 : chance.between(1, 24); left > 0; --left)
-    rot(*leader, f, rot_place::recovered_entry, chance.fork(), missed.after);
+  for (std::uint64_t left = is_loss ? 1 : rng.between(1, 24); left > 0; --left)
+    rot(*leader, f, rot_place::recovered_entry, rng.fork(), missed.after);
 }
 
 void damaged_files::damage_after_each_repair(
-    std::size_t replica, const fault& f, sim_time end, prng chance) {
+    std::size_t replica, const fault& f, sim_time end, prng rng) {
   const cluster& c = context_.cluster;
   if (context_.world.now() >= end || context_.faults.is_healed()) return;
   if (c.is_running(replica) && !c.is_mending(replica)) {
-    const prng own = chance.fork();
-    rot(replica, f, chance.chance(1, 2) ? rot_place::any_file : rot_place::newest_snapshot, own);
+    const prng own = rng.fork();
+    rot(replica, f, rng.chance(1, 2) ? rot_place::any_file : rot_place::newest_snapshot, own);
   }
   context_.faults.schedule(
-      50 * millisecond, [=, this] { damage_after_each_repair(replica, f, end, chance); });
+      50 * millisecond, [=, this] { damage_after_each_repair(replica, f, end, rng); });
 }
 
 // A replica without its identity takes its directory for deleted, and waits for the operator.
-void damaged_files::lose_file(std::size_t replica, const fault& f, prng chance) {
+void damaged_files::lose_file(std::size_t replica, const fault& f, prng rng) {
   cluster& c = context_.cluster;
-  const auto loss = c.lose_file(replica, chance);
+  const auto loss = c.lose_file(replica, rng);
   if (!loss) return;
   context_.announce(f, {{c.host_of_replica(replica)}, loss->words}, [] { return true; });
   if (!loss->path.ends_with("/identity")) return;
@@ -102,10 +102,10 @@ void damaged_files::lose_file(std::size_t replica, const fault& f, prng chance) 
 }
 
 void damaged_files::rot(
-    std::size_t replica, const fault& f, rot_place where, prng chance, index_t after) {
-  if (f.kind == fault_kind::lost_file) return lose_file(replica, f, chance);
+    std::size_t replica, const fault& f, rot_place where, prng rng, index_t after) {
+  if (f.kind == fault_kind::lost_file) return lose_file(replica, f, rng);
   cluster& c = context_.cluster;
-  const std::string words = c.rot_file(replica, where, chance, after);
+  const std::string words = c.rot_file(replica, where, rng, after);
   if (words.empty()) return;
   context_.announce(
       f, {{c.host_of_replica(replica)}, "has " + words}, [is_harmful = c.is_mending(replica)] {
@@ -113,22 +113,22 @@ void damaged_files::rot(
       });
 }
 
-void damaged_files::damage(std::size_t replica, const fault& f, prng chance) {
+void damaged_files::damage(std::size_t replica, const fault& f, prng rng) {
   cluster& c = context_.cluster;
-  const ending how = chance.chance(1, 2) ? ending::killed : ending::power_loss;
-  const sim_duration soon = chance.below(f.duration / 4 + 1);
-  const std::uint64_t moment = chance.below(6);
+  const ending how = rng.chance(1, 2) ? ending::killed : ending::power_loss;
+  const sim_duration soon = rng.below(f.duration / 4 + 1);
+  const std::uint64_t moment = rng.below(6);
   const auto rot_entry = [=, this, &c] {
     c.reserve_damage(false);
-    rot(replica, f, rot_place::recovered_entry, chance);
+    rot(replica, f, rot_place::recovered_entry, rng);
   };
   rot_place where = rot_place::any_file;
   switch (moment) {
     case 0:  // while it runs
-      return rot(replica, f, where, chance);
+      return rot(replica, f, where, rng);
     case 1:  // while it runs, and then it crashes
-      if (chance.chance(1, 4)) where = rot_place::last_record;
-      rot(replica, f, where, chance);
+      if (rng.chance(1, 4)) where = rot_place::last_record;
+      rot(replica, f, where, rng);
       return context_.faults.schedule(soon, [this, &c, replica, how] {
         if (!c.is_running(replica)) return;
         c.end(replica, how);
@@ -136,21 +136,21 @@ void damaged_files::damage(std::size_t replica, const fault& f, prng chance) {
       });
     case 2:  // while it is down
       c.end(replica, how);
-      rot(replica, f, where, chance);
+      rot(replica, f, where, rng);
       return context_.faults.restart(replica, soon);
     case 3:  // after an orderly stop
       c.end(replica, ending::stopped);
       c.reserve_damage(true);
       return context_.world.after(time_to_shut_down, process_id{}, [=, this, &c] {
         c.reserve_damage(false);
-        rot(replica, f, rot_place::last_record, chance);
+        rot(replica, f, rot_place::last_record, rng);
         context_.faults.restart(replica, 0);
       });
     default:  // after a start, when its entries map the files
       c.end(replica, ending::killed);
       c.start_again(replica);
       c.reserve_damage(true);
-      return context_.world.after(chance.chance(1, 2) ? 0 : soon, process_id{}, rot_entry);
+      return context_.world.after(rng.chance(1, 2) ? 0 : soon, process_id{}, rot_entry);
   }
 }
 
@@ -160,13 +160,13 @@ void damaged_files::await_mending() {
   if (!last_) return;
   const cluster& c = context_.cluster;
   if (!changes_bytes_ || context_.world.halted()) return;
-  prng chance{last_->start + last_->detail};
-  const std::size_t replica = chance.below(c.replicas());
+  prng rng{last_->start + last_->detail};
+  const std::size_t replica = rng.below(c.replicas());
   if (!can_all_rejoin() || !context_.is_settled() || !c.is_running(replica)) return;
   fault at_rest = last_->with_duration(400 * millisecond);
   at_rest.kind = fault_kind::damaged_file;
-  const rot_place where = chance.chance(1, 2) ? rot_place::any_file : rot_place::newest_snapshot;
-  rot(replica, at_rest, where, chance);
+  const rot_place where = rng.chance(1, 2) ? rot_place::any_file : rot_place::newest_snapshot;
+  rot(replica, at_rest, where, rng);
   await_each_replica();
 }
 
@@ -182,14 +182,14 @@ void damaged_files::damage_all() {
   if (!last_ || !changes_bytes_ || !is_first_variant(*last_)) return;
   cluster& c = context_.cluster;
   c.allow_stops_for_damage();
-  prng chance{last_->start ^ last_->detail};
+  prng rng{last_->start ^ last_->detail};
   fault each = last_->with_duration(400 * millisecond);
   each.kind = fault_kind::damaged_file;
   for (std::size_t round = 0; round < 2 * c.replicas() && !context_.world.halted(); ++round) {
-    const prng own = chance.fork();
-    damage(chance.below(c.replicas()), each, own);
+    const prng own = rng.fork();
+    damage(rng.below(c.replicas()), each, own);
     context_.open_session(500);
-    context_.wait(chance.below(200) * millisecond);
+    context_.wait(rng.below(200) * millisecond);
   }
   context_.wait(2 * second);
 }

@@ -31,15 +31,15 @@ class damaged_files {
 
   [[nodiscard]] bool can_all_rejoin() const;
   void await_each_replica();
-  void damage(std::size_t replica, const fault& f, prng chance);
+  void damage(std::size_t replica, const fault& f, prng rng);
   /// Cuts one replica off. Either its own files are damaged again and again, or the others restart,
   /// and their leader is damaged just before the replica needs its log.
-  void damage_in_partition(std::size_t apart, const fault& f, prng chance);
-  void damage_on_return(const absence& missed, const fault& f, prng chance);
-  void damage_after_each_repair(std::size_t replica, const fault& f, sim_time end, prng chance);
+  void damage_in_partition(std::size_t apart, const fault& f, prng rng);
+  void damage_on_return(const absence& missed, const fault& f, prng rng);
+  void damage_after_each_repair(std::size_t replica, const fault& f, sim_time end, prng rng);
   /// Loses a file instead, if that is the kind of `f`.
-  void rot(std::size_t replica, const fault& f, rot_place where, prng chance, index_t after = {});
-  void lose_file(std::size_t replica, const fault& f, prng chance);
+  void rot(std::size_t replica, const fault& f, rot_place where, prng rng, index_t after = {});
+  void lose_file(std::size_t replica, const fault& f, prng rng);
 
   operator_context& context_;
   std::optional<fault> last_;

@@ -26,11 +26,11 @@ goal_commands::goal_commands(operator_context& context) : context_(context) {
 }
 
 void goal_commands::ask_later() {
-  context_.faults.schedule(chance_.between(200, 8'000) * millisecond, [this] {
+  context_.faults.schedule(rng_.between(200, 8'000) * millisecond, [this] {
     ask_later();
     if (!context_.cluster.leader()) return;
-    if (chance_.chance(1, 3)) return ask({});
-    ask({voters_of_options + chance_.between(1, 3), chance_.below(3)});
+    if (rng_.chance(1, 3)) return ask({});
+    ask({voters_of_options + rng_.between(1, 3), rng_.below(3)});
   });
 }
 

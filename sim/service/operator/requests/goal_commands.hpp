@@ -36,7 +36,7 @@ class goal_commands {
   }
 
   operator_context& context_;
-  prng chance_ = context_.world.chance_for("goals of balancing");
+  prng rng_ = context_.world.rng_for("goals of balancing");
   std::vector<actors::balance_goal> asked_;
   std::unique_ptr<actors::member_connection> connection_;
 };

@@ -17,7 +17,7 @@ constexpr std::uint64_t clock_at_start_us = 1'000'000'000'000'000;
 init_commands::init_commands(operator_context& context) : context_(context) {
   if (context_.cluster.options().blank == 0) return;
   begin_command();
-  after(chance_.between(0, 100) * millisecond, &init_commands::ask_all);
+  after(rng_.between(0, 100) * millisecond, &init_commands::ask_all);
 }
 
 void init_commands::stepped(const core_step& step) const {
@@ -76,7 +76,7 @@ void init_commands::act_on_answers() {
         init_check, "all members of an existing cluster say they are empty", operator_name);
   }
   const bool stops_early = may_order && std::exchange(is_interrupted_, false);
-  const std::size_t left_out = stops_early ? chance_.below(all) : all;
+  const std::size_t left_out = stops_early ? rng_.below(all) : all;
   for (std::size_t i = 0; i < all; ++i) {
     // A late order of an earlier command may reach a member that has data by now.
     const auto& said = answers_.at(std::to_string(i));

@@ -31,14 +31,14 @@ class init_commands {
   [[nodiscard]] bool cluster_exists() const;
 
   operator_context& context_;
-  prng chance_ = context_.world.chance_for("atomix init");
+  prng rng_ = context_.world.rng_for("atomix init");
   std::vector<std::unique_ptr<actors::member_connection>> connections_;  // by replica
   actors::init_answers answers_;                                         // by the replica's number
   std::set<std::size_t> ordered_;
   sim_time asked_at_ = 0;
-  bool is_interrupted_ = chance_.chance(1, 3);
+  bool is_interrupted_ = rng_.chance(1, 3);
   // Without a clock the log begins with entry 1, as when members on loopback need no command.
-  bool reads_clock_ = chance_.chance(3, 4);
+  bool reads_clock_ = rng_.chance(3, 4);
   index_t clock_;  // that the present command has read
   bool was_repeated_ = false;
 };

@@ -18,21 +18,21 @@ constexpr sim_duration time_for_task = 30 * second;
 class maintenance_task {
  public:
   maintenance_task(
-      operator_context& context, admin_client& admin, member_changes& changes, prng chance)
+      operator_context& context, admin_client& admin, member_changes& changes, prng rng)
       : context_(context),
         cluster_(context.cluster),
         admin_(admin),
         changes_(changes),
-        chance_(chance),
+        rng_(rng),
         leader_(cluster_.leader().value_or(0)) {}
 
   void play() {
     if (cluster_.replicas() == 1) return ask_last_member();
     const std::size_t follower =
-        (leader_ + chance_.between(1, cluster_.replicas() - 1)) % cluster_.replicas();
-    const std::size_t any = chance_.chance(1, 2) ? leader_ : follower;
+        (leader_ + rng_.between(1, cluster_.replicas() - 1)) % cluster_.replicas();
+    const std::size_t any = rng_.chance(1, 2) ? leader_ : follower;
     // A cluster of two cannot spare a member, so it gets only the first three tasks.
-    switch (chance_.below(cluster_.replicas() == 2 ? 3 : 6)) {
+    switch (rng_.below(cluster_.replicas() == 2 ? 3 : 6)) {
       case 0:
         return transfer_to(follower);
       case 1:
@@ -115,18 +115,18 @@ class maintenance_task {
   }
 
   void replace(std::size_t replica) {
-    const ending how = chance_.chance(1, 2) ? ending::killed : ending::power_loss;
+    const ending how = rng_.chance(1, 2) ? ending::killed : ending::power_loss;
     if (changes_.replace(replica, how)) cluster_.start_again(replica);
   }
 
   /// A member that is down cannot take over, but it can be removed.
   void stop(std::size_t follower) {
-    cluster_.end(follower, chance_.chance(1, 2) ? ending::killed : ending::power_loss);
+    cluster_.end(follower, rng_.chance(1, 2) ? ending::killed : ending::power_loss);
     context_.wait(cluster_.election_timeout() * 3 / 2);
     expect_no_change(
         leader_, {admin_verb::transfer, name_of(follower)}, absl::StatusCode::kUnavailable);
-    if (chance_.chance(1, 2)) remove(follower);
-    if (chance_.chance(1, 2)) transfer_to(std::nullopt);
+    if (rng_.chance(1, 2)) remove(follower);
+    if (rng_.chance(1, 2)) transfer_to(std::nullopt);
     cluster_.start_again(follower);
   }
 
@@ -134,7 +134,7 @@ class maintenance_task {
   cluster& cluster_;
   admin_client& admin_;
   member_changes& changes_;
-  prng chance_;
+  prng rng_;
   const std::size_t leader_;  // the leader when the task begins
 };
 
@@ -144,11 +144,11 @@ void do_maintenance(
     operator_context& context, admin_client& admin, member_changes& changes, const fault& f) {
   if (!context.wait_until_steady(3 * second)) return;
   context.announce(f, {{}, "transfers, removals and replacements begin"}, [] { return true; });
-  prng chance = context.world.chance_for("maintenance");
+  prng rng = context.world.rng_for("maintenance");
   for (int tasks = 0; tasks < 3; ++tasks) {
     // With slower syncs, a request reaches a new leader before its first acknowledgements do.
-    context.set_sync_time(chance.chance(1, 2) ? context.cluster.election_timeout() / 10 : 0);
-    maintenance_task{context, admin, changes, chance.fork()}.play();
+    context.set_sync_time(rng.chance(1, 2) ? context.cluster.election_timeout() / 10 : 0);
+    maintenance_task{context, admin, changes, rng.fork()}.play();
     context.set_sync_time(0);
     if (context.wait_until_steady(time_for_task)) continue;
     return context.report(

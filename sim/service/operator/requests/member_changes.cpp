@@ -35,14 +35,14 @@ void member_changes::transfer_leadership(const fault& f) {
 }
 
 /// Most requests name a member, and a third of those members get no message from the leader.
-void member_changes::transfer_once(const fault& f, prng chance) {
+void member_changes::transfer_once(const fault& f, prng rng) {
   cluster& c = context_.cluster;
   const sim_time end = std::max(f.start + f.duration, context_.world.now());
   const sim_duration left = end - context_.world.now();
-  const std::uint64_t how = chance.below(9);
-  const std::uint64_t distance = chance.between(1, c.replicas() - 1);
-  const sim_duration pause = chance.between(5, 1'000) * millisecond;
-  if (pause < left) context_.faults.schedule(pause, [=, this] { transfer_once(f, chance); });
+  const std::uint64_t how = rng.below(9);
+  const std::uint64_t distance = rng.between(1, c.replicas() - 1);
+  const sim_duration pause = rng.between(5, 1'000) * millisecond;
+  if (pause < left) context_.faults.schedule(pause, [=, this] { transfer_once(f, rng); });
   const auto leader = c.leader();
   if (!leader) return;
   const std::size_t other = (*leader + distance) % c.replicas();

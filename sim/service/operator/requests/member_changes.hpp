@@ -40,7 +40,7 @@ class member_changes {
     bool may_have_begun = false;  // an earlier request may have begun the removal
   };
 
-  void transfer_once(const fault& f, prng chance);
+  void transfer_once(const fault& f, prng rng);
   void ask_leader(const std::shared_ptr<removal>& r);
   void on_answer(const std::shared_ptr<removal>& r, const absl::Status& answer);
   void remove_by_fault(const fault& f, std::size_t replica);

@@ -21,7 +21,7 @@ constexpr std::uint64_t writes_at_once = 6;
 }  // namespace
 
 operator_client::operator_client(operator_context& context)
-    : context_(context), chance_(context.world.chance_for("operator's client")) {
+    : context_(context), rng_(context.world.rng_for("operator's client")) {
   const cluster_options& options = context_.cluster.options();
   if (options.container_entries != 0 || options.tiny_limits != 0 || has_scores())
     later(0, [this] { start(); });
@@ -34,13 +34,13 @@ void operator_client::start() {
     options.servers.push_back(m.address);
   options.cluster = cluster_name;
   session_ = actors::start_session(context_.system(), context_.actor_world(), options);
-  script_ = chance_.below(1'000);
+  script_ = rng_.below(1'000);
   // A client must not have more calls under way than its session keeps replies.
   const bool has_room = drawn.sessions.replies_max > writes_at_once;
   if (drawn.container_entries != 0 && has_room) write_containers();
   if (drawn.tiny_limits != 0) begin_script();
   // In half of the runs, no call needs a later version.
-  if (has_scores()) call_scores(chance_.chance(1, 2) ? 2 : chance_.between(3, 5));
+  if (has_scores()) call_scores(rng_.chance(1, 2) ? 2 : rng_.between(3, 5));
 }
 
 void operator_client::later(sim_duration wait, std::function<void()> act) {
@@ -69,13 +69,13 @@ void operator_client::send(const resource_name& resource, raw_call call, complet
 void operator_client::write_containers() {
   const auto on_reply = [this](const absl::StatusOr<outcome>& reply) {
     if (--open_writes_ != 0) return;
-    const bool goes_on = reply.ok() && chance_.chance(3, 4);
+    const bool goes_on = reply.ok() && rng_.chance(3, 4);
     const sim_duration mean = (goes_on ? 4 : 600) * millisecond;
-    later(draw_exponential(chance_, mean), [this] { write_containers(); });
+    later(draw_exponential(rng_, mean), [this] { write_containers(); });
   };
   open_writes_ = writes_at_once;
   for (std::uint64_t i = 0; i < writes_at_once; ++i) {
-    raw_call call = container_write(chance_, context_.cluster.options().container_entries);
+    raw_call call = container_write(rng_, context_.cluster.options().container_entries);
     const std::string type{call.type};
     send({"large " + type, type}, std::move(call), on_reply);
   }
@@ -89,17 +89,17 @@ bool operator_client::has_scores() const {
 /// Makes the first `kinds` calls of `score_call`; the checks of replicas' states cover them. While
 /// members run the older version, some calls go to types that a log of format 1 lacks.
 void operator_client::call_scores(std::uint64_t kinds) {
-  const auto which = static_cast<score_call>(chance_.chance(2, 3) ? 0 : chance_.below(kinds));
-  const auto number = static_cast<std::int64_t>(chance_.below(24)) - 4;
+  const auto which = static_cast<score_call>(rng_.chance(2, 3) ? 0 : rng_.below(kinds));
+  const auto number = static_cast<std::int64_t>(rng_.below(24)) - 4;
   raw_call call{score_type, score_operation(which, number), is_score_query(which)};
-  if (chance_.chance(1, 40)) call = {score_type, {}};
+  if (rng_.chance(1, 40)) call = {score_type, {}};
   const cluster& c = context_.cluster;
-  if (c.options().format_1 != 0 && c.is_old(0) && chance_.chance(1, 2))
-    call = container_write(chance_, 8);
+  if (c.options().format_1 != 0 && c.is_old(0) && rng_.chance(1, 2))
+    call = container_write(rng_, 8);
   const std::string type{call.type};
-  const resource_name resource{absl::StrCat(type, " ", chance_.below(2)), type};
+  const resource_name resource{absl::StrCat(type, " ", rng_.below(2)), type};
   send(resource, std::move(call), [this, kinds](const absl::StatusOr<outcome>&) {
-    later(draw_exponential(chance_, 150 * millisecond), [this, kinds] { call_scores(kinds); });
+    later(draw_exponential(rng_, 150 * millisecond), [this, kinds] { call_scores(kinds); });
   });
 }
 
@@ -123,7 +123,7 @@ void operator_client::continue_script() {
 
 void operator_client::check_reply(const raw_call& call, const absl::StatusOr<outcome>& reply) {
   if (session_ == nullptr) return;
-  const sim_duration wait = draw_exponential(chance_, 100 * millisecond);
+  const sim_duration wait = draw_exponential(rng_, 100 * millisecond);
   const bool has_ended =
       session_->id() != script_session_ || session_->state() == session_state::expired;
   const absl::StatusCode code = reply.status().code();

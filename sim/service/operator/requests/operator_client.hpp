@@ -33,7 +33,7 @@ class operator_client {
   void check_reply(const raw_call& call, const absl::StatusOr<outcome>& reply);
 
   operator_context& context_;
-  prng chance_;
+  prng rng_;
   std::shared_ptr<actors::session> session_;
   std::uint64_t open_writes_ = 0;
   std::uint64_t script_ = 0;

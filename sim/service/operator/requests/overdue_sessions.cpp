@@ -26,9 +26,9 @@ overdue_sessions::overdue_sessions(operator_context& context, admin_client& admi
       admin_(admin),
       fault_(f),
       sessions_(std::max<std::uint64_t>(f.sessions, 1)) {
-  prng chance{f.start ^ f.detail};
+  prng rng{f.start ^ f.detail};
   for (silent_session& one : sessions_) {
-    one.sends = f.sessions != 0      ? static_cast<word>(chance.below(3))
+    one.sends = f.sessions != 0      ? static_cast<word>(rng.below(3))
                 : is_rare_variant(f) ? word::none
                 : f.detail % 8 >= 4  ? word::command
                                      : word::keep_alive;

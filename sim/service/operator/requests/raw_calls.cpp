@@ -254,19 +254,19 @@ std::vector<raw_call> limit_script(std::uint64_t number, const std::vector<index
   return calls;
 }
 
-raw_call container_write(prng& chance, std::uint64_t entries) {
-  const std::string key = absl::StrCat(chance.below(entries));
-  const std::string value = absl::StrCat(chance.below(1'000'000));
-  const std::uint64_t ttl_ms = chance.chance(1, 8) ? chance.between(1, 3'000) : 0;
-  const std::uint64_t kind = chance.below(16);
+raw_call container_write(prng& rng, std::uint64_t entries) {
+  const std::string key = absl::StrCat(rng.below(entries));
+  const std::string value = absl::StrCat(rng.below(1'000'000));
+  const std::uint64_t ttl_ms = rng.chance(1, 8) ? rng.between(1, 3'000) : 0;
+  const std::uint64_t kind = rng.below(16);
   of_map::proto::Remove remove;
   remove.set_key(key);
-  if (chance.chance(1, 8 * entries)) return {of_map::machine::type_name, {}};
+  if (rng.chance(1, 8 * entries)) return {of_map::machine::type_name, {}};
   if (kind < 7) return map_put(key, value, ttl_ms);
   if (kind < 9) return raw<of_map::machine>(remove);
   if (kind < 11) return set_add(key, ttl_ms);
   if (kind < 13) return multimap_entry<of_multimap::proto::Put>(key.substr(0, 1), key);
-  if (chance.chance(1, entries)) return raw<of_queue::machine>(of_queue::proto::Clear{});
+  if (rng.chance(1, entries)) return raw<of_queue::machine>(of_queue::proto::Clear{});
   return kind < 15 ? queue_offer(value) : raw<of_queue::machine>(of_queue::proto::Poll{});
 }
 

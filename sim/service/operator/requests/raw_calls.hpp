@@ -30,6 +30,6 @@ struct raw_call {
 
 /// Draws a write to a map, set, multimap or queue. Together such writes keep each at up to
 /// `entries` entries.
-[[nodiscard]] raw_call container_write(prng& chance, std::uint64_t entries);
+[[nodiscard]] raw_call container_write(prng& rng, std::uint64_t entries);
 
 }  // namespace atomix::sim

@@ -27,7 +27,7 @@ auto contained_in(const std::set<std::string>& features) {
 
 rolling_upgrade::rolling_upgrade(
     operator_context& context, admin_client& admin, const client_history& book)
-    : context_(context), admin_(admin), book_(book), chance_(context.world.chance_for("upgrade")) {
+    : context_(context), admin_(admin), book_(book), rng_(context.world.rng_for("upgrade")) {
   const cluster_options& options = context_.cluster.options();
   if (!options.has_upgrade()) return;
   for (std::size_t i = 0; i < context_.cluster.replicas(); ++i) {
@@ -42,7 +42,7 @@ rolling_upgrade::rolling_upgrade(
 
 sim_duration rolling_upgrade::draw_wait() {
   const std::uint64_t longest = context_.cluster.options().upgrade_ms;
-  return chance_.between(longest / 20, longest) * millisecond;
+  return rng_.between(longest / 20, longest) * millisecond;
 }
 
 void rolling_upgrade::upgrade_later(std::size_t replica) {
@@ -62,7 +62,7 @@ void rolling_upgrade::go_back_later(std::size_t replica) {
     restart_with(replica, program_age::older);
     upgrade_later(replica);
   };
-  const auto is_due = [this, replica, waits_for_all = chance_.chance(3, 4)] {
+  const auto is_due = [this, replica, waits_for_all = rng_.chance(3, 4)] {
     const cluster& c = context_.cluster;
     const bool is_upgraded = c.is_running(replica) && !c.is_old(replica);
     return context_.faults.is_healed() || (waits_for_all ? are_all_newer() : is_upgraded);
@@ -93,8 +93,7 @@ bool rolling_upgrade::are_all_newer() const {
 // --- The end of the upgrade
 
 void rolling_upgrade::finish_later() {
-  context_.world.after(
-      chance_.between(100, 1'000) * millisecond, process_id{}, [this] { finish(); });
+  context_.world.after(rng_.between(100, 1'000) * millisecond, process_id{}, [this] { finish(); });
 }
 
 /// Asks to finish the upgrade, also while members run the older version, and sometimes at a
@@ -108,8 +107,8 @@ void rolling_upgrade::finish() {
     return;
   const bool is_soon =
       c.options().finish == finish_soon && (to_go_back_.empty() || !are_all_newer());
-  const std::size_t any = chance_.below(c.replicas());
-  const std::size_t asked = chance_.chance(1, 6) ? any : c.leader().value_or(any);
+  const std::size_t any = rng_.below(c.replicas());
+  const std::size_t asked = rng_.chance(1, 6) ? any : c.leader().value_or(any);
   if ((!is_soon && !context_.faults.is_healed()) || c.actors_of(asked) == nullptr)
     return finish_later();
   ++finishes_;

@@ -45,7 +45,7 @@ class rolling_upgrade {
   operator_context& context_;
   admin_client& admin_;
   const client_history& book_;
-  prng chance_;
+  prng rng_;
   std::set<std::size_t> to_go_back_;
   std::uint64_t finishes_ = 0;    // requests to finish that were not refused
   bool has_asked_older_ = false;  // one has gone to a replica with the older program

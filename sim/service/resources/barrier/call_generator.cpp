@@ -29,10 +29,10 @@ class barrier_calls final : public waiting_calls_of<atomix::barrier, resources::
           return s.waiting + s.arrived == 0;
         });
   }
-  void meet(prng& chance) {
-    const std::uint64_t n = chance.chance(3, 4) ? 3 : chance.below(3);
-    const auto limit = draw_patience(chance, 800);
-    if (chance.chance(1, 2)) {
+  void meet(prng& rng) {
+    const std::uint64_t n = rng.chance(3, 4) ? 3 : rng.below(3);
+    const auto limit = draw_patience(rng, 800);
+    if (rng.chance(1, 2)) {
       return await<index_t>(command<barrier_proto::Meet>(std::nullopt, n, is_temporary()), [&] {
         return it().meet(n);
       });
@@ -41,32 +41,32 @@ class barrier_calls final : public waiting_calls_of<atomix::barrier, resources::
       return it().try_meet(n, limit);
     });
   }
-  void wait_at_latch(prng& chance) {
-    const auto limit = draw_patience(chance, 500);
-    if (chance.chance(1, 2)) {
+  void wait_at_latch(prng& rng) {
+    const auto limit = draw_patience(rng, 500);
+    if (rng.chance(1, 2)) {
       return await<void>(
           command<barrier_proto::Wait>(std::nullopt, is_temporary()), [&] { return it().wait(); });
     }
     await<bool>(
         command<barrier_proto::Wait>(limit, is_temporary()), [&] { return it().try_wait(limit); });
   }
-  void set_count(prng& chance, std::uint64_t count) {
-    if (chance.chance(1, 2))
+  void set_count(prng& rng, std::uint64_t count) {
+    if (rng.chance(1, 2))
       return command<barrier_proto::SetCount>(count).from(it().set_count(count));
     command<barrier_proto::TrySetCount, waiting_proto::Answer>(count).from(
         it().try_set_count(count));
   }
-  void call(prng& chance) override {
-    if (chance.chance(1, 3)) return meet(chance);
-    if (chance.chance(1, 3)) return wait_at_latch(chance);
+  void call(prng& rng) override {
+    if (rng.chance(1, 3)) return meet(rng);
+    if (rng.chance(1, 3)) return wait_at_latch(rng);
     // A latch that was used is never removed, so temporary handles mostly leave it alone.
-    if (is_temporary() && chance.chance(7, 8)) return wait_at_latch(chance);
-    if (chance.chance(1, 2))
+    if (is_temporary() && rng.chance(7, 8)) return wait_at_latch(rng);
+    if (rng.chance(1, 2))
       return command<barrier_proto::CountDown, barrier_proto::Count>().from(it().count_down());
-    const std::uint64_t count = chance.below(4);
-    if (chance.chance(1, 2)) return set_count(chance, count);
-    const freshness level = draw_level(chance);
-    if (has_everything() && chance.chance(1, 3))
+    const std::uint64_t count = rng.below(4);
+    if (rng.chance(1, 2)) return set_count(rng, count);
+    const freshness level = draw_level(rng);
+    if (has_everything() && rng.chance(1, 3))
       return command<barrier_proto::Prune, waiting_proto::Answer>().from(it().prune());
     query<barrier_proto::GetState, barrier_proto::State>(level).from(it().state(level));
   }

@@ -62,19 +62,19 @@ class bus_calls final : public calls_of<bus, resources::bus::machine> {
     calls_of::unbind();
   }
 
-  void call(prng& chance) override {
+  void call(prng& rng) override {
     // The first topic is the most common, so that it has several consumers.
-    const std::string topic = absl::StrCat("topic ", chance.chance(1, 2) ? 0 : chance.below(3));
+    const std::string topic = absl::StrCat("topic ", rng.chance(1, 2) ? 0 : rng.below(3));
     if (address_ == nullptr) return open();
-    switch (chance.below(8)) {
+    switch (rng.below(8)) {
       case 0:
         consume(topic);
         return wait_for(consumer_.ready());
       case 1:
         stop_consuming();
-        return read_routes(draw_level(chance));
+        return read_routes(draw_level(rng));
       case 2:
-        return read_routes(draw_level(chance));
+        return read_routes(draw_level(rng));
       default:
         return send(topic);
     }

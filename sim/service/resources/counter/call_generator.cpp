@@ -16,18 +16,18 @@ class counter_calls final : public calls_of<counter, resources::counter::machine
  public:
   using calls_of::calls_of;
 
-  void call(prng& chance) override {
-    if (chance.chance(1, 8)) return add_often(chance.between(2, 24));
-    const freshness level = draw_level(chance);
-    if (chance.chance(1, 4)) return get(level);
+  void call(prng& rng) override {
+    if (rng.chance(1, 8)) return add_often(rng.between(2, 24));
+    const freshness level = draw_level(rng);
+    if (rng.chance(1, 4)) return get(level);
     if (!has_everything()) return sum_after(1).from(it().increment_and_get());
-    const auto n = static_cast<std::int64_t>(chance.below(4));
+    const auto n = static_cast<std::int64_t>(rng.below(4));
     // From this value on, later additions overflow.
     const std::int64_t near_max = std::numeric_limits<std::int64_t>::max() - n;
-    const bool near_limit = chance.chance(1, 4);
+    const bool near_limit = rng.chance(1, 4);
     const std::int64_t to = near_limit ? near_max : n;
     const std::int64_t delta = near_limit ? near_max : n - 2;
-    switch (chance.below(8)) {
+    switch (rng.below(8)) {
       case 0:
         return command<counter_proto::Set>(to).from(it().set(to));
       case 1:
@@ -53,7 +53,7 @@ class counter_calls final : public calls_of<counter, resources::counter::machine
   void look() override { get(consistency::atomic); }
 
   [[nodiscard]] subscription listen(
-      prng& /*chance*/, const std::shared_ptr<listener_check>& check) override {
+      prng& /*rng*/, const std::shared_ptr<listener_check>& check) override {
     check->expect(monitor(), text_of_message);
     const auto listener = [this, check](const counter_change& e) {
       if (check->hear(e.index, text_of_all(e.old_value, e.new_value)))

@@ -104,11 +104,11 @@ class contended_election final : public election_calls {
   void session_left() override { forget(); }
   void session_over() override { grant_.check_told(std::exchange(resigned_, false)); }
 
-  void call(prng& chance) override {
-    if (!candidate_ && former_ && chance.chance(1, 4)) return ask_whether_former();
+  void call(prng& rng) override {
+    if (!candidate_ && former_ && rng.chance(1, 4)) return ask_whether_former();
     if (!candidate_) return run();
-    if (grant_.token() && chance.chance(1, 2)) return ask_whether_leader();
-    if (grant_.token() || chance.chance(1, 8)) return resign();
+    if (grant_.token() && rng.chance(1, 2)) return ask_whether_leader();
+    if (grant_.token() || rng.chance(1, 8)) return resign();
     read_leader({});
   }
   bool let_go() override {
@@ -236,14 +236,14 @@ class shared_election final : public election_calls {
     listen_for_loss([this](index_t /*epoch*/) { candidate_.reset(); });
   }
 
-  void call(prng& chance) override {
-    const std::uint64_t some = chance.below(200);
+  void call(prng& rng) override {
+    const std::uint64_t some = rng.below(200);
     // Often none, which a client that does not lead may pass.
     const index_t epoch{some < 50 ? 0 : some};
-    const freshness level = draw_level(chance);
-    if (chance.chance(1, 16))
+    const freshness level = draw_level(rng);
+    if (rng.chance(1, 16))
       return command<election_proto::Prune, election_proto::Answer>().from(it().prune());
-    switch (chance.below(6)) {
+    switch (rng.below(6)) {
       case 0:
         return run(another(), false);
       case 1:
@@ -278,7 +278,7 @@ class shared_election final : public election_calls {
   }
 
   [[nodiscard]] subscription listen(
-      prng& /*chance*/, const std::shared_ptr<listener_check>& check) override {
+      prng& /*rng*/, const std::shared_ptr<listener_check>& check) override {
     check->expect(monitor(), [](const any_message& e) {
       return message_as<election_proto::LeaderChanged>(e) ? as_text(e) : "";
     });

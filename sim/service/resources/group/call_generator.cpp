@@ -74,10 +74,10 @@ class group_calls final : public calls_of<group, resources::group::machine> {
     calls_of::unbind();
   }
 
-  void call(prng& chance) override {
-    const std::string id = absl::StrCat(chance.below(4));
-    const std::string text = absl::StrCat(parts().client, ": ", draw_text(chance));
-    switch (chance.below(15)) {
+  void call(prng& rng) override {
+    const std::string id = absl::StrCat(rng.below(4));
+    const std::string text = absl::StrCat(parts().client, ": ", draw_text(rng));
+    switch (rng.below(15)) {
       case 0:
         return leave();
       case 1:
@@ -90,15 +90,15 @@ class group_calls final : public calls_of<group, resources::group::machine> {
       case 4:
       case 5:
       case 6:
-        return read(chance, id);
+        return read(rng, id);
       case 7:
       case 8:
       case 9:
       case 10:
         // The wait goes on if the handle is destroyed.
-        return send(chance, chance.chance(1, 4) ? another() : it(), id, text);
+        return send(rng, rng.chance(1, 4) ? another() : it(), id, text);
       default:
-        return join(draw_membership(chance, id, text));
+        return join(draw_membership(rng, id, text));
     }
   }
 
@@ -125,7 +125,7 @@ class group_calls final : public calls_of<group, resources::group::machine> {
   }
 
   [[nodiscard]] subscription listen(
-      prng& /*chance*/, const std::shared_ptr<listener_check>& check) override {
+      prng& /*rng*/, const std::shared_ptr<listener_check>& check) override {
     check->expect(monitor(), group_change_of);
     const auto listener = [this, check](const group_change& e) {
       if (check->hear(e.index, text_of_all(e.kind, e.member, e.term)))
@@ -252,13 +252,13 @@ class group_calls final : public calls_of<group, resources::group::machine> {
     member_.reset();
   }
 
-  void read(prng& chance, const std::string& id) {
-    const freshness level = draw_level(chance);
+  void read(prng& rng, const std::string& id) {
+    const freshness level = draw_level(rng);
     const auto one = [id](const group_proto::Members& reply) {
       const auto found = std::ranges::find(reply.members(), id, &group_proto::Member::member);
       return found == reply.members().end() ? "nil" : as_text(*found);
     };
-    switch (chance.below(3)) {
+    switch (rng.below(3)) {
       case 0:
         return query<group_proto::GetMembers, group_proto::Members>(level).from(
             it().members(level));
@@ -270,11 +270,11 @@ class group_calls final : public calls_of<group, resources::group::machine> {
     }
   }
 
-  void send(prng& chance, const group& with, const std::string& id, const std::string& text) {
+  void send(prng& rng, const group& with, const std::string& id, const std::string& text) {
     const auto check = [this, text](const absl::StatusOr<group_reply>& reply) {
       if (reply.ok()) check_answer(*reply, text);
     };
-    switch (chance.below(4)) {
+    switch (rng.below(4)) {
       case 0:
         return command<group_proto::Send>("news", text, group_proto::ALL, "")
             .gives<group_proto::Sent>([](const auto& r) { return as_text(r.receivers()); })
@@ -327,23 +327,23 @@ class group_calls final : public calls_of<group, resources::group::machine> {
   }
 
   [[nodiscard]] group_membership draw_membership(
-      prng& chance, const std::string& id, const std::string& data) {
+      prng& rng, const std::string& id, const std::string& data) {
     group_membership as;
-    if (chance.chance(3, 4)) as.id = id;
+    if (rng.chance(3, 4)) as.id = id;
     as.data = data;
-    if (has_everything() && chance.chance(1, 2)) as.stays = draw_patience(chance, 2'000);
+    if (has_everything() && rng.chance(1, 2)) as.stays = draw_patience(rng, 2'000);
     // Senders would wait for ever for such a member, so it is given an id that the cluster refuses.
-    if (has_everything() && chance.chance(1, 16)) {
+    if (has_everything() && rng.chance(1, 16)) {
       as.stays = group_membership::always;
       as.id.assign(257, 'x');
     }
-    const bool refuses = chance.chance(1, 4);
-    if (chance.chance(7, 8)) {
+    const bool refuses = rng.chance(1, 4);
+    if (rng.chance(7, 8)) {
       as.on_message = [this, refuses](const group_message& m) {
         return answer(m, refuses);
       };
     }
-    if (chance.chance(1, 8)) as.data.clear();
+    if (rng.chance(1, 8)) as.data.clear();
     return as;
   }
 

@@ -91,13 +91,13 @@ class contended_lock final : public lock_calls {
   void session_left() override { grant_.give_up(); }
   void session_over() override { grant_.check_told(); }
 
-  void call(prng& chance) override {
+  void call(prng& rng) override {
     if (grant_.token()) {
-      if (chance.chance(1, 8)) return release_older();
-      return chance.chance(1, 4) ? check() : release();
+      if (rng.chance(1, 8)) return release_older();
+      return rng.chance(1, 4) ? check() : release();
     }
-    const patience limit = draw_patience(chance, 800);
-    switch (chance.below(3)) {
+    const patience limit = draw_patience(rng, 800);
+    switch (rng.below(3)) {
       case 0:
         return ask(request(std::nullopt).checked(it().acquire()));
       case 1:
@@ -190,15 +190,15 @@ class lock_of_many_handles final : public lock_calls {
   }
   void session_left() override { may_hold_ = false; }
 
-  void call(prng& chance) override {
-    if (chance.chance(1, 8)) return read_state(draw_level(chance));
-    if (chance.chance(1, 16)) return prune();
-    if (hold_) return end_hold(chance.chance(1, 2));
-    if (may_hold_) return release(chance.chance(1, 4) ? another() : it());
-    if (chance.chance(1, 3)) return ask_and_withdraw(chance);
-    const patience limit = draw_patience(chance, 500);
-    if (chance.chance(1, 4)) return ask(another(), limit, false);
-    ask(it(), limit, chance.chance(2, 3));
+  void call(prng& rng) override {
+    if (rng.chance(1, 8)) return read_state(draw_level(rng));
+    if (rng.chance(1, 16)) return prune();
+    if (hold_) return end_hold(rng.chance(1, 2));
+    if (may_hold_) return release(rng.chance(1, 4) ? another() : it());
+    if (rng.chance(1, 3)) return ask_and_withdraw(rng);
+    const patience limit = draw_patience(rng, 500);
+    if (rng.chance(1, 4)) return ask(another(), limit, false);
+    ask(it(), limit, rng.chance(2, 3));
   }
 
   bool let_go() override {
@@ -304,9 +304,9 @@ class lock_of_many_handles final : public lock_calls {
   }
 
   // The wait ends with the grant, with its timeout, or with a withdrawal a moment later.
-  void ask_and_withdraw(prng& chance) {
+  void ask_and_withdraw(prng& rng) {
     ask(it(), patience{2'000}, false);
-    by().after(chance.below(800) * millisecond, [this] {
+    by().after(rng.below(800) * millisecond, [this] {
       if (!is_asking_ || !is_bound() || by().is_without_session()) return;
       if (noise().chance(1, 2)) return asked_->cancel();
       command<lock_proto::Withdraw, lock_proto::Answer>(0).from(it().cancel());

@@ -47,17 +47,17 @@ class map_calls final : public calls_of<text_map, resources::map::machine> {
  public:
   using calls_of::calls_of;
 
-  void call(prng& chance) override {
-    if (chance.chance(1, 2'000)) return use_long_value(chance);
-    const std::string key = draw_key(chance);
-    if (chance.chance(1, 2))
-      return has_everything() ? look_around(chance, key) : get(key, draw_level(chance));
-    const std::string content = draw_content(chance);
-    const auto ttl = draw_time_to_live(chance);
-    if (has_everything() && chance.chance(1, 6)) return use_codec(chance, key, content);
-    if (has_everything() && chance.chance(1, 2)) return change(chance, key, content, ttl);
-    if (chance.chance(1, 6)) return command<map_proto::Remove, found>(key).from(it().remove(key));
-    if (chance.chance(1, 2)) return set(key, content, ttl);
+  void call(prng& rng) override {
+    if (rng.chance(1, 2'000)) return use_long_value(rng);
+    const std::string key = draw_key(rng);
+    if (rng.chance(1, 2))
+      return has_everything() ? look_around(rng, key) : get(key, draw_level(rng));
+    const std::string content = draw_content(rng);
+    const auto ttl = draw_time_to_live(rng);
+    if (has_everything() && rng.chance(1, 6)) return use_codec(rng, key, content);
+    if (has_everything() && rng.chance(1, 2)) return change(rng, key, content, ttl);
+    if (rng.chance(1, 6)) return command<map_proto::Remove, found>(key).from(it().remove(key));
+    if (rng.chance(1, 2)) return set(key, content, ttl);
     command<map_proto::Put, found>(key, content, ttl, true).from(it().put(key, content, ttl));
   }
 
@@ -94,11 +94,11 @@ class map_calls final : public calls_of<text_map, resources::map::machine> {
   }
 
   [[nodiscard]] subscription listen(
-      prng& chance, const std::shared_ptr<listener_check>& check) override {
+      prng& rng, const std::shared_ptr<listener_check>& check) override {
     constexpr map_change kinds[] = {map_change::added, map_change::updated, map_change::removed};
-    const auto key = chance.chance(1, 2) ? optional_text{draw_key(chance)} : std::nullopt;
-    const auto only = chance.chance(1, 2) ? std::optional{kinds[chance.below(3)]} : std::nullopt;
-    if (!key && !only && chance.chance(1, 2)) return listen_with_codec(check);
+    const auto key = rng.chance(1, 2) ? optional_text{draw_key(rng)} : std::nullopt;
+    const auto only = rng.chance(1, 2) ? std::optional{kinds[rng.below(3)]} : std::nullopt;
+    if (!key && !only && rng.chance(1, 2)) return listen_with_codec(check);
     check->expect(monitor(), [=](const any_message& e) { return map_change_of(e, key, only); });
     const text_map::listener listener = [this, check](const text_map::event& e) {
       const std::string text = text_of_all(e.kind, e.key, e.old_value, e.new_value, e.expired);
@@ -114,8 +114,8 @@ class map_calls final : public calls_of<text_map, resources::map::machine> {
 
   [[nodiscard]] map<picky_text, picky_text> typed() const { return {monitor(), parts().resource}; }
 
-  void use_codec(prng& chance, const std::string& key, const std::string& content) {
-    const std::uint64_t kind = chance.below(3);
+  void use_codec(prng& rng, const std::string& key, const std::string& content) {
+    const std::uint64_t kind = rng.below(3);
     if (kind == 0) {
       return query<map_proto::Get>(consistency::atomic, key)
           .gives<found>([](const found& r) { return after_decoding(as_text(r)); })
@@ -150,23 +150,23 @@ class map_calls final : public calls_of<text_map, resources::map::machine> {
     return key ? it().on_remove(*key, l) : it().on_remove(l);
   }
 
-  [[nodiscard]] static std::string draw_key(prng& chance) {
-    return std::string(1, static_cast<char>('a' + chance.below(4)));
+  [[nodiscard]] static std::string draw_key(prng& rng) {
+    return std::string(1, static_cast<char>('a' + rng.below(4)));
   }
 
   // Some values are longer than a page of the log, or than a segment.
-  [[nodiscard]] std::string draw_content(prng& chance) {
-    std::string text = draw_text(chance);
-    if (chance.chance(1, 24)) text.append(chance.below(6'000), '.');
+  [[nodiscard]] std::string draw_content(prng& rng) {
+    std::string text = draw_text(rng);
+    if (rng.chance(1, 24)) text.append(rng.below(6'000), '.');
     return text;
   }
 
   // Rarely, a value is longer than one read of the log. It gets its own key, because every read of
   // it takes that much memory.
-  void use_long_value(prng& chance) {
+  void use_long_value(prng& rng) {
     const std::string key = absl::StrCat("long value of ", parts().client);
-    if (chance.chance(1, 2)) return get(key, {});
-    set(key, std::string((1U << 20U) + chance.below(1'000), '.'), {});
+    if (rng.chance(1, 2)) return get(key, {});
+    set(key, std::string((1U << 20U) + rng.below(1'000), '.'), {});
   }
 
   void get(const std::string& key, freshness level) {
@@ -177,9 +177,9 @@ class map_calls final : public calls_of<text_map, resources::map::machine> {
     command<map_proto::Put>(key, content, ttl, false).from(it().set(key, content, ttl));
   }
 
-  void change(prng& chance, const std::string& key, const std::string& content, time_to_live ttl) {
-    const std::string to = draw_text(chance);
-    switch (chance.below(5)) {
+  void change(prng& rng, const std::string& key, const std::string& content, time_to_live ttl) {
+    const std::string to = draw_text(rng);
+    switch (rng.below(5)) {
       case 0:
         return command<map_proto::PutIfAbsent, found>(key, content, ttl)
             .from(it().put_if_absent(key, content, ttl));
@@ -196,10 +196,10 @@ class map_calls final : public calls_of<text_map, resources::map::machine> {
     }
   }
 
-  void look_around(prng& chance, const std::string& key) {
-    const std::string content = draw_text(chance);
-    const freshness level = draw_level(chance);
-    switch (chance.below(11)) {
+  void look_around(prng& rng, const std::string& key) {
+    const std::string content = draw_text(rng);
+    const freshness level = draw_level(rng);
+    switch (rng.below(11)) {
       case 0:
         return query<map_proto::ContainsKey, answer>(level, key)
             .from(it().contains_key(key, level));
@@ -222,14 +222,14 @@ class map_calls final : public calls_of<text_map, resources::map::machine> {
       case 7:
         return wait_for(make_cache());
       default:
-        return scan(chance, key, level);
+        return scan(rng, key, level);
     }
   }
 
-  void scan(prng& chance, const std::string& key, freshness level) {
-    const auto after = chance.chance(3, 4) ? optional_text{key} : std::nullopt;
-    const std::size_t count = chance.below(3);
-    switch (chance.below(4)) {
+  void scan(prng& rng, const std::string& key, freshness level) {
+    const auto after = rng.chance(3, 4) ? optional_text{key} : std::nullopt;
+    const std::size_t count = rng.below(3);
+    switch (rng.below(4)) {
       case 0:
         return query<map_proto::Scan>(level, true, false, std::nullopt, 0)
             .gives<map_proto::Scanned>([](const auto& r) { return as_text(r.keys()); })

@@ -46,14 +46,14 @@ class multimap_calls final : public calls_of<text_multimap, resources::multimap:
  public:
   using calls_of::calls_of;
 
-  void call(prng& chance) override {
-    const std::string key = absl::StrCat(chance.below(3));
-    const std::string value = draw_text(chance);
-    if (chance.chance(1, 2)) return read(chance, key, value);
-    const auto ttl = draw_time_to_live(chance);
-    const auto order = chance.chance(1, 2) ? value_order::natural : value_order::insertion;
-    if (has_everything() && chance.chance(1, 8)) return use_codec(chance, key);
-    switch (chance.below(10)) {
+  void call(prng& rng) override {
+    const std::string key = absl::StrCat(rng.below(3));
+    const std::string value = draw_text(rng);
+    if (rng.chance(1, 2)) return read(rng, key, value);
+    const auto ttl = draw_time_to_live(rng);
+    const auto order = rng.chance(1, 2) ? value_order::natural : value_order::insertion;
+    if (has_everything() && rng.chance(1, 8)) return use_codec(rng, key);
+    switch (rng.below(10)) {
       case 0:
         return command<multimap_proto::RemoveKey, multimap_proto::Values>(key).from(
             it().remove(key));
@@ -77,7 +77,7 @@ class multimap_calls final : public calls_of<text_multimap, resources::multimap:
   void look() override { wait_for(it().entries({}, 0, consistency::atomic)); }
 
   [[nodiscard]] subscription listen(
-      prng& /*chance*/, const std::shared_ptr<listener_check>& check) override {
+      prng& /*rng*/, const std::shared_ptr<listener_check>& check) override {
     check->expect_several(monitor(), multimap_changes_of);
     const auto listener = [this, check](const text_multimap::event& e) {
       if (check->hear(e.index, text_of_all(e.kind, e.entry, e.expired), e.status))
@@ -89,9 +89,9 @@ class multimap_calls final : public calls_of<text_multimap, resources::multimap:
  private:
   using answer = multimap_proto::Answer;
 
-  void use_codec(prng& chance, const std::string& key) {
+  void use_codec(prng& rng, const std::string& key) {
     const multimap<picky_text, picky_text> typed{monitor(), parts().resource};
-    if (chance.chance(1, 2)) {
+    if (rng.chance(1, 2)) {
       return query<multimap_proto::Scan>(consistency::atomic, std::nullopt, "", 0)
           .gives<multimap_proto::Scanned>([](const auto& r) { return after_decoding(as_text(r)); })
           .from(typed.entries());
@@ -102,10 +102,10 @@ class multimap_calls final : public calls_of<text_multimap, resources::multimap:
     wait_for_decoding(by(), call.checked(typed.remove(picky_text{key})));
   }
 
-  void read(prng& chance, const std::string& key, const std::string& value) {
-    const freshness level = draw_level(chance);
-    const std::size_t count = chance.below(3);
-    switch (chance.below(10)) {
+  void read(prng& rng, const std::string& key, const std::string& value) {
+    const freshness level = draw_level(rng);
+    const std::size_t count = rng.below(3);
+    switch (rng.below(10)) {
       case 0:
         return query<multimap_proto::ContainsKey, answer>(level, key)
             .from(it().contains_key(key, level));

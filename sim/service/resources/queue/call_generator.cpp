@@ -93,16 +93,16 @@ class queue_calls final : public calls_of<text_queue, resources::queue::machine>
 
   // For the checker's queue model all elements are distinct, so that each dequeue matches one
   // enqueue.
-  void call(prng& chance) override {
+  void call(prng& rng) override {
     const std::string element =
-        has_everything() ? draw_text(chance) : absl::StrCat(parts().client, " ", ++offered_);
-    const auto patience = draw_patience(chance, 500);
-    switch (chance.below(has_everything() ? 15 : 4)) {
+        has_everything() ? draw_text(rng) : absl::StrCat(parts().client, " ", ++offered_);
+    const auto patience = draw_patience(rng, 500);
+    switch (rng.below(has_everything() ? 15 : 4)) {
       case 0:
         return ++polls_ % 2 == 0 ? poll() : poll_as_last_release();
       case 1:
         // The wait goes on if the handle is destroyed.
-        return take(chance.chance(1, 4) ? another() : it(), patience);
+        return take(rng.chance(1, 4) ? another() : it(), patience);
       case 4:
         return take_without_limit();
       case 5:
@@ -111,14 +111,14 @@ class queue_calls final : public calls_of<text_queue, resources::queue::machine>
       case 6:
         return command<queue_proto::Clear>().from(it().clear());
       case 7:
-        return configure(chance.chance(1, 8) ? 1'000'001 : chance.below(20));
+        return configure(rng.chance(1, 8) ? 1'000'001 : rng.below(20));
       case 14:
-        return take_and_give_up(patience, chance.below(300) * millisecond);
+        return take_and_give_up(patience, rng.below(300) * millisecond);
       case 8:
       case 9:
       case 10:
       case 11:
-        return read(chance, element);
+        return read(rng, element);
       default:
         return offer(element);
     }
@@ -127,8 +127,8 @@ class queue_calls final : public calls_of<text_queue, resources::queue::machine>
   void look() override { wait_for(it().size(consistency::atomic)); }
 
   [[nodiscard]] subscription listen(
-      prng& chance, const std::shared_ptr<listener_check>& check) override {
-    const auto only = draw_kind<queue_change>(chance);
+      prng& rng, const std::shared_ptr<listener_check>& check) override {
+    const auto only = draw_kind<queue_change>(rng);
     check->expect(monitor(), [only](const any_message& e) { return queue_change_of(e, only); });
     const auto listener = [this, check](const text_queue::event& e) {
       if (check->hear(e.index, text_of_all(e.kind, e.element), e.status))
@@ -197,14 +197,14 @@ class queue_calls final : public calls_of<text_queue, resources::queue::machine>
         .from(it().configure({elements_max}));
   }
 
-  void read(prng& chance, const std::string& element) {
-    const freshness level = draw_level(chance);
-    if (chance.chance(1, 8)) {
+  void read(prng& rng, const std::string& element) {
+    const freshness level = draw_level(rng);
+    if (rng.chance(1, 8)) {
       return query<queue_proto::GetFirst>(consistency::atomic)
           .gives<queue_proto::Found>([](const auto& r) { return after_decoding(as_text(r)); })
           .from(queue<picky_text>{monitor(), parts().resource}.peek());
     }
-    switch (chance.below(6)) {
+    switch (rng.below(6)) {
       case 0:
         return query<queue_proto::GetFirst, queue_proto::Found>(level).from(it().peek(level));
       case 1:
@@ -217,7 +217,7 @@ class queue_calls final : public calls_of<text_queue, resources::queue::machine>
             .gives<queue_proto::Size>([](const auto& r) { return as_text(r.elements() == 0); })
             .from(it().is_empty(level));
       default:
-        return read_part(chance.below(3), level);
+        return read_part(rng.below(3), level);
     }
   }
 

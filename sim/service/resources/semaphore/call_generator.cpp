@@ -34,13 +34,12 @@ class semaphore_calls final
         "the semaphore is still in use",
         [](const semaphore_state& s) { return s.held + s.waiting == 0; });
   }
-  void request(prng& chance) override {
-    const std::uint64_t n = chance.chance(1, 2) ? 1 : chance.below(4);
-    const auto limit =
-        chance.chance(1, 4) ? std::chrono::milliseconds{} : draw_patience(chance, 500);
-    const auto wait = chance.chance(1, 3) ? std::nullopt : std::optional{limit};
-    if (has_everything() && chance.chance(1, is_temporary() ? 2 : 8)) {
-      const std::uint64_t total = chance.chance(3, 4) ? 3 : chance.below(3);
+  void request(prng& rng) override {
+    const std::uint64_t n = rng.chance(1, 2) ? 1 : rng.below(4);
+    const auto limit = rng.chance(1, 4) ? std::chrono::milliseconds{} : draw_patience(rng, 500);
+    const auto wait = rng.chance(1, 3) ? std::nullopt : std::optional{limit};
+    if (has_everything() && rng.chance(1, is_temporary() ? 2 : 8)) {
+      const std::uint64_t total = rng.chance(3, 4) ? 3 : rng.below(3);
       const auto expected = wait ? command<semaphore_proto::AcquireOfTotal>(limit, n, total)
                                  : command<semaphore_proto::AcquireOfTotal>(std::nullopt, n, total);
       return request_by(it().temporary(total), expected, wait, n);
@@ -57,22 +56,22 @@ class semaphore_calls final
     if (!wait) return acquire(expected, n, [&] { return s.acquire(n); });
     acquire(expected, n, [&] { return s.try_acquire(*wait, n); });
   }
-  void call_other(prng& chance) override {
-    if (has_everything() && chance.chance(1, 4)) {
-      const std::chrono::milliseconds limit{chance.below(100)};
-      const std::uint64_t permits = chance.between(1, 3);
+  void call_other(prng& rng) override {
+    if (has_everything() && rng.chance(1, 4)) {
+      const std::chrono::milliseconds limit{rng.below(100)};
+      const std::uint64_t permits = rng.between(1, 3);
       hold_in_vain(command<semaphore_proto::Acquire>(limit, permits, is_temporary()), [&] {
         return it().hold(limit, permits);
       });
     }
-    const std::uint64_t n = chance.chance(1, 16) ? 1'000'000'001 : chance.below(6);
+    const std::uint64_t n = rng.chance(1, 16) ? 1'000'000'001 : rng.below(6);
     // A semaphore whose total was set is never removed, so temporary handles seldom set it.
-    if (chance.chance(1, is_temporary() ? 16 : 2)) {
+    if (rng.chance(1, is_temporary() ? 16 : 2)) {
       return command<semaphore_proto::SetPermits>(n).from(
           noted(it().set_permits(n), beliefs().begin_change_of_total(n)));
     }
-    const freshness level = draw_level(chance);
-    if (has_everything() && chance.chance(1, 3))
+    const freshness level = draw_level(rng);
+    if (has_everything() && rng.chance(1, 3))
       return command<semaphore_proto::Prune, waiting_proto::Answer>().from(it().prune());
     query<semaphore_proto::GetState, semaphore_proto::State>(level).from(it().state(level));
   }

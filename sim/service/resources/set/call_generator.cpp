@@ -25,12 +25,12 @@ class set_calls final : public calls_of<set<std::string>, resources::set::machin
  public:
   using calls_of::calls_of;
 
-  void call(prng& chance) override {
-    const std::string element = draw_text(chance);
-    const auto ttl = draw_time_to_live(chance);
-    if (chance.chance(2, 5)) return read(chance, element);
-    if (chance.chance(1, 6)) return command<set_proto::Clear>().from(it().clear());
-    if (chance.chance(2, 5))
+  void call(prng& rng) override {
+    const std::string element = draw_text(rng);
+    const auto ttl = draw_time_to_live(rng);
+    if (rng.chance(2, 5)) return read(rng, element);
+    if (rng.chance(1, 6)) return command<set_proto::Clear>().from(it().clear());
+    if (rng.chance(2, 5))
       return command<set_proto::Remove, set_proto::Answer>(element).from(it().remove(element));
     command<set_proto::Add, set_proto::Answer>(element, ttl).from(it().add(element, ttl));
   }
@@ -38,9 +38,9 @@ class set_calls final : public calls_of<set<std::string>, resources::set::machin
   void look() override { wait_for(it().values(consistency::atomic)); }
 
   [[nodiscard]] subscription listen(
-      prng& chance, const std::shared_ptr<listener_check>& check) override {
-    const auto only = draw_kind<set_change>(chance);
-    if (!only && chance.chance(1, 2)) return listen_with_codec(check);
+      prng& rng, const std::shared_ptr<listener_check>& check) override {
+    const auto only = draw_kind<set_change>(rng);
+    if (!only && rng.chance(1, 2)) return listen_with_codec(check);
     check->expect(monitor(), [only](const any_message& e) { return set_change_of(e, only); });
     const auto listener = [this, check](const set_event<std::string>& e) {
       if (check->hear(e.index, text_of_all(e.kind, e.element, e.expired), e.status))
@@ -63,16 +63,16 @@ class set_calls final : public calls_of<set<std::string>, resources::set::machin
     });
   }
 
-  void read(prng& chance, const std::string& element) {
-    const freshness level = draw_level(chance);
-    const auto after = draw_optional_text(chance);
-    const std::size_t count = chance.below(3);
-    if (has_everything() && chance.chance(1, 8)) {
+  void read(prng& rng, const std::string& element) {
+    const freshness level = draw_level(rng);
+    const auto after = draw_optional_text(rng);
+    const std::size_t count = rng.below(3);
+    if (has_everything() && rng.chance(1, 8)) {
       return query<set_proto::Scan>(consistency::atomic, std::nullopt, 0)
           .gives<set_proto::Scanned>([](const auto& r) { return after_decoding(as_text(r)); })
           .from(typed().values());
     }
-    switch (chance.below(5)) {
+    switch (rng.below(5)) {
       case 0:
         return query<set_proto::Contains, set_proto::Answer>(level, element)
             .from(it().contains(element, level));

@@ -35,11 +35,11 @@ class shared_lock_calls final
         "the shared_lock is still in use",
         [](const shared_lock_state& s) { return !s.has_writer && s.readers + s.waiting == 0; });
   }
-  void request(prng& chance) override {
-    const bool shares = chance.chance(2, 3);
+  void request(prng& rng) override {
+    const bool shares = rng.chance(2, 3);
     const std::uint64_t amount = shares ? 1 : readers_max;
-    const auto limit = draw_patience(chance, 500);
-    if (chance.chance(1, 3)) {
+    const auto limit = draw_patience(rng, 500);
+    if (rng.chance(1, 3)) {
       return acquire(
           command<shared_lock_proto::Acquire>(std::nullopt, shares, is_temporary()), amount, [&] {
             return shares ? it().acquire_shared() : it().acquire();
@@ -49,17 +49,17 @@ class shared_lock_calls final
       return shares ? it().try_acquire_shared(limit) : it().try_acquire(limit);
     });
   }
-  void call_other(prng& chance) override {
-    if (has_everything() && chance.chance(1, 4)) {
-      const std::chrono::milliseconds limit{chance.below(100)};
-      const bool shares = chance.chance(1, 2);
+  void call_other(prng& rng) override {
+    if (has_everything() && rng.chance(1, 4)) {
+      const std::chrono::milliseconds limit{rng.below(100)};
+      const bool shares = rng.chance(1, 2);
       hold_in_vain(command<shared_lock_proto::Acquire>(limit, shares, is_temporary()), [&] {
         return shares ? it().hold_shared(limit) : it().hold(limit);
       });
     }
-    if (has_everything() && chance.chance(1, 3))
+    if (has_everything() && rng.chance(1, 3))
       return command<shared_lock_proto::Prune, waiting_proto::Answer>().from(it().prune());
-    const freshness level = draw_level(chance);
+    const freshness level = draw_level(rng);
     query<shared_lock_proto::GetState, shared_lock_proto::State>(level).from(it().state(level));
   }
 };

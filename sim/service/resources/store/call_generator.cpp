@@ -62,34 +62,34 @@ bool has_update(
 
 }  // namespace
 
-void store_calls::call(prng& chance) {
-  if (!std::exchange(is_configured_, true) || chance.chance(1, 32)) return set_tiny_limits(chance);
-  switch (chance.below(17)) {
+void store_calls::call(prng& rng) {
+  if (!std::exchange(is_configured_, true) || rng.chance(1, 32)) return set_tiny_limits(rng);
+  switch (rng.below(17)) {
     case 0:
     case 1:
-      return put(chance);
+      return put(rng);
     case 2:
     case 3:
-      return transact(chance);
+      return transact(rng);
     case 4:
-      return chance.chance(1, 3) ? remove_keys(chance) : update(chance);
+      return rng.chance(1, 3) ? remove_keys(rng) : update(rng);
     case 5:
     case 6:
     case 7:
-      return read(chance);
+      return read(rng);
     case 8:
-      return chance.chance(1, 2) ? read_history(chance) : maintain(chance);
+      return rng.chance(1, 2) ? read_history(rng) : maintain(rng);
     case 9:
     case 13:
-      return watch(chance);
+      return watch(rng);
     case 10:
-      return use_mirror(chance);
+      return use_mirror(rng);
     case 11:
-      return send_raw(chance);
+      return send_raw(rng);
     case 12:
-      return chance.chance(1, 2) ? send_raw(chance) : use_copy(chance);
+      return rng.chance(1, 2) ? send_raw(rng) : use_copy(rng);
     default:
-      return use_lease(chance);
+      return use_lease(rng);
   }
 }
 
@@ -106,14 +106,14 @@ void store_calls::stop_all() {
   kept_ = {};
 }
 
-std::string store_calls::draw_key(prng& chance) {
+std::string store_calls::draw_key(prng& rng) {
   constexpr const char* keys[] = {"a", "a/1", "a/2", "a/3", "a0", "b", "\xff"};
-  return keys[chance.below(std::size(keys))];
+  return keys[rng.below(std::size(keys))];
 }
 
-store_calls::drawn_keys store_calls::draw_keys(prng& chance) {
-  const std::string key = draw_key(chance);
-  const std::string other = draw_key(chance);
+store_calls::drawn_keys store_calls::draw_keys(prng& rng) {
+  const std::string key = draw_key(rng);
+  const std::string other = draw_key(rng);
   const std::string lowest(1, '\0');
   const bool is_empty = other <= key;
   const drawn_keys all[] = {
@@ -125,11 +125,11 @@ store_calls::drawn_keys store_calls::draw_keys(prng& chance) {
       {key_range::all(), lowest, lowest},
       {key_range::between(key, std::nullopt), key, lowest},
       {key_range::between(key, other), is_empty ? key + "-" : key, is_empty ? key + "-" : other}};
-  return all[chance.below(std::size(all))];
+  return all[rng.below(std::size(all))];
 }
 
-store_revision store_calls::draw_revision(prng& chance) const {
-  return std::max<store_revision>(1, seen_ + 1 - static_cast<store_revision>(chance.below(8)));
+store_revision store_calls::draw_revision(prng& rng) const {
+  return std::max<store_revision>(1, seen_ + 1 - static_cast<store_revision>(rng.below(8)));
 }
 
 void store_calls::expect(bool holds, const std::string& otherwise) const {
@@ -146,21 +146,21 @@ void store_calls::claim(const std::string& subject, fault_finder find_fault) con
   parts().claim({parts().resource, "handles", parts().client, with_subject});
 }
 
-void store_calls::set_tiny_limits(prng& chance) {
+void store_calls::set_tiny_limits(prng& rng) {
   store_proto::Configure op;
-  op.set_history_bytes(chance.chance(1, 4) ? 600 : 6'000);
-  op.set_quota_bytes(chance.chance(1, 8) ? 1'000 : 8'000);
-  op.set_keys_max(chance.chance(1, 8) ? 2 : 100);
-  op.set_slice_keys_max(chance.chance(1, 4) ? 100 : chance.between(1, 3));
+  op.set_history_bytes(rng.chance(1, 4) ? 600 : 6'000);
+  op.set_quota_bytes(rng.chance(1, 8) ? 1'000 : 8'000);
+  op.set_keys_max(rng.chance(1, 8) ? 2 : 100);
+  op.set_slice_keys_max(rng.chance(1, 4) ? 100 : rng.between(1, 3));
   by().call_began();
   raw().patient().command<store_proto::Usage>(
       op, [this](const auto& reply) { by().call_ended(reply.status()); });
 }
 
-void store_calls::send_raw(prng& chance) {
+void store_calls::send_raw(prng& rng) {
   by().call_began();
-  const store_draws::terms near{seen_, draw_text(chance), lease_};
-  send_drawn_operation(raw().patient(), chance, near, [this](const auto& revision) {
+  const store_draws::terms near{seen_, draw_text(rng), lease_};
+  send_drawn_operation(raw().patient(), rng, near, [this](const auto& revision) {
     seen_ = revision.value_or(seen_);
     by().call_ended(revision.status());
   });
@@ -168,46 +168,46 @@ void store_calls::send_raw(prng& chance) {
 
 // Imports need a store that nothing else has written to. A client goes on to the next one when it
 // finds that a command has.
-void store_calls::use_copy(prng& chance) {
+void store_calls::use_copy(prng& rng) {
   constexpr unsigned copies = 4;
   by().call_began();
   const resources::store::remote copy{monitor(), absl::StrCat(parts().resource, " copy ", copy_)};
-  const store_draws::terms near{seen_, draw_text(chance)};
-  send_drawn_operation_to_copy(copy.patient(), chance, near, [this](const auto& revision) {
+  const store_draws::terms near{seen_, draw_text(rng)};
+  send_drawn_operation_to_copy(copy.patient(), rng, near, [this](const auto& revision) {
     if (is_error_for(resources::store::refusal::used_store, revision.status()))
       copy_ = (copy_ + 1) % copies;
     by().call_ended(revision.status());
   });
 }
 
-void store_calls::put(prng& chance) {
-  const std::string key = draw_key(chance);
-  const std::string value = draw_text(chance);
-  const lease_id lease = chance.chance(1, 3) ? lease_ : 0;
+void store_calls::put(prng& rng) {
+  const std::string key = draw_key(rng);
+  const std::string value = draw_text(rng);
+  const lease_id lease = rng.chance(1, 3) ? lease_ : 0;
   command<store_proto::Put>(key, value, lease, false, false, false)
       .gives<store_proto::PutResult>([](const auto& r) { return as_text(r.header().revision()); })
       .from<store_revision>(
           it().put(key, value, lease), [this](const auto& at) { seen_ = at.value_or(seen_); });
 }
 
-void store_calls::remove_keys(prng& chance) {
-  const drawn_keys keys = draw_keys(chance);
+void store_calls::remove_keys(prng& rng) {
+  const drawn_keys keys = draw_keys(rng);
   command<store_proto::Remove>(keys.key, keys.range_end, false)
       .gives<store_proto::RemoveResult>([](const auto& r) { return as_text(r.deleted()); })
       .from(it().remove(keys.range));
 }
 
-void store_calls::add_condition(prng& chance, store_txn<>& to, store_proto::Compare& wanted) {
+void store_calls::add_condition(prng& rng, store_txn<>& to, store_proto::Compare& wanted) {
   using store_proto::Compare;
-  const drawn_keys keys = draw_keys(chance);
+  const drawn_keys keys = draw_keys(rng);
   const stored_key is{keys.range};
-  const auto how = static_cast<Compare::Relation>(chance.below(4));
-  const store_revision revision = draw_revision(chance);
+  const auto how = static_cast<Compare::Relation>(rng.below(4));
+  const store_revision revision = draw_revision(rng);
   wanted = keys.as<Compare>();
   wanted.set_result(how);
-  wanted.set_target(static_cast<Compare::Target>(chance.below(5)));
+  wanted.set_target(static_cast<Compare::Target>(rng.below(5)));
   if (wanted.target() == Compare::VERSION) {
-    wanted.set_version(static_cast<std::int64_t>(chance.below(2)));
+    wanted.set_version(static_cast<std::int64_t>(rng.below(2)));
     const bool is_named = wanted.version() == 0 && how <= Compare::GREATER;
     const store_condition named = how == Compare::EQUAL ? is.is_absent() : is.exists();
     to.when(is_named ? named : condition_on(is.version(), how, wanted.version()));
@@ -218,7 +218,7 @@ void store_calls::add_condition(prng& chance, store_txn<>& to, store_proto::Comp
     wanted.set_mod_revision(revision);
     to.when(condition_on(is.modified(), how, revision));
   } else if (wanted.target() == Compare::VALUE) {
-    wanted.set_value(draw_text(chance));
+    wanted.set_value(draw_text(rng));
     to.when(condition_on(is.value(), how, std::string{wanted.value()}));
   } else {
     wanted.set_lease(lease_);
@@ -226,33 +226,33 @@ void store_calls::add_condition(prng& chance, store_txn<>& to, store_proto::Comp
   }
 }
 
-void store_calls::add_step(prng& chance, store_txn<>& to, store_proto::Step& wanted) {
-  const drawn_keys keys = draw_keys(chance);
-  if (chance.chance(2, 5)) {
+void store_calls::add_step(prng& rng, store_txn<>& to, store_proto::Step& wanted) {
+  const drawn_keys keys = draw_keys(rng);
+  if (rng.chance(2, 5)) {
     *wanted.mutable_request_range() = keys.as<store_proto::Range>();
     to.get(keys.range);
-  } else if (chance.chance(1, 5)) {
+  } else if (rng.chance(1, 5)) {
     *wanted.mutable_request_delete_range() = keys.as<store_proto::Remove>();
     to.remove(keys.range);
   } else {
     store_proto::Put& write = *wanted.mutable_request_put();
-    write.set_key(draw_key(chance));
-    write.set_value(draw_text(chance));
-    write.set_lease(chance.chance(1, 6) ? lease_ : 0);
+    write.set_key(draw_key(rng));
+    write.set_value(draw_text(rng));
+    write.set_lease(rng.chance(1, 6) ? lease_ : 0);
     to.put(write.key(), write.value(), write.lease());
   }
 }
 
 // Steps of both branches are added in any order. A transaction that cannot write is a query.
-void store_calls::transact(prng& chance) {
+void store_calls::transact(prng& rng) {
   store_txn<> txn = it().txn();
   store_proto::Txn wanted;
-  for (std::uint64_t left = chance.below(3); left > 0; --left)
-    add_condition(chance, txn, *wanted.add_compare());
-  if (chance.chance(1, 2)) add_step(chance, txn, *wanted.add_success());
-  for (std::uint64_t left = chance.below(5); left > 0; --left) {
-    chance.chance(1, 2) ? add_step(chance, txn.then(), *wanted.add_success())
-                        : add_step(chance, txn.otherwise(), *wanted.add_failure());
+  for (std::uint64_t left = rng.below(3); left > 0; --left)
+    add_condition(rng, txn, *wanted.add_compare());
+  if (rng.chance(1, 2)) add_step(rng, txn, *wanted.add_success());
+  for (std::uint64_t left = rng.below(5); left > 0; --left) {
+    rng.chance(1, 2) ? add_step(rng, txn.then(), *wanted.add_success())
+                     : add_step(rng, txn.otherwise(), *wanted.add_failure());
   }
   expected_operation sent{store_proto::Txn::descriptor(), as_text(wanted)};
   if (!specified_txn::has_writes(wanted)) sent.level = level_for({});
@@ -265,12 +265,12 @@ void store_calls::transact(prng& chance) {
 
 // The second update waits for the first, and so may run in the next session. If it is cancelled
 // meanwhile, it never runs.
-void store_calls::update(prng& chance) {
-  const std::string key = chance.chance(2, 3) ? "a/1" : draw_key(chance);
-  const auto first = update_after(key, chance.chance(1, 6), std::make_shared<bool>(true));
+void store_calls::update(prng& rng) {
+  const std::string key = rng.chance(2, 3) ? "a/1" : draw_key(rng);
+  const auto first = update_after(key, rng.chance(1, 6), std::make_shared<bool>(true));
   wait_for(first);
-  if (first.is_ready() || chance.chance(1, 2)) return;
-  const bool cancels = chance.chance(1, 4);
+  if (first.is_ready() || rng.chance(1, 2)) return;
+  const bool cancels = rng.chance(1, 4);
   const auto may_run = std::make_shared<bool>(false);
   first.then([may_run, cancels](const auto&) { *may_run = !cancels; });
   const auto next = update_after(key, false, may_run);
@@ -298,11 +298,11 @@ future<std::optional<std::string>> store_calls::update_after(
   return updated;
 }
 
-void store_calls::maintain(prng& chance) {
-  const store_revision revision = draw_revision(chance);
-  const freshness level = draw_level(chance);
-  const store_limits limits{chance.below(2) * 5'000, chance.below(2) * 7'000};
-  switch (chance.below(8)) {
+void store_calls::maintain(prng& rng) {
+  const store_revision revision = draw_revision(rng);
+  const freshness level = draw_level(rng);
+  const store_limits limits{rng.below(2) * 5'000, rng.below(2) * 7'000};
+  switch (rng.below(8)) {
     case 0:
       return command<store_proto::Skip>(revision + 9)
           .gives<store_proto::Usage>(text_of_usage)

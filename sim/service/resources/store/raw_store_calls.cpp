@@ -8,14 +8,14 @@ class drawn_operation {
  public:
   drawn_operation(
       const resources::store::remote& to,
-      prng& chance,
+      prng& rng,
       const store_draws::terms& near,
       const resources::store::receiver<std::int64_t>& done)
-      : to_(to), chance_(chance), draw_(chance, near), done_(done) {}
+      : to_(to), rng_(rng), draw_(rng, near), done_(done) {}
 
   // Nearly every other command ends the time in which imports are allowed, so they are rare.
   void send_to_copy() {
-    const std::uint64_t kind = chance_.below(8);
+    const std::uint64_t kind = rng_.below(8);
     if (kind == 0) return send();
     if (kind == 1) return query<store_proto::Scanned>(draw_.scan());
     if (kind == 2) return query<store_proto::Changed>(draw_.changes());
@@ -31,7 +31,7 @@ class drawn_operation {
   }
 
   void send() {
-    switch (chance_.below(16)) {
+    switch (rng_.below(16)) {
       case 0:
       case 1:
         return command<store_proto::PutResult>(draw_.put());
@@ -46,13 +46,13 @@ class drawn_operation {
       case 8:
       case 9:
         return query<store_proto::TxnResult>(
-            chance_.chance(1, 16) ? draw_.writing_txn() : draw_.reading_txn());
+            rng_.chance(1, 16) ? draw_.writing_txn() : draw_.reading_txn());
       case 10:
         return query<store_proto::Scanned>(draw_.scan());
       case 11:
         return query<store_proto::Changed>(draw_.changes());
       case 12:
-        return chance_.chance(1, 2) ? use_whole_store() : use_lease();
+        return rng_.chance(1, 2) ? use_whole_store() : use_lease();
       default:
         return use_lease();
     }
@@ -76,7 +76,7 @@ class drawn_operation {
   }
   template <class Reply, class Query>
   void query(const Query& op) {
-    to_.query<Reply>(op, static_cast<consistency>(chance_.below(3)), receiver<Reply>());
+    to_.query<Reply>(op, static_cast<consistency>(rng_.below(3)), receiver<Reply>());
   }
   template <class Command>
   [[nodiscard]] Command about_lease() {
@@ -86,26 +86,26 @@ class drawn_operation {
   }
 
   void use_lease() {
-    const std::uint64_t kind = chance_.below(6);
+    const std::uint64_t kind = rng_.below(6);
     if (kind == 0) return command<store_proto::Leases>(about_lease<store_proto::Revoke>());
     if (kind == 1) {
       store_proto::Renew op;
-      for (std::uint64_t left = chance_.below(3); left > 0; --left)
+      for (std::uint64_t left = rng_.below(3); left > 0; --left)
         op.add_ids(draw_.shared_lease());
       return command<store_proto::Leases>(op);
     }
     if (kind == 2) {
       auto op = about_lease<store_proto::TimeToLive>();
-      op.set_keys(chance_.chance(3, 4));
+      op.set_keys(rng_.chance(3, 4));
       return command<store_proto::Leases>(op);
     }
     auto op = about_lease<store_proto::Grant>();
-    if (chance_.chance(7, 8)) op.set_ttl_ms(chance_.between(500, 6'000));
+    if (rng_.chance(7, 8)) op.set_ttl_ms(rng_.between(500, 6'000));
     command<store_proto::Leases>(op);
   }
 
   void use_whole_store() {
-    const std::uint64_t kind = chance_.below(5);
+    const std::uint64_t kind = rng_.below(5);
     if (kind == 0) return query<store_proto::Leases>(store_proto::ListLeases{});
     if (kind == 1) return query<store_proto::Usage>(store_proto::GetUsage{});
     store_proto::Compact compaction;
@@ -115,12 +115,12 @@ class drawn_operation {
     skip.set_revision(draw_.revision());
     if (kind == 3) return command<store_proto::Usage>(skip);
     store_proto::Configure limits;
-    limits.set_slice_keys_max(chance_.between(1, 40));
+    limits.set_slice_keys_max(rng_.between(1, 40));
     command<store_proto::Usage>(limits);
   }
 
   const resources::store::remote& to_;
-  prng& chance_;
+  prng& rng_;
   store_draws draw_;
   const resources::store::receiver<std::int64_t>& done_;
 };
@@ -129,18 +129,18 @@ class drawn_operation {
 
 void send_drawn_operation(
     const resources::store::remote& to,
-    prng& chance,
+    prng& rng,
     const store_draws::terms& near,
     const resources::store::receiver<std::int64_t>& done) {
-  drawn_operation{to, chance, near, done}.send();
+  drawn_operation{to, rng, near, done}.send();
 }
 
 void send_drawn_operation_to_copy(
     const resources::store::remote& to,
-    prng& chance,
+    prng& rng,
     const store_draws::terms& near,
     const resources::store::receiver<std::int64_t>& done) {
-  drawn_operation{to, chance, near, done}.send_to_copy();
+  drawn_operation{to, rng, near, done}.send_to_copy();
 }
 
 }  // namespace atomix::sim

@@ -13,13 +13,13 @@ namespace atomix::sim {
 /// Sends one random operation. `done` gets the store's revision.
 void send_drawn_operation(
     const resources::store::remote& to,
-    prng& chance,
+    prng& rng,
     const store_draws::terms& near,
     const resources::store::receiver<std::int64_t>& done);
 /// Like `send_drawn_operation`, but most operations are parts of imports.
 void send_drawn_operation_to_copy(
     const resources::store::remote& to,
-    prng& chance,
+    prng& rng,
     const store_draws::terms& near,
     const resources::store::receiver<std::int64_t>& done);
 

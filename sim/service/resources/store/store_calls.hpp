@@ -57,48 +57,48 @@ class store_calls final : public calls_of<atomix::store<>, resources::store::mac
     }
   };
 
-  void call(prng& chance) override;
+  void call(prng& rng) override;
   void unbind() override;
   void look() override;
   void stop_all();
 
-  [[nodiscard]] static std::string draw_key(prng& chance);
-  [[nodiscard]] static drawn_keys draw_keys(prng& chance);
-  [[nodiscard]] store_revision draw_revision(prng& chance) const;
+  [[nodiscard]] static std::string draw_key(prng& rng);
+  [[nodiscard]] static drawn_keys draw_keys(prng& rng);
+  [[nodiscard]] store_revision draw_revision(prng& rng) const;
   [[nodiscard]] resources::store::remote raw() const { return {monitor(), parts().resource}; }
   void expect(bool holds, const std::string& otherwise) const;
   void claim(const std::string& subject, fault_finder find_fault) const;
 
   // The writes are defined in call_generator.cpp.
-  void set_tiny_limits(prng& chance);
-  void send_raw(prng& chance);
-  void use_copy(prng& chance);
-  void put(prng& chance);
-  void remove_keys(prng& chance);
-  void transact(prng& chance);
-  void add_condition(prng& chance, store_txn<>& to, store_proto::Compare& wanted);
-  void add_step(prng& chance, store_txn<>& to, store_proto::Step& wanted);
-  void update(prng& chance);
+  void set_tiny_limits(prng& rng);
+  void send_raw(prng& rng);
+  void use_copy(prng& rng);
+  void put(prng& rng);
+  void remove_keys(prng& rng);
+  void transact(prng& rng);
+  void add_condition(prng& rng, store_txn<>& to, store_proto::Compare& wanted);
+  void add_step(prng& rng, store_txn<>& to, store_proto::Step& wanted);
+  void update(prng& rng);
   [[nodiscard]] future<std::optional<std::string>> update_after(
       const std::string& key, bool removes, const std::shared_ptr<bool>& may_run);
-  void maintain(prng& chance);
+  void maintain(prng& rng);
 
   // These are defined in store_calls_reads.cpp.
   /// Returns the result of `make`, whose first operation must be a query at that level.
   template <class Make>
   auto reading_at(consistency level, Make make);
-  void read(prng& chance);
+  void read(prng& rng);
   template <class T, class Show>
   void check_read(const future<T>& call, const store_proto::Range& asked, Show text_of_answer);
-  void read_history(prng& chance);
-  void watch(prng& chance);
-  void use_mirror(prng& chance);
+  void read_history(prng& rng);
+  void watch(prng& rng);
+  void use_mirror(prng& rng);
   void read_mirror(const std::optional<drawn_keys>& part);
 
   // These are defined in store_calls_leases.cpp.
-  void use_lease(prng& chance);
+  void use_lease(prng& rng);
   [[nodiscard]] inspection<store_lease> keep(std::chrono::milliseconds ttl);
-  void grant(prng& chance, std::chrono::milliseconds ttl);
+  void grant(prng& rng, std::chrono::milliseconds ttl);
   void revoke();
   void list_leases(freshness level);
 

@@ -40,10 +40,10 @@ std::string id_of_granted_lease(const store_proto::Leases& reply) {
 
 }  // namespace
 
-void store_calls::use_lease(prng& chance) {
+void store_calls::use_lease(prng& rng) {
   using leases = store_proto::Leases;
-  const std::chrono::milliseconds ttl{chance.chance(1, 32) ? 0 : chance.between(300, 3'000)};
-  switch (chance.below(7)) {
+  const std::chrono::milliseconds ttl{rng.chance(1, 32) ? 0 : rng.between(300, 3'000)};
+  switch (rng.below(7)) {
     case 0:
       return command<store_proto::Grant>(0, ttl)
           .invalid_if(ttl.count() == 0)
@@ -54,7 +54,7 @@ void store_calls::use_lease(prng& chance) {
           .gives<leases>(id_of_granted_lease)
           .from(it().session_lease(), keep({}));
     case 2:
-      return grant(chance, ttl);
+      return grant(rng, ttl);
     case 3:
       return command<store_proto::Renew>(std::vector{lease_})
           .gives<leases>([](const leases& r) { return as_text(!r.leases().empty()); })
@@ -62,7 +62,7 @@ void store_calls::use_lease(prng& chance) {
     case 4:
       return revoke();
     case 5:
-      return list_leases(draw_level(chance));
+      return list_leases(draw_level(rng));
     default:
       return command<store_proto::TimeToLive>(lease_, true)
           .gives<leases>([](const leases& r) {
@@ -83,8 +83,8 @@ inspection<store_lease> store_calls::keep(std::chrono::milliseconds ttl) {
   };
 }
 
-void store_calls::grant(prng& chance, std::chrono::milliseconds ttl) {
-  const bool is_endless = ttl.count() != 0 && chance.chance(1, 8);
+void store_calls::grant(prng& rng, std::chrono::milliseconds ttl) {
+  const bool is_endless = ttl.count() != 0 && rng.chance(1, 8);
   const auto ms = is_endless ? endless_lease_ms : static_cast<std::uint64_t>(ttl.count());
   command<store_proto::Grant>(0, ms)
       .invalid_if(ms == 0)

@@ -86,15 +86,15 @@ void store_calls::look() {
       is_final);
 }
 
-void store_calls::read(prng& chance) {
-  const drawn_keys keys = draw_keys(chance);
+void store_calls::read(prng& rng) {
+  const drawn_keys keys = draw_keys(rng);
   read_options how{
-      chance.chance(1, 4) ? draw_revision(chance) : 0,
-      chance.chance(1, 3) ? chance.below(4) : 0,
-      draw_level(chance)};
-  const std::uint64_t kind = chance.below(8);
+      rng.chance(1, 4) ? draw_revision(rng) : 0,
+      rng.chance(1, 3) ? rng.below(4) : 0,
+      draw_level(rng)};
+  const std::uint64_t kind = rng.below(8);
   if (kind < 3 && how.revision == 0) how.revision = seen_;  // their results name no revision
-  if (chance.chance(1, 64)) how.revision = -1;
+  if (rng.chance(1, 64)) how.revision = -1;
   const consistency level = level_for(how.level);
   auto asked = keys.as<store_proto::Range>();
   asked.set_revision(how.revision);
@@ -104,7 +104,7 @@ void store_calls::read(prng& chance) {
     const auto call = reading_at(level, [&] { return it().count(keys.range, how); });
     check_read(call, asked, [](const auto& found) { return as_text(found.count()); });
   } else if (kind == 1) {
-    asked.set_key(draw_key(chance));
+    asked.set_key(draw_key(rng));
     asked.clear_range_end();
     const auto call = reading_at(level, [&] { return it().get(asked.key(), how); });
     check_read(call, asked, [](const auto& found) {
@@ -124,7 +124,7 @@ void store_calls::read(prng& chance) {
     });
     check_read(call, asked, text_of_range);
   }
-  if (chance.chance(1, 2)) put(chance);  // a write between the slices
+  if (rng.chance(1, 2)) put(rng);  // a write between the slices
 }
 
 // A read of the present starts again several times before a compaction makes it fail.
@@ -156,9 +156,9 @@ void store_calls::check_read(
   wait_for<T>(call, inspect);
 }
 
-void store_calls::read_history(prng& chance) {
-  const drawn_keys keys = draw_keys(chance);
-  const store_revision from = chance.chance(1, 4) ? 0 : draw_revision(chance);
+void store_calls::read_history(prng& rng) {
+  const drawn_keys keys = draw_keys(rng);
+  const store_revision from = rng.chance(1, 4) ? 0 : draw_revision(rng);
   auto asked = keys.as<store_proto::Changes>();
   asked.set_from(from == 0 ? -1 : from);
   asked.set_prev_kv(true);
@@ -173,16 +173,16 @@ void store_calls::read_history(prng& chance) {
   };
   wait_for<std::vector<store_event<>>>(
       reading_at(consistency::atomic, [&] { return it().history(keys.range, from); }), inspect);
-  if (chance.chance(1, 2)) put(chance);
+  if (rng.chance(1, 2)) put(rng);
 }
 
 // Half of them have the range of another one, whose queries they may share. Each keeps one of the
 // session's places for calls: those of all programs must be fewer than the eight of a tiny session.
-void store_calls::watch(prng& chance) {
-  checked_watch& w = watches_.at(has_everything() ? 0 : chance.below(watches_.size()));
-  if (!w.running.ended().is_ready() && chance.chance(1, 2)) return transact(chance);
-  const drawn_keys keys = w.keys = chance.chance(1, 2) ? watches_.front().keys : draw_keys(chance);
-  watch_options how{chance.chance(1, 3) ? 0 : draw_revision(chance), chance.chance(2, 3)};
+void store_calls::watch(prng& rng) {
+  checked_watch& w = watches_.at(has_everything() ? 0 : rng.below(watches_.size()));
+  if (!w.running.ended().is_ready() && rng.chance(1, 2)) return transact(rng);
+  const drawn_keys keys = w.keys = rng.chance(1, 2) ? watches_.front().keys : draw_keys(rng);
+  watch_options how{rng.chance(1, 3) ? 0 : draw_revision(rng), rng.chance(2, 3)};
   auto asked = keys.as<store_proto::Changes>();
   asked.set_from(how.from);
   asked.set_prev_kv(how.with_previous);
@@ -191,7 +191,7 @@ void store_calls::watch(prng& chance) {
     expect(w.check == check, "a watch goes on after its end");
     expect(wrong.empty() || has_everything(), "a watch " + wrong);
   };
-  w.reports_progress = chance.chance(3, 4);
+  w.reports_progress = rng.chance(3, 4);
   if (w.reports_progress) {
     how.on_progress = [=](store_revision at) {
       report(check->on_progress(at));
@@ -217,20 +217,20 @@ void store_calls::watch(prng& chance) {
     if (absl::IsOutOfRange(why)) claim("a watch", was_compacted(check->through() + 1));
   });
   claim("a watch", [check](const specified_keys& store) { return check->compare_with(store); });
-  transact(chance);
+  transact(rng);
 }
 
-void store_calls::use_mirror(prng& chance) {
-  if (!mirror_ || chance.chance(1, 6)) {
+void store_calls::use_mirror(prng& rng) {
+  if (!mirror_ || rng.chance(1, 6)) {
     mirror_.reset();
-    mirrored_ = draw_keys(chance);
+    mirrored_ = draw_keys(rng);
     mirrored_revision_ = 0;
     mirror_ = it().mirror(mirrored_.range);
   }
-  const std::string key = draw_key(chance);
-  read_mirror(chance.chance(1, 2) ? std::optional<drawn_keys>{{key, key, ""}} : std::nullopt);
+  const std::string key = draw_key(rng);
+  read_mirror(rng.chance(1, 2) ? std::optional<drawn_keys>{{key, key, ""}} : std::nullopt);
   // This wait may last through several sessions, so the client does not wait for it.
-  const store_revision goal = seen_ + static_cast<store_revision>(chance.below(2));
+  const store_revision goal = seen_ + static_cast<store_revision>(rng.below(2));
   mirror_->reached(goal).then([this, goal](const absl::Status& how) {
     if (!how.ok() || !mirror_) return;
     // The session may have expired while this callback waited for its turn.
@@ -241,7 +241,7 @@ void store_calls::use_mirror(prng& chance) {
     read_mirror(std::nullopt);
     expect(mirrored_revision_ >= goal, "a mirror has not reached the revision that it reports");
   });
-  put(chance);
+  put(rng);
 }
 
 void store_calls::read_mirror(const std::optional<drawn_keys>& part) {

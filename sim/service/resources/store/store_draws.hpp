@@ -22,8 +22,8 @@ class store_draws {
     std::string home = {};      ///< most keys and ranges stay within this prefix: "a/" or "b/"
   };
 
-  /// `chance` must outlive this object.
-  store_draws(prng& chance, terms near) : chance_(chance), near_(std::move(near)) {}
+  /// `rng` must outlive this object.
+  store_draws(prng& rng, terms near) : rng_(rng), near_(std::move(near)) {}
 
   [[nodiscard]] std::string key();
   /// Returns one of a few leases that all clients grant and use.
@@ -49,7 +49,7 @@ class store_draws {
   [[nodiscard]] store_proto::Import import();
 
  private:
-  [[nodiscard]] bool stays_at_home() { return !near_.home.empty() && chance_.chance(7, 8); }
+  [[nodiscard]] bool stays_at_home() { return !near_.home.empty() && rng_.chance(7, 8); }
   [[nodiscard]] std::pair<std::string, std::string> bounds(bool may_have_all);
   [[nodiscard]] std::string value();
   [[nodiscard]] std::int64_t lease();
@@ -58,7 +58,7 @@ class store_draws {
   [[nodiscard]] store_proto::Step step(bool writes, int depth);
   [[nodiscard]] store_proto::Txn txn(bool writes, int depth);
 
-  prng& chance_;
+  prng& rng_;
   terms near_;
 };
 

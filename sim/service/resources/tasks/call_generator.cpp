@@ -43,48 +43,48 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
     calls_of::unbind();
   }
 
-  void call(prng& chance) override {
+  void call(prng& rng) override {
     const std::string task = absl::StrCat(parts().client, " ", ++submitted_);
-    const freshness level = draw_level(chance);
+    const freshness level = draw_level(rng);
     const index_t known = noise().chance(2, 3) ? failed_ : newest_;
-    const auto number = chance.chance(1, 2) ? std::optional{known} : std::nullopt;
-    switch (chance.below(has_everything() ? 21 : 8)) {
+    const auto number = rng.chance(1, 2) ? std::optional{known} : std::nullopt;
+    switch (rng.below(has_everything() ? 21 : 8)) {
       case 0:
       case 1:
       case 2:
         // The wait goes on if the handle is destroyed.
-        return run(chance.chance(1, 4) ? another() : it(), task);
+        return run(rng.chance(1, 4) ? another() : it(), task);
       case 3:
         return query<tasks_proto::GetCounts, tasks_proto::Counts>(level).from(it().counts(level));
       case 4:
-        return read_failed(number.value_or(index_t{}), chance.below(3), level);
+        return read_failed(number.value_or(index_t{}), rng.below(3), level);
       case 8:
         return command<tasks_proto::Retry, tasks_proto::Count>(number).from(it().retry(number));
       case 9:
         return command<tasks_proto::Discard, tasks_proto::Count>(number).from(it().discard(number));
       case 10:
-        return configure(chance.below(4));
+        return configure(rng.below(4));
       case 11:
         start_working();
         return wait_for(worker_.ready());
       case 7:
       case 12:
-        return schedule(chance, task);
+        return schedule(rng, task);
       case 13:
-        return read_list(number.value_or(index_t{}), chance.below(3), level);
+        return read_list(number.value_or(index_t{}), rng.below(3), level);
       case 14:
         if (noise().chance(1, 3)) return cancel_key(draw_key(noise()));
-        return wait_for(cancel(chance.chance(1, 2) ? newest_ : running_));
+        return wait_for(cancel(rng.chance(1, 2) ? newest_ : running_));
       case 15:
       case 16:
-        return reconfigure(chance);
+        return reconfigure(rng);
       case 17:
       case 18:
       case 19:
-        return plan(chance, task);
+        return plan(rng, task);
       case 20:
         if (noise().chance(1, 4)) return rewind(noise().below(3'000));
-        return read_scheduled(number.value_or(index_t{}), chance.below(3), level);
+        return read_scheduled(number.value_or(index_t{}), rng.below(3), level);
       default:
         return submit(task);
     }
@@ -120,15 +120,15 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
   }
 
   // All clients use the same few keys. A task with a key has that as its content.
-  [[nodiscard]] static std::string draw_key(prng& chance) {
-    return chance.chance(1, 2) ? absl::StrCat("key ", chance.below(4)) : "";
+  [[nodiscard]] static std::string draw_key(prng& rng) {
+    return rng.chance(1, 2) ? absl::StrCat("key ", rng.below(4)) : "";
   }
 
-  void schedule(prng& chance, const std::string& unique) {
-    const std::string key = draw_key(chance);
+  void schedule(prng& rng, const std::string& unique) {
+    const std::string key = draw_key(rng);
     const std::string task = key.empty() ? unique : key;
-    const bool waits = !key.empty() && chance.chance(1, 2);
-    const auto drawn = draw_patience(chance, 800);
+    const bool waits = !key.empty() && rng.chance(1, 2);
+    const auto drawn = draw_patience(rng, 800);
     const task_options options{.delay = key.empty() && drawn == 0ms ? 1ms : drawn, .key = key};
     send(
         command<tasks_proto::Schedule>(task, waits, options.delay, key, 0, 0),
@@ -139,15 +139,15 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
 
   // Half of the clients have a clock, and then send only what a cluster without version 2
   // understands.
-  void plan(prng& chance, const std::string& unique) {
-    const std::string key = draw_key(chance);
+  void plan(prng& rng, const std::string& unique) {
+    const std::string key = draw_key(rng);
     const std::string task = key.empty() ? unique : key;
-    const bool waits = chance.chance(1, 3);
-    const auto delay = chance.chance(1, 4) ? draw_patience(chance, 800) : 0ms;
-    const std::chrono::milliseconds every{chance.chance(1, 3) ? chance.between(200, 1'500) : 0};
+    const bool waits = rng.chance(1, 3);
+    const auto delay = rng.chance(1, 4) ? draw_patience(rng, 800) : 0ms;
+    const std::chrono::milliseconds every{rng.chance(1, 3) ? rng.between(200, 1'500) : 0};
     const std::uint64_t now_ms = time_of_day_ms_at(by().present_time());
     const std::uint64_t at_ms =
-        every != 0ms && chance.chance(1, 2) ? 0 : now_ms - 1'000 + chance.below(3'000);
+        every != 0ms && rng.chance(1, 2) ? 0 : now_ms - 1'000 + rng.below(3'000);
     task_options options{.delay = delay, .key = key, .every = every};
     if (at_ms != 0) options.at = time_of_day_at(at_ms);
     options.replace = !key.empty() && noise().chance(1, 2);
@@ -155,7 +155,7 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
       auto replacement = command<tasks_proto::Replace>(task, waits, delay, key, at_ms, every);
       return send(std::move(replacement), task, waits, options);
     }
-    if (every != 0ms || at_ms <= now_ms || chance.chance(1, 2)) {
+    if (every != 0ms || at_ms <= now_ms || rng.chance(1, 2)) {
       monitor()->show_time_of_day(std::nullopt);
       return send(
           command<tasks_proto::Plan>(task, waits, delay, key, at_ms, every), task, waits, options);
@@ -213,16 +213,16 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
   }
 
   // Pauses are short, so that tasks which exceed a limit again and again still end in time.
-  void reconfigure(prng& chance) {
+  void reconfigure(prng& rng) {
     const tasks_config c{
-        chance.between(1, 4),
-        draw_patience(chance, 200),
-        draw_patience(chance, 600),
-        chance.chance(1, 2) ? 0ms : draw_patience(chance, 300),
-        draw_patience(chance, 3'000)};
-    const bool is_first = chance.chance(1, 4);
+        rng.between(1, 4),
+        draw_patience(rng, 200),
+        draw_patience(rng, 600),
+        rng.chance(1, 2) ? 0ms : draw_patience(rng, 300),
+        draw_patience(rng, 3'000)};
+    const bool is_first = rng.chance(1, 4);
     const auto maybe = [&](auto value) {
-      return is_first || chance.chance(2, 3) ? std::optional{value} : std::nullopt;
+      return is_first || rng.chance(2, 3) ? std::optional{value} : std::nullopt;
     };
     tasks_changes to{
         maybe(c.tries_max),

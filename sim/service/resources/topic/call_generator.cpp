@@ -14,13 +14,13 @@ class topic_calls final : public calls_of<atomix::topic<std::string>, resources:
  public:
   using calls_of::calls_of;
 
-  void call(prng& chance) override {
-    const std::string text = draw_text(chance);
-    if (chance.chance(1, 16))
+  void call(prng& rng) override {
+    const std::string text = draw_text(rng);
+    if (rng.chance(1, 16))
       return command<topic_proto::Prune, topic_proto::Answer>().from(it().prune());
-    switch (chance.below(4)) {
+    switch (rng.below(4)) {
       case 0:
-        return count_subscribers(draw_level(chance));
+        return count_subscribers(draw_level(rng));
       case 1:
         return publication(text).after_events_are_handled().from(it().publish_and_wait(text));
       default:
@@ -31,7 +31,7 @@ class topic_calls final : public calls_of<atomix::topic<std::string>, resources:
   void look() override { count_subscribers(consistency::atomic); }
 
   [[nodiscard]] subscription listen(
-      prng& /*chance*/, const std::shared_ptr<listener_check>& check) override {
+      prng& /*rng*/, const std::shared_ptr<listener_check>& check) override {
     check->expect(monitor(), text_of_message);
     const auto listener = [this, check](const topic_message<std::string>& m) {
       if (check->hear(m.number, as_text(m.content)))

@@ -28,14 +28,14 @@ class value_calls final : public calls_of<value<std::string>, resources::value::
  public:
   using calls_of::calls_of;
 
-  void call(prng& chance) override {
-    const std::uint64_t kind = chance.below(has_everything() ? 8 : 6);
-    const auto to = draw_optional_text(chance);
-    const auto expect = draw_optional_text(chance);
-    const auto ttl = draw_time_to_live(chance);
-    const freshness level = draw_level(chance);
+  void call(prng& rng) override {
+    const std::uint64_t kind = rng.below(has_everything() ? 8 : 6);
+    const auto to = draw_optional_text(rng);
+    const auto expect = draw_optional_text(rng);
+    const auto ttl = draw_time_to_live(rng);
+    const freshness level = draw_level(rng);
     const std::string text = to.value_or("a");
-    if (has_everything() && chance.chance(1, 6)) return use_codec(kind % 3);
+    if (has_everything() && rng.chance(1, 6)) return use_codec(kind % 3);
     switch (kind) {
       case 0:
       case 1:
@@ -59,8 +59,8 @@ class value_calls final : public calls_of<value<std::string>, resources::value::
   void look() override { get(consistency::atomic); }
 
   [[nodiscard]] subscription listen(
-      prng& chance, const std::shared_ptr<listener_check>& check) override {
-    if (chance.chance(1, 3)) return listen_with_codec(check);
+      prng& rng, const std::shared_ptr<listener_check>& check) override {
+    if (rng.chance(1, 3)) return listen_with_codec(check);
     check->expect(monitor(), text_of_message);
     const auto listener = [this, check](const value_change<std::string>& e) {
       if (check->hear(e.index, text_of_all(e.old_value, e.new_value), e.status))

@@ -12,7 +12,7 @@ void power_cut::keep_some_names(const std::vector<operation>& changes) {
   std::vector<bool> is_kept;
   bool may_move_folders = true;  // see `write_back::settle_names`
   for (const operation& change : changes) {
-    is_kept.push_back(chance_.chance(1, 2) && (may_move_folders || !change.moves_folder()));
+    is_kept.push_back(rng_.chance(1, 2) && (may_move_folders || !change.moves_folder()));
     if (!is_kept.back() && change.moves_folder()) may_move_folders = false;
   }
   // A rename needs the earlier ones of its file, or the file would keep an old name as well.
@@ -44,12 +44,12 @@ void power_cut::empty_cache(const inode_ref& root, std::uint64_t committed) {
 void power_cut::mix_pages(pages& left, const pages& wanted, std::size_t count) {
   for (std::size_t i = 0; i < std::max(count, left.count()); ++i) {
     if (!left.may_differ(wanted, i)) continue;
-    const std::uint64_t fate = chance_.below(3);  // old, new, torn
+    const std::uint64_t fate = rng_.below(3);  // old, new, torn
     if (fate == 0) ++counts_.pages_lost;
     if (fate == 2) ++counts_.pages_torn;
     if (fate == 0) continue;
     for (std::size_t s = 0; s < pages::page_bytes / pages::sector_bytes; ++s) {
-      if (fate == 1 || chance_.chance(1, 2)) left.take_sector(wanted, i, s);
+      if (fate == 1 || rng_.chance(1, 2)) left.take_sector(wanted, i, s);
     }
   }
 }
@@ -58,8 +58,7 @@ void power_cut::tear(inode& file) {
   const std::uint64_t sizes[] = {file.media.size(), file.settled.size()};
   const auto [least, most] = std::minmax(sizes[0], sizes[1]);
   mix_pages(file.media, file.settled, file.settled.count());
-  file.media.truncate(
-      chance_.chance(1, 3) ? chance_.between(least, most) : sizes[chance_.below(2)]);
+  file.media.truncate(rng_.chance(1, 3) ? rng_.between(least, most) : sizes[rng_.below(2)]);
 }
 
 // The size is a part of the journal, which gets it only after the appended data is written.
@@ -79,9 +78,9 @@ void power_cut::tear_in_order(inode& file, std::uint64_t committed) {
   }
   const std::uint64_t least = file.media.size();
   const std::uint64_t whole_pages =
-      chance_.between(least, most) / pages::page_bytes * pages::page_bytes;
+      rng_.between(least, most) / pages::page_bytes * pages::page_bytes;
   const std::uint64_t sizes[] = {least, most, std::max(least, whole_pages)};
-  const std::uint64_t size = sizes[chance_.below(3)];
+  const std::uint64_t size = sizes[rng_.below(3)];
   mix_pages(file.media, wanted, 0);
   if (size > least) file.media.write(least, wanted.read(least, size - least));
   file.media.truncate(size);

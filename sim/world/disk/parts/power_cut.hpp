@@ -15,9 +15,9 @@ namespace atomix::sim::disk_parts {
 
 class power_cut {
  public:
-  /// `chance` and `counts` outlive this object.
-  power_cut(disk_model model, prng& chance, disk_counts& counts)
-      : model_(model), chance_(chance), counts_(counts) {}
+  /// `rng` and `counts` outlive this object.
+  power_cut(disk_model model, prng& rng, disk_counts& counts)
+      : model_(model), rng_(rng), counts_(counts) {}
 
   /// Makes some of these changes of names durable. For the models without a journal.
   void keep_some_names(const std::vector<operation>& changes);
@@ -31,7 +31,7 @@ class power_cut {
   void mix_pages(pages& left, const pages& wanted, std::size_t count);
 
   disk_model model_;
-  prng& chance_;
+  prng& rng_;
   disk_counts& counts_;
 };
 

@@ -115,14 +115,14 @@ void write_back::kill(disk_counts& counts) {
   carry_out(count, false);
 }
 
-void write_back::crash(const inode_ref& root, prng& chance, disk_counts& counts) {
-  const auto happened = static_cast<std::size_t>(chance.below(in_flight_.size() + 1));
+void write_back::crash(const inode_ref& root, prng& rng, disk_counts& counts) {
+  const auto happened = static_cast<std::size_t>(rng.below(in_flight_.size() + 1));
   counts.cut_off += in_flight_.size() - happened;
   carry_out(happened, false);
-  power_cut cut{model_, chance, counts};
+  power_cut cut{model_, rng, counts};
   if (model_ == disk_model::ext4) {
-    const std::uint64_t ends[] = {committed_, sequence_, chance.between(committed_, sequence_)};
-    commit_journal_up_to(ends[chance.below(3)]);
+    const std::uint64_t ends[] = {committed_, sequence_, rng.between(committed_, sequence_)};
+    commit_journal_up_to(ends[rng.below(3)]);
     settle_files(false);
   } else {
     cut.keep_some_names(unsynced_names_);

@@ -34,7 +34,7 @@ class write_back {
   void commit_journal();
   void kill(disk_counts& counts);
   /// Afterwards the cache holds what the media hold.
-  void crash(const inode_ref& root, prng& chance, disk_counts& counts);
+  void crash(const inode_ref& root, prng& rng, disk_counts& counts);
 
   /// Each keeps its model.
   void swap_changes(write_back& other);

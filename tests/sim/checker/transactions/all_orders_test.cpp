@@ -52,7 +52,7 @@ value results_in(database state, const operation& op, bool has_lists) {
 /// A database whose transactions often commit out of order, and read from old or future states.
 class careless_database {
  public:
-  careless_database(unsigned seed, bool has_lists) : chance_(seed), has_lists_(has_lists) {}
+  careless_database(unsigned seed, bool has_lists) : rng_(seed), has_lists_(has_lists) {}
 
   history draw() {
     draw_calls();
@@ -83,7 +83,7 @@ class careless_database {
   }
 
  private:
-  std::size_t below(std::size_t bound) { return chance_.below(bound); }
+  std::size_t below(std::size_t bound) { return rng_.below(bound); }
 
   static value step(const char* f, std::size_t key, const value& content) {
     return value::of({value::word(f), key, content});
@@ -123,7 +123,7 @@ class careless_database {
     }
   }
 
-  prng chance_;
+  prng rng_;
   bool has_lists_;
   recorder calls_;
   std::size_t written_ = 0;

@@ -77,7 +77,7 @@ void wait_busily_and_often() {
   std::thread{[&guard] { guard.lock(); }}.join();
 }
 
-[[gnu::target("rdrnd,rdseed")]] void print_all_chance() {
+[[gnu::target("rdrnd,rdseed")]] void print_all_randomness() {
   unsigned long long drawn[4] = {};
   _rdrand64_step(&drawn[0]);
   _rdseed64_step(&drawn[1]);
@@ -127,7 +127,7 @@ bool misbehave(const std::string& name) {
       {"count", count_for_ever},
       {"deadlock", lock_twice},
       {"abort", std::abort},
-      {"chance", print_all_chance},
+      {"chance", print_all_randomness},
       {"poll-clock", poll_clock},
       {"count-in-mapping", count_in_mapping},
       {"recent-features", ask_for_recent_features},
