@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// libraft under faults. All tests play one experiment, and differ only in their adapter.
+// libraft under faults. All tests run one experiment, and differ only in their adapter.
 #include <atomix/testing.hpp>
 #include <gtest/gtest.h>
 

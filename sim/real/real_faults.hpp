@@ -40,7 +40,7 @@ class real_faults {
 
   /// Starts the process of a user's computer, unless it has been started before.
   void launch(host_id host);
-  void play(const fault_plan& plan) { schedule_.play(plan); }
+  void run_plan(const fault_plan& plan) { schedule_.run_plan(plan); }
   /// Carries out what is due, and returns when the next action is.
   std::optional<sim_time> run(sim_time now);
   void on_tag(const tag_change& change);

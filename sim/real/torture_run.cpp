@@ -142,7 +142,7 @@ class one_run {
 
   void suffer() {
     faults_ = std::make_unique<real_faults>(*cluster_, *network_, hosts_, fault_hooks());
-    faults_->play(options_.planned_faults());
+    faults_->run_plan(options_.planned_faults());
     launch_programs(false);
     while (now() < duration() && !is_over()) {
       const auto next = faults_->run(now());

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The loop of every campaign. Runs are numbered from 0, and may be played side by side.
+/// \file The loop of every campaign. Runs are numbered from 0, and may be run side by side.
 /// Their outcomes are taken in order, so the number of jobs changes nothing but the time.
 #pragma once
 
@@ -26,7 +26,7 @@ struct campaign_loop {
   std::function<bool(std::uint64_t, Outcome)> take;
 
   /// Errors: that of `start`, if not even one run can begin.
-  [[nodiscard]] absl::Status play() const {
+  [[nodiscard]] absl::Status run() const {
     std::map<std::uint64_t, Outcome> ended;  // outcomes that wait for earlier runs
     std::uint64_t started = 0;
     for (std::uint64_t next = 0; next < count; ++next) {

@@ -8,7 +8,7 @@
 namespace atomix::sim {
 
 circumstances circumstances_of(
-    const scenario& played, const operator_context& run, bool has_embedded_callers) {
+    const scenario& what, const operator_context& run, bool has_embedded_callers) {
   const sim_time now = run.world.now();
   circumstances around{.now = now, .clocks_trusted = true};
   around.gaps = [&c = run.cluster, has_embedded_callers](
@@ -19,11 +19,11 @@ circumstances circumstances_of(
     return c.traffic().gaps().has_gap(host, asked);
   };
   around.stood_still = std::bind_front(&cluster_faults::was_client_paused, &run.faults);
-  around.quiet = played.fault_free_window_until(now);
+  around.quiet = what.fault_free_window_until(now);
   if (const sim_time transferred = run.last_long_transfer(); transferred != 0)
     around.quiet.begin = std::max(around.quiet.begin, transferred + time_to_find_back);
-  around.drift_ppm = std::max<std::uint64_t>(around.drift_ppm, played.cluster.drift_ppm);
-  around.distant = played.distant_window_until(now);
+  around.drift_ppm = std::max<std::uint64_t>(around.drift_ppm, what.cluster.drift_ppm);
+  around.distant = what.distant_window_until(now);
   around.clocks_bent_at = run.faults.clocks_bent_at();
   return around;
 }

@@ -11,7 +11,7 @@ namespace atomix::sim {
 /// `has_embedded_callers`: the history has a caller on each replica's host, after the clients.
 /// `run` must outlive the result.
 [[nodiscard]] circumstances circumstances_of(
-    const scenario& played, const operator_context& run, bool has_embedded_callers);
+    const scenario& what, const operator_context& run, bool has_embedded_callers);
 
 /// Counts the conditional checks that these circumstances turn on.
 void count_windows(const circumstances& around);

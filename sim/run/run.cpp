@@ -94,11 +94,11 @@ class simulation {
     network_.paths().set_normal(scenario_.network);
     network_.paths().set_calm(scenario_.calm_noise);
     run_report report;
-    report.played = scenario_;
+    report.scenario = scenario_;
     faults_.set_core(scenario_.core);
     const bool has_guests = !processes_.guests().have_all_reached(guest_phase::ready);
     if (has_guests) until_broken([this] { start_guests(); });
-    schedule_.play(scenario_.faults);
+    schedule_.run_plan(scenario_.faults);
     if (options_.about == nullptr) operator_.monitor(quiet_);
     workload_.expect_calm(quiet_, scenario_.cluster.session_timeout_ms * millisecond);
     until_broken([this, has_guests] { go_through(has_guests); });
@@ -157,7 +157,7 @@ class simulation {
   recorder_log& recorded_log() { return cluster_.properties().recorded_log(); }
 
   std::shared_ptr<run_record> record_of(run_report report) {
-    report.played = scenario_;
+    report.scenario = scenario_;
     const run_traces traces{
         *recorder_,
         recorded_log(),

@@ -69,7 +69,7 @@ struct run_options {
 
 struct run_report {
   std::vector<violation> violations;
-  scenario played;
+  sim::scenario scenario;
   std::map<fault_kind, std::uint64_t> fired;
   std::map<fault_kind, std::uint64_t> mattered;   ///< number of faults that changed something
   std::map<fault_kind, std::uint64_t> effective;  ///< see `fault_effects::effective`
@@ -99,9 +99,9 @@ struct run_report {
 
 /// Returns the scenario that is drawn from these options.
 [[nodiscard]] scenario scenario_of(const run_options& options);
-/// Draws a scenario and plays it. Stops at the first violation.
+/// Draws a scenario and runs it. Stops at the first violation.
 [[nodiscard]] run_report run(const run_options& options);
-/// Plays the given scenario. Only the limits and the trace settings of `options` apply.
+/// Runs the given scenario. Only the limits and the trace settings of `options` apply.
 [[nodiscard]] run_report run(const scenario& what, const run_options& options);
 
 }  // namespace atomix::sim

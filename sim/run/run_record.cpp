@@ -30,7 +30,7 @@ void tell_figures(const run_report& report, run_record& record) {
     figures[name] = std::to_string(value);
   };
   put("events", report.events);
-  if (!report.played.has_cluster()) return;
+  if (!report.scenario.has_cluster()) return;
   put("elections", report.elections);
   put("ends of replicas", report.restarts);
   put("entries committed", report.committed);
@@ -59,13 +59,13 @@ void use_words_of(const system_under_test& system, recorder& events, recorder_lo
 
 run_record write_down(const run_traces& traces, const run_report& report) {
   run_record record;
-  record.seed = report.played.seed;
+  record.seed = report.scenario.seed;
   record.title =
-      absl::StrCat(report.played.size_text(), " planned in ", seconds_of(report.played.time));
+      absl::StrCat(report.scenario.size_text(), " planned in ", seconds_of(report.scenario.time));
   record.trace_hash = report.trace_hash;
   record.valid = report.ok();
   record.duration = report.simulated;
-  record.plan = report.played.faults_text();
+  record.plan = report.scenario.faults_text();
   for (const violation& v : report.violations)
     record.findings.push_back({v.property, v.sentence, v.where, v.moment()});
   const std::string doubt = report.judged ? report.doubt : "the run ended before it was checked";
@@ -77,7 +77,7 @@ run_record write_down(const run_traces& traces, const run_report& report) {
   traces.recorded.fill(record);
   traces.recorded_log.fill(record);
 
-  const bool has_cluster = report.played.has_cluster();
+  const bool has_cluster = report.scenario.has_cluster();
   checked_calls checked = traces.own.checked;
   if (has_cluster) checked.add(write_resource_calls(traces, record));
   add_own_calls(traces.own.calls, record);

@@ -122,13 +122,14 @@ class shrinker {
         candidates, [&](scenario& each) { return attempt(std::move(each)); });
   }
 
-  // Plays `candidate`. If it shows the same violation, it becomes the best so far.
+  // Runs `candidate`. If it shows the same violation, it becomes the best so far.
   bool fails(const scenario& candidate) {
     ++result_.tries;
     // Skip the calm end if the violation was found while faults were on.
     options_.calm_end = result_.found.at >= best().time || candidate.time < best().time;
-    std::vector<violation> found =
-        limits_.play ? limits_.play(candidate, options_) : run(candidate, options_).violations;
+    std::vector<violation> found = limits_.run_candidate
+                                       ? limits_.run_candidate(candidate, options_)
+                                       : run(candidate, options_).violations;
     if (found.empty() || !same(found.front())) return false;
     result_.found = std::move(found.front());
     result_.smallest = candidate;

@@ -19,8 +19,8 @@ struct shrink_limits {
   /// If set, called with each scenario that still fails. A scenario may be larger than the previous
   /// one when the shrinker starts on another part of the original.
   std::function<void(const scenario& failing, std::size_t tries)> progress;
-  /// If set, this plays a scenario instead of `run`, and returns its violations.
-  std::function<std::vector<violation>(const scenario&, const run_options&)> play;
+  /// If set, this runs a scenario instead of `run`, and returns its violations.
+  std::function<std::vector<violation>(const scenario&, const run_options&)> run_candidate;
 };
 
 struct shrunk {
@@ -32,8 +32,8 @@ struct shrunk {
 /// Applies delta debugging (Zeller, Hildebrandt, TSE 2002) to the lists and halves the numbers,
 /// until nothing gets smaller. Then does the same on parts of the scenario, until a result is small
 /// enough to read at a glance, and finally with other noise.
-/// Requires: playing `failing` finds `found`.
-/// Ensures: playing the result violates the same property; for an invariant, at the same place.
+/// Requires: running `failing` finds `found`.
+/// Ensures: running the result violates the same property; for an invariant, at the same place.
 [[nodiscard]] shrunk shrink(
     const scenario& failing,
     const violation& found,

@@ -37,8 +37,8 @@ struct options {
   std::string directory = ".";
   /// A file as in docs/use/fault_plans.md. It takes the place of `faults` and `time`.
   std::string plan_file = {};
-  /// `check` plays each run in a child process, this many at a time. A crash or an endless loop is
-  /// then shrunk like any failure, and runs share no memory with the test. 0: in this process.
+  /// `check` executes each run in a child process, this many at a time. A crash or an endless loop
+  /// is then shrunk like any failure, and runs share no memory with the test. 0: in this process.
   std::size_t jobs = 0;
   /// What a power cut may do to changes that were not synced: "posix" is the weakest disk that
   /// POSIX allows, and "ext4" is like that file system with its default options. See

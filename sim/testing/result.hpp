@@ -66,7 +66,7 @@ struct tally {
 /// The outcome of a test. Use it as `ASSERT_TRUE(result.ok()) << result;`
 struct result {
   std::optional<finding> found;  ///< a violation or a gap; absent if the test passed
-  std::uint64_t runs = 0;        ///< how many were played
+  std::uint64_t runs = 0;        ///< how many were executed
   std::uint64_t seed = 0;        ///< of the last run: the one that failed, if one did
   std::uint64_t trace_hash = 0;  ///< of that run: equal in every process and on every computer
   tally sums;                    ///< calls and faults of all runs

@@ -24,7 +24,7 @@ struct search_options {
   /// Shrinking follows, and takes at most `options::shrink_time` for all groups together.
   std::chrono::milliseconds budget{60'000};
   std::uint64_t runs = 0;       ///< the most runs; 0: no limit. `options::runs` is not used
-  bool aims = true;             ///< false: plays the ordinary seeds, as `check` does
+  bool aims = true;             ///< false: runs the ordinary seeds, as `check` does
   bool stops_at_first = false;  ///< at the first failure that is not known
   /// Titles of groups, or regular expressions for whole words of them. A failure that matches one,
   /// with or without its numbers, is counted and does not fail the test.
@@ -77,11 +77,11 @@ struct search_result {
 /// Prints `search_result::text`.
 std::ostream& operator<<(std::ostream& out, const search_result& r);
 
-/// Plays runs in child processes until the budget is used, and prints its progress to the standard
-/// error. The same options give the same runs in the same order, for any `options::jobs`. A seed
-/// does not name a run, so each group gets a scenario file in `options::directory`.
+/// Executes runs in child processes until the budget is used, and prints its progress to the
+/// standard error. The same options give the same runs in the same order, for any `options::jobs`.
+/// A seed does not name a run, so each group gets a scenario file in `options::directory`.
 ///
-/// ATOMIX_REPLAY=FILE plays only that file, as in `check`. ATOMIX_JOBS sets `options::jobs`, and
+/// ATOMIX_REPLAY=FILE runs only that file, as in `check`. ATOMIX_JOBS sets `options::jobs`, and
 /// ATOMIX_REPORT `search_options::report`.
 [[nodiscard]] search_result search(
     const experiment_maker& what, const options& how = {}, const search_options& limits = {});

@@ -23,12 +23,12 @@ options adapted_to(const environment& chosen, options how) {
   how.jobs = static_cast<std::size_t>(chosen.jobs.value_or(how.jobs));
   if (!chosen.plan.empty()) how.plan_file = chosen.plan;
   if (!chosen.disk.empty()) how.disk = chosen.disk;
-  // Play in this process, because a debugger follows only one.
+  // Run in this process, because a debugger follows only one.
   if (chosen.seed || chosen.repro) how.jobs = 0;
   return how;
 }
 
-void play_file(campaign& one, const options& how, const environment& chosen) {
+void run_file(campaign& one, const options& how, const environment& chosen) {
   one.write_trace(chosen);
   const auto what = one.read(*chosen.repro);
   if (!what) return;
@@ -41,15 +41,15 @@ void play_file(campaign& one, const options& how, const environment& chosen) {
   }
   const std::string path = path_from_start(chosen.replay);
   const std::string command = command_again("ATOMIX_REPLAY", path);
-  one.play(*what, absl::StrCat(path, ", seed ", what->seed), command);
+  one.run(*what, absl::StrCat(path, ", seed ", what->seed), command);
   if (chosen.insists_on_repro) one.shrink_failure(how, command);
   one.judge_scenario();
 }
 
-void play_chosen_seed(campaign& one, options how, const environment& chosen) {
+void run_chosen_seed(campaign& one, options how, const environment& chosen) {
   one.write_trace(chosen);
   how.runs = 1;
-  one.play_seeds(how, chosen, false);
+  one.run_seeds(how, chosen, false);
   one.judge_seeds(extent::part);
 }
 
@@ -64,9 +64,9 @@ result carry_out(
   return run_for_real(what, adapted_to(*chosen, how), *chosen);
 }
 
-// Plays a scenario that the test itself has chosen.
-void play_once(campaign& one, const std::optional<sim::scenario>& what) {
-  if (what) one.play(*what, absl::StrCat("seed ", what->seed), command_again());
+// Runs a scenario that the test itself has chosen.
+void run_once(campaign& one, const std::optional<sim::scenario>& what) {
+  if (what) one.run(*what, absl::StrCat("seed ", what->seed), command_again());
   one.tell_again();
 }
 
@@ -88,11 +88,11 @@ result simulate(const experiment_maker& what, const options& how, environment ch
       chosen.repro && !chosen.insists_on_repro && all.is_for_another(*chosen.repro);
   if (ignores_file) chosen.repro.reset();
   if (chosen.repro) {
-    play_file(all, how, chosen);
+    run_file(all, how, chosen);
   } else if (chosen.seed) {
-    play_chosen_seed(all, how, chosen);
+    run_chosen_seed(all, how, chosen);
   } else {
-    all.play_seeds(how, chosen, true);
+    all.run_seeds(how, chosen, true);
     all.judge_seeds(chosen.part.count == 1 ? extent::campaign : extent::part);
   }
   all.tell_again(chosen);
@@ -116,7 +116,7 @@ result torture(const experiment_maker& what, const options& how) {
 
 result run(const experiment_maker& what, const options& how) {
   campaign one{what};
-  play_once(one, one.draw(how));
+  run_once(one, one.draw(how));
   one.judge_seeds(extent::part);
   return one.take();
 }
@@ -124,7 +124,7 @@ result run(const experiment_maker& what, const options& how) {
 result run(const experiment_maker& what, const plan& how) {
   campaign one{what};
   if (one.is_over()) return one.take();
-  one.play(how.what(), absl::StrCat("a plan with seed ", how.what().seed), command_of_plan(how));
+  one.run(how.what(), absl::StrCat("a plan with seed ", how.what().seed), command_of_plan(how));
   if (!one.is_over()) {
     one.judge_scenario();
     result r = one.take();
@@ -140,7 +140,7 @@ result run(const experiment_maker& what, const plan& how) {
 
 result replay(const experiment_maker& what, std::string_view repro) {
   campaign one{what};
-  play_once(one, one.read(repro));
+  run_once(one, one.read(repro));
   one.judge_scenario();
   return one.take();
 }

@@ -27,7 +27,7 @@
 namespace atomix::testing {
 
 /// Runs one seed after the other, until one fails; then shrinks that run. The first seed and the
-/// failing one are played twice: if the plays differ, the finding is "determinism". The test also
+/// failing one are executed twice: if the two differ, the finding is "determinism". The test also
 /// fails if something that it asks for was not checked: see `result::is_unknown`.
 ///
 /// The seed goes to the standard error before shrinking, and if the test crashes, hangs or is
@@ -38,7 +38,7 @@ namespace atomix::testing {
 /// ATOMIX_TRACE=FILE writes the trace of that run there. ATOMIX_REPORT=DIR leaves a report page and
 /// a history of that run, or of a failure. ATOMIX_PLAN=FILE sets `options::plan_file`, and
 /// ATOMIX_DISK `options::disk`. With ATOMIX_WORLD=real this is `torture`. ATOMIX_JOBS sets
-/// `options::jobs`, and ATOMIX_SHARD=3/16 plays a part of the seeds: see docs/use/campaigns.md.
+/// `options::jobs`, and ATOMIX_SHARD=3/16 runs a part of the seeds: see docs/use/campaigns.md.
 ///
 /// Requires: `what` returns the same experiment every time. An option that is out of range is
 ///           reported in the result.

@@ -65,7 +65,7 @@ raft::recovered_state open_and_append(sim::disk& disk) {
   return std::move(found.recovered);
 }
 
-void play(const std::vector<std::string>& segments) {
+void run(const std::vector<std::string>& segments) {
   const auto disk = disk_with(segments);
   (void)raft::verify_log(*disk, fuzz::directory);
   const raft::recovered_state before = open_and_append(*disk);
@@ -84,9 +84,9 @@ void play(const std::vector<std::string>& segments) {
 
 int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   std::vector<std::string> segments = fuzz::cut_into_segments(fuzz::text_of(data, size));
-  play(segments);
+  run(segments);
   for (std::size_t i = 0; i < segments.size(); ++i)
     fuzz::mend_checksums(segments[i], i + 1);
-  play(segments);
+  run(segments);
   return 0;
 }

@@ -28,7 +28,7 @@ std::vector<std::filesystem::path> files_in(const std::filesystem::path& folder)
   return files;
 }
 
-void play(target_function target, const std::filesystem::path& path) {
+void run(target_function target, const std::filesystem::path& path) {
   std::ifstream file{path, std::ios::binary};
   // No more than the bytes of the file: reading beyond them shall be noticed.
   std::vector<char> bytes{std::istreambuf_iterator<char>{file}, {}};
@@ -51,6 +51,6 @@ int main(int argc, char** argv) {
   }
   const auto files = files_in(argv[2]);
   for (const auto& file : files)
-    play(targets().at(argv[1]), file);
+    run(targets().at(argv[1]), file);
   return files.empty() ? 1 : 0;
 }

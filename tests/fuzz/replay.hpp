@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The targets of a program that plays their corpus. CMake writes the source that adds them.
+/// \file The targets of a program that runs their corpus. CMake writes the source that adds them.
 #pragma once
 
 #include <cstddef>

@@ -81,7 +81,7 @@ campaign::campaign(
 int campaign::carry_out() {
   load_progress();
   note_progress();
-  play_seeds();
+  run_seeds();
   show_progress(true);
   std::cout << show_totals(sums_, watch_.seconds(), speeds_);
   if (!flags_.checks) std::cout << show_checks(sums_);
@@ -128,23 +128,23 @@ sim::decision campaign::verdict() const {
   return sim::decide(seen);
 }
 
-void campaign::play_seeds() {
+void campaign::run_seeds() {
   const auto seed_of = [first = next_](std::uint64_t i) {
     return first + i;
   };
   std::mutex mutex;
   std::condition_variable has_ended;
-  std::map<std::uint64_t, played_seed> ended;
+  std::map<std::uint64_t, seed_outcome> ended;
   std::map<std::uint64_t, std::jthread> threads;
   const std::uint64_t left = range_.size() - std::min(range_.size(), next_ - range_.first);
-  sim::campaign_loop<played_seed> all{left, std::max(flags_.jobs, 1U), {}, {}, {}};
+  sim::campaign_loop<seed_outcome> all{left, std::max(flags_.jobs, 1U), {}, {}, {}};
   all.start = [&](std::uint64_t i) {
     is_interrupted_ = is_interrupted_ || sim::is_interrupted() || is_reader_gone();
     if (is_interrupted_) return absl::CancelledError();
     threads.try_emplace(i, [&, i] {
-      played_seed played = play(seed_of(i));
+      seed_outcome outcome = run(seed_of(i));
       const std::lock_guard guard{mutex};
-      ended.emplace(i, std::move(played));
+      ended.emplace(i, std::move(outcome));
       has_ended.notify_one();
     });
     return absl::OkStatus();
@@ -157,15 +157,15 @@ void campaign::play_seeds() {
     return std::pair{one.key(), std::move(one.mapped())};
   };
   bool has_stopped = false;
-  all.take = [&](std::uint64_t i, played_seed played) {
+  all.take = [&](std::uint64_t i, seed_outcome outcome) {
     if (sim::is_interrupted()) {
       is_interrupted_ = true;
       return false;  // the run may have been cut short, so a campaign that continues repeats it
     }
-    has_stopped = !add(seed_of(i), std::move(played));
+    has_stopped = !add(seed_of(i), std::move(outcome));
     return !has_stopped;
   };
-  all.play().IgnoreError();
+  all.run().IgnoreError();
   if (!has_stopped) save_progress();
 }
 
@@ -178,38 +178,39 @@ sim::run_options campaign::options_for(std::uint64_t seed) const {
   return options;
 }
 
-campaign::played_seed campaign::play(std::uint64_t seed) const {
+campaign::seed_outcome campaign::run(std::uint64_t seed) const {
   starting_(seed);
   const stopwatch one;
-  played_seed played{sim::run(options_for(seed)), one.seconds(), {}};
+  seed_outcome outcome{sim::run(options_for(seed)), one.seconds(), {}};
   if (flags_.twice)
-    played.parted = sim::find_divergence(played.report.played, options_for(seed), played.report);
-  return played;
+    outcome.parted =
+        sim::find_divergence(outcome.report.scenario, options_for(seed), outcome.report);
+  return outcome;
 }
 
-bool campaign::add(std::uint64_t seed, played_seed played) {
-  sim::run_report& report = played.report;
-  const bool is_bad = !report.ok() || played.parted;
+bool campaign::add(std::uint64_t seed, seed_outcome outcome) {
+  sim::run_report& report = outcome.report;
+  const bool is_bad = !report.ok() || outcome.parted;
   const bool ends = is_bad && flags_.stop_at_first;
   if (ends) save_progress();  // a campaign that continues begins with this seed
   ++next_;
   testing::totals one = totals_of(report);
-  if (played.parted) {
+  if (outcome.parted) {
     one.found = 1;
     one.failed_seeds = {seed};
   }
   sums_.add(one);
-  speeds_.push_back(static_cast<double>(report.simulated) / 1e9 / played.seconds);
-  // Only failures are played again with recording, so that the many other runs stay cheap.
+  speeds_.push_back(static_cast<double>(report.simulated) / 1e9 / outcome.seconds);
+  // Only failures are run again with recording, so that the many other runs stay cheap.
   if (!report.ok() && !flags_.report.empty() && reported_++ < flags_.reports_max) {
     sim::run_options again = options_for(seed);
     again.record = true;
-    report.record = sim::run(report.played, again).record;
+    report.record = sim::run(report.scenario, again).record;
     if (!sim::is_interrupted() && !write_reports(report, std::nullopt, options_for(seed), flags_))
       all_written_ = false;
   }
   if (is_bad) {
-    if (played.parted) std::cout << "seed " << seed << ": " << played.parted->words();
+    if (outcome.parted) std::cout << "seed " << seed << ": " << outcome.parted->words();
     std::cout << "seed " << seed << ": VIOLATION\n"
               << show_violations(report.violations) << "  repeat with  "
               << how_to_repeat(flags_, seed) << std::endl;

@@ -25,7 +25,7 @@ struct seed_range {
 
 class campaign {
  public:
-  /// `starting` is called with each seed before it is played, on the thread of the run.
+  /// `starting` is called with each seed before it is run, on the thread of the run.
   campaign(
       const sim_flags& flags,
       const sim::run_options& options,
@@ -40,18 +40,18 @@ class campaign {
   [[nodiscard]] bool was_interrupted() const { return is_interrupted_; }
 
  private:
-  struct played_seed {
+  struct seed_outcome {
     sim::run_report report;
     double seconds = 0;
     std::optional<sim::divergence> parted;
   };
 
-  void play_seeds();
+  void run_seeds();
   [[nodiscard]] sim::run_options options_for(std::uint64_t seed) const;
   /// Runs on any thread.
-  [[nodiscard]] played_seed play(std::uint64_t seed) const;
+  [[nodiscard]] seed_outcome run(std::uint64_t seed) const;
   /// Returns false if this failure ends the campaign.
-  [[nodiscard]] bool add(std::uint64_t seed, played_seed played);
+  [[nodiscard]] bool add(std::uint64_t seed, seed_outcome outcome);
   /// Notes and saves the progress, and draws it if standard error is a terminal.
   void show_progress(bool last);
   void note_progress() const;

@@ -49,7 +49,7 @@ absl::StatusOr<seed_range> parse_range(const std::string& text) {
   return range;
 }
 
-// The seed that this thread plays, for the message after a crash.
+// The seed that this thread runs, for the message after a crash.
 thread_local std::uint64_t present_seed = 0;
 
 void report_crash(int signal) {
@@ -77,7 +77,7 @@ sim::decision verdict_on(
   return sim::decide(seen);
 }
 
-int play_one(const sim_flags& flags, const sim::scenario& what, sim::run_options options) {
+int run_scenario(const sim_flags& flags, const sim::scenario& what, sim::run_options options) {
   present_seed = what.seed;
   options.checkpoints = flags.twice;
   options.until_event = flags.until;
@@ -130,12 +130,12 @@ int replay(const sim_flags& flags, const sim::run_options& options) {
     return refuse_sim(absl::StrCat(flags.replay, ": ", std::string{found.status().message()}));
   if (const std::string note = sim::note_on_version(*found); !note.empty())
     std::cout << note << "\n";
-  if (!flags.bug.empty()) return play_one(flags, found->what, options);
+  if (!flags.bug.empty()) return run_scenario(flags, found->what, options);
   if (!found->bug.empty() && !plant_bug(found->bug))
     return refuse_sim(absl::StrCat(flags.replay, ": it needs the bug '", found->bug, "'"));
   sim_flags with_bug = flags;
   with_bug.bug = found->bug;
-  return play_one(with_bug, found->what, options);
+  return run_scenario(with_bug, found->what, options);
 }
 
 // Returns why a flag that was given would have no effect; empty if all have one.
@@ -226,7 +226,7 @@ int run_service(const sim_flags& flags, std::optional<seed_range> seeds) {
   const testing::progress_watch progress{"preparing the first run"};
   if (!flags.replay.empty()) return replay(flags, options);
   if (seeds) return run_many(flags, options, *seeds);
-  return play_one(flags, sim::scenario_of(options), options);
+  return run_scenario(flags, sim::scenario_of(options), options);
 }
 
 int sim_command(const sim_flags& flags, const CLI::App& command) {

@@ -58,16 +58,16 @@ sim::shrunk make_small(
     testing::progress_watch::note(line);
     if (terminal) std::cerr << absl::StrFormat("\r%s, %.0f s   ", line, watch.seconds());
   };
-  testing::progress_watch::note("shrinking: " + show_size(failed.played));
-  sim::shrunk small = sim::shrink(failed.played, failed.violations.front(), quietly, limits);
+  testing::progress_watch::note("shrinking: " + show_size(failed.scenario));
+  sim::shrunk small = sim::shrink(failed.scenario, failed.violations.front(), quietly, limits);
   if (terminal) std::cerr << "\n";
-  const std::string name = absl::StrCat("seed_", failed.played.seed);
+  const std::string name = absl::StrCat("seed_", failed.scenario.seed);
   const std::string stem = absl::StrCat(flags.out, "/", name);
   const sim::repro what{small.smallest, flags.bug, small.found.property, small.found.sentence};
   std::cout << absl::StrFormat(
       "  shrunk       from %s\n               to   %s, %d tries, %.1f s\n"
       "  shows        %s %s: %s: %s\n",
-      show_size(failed.played),
+      show_size(failed.scenario),
       show_size(small.smallest),
       small.tries,
       watch.seconds(),

@@ -54,9 +54,9 @@ bool write_reports(
     const std::optional<sim::shrunk>& small,
     const sim::run_options& options,
     const sim_flags& flags) {
-  const std::string stamp = absl::StrCat("seed-", report.played.seed);
+  const std::string stamp = absl::StrCat("seed-", report.scenario.seed);
   sim::run_record full = *report.record;
-  full.command = how_to_repeat(flags, report.played.seed);
+  full.command = how_to_repeat(flags, report.scenario.seed);
   if (!small || sim::is_interrupted()) return write_one(std::move(full), flags, stamp);
   const sim::repro what{small->smallest, flags.bug, small->found.property, small->found.sentence};
   sim::run_options again = options;

@@ -202,7 +202,7 @@ std::string show_run(
       "%s"
       "  faults       %s\n%s"
       "  repeat with  %s\n",
-      report.played.seed,
+      report.scenario.seed,
       verdict_lines(verdict),
       show_violations(report.violations),
       report.trace_hash,
@@ -211,12 +211,12 @@ std::string show_run(
       simulated / wall_seconds,
       report.actor_steps,
       report.events,
-      report.played.cluster.replicas,
+      report.scenario.cluster.replicas,
       report.elections,
       report.restarts,
       report.lost,
       report.committed,
-      report.played.cluster.clients,
+      report.scenario.cluster.clients,
       report.clients.calls,
       report.clients.acknowledged,
       report.clients.failed,
@@ -228,7 +228,7 @@ std::string show_run(
       report.network.frames_repeated,
       report.network.frames_reordered,
       report.network.frames_corrupted,
-      focus_line(report.played.focus)
+      focus_line(report.scenario.focus)
           + show_transactions(report.clients.transactions, report.clients.port_transactions),
       show_faults(report.fired, report.mattered),
       show_warnings(report.idle_steps),

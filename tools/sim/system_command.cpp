@@ -49,7 +49,7 @@ absl::StatusOr<testing::environment> choices_of(
     const sim_flags& flags, std::optional<seed_range> seeds) {
   testing::environment chosen;
   chosen.report = flags.report;
-  chosen.plays_twice = flags.twice;
+  chosen.runs_twice = flags.twice;
   if (!seeds) chosen.seed = flags.seed;
   if (flags.trace || flags.trace_calls) chosen.on_trace = print_trace_line;
   chosen.survives_interrupts = true;

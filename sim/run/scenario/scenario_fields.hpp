@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file Reads the fields of a scenario file. Each number has a valid range. Outside it, a run
-/// would report false violations, or play something other than the file says.
+/// would report false violations, or run something other than the file says.
 #pragma once
 
 #include "sim/run/scenario/knobs.hpp"

@@ -37,7 +37,7 @@ struct repro {
 /// Returns the sentences that a replay prints if another version wrote the file; otherwise nothing.
 [[nodiscard]] std::string note_on_version(const repro& r);
 
-/// Returns a GoogleTest file with the test `name`, which plays `r` and expects no violation. So it
+/// Returns a GoogleTest file with the test `name`, which runs `r` and expects no violation. So it
 /// fails until the bug is fixed. The test plants the same bug as `r`, if any.
 [[nodiscard]] std::string to_test(const repro& r, const std::string& name);
 

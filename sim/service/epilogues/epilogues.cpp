@@ -19,7 +19,7 @@ void run_bare_drills(
         {options.disks, options.storage_cuts != 0});
     if (!problem.empty()) context.report("storage drill", problem, "disk");
   }
-  // A drill's trace is long, so the drill is traced only if it fails, by playing it again.
+  // A drill's trace is long, so the drill is traced only if it fails, by running it again.
   const prng rng = w.rng_for("core drill");
   if (options.core_rounds == 0 || w.halted() || run_core_drill(rng, options.core_rounds).empty())
     return;

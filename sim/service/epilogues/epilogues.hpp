@@ -11,7 +11,7 @@ namespace atomix::sim {
 /// fails.
 void run_bare_drills(
     operator_context& context, const std::function<void(const std::string&)>& trace);
-/// Plays a drill and an audit on side clusters. The replicas and clients of the run are suspended
+/// Runs a drill and an audit on side clusters. The replicas and clients of the run are suspended
 /// for good. Requires: the history of the run is judged.
 void run_side_clusters(operator_context& context);
 

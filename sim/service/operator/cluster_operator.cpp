@@ -146,16 +146,16 @@ void cluster_operator::after_judgement(void (*epilogue)(operator_context&)) {
     disk_use_.check_at_rest();
     memory_use_.check_at_rest();
   }
-  if (greedy_client_) play_greedy_client(context_, *greedy_client_);
+  if (greedy_client_) run_greedy_client(context_, *greedy_client_);
   goals_.check_at_rest();
   check_overdue_sessions();
-  if (disaster_ && !context_.world.halted()) play_disaster();
+  if (disaster_ && !context_.world.halted()) run_disaster();
   if (changed_state_ && !disaster_) change_state_in_memory(context_, *changed_state_);
   epilogue(context_);
   if (!disaster_ && !changed_state_) damage_.damage_all();
 }
 
-void cluster_operator::play_disaster() {
+void cluster_operator::run_disaster() {
   const std::size_t replica = disaster_->target % context_.cluster.replicas();
   if (image_) return recover_after_disaster(context_, *disaster_, replica, *image_);
   if (disk* const backups = backup_->media())

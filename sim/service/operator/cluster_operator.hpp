@@ -61,7 +61,7 @@ class cluster_operator final : public fault_operator {
 
  private:
   void save_backup(std::size_t replica);
-  void play_disaster();
+  void run_disaster();
   void begin_overdue_sessions(const fault& f);
   void check_overdue_sessions();
 

@@ -62,7 +62,7 @@ void print_at_once(std::string_view text) {
   }
 }
 
-std::string lines_to_play_again(const std::string& command) {
+std::string lines_to_run_again(const std::string& command) {
   return "  to play it again:\n    " + command + "\n";
 }
 
@@ -73,7 +73,7 @@ seed_note::~seed_note() {
 }
 
 void seed_note::set(const std::string& activity, const std::string& command) {
-  slot_.set(activity + "\n" + lines_to_play_again(command));
+  slot_.set(activity + "\n" + lines_to_run_again(command));
 }
 
 void seed_note::print(const char* event) const {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What a thread is playing, as text that is ready for a signal handler.
+/// \file What a thread is running, as text that is ready for a signal handler.
 #pragma once
 
 #include <string>
@@ -11,9 +11,9 @@ namespace atomix::testing {
 void print_at_once(std::string_view text);
 
 /// Returns the lines that show `command`, for printing below the line that names a seed.
-[[nodiscard]] std::string lines_to_play_again(const std::string& command);
+[[nodiscard]] std::string lines_to_run_again(const std::string& command);
 
-/// A note about the seed that a thread plays. That thread sets it, and a signal handler on any
+/// A note about the seed that a thread runs. That thread sets it, and a signal handler on any
 /// thread may print it.
 class seed_note {
  public:

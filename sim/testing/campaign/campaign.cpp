@@ -32,13 +32,13 @@ std::string command_of_seed(std::uint64_t seed) {
   return command_again("ATOMIX_SEED", absl::StrCat(seed));
 }
 
-finding finding_of_difference(const run_outcome& played) {
+finding finding_of_difference(const run_outcome& outcome) {
   std::string sentence = absl::StrCat(
       "two runs with the same seed differ: your code depends on more "
       "than its input (a clock, its own random numbers, a pointer, a static variable)\n",
-      played.difference);
-  if (!played.ok()) {
-    const sim::violation& v = played.found;
+      outcome.difference);
+  if (!outcome.ok()) {
+    const sim::violation& v = outcome.found;
     absl::StrAppendFormat(
         &sentence,
         "the first play violated \"%s\" at %s, %s: %s",
@@ -50,9 +50,9 @@ finding finding_of_difference(const run_outcome& played) {
   return {determinism_claim, std::move(sentence), "the experiment", {}};
 }
 
-bool may_be_shrunk(const run_outcome& played) {
-  const std::string& check = played.found.property;
-  return !played.ok() && check != sim::guest_start_check && check != sim::guest_tracing_check
+bool may_be_shrunk(const run_outcome& outcome) {
+  const std::string& check = outcome.found.property;
+  return !outcome.ok() && check != sim::guest_start_check && check != sim::guest_tracing_check
          && !sim::is_interrupted();
 }
 
@@ -112,15 +112,14 @@ bool campaign::is_for_another(const std::string& repro) const {
   return is_of_this_test(repro) && !sim::parse_repro(repro, runs_.about()).ok();
 }
 
-void campaign::play(
-    const sim::scenario& what, const std::string& name, const std::string& command) {
+void campaign::run(const sim::scenario& what, const std::string& name, const std::string& command) {
   if (is_over()) return;
   watch_.begin("played " + name, command);
   progress_watch::note("playing " + name);
   last_.what = what;
   runs_.follow_places(sim::place_learning::nothing, !what.placed.empty());
-  add(what.seed, runs_.play(what));
-  result_.cause = cause_of(last_.played);
+  add(what.seed, runs_.run(what));
+  result_.cause = cause_of(last_.outcome);
   compare_host_files();
 }
 
@@ -139,7 +138,7 @@ void campaign::compare_host_files() {
   }
 }
 
-void campaign::play_seeds(const options& how, const environment& chosen, bool compares_first) {
+void campaign::run_seeds(const options& how, const environment& chosen, bool compares_first) {
   const shard part = chosen.seed ? shard{} : chosen.part;
   if (!is_over()) require(runs_.prepare(how));
   if (is_over()) return;
@@ -149,11 +148,11 @@ void campaign::play_seeds(const options& how, const environment& chosen, bool co
   child_pool children;
   sim::campaign_loop<run_outcome> all{
       part.share_of(how.runs), std::max<std::size_t>(where_.jobs, 1), {}, {}, {}};
-  const auto play = [&](std::uint64_t i) {
-    return play_seed(seed_of(i), chosen.plays_twice || (compares_first && i == 0));
+  const auto run_one = [&](std::uint64_t i) {
+    return run_seed(seed_of(i), chosen.runs_twice || (compares_first && i == 0));
   };
   const auto answer = [&](std::uint64_t i) {
-    return answer_of(std::bind_front(play, i));
+    return answer_of(std::bind_front(run_one, i));
   };
   all.start = [&](std::uint64_t i) {
     if (where_.jobs == 0) return absl::OkStatus();
@@ -163,110 +162,110 @@ void campaign::play_seeds(const options& how, const environment& chosen, bool co
     watch_seed("played", seed_of(first), chosen.survives_interrupts ? "" : summary_so_far(result_));
     progress_watch::note(
         absl::StrFormat("%d of %d seeds, playing seed %d", first, all.count, seed_of(first)));
-    if (where_.jobs == 0) return {first, play(first)};
+    if (where_.jobs == 0) return {first, run_one(first)};
     const auto ended = children.wait();
     if (!ended) return {first, {}};  // `add` ignores it
     return {ended->first, outcome_of(ended->second)};
   };
-  all.take = [&](std::uint64_t i, run_outcome played) {
-    add(seed_of(i), std::move(played));
+  all.take = [&](std::uint64_t i, run_outcome outcome) {
+    add(seed_of(i), std::move(outcome));
     return !is_over() && !sim::is_interrupted();
   };
-  require(all.play());
+  require(all.run());
   children.end_all();
   if (result_.runs == 0) return;
   last_.what = runs_.draw(result_.seed);
   if (first_excused_exit_ && !is_over() && !sim::is_interrupted())
-    play_without_faults(*first_excused_exit_);
-  if (!may_be_shrunk(last_.played)) return;
+    run_without_faults(*first_excused_exit_);
+  if (!may_be_shrunk(last_.outcome)) return;
   shrink_failure(how, command_of_seed(result_.seed));
-  // Further plays would add to the trace.
-  if (!last_.played.difference.empty() || runs_.is_traced() || sim::is_interrupted()) return;
+  // Further runs would add to the trace.
+  if (!last_.outcome.difference.empty() || runs_.is_traced() || sim::is_interrupted()) return;
   watch_seed("tried a disk like ext4 for", result_.seed);
   progress_watch::note(absl::StrCat("trying seed ", result_.seed, " on a disk like ext4"));
   result_.happens_on_ext4 = happens_on_ext4(runs_, smallest_.value_or(last_), where_);
 }
 
 // Some fault is near at almost any moment of a run, and so excuses a guest that always exits.
-void campaign::play_without_faults(std::uint64_t seed) {
+void campaign::run_without_faults(std::uint64_t seed) {
   watch_seed("played without faults the", seed);
   progress_watch::note(absl::StrCat("playing seed ", seed, " without its faults"));
   sim::scenario calm = runs_.draw(seed);
   calm.faults.faults.clear();
-  const auto play = [&] {
-    return runs_.play(calm);
+  const auto run_one = [&] {
+    return runs_.run(calm);
   };
-  run_outcome played = where_.jobs == 0 ? play() : try_in_child(play, where_.hang_limit);
-  if (played.ok()) return;
+  run_outcome outcome = where_.jobs == 0 ? run_one() : try_in_child(run_one, where_.hang_limit);
+  if (outcome.ok()) return;
   result_.seed = seed;
-  result_.trace_hash = played.trace_hash;
-  result_.found = finding_of(played.found);
+  result_.trace_hash = outcome.trace_hash;
+  result_.found = finding_of(outcome.found);
   result_.sums.warnings.insert(
       absl::StrCat(
           "a fault excused an exit in the run of seed ",
           seed,
           ", but it also fails without faults"));
-  last_ = {std::move(calm), std::move(played)};
+  last_ = {std::move(calm), std::move(outcome)};
 }
 
 void campaign::watch_seed(const char* verb, std::uint64_t seed, const std::string& more) {
   watch_.begin(absl::StrCat(verb, " seed ", seed, more), command_of_seed(seed));
 }
 
-run_outcome campaign::play_seed(std::uint64_t seed, bool compares) {
+run_outcome campaign::run_seed(std::uint64_t seed, bool compares) {
   const sim::scenario what = runs_.draw(seed);
-  run_outcome played = runs_.play(what);
-  if (played.ok() && !compares) return played;
-  const std::string violated = ", which had violated \"" + played.found.property + "\"";
-  watch_seed("repeated", seed, played.ok() ? "" : violated);
-  played.difference = runs_.difference_of(what);
-  if (sim::is_interrupted()) played.difference.clear();  // the second play was cut short
-  return played;
+  run_outcome outcome = runs_.run(what);
+  if (outcome.ok() && !compares) return outcome;
+  const std::string violated = ", which had violated \"" + outcome.found.property + "\"";
+  watch_seed("repeated", seed, outcome.ok() ? "" : violated);
+  outcome.difference = runs_.difference_of(what);
+  if (sim::is_interrupted()) outcome.difference.clear();  // the second run was cut short
+  return outcome;
 }
 
-void campaign::add(std::uint64_t seed, run_outcome played) {
-  if (sim::is_interrupted() && played.ok()) return;  // it may have been cut short
+void campaign::add(std::uint64_t seed, run_outcome outcome) {
+  if (sim::is_interrupted() && outcome.ok()) return;  // it may have been cut short
   result_.seed = seed;
-  result_.trace_hash = played.trace_hash;
-  sums_.add(played.sums);
-  if (!first_excused_exit_ && played.sums.guests.contains(sim::excused_exits))
+  result_.trace_hash = outcome.trace_hash;
+  sums_.add(outcome.sums);
+  if (!first_excused_exit_ && outcome.sums.guests.contains(sim::excused_exits))
     first_excused_exit_ = seed;
-  for (const failure_name& other : played.others)
+  for (const failure_name& other : outcome.others)
     sums_.warnings.insert("the run has another failure: " + visible(other.title));
-  if (played.survived != nullptr)
-    sums_.warnings.insert(absl::StrCat("the run of seed ", seed, " ", played.survived));
-  if (played.sums.inconclusive != 0 && sums_.inconclusive == 1 && !played.sums.guests.empty())
+  if (outcome.survived != nullptr)
+    sums_.warnings.insert(absl::StrCat("the run of seed ", seed, " ", outcome.survived));
+  if (outcome.sums.inconclusive != 0 && sums_.inconclusive == 1 && !outcome.sums.guests.empty())
     sums_.warnings.insert(absl::StrCat("the first inconclusive run has the seed ", seed));
   result_.sums = static_cast<const tally&>(sums_);
   result_.runs = sums_.runs;
   result_.inconclusive = sums_.inconclusive;
-  if (!played.ok()) result_.found = finding_of(played.found);
-  if (!played.difference.empty()) result_.found = finding_of_difference(played);
-  last_.played = std::move(played);
+  if (!outcome.ok()) result_.found = finding_of(outcome.found);
+  if (!outcome.difference.empty()) result_.found = finding_of_difference(outcome);
+  last_.outcome = std::move(outcome);
 }
 
 void campaign::shrink_failure(const options& how, const std::string& command) {
-  run_outcome& played = last_.played;
-  if (!may_be_shrunk(played)) return;
+  run_outcome& outcome = last_.outcome;
+  if (!may_be_shrunk(outcome)) return;
   const std::uint64_t seed = result_.seed;
-  if (played.died_in_step && !dies_again(runs_, last_, where_)) {
-    played.difference = "NOT DETERMINISTIC: the second play did not end in the same way\n";
-    result_.found = finding_of_difference(played);
+  if (outcome.died_in_step && !dies_again(runs_, last_, where_)) {
+    outcome.difference = "NOT DETERMINISTIC: the second play did not end in the same way\n";
+    result_.found = finding_of_difference(outcome);
   }
-  if (!played.difference.empty() || how.shrink_runs == 0) return;
+  if (!outcome.difference.empty() || how.shrink_runs == 0) return;
   print_at_once(
       absl::StrFormat(
           "atomix: seed %d violates \"%s\". Shrinking it takes at most %d runs\n%s",
           seed,
-          played.found.property,
+          outcome.found.property,
           how.shrink_runs,
-          lines_to_play_again(command)));
+          lines_to_run_again(command)));
   watch_seed("shrank the failure of", seed);
   smallest_ = shrink(runs_, last_, how, where_);
-  const sim::violation& shown = smallest_->played.found;
+  const sim::violation& shown = smallest_->outcome.found;
   result_.smallest.emplace(std::make_shared<const sim::scenario>(smallest_->what));
   result_.shown = finding_of(shown);
-  result_.repro = scenario_file_of(runs_, *smallest_, played);
+  result_.repro = scenario_file_of(runs_, *smallest_, outcome);
   write_repro(how.directory);
 }
 
@@ -274,12 +273,12 @@ void campaign::judge_scenario() {
   judge(result_, evidence_of(sums_), extent::part);
 }
 
-void campaign::judge_seeds(extent played) {
-  judge(result_, runs_.evidence_of_drawn(sums_), played);
+void campaign::judge_seeds(extent scope) {
+  judge(result_, runs_.evidence_of_drawn(sums_), scope);
 }
 
 void campaign::keep_repro() {
-  const sim::violation& found = last_.played.found;
+  const sim::violation& found = last_.outcome.found;
   result_.repro = sim::to_json({last_.what, "", found.property, found.sentence}, runs_.about());
 }
 
@@ -301,9 +300,9 @@ void campaign::tell_again(const environment& chosen) {
     const std::string seed = absl::StrCat(sums_.inconclusive_seeds.front());
     return tell("the first inconclusive run", "ATOMIX_SEED", seed);
   }
-  // Of the seeds that pass, only the first is played twice. With this number of runs it is the last
-  // one too.
-  if (last_.played.ok() && !last_.played.difference.empty())
+  // Of the seeds that pass, only the first is executed twice. With this number of runs it is the
+  // last one too.
+  if (last_.outcome.ok() && !last_.outcome.difference.empty())
     return tell("that seed, twice", "ATOMIX_RUNS", absl::StrCat(chosen.part.position_of(0) + 1));
   if (!result_.repro_file.empty())
     tell("what it was shrunk to", "ATOMIX_REPLAY", path_from_start(result_.repro_file));

@@ -6,7 +6,7 @@
 #include "sim/testing/accidents/run_watch.hpp"
 #include "sim/testing/campaign/child_pool.hpp"
 #include "sim/testing/campaign/environment.hpp"
-#include "sim/testing/campaign/player.hpp"
+#include "sim/testing/campaign/runner.hpp"
 #include "sim/testing/campaign/shrinking.hpp"
 #include "sim/testing/campaign/verdicts.hpp"
 #include "sim/testing/result.hpp"
@@ -22,7 +22,7 @@
 
 namespace atomix::testing {
 
-/// A campaign plays nothing more after a violation or a usage error.
+/// A campaign runs nothing more after a violation or a usage error.
 class campaign {
  public:
   explicit campaign(const experiment_maker& what, const isolation& where = {});
@@ -38,18 +38,18 @@ class campaign {
   /// Whether `repro` belongs to another experiment of the same test. A test may check several.
   [[nodiscard]] bool is_for_another(const std::string& repro) const;
 
-  /// Plays `what` once, in this process. `name` and `command` are printed if the test dies.
-  void play(const sim::scenario& what, const std::string& name, const std::string& command);
-  /// Plays the seeds of the chosen shard until one fails. That one is played again, and shrunk.
-  /// With `compares_first`, the first seed is played twice in any case.
-  void play_seeds(const options& how, const environment& chosen, bool compares_first);
+  /// Runs `what` once, in this process. `name` and `command` are printed if the test dies.
+  void run(const sim::scenario& what, const std::string& name, const std::string& command);
+  /// Runs the seeds of the chosen shard until one fails. That one is run again, and shrunk.
+  /// With `compares_first`, the first seed is run twice in any case.
+  void run_seeds(const options& how, const environment& chosen, bool compares_first);
   /// Shrinks the last run, if it has failed and `how` asks for that. `command` repeats it.
   void shrink_failure(const options& how, const std::string& command);
 
-  /// Gives the verdict on a scenario that `play` has got.
+  /// Gives the verdict on a scenario that `run` has got.
   void judge_scenario();
   /// Gives the verdict on runs that this campaign has drawn.
-  void judge_seeds(extent played);
+  void judge_seeds(extent scope);
 
   /// Stores the last run in the result as a repro. This is for failures that RapidCheck shrinks.
   void keep_repro();
@@ -65,9 +65,9 @@ class campaign {
 
  private:
   void watch_seed(const char* verb, std::uint64_t seed, const std::string& more = {});
-  [[nodiscard]] run_outcome play_seed(std::uint64_t seed, bool compares);
-  void add(std::uint64_t seed, run_outcome played);
-  void play_without_faults(std::uint64_t seed);
+  [[nodiscard]] run_outcome run_seed(std::uint64_t seed, bool compares);
+  void add(std::uint64_t seed, run_outcome outcome);
+  void run_without_faults(std::uint64_t seed);
   void compare_host_files();
   void write_repro(const std::string& directory);
   [[nodiscard]] sim::run_record record_of(const failure& shown) const;
@@ -77,11 +77,11 @@ class campaign {
 
   isolation where_;
   fork_turn turn_;
-  player runs_;
+  runner runs_;
   run_watch watch_;
   progress_watch progress_{"preparing the first run"};
   std::vector<std::string> host_files_;  // of the scenario file that was read
-  failure last_;                         // the last run that was played; it may have passed
+  failure last_;                         // the last run that was executed; it may have passed
   std::optional<failure> smallest_;
   std::optional<std::uint64_t> first_excused_exit_;  // the seed of that run
   totals sums_;

@@ -11,7 +11,7 @@
 
 namespace atomix::testing {
 
-/// Of a campaign's runs, a shard plays every `count`th, beginning with the `number`th.
+/// Of a campaign's runs, a shard executes every `count`th, beginning with the `number`th.
 struct shard {
   std::uint64_t number = 1;
   std::uint64_t count = 1;
@@ -42,8 +42,8 @@ struct environment {
   // Only `atomix sim --system` sets the rest.
   std::function<void(const std::string& line)> on_trace;  ///< takes the place of `trace`
   bool survives_interrupts = false;                       ///< the caller prints the summary then
-  bool plays_twice = false;                               ///< each seed, and not only the first one
-  bool insists_on_repro = false;  ///< never plays seeds in its place, and shrinks it if asked to
+  bool runs_twice = false;                                ///< each seed, and not only the first one
+  bool insists_on_repro = false;  ///< never runs seeds in its place, and shrinks it if asked to
 };
 
 /// Errors: invalid_argument, with the variable and what it should be.

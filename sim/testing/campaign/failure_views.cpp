@@ -18,42 +18,43 @@ bool is_found_by_parent(const sim::violation& v) {
 }  // namespace
 
 // Holds and other events have a limit each, so that many holds do not hide a crash.
-std::string cause_of(const run_outcome& played) {
+std::string cause_of(const run_outcome& outcome) {
   int holds_left = 3;
   int others_left = 6;
   std::size_t hidden = 0;
   std::string text;
-  const auto& events = played.places.events;
+  const auto& events = outcome.places.events;
   for (auto each = events.rbegin(); each != events.rend(); ++each) {
-    if (each->at > played.found.moment()) continue;
+    if (each->at > outcome.found.moment()) continue;
     if (--(each->is_hold ? holds_left : others_left) < 0) {
       ++hidden;
     } else {
       text.insert(0, absl::StrCat("  ", sim::show_time(each->at), "  ", each->text, "\n"));
     }
   }
-  if (played.ok() || text.empty()) return {};
+  if (outcome.ok() || text.empty()) return {};
   if (hidden == 0) return "cause:\n" + text;
   return absl::StrCat("cause:\n  (", hidden, " earlier events are not shown)\n", text);
 }
 
-std::string scenario_file_of(const player& runs, const failure& shown, const run_outcome& first) {
-  sim::repro file{shown.what, "", shown.played.found.property, shown.played.found.sentence};
+std::string scenario_file_of(const runner& runs, const failure& shown, const run_outcome& first) {
+  sim::repro file{shown.what, "", shown.outcome.found.property, shown.outcome.found.sentence};
   for (const auto& [line, lives] : first.sums.host_files)
     file.host_files.push_back(line);
   return sim::to_json(file, runs.about());
 }
 
-sim::run_record record_of(const player& runs, const failure& shown) {
+sim::run_record record_of(const runner& runs, const failure& shown) {
   sim::run_options how = runs.plain_options();
   how.record = true;
-  if (shown.played.died_in_step.value_or(0) != 0) how.until_event = *shown.played.died_in_step - 1;
+  if (shown.outcome.died_in_step.value_or(0) != 0)
+    how.until_event = *shown.outcome.died_in_step - 1;
   sim::run_record record = *sim::run(shown.what, how).record;
-  if (const sim::violation& v = shown.played.found; is_found_by_parent(v)) {
+  if (const sim::violation& v = shown.outcome.found; is_found_by_parent(v)) {
     record.valid = false;
     record.findings.insert(record.findings.begin(), {v.property, v.sentence, v.where, v.moment()});
   }
-  const auto& claim = shown.played.found.property;
+  const auto& claim = shown.outcome.found.property;
   const auto own = std::ranges::find(record.findings, claim, &sim::reported_violation::check);
   if (own != record.findings.end()) std::rotate(record.findings.begin(), own, own + 1);
   return record;

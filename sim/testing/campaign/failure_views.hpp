@@ -11,13 +11,13 @@ namespace atomix::testing {
 
 /// Returns the last aimed faults before the failure, in plain words; empty if there are none.
 /// Requires: the run was asked to explain.
-[[nodiscard]] std::string cause_of(const run_outcome& played);
+[[nodiscard]] std::string cause_of(const run_outcome& outcome);
 
 /// `first` is the outcome before any shrinking: it knows the files of the host.
 [[nodiscard]] std::string scenario_file_of(
-    const player& runs, const failure& shown, const run_outcome& first);
+    const runner& runs, const failure& shown, const run_outcome& first);
 
-/// Plays the run again, in this process. A run that dies is recorded up to the step before.
-[[nodiscard]] sim::run_record record_of(const player& runs, const failure& shown);
+/// Repeats the run, in this process. A run that dies is recorded up to the step before.
+[[nodiscard]] sim::run_record record_of(const runner& runs, const failure& shown);
 
 }  // namespace atomix::testing

@@ -85,7 +85,7 @@ sim::violation violation_of_death(const child_end& end) {
   if (!end.errors.empty()) v.sentence += "  standard error:\n" + excerpt_of_errors(end.errors);
   absl::StripTrailingAsciiWhitespace(&v.sentence);
   if (seen.step == 0) {
-    // The moment is unknown, so the shrinker must play each run to its end.
+    // The moment is unknown, so the shrinker must execute each run to its end.
     v.at = sim::sim_time{1} << 62U;
     v.happened = 0;
   }
@@ -100,45 +100,45 @@ failure_name name_of_failure(const std::string& claim, const sim::place_notes& a
 }
 
 // GoogleTest keeps a failed EXPECT in the memory of the child, where the test would never see it.
-std::string answer_of(const std::function<run_outcome()>& play) {
+std::string answer_of(const std::function<run_outcome()>& run_one) {
   const bool had_failed = has_test_failed();
-  run_outcome played = play();
-  if ((played.ok() || played.is_accepted) && !had_failed && has_test_failed()) {
-    if (!played.ok()) played.others.push_back(played.name());
-    played.places.place_of_failure.clear();
-    played.found = {
+  run_outcome outcome = run_one();
+  if ((outcome.ok() || outcome.is_accepted) && !had_failed && has_test_failed()) {
+    if (!outcome.ok()) outcome.others.push_back(outcome.name());
+    outcome.places.place_of_failure.clear();
+    outcome.found = {
         expectation_check,
         "an assertion of GoogleTest failed in this run. Its message is in the output above",
-        static_cast<sim::sim_time>(played.sums.simulated.count()),
+        static_cast<sim::sim_time>(outcome.sums.simulated.count()),
         "the experiment"};
   }
   json fields;
-  for_each_field(played, [&fields](const auto& field) { add_field(fields, field); });
+  for_each_field(outcome, [&fields](const auto& field) { add_field(fields, field); });
   std::string answer;
   json::to_cbor(fields, answer);  // unlike JSON, it takes texts that are not UTF-8
   return answer;
 }
 
 run_outcome outcome_of(const child_end& end) {
-  run_outcome played;
+  run_outcome outcome;
   if (end.answer) {
     const json fields = json::from_cbor(*end.answer);
     auto next = fields.begin();
-    for_each_field(played, [&next](auto& field) { read_field(*next++, field); });
-    played.survived = end.seen.what;
+    for_each_field(outcome, [&next](auto& field) { read_field(*next++, field); });
+    outcome.survived = end.seen.what;
   } else {
-    played.found = violation_of_death(end);
-    played.died_in_step = end.seen.step;
-    played.sums.runs = played.sums.found = 1;
+    outcome.found = violation_of_death(end);
+    outcome.died_in_step = end.seen.step;
+    outcome.sums.runs = outcome.sums.found = 1;
   }
-  return played;
+  return outcome;
 }
 
 run_outcome try_in_child(
-    const std::function<run_outcome()>& play,
+    const std::function<run_outcome()>& run_one,
     std::chrono::milliseconds hang_limit,
     const run_outcome& otherwise) {
-  const auto end = run_in_child({[&play] { return answer_of(play); }, hang_limit, true});
+  const auto end = run_in_child({[&run_one] { return answer_of(run_one); }, hang_limit, true});
   return end.ok() ? outcome_of(*end) : otherwise;
 }
 

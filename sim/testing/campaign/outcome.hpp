@@ -32,12 +32,12 @@ struct run_outcome {
   sim::violation found;  ///< its property is empty if the run passed
   std::uint64_t trace_hash = 0;
   totals sums;
-  std::string difference;  ///< how a second play differed; empty: it did not, or there was none
+  std::string difference;  ///< how a second run differed; empty: it did not, or there was none
   std::optional<std::uint64_t> died_in_step;  ///< see `accident::step`
   const char* survived = nullptr;             ///< see `accident::what`: the child went on after it
   sim::place_notes places;
   std::vector<failure_name> others;  ///< the failures of the run besides `found`
-  bool is_accepted = false;          ///< see `player::accept`. A child does not send it
+  bool is_accepted = false;          ///< see `runner::accept`. A child does not send it
 
   [[nodiscard]] failure_name name() const { return name_of_failure(found.property, places); }
   [[nodiscard]] bool ok() const { return found.property.empty(); }
@@ -48,14 +48,14 @@ struct run_outcome {
   }
 };
 
-/// Plays a run in a child, and serializes its outcome for the parent.
-[[nodiscard]] std::string answer_of(const std::function<run_outcome()>& play);
+/// Executes a run in a child, and serializes its outcome for the parent.
+[[nodiscard]] std::string answer_of(const std::function<run_outcome()>& run_one);
 /// Returns the outcome that a child has sent, or one that describes how the child died.
 [[nodiscard]] run_outcome outcome_of(const child_end& end);
-/// Plays one run in a child, and suppresses its standard error. Returns `otherwise` if no child can
-/// start.
+/// Executes one run in a child, and suppresses its standard error. Returns `otherwise` if no child
+/// can start.
 [[nodiscard]] run_outcome try_in_child(
-    const std::function<run_outcome()>& play,
+    const std::function<run_outcome()>& run_one,
     std::chrono::milliseconds hang_limit,
     const run_outcome& otherwise = {});
 

@@ -35,8 +35,8 @@ sim::scenario with_repeated(sim::scenario what, hold_list holds, std::uint64_t r
 
 class place_shrinker {
  public:
-  place_shrinker(failure failed, const limited_play& play)
-      : best_(without_idle_faults(std::move(failed))), play_(play) {}
+  place_shrinker(failure failed, const limited_run& run_one)
+      : best_(without_idle_faults(std::move(failed))), run_one_(run_one) {}
 
   failure take() && {
     if (best_.what.placed.empty()) return std::move(best_);
@@ -65,7 +65,7 @@ class place_shrinker {
   // Removing the faults that fire last changes nothing before them. Then the last one is needed.
   void drop_last_faults() {
     for (std::size_t count = best_.what.placed.size() / 2; count > 0 && !is_over_;) {
-      const std::vector<sim::fired_fault>& fired = best_.played.places.fired;
+      const std::vector<sim::fired_fault>& fired = best_.outcome.places.fired;
       sim::scenario less = best_.what;
       std::set<std::size_t> kept;
       for (std::size_t i = 0; i + count < fired.size(); ++i)
@@ -78,19 +78,19 @@ class place_shrinker {
   }
 
   bool attempt(sim::scenario candidate) {
-    std::optional<run_outcome> played = is_over_ ? std::nullopt : play_(candidate);
-    is_over_ = !played;
-    if (!played || !played->fails_like(best_.played)) return false;
-    best_ = without_idle_faults({std::move(candidate), *std::move(played)});
+    std::optional<run_outcome> outcome = is_over_ ? std::nullopt : run_one_(candidate);
+    is_over_ = !outcome;
+    if (!outcome || !outcome->fails_like(best_.outcome)) return false;
+    best_ = without_idle_faults({std::move(candidate), *std::move(outcome)});
     return true;
   }
 
   // Returns one hold for each place, the last one before the failure first.
   [[nodiscard]] std::vector<sim::placed_fault> held_places() const {
-    std::vector<sim::fired_fault> fired = best_.played.places.fired;
+    std::vector<sim::fired_fault> fired = best_.outcome.places.fired;
     std::ranges::reverse(fired);
     std::ranges::stable_partition(fired, [this](const sim::fired_fault& each) {
-      return each.at <= best_.played.found.moment();
+      return each.at <= best_.outcome.found.moment();
     });
     std::vector<sim::placed_fault> holds;
     std::set<sim::program_place> seen;
@@ -115,14 +115,14 @@ class place_shrinker {
   }
 
   failure best_;
-  const limited_play& play_;
+  const limited_run& run_one_;
   bool is_over_ = false;
 };
 
 }  // namespace
 
 failure without_idle_faults(failure failed) {
-  std::vector<sim::fired_fault>& fired = failed.played.places.fired;
+  std::vector<sim::fired_fault>& fired = failed.outcome.places.fired;
   std::vector<sim::fired_fault> by_position = fired;
   std::ranges::sort(by_position, {}, &sim::fired_fault::position);
   std::vector<sim::placed_fault> kept;
@@ -134,12 +134,12 @@ failure without_idle_faults(failure failed) {
         std::ranges::lower_bound(by_position, each.position, {}, &sim::fired_fault::position);
     each.position = static_cast<std::size_t>(found - by_position.begin());
   }
-  if (!failed.played.died_in_step) failed.what.placed = std::move(kept);
+  if (!failed.outcome.died_in_step) failed.what.placed = std::move(kept);
   return failed;
 }
 
-failure shrink_places(failure failed, const limited_play& play) {
-  return place_shrinker{std::move(failed), play}.take();
+failure shrink_places(failure failed, const limited_run& run_one) {
+  return place_shrinker{std::move(failed), run_one}.take();
 }
 
 }  // namespace atomix::testing

@@ -10,13 +10,13 @@
 
 namespace atomix::testing {
 
-/// Plays a scenario. Returns nothing once the time for shrinking is over.
-using limited_play = std::function<std::optional<run_outcome>(const sim::scenario&)>;
+/// Runs a scenario. Returns nothing once the time for shrinking is over.
+using limited_run = std::function<std::optional<run_outcome>(const sim::scenario&)>;
 
 /// Removes the placed faults that have not fired. That does not change the run.
 [[nodiscard]] failure without_idle_faults(failure failed);
 
 /// Returns a scenario that fails in the same way. All its placed faults fire.
-[[nodiscard]] failure shrink_places(failure failed, const limited_play& play);
+[[nodiscard]] failure shrink_places(failure failed, const limited_run& run_one);
 
 }  // namespace atomix::testing

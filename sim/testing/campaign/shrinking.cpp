@@ -22,7 +22,7 @@ namespace {
 // would take too long.
 std::chrono::milliseconds limit_of_tries(const failure& failed, const isolation& where) {
   constexpr std::chrono::milliseconds shortest{50};
-  if (failed.played.found.property != hang_check) return where.hang_limit;
+  if (failed.outcome.found.property != hang_check) return where.hang_limit;
   return std::min(where.hang_limit, std::max(shortest, where.hang_limit / 25));
 }
 
@@ -35,17 +35,17 @@ std::chrono::milliseconds hang_limit_of(
       where.hang_limit, std::chrono::minutes{about.has_guests ? 5 : 0});
 }
 
-bool dies_again(player& runs, const failure& failed, const isolation& where) {
+bool dies_again(runner& runs, const failure& failed, const isolation& where) {
   const auto again = try_in_child(
-      [&] { return runs.play(failed.what); }, limit_of_tries(failed, where), failed.played);
-  return again.found.property == failed.played.found.property;
+      [&] { return runs.run(failed.what); }, limit_of_tries(failed, where), failed.outcome);
+  return again.found.property == failed.outcome.found.property;
 }
 
-std::optional<bool> happens_on_ext4(player& runs, const failure& failed, const isolation& where) {
+std::optional<bool> happens_on_ext4(runner& runs, const failure& failed, const isolation& where) {
   constexpr std::uint64_t outcomes = 40;
-  const auto play = [&](const sim::scenario& what) {
-    if (where.jobs == 0) return runs.play(what);
-    return try_in_child([&] { return runs.play(what); }, limit_of_tries(failed, where));
+  const auto run_one = [&](const sim::scenario& what) {
+    if (where.jobs == 0) return runs.run(what);
+    return try_in_child([&] { return runs.run(what); }, limit_of_tries(failed, where));
   };
   if (failed.what.cluster.disks == sim::disk_model::ext4) return std::nullopt;
   // A run that dies leaves no counts.
@@ -55,19 +55,19 @@ std::optional<bool> happens_on_ext4(player& runs, const failure& failed, const i
            || effect == sim::fault_kind::struck;
   };
   if (std::ranges::none_of(failed.what.faults.faults, cuts_power)) return std::nullopt;
-  if (!failed.played.died_in_step && play(failed.what).sums.crashes == 0) return std::nullopt;
+  if (!failed.outcome.died_in_step && run_one(failed.what).sums.crashes == 0) return std::nullopt;
   sim::scenario other = failed.what;
   other.cluster.disks = sim::disk_model::ext4;
   for (other.cluster.disk_noise = 0; other.cluster.disk_noise < outcomes;
        ++other.cluster.disk_noise) {
-    if (play(other).found.property == failed.played.found.property) return true;
+    if (run_one(other).found.property == failed.outcome.found.property) return true;
     if (sim::is_interrupted()) return std::nullopt;
   }
   return false;
 }
 
 failure shrink(
-    player& runs,
+    runner& runs,
     const failure& failed,
     const options& how,
     const isolation& where,
@@ -88,13 +88,13 @@ failure shrink(
     progress_watch::note(absl::StrFormat(line, failed.what.seed, tries, how.shrink_runs, size));
   };
   runs.follow_places(sim::place_learning::nothing, false);
-  const auto play_places = [&](const sim::scenario& what) -> std::optional<run_outcome> {
+  const auto run_places = [&](const sim::scenario& what) -> std::optional<run_outcome> {
     if (has_used(time / 2) || tries >= how.shrink_runs) return std::nullopt;
     count_try();
-    if (where.jobs == 0) return runs.play(what);
-    return try_in_child([&] { return runs.play(what); }, limit_of_tries(failed, where));
+    if (where.jobs == 0) return runs.run(what);
+    return try_in_child([&] { return runs.run(what); }, limit_of_tries(failed, where));
   };
-  const failure placed = failed.what.placed.empty() ? failed : shrink_places(failed, play_places);
+  const failure placed = failed.what.placed.empty() ? failed : shrink_places(failed, run_places);
   size = placed.what.size_text();
 
   sim::shrink_limits limits;
@@ -104,30 +104,30 @@ failure shrink(
     size = less.size_text();
   };
   // Another failure may end the run first. The history is still checked, but only with `calm_end`.
-  const sim::violation& wanted = failed.played.found;
-  const bool follows_other = wanted.happened && !failed.played.others.empty();
-  limits.play = [&](const sim::scenario& what, sim::run_options played) {
+  const sim::violation& wanted = failed.outcome.found;
+  const bool follows_other = wanted.happened && !failed.outcome.others.empty();
+  limits.run_candidate = [&](const sim::scenario& what, sim::run_options settings) {
     count_try();
-    played.calm_end = played.calm_end || follows_other;
+    settings.calm_end = settings.calm_end || follows_other;
     if (where.jobs == 0) {
-      std::vector<sim::violation> found = sim::run(what, played).violations;
+      std::vector<sim::violation> found = sim::run(what, settings).violations;
       const auto own = std::ranges::find(found, wanted.property, &sim::violation::property);
       if (follows_other) found.erase(found.begin(), own);
       return found;
     }
     const run_outcome tried = try_in_child(
-        [&] { return runs.play(what, played.calm_end); }, limit_of_tries(failed, where));
-    return tried.fails_like(failed.played) ? std::vector{tried.found}
-                                           : std::vector<sim::violation>{};
+        [&] { return runs.run(what, settings.calm_end); }, limit_of_tries(failed, where));
+    return tried.fails_like(failed.outcome) ? std::vector{tried.found}
+                                            : std::vector<sim::violation>{};
   };
-  sim::shrunk small = sim::shrink(placed.what, placed.played.found, runs.plain_options(), limits);
+  sim::shrunk small = sim::shrink(placed.what, placed.outcome.found, runs.plain_options(), limits);
   failure smallest{std::move(small.smallest), {}};
-  smallest.played.found = std::move(small.found);
-  if (!failed.played.died_in_step) return smallest;
+  smallest.outcome.found = std::move(small.found);
+  if (!failed.outcome.died_in_step) return smallest;
   // Confirm with the full limit, so that a step that is only slow does not count as an endless
   // loop.
-  smallest.played = try_in_child([&] { return runs.play(smallest.what); }, where.hang_limit);
-  return smallest.played.found.property == failed.played.found.property ? smallest : failed;
+  smallest.outcome = try_in_child([&] { return runs.run(smallest.what); }, where.hang_limit);
+  return smallest.outcome.found.property == failed.outcome.found.property ? smallest : failed;
 }
 
 }  // namespace atomix::testing

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "sim/testing/campaign/outcome.hpp"
-#include "sim/testing/campaign/player.hpp"
+#include "sim/testing/campaign/runner.hpp"
 #include "sim/testing/plan.hpp"
 
 #include <chrono>
@@ -14,10 +14,10 @@ namespace atomix::testing {
 
 struct failure {
   sim::scenario what;
-  run_outcome played;
+  run_outcome outcome;
 };
 
-/// Where runs are played, and when a step counts as an endless loop.
+/// Where runs execute, and when a step counts as an endless loop.
 struct isolation {
   std::size_t jobs = 0;  ///< 0: in this process
   std::chrono::milliseconds hang_limit{5'000};
@@ -27,21 +27,21 @@ struct isolation {
     const isolation& where, const sim::system_description& about);
 
 /// Whether another child dies in the same way. Requires: a child has died in `failed`.
-[[nodiscard]] bool dies_again(player& runs, const failure& failed, const isolation& where);
+[[nodiscard]] bool dies_again(runner& runs, const failure& failed, const isolation& where);
 
 /// Returns the shrunk failure. Only the violation and `died_in_step` of its outcome are valid.
 /// `is_interrupted` is asked between the runs.
 [[nodiscard]] failure shrink(
-    player& runs,
+    runner& runs,
     const failure& failed,
     const options& how,
     const isolation& where,
     const std::function<bool()>& is_interrupted = {});
 
-/// Plays the failure on a disk like ext4, with several outcomes of its power cuts. Returns whether
+/// Reruns the failure on a disk like ext4, with several outcomes of its power cuts. Returns whether
 /// one of them violates the same claim; nothing if the failure has no power cut, or is on that
 /// disk.
 [[nodiscard]] std::optional<bool> happens_on_ext4(
-    player& runs, const failure& failed, const isolation& where);
+    runner& runs, const failure& failed, const isolation& where);
 
 }  // namespace atomix::testing

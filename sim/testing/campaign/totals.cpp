@@ -108,15 +108,15 @@ totals totals_of(const sim::run_report& run, tally counted) {
   totals one;
   static_cast<tally&>(one) = std::move(counted);
   static_cast<sim::run_counts&>(one) = sim::one_run(!run.ok(), !run.doubt.empty());
-  if (one.found != 0) one.failed_seeds = {run.played.seed};
+  if (one.found != 0) one.failed_seeds = {run.scenario.seed};
   if (one.inconclusive != 0) {
-    one.inconclusive_seeds = {run.played.seed};
+    one.inconclusive_seeds = {run.scenario.seed};
     one.doubt = run.doubt;
   }
-  one.aimed_faults = run.played.placed.size();
+  one.aimed_faults = run.scenario.placed.size();
   one.fired_aimed_faults = run.places.fired.size();
   if (!run.idle_steps.empty())
-    one.idle_steps = {absl::StrCat("seed ", run.played.seed, ": ", run.idle_steps.front())};
+    one.idle_steps = {absl::StrCat("seed ", run.scenario.seed, ": ", run.idle_steps.front())};
   one.warnings.insert(run.idle_steps.begin(), run.idle_steps.end());
   one.simulated = std::chrono::nanoseconds{run.simulated};
   one.elections = run.elections;
@@ -131,8 +131,8 @@ totals totals_of(const sim::run_report& run, tally counted) {
   one.mattered = by_name(run.mattered);
   one.faults = by_name(run.effective);
   one.points = run.points;
-  one.runs_by_focus[std::string{sim::to_string(run.played.focus)}] = 1;
-  for (const sim::fault& planned : run.played.faults.faults)
+  one.runs_by_focus[std::string{sim::to_string(run.scenario.focus)}] = 1;
+  for (const sim::fault& planned : run.scenario.faults.faults)
     one.planned_faults.emplace(sim::to_string(planned.kind));
   for (std::size_t i = 0; i < probes; ++i) {
     if (run.probed[i] == 0) continue;

@@ -36,7 +36,7 @@ std::string list_of_objects(const std::vector<std::string>& objects) {
   return absl::StrJoin(shown, ", ");
 }
 
-void add_gaps_of_models(tally& sums, extent played, std::vector<sim::gap>& gaps) {
+void add_gaps_of_models(tally& sums, extent scope, std::vector<sim::gap>& gaps) {
   const std::string objects = list_of_objects(sums.objects_without_model);
   const std::string without_model = "no model checks the calls on " + objects;
   if (const std::string models = names_with_zero(sums.checked_calls); !models.empty()) {
@@ -44,7 +44,7 @@ void add_gaps_of_models(tally& sums, extent played, std::vector<sim::gap>& gaps)
         "the model of " + models + " saw no successful call, so it checked nothing";
     const bool is_any_used =
         std::ranges::any_of(sums.checked_calls, [](const auto& each) { return each.second != 0; });
-    if (played == extent::part && is_any_used) {
+    if (scope == extent::part && is_any_used) {
       sums.warnings.insert(std::move(reason));
     } else {
       gaps.push_back(
@@ -60,11 +60,11 @@ void add_gaps_of_models(tally& sums, extent played, std::vector<sim::gap>& gaps)
        "reports, name them in experiment::unchecked."});
 }
 
-void add_gap_of_sometimes(tally& sums, extent played, std::vector<sim::gap>& gaps) {
+void add_gap_of_sometimes(tally& sums, extent scope, std::vector<sim::gap>& gaps) {
   const std::string claims = names_with_zero(sums.sometimes);
   if (claims.empty()) return;
   std::string reason = absl::StrCat("no run made ", claims, " true");
-  if (played == extent::campaign) {
+  if (scope == extent::campaign) {
     gaps.push_back(
         {std::move(reason),
          "Play more runs or other faults, or correct the claim.",
@@ -74,9 +74,9 @@ void add_gap_of_sometimes(tally& sums, extent played, std::vector<sim::gap>& gap
   }
 }
 
-void add_gaps_of_guests(result& r, extent played, sim::evidence& seen) {
+void add_gaps_of_guests(result& r, extent scope, sim::evidence& seen) {
   if (const auto call = guest::call_without_success(r.sums.guests)) {
-    if (played == extent::campaign) {
+    if (scope == extent::campaign) {
       seen.gaps.push_back({call->reason, call->remedy});
     } else {
       r.sums.warnings.insert(call->reason);
@@ -117,14 +117,14 @@ sim::evidence evidence_of(
   return seen;
 }
 
-void judge(result& r, sim::evidence seen, extent played) {
+void judge(result& r, sim::evidence seen, extent scope) {
   if (!r.ok() || seen.counts.found > seen.known) return;
   r.sums.planned_faults.insert(seen.idle_kinds.begin(), seen.idle_kinds.end());
-  add_gaps_of_models(r.sums, played, seen.gaps);
-  add_gap_of_sometimes(r.sums, played, seen.gaps);
-  if (played == extent::campaign && r.sums.calls != 0 && r.sums.acknowledged == 0)
+  add_gaps_of_models(r.sums, scope, seen.gaps);
+  add_gap_of_sometimes(r.sums, scope, seen.gaps);
+  if (scope == extent::campaign && r.sums.calls != 0 && r.sums.acknowledged == 0)
     seen.gaps.push_back({"no call succeeded in any run", "Read in a trace why the calls fail."});
-  add_gaps_of_guests(r, played, seen);
+  add_gaps_of_guests(r, scope, seen);
   const auto [answer, why] = sim::decide(seen);
   if (answer == checker::verdict::valid) return;
   const char* const claim = why.claim == nullptr ? inconclusive_claim : why.claim;

@@ -13,7 +13,7 @@
 
 namespace atomix::testing {
 
-/// How much of a test was played. Each run leaves out some programs, and `sometimes` is a claim
+/// How much of a test was run. Each run leaves out some programs, and `sometimes` is a claim
 /// about all runs, so only a whole campaign can miss them.
 enum class extent : std::uint8_t {
   campaign,  ///< each model needs a successful call, and each `sometimes` must have held
@@ -33,6 +33,6 @@ enum class extent : std::uint8_t {
 
 /// Adds the gaps that the sums of `r` show to `seen`, and gives `r` a finding if the verdict is
 /// unknown. A finding that it has already stays.
-void judge(result& r, sim::evidence seen, extent played);
+void judge(result& r, sim::evidence seen, extent scope);
 
 }  // namespace atomix::testing

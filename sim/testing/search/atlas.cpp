@@ -26,15 +26,15 @@ void atlas::add(
   place.hits += seen.hits;
 }
 
-void atlas::learn(const sim::scenario& played, const sim::place_notes& notes) {
+void atlas::learn(const sim::scenario& what, const sim::place_notes& notes) {
   for (const auto& [role, places] : notes.seen) {
     for (const auto& [at, seen] : places)
       add(role, at, seen);
   }
   known_place* last_hold = nullptr;
   for (const sim::fired_fault& each : notes.fired) {
-    const sim::placed_fault& f = played.placed.at(each.position);
-    auto& places = by_role_[played.nodes[f.node].role];
+    const sim::placed_fault& f = what.placed.at(each.position);
+    auto& places = by_role_[what.nodes[f.node].role];
     const auto found = places.find(f.at);
     if (found == places.end()) continue;
     hit_ += found->second.fired++ == 0 ? 1U : 0U;

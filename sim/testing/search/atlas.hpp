@@ -28,7 +28,7 @@ struct known_place {
 class atlas {
  public:
   /// Adds what a run has noted.
-  void learn(const sim::scenario& played, const sim::place_notes& notes);
+  void learn(const sim::scenario& what, const sim::place_notes& notes);
 
   /// In the order in which they were learnt.
   [[nodiscard]] std::span<const known_place* const> places_of(

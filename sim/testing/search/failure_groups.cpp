@@ -41,11 +41,11 @@ std::string without_long_numbers(const std::string& message) {
   return absl::StrJoin(words, " ");
 }
 
-void count_run(failure_group& group, const run_outcome& played) {
+void count_run(failure_group& group, const run_outcome& outcome) {
   constexpr std::size_t messages_max = 8;
   ++group.runs;
   const std::string message = without_long_numbers(
-      played.name().has_place ? played.places.line_of_failure : played.found.property);
+      outcome.name().has_place ? outcome.places.line_of_failure : outcome.found.property);
   if (group.messages.size() < messages_max || group.messages.contains(message))
     ++group.messages[message];
 }
@@ -82,33 +82,33 @@ failure_groups::entry* failure_groups::find(const group_key& key) {
 }
 
 // A line with random words would begin a new group in each run.
-failure_groups::group_key failure_groups::key_of(const run_outcome& played) {
+failure_groups::group_key failure_groups::key_of(const run_outcome& outcome) {
   constexpr std::ptrdiff_t groups_max = 20;
-  for (const failure_name& other : played.others)
+  for (const failure_name& other : outcome.others)
     static_cast<void>(match_known(other));
-  if (const auto text = match_known(played.name())) return {*text, true};
-  group_key key{played.name().title, false};
+  if (const auto text = match_known(outcome.name())) return {*text, true};
+  group_key key{outcome.name().title, false};
   if (find(key) != nullptr || count_of_unknown() < groups_max) return key;
-  return {played.found.property + ": further places", false};
+  return {outcome.found.property + ": further places", false};
 }
 
-run_outcome failure_groups::play(const sim::scenario& what, bool explains) const {
+run_outcome failure_groups::run(const sim::scenario& what, bool explains) const {
   const auto in_child = [&] {
     runs_.follow_places(sim::place_learning::nothing, explains);
-    return runs_.play(what);
+    return runs_.run(what);
   };
   return try_in_child(in_child, where_.hang_limit);
 }
 
 bool failure_groups::add(failure failed, const search_progress& now) {
-  group_key key = key_of(failed.played);
+  group_key key = key_of(failed.outcome);
   const real_stopwatch watch;
   if (find(key) == nullptr) {
-    run_outcome again = play(failed.what, true);
-    if (again.fails_like(failed.played) && again.trace_hash == failed.played.trace_hash) {
-      failed.played = std::move(again);
+    run_outcome again = run(failed.what, true);
+    if (again.fails_like(failed.outcome) && again.trace_hash == failed.outcome.trace_hash) {
+      failed.outcome = std::move(again);
     } else if (!is_interrupted()) {
-      failed.played.difference = absl::Substitute(
+      failed.outcome.difference = absl::Substitute(
           "a run violated \"$0\", but its second play differed. A program depends on more than its "
           "input, such as a file of the host that changes",
           key.title);
@@ -117,19 +117,19 @@ bool failure_groups::add(failure failed, const search_progress& now) {
     }
   }
   if (entry* const earlier = find(key)) {
-    count_run(earlier->group, failed.played);
+    count_run(earlier->group, failed.outcome);
     return false;
   }
   entry& added = all_.emplace_back(
       entry{{key.title, key.is_known, 0, now, {}}, std::move(failed), watch.elapsed()});
   result& example = added.group.example;
-  const run_outcome& played = added.shown.played;
-  count_run(added.group, played);
+  const run_outcome& outcome = added.shown.outcome;
+  count_run(added.group, outcome);
   example.seed = added.shown.what.seed;
-  example.found = played.difference.empty()
-                      ? finding_of(played.found)
-                      : finding{determinism, played.difference, "the experiment"};
-  describe(added, played);
+  example.found = outcome.difference.empty()
+                      ? finding_of(outcome.found)
+                      : finding{determinism, outcome.difference, "the experiment"};
+  describe(added, outcome);
   print_at_once(
       absl::StrCat(
           "atomix: run ",
@@ -144,8 +144,8 @@ bool failure_groups::add(failure failed, const search_progress& now) {
 // killed.
 void failure_groups::describe(entry& one, const run_outcome& first) const {
   result& example = one.group.example;
-  example.cause = cause_of(one.shown.played);
-  example.trace_hash = one.shown.played.trace_hash;
+  example.cause = cause_of(one.shown.outcome);
+  example.trace_hash = one.shown.outcome.trace_hash;
   example.repro = scenario_file_of(runs_, one.shown, first);
   if (how_.directory.empty()) return;
   if (!example.repro_file.empty()) std::remove(std::exchange(example.repro_file, {}).c_str());
@@ -161,7 +161,7 @@ void failure_groups::describe(entry& one, const run_outcome& first) const {
 }
 
 void failure_groups::shrink_example(entry& one, std::chrono::milliseconds time) const {
-  const run_outcome first = one.shown.played;
+  const run_outcome first = one.shown.outcome;
   print_at_once(
       absl::StrCat(
           "atomix: shrinking for at most ",
@@ -173,13 +173,13 @@ void failure_groups::shrink_example(entry& one, std::chrono::milliseconds time) 
   limited.shrink_time = std::max(time, std::chrono::milliseconds{1});
   // A smaller run may loop for ever. Waiting for its `cpu_limit` would use up the time.
   const isolation impatient{
-      where_.jobs, std::min(where_.hang_limit, std::chrono::seconds{2} + 2 * one.time_to_play)};
+      where_.jobs, std::min(where_.hang_limit, std::chrono::seconds{2} + 2 * one.time_to_run)};
   failure small = shrink(runs_, one.shown, limited, impatient, limits_.is_interrupted);
-  small.played = play(small.what, true);
-  if (!small.played.fails_like(first)) return;
+  small.outcome = run(small.what, true);
+  if (!small.outcome.fails_like(first)) return;
   one.shown = without_idle_faults(std::move(small));
   one.group.example.smallest.emplace(std::make_shared<const sim::scenario>(one.shown.what));
-  one.group.example.shown = finding_of(one.shown.played.found);
+  one.group.example.shown = finding_of(one.shown.outcome.found);
   describe(one, first);
 }
 
@@ -204,7 +204,7 @@ void failure_groups::write_page(entry& one) const {
 
 void failure_groups::finish() {
   const auto is_shrunk = [](const entry& each) {
-    return !each.group.is_known && each.shown.played.difference.empty();
+    return !each.group.is_known && each.shown.outcome.difference.empty();
   };
   const real_stopwatch watch;
   const std::chrono::milliseconds time =

@@ -21,12 +21,12 @@ class failure_groups {
  public:
   /// The arguments outlive this.
   failure_groups(
-      player& runs, const options& how, const search_options& limits, const isolation& where)
+      runner& runs, const options& how, const search_options& limits, const isolation& where)
       : runs_(runs), how_(how), limits_(limits), where_(where) {}
 
   /// Errors: invalid_argument – an entry of `known` is wrong.
   [[nodiscard]] absl::Status prepare();
-  /// Counts a failed run. The first one of a group is played again, and gets a scenario file.
+  /// Counts a failed run. The first one of a group is repeated, and gets a scenario file.
   /// Returns whether it is such a first one.
   bool add(failure failed, const search_progress& now);
   /// Shrinks the examples of the groups that are not known, and writes their pages.
@@ -45,7 +45,7 @@ class failure_groups {
   struct entry {
     failure_group group;
     failure shown;
-    std::chrono::milliseconds time_to_play;
+    std::chrono::milliseconds time_to_run;
   };
   struct group_key {
     std::string title;
@@ -56,13 +56,13 @@ class failure_groups {
   [[nodiscard]] std::optional<std::string> match_known(const failure_name& failed);
   /// Returns the group of a failure, or null if it would begin a new one.
   [[nodiscard]] entry* find(const group_key& key);
-  [[nodiscard]] group_key key_of(const run_outcome& played);
-  [[nodiscard]] run_outcome play(const sim::scenario& what, bool explains) const;
+  [[nodiscard]] group_key key_of(const run_outcome& outcome);
+  [[nodiscard]] run_outcome run(const sim::scenario& what, bool explains) const;
   void describe(entry& one, const run_outcome& first) const;
   void shrink_example(entry& one, std::chrono::milliseconds time) const;
   void write_page(entry& one) const;
 
-  player& runs_;
+  runner& runs_;
   const options& how_;
   const search_options& limits_;
   const isolation& where_;

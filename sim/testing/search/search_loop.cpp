@@ -54,8 +54,8 @@ class search_loop {
 
   search_result take() && {
     if (!found_.overall.ok()) return std::move(found_);
-    play_all();
-    if (first_excused_exit_ && !is_interrupted()) play_without_faults(*first_excused_exit_);
+    run_all();
+    if (first_excused_exit_ && !is_interrupted()) run_without_faults(*first_excused_exit_);
     note_progress();
     groups_.finish();
     found_.groups = groups_.groups();
@@ -98,7 +98,7 @@ class search_loop {
       found_.overall.found = finding{"options", std::string{valid.message()}, "the experiment"};
   }
 
-  void play_all() {
+  void run_all() {
     child_pool children;
     sim::campaign_loop<run_outcome> all{
         limits_.runs == 0 ? std::numeric_limits<std::uint64_t>::max() : limits_.runs,
@@ -115,7 +115,7 @@ class search_loop {
       return {ended->first, outcome_of(ended->second)};
     };
     all.take = std::bind_front(&search_loop::take_outcome, this);
-    require(all.play());
+    require(all.run());
     children.end_all();
     learn_from(sums_.runs);
   }
@@ -124,14 +124,14 @@ class search_loop {
     if (limits_.aims && sums_.runs < teachers_of(run))
       return absl::UnavailableError("earlier runs have to end first");
     learn_from(teachers_of(run));
-    sim::scenario& what = playing_[run] = runs_.draw(how_.seed + run);
+    sim::scenario& what = running_[run] = runs_.draw(how_.seed + run);
     if (limits_.aims)
       what = with_aimed_faults(std::move(what), atlas_, {runs_.kinds(), runs_.has_plan()});
-    const auto play = [&] {
+    const auto run_one = [&] {
       if (limits_.aims) runs_.follow_places(learning_of(run), false);
-      return runs_.play(what);
+      return runs_.run(what);
     };
-    return children.start(run, {[&play] { return answer_of(play); }, where_.hang_limit});
+    return children.start(run, {[&run_one] { return answer_of(run_one); }, where_.hang_limit});
   }
 
   void learn_from(std::uint64_t runs) {
@@ -142,43 +142,43 @@ class search_loop {
   }
 
   // The signal of a terminal also reaches the runs, so their outcomes no longer count after it.
-  bool take_outcome(std::uint64_t run, run_outcome played) {
+  bool take_outcome(std::uint64_t run, run_outcome outcome) {
     if (is_interrupted()) return false;
-    sim::scenario what = std::move(playing_.extract(run).mapped());
-    if (is_wrong_setup(played, run)) {
-      found_.overall.found = finding_of(played.found);
+    sim::scenario what = std::move(running_.extract(run).mapped());
+    if (is_wrong_setup(outcome, run)) {
+      found_.overall.found = finding_of(outcome.found);
       found_.overall.seed = what.seed;
       return false;
     }
-    sums_.add(played.sums);
-    if (!first_excused_exit_ && played.sums.guests.contains(sim::excused_exits))
+    sums_.add(outcome.sums);
+    if (!first_excused_exit_ && outcome.sums.guests.contains(sim::excused_exits))
       first_excused_exit_ = what.seed;
-    for (const std::string& file : played.places.files_without_places) {
+    for (const std::string& file : outcome.places.files_without_places) {
       sums_.warnings.insert(
           "threads are held at few or no places in " + visible(file)
           + ", because it has no usable table of its functions");
     }
-    if (!played.ok() && groups_.add({what, played}, progress())) require(write_results_so_far());
-    lessons_.emplace_back(std::move(what), std::move(played.places));
+    if (!outcome.ok() && groups_.add({what, outcome}, progress())) require(write_results_so_far());
+    lessons_.emplace_back(std::move(what), std::move(outcome.places));
     show_progress();
     const bool is_budget_used = limits_.budget.count() > 0 && watch_.elapsed() >= limits_.budget;
     return !is_budget_used && (!limits_.stops_at_first || groups_.count_of_unknown() == 0);
   }
 
   // Some fault is near at almost any moment of a run, and so excuses a guest that always exits.
-  void play_without_faults(std::uint64_t seed) {
+  void run_without_faults(std::uint64_t seed) {
     if (limits_.stops_at_first && groups_.count_of_unknown() != 0) return;
     sim::scenario calm = runs_.draw(seed);
     calm.faults.faults.clear();
-    const run_outcome played = try_in_child([&] { return runs_.play(calm); }, where_.hang_limit);
-    if (played.ok() || is_interrupted()) return;
-    sums_.add(played.sums);
+    const run_outcome outcome = try_in_child([&] { return runs_.run(calm); }, where_.hang_limit);
+    if (outcome.ok() || is_interrupted()) return;
+    sums_.add(outcome.sums);
     sums_.warnings.insert("a fault excused an exit, but that run also fails without faults");
-    groups_.add({std::move(calm), played}, progress());
+    groups_.add({std::move(calm), outcome}, progress());
   }
 
-  [[nodiscard]] static bool is_wrong_setup(const run_outcome& played, std::uint64_t run) {
-    const std::string& check = played.found.property;
+  [[nodiscard]] static bool is_wrong_setup(const run_outcome& outcome, std::uint64_t run) {
+    const std::string& check = outcome.found.property;
     return check == sim::guest_tracing_check || (check == sim::guest_start_check && run == 0);
   }
 
@@ -231,11 +231,11 @@ class search_loop {
   const real_stopwatch watch_;
   const fork_turn turn_{true};
   const progress_watch progress_{"0 runs, preparing the first ones"};
-  player runs_;
+  runner runs_;
   isolation where_;
   failure_groups groups_{runs_, how_, limits_, where_};
   atlas atlas_;
-  std::map<std::uint64_t, sim::scenario> playing_;
+  std::map<std::uint64_t, sim::scenario> running_;
   std::deque<std::pair<sim::scenario, sim::place_notes>> lessons_;  // of the runs from `learnt_` on
   std::uint64_t learnt_ = 0;
   std::optional<std::uint64_t> first_excused_exit_;  // the seed of that run

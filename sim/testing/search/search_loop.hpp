@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The loop of a search: draws runs from the atlas, plays them, and learns from them.
+/// \file The loop of a search: draws runs from the atlas, executes them, and learns from them.
 #pragma once
 
 #include "sim/testing/search.hpp"

@@ -21,7 +21,7 @@ std::string function_before(const void* return_address) {
   return absl::Symbolize(call, name.data(), name.size()) ? name.data() : "";
 }
 
-// Whether the frame is the simulator's. Such frames differ between the first play, shrinking and a
+// Whether the frame is the simulator's. Such frames differ between the first run, shrinking and a
 // replay.
 bool is_below_node(std::string_view function) {
   return function.starts_with("atomix::actors::") || function.starts_with("atomix::sim::")

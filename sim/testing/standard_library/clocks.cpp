@@ -20,7 +20,7 @@ namespace {
 std::optional<timespec> read_node_clock(clockid_t clock) {
   sim::program_environment* const node = sim::running_environment();
   if (node == nullptr || !virtual_time(*node, clock)) return std::nullopt;
-  // jemalloc reads this clock, at moments that differ between two plays of a seed.
+  // jemalloc reads this clock, at moments that differ between two runs of a seed.
   if (clock != CLOCK_MONOTONIC_COARSE) node->on_clock_read();
   return timespec_of(*virtual_time(*node, clock));
 }

@@ -26,7 +26,7 @@ fault_schedule::fault_schedule(node_tags& tags, hooks outside)
   tags_.listen([this](host_id host, const std::string& tag) { on_tag(host, tag); });
 }
 
-void fault_schedule::play(const fault_plan& plan) {
+void fault_schedule::run_plan(const fault_plan& plan) {
   for (const fault& f : plan.faults) {
     if (!f.in_first_start)
       hooks_.after(f.start - std::min(f.start, hooks_.now()), [this, f] { start(f); });

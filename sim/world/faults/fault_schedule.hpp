@@ -32,7 +32,7 @@ class fault_schedule {
   fault_schedule& operator=(const fault_schedule&) = delete;
   ~fault_schedule() { tags_.listen(nullptr); }
 
-  void play(const fault_plan& plan);
+  void run_plan(const fault_plan& plan);
   /// Explains that the run is inconclusive because a step of its plan had no target. Empty if all
   /// had one.
   [[nodiscard]] std::string missed_step() const;

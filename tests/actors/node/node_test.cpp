@@ -43,7 +43,7 @@ class step_counter final : public core_observer {
   std::size_t steps = 0;
 };
 
-/// Node 1 of three; the test plays the other two. A tick is 10 ms, heartbeats are
+/// Node 1 of three; the test acts as the other two. A tick is 10 ms, heartbeats are
 /// 80 ms apart, elections are due after 400 to 800 ms.
 struct node_test : testing::Test {
   sim::world at{1};

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The other end of a session, played by the test: a network on which the test answers what
+/// \file The other end of a session, driven by the test: a network on which the test answers what
 /// the session dials and sends. Lives on the runtime's thread; the test waits with deadlines.
 #pragma once
 

@@ -98,7 +98,7 @@ TEST(fault_triggers, no_probe_is_rare_in_an_idle_cluster) {
   EXPECT_TRUE(clean_run(s).fired.empty());
 }
 
-TEST(fault_triggers, a_file_plays_the_same) {
+TEST(fault_triggers, a_file_runs_the_same) {
   for (const scenario& s :
        {transfer_with(fault_kind::killed, fault_aim::successor), strikes_at_rare_probe()}) {
     const auto read = parse_repro(to_json({s, "", "", ""}));

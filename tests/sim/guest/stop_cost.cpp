@@ -51,7 +51,7 @@ double bare_stop() {
 double guest_loop(const std::string& kind) {
   namespace testing = atomix::testing;
   const std::string self = std::filesystem::read_symlink("/proc/self/exe");
-  const auto play = [&](int rounds) {
+  const auto run_one = [&](int rounds) {
     const std::string line =
         "'" + self + "' " + kind + " " + std::to_string(rounds) + "; echo ready; sleep 1000";
     const auto make = [&] {
@@ -64,8 +64,8 @@ double guest_loop(const std::string& kind) {
     if (!r.ok()) std::fputs(r.text().c_str(), stderr);
     return microseconds_used() - start;
   };
-  const double of_start = play(0);
-  return (play(count) - of_start) / count;
+  const double of_start = run_one(0);
+  return (run_one(count) - of_start) / count;
 }
 
 }  // namespace

@@ -89,7 +89,7 @@ TEST(record, the_checker_agrees_that_valid_runs_are_linearizable) {
 TEST(record, has_all_kinds_of_events) {
   const run_report report = recorded(1, 20 * second);
   const run_record& r = *report.record;
-  ASSERT_EQ(r.lanes.size(), report.played.cluster.replicas + report.played.cluster.clients + 1);
+  ASSERT_EQ(r.lanes.size(), report.scenario.cluster.replicas + report.scenario.cluster.clients + 1);
   EXPECT_EQ(r.lanes.back().name, "operator");
   EXPECT_GT(r.messages.size(), 1'000U);
   EXPECT_GT(r.disk.size(), 100U);

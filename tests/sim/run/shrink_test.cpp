@@ -55,7 +55,7 @@ TEST(scenario, draws_all_sizes_of_clusters) {
   EXPECT_EQ(clients, (std::set<std::size_t>{1, 2, 3, 4, 5, 6}));
 }
 
-TEST(scenario, plays_the_same_after_it_was_written_and_read) {
+TEST(scenario, runs_the_same_after_it_was_written_and_read) {
   const auto all = all_fault_kinds();
   const scenario drawn = draw(5, 4 * second, {all.begin(), all.end()});
   const auto read = parse_repro(to_json({drawn, "", "check", "what \"was\" seen"}));
@@ -129,12 +129,12 @@ TEST(noise, a_run_is_unchanged_until_a_removed_fault) {
     return lines;
   };
   const auto first = lines_before(one);
-  const auto second_play = lines_before(other);
+  const auto second_run = lines_before(other);
   EXPECT_GT(first.size(), 10U);
-  const auto common = std::min(first.size(), second_play.size());
+  const auto common = std::min(first.size(), second_run.size());
   EXPECT_TRUE(
       std::equal(
-          first.begin(), first.begin() + static_cast<std::ptrdiff_t>(common), second_play.begin()));
+          first.begin(), first.begin() + static_cast<std::ptrdiff_t>(common), second_run.begin()));
 }
 
 // From 2 to 5 s of ten; each fault and call as it was, and what is left of it.
@@ -201,7 +201,7 @@ TEST(part, is_a_subset_of_its_scenario) {
 TEST(shrink, keeps_the_same_violation_and_little_else) {
   const run_report report = failing_run();
   ASSERT_FALSE(report.ok());
-  const shrunk small = shrink(report.played, report.violations.front(), {}, {});
+  const shrunk small = shrink(report.scenario, report.violations.front(), {}, {});
   EXPECT_EQ(small.found.property, report.violations.front().property);
   EXPECT_LE(small.smallest.faults.faults.size(), 4U);
   EXPECT_LE(small.smallest.calls.size(), 6U);
@@ -220,7 +220,7 @@ TEST(divergence, is_not_there) {
   EXPECT_FALSE(find_divergence(drawn, options, once).has_value());
 }
 
-// A stand-in for a play that went another way, once: what really differs is in
+// A stand-in for a run that went another way, once: what really differs is in
 // `bug.a_program_is_no_function_of_its_seed`.
 TEST(divergence, is_found_at_the_first_checkpoint_that_differs) {
   run_options options;

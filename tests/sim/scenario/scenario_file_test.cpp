@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Files of scenarios: what cannot be played is refused with its field, and all that is drawn can
+// Files of scenarios: what cannot be run is refused with its field, and all that is drawn can
 // be.
 #include "sim/run/scenario/scenario_file.hpp"
 
@@ -107,7 +107,7 @@ const row refused[] = {
     {"  ]\n}", "  ]\n", "(the end)"},
 };
 
-TEST(scenario_file, that_cannot_be_played_is_refused_with_its_field) {
+TEST(scenario_file, that_cannot_be_run_is_refused_with_its_field) {
   ASSERT_TRUE(parse_repro(old_file).ok()) << parse_repro(old_file).status();
   for (const row& r : refused) {
     const auto found = parse_repro(with(old_file, r.from, r.to));

@@ -132,7 +132,7 @@ TEST(verdict, is_unknown_with_many_inconclusive_runs_and_names_the_first) {
   expect_said(many, "ATOMIX_SEED=");
 }
 
-TEST(verdict, of_one_inconclusive_run_is_unknown_however_it_is_played) {
+TEST(verdict, of_one_inconclusive_run_is_unknown_however_it_is_run) {
   const auto make = silent_in(100);
   EXPECT_TRUE(simulated::run(make, short_runs(1)).is_unknown());
   EXPECT_TRUE(simulated::run(make, simulated::draw_plan(make, short_runs(1))).is_unknown());
@@ -274,15 +274,15 @@ TEST(campaign, runs_on_several_threads_and_restores_the_handlers) {
     return std::tuple{present.sa_handler, std::get_terminate(), stack.ss_sp};
   };
   const auto before = handlers();
-  const auto play = [](std::size_t jobs) {
+  const auto run_one = [](std::size_t jobs) {
     simulated::options how = short_runs(10, "all");
     how.jobs = jobs;
     return simulated::check(busy, how).text();
   };
-  const std::string expected = play(0);
+  const std::string expected = run_one(0);
   std::vector<std::future<std::string>> others;
   for (const std::size_t jobs : {0U, 2U, 0U, 2U})
-    others.push_back(std::async(std::launch::async, play, jobs));
+    others.push_back(std::async(std::launch::async, run_one, jobs));
   for (auto& other : others)
     EXPECT_EQ(other.get(), expected);
   EXPECT_TRUE(handlers() == before);

@@ -114,9 +114,9 @@ TEST(DISABLED_dying, in_rapidcheck) {
 }
 
 TEST(DISABLED_dying, while_shrinking) {
-  int plays = 0;
-  const auto main = [&plays](atomix::context& c) -> main_task {
-    if (++plays > 2) die();
+  int started_runs = 0;
+  const auto main = [&started_runs](atomix::context& c) -> main_task {
+    if (++started_runs > 2) die();
     c.require(false, "it works");
     co_return absl::OkStatus();
   };

@@ -261,7 +261,7 @@ main_task take_turns(context& c) {
   co_return co_await c.stop_requested();
 }
 
-std::pair<simulated::result, sightings> play_step(const simulated::fault_step& step) {
+std::pair<simulated::result, sightings> run_step(const simulated::fault_step& step) {
   sightings seen;
   const auto what = [&] {
     seen.clear();
@@ -274,7 +274,7 @@ std::pair<simulated::result, sightings> play_step(const simulated::fault_step& s
 
 TEST(steps, hit_the_node_that_has_just_got_a_tag) {
   auto [r, seen] =
-      play_step({.fault = "kill", .targets = {"primary"}, .when = "primary", .times = 2});
+      run_step({.fault = "kill", .targets = {"primary"}, .when = "primary", .times = 2});
   ASSERT_TRUE(r.ok()) << r;
   EXPECT_EQ(seen["server2 starts"], 3);
   EXPECT_EQ(seen["server2 serves"], 1);
@@ -282,10 +282,9 @@ TEST(steps, hit_the_node_that_has_just_got_a_tag) {
 }
 
 TEST(steps, aim_at_tags_roles_and_nodes) {
-  EXPECT_EQ(play_step({"stop", {"primary"}}).second["server2 starts"], 2);
-  EXPECT_EQ(play_step({"power-cut", {"server3"}}).second["server3 starts"], 2);
-  auto each =
-      play_step({.fault = "kill", .targets = {"each-server"}, .length = 100ms, .every = 1s});
+  EXPECT_EQ(run_step({"stop", {"primary"}}).second["server2 starts"], 2);
+  EXPECT_EQ(run_step({"power-cut", {"server3"}}).second["server3 starts"], 2);
+  auto each = run_step({.fault = "kill", .targets = {"each-server"}, .length = 100ms, .every = 1s});
   EXPECT_EQ(each.first.sums.faults["kill"], 3U) << each.first;
 }
 
@@ -297,7 +296,7 @@ TEST(steps, that_hit_no_node_are_named) {
       {{"kil", {"server1"}}, "a step has no key 'kil'"},
       {{"random", {"twin"}}, "it is a fault of a cluster"}};
   for (const auto& [step, words] : cases) {
-    const simulated::result r = play_step(step).first;
+    const simulated::result r = run_step(step).first;
     EXPECT_TRUE(!r.ok() && absl::StrContains(r.text(), words)) << r;
   }
 }

@@ -40,7 +40,7 @@ class real_files : public ::testing::Test {
     return all;
   }
 
-  static testing::result play(const std::function<void()>& act, bool is_node = true) {
+  static testing::result run(const std::function<void()>& act, bool is_node = true) {
     const auto main = [&act](context& c) -> task<absl::Status> {
       act();
       c.log("has acted");
@@ -93,7 +93,7 @@ TEST_F(real_files, a_change_fails_the_run_and_does_not_happen) {
   const auto before = sizes();
   for (const auto& [name, change] : changes) {
     for (const bool is_node : {true, false}) {
-      const testing::result r = play(change, is_node);
+      const testing::result r = run(change, is_node);
       ASSERT_FALSE(r.ok()) << name;
       EXPECT_EQ(r.found->claim, "nodes stay in the simulator") << name << r;
       EXPECT_TRUE(absl::StrContains(r.found->sentence, "context::files()")) << name << r;
@@ -109,7 +109,7 @@ TEST_F(real_files, reads_devices_open_logs_traces_and_reports_work) {
   const bank::variable report{"ATOMIX_REPORT", (folder_ / "report").c_str()};
   std::ofstream log{new_};
   std::string read;
-  const testing::result r = play([&] {
+  const testing::result r = run([&] {
     std::ifstream{old_} >> read;
     EXPECT_TRUE(std::ofstream{"/dev/null"} << "nothing");
     log << "a line" << std::flush;

@@ -27,7 +27,7 @@ class real_nodes : public testing::Test {
     if (!HasFailure()) std::filesystem::remove_all(place_);
   }
 
-  static simulated::result play(const simulated::experiment_maker& what, const char* faults) {
+  static simulated::result run(const simulated::experiment_maker& what, const char* faults) {
     simulated::options how = runs_with(faults);
     how.time = 3s;
     how.nodes = 1;
@@ -107,7 +107,7 @@ TEST_F(real_nodes, a_partition_and_a_kill_by_tag_expose_a_wrong_register) {
         .step({"partition", {"primary"}, {"user"}, "primary", {}, {}, 500ms})
         .step({"kill", {"reconnected"}, {}, "reconnected", {}, {}, 300ms});
   };
-  simulated::result r = play(what, "none");
+  simulated::result r = run(what, "none");
   ASSERT_TRUE(r.found) << r;
   EXPECT_EQ(r.found->claim, "linearizability of register") << r;
   EXPECT_EQ(r.sums.faults, (std::map<std::string, std::uint64_t>{{"cut", 1}, {"kill", 1}}));
@@ -165,7 +165,7 @@ TEST_F(real_nodes, share_a_run_with_a_cluster_and_processes) {
         .step({"partition", {"c1"}, {"c2"}, {}, {}, 2s, 500ms})  // they exchange nothing
         .step({"stop", {"node"}, {}, {}, {}, 2500ms, 100ms});
   };
-  const simulated::result r = play(what, "none");
+  const simulated::result r = run(what, "none");
   ASSERT_TRUE(r.ok()) << r;
   EXPECT_EQ(
       r.sums.faults,
@@ -181,14 +181,14 @@ TEST_F(real_nodes, a_node_that_exits_by_itself_is_a_finding) {
     if (c.name() == "server2") std::_Exit(3);
     co_return co_await c.stop_requested();
   };
-  const simulated::result r = play([&] { return servers(2, exiting); }, "none");
+  const simulated::result r = run([&] { return servers(2, exiting); }, "none");
   ASSERT_TRUE(r.found) << r;
   EXPECT_EQ(r.found->where, "server2");
   EXPECT_TRUE(absl::StrContains(r.found->sentence, "exited unexpectedly, with 3")) << r;
 }
 
 TEST_F(real_nodes, faults_of_the_simulator_are_refused_by_name) {
-  const simulated::result r = play([] { return servers(2, stay); }, "kill,clock-jump");
+  const simulated::result r = run([] { return servers(2, stay); }, "kill,clock-jump");
   ASSERT_TRUE(r.found) << r;
   EXPECT_EQ(r.found->sentence, "only the simulator can inject clock-jump");
 }

@@ -293,7 +293,7 @@ TEST(standard_library, a_wait_without_an_end_returns_and_a_poll_is_no_finding) {
   EXPECT_EQ(sleep(1'000), 0U);
 }
 
-TEST(standard_library, the_stack_begins_at_the_call_and_is_the_same_in_each_play) {
+TEST(standard_library, the_stack_begins_at_the_call_and_is_the_same_in_each_run) {
   const auto make = [] {
     return testing::experiment{}.without_cluster().nodes(
         "node", 1, [](context& c) { return act_once(c, back_off); });
@@ -317,7 +317,7 @@ task<absl::Status> count_in_cluster(context& c) {
   co_return absl::OkStatus();
 }
 
-TEST(standard_library, sessions_make_no_real_call_and_plays_are_equal) {
+TEST(standard_library, sessions_make_no_real_call_and_runs_are_equal) {
   testing::options how = one_run();
   how.runs = 10;
   how.faults = "all";

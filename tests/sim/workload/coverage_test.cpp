@@ -160,7 +160,7 @@ class campaign_coverage {
 
   // A run of the default campaign, with one replica because replicas cost the time. Returns its
   // first violation, if any.
-  [[nodiscard]] std::string play(std::uint64_t seed) {
+  [[nodiscard]] std::string run(std::uint64_t seed) {
     run_options options;
     options.seed = seed;
     options.time = 20 * second;
@@ -261,7 +261,7 @@ TEST(coverage, campaigns_vary_every_field_of_every_operation) {
   static campaign_coverage campaign;  // the catalog keeps the program of etcd's port
   std::uint64_t seed = 0;
   while (seed < seeds_min || (seed < seeds_max && campaign.gaps() != constant_fields))
-    ASSERT_EQ(campaign.play(++seed), "") << "seed " << seed;
+    ASSERT_EQ(campaign.run(++seed), "") << "seed " << seed;
   RecordProperty("seeds", static_cast<int>(seed));
   EXPECT_EQ(absl::StrJoin(campaign.gaps(), "\n"), absl::StrJoin(constant_fields, "\n"));
 }

@@ -28,7 +28,7 @@ class audit_run {
   audit_run& operator=(const audit_run&) = delete;
   ~audit_run() { cluster_.end_clients(); }
 
-  void play(std::uint64_t rounds) {
+  void run(std::uint64_t rounds) {
     if (!cluster_.start()) return;
     draw_subjects();
     for (; rounds > 0 && cluster_.goes_on(); --rounds) {
@@ -141,7 +141,7 @@ void run_audit(operator_context& context, prng rng) {
   context.world.set_step_time(0);
   context.world.set_visit_time(0);
   const without_blocking on_the_only_thread;
-  audit_run{context, rng}.play(context.cluster.options().audit_rounds);
+  audit_run{context, rng}.run(context.cluster.options().audit_rounds);
 }
 
 }  // namespace atomix::sim

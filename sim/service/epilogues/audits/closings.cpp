@@ -19,7 +19,7 @@ class orderly_close {
   explicit orderly_close(const audit_round& round)
       : round_(round), cluster_(round.cluster), client_(cluster_.any_client(round.rng)) {}
 
-  void play() {
+  void run() {
     prng& rng = round_.rng;
     const std::uint64_t trouble = rng.below(8);
     if (trouble == 0) cut_off();
@@ -120,7 +120,7 @@ class expulsion {
   explicit expulsion(const audit_round& round)
       : round_(round), cluster_(round.cluster), client_(cluster_.any_client(round.rng)) {}
 
-  void play() {
+  void run() {
     expect(end_session(client_, true) == absl::StatusCode::kNotFound, "is released while open");
     client_.note_expulsion();
     const sim_time since = cluster_.now();
@@ -192,11 +192,11 @@ class expulsion {
 }  // namespace
 
 void close_client(const audit_round& round) {
-  orderly_close{round}.play();
+  orderly_close{round}.run();
 }
 
 void expel_client(const audit_round& round) {
-  expulsion{round}.play();
+  expulsion{round}.run();
 }
 
 }  // namespace atomix::sim

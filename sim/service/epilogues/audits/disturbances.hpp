@@ -18,7 +18,7 @@ struct audit_round {
   std::function<void()> act;  ///< the clients make a few calls
 };
 
-/// Plays one disturbance, or none. All faults are healed afterwards.
+/// Causes one disturbance, or none. All faults are healed afterwards.
 void disturb(const audit_round& round);
 
 /// Kills the leader, or cuts its power. `audit_cluster::recover` starts it again.

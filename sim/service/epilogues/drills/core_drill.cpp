@@ -48,7 +48,7 @@ class core_drill {
       disturb();
       for (std::size_t i = 0; i < nodes_.size(); ++i)
         if (nodes_[i].leads()) lead(nodes_[i]);
-      play_round();
+      run_round();
     }
     heal();
     if (found_.empty()) return {};
@@ -166,7 +166,7 @@ class core_drill {
     raft::make_spare(c, voter, kind);
   }
 
-  void play_round() {
+  void run_round() {
     ++round_;
     for (bare_node& node : nodes_) {
       if (node.core() == nullptr && rng_.chance(1, 4)) node.start();
@@ -220,7 +220,7 @@ class core_drill {
     apart_ = slow_disks_ = lost_percent_ = 0;
     const std::uint64_t end = round_ + rounds_to_heal;
     while (found_.empty() && !is_at_rest()) {
-      play_round();
+      run_round();
       if (round_ == end) found_.add("liveness", "do not catch up after the faults", "the members");
     }
   }

@@ -66,7 +66,7 @@ class disaster {
         watch_(context) {}
 
   /// `source` is the last entry of the old cluster that the new one must have.
-  void play(std::unique_ptr<disk> media, const preparation& prepare, raft::entry_id source) {
+  void run(std::unique_ptr<disk> media, const preparation& prepare, raft::entry_id source) {
     if (!lose_cluster()) return;
     actors::replica_setup setup = cluster_.setup_for(cluster_.members()[replica_]);
     setup.members = {cluster_.members()[replica_]};
@@ -338,7 +338,7 @@ void restore_after_disaster(operator_context& context, const fault& f, disk& bac
          context.new_uuid(),
          first_index});
   };
-  disaster{context, f, replica}.play(context.new_disk(), restore, saved->start.id);
+  disaster{context, f, replica}.run(context.new_disk(), restore, saved->start.id);
 }
 
 void recover_after_disaster(
@@ -355,7 +355,7 @@ void recover_after_disaster(
     return actors::recover_directory(
         media, data_directory, machines, {context.new_uuid(), begins, self.address.to_string()});
   };
-  disaster{context, f, replica}.play(
+  disaster{context, f, replica}.run(
       image.copy_of_media(), recover, {term_t{found.last_term}, index_t{found.last_index}});
 }
 

@@ -27,7 +27,7 @@ class greedy_run {
     return succeeds(number_.add_and_get(1), 5 * second);
   }
 
-  void play(sim_duration each, std::uint64_t mix) {
+  void execute(sim_duration each, std::uint64_t mix) {
     const std::size_t entries_before = context_.cluster.properties().log().size();
     context_.world.set_visit_time(each / elements);
     // Calls beyond the limits of the session are refused at once.
@@ -68,13 +68,13 @@ class greedy_run {
 
 }  // namespace
 
-void play_greedy_client(operator_context& context, const fault& f) {
+void run_greedy_client(operator_context& context, const fault& f) {
   // A queue would turn features on, so skip this during an upgrade.
   if (context.cluster.options().has_upgrade() || !context.wait_until_steady(3 * second)) return;
   greedy_run run{context};
   if (!run.prepare()) return;
   context.announce(f, {{}, "a client is greedy"}, [] { return true; });
-  run.play((8 + f.detail % 13) * millisecond, f.detail % 4);
+  run.execute((8 + f.detail % 13) * millisecond, f.detail % 4);
 }
 
 }  // namespace atomix::sim

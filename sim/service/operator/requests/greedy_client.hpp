@@ -8,6 +8,6 @@
 namespace atomix::sim {
 
 /// Requires: the history is judged. Lets the world run.
-void play_greedy_client(operator_context& context, const fault& f);
+void run_greedy_client(operator_context& context, const fault& f);
 
 }  // namespace atomix::sim

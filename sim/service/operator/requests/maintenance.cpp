@@ -26,7 +26,7 @@ class maintenance_task {
         rng_(rng),
         leader_(cluster_.leader().value_or(0)) {}
 
-  void play() {
+  void run() {
     if (cluster_.replicas() == 1) return ask_last_member();
     const std::size_t follower =
         (leader_ + rng_.between(1, cluster_.replicas() - 1)) % cluster_.replicas();
@@ -148,7 +148,7 @@ void do_maintenance(
   for (int tasks = 0; tasks < 3; ++tasks) {
     // With slower syncs, a request reaches a new leader before its first acknowledgements do.
     context.set_sync_time(rng.chance(1, 2) ? context.cluster.election_timeout() / 10 : 0);
-    maintenance_task{context, admin, changes, rng.fork()}.play();
+    maintenance_task{context, admin, changes, rng.fork()}.run();
     context.set_sync_time(0);
     if (context.wait_until_steady(time_for_task)) continue;
     return context.report(

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Plays the scenarios of one experiment, in this process.
+/// \file Runs the scenarios of one experiment, in this process.
 #pragma once
 
 #include "sim/run/run.hpp"
@@ -17,9 +17,9 @@
 
 namespace atomix::testing {
 
-class player {
+class runner {
  public:
-  explicit player(const experiment_maker& what);
+  explicit runner(const experiment_maker& what);
 
   [[nodiscard]] const sim::system_description& about() const { return *options_.about; }
   /// Returns options for runs that must not count in the statistics.
@@ -34,17 +34,17 @@ class player {
   [[nodiscard]] bool has_plan() const { return options_.plan || options_.steps; }
   /// Returns what the sums of runs from `draw` show.
   [[nodiscard]] sim::evidence evidence_of_drawn(const totals& sums) const;
-  /// Makes `play` write its trace to `path`. Errors: invalid_argument – the file cannot be written.
+  /// Makes `run` write its trace to `path`. Errors: invalid_argument – the file cannot be written.
   [[nodiscard]] absl::Status write_trace(const std::string& path);
   void send_trace(std::function<void(const std::string&)> to) { options_.trace = std::move(to); }
-  /// Makes `play` note places, and with `explains` also what the placed faults have done.
+  /// Makes `run` note places, and with `explains` also what the placed faults have done.
   void follow_places(sim::place_learning learning, bool explains) {
     options_.learning = learning;
     options_.explains = explains;
   }
   /// Makes `draw` aim some crashes at the first start of any guest.
   void crash_first_starts() { options_.crashes_first_starts = true; }
-  /// A run may have several failures. Makes `play` return one that this accepts only if the run has
+  /// A run may have several failures. Makes `run` return one that this accepts only if the run has
   /// no other.
   void accept(std::function<bool(const std::string& claim, const failure_name&)> these) {
     accepts_ = std::move(these);
@@ -53,13 +53,13 @@ class player {
   [[nodiscard]] bool is_traced() const { return options_.trace != nullptr; }
 
   /// `calm_end`: see `sim::run_options`.
-  [[nodiscard]] run_outcome play(const sim::scenario& what, bool calm_end = true);
-  /// Plays the scenario of the last `play` again, and returns how the run differs; empty if it does
+  [[nodiscard]] run_outcome run(const sim::scenario& what, bool calm_end = true);
+  /// Runs the scenario of the last `run` again, and returns how the run differs; empty if it does
   /// not.
   [[nodiscard]] std::string difference_of(const sim::scenario& what) const;
 
  private:
-  void choose_failure(run_outcome& played) const;
+  void choose_failure(run_outcome& outcome) const;
 
   std::function<bool(const std::string&, const failure_name&)> accepts_;
   std::shared_ptr<tally> sums_ = std::make_shared<tally>();  // statistics of the current run

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/testing/campaign/player.hpp"
+#include "sim/testing/campaign/runner.hpp"
 
 #include "sim/run/divergence.hpp"
 #include "sim/testing/campaign/chosen_faults.hpp"
@@ -14,18 +14,18 @@
 
 namespace atomix::testing {
 
-player::player(const experiment_maker& what) {
+runner::runner(const experiment_maker& what) {
   options_.about = describe_system(what, sums_);
   options_.checkpoints = true;
 }
 
-sim::run_options player::plain_options() const {
+sim::run_options runner::plain_options() const {
   sim::run_options plain = options_;
   plain.trace = nullptr;
   return plain;
 }
 
-absl::Status player::prepare(const options& how) {
+absl::Status runner::prepare(const options& how) {
   if (absl::Status valid = check_options(how); !valid.ok()) return valid;
   const auto chosen = choose_faults(about(), how, false);
   if (!chosen.ok()) return chosen.status();
@@ -40,18 +40,18 @@ absl::Status player::prepare(const options& how) {
   return absl::OkStatus();
 }
 
-sim::evidence player::evidence_of_drawn(const totals& sums) const {
+sim::evidence runner::evidence_of_drawn(const totals& sums) const {
   if (options_.plan) return evidence_of(sums);
   return evidence_of(sums, list_of_faults_, options_.faults, has_plan());
 }
 
-sim::scenario player::draw(std::uint64_t seed) const {
+sim::scenario runner::draw(std::uint64_t seed) const {
   sim::run_options drawn = plain_options();
   drawn.seed = seed;
   return sim::scenario_of(drawn);
 }
 
-absl::Status player::write_trace(const std::string& path) {
+absl::Status runner::write_trace(const std::string& path) {
   const auto file = std::make_shared<std::ofstream>(path);
   if (!*file) return absl::InvalidArgumentError("ATOMIX_TRACE: cannot write " + path);
   // Flush each line, because the last ones before a crash matter most.
@@ -61,39 +61,39 @@ absl::Status player::write_trace(const std::string& path) {
   return absl::OkStatus();
 }
 
-run_outcome player::play(const sim::scenario& what, bool calm_end) {
+run_outcome runner::run(const sim::scenario& what, bool calm_end) {
   *sums_ = {};
   sim::run_options how = options_;
   how.calm_end = calm_end;
   last_ = sim::run(what, how);
-  run_outcome played;
-  played.trace_hash = last_.trace_hash;
-  played.sums = totals_of(last_, *sums_);
-  played.places = std::move(last_.places);
-  if (!last_.ok()) choose_failure(played);
-  return played;
+  run_outcome outcome;
+  outcome.trace_hash = last_.trace_hash;
+  outcome.sums = totals_of(last_, *sums_);
+  outcome.places = std::move(last_.places);
+  if (!last_.ok()) choose_failure(outcome);
+  return outcome;
 }
 
 // Only the first failure of a run can be that of a guest, and so have a place.
-void player::choose_failure(run_outcome& played) const {
+void runner::choose_failure(run_outcome& outcome) const {
   const std::vector<sim::violation>& all = last_.violations;
-  std::vector<failure_name> names{name_of_failure(all.front().property, played.places)};
+  std::vector<failure_name> names{name_of_failure(all.front().property, outcome.places)};
   for (std::size_t i = 1; i < all.size(); ++i)
     names.push_back(name_of_failure(all[i].property, {}));
   std::size_t chosen = 0;
   while (accepts_ && chosen < all.size() && accepts_(all[chosen].property, names[chosen]))
     ++chosen;
-  played.is_accepted = chosen == all.size();
-  if (played.is_accepted) chosen = 0;
-  if (chosen != 0) played.places.place_of_failure.clear();
-  played.found = all[chosen];
+  outcome.is_accepted = chosen == all.size();
+  if (outcome.is_accepted) chosen = 0;
+  if (chosen != 0) outcome.places.place_of_failure.clear();
+  outcome.found = all[chosen];
   std::erase_if(names, [title = names[chosen].title](const failure_name& each) {
     return each.title == title;
   });
-  played.others = std::move(names);
+  outcome.others = std::move(names);
 }
 
-std::string player::difference_of(const sim::scenario& what) const {
+std::string runner::difference_of(const sim::scenario& what) const {
   const auto parted = sim::find_divergence(what, options_, last_);
   return parted ? parted->words() : std::string{};
 }
