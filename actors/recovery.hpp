@@ -74,7 +74,7 @@ struct restore_options {
   bool drop_rules = false;  ///< the new cluster has no access rules
 };
 
-/// Makes the data directory of the only member of a new cluster. Call it on one computer only; the
+/// Makes the data directory of the only member of a new cluster. Call it on one host only; the
 /// other members join. Returns the index at which the new log begins.
 ///
 /// Ensures: after an error or a power cut no member starts from the directory, and the call can be

@@ -82,7 +82,7 @@ absl::StatusOr<std::shared_ptr<net::tls_credentials>> credentials_of(
   return tls;
 }
 
-// Binding to a loopback name succeeds, but no other computer can ever connect.
+// Binding to a loopback name succeeds, but no other host can ever connect.
 void warn_of_loopback(
     const actors::replica_setup& setup, const net::address& bound, const actors::log_sink& log) {
   log(actors::severity::warning,

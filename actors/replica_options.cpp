@@ -103,7 +103,7 @@ absl::Status read_storage(const replica_options& options, replica_setup& setup) 
   return absl::OkStatus();
 }
 
-// Clients of other computers would take an empty cluster for the one whose volumes are missing.
+// Clients of other hosts would take an empty cluster for the one whose volumes are missing.
 bool founds_by_itself(const replica_options& options, const replica_setup& setup) {
   if (options.new_cluster) return true;
   if (options.no_new_cluster || setup.is_in_memory || !options.join.empty()) return false;

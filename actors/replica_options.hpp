@@ -11,7 +11,7 @@ namespace atomix::actors {
 /// Errors: invalid_argument.
 [[nodiscard]] absl::StatusOr<replica_setup> setup_from(const replica_options& options);
 
-/// Refuses a port of the member at `local` that other computers could use without TLS, unless
+/// Refuses a port of the member at `local` that other hosts could use without TLS, unless
 /// `options.insecure` is set. Blocks while it looks up a name.
 /// Errors: invalid_argument; those of a listener whose name cannot be looked up.
 [[nodiscard]] absl::Status check_exposure(

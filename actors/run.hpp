@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Runs a program for real: on TCP, the disk and the clock of this computer.
+/// \file Runs a program for real: on TCP, the disk and the clock of this host.
 #pragma once
 
 #include "actors/client.hpp"
@@ -21,7 +21,7 @@ struct run_options {
   /// `callback_threads` and `task_grace` are ignored. After `connect_timeout` without a session the
   /// log says why, and the program goes on waiting.
   client_options client = {};
-  std::string name = {};       ///< `context::name`; empty: that of the replica, or of the computer
+  std::string name = {};       ///< `context::name`; empty: that of the replica, or of the host
   std::string directory = {};  ///< `context::directory`; empty: the program has no files
   /// Gets the lines of the log, on the program's thread. Empty: they go to standard error.
   std::function<void(std::string_view line)> log = {};
@@ -37,7 +37,7 @@ struct run_options {
   /// name. Names and addresses are unique. Give all nodes the same list.
   std::vector<node_address> hosts = {};
   /// A file to which each `context::call` and its outcome append a line, for `atomix check`. The
-  /// processes of one computer may share it, also across restarts. Empty: calls are not recorded.
+  /// processes of one host may share it, also across restarts. Empty: calls are not recorded.
   std::string history = {};
 };
 

@@ -8,7 +8,7 @@
 
 namespace atomix {
 
-/// Returns the bytes that this process can get, by the computer's free memory and its control
+/// Returns the bytes that this process can get, by the host's free memory and its control
 /// group.
 [[nodiscard]] std::uint64_t available_memory();
 

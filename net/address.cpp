@@ -27,7 +27,7 @@ bool is_name_character(char c) {
 }
 
 bool is_ipv6_number(std::string_view host) {
-  // A zone, as in fe80::1%eth0, depends on the computer, and is checked when it is used.
+  // A zone, as in fe80::1%eth0, depends on the host, and is checked when it is used.
   const std::string number{host.substr(0, host.find('%'))};
   in6_addr parsed{};
   return inet_pton(AF_INET6, number.c_str(), &parsed) == 1;

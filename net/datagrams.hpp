@@ -36,7 +36,7 @@ class datagram_transport {
   datagram_transport& operator=(const datagram_transport&) = delete;
   virtual ~datagram_transport() = default;
 
-  /// Errors: already_exists – the port is in use; invalid_argument – no address of this computer.
+  /// Errors: already_exists – the port is in use; invalid_argument – no address of this host.
   [[nodiscard]] virtual absl::StatusOr<std::unique_ptr<datagram_port>> bind(
       const address& local, receiver on_datagram) = 0;
 };

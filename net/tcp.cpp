@@ -110,7 +110,7 @@ absl::StatusOr<address> tcp_transport::listen(const address& local, connection_h
     if (error) {
       failure = error;
       // Fail as a whole: with only some addresses bound, some callers would reach another process.
-      // An address family that the computer lacks is no error.
+      // An address family that the host lacks is no error.
       if (error == asio::error::address_in_use) break;
       continue;
     }

@@ -26,7 +26,7 @@ struct tcp_options {
   std::size_t send_limit_bytes = 64U << 20U;
   /// How long `close` waits for pending bytes to be sent.
   std::chrono::milliseconds linger{1000};
-  /// How long the other computer may leave sent data unacknowledged, and how long a connection may
+  /// How long the other host may leave sent data unacknowledged, and how long a connection may
   /// be idle before the kernel probes it; 0: forever. A process that merely does not read is
   /// unaffected, because its kernel still answers.
   std::chrono::seconds keep_alive{10};

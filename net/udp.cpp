@@ -170,7 +170,7 @@ class udp_transport final : public datagram_transport {
       auto socket = std::make_shared<udp_socket>(loop_, shared);
       failure = socket->bind({each, bound.port});
       if (failure == asio::error::address_in_use) return udp_bind_error(failure, local);
-      if (failure) continue;  // the computer may lack this address family
+      if (failure) continue;  // the host may lack this address family
       bound.port = socket->port();
       sockets.push_back(std::move(socket));
     }

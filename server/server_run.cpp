@@ -144,7 +144,7 @@ int run_server(const server_settings& settings) {
           options.cluster,
           member->address(),
           options.directory.empty() ? "memory" : options.directory));
-  // READY must not wait for a leader: at boot there is none until a majority of the computers is
+  // READY must not wait for a leader: at boot there is none until a majority of the hosts is
   // up.
   log.tell_manager(absl::StrCat("READY=1\nSTATUS=Listening at ", member->address()));
   if (const absl::Status why = serve_until_stopped(*member, *std::move(etcd_port), signals, log);

@@ -15,7 +15,7 @@
 
 namespace atomix::actors {
 
-/// Each line is one write at the end of the file, so the lines of all processes of a computer have
+/// Each line is one write at the end of the file, so the lines of all processes of a host have
 /// their true order. Used on one thread. It outlives the outcomes of its calls.
 class history_file {
  public:

@@ -16,7 +16,7 @@ std::string uuid_of(std::uint64_t a, std::uint64_t b) {
 }
 
 node_id id_of(std::string_view text) {
-  std::uint64_t hash = 0xcbf29ce484222325ULL;  // FNV-1a: the same on every computer
+  std::uint64_t hash = 0xcbf29ce484222325ULL;  // FNV-1a: the same on every host
   for (const char c : text)
     hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001b3ULL;
   return node_id{hash == 0 ? 1 : hash};

@@ -71,7 +71,7 @@ inline constexpr const char* wrong_state_advice =
     "the hardware is faulty. Correct that, move its data directory away, and start it with "
     "--no-new-cluster: it gets the state of the others";
 
-/// 0.0.0.0 and :: mean "all interfaces" to a listener, and "this computer" to a caller.
+/// 0.0.0.0 and :: mean "all interfaces" to a listener, and "this host" to a caller.
 [[nodiscard]] bool is_wildcard(const std::string& address);
 
 /// Returns a warning if the operator's list of members differs from the log's; empty if they agree.

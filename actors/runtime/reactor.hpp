@@ -25,7 +25,7 @@
 
 namespace atomix::actors {
 
-/// A clock that keeps running while the computer is suspended: a process that wakes must know that
+/// A clock that keeps running while the host is suspended: a process that wakes must know that
 /// its sessions are over.
 [[nodiscard]] std::chrono::nanoseconds time_since_boot() noexcept;
 

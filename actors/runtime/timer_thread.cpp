@@ -36,7 +36,7 @@ void timer_thread::call_at(std::uint64_t due_ms, std::function<void()> then) {
 }
 
 void timer_thread::run() {
-  // A wait does not count the time in which the computer is suspended, but the clock does.
+  // A wait does not count the time in which the host is suspended, but the clock does.
   constexpr std::uint64_t wait_ms_max = 1000;
   std::unique_lock lock{mutex_};
   while (!is_stopped_) {

@@ -291,7 +291,7 @@ void tcp_connection::write() {
 }
 
 // Keep-alive only probes idle connections. With data in flight the kernel would go on sending for a
-// quarter of an hour to a computer that is gone.
+// quarter of an hour to a host that is gone.
 void tcp_connection::expect_acknowledgement() {
   const std::chrono::milliseconds patience = all_->options.keep_alive;
   if (patience.count() == 0 || handler_ == nullptr || std::exchange(expecting_, true)) return;

@@ -150,7 +150,7 @@ class tcp_connection : public std::enable_shared_from_this<tcp_connection> {
   bool dirty_ = false;      // a flush is scheduled
   bool blocked_ = false;    // waits until the socket is writable
   bool expecting_ = false;  // a check is scheduled whether the written bytes have arrived
-  bool silent_ = false;     // the last check found no answer from the other computer
+  bool silent_ = false;     // the last check found no answer from the other host
   bool gone_ = false;
 };
 

@@ -21,12 +21,12 @@ struct found_addresses {
   std::vector<asio::ip::address> addresses;  // none if there is an error
 };
 
-/// Asks the resolver and waits for it. `localhost` is this computer, even where neither a file of
+/// Asks the resolver and waits for it. `localhost` is this machine, even where neither a file of
 /// hosts nor a name server says so (RFC 6761, section 6.3).
 [[nodiscard]] found_addresses look_up(const std::string& host);
 
 /// Whether `host` is a name, other than `localhost`, that has only loopback addresses, which no
-/// other computer can reach. On Debian a computer's own name is 127.0.1.1. Blocks as `look_up`.
+/// other machine can reach. On Debian a host's own name is 127.0.1.1. Blocks as `look_up`.
 [[nodiscard]] bool is_name_of_loopback(const std::string& host);
 /// Whether all addresses of this name or IP address are loopback. May block.
 [[nodiscard]] bool is_loopback(const std::string& host);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Asks the kernel whether the computer at the other end of a connection is still reachable,
+/// \file Asks the kernel whether the host at the other end of a connection is still reachable,
 /// whether or not the process there reads. Internal to the TCP transport.
 #pragma once
 
@@ -10,10 +10,10 @@ namespace atomix::net {
 /// Makes the kernel send a keep-alive probe whenever the connection was idle for `time`.
 void probe_when_idle(int socket, std::chrono::seconds time);
 
-/// Whether the other computer has yet to acknowledge written data.
+/// Whether the other host has yet to acknowledge written data.
 [[nodiscard]] bool awaits_acknowledgement(int socket);
 /// Whether nothing has arrived for `time`, although the kernel has retransmitted or probed the
-/// window. A computer whose receive buffer is full still answers, so it is not silent.
+/// window. A host whose receive buffer is full still answers, so it is not silent.
 [[nodiscard]] bool is_other_machine_silent(int socket, std::chrono::milliseconds time);
 
 }  // namespace atomix::net

@@ -57,7 +57,7 @@ struct caller {
   std::string principal;        ///< empty on a port without TLS
   std::size_t held_bytes = 0;   ///< bytes of requests and unread responses
   std::uint64_t active_ms = 0;  ///< when the client last made a request, or took output
-  bool is_private = false;      ///< the client uses TLS, or is on this computer
+  bool is_private = false;      ///< the client uses TLS, or is on this host
   std::optional<std::uint64_t> renewed_ms = {};  ///< when it last renewed a lease on etcd's port
 };
 

@@ -59,7 +59,7 @@ absl::StatusOr<std::uint16_t> fault_network::parts::open_door() {
 absl::Status fault_network::parts::open_to_programs(const host_counts& hosts) {
   const auto door = open_door();
   if (!door.ok()) return door.status();
-  return relay.emplace(paths, paths.computers.emplace(hosts, *door)).open();
+  return relay.emplace(paths, paths.host_addresses.emplace(hosts, *door)).open();
 }
 
 void fault_network::parts::accept(host_id member) {
@@ -110,8 +110,8 @@ const std::vector<net::address>& fault_network::fronts() const {
   return parts_->fronts;
 }
 
-const std::optional<run_addresses>& fault_network::computers() const {
-  return parts_->paths.computers;
+const std::optional<run_addresses>& fault_network::host_addresses() const {
+  return parts_->paths.host_addresses;
 }
 
 void fault_network::lead_to(std::vector<net::address> members) {

@@ -68,7 +68,7 @@ class fault_network {
   /// Where each member is to be dialled.
   [[nodiscard]] const std::vector<net::address>& fronts() const;
   /// Absent without `has_programs`.
-  [[nodiscard]] const std::optional<run_addresses>& computers() const;
+  [[nodiscard]] const std::optional<run_addresses>& host_addresses() const;
   /// Sets where each member really listens. Connections wait until this is known.
   void lead_to(std::vector<net::address> members);
   /// Sets the processes of the members. With TLS, only they show which member has dialled.

@@ -43,15 +43,15 @@ void exit_on_error(const absl::Status& result) {
   ::_exit(1);
 }
 
-// What the programs in one process of the run know of their computer.
-struct own_computer {
+// What the programs in one process of the run know of their host.
+struct own_host {
   launch::local_process self;
-  computer_routes routes;
+  host_routes routes;
   std::vector<std::string> servers;
   std::vector<node_address> hosts = {};
 };
 
-own_computer computer_of(const launch::local_process& self, const host_counts& hosts) {
+own_host host_of(const launch::local_process& self, const host_counts& hosts) {
   const run_addresses all{hosts, self.door};
   std::vector<std::string> servers;
   std::vector<net::address> fronts;
@@ -86,7 +86,7 @@ task<absl::Status> run_watched(const program_function& main, context& c) {
   co_return co_await main(c);
 }
 
-void supervise(const own_computer& at, const placed_program& placed, const future<void>& stop) {
+void supervise(const own_host& at, const placed_program& placed, const future<void>& stop) {
   const launch::local_process& self = at.self;
   const process_program& program = placed.program;
   const auto events = std::make_shared<event_writer>(self.directory, self.name, program.name);
@@ -143,14 +143,14 @@ replica start_member(const launch::local_process& self, system_under_test& syste
     std::thread{[&running] { exit_on_error(running.wait()); }}.detach();
   }
   const promise<void> stop;
-  own_computer computer = computer_of(self, hosts);
+  own_host own = host_of(self, hosts);
   const std::vector<placed_program> all = place_programs(*system, hosts);
   for (const auto& [host, program, position] : all)
-    computer.hosts.push_back(computer.routes.all().of_program(host, program.name, position));
+    own.hosts.push_back(own.routes.all().of_program(host, program.name, position));
   std::vector<std::jthread> programs;
   for (const placed_program& each : all) {
-    if (each.host == computer.routes.self())
-      programs.emplace_back(supervise, computer, each, stop.get_future());
+    if (each.host == own.routes.self())
+      programs.emplace_back(supervise, own, each, stop.get_future());
   }
   const sigset_t awaited = awaited_signals();
   for (int signal = 0; signal != SIGTERM;) {

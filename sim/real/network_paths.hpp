@@ -29,11 +29,11 @@ struct network_paths {
   [[nodiscard]] bool is_open(host_id from, host_id to) const { return all[from][to].blocks == 0; }
 
   asio::io_context loop{1};
-  std::vector<std::vector<network_path>> all;  // [from][to]
-  std::vector<net::address> members;           // empty until known
-  std::vector<std::string> names;              // of the members
-  std::vector<pid_t> processes;                // of the members; empty without TLS
-  std::optional<run_addresses> computers;      // in a user's run
+  std::vector<std::vector<network_path>> all;   // [from][to]
+  std::vector<net::address> members;            // empty until known
+  std::vector<std::string> names;               // of the members
+  std::vector<pid_t> processes;                 // of the members; empty without TLS
+  std::optional<run_addresses> host_addresses;  // in a user's run
   prng rng;
   network_counts counts;
 };

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Which of a user's programs run on which computer.
+/// \file Which of a user's programs run on which host.
 #pragma once
 
 #include "sim/service/workload/system_under_test.hpp"
@@ -11,7 +11,7 @@ namespace atomix::sim::real {
 struct placed_program {
   host_id host = 0;
   process_program program;
-  std::size_t position = 0;  ///< among the programs of its computer
+  std::size_t position = 0;  ///< among the programs of its host
 };
 
 [[nodiscard]] inline bool runs_on(
@@ -21,7 +21,7 @@ struct placed_program {
   return !program.is_role && program.embeds_replica == (host < hosts.replicas);
 }
 
-/// Returns the programs of all computers, in the order of the simulator's `context::hosts`.
+/// Returns the programs of all hosts, in the order of the simulator's `context::hosts`.
 [[nodiscard]] inline std::vector<placed_program> place_programs(
     const system_under_test& system, const host_counts& hosts) {
   std::vector<placed_program> all;

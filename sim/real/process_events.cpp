@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// line = TAB computer TAB program TAB kind TAB text TAB name TAB f, each escaped as in C.
+// line = TAB host TAB program TAB kind TAB text TAB name TAB f, each escaped as in C.
 //
 //     kind                  text               name     f
 //     a status code         its message
@@ -45,10 +45,10 @@ checker::value value_in_event(const std::string& text) {
 }  // namespace
 
 event_writer::event_writer(
-    const std::string& directory, const std::string& computer, const std::string& program)
+    const std::string& directory, const std::string& host_name, const std::string& program)
     : file_(
           ::open(events_path(directory).c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0644)),
-      prefix_(event_field(computer) + event_field(program)) {}
+      prefix_(event_field(host_name) + event_field(program)) {}
 
 event_writer::~event_writer() {
   ::close(file_);
@@ -86,17 +86,17 @@ void event_writer::write(
 }
 
 struct event_reader::event {
-  std::string computer, program, kind, text, name, f;
+  std::string host_name, program, kind, text, name, f;
 };
 
 event_reader::event_reader(
     const std::string& directory, const host_counts& hosts, findings& f, system_under_test& system)
     : findings_(f), system_(system) {
   for (const placed_program& each : place_programs(system, hosts)) {
-    const std::string computer = hosts.name_of(each.host);
+    const std::string host_name = hosts.name_of(each.host);
     processes_.emplace(
-        computer + " " + each.program.name,
-        known_process{each, {f, each.program.name, computer}, f.where().add_process(computer)});
+        host_name + " " + each.program.name,
+        known_process{each, {f, each.program.name, host_name}, f.where().add_process(host_name)});
   }
   if (!processes_.empty()) file_.open(events_path(directory), std::ios::in | std::ios::app);
   file_.seekg(0);
@@ -114,12 +114,12 @@ void event_reader::read() {
 void event_reader::on_line(const std::string& line) {
   std::vector<std::string> fields = absl::StrSplit(line, '\t');
   event e;
-  for (std::string* each : {&e.f, &e.name, &e.text, &e.kind, &e.program, &e.computer}) {
+  for (std::string* each : {&e.f, &e.name, &e.text, &e.kind, &e.program, &e.host_name}) {
     if (fields.empty()) return;
     absl::CUnescape(fields.back(), each);
     fields.pop_back();
   }
-  const auto found = processes_.find(e.computer + " " + e.program);
+  const auto found = processes_.find(e.host_name + " " + e.program);
   if (found == processes_.end()) return;
   known_process& p = found->second;
   findings_.where().run_for(p.lane, [&] { on_event(p, e); });
@@ -128,7 +128,7 @@ void event_reader::on_line(const std::string& line) {
 void event_reader::on_event(known_process& p, const event& e) {
   if (e.kind == "log") {
     note(p, e.text);
-    return system_.on_log(e.computer, e.text);
+    return system_.on_log(e.host_name, e.text);
   }
   if (e.kind == "start") {
     note(p, "starts");
@@ -159,7 +159,7 @@ void event_reader::on_life(known_process& p, bool is_running) {
 void event_reader::on_result(known_process& p, const event& e) {
   on_life(p, false);
   int code = 0;
-  if (!absl::SimpleAtoi(e.kind, &code)) return findings_.add(e.name, e.text, e.computer);
+  if (!absl::SimpleAtoi(e.kind, &code)) return findings_.add(e.name, e.text, e.host_name);
   const absl::Status result{static_cast<absl::StatusCode>(code), e.text};
   note(p, "returns " + result.ToString());
   p.has_succeeded = result.ok();
@@ -178,7 +178,7 @@ void event_reader::on_call(known_process& p, const event& e) {
   const std::string number = e.kind.substr(e.kind.find(' '));
   if (e.kind.starts_with("call")) {
     p.open_calls.emplace(
-        number, system_.begin_call(e.computer, e.name, e.f, value_in_event(e.text)));
+        number, system_.begin_call(e.host_name, e.name, e.f, value_in_event(e.text)));
     return;
   }
   const auto call = p.open_calls.extract(number);

@@ -15,12 +15,12 @@
 
 namespace atomix::sim::real {
 
-/// Writes the events of one program on one computer. Each event is in the file when its function
+/// Writes the events of one program on one host. Each event is in the file when its function
 /// returns.
 class event_writer final : public actors::program_observer {
  public:
   event_writer(
-      const std::string& directory, const std::string& computer, const std::string& program);
+      const std::string& directory, const std::string& host_name, const std::string& program);
   ~event_writer() override;
 
   void on_start() const { write("start", {}); }
@@ -65,7 +65,7 @@ class event_reader {
   /// Returns the name of a process that has not started yet, or has not ended after the request to
   /// stop; empty if there is none.
   [[nodiscard]] std::string unsettled() const;
-  /// Whether a program of that computer has started, and has not returned.
+  /// Whether a program of that host has started, and has not returned.
   [[nodiscard]] bool runs_program(host_id host) const;
   [[nodiscard]] tag_changes& tags() { return tags_; }
 
@@ -88,14 +88,14 @@ class event_reader {
   void on_tag(known_process& p, const std::string& tag, bool is_set);
   void on_call(known_process& p, const event& e);
   void note(const known_process& p, const std::string& words) const;
-  /// Null unless the program has a computer of its own.
+  /// Null unless the program has a host of its own.
   [[nodiscard]] recorder* lane_of(const known_process& p) const;
 
   std::fstream file_;
   std::string partial_;  // an incomplete line
   findings& findings_;
   system_under_test& system_;
-  std::map<std::string, known_process> processes_;  // by computer and program
+  std::map<std::string, known_process> processes_;  // by host and program
   tag_changes tags_;
   bool is_stopped_ = false;
 };

@@ -129,9 +129,9 @@ void proxied_connection::identify_by_process() {
 
 // The dialler sends nothing after its route until it has the answer.
 void proxied_connection::follow_route(const std::vector<net::frame>& frames) {
-  const auto route = frames.empty() || !paths_.computers
+  const auto route = frames.empty() || !paths_.host_addresses
                          ? std::nullopt
-                         : route_in(frames.front(), paths_.computers->hosts());
+                         : route_in(frames.front(), paths_.host_addresses->hosts());
   if (!route) return close();
   dialler_ = route->from;
   member_ = route->to.host;
@@ -155,8 +155,8 @@ void proxied_connection::dial() {
     return;
   }
   dialling_ = true;
-  const net::address at = port_ != 0 && paths_.computers
-                              ? paths_.computers->number_of({member_, port_})
+  const net::address at = port_ != 0 && paths_.host_addresses
+                              ? paths_.host_addresses->number_of({member_, port_})
                               : paths_.members[member_];
   far_.async_connect(
       tcp::endpoint{asio::ip::make_address(at.host), at.port},

@@ -28,7 +28,7 @@ real_clients::real_clients(
       about_(is_users_ ? *options.about : catalog_description()),
       zero_(zero),
       servers_(network.fronts()),
-      computers_(network.computers()),
+      host_addresses_(network.host_addresses()),
       names_(numbered_names("c", options.clients)),
       world_(0),
       events_(directory, options.hosts(), findings_, *system_),
@@ -171,10 +171,10 @@ void real_clients::write_down(sim::run_record& into) {
 // An answer may show the effect of a process's call. The start of that call is in the file by then,
 // and must enter the history before the answer does.
 net::transport& real_clients::route_of(std::size_t client, net::transport& tcp) {
-  if (!computers_) return tcp;
+  if (!host_addresses_) return tcp;
   net::transport*& known = routes_[client];
   if (known != nullptr) return *known;
-  const computer_routes routes{*computers_, servers_.size() + client, servers_};
+  const host_routes routes{*host_addresses_, servers_.size() + client, servers_};
   const auto made = route_connections(tcp, routes, [this] { events_.read(); });
   runtime_->keep(made);
   return *(known = made.get());

@@ -8,7 +8,7 @@
 #include "sim/real/stalls.hpp"
 #include "sim/real/torture_run.hpp"
 #include "sim/run/scenario/scenario.hpp"
-#include "sim/service/cluster/client_computers.hpp"
+#include "sim/service/cluster/client_hosts.hpp"
 #include "sim/service/history/client_history.hpp"
 #include "sim/service/workload/system_under_test.hpp"
 #include "sim/service/workload/workload.hpp"
@@ -32,7 +32,7 @@ namespace atomix::sim::real {
 
 /// All sessions live on one thread, and the world runs there. The functions may be called from any
 /// other thread.
-class real_clients final : public sim::client_computers {
+class real_clients final : public sim::client_hosts {
  public:
   using clock = std::chrono::steady_clock;
 
@@ -120,7 +120,7 @@ class real_clients final : public sim::client_computers {
   const system_description& about_;
   const clock::time_point zero_;
   const std::vector<net::address> servers_;
-  const std::optional<run_addresses> computers_;
+  const std::optional<run_addresses> host_addresses_;
   std::map<std::size_t, net::transport*> routes_;  // by client; kept by the runtime
   std::vector<std::string> names_;
   std::vector<sim::process_id> processes_;

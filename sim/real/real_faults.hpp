@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Carries out a fault plan on processes of this computer, and ends every fault it began.
+/// \file Carries out a fault plan on processes of this host, and ends every fault it began.
 #pragma once
 
 #include "actors/launch/local_cluster.hpp"
@@ -38,7 +38,7 @@ class real_faults {
 
   real_faults(launch::local_cluster& c, fault_network& n, const host_counts& hosts, hooks outside);
 
-  /// Starts the process of a user's computer, unless it has been started before.
+  /// Starts the process of a user's host, unless it has been started before.
   void launch(host_id host);
   void run_plan(const fault_plan& plan) { schedule_.run_plan(plan); }
   /// Carries out what is due, and returns when the next action is.
@@ -87,7 +87,7 @@ class real_faults {
   void after(sim_duration wait, std::function<void()> what);
   [[nodiscard]] std::optional<host_id> leader() const;
   [[nodiscard]] std::optional<host_id> ask_for_leader(std::chrono::milliseconds timeout) const;
-  [[nodiscard]] bool is_users() const { return network_.computers().has_value(); }
+  [[nodiscard]] bool is_users() const { return network_.host_addresses().has_value(); }
 
   launch::local_cluster& cluster_;
   fault_network& network_;

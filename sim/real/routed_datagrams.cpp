@@ -11,7 +11,7 @@ namespace {
 
 class routed_port final : public net::datagram_port {
  public:
-  routed_port(computer_routes routes, net::datagram_transport::receiver on_datagram)
+  routed_port(host_routes routes, net::datagram_transport::receiver on_datagram)
       : routes_(std::move(routes)), on_datagram_(std::move(on_datagram)) {}
 
   absl::Status bind(net::datagram_transport& udp, const net::address& local) {
@@ -65,7 +65,7 @@ class routed_port final : public net::datagram_port {
       on_datagram_(from, first.mapped().bytes + bytes);
   }
 
-  computer_routes routes_;
+  host_routes routes_;
   net::datagram_transport::receiver on_datagram_;
   net::address shown_;
   std::uint16_t serial_ = 0;
@@ -75,7 +75,7 @@ class routed_port final : public net::datagram_port {
 
 class routed_datagrams final : public net::datagram_transport {
  public:
-  routed_datagrams(net::datagram_transport& udp, computer_routes routes)
+  routed_datagrams(net::datagram_transport& udp, host_routes routes)
       : udp_(udp), routes_(std::move(routes)) {}
 
   absl::StatusOr<std::unique_ptr<net::datagram_port>> bind(
@@ -87,13 +87,13 @@ class routed_datagrams final : public net::datagram_transport {
 
  private:
   net::datagram_transport& udp_;
-  computer_routes routes_;
+  host_routes routes_;
 };
 
 }  // namespace
 
 std::shared_ptr<net::datagram_transport> route_datagrams(
-    net::datagram_transport& udp, computer_routes routes) {
+    net::datagram_transport& udp, host_routes routes) {
   return std::make_shared<routed_datagrams>(udp, std::move(routes));
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Routes the datagrams of one computer through the relay. Programs see the names and ports
+/// \file Routes the datagrams of one host through the relay. Programs see the names and ports
 /// of each other, not those of the relay.
 #pragma once
 
@@ -12,6 +12,6 @@
 namespace atomix::sim::real {
 
 [[nodiscard]] std::shared_ptr<net::datagram_transport> route_datagrams(
-    net::datagram_transport& udp, computer_routes routes);
+    net::datagram_transport& udp, host_routes routes);
 
 }  // namespace atomix::sim::real

@@ -13,7 +13,7 @@ namespace {
 
 class routed_transport final : public net::transport, private net::connection_handler {
  public:
-  routed_transport(net::transport& tcp, computer_routes routes, std::function<void()> before_frames)
+  routed_transport(net::transport& tcp, host_routes routes, std::function<void()> before_frames)
       : tcp_(tcp), routes_(std::move(routes)), before_frames_(std::move(before_frames)) {}
 
   absl::StatusOr<net::address> listen(
@@ -24,7 +24,7 @@ class routed_transport final : public net::transport, private net::connection_ha
     net::address shown{local.host, bound->port};
     listeners_.emplace(shown, *bound);
     if (routes_.is_node() || !is_wildcard(local)) return shown;
-    // A wildcard address includes the shared loopback. The first computer to ask gets the port
+    // A wildcard address includes the shared loopback. The first host to ask gets the port
     // there.
     if (const auto shared = tcp_.listen({"127.0.0.1", shown.port}, handler); shared.ok())
       listeners_.emplace(shown, *shared);
@@ -64,7 +64,7 @@ class routed_transport final : public net::transport, private net::connection_ha
   struct dialled {
     net::connection_handler* handler;
     std::string remote;
-    std::string route;       // empty: there is no such computer, and the proxy refuses it
+    std::string route;       // empty: there is no such host, and the proxy refuses it
     std::string early = {};  // bytes that were sent before the connection opened
     bool is_open = false;
   };
@@ -99,7 +99,7 @@ class routed_transport final : public net::transport, private net::connection_ha
   }
 
   net::transport& tcp_;
-  computer_routes routes_;
+  host_routes routes_;
   std::function<void()> before_frames_;
   // From the address that programs see to the real one.
   std::multimap<net::address, net::address> listeners_;
@@ -117,7 +117,7 @@ std::optional<connection_route> route_in(const net::frame& first, const host_cou
 }
 
 std::shared_ptr<net::transport> route_connections(
-    net::transport& tcp, computer_routes routes, std::function<void()> before_frames) {
+    net::transport& tcp, host_routes routes, std::function<void()> before_frames) {
   return std::make_shared<routed_transport>(tcp, std::move(routes), std::move(before_frames));
 }
 

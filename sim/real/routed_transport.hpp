@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Routes the connections of one computer through the proxy. A connection begins with a frame
+/// \file Routes the connections of one host through the proxy. A connection begins with a frame
 /// that names its two ends. The proxy answers with a frame when it has reached the other end, so a
 /// dial fails if nothing listens there or the path is cut.
 #pragma once
@@ -24,6 +24,6 @@ struct connection_route {
 
 /// `before_frames` is called before frames of a dialled connection are passed on. It may be null.
 [[nodiscard]] std::shared_ptr<net::transport> route_connections(
-    net::transport& tcp, computer_routes routes, std::function<void()> before_frames = {});
+    net::transport& tcp, host_routes routes, std::function<void()> before_frames = {});
 
 }  // namespace atomix::sim::real

@@ -38,14 +38,14 @@ std::optional<host_id> run_addresses::host_named(const std::string& name) const 
   return std::nullopt;
 }
 
-// A fixed port could belong to a server of this computer that listens on all its addresses.
+// A fixed port could belong to a server of this host that listens on all its addresses.
 node_address run_addresses::of_program(
     host_id host, const std::string& role, std::size_t position) const {
   const auto port = static_cast<std::uint16_t>(door_ - position);
   return {hosts_.name_of(host), role, name_of({host, port}).to_string()};
 }
 
-absl::StatusOr<net::address> computer_routes::to_bind(const net::address& local) const {
+absl::StatusOr<net::address> host_routes::to_bind(const net::address& local) const {
   const std::string name = all_.hosts().name_of(self_);
   if (local.host == name || is_wildcard(local) || (is_node() && is_loopback(local)))
     return all_.number_of({self_, local.port});
@@ -54,7 +54,7 @@ absl::StatusOr<net::address> computer_routes::to_bind(const net::address& local)
       local.to_string() + " is no address of " + name + ": use context::self().address");
 }
 
-std::optional<host_port> computer_routes::route_to(const net::address& remote) const {
+std::optional<host_port> host_routes::route_to(const net::address& remote) const {
   if (const auto front = std::ranges::find(fronts_, remote); front != fronts_.end())
     return host_port{static_cast<host_id>(front - fronts_.begin()), 0};
   if (remote.port == 0) return std::nullopt;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The computers of a user's run on loopback. Programs know them by name, as in the
+/// \file The hosts of a user's run on loopback. Programs know them by name, as in the
 /// simulator: "server1". Each has an IPv4 address of its own, so it may open any port.
 #pragma once
 
@@ -22,13 +22,13 @@ struct host_port {
 };
 
 /// The run holds the port `door` of 127.0.0.1. Its two bytes A and B give the run the addresses
-/// 127.A.B.*, which no other run on this computer has.
+/// 127.A.B.*, which no other run on this host has.
 class run_addresses {
  public:
   run_addresses(const host_counts& hosts, std::uint16_t door) : hosts_(hosts), door_(door) {}
 
   [[nodiscard]] const host_counts& hosts() const { return hosts_; }
-  /// Where the proxy takes connections to any computer.
+  /// Where the proxy takes connections to any host.
   [[nodiscard]] net::address door() const { return {"127.0.0.1", door_}; }
   /// Where the proxy takes datagrams.
   [[nodiscard]] net::address relay() const;
@@ -39,7 +39,7 @@ class run_addresses {
   [[nodiscard]] net::address name_of(host_port at) const;
   [[nodiscard]] std::optional<host_id> host_numbered(const std::string& number) const;
   [[nodiscard]] std::optional<host_id> host_named(const std::string& name) const;
-  /// `position`: how many programs of that computer come before it.
+  /// `position`: how many programs of that host come before it.
   [[nodiscard]] node_address of_program(
       host_id host, const std::string& role, std::size_t position) const;
 
@@ -50,12 +50,12 @@ class run_addresses {
   std::uint16_t door_;
 };
 
-/// What addresses mean to the programs of one computer. For a node, loopback is its own computer.
-/// The computers of replicas and clients share the real loopback, which no fault hits.
-class computer_routes {
+/// What addresses mean to the programs of one host. For a node, loopback is its own host.
+/// The hosts of replicas and clients share the real loopback, which no fault hits.
+class host_routes {
  public:
   /// `fronts` are the addresses of the replicas that sessions dial.
-  computer_routes(const run_addresses& all, host_id self, std::vector<net::address> fronts)
+  host_routes(const run_addresses& all, host_id self, std::vector<net::address> fronts)
       : all_(all), self_(self), fronts_(std::move(fronts)) {}
 
   [[nodiscard]] const run_addresses& all() const { return all_; }
@@ -64,7 +64,7 @@ class computer_routes {
 
   /// Errors: invalid_argument – a node asks for an address that is not its own.
   [[nodiscard]] absl::StatusOr<net::address> to_bind(const net::address& local) const;
-  /// Returns nothing if `remote` is not a computer of the run.
+  /// Returns nothing if `remote` is not a host of the run.
   [[nodiscard]] std::optional<host_port> route_to(const net::address& remote) const;
 
  private:

@@ -68,8 +68,8 @@ class one_run {
     local.directory = options_.directory;
     local.launcher = options_.launcher;
     local.tls = options_.tls;
-    if (const auto& computers = network_->computers()) {
-      local.door = computers->door().port;
+    if (const auto& host_addresses = network_->host_addresses()) {
+      local.door = host_addresses->door().port;
       for (host_id each = hosts_.replicas; each < hosts_.all(); ++each)
         local.others.push_back(hosts_.name_of(each));
     }

@@ -23,7 +23,7 @@ namespace atomix::testing {
 
 using atomix::observed;  // NOLINT(misc-unused-using-decls)
 
-/// A client of a run: a computer of its own, with a session. Its program must take time, randomness
+/// A client of a run: a host of its own, with a session. Its program must take time, randomness
 /// and resources from here and from nowhere else; then equal seeds give equal runs.
 class client {
  public:

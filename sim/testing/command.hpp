@@ -13,7 +13,7 @@
 namespace atomix::testing {
 
 /// Returns a program for `experiment::nodes`, which runs `line` with `sh`. The threads, clocks,
-/// random numbers and files of all its processes belong to the seed. Mistakes, and a computer that
+/// random numbers and files of all its processes belong to the seed. Mistakes, and a host that
 /// cannot run guests, are reported in the test's result.
 ///
 /// With ATOMIX_TRACE_CALLS=1 the trace shows each system call. ATOMIX_CORES_AT=2.5s writes a core

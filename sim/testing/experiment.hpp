@@ -102,14 +102,14 @@ class experiment {
   experiment& program(std::string name, body each_call);
   /// Adds a client program that uses callbacks instead of coroutines; see `program`.
   experiment& callbacks(std::string name, callback_body each_call);
-  /// Runs `main` as a process on the computer of each client, with a session and a disk of its own.
+  /// Runs `main` as a process on the host of each client, with a session and a disk of its own.
   /// Faults stop, pause and kill it, and start it again; so does an error that it returns. It is
   /// asked to stop after `in_the_end`.
   experiment& process(std::string name, program_function main);
   /// Like `process`, but `main` runs in the process of each replica, and starts, pauses and ends
   /// with it.
   experiment& process_with_replica(std::string name, program_function main);
-  /// Runs `main` on `count` computers of their own, named after the role: "server1", "server2".
+  /// Runs `main` on `count` hosts of their own, named after the role: "server1", "server2".
   /// Every kind of fault hits them. After a crash or an error, `main` starts again with only its
   /// files. It is asked to stop some seconds after the faults have ended.
   /// Requires: a role begins with a letter, and has letters, digits, '-' and '_'; at most 40 nodes.

@@ -68,7 +68,7 @@ struct result {
   std::optional<finding> found;  ///< a violation or a gap; absent if the test passed
   std::uint64_t runs = 0;        ///< how many were executed
   std::uint64_t seed = 0;        ///< of the last run: the one that failed, if one did
-  std::uint64_t trace_hash = 0;  ///< of that run: equal in every process and on every computer
+  std::uint64_t trace_hash = 0;  ///< of that run: equal in every process and on every host
   tally sums;                    ///< calls and faults of all runs
   // The next four fields are set if a run failed and was shrunk.
   std::optional<plan> smallest;  ///< the failing plan after shrinking

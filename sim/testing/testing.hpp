@@ -44,7 +44,7 @@ namespace atomix::testing {
 ///           reported in the result.
 [[nodiscard]] result check(const experiment_maker& what, const options& how = {});
 
-/// One run against real processes on this computer, in real time: replicas and
+/// One run against real processes on this host, in real time: replicas and
 /// `experiment::process` are copies of this program, while clients and claims stay in it. Data are
 /// kept below the working directory, and stay after a failure, with a report. Nothing is shrunk.
 /// Requires: this program runs no other thread.

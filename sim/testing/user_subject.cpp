@@ -98,21 +98,21 @@ class user_subject final : public sim::system_under_test {
     return all;
   }
 
-  void on_log(const std::string& computer, const std::string& line) override {
+  void on_log(const std::string& host_name, const std::string& line) override {
     for (const claim_on<log_line>& each : experiment_.log_claims()) {
       bool holds = false;
-      resources::run_callback({"A log invariant"}, [&] { holds = each.holds({computer, line}); });
-      if (!holds) found_.add(each.claim, "does not hold at the line: " + visible(line), computer);
+      resources::run_callback({"A log invariant"}, [&] { holds = each.holds({host_name, line}); });
+      if (!holds) found_.add(each.claim, "does not hold at the line: " + visible(line), host_name);
     }
   }
 
   observed begin_call(
-      const std::string& computer,
+      const std::string& host_name,
       std::string_view object,
       const std::string& f,
       const checker::value& argument) override {
     of_nodes_.push_back(calls_.size());
-    return calls_.begin(computer, object, f, argument);
+    return calls_.begin(host_name, object, f, argument);
   }
 
   void on_sometimes(std::string_view claim, bool holds) override {

@@ -170,7 +170,7 @@ TEST(replica_start, needs_tls_or_insecure_on_other_addresses_than_loopback) {
   running_cluster servers{1};
   auto options = servers.options(0);
   options.directory += "/new";
-  options.listen = "192.0.2.1:0";  // reserved for documentation, so no computer has it
+  options.listen = "192.0.2.1:0";  // reserved for documentation, so no host has it
   const std::string refusal{replica::start(options).status().message()};
   EXPECT_NE(refusal.find("replica_options::insecure"), std::string::npos) << refusal;
   EXPECT_FALSE(std::filesystem::exists(options.directory));

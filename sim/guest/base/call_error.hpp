@@ -23,7 +23,7 @@ struct call_error : std::exception {
   int number;
 };
 
-/// The real computer cannot run or trace a guest.
+/// The real host cannot run or trace a guest.
 struct tracing_error : std::runtime_error {
   using std::runtime_error::runtime_error;
 };

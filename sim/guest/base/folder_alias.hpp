@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Gives the user's folder and the folders above it paths that are the same on each computer.
+/// \file Gives the user's folder and the folders above it paths that are the same on each host.
 ///
 /// /up6/up5/up4/up3/up2/up1/up0 is the folder, /up6/up5/up4/up3/up2/up1 its parent, and so on. So
 /// ".." works also in a program that resolves it without asking the kernel.

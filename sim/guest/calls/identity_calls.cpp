@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The system calls that describe the user, the computer, and the limits of a process.
+// The system calls that describe the user, the host, and the limits of a process.
 #include "sim/guest/calls/call_table.hpp"
 #include "sim/guest/kernel/invented_volume.hpp"
 #include "sim/guest/tracing/processor.hpp"

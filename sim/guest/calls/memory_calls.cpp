@@ -48,7 +48,7 @@ int real_flags(int flags, word size) {
   } else {
     require(type == MAP_SHARED || type == MAP_PRIVATE, EINVAL);
   }
-  // A node overcommits without limit, whatever memory the real computer has.
+  // A node overcommits without limit, whatever memory the real host has.
   return (flags & effective_flags) | (size > small_mapping_bytes_max ? MAP_NORESERVE : 0);
 }
 
@@ -173,7 +173,7 @@ word free_pages(thread& t, address begin, word size) {
   return t.real->call(SYS_madvise, {begin, size, MADV_DONTNEED});
 }
 
-// The filter leaves the advice whose effect depends on the real computer.
+// The filter leaves the advice whose effect depends on the real host.
 word sys_madvise(thread& t, address begin, word size, int advice) {
   switch (advice) {
     case MADV_FREE:
@@ -208,7 +208,7 @@ word sync_memory(thread& t, address begin, word size, int flags) {
   return 0;
 }
 
-// Which pages are in memory depends on the real computer, so all seem to be.
+// Which pages are in memory depends on the real host, so all seem to be.
 word tell_residence(thread& t, address begin, word size, address to) {
   t.real->call(SYS_mincore, {begin, size, to});
   t.real->write(to, std::string(to_size(whole_pages(size) / page_bytes), '\1'));

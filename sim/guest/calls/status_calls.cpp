@@ -69,7 +69,7 @@ word tell_extended_status(thread& t, int folder, path_argument name, int flags) 
   return 0;
 }
 
-// The host's files count as an empty disk, since their real size differs between computers.
+// The host's files count as an empty disk, since their real size differs between machines.
 word tell_space(thread& t, const std::string& path, address to) {
   constexpr std::uint64_t size = std::uint64_t{64} << 30U;
   constexpr word flags_are_valid = 0x20;

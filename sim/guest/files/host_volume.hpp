@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The files of the real computer, read-only, and without what differs from one computer to
+/// \file The files of the real host, read-only, and without what differs from one host to
 /// the next.
 #pragma once
 

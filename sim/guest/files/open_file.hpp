@@ -20,7 +20,7 @@
 namespace atomix::guest {
 
 inline constexpr uid_t guest_user = 1000;
-/// The time of the files whose real time would differ between computers.
+/// The time of the files whose real time would differ between hosts.
 inline constexpr moment fixed_file_time = 1'500'000'000 * second;
 
 struct file_status {

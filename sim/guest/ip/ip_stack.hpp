@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The ports and connections of one computer. It outlives the processes, as a kernel does: it
+/// \file The ports and connections of one host. It outlives the processes, as a kernel does: it
 /// answers while they are paused, and closes their connections when they are killed.
 #pragma once
 
@@ -41,10 +41,10 @@ struct listed_socket {
   std::uint64_t inode = 0;             ///< known only if it listens
 };
 
-/// Packets to this computer arrive before the call that sends them returns.
+/// Packets to this host arrive before the call that sends them returns.
 class ip_stack {
  public:
-  /// `host` is the position of this computer among `hosts`.
+  /// `host` is the position of this host among `hosts`.
   ip_stack(std::size_t host, std::size_t hosts, packet_sink to_others)
       : host_(host), hosts_(hosts), to_others_(std::move(to_others)) {}
   ip_stack(const ip_stack&) = delete;
@@ -87,9 +87,9 @@ class ip_stack {
   void begin_life(std::function<void()> on_change);
   /// All sockets are closed, and have no effect from now on. Without power, no packet tells that.
   void end_life(bool has_power);
-  /// The ports at which other computers can reach a socket.
+  /// The ports at which other hosts can reach a socket.
   [[nodiscard]] std::vector<std::uint16_t> open_ports(bool of_tcp) const;
-  /// Calls `forgets` for each open connection to another computer, and drops it if that says so.
+  /// Calls `forgets` for each open connection to another host, and drops it if that says so.
   void forget_connections(const std::function<bool(std::size_t other, std::uint64_t id)>& forgets);
 
  private:

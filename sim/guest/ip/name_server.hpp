@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The name server of one computer. It knows the names of /etc/hosts, and no others.
+/// \file The name server of one host. It knows the names of /etc/hosts, and no others.
 ///
 /// It has the address of Docker's, 127.0.0.11, and answers over UDP and TCP. As there, it holds no
 /// port, so a guest can listen at port 53 too.
@@ -22,7 +22,7 @@ enum class lookup_fate : std::uint8_t { answered, failed, ignored };
 
 class name_server {
  public:
-  /// `hosts` has the names of all computers, in the order of their addresses. `fate` is asked once
+  /// `hosts` has the names of all hosts, in the order of their addresses. `fate` is asked once
   /// for each query; without it, all are answered. The stack outlives the server.
   name_server(
       ip_stack& stack, std::vector<std::string> hosts, std::function<lookup_fate()> fate = {});

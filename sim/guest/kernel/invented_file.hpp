@@ -36,7 +36,7 @@ using invented_files = std::map<std::string, invented_file>;
 
 /// Adds the files of /proc/net that list sockets.
 void add_socket_lists(const node_state& node, invented_files& all);
-/// Adds the files of /proc that describe the computer and its load.
+/// Adds the files of /proc that describe the host and its load.
 void add_statistics(node_state& node, invented_files& all);
 /// Adds `stat`, `statm` and `status` to the folder of a process. `first` is its first thread.
 void add_statistics_of_process(const thread& first, const std::string& folder, invented_files& all);

@@ -33,7 +33,7 @@ struct kernel_setup {
   kernel_rules rules;
   pid_t last_id = 1;  ///< that a process has had before this life
   std::string host_name;
-  std::vector<std::string> hosts;  ///< the names of all computers, in the order of their addresses
+  std::vector<std::string> hosts;  ///< the names of all hosts, in the order of their addresses
   std::string command;             ///< for `sh`
   std::vector<std::string> environment;
   bool has_shell = true;  ///< otherwise commands are only split into words

@@ -19,7 +19,7 @@ inline constexpr address end_of_addresses = 0x7fff'ffff'f000;
 /// MAP_32BIT counts. Throws ENOMEM.
 [[nodiscard]] address free_place(const tracee& guest, word size, int flags = 0);
 
-/// Does what `mmap` does with these `arguments`, at a place that is the same on each computer.
+/// Does what `mmap` does with these `arguments`, at a place that is the same on each host.
 /// `descriptor` is an open file of the simulator, or -1 for private memory.
 address map_at_stable_place(
     tracee& guest, int descriptor, bool may_write, std::array<word, 6> arguments);

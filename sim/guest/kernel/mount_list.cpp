@@ -13,7 +13,7 @@ namespace atomix::guest {
 namespace {
 
 // Sorted, so each follows its parent. The mounts of the host's files count as a part of "/",
-// because their paths differ between computers. So do the single files in /etc.
+// because their paths differ between machines. So do the single files in /etc.
 std::vector<std::string> mount_points(node_state& node) {
   std::vector<std::string> paths{"/"};
   for (const auto& [path, content] : node.tree.mounts()) {

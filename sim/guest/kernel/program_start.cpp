@@ -45,7 +45,7 @@ constexpr std::array<word, 20> auxiliary_types{
     AT_PHNUM,        AT_BASE,        AT_FLAGS,  AT_ENTRY,  AT_UID,    AT_EUID,    AT_GID,
     AT_EGID,         AT_SECURE,      AT_RANDOM, AT_HWCAP2, AT_EXECFN, AT_PLATFORM};
 
-// The real kernel has told the program about the real computer, with as many entries as its version
+// The real kernel has told the program about the real host, with as many entries as its version
 // knows. So the pointers to arguments and variables, which lie below the entries, move too. Returns
 // the new vector.
 std::string replace_auxiliary_vector(node_state& node, tracee& fresh, std::map<word, word> values) {
@@ -72,7 +72,7 @@ std::string replace_auxiliary_vector(node_state& node, tracee& fresh, std::map<w
   for (const word type : auxiliary_types)
     vector += bytes_of(std::array{type, values[type]});
   vector += bytes_of(std::array<word, 2>{AT_NULL, 0});
-  // The random bytes follow the vector, at a place that is the same on each computer.
+  // The random bytes follow the vector, at a place that is the same on each host.
   const address random = values[AT_RANDOM];
   const address top = (random - std::ssize(pointers) - std::ssize(vector)) / 16 * 16;
   fresh.write(old_top, std::string(to_size(random - old_top), '\0'));

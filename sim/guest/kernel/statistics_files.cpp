@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The files of /proc that describe the computer and its processes, as `ps` and runtimes read them.
+// The files of /proc that describe the host and its processes, as `ps` and runtimes read them.
 #include "sim/guest/kernel/invented_file.hpp"
 #include "sim/guest/tracing/processor.hpp"
 

@@ -16,7 +16,7 @@
 
 namespace atomix::guest {
 
-/// Computers are numbered as their addresses are: first the nodes, then all others of the run.
+/// Hosts are numbered as their addresses are: first the nodes, then all others of the run.
 class guest_network {
  public:
   /// Returns the one network of the run.
@@ -31,7 +31,7 @@ class guest_network {
   [[nodiscard]] bool has_only_guests() const { return guests_.size() == names_.size(); }
   /// Requires, for both: the node runs a guest.
   [[nodiscard]] ip_stack& stack_of(std::size_t node) { return guests_.at(node).stack; }
-  /// `sink` gets the node's packets to computers without a guest. It may be empty.
+  /// `sink` gets the node's packets to hosts without a guest. It may be empty.
   void set_gateway(std::size_t node, packet_sink sink) {
     guests_.at(node).gateway = std::move(sink);
   }

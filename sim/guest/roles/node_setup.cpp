@@ -11,7 +11,7 @@
 #include "sim/guest/roles/output_tail.hpp"
 #include "sim/guest/scheduler/kernel.hpp"
 #include "sim/world/engine/time_of_day.hpp"
-#include "sim/world/hosts/computer.hpp"
+#include "sim/world/hosts/simulated_host.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_join.h>
@@ -161,7 +161,7 @@ class preparation_output {
 };
 
 // Returns why the command has failed. It runs outside of any run, with a time of its own.
-// No other computer answers it.
+// No other host answers it.
 std::string run_preparation(const role_settings& role, kernel_setup setup, prepared_data& into) {
   sim::disk& disk = into.disk;
   const moment day_ahead = first_day + shift_of_date(role) - 3600 * second;

@@ -150,7 +150,7 @@ absl::Status check_simple_commands(const role_settings& role) {
   return absl::OkStatus();
 }
 
-// Whether /bin/sh keeps such a variable differs between computers, so none is trusted.
+// Whether /bin/sh keeps such a variable differs between hosts, so none is trusted.
 absl::Status check_variables_arrive(const role_settings& role) {
   const testing::command_options& options = role.options;
   const auto dropped = std::ranges::find_if(

@@ -119,7 +119,7 @@ sending_choices choices_for_sending(
   return how;
 }
 
-// The interface is the one with the address, also if the packet has not left its computer.
+// The interface is the one with the address, also if the packet has not left its host.
 std::vector<control_message> controls_of(const packet& arrived, bool is_socket_v6) {
   const ip_address& to = arrived.to.ip;
   const int index = network_interface{.is_loopback = to.is_loopback()}.index();

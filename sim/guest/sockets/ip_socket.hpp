@@ -34,7 +34,7 @@ class ip_socket : public socket_file {
   /// Returns what the binding hands packets to.
   [[nodiscard]] virtual packet_sink receiver() { return {}; }
 
-  /// Reads a `sockaddr` to send to. The wildcard means this computer.
+  /// Reads a `sockaddr` to send to. The wildcard means this host.
   [[nodiscard]] ip_port destination_in(const socket_name& name) const;
   /// Returns the address from which this socket sends to `to`.
   [[nodiscard]] ip_port source_for(const ip_port& to) const;

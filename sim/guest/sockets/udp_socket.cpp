@@ -166,7 +166,7 @@ class udp_socket final : public ip_socket {
         ECONNREFUSED, SO_EE_ORIGIN_ICMP6, ICMP6_DST_UNREACH, ICMP6_DST_UNREACH_NOPORT, 0, 0, {}};
     queue_error(message_of(arrived), of_v6 ? of_icmp6 : of_icmp, name_of({arrived.from.ip}));
   }
-  // `reporter` is the address of the computer that has sent the error; empty for a local one.
+  // `reporter` is the address of the host that has sent the error; empty for a local one.
   void queue_error(socket_message message, const sock_extended_err& error, std::string reporter) {
     if (!has_room()) return;
     reporter.resize(message.with.other.bytes.size());

@@ -2,7 +2,7 @@
 /// \file The processor of guests: one fixed model, whose time and random numbers belong to the
 /// seed.
 ///
-/// The kernel traps `rdtsc`. Not every computer can trap `cpuid`, and none `rdrand` or `rdseed`, so
+/// The kernel traps `rdtsc`. Not every host can trap `cpuid`, and none `rdrand` or `rdseed`, so
 /// their first byte is overwritten, which makes them software interrupts.
 #pragma once
 

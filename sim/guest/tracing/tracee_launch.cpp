@@ -125,7 +125,7 @@ filter_steps allow_only(std::size_t argument, std::initializer_list<word> values
   return steps;
 }
 
-// Advice that Linux 5.9 lacks fails on each computer. The advice that passes is in each build of
+// Advice that Linux 5.9 lacks fails on each host. The advice that passes is in each build of
 // Linux, and has the same effect there.
 filter_steps filter_of_madvise() {
   filter_steps steps = allow_only(

@@ -19,7 +19,7 @@ namespace atomix::sim {
 inline constexpr std::uint64_t segment_bytes_min = 4U << 10U;
 inline constexpr std::uint64_t no_limit = ~std::uint64_t{0};
 inline constexpr sim_duration duration_max = 2'592'000 * second;  ///< 30 days
-inline constexpr std::uint64_t computers_max = 9;  ///< the most replicas, and the most clients
+inline constexpr std::uint64_t hosts_max = 9;  ///< the most replicas, and the most clients
 
 enum class presence : std::uint8_t {
   needed,
@@ -43,7 +43,7 @@ constexpr number_field named_field(const char* name, std::span<const std::string
 /// Calls `visit(field, number)` for each knob, always in this order.
 template <class Options, class Visit>
 void each_knob(Options& o, Visit visit) {
-  constexpr std::uint64_t all_replicas = (1U << computers_max) - 1;
+  constexpr std::uint64_t all_replicas = (1U << hosts_max) - 1;
   constexpr std::uint64_t duration_max_ms = duration_max / millisecond;
   visit({"election_ticks", 5, 200}, o.timing.election_ticks);
   visit({"heartbeat_ticks", 1, 100}, o.timing.heartbeat_ticks);

@@ -26,7 +26,7 @@ namespace {
 using nlohmann::json;
 
 constexpr std::uint64_t ppm_max = 1'000'000;
-constexpr std::uint64_t all_hosts = bits_of(0, 2 * computers_max + user_nodes_max);
+constexpr std::uint64_t all_hosts = bits_of(0, 2 * hosts_max + user_nodes_max);
 constexpr presence needed = presence::needed;
 constexpr presence may_be_absent = presence::optional;
 
@@ -37,8 +37,8 @@ constexpr number_field number_fields[] = {
     {"format", 0, 1'000, needed},
     {"seed", 0, no_limit, needed},
     {"time_ns", 0, duration_max, needed},
-    {"replicas", 1, computers_max, needed},
-    {"clients", 1, computers_max, needed},
+    {"replicas", 1, hosts_max, needed},
+    {"clients", 1, hosts_max, needed},
     named_field("disk_model", disk_model_names),
     {"disk_noise", 0, no_limit, may_be_absent},
     // Clients allow for clocks that differ by a tenth (`session_lease`).
@@ -53,7 +53,7 @@ constexpr number_field number_fields[] = {
     // The fields of a fault. Its target is taken modulo the number of hosts.
     {"start_ns", 0, duration_max, needed},
     {"duration_ns", 0, duration_max, needed},
-    {"target", 0, computers_max * (computers_max + 1) - 1, needed},
+    {"target", 0, hosts_max * (hosts_max + 1) - 1, needed},
     {"group", 0, all_hosts, needed},
     {"others", 0, all_hosts, may_be_absent},
     {"detail", 0, 63, needed},
@@ -69,7 +69,7 @@ constexpr number_field number_fields[] = {
     {"code", 0, 0xffff'ffff, may_be_absent},
     // The fields of a call.
     {"at_ns", 0, duration_max, needed},
-    {"client", 0, computers_max - 1, needed},
+    {"client", 0, hosts_max - 1, needed},
     {"node", 0, user_nodes_max - 1, needed},
     {"word", 0, no_limit, needed},
 };

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The computers of the clients of a simulated cluster, and their sessions.
+/// \file The hosts of the clients of a simulated cluster, and their sessions.
 #pragma once
 
 #include "actors/rules/replica_setup.hpp"
-#include "sim/service/cluster/client_computers.hpp"
+#include "sim/service/cluster/client_hosts.hpp"
 #include "sim/service/cluster/cluster_options.hpp"
 #include "sim/service/wire/wire_observer.hpp"
 #include "sim/world/engine/violations.hpp"
-#include "sim/world/hosts/computer.hpp"
+#include "sim/world/hosts/simulated_host.hpp"
 
 #include <memory>
 #include <set>
@@ -16,7 +16,7 @@
 
 namespace atomix::sim {
 
-class client_pool final : public client_computers {
+class client_pool final : public client_hosts {
  public:
   /// Keeps references to `options` and to `servers`, whose addresses may change.
   client_pool(
@@ -25,7 +25,7 @@ class client_pool final : public client_computers {
 
   /// Requires: the servers have their hosts, so that those of the clients come after them.
   void start(world& w, network& n, wire_observer& traffic);
-  [[nodiscard]] computer& computer_of(std::size_t i) const { return clients_[i]->box; }
+  [[nodiscard]] simulated_host& host_of(std::size_t i) const { return clients_[i]->box; }
   [[nodiscard]] actors::session_options session_options(bool is_first_session) const;
   /// The session of client `i`; none if it has none.
   [[nodiscard]] session_id session_of(std::size_t i) const;
@@ -43,21 +43,19 @@ class client_pool final : public client_computers {
     return options_.clients_reopen != 0;
   }
   [[nodiscard]] process_id process_of_client(std::size_t i) const override {
-    return computer_of(i).id();
+    return host_of(i).id();
   }
   [[nodiscard]] const std::string& name_of_client(std::size_t i) const override {
-    return computer_of(i).name();
+    return host_of(i).name();
   }
   [[nodiscard]] std::uint64_t shown_to_client(std::size_t i) const override {
-    return computer_of(i).clock_ms();
+    return host_of(i).clock_ms();
   }
-  [[nodiscard]] bool is_behind(std::size_t i) const override {
-    return !computer_of(i).is_responsive();
-  }
+  [[nodiscard]] bool is_behind(std::size_t i) const override { return !host_of(i).is_responsive(); }
 
  private:
   struct client_state {
-    computer box;
+    simulated_host box;
     actors::world actor_world = {};
     std::uint64_t sessions = 0;
     std::weak_ptr<actors::session> newest = {};

@@ -42,10 +42,10 @@ cluster::cluster(
   properties_.know_timing(options.timing);
   properties_.know_machines({&programs_.machines(), &programs_.older_machines()});
   properties_.know_waking([this](node_id one) -> quorum_properties::waking {
-    const computer& m = computer_of(replica_of(one));
+    const simulated_host& m = host_of(replica_of(one));
     return {m.is_running() ? world_.time_awake(m.id()) : world_.now(), m.clock_jumps()};
   });
-  properties_.know_clocks([this](node_id one) { return computer_of(replica_of(one)).clock_ms(); });
+  properties_.know_clocks([this](node_id one) { return host_of(replica_of(one)).clock_ms(); });
   properties_.know_links([this](node_id one, node_id other) { return are_linked(one, other); });
   // Addresses are passed on as text, and those with colons are parsed differently.
   const char* const network = w.rng_for("addresses").chance(1, 2) ? "n" : "fd00::";
@@ -61,7 +61,7 @@ cluster::cluster(
 
 cluster::~cluster() {
   for (std::size_t i = 0; i < clients(); ++i)
-    clients_.computer_of(i).end(false);
+    clients_.host_of(i).end(false);
   for (std::size_t i = 0; i < replicas_.size(); ++i)
     end(i, ending::power_loss);
 }
@@ -147,7 +147,7 @@ actors::replica_setup cluster::setup_of(std::size_t replica) {
     const bool harmed = is_outvoted || (m.had_rot && absl::IsDataLoss(why));
     // A broken invariant arrives as an exception, and is among the findings already.
     if (!harmed && !blames_device(why) && findings_.empty())
-      findings_.add("log", absl::StrCat("fails: ", why.ToString()), computer_of(replica).name());
+      findings_.add("log", absl::StrCat("fails: ", why.ToString()), host_of(replica).name());
     on_failed(replica);
   };
   return setup;
@@ -240,7 +240,7 @@ void cluster::start_after(std::size_t replica, sim_duration wait) {
 }
 
 void cluster::after_if_alive(std::size_t replica, sim_duration wait, action act) {
-  const computer& m = computer_of(replica);
+  const simulated_host& m = host_of(replica);
   world_.after(wait, process_id{}, [&m, who = m.id(), act = std::move(act)]() mutable {
     if (m.runs(who)) act();
   });
@@ -306,14 +306,14 @@ void cluster::stop(std::size_t replica) {
     });
     after_if_alive(replica, time_to_stop, [this, replica] { end(replica, ending::killed); });
   };
-  m.box.announce(computer_event::stopping);
+  m.box.announce(host_event::stopping);
   m.actors->hand_over([this, leave](const absl::Status&) { world_.after(0, process_id{}, leave); });
   world_.after(time_to_hand_over, process_id{}, leave);
 }
 
 void cluster::kill_all() {
   for (std::size_t i = 0; i < clients(); ++i)
-    clients_.computer_of(i).kill(false);
+    clients_.host_of(i).kill(false);
   for (const auto& each : replicas_)
     each->box.kill(false);
 }
@@ -333,8 +333,7 @@ void cluster::install(std::size_t replica, program_age which) {
 
 bool cluster::upgrade_if_too_old(std::size_t replica, const absl::Status& why) {
   if (!is_old(replica) || !programs_.is_lack_of_feature(why)) return false;
-  world_.remark(
-      trace_kind::fault, computer_of(replica).name() + " lacks a feature, and is upgraded");
+  world_.remark(trace_kind::fault, host_of(replica).name() + " lacks a feature, and is upgraded");
   install(replica, program_age::newer);
   on_failed(replica);
   return true;

@@ -50,8 +50,8 @@ class cluster {
   [[nodiscard]] host_id host_of_replica(std::size_t i) const { return i; }
   [[nodiscard]] host_id host_of_client(std::size_t i) const { return replicas() + i; }
   /// Of a replica or a client, for pauses and clocks. Only the cluster starts and ends processes.
-  [[nodiscard]] computer& computer_of(host_id host) {
-    return host < replicas() ? replicas_[host]->box : clients_.computer_of(host - replicas());
+  [[nodiscard]] simulated_host& host_of(host_id host) {
+    return host < replicas() ? replicas_[host]->box : clients_.host_of(host - replicas());
   }
 
   // Processes.
@@ -145,7 +145,7 @@ class cluster {
   /// name.
   void keep_names() { are_names_kept_ = true; }
   /// The replica gets an empty disk and a new name in `members`, and will replace the member that
-  /// it was. Its computer keeps its name.
+  /// it was. Its host keeps its name.
   /// Requires: not running.
   void rename(std::size_t replica);
   /// Whether the replica's removal was requested, and may still take effect.
@@ -206,7 +206,7 @@ class cluster {
 
  private:
   struct replica_state {
-    computer box;
+    simulated_host box;
     std::string uuid = {};  // of its data directory
     node_id number = {};    // the id by which the others know it
     // The format in which its data directory was created.

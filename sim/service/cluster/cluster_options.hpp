@@ -5,7 +5,7 @@
 #include "actors/session/session.hpp"
 #include "sim/service/cluster/cluster_age.hpp"
 #include "sim/world/engine/time.hpp"
-#include "sim/world/hosts/computer.hpp"
+#include "sim/world/hosts/simulated_host.hpp"
 
 #include "resources/host/session_table.hpp"
 

@@ -32,7 +32,7 @@ void run_side_clusters(operator_context& context) {
   const std::uint64_t drill = c.options().scripted_drill;
   if (w.halted() || (drill == 0 && c.options().audit_rounds == 0)) return;
   for (host_id host = 0; host < c.replicas() + c.clients(); ++host)
-    c.computer_of(host).pause();
+    c.host_of(host).pause();
   const uncounted apart;  // probes measure what faults reach
   if (drill == drill_of_kinds) run_kinds_drill(context, w.rng_for("scripted drill"));
   if (drill == drill_of_reads) run_reads_drill(context, w.rng_for("scripted drill"));

@@ -81,7 +81,7 @@ void cluster_faults::restart(std::size_t replica, sim_duration after) {
 
 void cluster_faults::pause_client(const fault& f) {
   if (f.kind != fault_kind::hunted_newcomer) client_pauses_.emplace_back(f).start = world_.now();
-  suspend(f, cluster_.computer_of(host_of_client(f)), false);
+  suspend(f, cluster_.host_of(host_of_client(f)), false);
 }
 
 bool cluster_faults::was_client_paused(std::size_t client, sim_time at) const {
@@ -92,7 +92,7 @@ bool cluster_faults::was_client_paused(std::size_t client, sim_time at) const {
 
 void cluster_faults::harm_replica(const fault& f, fault_kind effect) {
   const std::size_t replica = replica_of(f);
-  computer& box = cluster_.computer_of(replica);
+  simulated_host& box = cluster_.host_of(replica);
   if (effect == fault_kind::paused) return suspend(f, box, stops_clock(f));
   if (has_trait<kind_facts::of_disk>(effect)) {
     const bool is_error = effect == fault_kind::failed_sync || effect == fault_kind::failed_write;
@@ -129,7 +129,7 @@ void cluster_faults::heal() {
   fault_actions::heal();
   set_handshake_cost(0);
   for (std::size_t i = 0; i < cluster_.replicas(); ++i) {
-    cluster_.computer_of(i).unpause();
+    cluster_.host_of(i).unpause();
     cluster_.repair_log(i);
     if (!in_core(i)) {
       leave_out(i);
@@ -138,7 +138,7 @@ void cluster_faults::heal() {
     cluster_.manner_of(i).slower = 1;
     cluster_.manner_of(i).sync_takes = 0;
     cluster_.disk_of(i).forget_faults();
-    cluster_.computer_of(i).set_clock_rate(1'000'000);
+    cluster_.host_of(i).set_clock_rate(1'000'000);
     cluster_.install(i, program_age::newer);
     if (cluster_.is_old(i)) cluster_.end(i, ending::killed);
     cluster_.start_again(i);

@@ -45,7 +45,7 @@ void exchange_hunt::on_frame(const arriving_frame& frame) {
   const std::size_t asker = frame.from;
   const std::size_t answerer = frame.to;
   if (std::max(asker, answerer) >= cluster_.replicas() || asker == answerer) return;
-  if (!cluster_.computer_of(asker).runs(frame.sender)) return;
+  if (!cluster_.host_of(asker).runs(frame.sender)) return;
   const auto kind = exchange_begun_by(frame.content);
   if (!kind || !wants(*kind)) return;
   next_strike_ = world_.now() + rng_.between(100, 1'000) * millisecond;

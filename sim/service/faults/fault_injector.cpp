@@ -33,7 +33,7 @@ void fault_injector::start_now(const fault& f) {
 
 std::optional<host_id> fault_injector::running_host() const {
   for (host_id host = 0; host < cluster_.replicas() + cluster_.clients(); ++host)
-    if (cluster_.computer_of(host).runs(world_.running())) return host;
+    if (cluster_.host_of(host).runs(world_.running())) return host;
   return std::nullopt;
 }
 
@@ -200,7 +200,7 @@ void fault_injector::reached(std::string_view point) {
   ++passed->times;
   if (armed_.empty() || actions_.is_healed()) return;
   const auto here = std::find_if(armed_.begin(), armed_.end(), [&](const auto& each) {
-    return cluster_.computer_of(each.first).runs(world_.running());
+    return cluster_.host_of(each.first).runs(world_.running());
   });
   if (here == armed_.end()) return;
   // Crash at one fault point in four, so that it is not always the first.

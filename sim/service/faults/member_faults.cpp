@@ -38,7 +38,7 @@ std::optional<std::size_t> member_faults::target_of_damage(const fault& f) const
   return may_hit_any ? actions_.replica_of(f) : expendable(f.target);
 }
 
-/// Damages the log while the computer is off, or while it runs. A running replica finds the damage
+/// Damages the log while the host is off, or while it runs. A running replica finds the damage
 /// when it scrubs or reads the log, or when it is restarted at the end of the fault.
 void member_faults::damage_log(const fault& f, damage_kind how) {
   const auto found = target_of_damage(f);

@@ -54,7 +54,7 @@ class raft_properties final : public actors::core_observer {
   explicit raft_properties(findings& f)
       : findings_(f), promises_(f), quorums_(f), needless_(f), appended_(f), times_(f) {}
 
-  /// `lane` is the lane of the node's computer in the record of the run.
+  /// `lane` is the lane of the node's host in the record of the run.
   void add_node(node_id id, const std::string& name, std::size_t lane);
   void add_node(node_id id, const std::string& name) { add_node(id, name, nodes_.size()); }
   /// Records that the node never comes back, because its disk was emptied.

@@ -36,9 +36,9 @@ void place_programs(
     user_processes& into) {
   for (const process_program& program : programs) {
     for (std::size_t i = 0; program.embeds_replica && i < c.replicas(); ++i)
-      into.add(program, c.computer_of(i), opener_for(c, book, c.clients() + i));
+      into.add(program, c.host_of(i), opener_for(c, book, c.clients() + i));
     for (std::size_t i = 0; !program.embeds_replica && !program.is_role && i < c.clients(); ++i)
-      into.add(program, c.all_clients().computer_of(i), opener_for(c, book, i));
+      into.add(program, c.all_clients().host_of(i), opener_for(c, book, i));
   }
   const bool embeds_replicas = std::ranges::any_of(programs, &process_program::embeds_replica);
   std::size_t caller = c.clients() + (embeds_replicas ? c.replicas() : 0);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Puts users' programs on the computers of a run, with sessions whose calls are recorded.
+/// \file Puts users' programs on the hosts of a run, with sessions whose calls are recorded.
 #pragma once
 
 #include "sim/service/cluster/cluster.hpp"

@@ -41,11 +41,11 @@ class catalog_system final : public system_under_test {
   }
 
   observed begin_call(
-      const std::string& computer,
+      const std::string& host_name,
       std::string_view object,
       const std::string& f,
       const checker::value& argument) override {
-    return book_.begin(computer, object, f, argument);
+    return book_.begin(host_name, object, f, argument);
   }
   void judge(const client_history& /*book*/) override {
     if (const auto v = end_recording()) found_.add(v->property, v->sentence, v->where, v->happened);

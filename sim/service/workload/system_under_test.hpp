@@ -52,8 +52,8 @@ struct system_description {
   std::function<std::unique_ptr<system_under_test>(findings&)> begin;
   bool has_versions = false;     ///< a user's type has a version above 0
   bool has_upgrade = false;      ///< all runs upgrade a user's type
-  bool has_processes = false;    ///< users' processes run on the clients' computers
-  bool embeds_replicas = false;  ///< users' processes run on the replicas' computers
+  bool has_processes = false;    ///< users' processes run on the clients' hosts
+  bool embeds_replicas = false;  ///< users' processes run on the replicas' hosts
   bool has_cluster = true;
   bool has_calls = true;  ///< false: `programs` only holds a name, and nothing needs to call it
   std::vector<user_node> nodes = {};

@@ -126,22 +126,21 @@ void client_holdings::on_stall(
 
 workload::workload(
     world& w,
-    client_computers& c,
+    client_hosts& c,
     findings& f,
     client_history& book,
     const std::vector<planned_call>& calls)
-    : world_(w), computers_(c), findings_(f), book_(book), calls_(calls), holdings_(f) {
+    : world_(w), hosts_(c), findings_(f), book_(book), calls_(calls), holdings_(f) {
   for (std::size_t i = 0; i < c.clients(); ++i) {
     auto added = std::make_unique<client>();
     added->number = i;
     clients_.push_back(std::move(added));
   }
-  book_.know_clocks([this](std::size_t one) {
-    return one < clients_.size() ? computers_.shown_to_client(one) : 0;
-  });
+  book_.know_clocks(
+      [this](std::size_t one) { return one < clients_.size() ? hosts_.shown_to_client(one) : 0; });
   holdings_.may_err = [this](const std::string& name) {
     return std::any_of(clients_.begin(), clients_.end(), [&](const auto& each) {
-      return computers_.name_of_client(each->number) == name && computers_.is_behind(each->number);
+      return hosts_.name_of_client(each->number) == name && hosts_.is_behind(each->number);
     });
   };
 }
@@ -162,9 +161,9 @@ program_parts workload::parts_of(client& c, std::size_t position) {
       world_,
       findings_,
       counts_,
-      computers_.process_of_client(c.number),
-      computers_.name_of_client(c.number)};
-  parts.host = computers_.reachable_name_of_client(c.number);
+      hosts_.process_of_client(c.number),
+      hosts_.name_of_client(c.number)};
+  parts.host = hosts_.reachable_name_of_client(c.number);
   parts.number = c.number;
   parts.clients = clients_.size();
   parts.position = position;
@@ -200,7 +199,7 @@ void workload::start(system_under_test& about, std::size_t programs) {
 void workload::open_session(client& c) {
   ++counts_.sessions;
   c.session = std::make_shared<recording_invoker>(
-      book_, c.number, computers_.open_session(c.number), computers_.reopens_sessions(c.number));
+      book_, c.number, hosts_.open_session(c.number), hosts_.reopens_sessions(c.number));
   for (auto& p : c.programs)
     p->bind(c.session);
   c.session->watch_state([this, &c, generation = ++c.generation](session_state state) {
@@ -216,14 +215,14 @@ void workload::leave(client& c) {
 
 void workload::session_changed(client& c, std::uint64_t generation, session_state state) {
   if (generation != c.generation) return;
-  const process_id who = computers_.process_of_client(c.number);
+  const process_id who = hosts_.process_of_client(c.number);
   world_.note(trace_kind::workload, who, static_cast<std::uint64_t>(state), [&] {
     return absl::StrCat("session is ", std::string{to_string(state)});
   });
   for (auto& p : c.programs)
     p->tell_session(state);
   if (state == session_state::connecting && c.expired) return go_on_in_next_session(c);
-  c.expired = state == session_state::expired && computers_.reopens_sessions(c.number);
+  c.expired = state == session_state::expired && hosts_.reopens_sessions(c.number);
   if (c.expired || (state != session_state::expired && state != session_state::closed)) return;
   // Open the next session later, not from a callback of the one that has just ended.
   world_.after(10 * millisecond, who, [this, &c, generation] {
@@ -252,7 +251,7 @@ void workload::stop() {
 
 void workload::on_stall(std::size_t number, sim_duration session_timeout) {
   holdings_.on_stall(
-      computers_.name_of_client(number), computers_.process_of_client(number), session_timeout);
+      hosts_.name_of_client(number), hosts_.process_of_client(number), session_timeout);
 }
 
 void workload::check_outcome(bool are_unused_left_out) {
@@ -278,7 +277,7 @@ std::string workload::not_at_rest() const {
       absl::StrAppend(
           &text,
           text.empty() ? "" : ", ",
-          computers_.name_of_client(c->number),
+          hosts_.name_of_client(c->number),
           " ",
           std::string{p->name()});
       if (!p->outcome().ok()) absl::StrAppend(&text, " (", p->outcome().message(), ")");

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "actors/history/observed.hpp"
-#include "sim/service/cluster/client_computers.hpp"
+#include "sim/service/cluster/client_hosts.hpp"
 #include "sim/service/history/client_history.hpp"
 #include "sim/service/history/fault_free_window.hpp"
 #include "sim/service/resources/call_generator.hpp"
@@ -47,7 +47,7 @@ struct program_parts {
   workload_counts& counts;
   process_id process;
   std::string client;
-  std::string host = {};              ///< the client's computer
+  std::string host = {};              ///< the client's host
   std::size_t number = 0;             ///< the client's number
   std::size_t clients = 1;            ///< the number of clients
   std::size_t position = 0;           ///< the program's position in `system_description::programs`
@@ -189,7 +189,7 @@ class workload {
  public:
   workload(
       world& w,
-      client_computers& c,
+      client_hosts& c,
       findings& f,
       client_history& book,
       const std::vector<planned_call>& calls);
@@ -234,7 +234,7 @@ class workload {
   void go_on_in_next_session(client& c);
 
   world& world_;
-  client_computers& computers_;
+  client_hosts& hosts_;
   findings& findings_;
   client_history& book_;
   workload_counts counts_;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The disk of one simulated computer, with the page cache in front of it. It outlives the
+/// \file The disk of one simulated host, with the page cache in front of it. It outlives the
 /// processes that use it, and forgets in a power cut what was not synced.
 #pragma once
 

@@ -21,17 +21,17 @@ constexpr sim_duration longest_latency = 5 * second;
 
 }  // namespace
 
-void report_power_cut(world& w, const std::string& computer, const disk& media) {
+void report_power_cut(world& w, const std::string& host_name, const disk& media) {
   if (!w.trace().is_read()) return;
   constexpr std::size_t shown_max = 8;
   const std::vector<std::string>& all = media.last_loss();
   for (const std::string& each : all)
-    w.remark(trace_kind::disk, "after the power cut of " + computer + ", " + visible(each));
+    w.remark(trace_kind::disk, "after the power cut of " + host_name + ", " + visible(each));
   recorder* const record = w.recording();
   if (record == nullptr || all.empty()) return;
   std::string words = absl::StrJoin(absl::MakeSpan(all).subspan(0, shown_max), "; ");
   if (all.size() > shown_max) absl::StrAppend(&words, "; and ", all.size() - shown_max, " more");
-  record->disk_worked(computer, {0, w.now(), w.now(), "lost", visible(words)});
+  record->disk_worked(host_name, {0, w.now(), w.now(), "lost", visible(words)});
 }
 
 disk_worker::disk_worker(world& w, process_id owner, disk& d, disk_manner& manner)

@@ -41,8 +41,8 @@ struct disk_manner {
   sim_duration log_latency = 0;  ///< of the last such jobs; an earlier one counts half
 };
 
-/// Shows in the trace and the report what the last power cut has done to the disk of that computer.
-void report_power_cut(world& w, const std::string& computer, const disk& media);
+/// Shows in the trace and the report what the last power cut has done to the disk of that host.
+void report_power_cut(world& w, const std::string& host_name, const disk& media);
 
 /// The disk worker of one process. Jobs of a lane follow one another; lanes do not wait for each
 /// other. Syncs become durable when the job's latency is over: a power cut before may lose them.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The monotonic clock of one simulated computer: offset from virtual time, and a little
+/// \file The monotonic clock of one simulated host: offset from virtual time, and a little
 /// faster or slower.
 #pragma once
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The names of computers.
+/// \file The names of hosts.
 #pragma once
 
 #include <string>

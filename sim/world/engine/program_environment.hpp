@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What the standard library gives a user's program in the simulator: its computer's clocks,
+/// \file What the standard library gives a user's program in the simulator: its host's clocks,
 /// and random numbers from the seed.
 #pragma once
 
@@ -26,7 +26,7 @@ class program_environment {
   program_environment& operator=(const program_environment&) = delete;
   virtual ~program_environment() = default;
 
-  /// The monotonic time. It never goes back until the computer loses power.
+  /// The monotonic time. It never goes back until the host loses power.
   [[nodiscard]] virtual sim_time monotonic_ns() const = 0;
   /// The time since 1970 (UTC). It may go back.
   [[nodiscard]] virtual sim_time time_of_day_ns() const = 0;

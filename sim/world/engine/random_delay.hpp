@@ -9,7 +9,7 @@
 namespace atomix::sim {
 
 /// Draws an exponentially distributed duration, at most 64 times `mean`. It uses integers, so every
-/// computer gets the same result.
+/// host gets the same result.
 [[nodiscard]] sim_duration draw_exponential(prng& rng, sim_duration mean);
 
 }  // namespace atomix::sim

@@ -51,7 +51,7 @@ class world {
 
   [[nodiscard]] process_id add_process(std::string name);
   [[nodiscard]] const std::string& name_of(process_id who) const;
-  /// A generator for one life of a computer: depends on its name and on how often it has lived.
+  /// A generator for one life of a host: depends on its name and on how often it has lived.
   [[nodiscard]] prng rng_of_life(process_id who, std::string_view purpose) const;
   [[nodiscard]] bool is_alive(process_id who) const;
   /// Marks the process as a user's. `environment` must live until the process ends.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Which of the users' computers has which tags now: see `context::tag`.
+/// \file Which of the users' hosts has which tags now: see `context::tag`.
 #pragma once
 
 #include "sim/world/plans/fault_plan.hpp"

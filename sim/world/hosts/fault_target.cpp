@@ -19,7 +19,7 @@ void fault_target::pause() {
   paused_at_ = world_.now();
   if (recorder* const record = lane()) record->paused(host_, true);
   world_.pause(id());
-  on_event(computer_event::paused);
+  on_event(host_event::paused);
 }
 
 void fault_target::unpause(bool has_clock_stood) {
@@ -33,20 +33,20 @@ void fault_target::unpause(bool has_clock_stood) {
   }
   if (recorder* const record = lane()) record->paused(host_, false);
   world_.unpause(id());
-  on_event(computer_event::unpaused);
+  on_event(host_event::unpaused);
 }
 
 void fault_target::stall() {
   if (!is_running() || stalls_++ != 0) return;
   world_.stall(id());
-  on_event(computer_event::stalled);
+  on_event(host_event::stalled);
 }
 
 void fault_target::unstall() {
   if (stalls_ == 0) return;
   if (--stalls_ != 0) return;
   world_.unstall(id());
-  on_event(computer_event::unstalled);
+  on_event(host_event::unstalled);
 }
 
 void fault_target::step_clock(const clock_step& step) {
@@ -68,7 +68,7 @@ void fault_target::set_clock_rate(std::uint64_t rate_ppm) {
 
 void fault_target::on_clock_changed() {
   if (recorder* const record = lane()) record->clock(host_, process_->clock(), false);
-  on_event(computer_event::clock_changed);
+  on_event(host_event::clock_changed);
 }
 
 }  // namespace atomix::sim

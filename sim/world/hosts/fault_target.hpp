@@ -14,12 +14,12 @@ namespace atomix::sim {
 
 /// How a process ends.
 enum class ending : std::uint8_t {
-  power_loss,  ///< the whole computer: peers are not told, unsynced writes are lost or torn
+  power_loss,  ///< the whole host: peers are not told, unsynced writes are lost or torn
   killed,      ///< the process: its kernel resets connections and keeps what was written
   stopped,     ///< a normal shutdown
 };
 
-enum class computer_event : std::uint8_t {
+enum class host_event : std::uint8_t {
   started,
   stopping,
   killed,
@@ -62,11 +62,11 @@ class fault_target {
   virtual void set_clock_rate(std::uint64_t rate_ppm);
 
  protected:
-  /// `has_lane`: the report shows this process as its computer.
+  /// `has_lane`: the report shows this process as its host.
   fault_target(world& w, host_id host, bool has_lane)
       : world_(w), host_(host), has_lane_(has_lane) {}
 
-  virtual void on_event(computer_event what) = 0;
+  virtual void on_event(host_event what) = 0;
   [[nodiscard]] world& where() const { return world_; }
   [[nodiscard]] process& running() const { return *process_; }
   /// Replaces the process. Null: none runs.

@@ -63,7 +63,7 @@ host_id datagram_network::host_at(host_id from, const net::address& remote) cons
   return from;
 }
 
-// The hosts that are not apart count as one computer, as in a real run.
+// The hosts that are not apart count as one machine, as in a real run.
 bool datagram_network::is_private(const net::address& bound, host_id one, host_id other) const {
   return is_loopback(bound) && one != other && other != links_.hosts()
          && (links_.is_apart(one) || links_.is_apart(other));

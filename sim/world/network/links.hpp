@@ -16,7 +16,7 @@
 
 namespace atomix::sim {
 
-/// A computer of the simulated network: a replica's or a client's.
+/// A host of the simulated network: a replica's or a client's.
 using host_id = std::size_t;
 
 [[nodiscard]] bool is_wildcard(const net::address& at);
@@ -58,7 +58,7 @@ class links {
   /// The host called `name`, or `hosts()`.
   [[nodiscard]] host_id find(const std::string& name) const;
   [[nodiscard]] const std::string& name_of(host_id host) const { return names_[host]; }
-  /// Hosts share the ports of 127.0.0.1, as processes on one computer do. This call gives `host`
+  /// Hosts share the ports of 127.0.0.1, as processes on one host do. This call gives `host`
   /// its own, and can listen only at its own addresses.
   void set_apart(host_id host) { apart_[host] = true; }
   [[nodiscard]] bool is_apart(host_id host) const { return apart_[host]; }

@@ -40,19 +40,19 @@ class fault_history {
   }
   /// Whether a fault has destroyed data that was synced to this disk.
   [[nodiscard]] bool is_damaged(const node_disk& disk) const { return damaged_.contains(&disk); }
-  /// Whether a fault on any computer may have delayed a call that has waited from `since` to `now`.
+  /// Whether a fault on any host may have delayed a call that has waited from `since` to `now`.
   [[nodiscard]] bool explains_wait(sim_time since, sim_time now) const {
     return do_holds_explain(since, now)
            || std::ranges::any_of(faults_, [&](const fault& f) { return lasts(f, since, now); });
   }
-  /// Whether a fault may have broken or delayed a connection of that computer. Its own earlier
+  /// Whether a fault may have broken or delayed a connection of that host. Its own earlier
   /// crashes count only if others have gone down with it.
   [[nodiscard]] bool explains_lost_peer(host_id host, sim_time since, sim_time now) const {
     return do_holds_explain(since, now) || std::ranges::any_of(faults_, [&](const fault& f) {
              return lasts(f, since, now) && !(ends_life(f.kind) && f.group == bit_of(host));
            });
   }
-  /// Whether the computer has just been paused, or has had a wrong clock. A watchdog ends a program
+  /// Whether the host has just been paused, or has had a wrong clock. A watchdog ends a program
   /// then.
   [[nodiscard]] bool explains_lost_time(host_id host, sim_time now) const {
     return std::ranges::any_of(faults_, [host, now](const fault& f) {

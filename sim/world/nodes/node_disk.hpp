@@ -4,7 +4,7 @@
 #pragma once
 
 #include "sim/world/disk/disk_worker.hpp"
-#include "sim/world/hosts/computer.hpp"
+#include "sim/world/hosts/simulated_host.hpp"
 #include "sim/world/nodes/watched_files.hpp"
 #include "sim/world/plans/fault_plan.hpp"
 
@@ -29,7 +29,7 @@ class node_disk {
  public:
   enum class thread : std::uint8_t { own, helper };
 
-  /// `lane` is the name of its computer, and `name` is unique in the world.
+  /// `lane` is the name of its host, and `name` is unique in the world.
   node_disk(world& w, std::string lane, const std::string& name, const hardware_options& options);
   node_disk(const node_disk&) = delete;
   node_disk& operator=(const node_disk&) = delete;

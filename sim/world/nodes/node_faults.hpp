@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file What each kind of fault does to users' computers and processes.
+/// \file What each kind of fault does to users' hosts and processes.
 #pragma once
 
 #include "sim/world/faults/fault_actions.hpp"
@@ -21,7 +21,7 @@ class node_faults {
   /// Those that have not happened yet never will.
   void end_first_starts(const fault_plan& plan);
   /// Called when a fault of the cluster begins. Faults of the kinds `process-...` hit the processes
-  /// on a client's computer. Programs that embed a replica share the faults of its disk and clock.
+  /// on a client's host. Programs that embed a replica share the faults of its disk and clock.
   void on_cluster_fault(const fault& f);
 
  private:

@@ -51,7 +51,7 @@ observed process_environment::begin_call(
     std::string_view object, const std::string& f, const checker::value& argument) {
   return observed{[&w = parts_.world,
                    id = owner_.id(),
-                   call = parts_.system.begin_call(computer(), object, f, argument)](
+                   call = parts_.system.begin_call(host_name(), object, f, argument)](
                       bool happened, checker::value result) mutable {
     auto end = [call = std::move(call), happened, result = std::move(result)]() mutable {
       happened ? call.returned(std::move(result)) : call.failed();
@@ -103,7 +103,7 @@ bool process_environment::on_real_call(const std::string& what, const std::strin
   if (has_ended_) return true;
   const std::string sentence = absl::StrCat(program_.name, " ", what, "\n", stack);
   if (program_.is_role) {
-    parts_.findings.add(real_call_check, sentence, computer());
+    parts_.findings.add(real_call_check, sentence, host_name());
   } else {
     parts_.system.on_warning(sentence);
   }
@@ -116,7 +116,7 @@ bool process_environment::may_change_real_files() const {
 
 void process_environment::on_real_file(const std::string& what, const std::string& stack) {
   const std::string sentence = absl::StrCat(program_.name, " ", what, "\n", stack);
-  parts_.findings.add(real_call_check, sentence, computer());
+  parts_.findings.add(real_call_check, sentence, host_name());
 }
 
 }  // namespace atomix::sim

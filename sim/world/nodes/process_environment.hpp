@@ -71,7 +71,7 @@ class process_environment final : public actors::program_observer, public progra
   };
 
   void release_up_to(sim_time due);
-  [[nodiscard]] const std::string& computer() const { return parts_.world.name_of(owner_.id()); }
+  [[nodiscard]] const std::string& host_name() const { return parts_.world.name_of(owner_.id()); }
 
   process_parts parts_;
   const process_program& program_;

@@ -13,8 +13,8 @@ inline constexpr sim_duration restart_after_error = 1 * second;
 
 class process_health {
  public:
-  process_health(findings& f, std::string program, std::string computer)
-      : findings_(f), program_(std::move(program)), computer_(std::move(computer)) {}
+  process_health(findings& f, std::string program, std::string host_name)
+      : findings_(f), program_(std::move(program)), host_name_(std::move(host_name)) {}
 
   void on_start() { settles_at_ = now() + time_to_settle; }
   void on_healed() { is_healed_ = true; }
@@ -23,16 +23,16 @@ class process_health {
 
   void on_result(const absl::Status& result) {
     if (const auto broken = actors::broken_claim_in(result))
-      return findings_.add(broken->claim, broken->detail, computer_);
+      return findings_.add(broken->claim, broken->detail, host_name_);
     if (result.ok()) return;
     settles_at_ = ~sim_time{0};
     const std::string text = program_ + ": " + std::string{result.message()};
     // Other errors may follow from the stop itself: calls are cancelled, and channels break.
     const bool is_bad =
         absl::IsDeadlineExceeded(result) || absl::IsDataLoss(result) || absl::IsInternal(result);
-    if (is_last_stop_ && is_bad) return findings_.add("processes stop", text, computer_);
+    if (is_last_stop_ && is_bad) return findings_.add("processes stop", text, host_name_);
     if (is_healed_ && !is_last_stop_ && ++errors_ == errors_max)
-      findings_.add("processes recover", "fails at every start: " + text, computer_);
+      findings_.add("processes recover", "fails at every start: " + text, host_name_);
   }
 
   /// Whether the current incarnation has run for some time without failing.
@@ -47,7 +47,7 @@ class process_health {
 
   findings& findings_;
   std::string program_;
-  std::string computer_;
+  std::string host_name_;
   sim_time settles_at_ = ~sim_time{0};
   unsigned errors_ = 0;
   bool is_healed_ = false;

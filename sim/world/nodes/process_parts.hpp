@@ -4,7 +4,7 @@
 
 #include "actors/program/context.hpp"
 #include "sim/world/engine/violations.hpp"
-#include "sim/world/hosts/computer.hpp"
+#include "sim/world/hosts/simulated_host.hpp"
 
 #include <cstdint>
 #include <map>
@@ -14,7 +14,7 @@
 
 namespace atomix::sim {
 
-/// A user's program that runs as a process on each computer of a client, of a replica, or of the
+/// A user's program that runs as a process on each host of a client, of a replica, or of the
 /// nodes whose role is `name`.
 struct process_program {
   std::string name;
@@ -40,10 +40,10 @@ class node_observer {
   virtual ~node_observer() = default;
 
   /// Called when a user's process has written a log line.
-  virtual void on_log(const std::string& /*computer*/, const std::string& /*line*/) {}
-  /// Called when the process on `computer` has called `context::call`.
+  virtual void on_log(const std::string& /*host_name*/, const std::string& /*line*/) {}
+  /// Called when the process on `host_name` has called `context::call`.
   [[nodiscard]] virtual observed begin_call(
-      const std::string& /*computer*/,
+      const std::string& /*host_name*/,
       std::string_view /*object*/,
       const std::string& /*f*/,
       const checker::value& /*argument*/) {

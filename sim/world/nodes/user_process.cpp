@@ -31,13 +31,13 @@ user_process::user_process(
     process_network& shared,
     process_program program,
     process_place place)
-    : fault_target(parts.world, place.computer.host(), program.is_role),
+    : fault_target(parts.world, place.host.host(), program.is_role),
       parts_(parts),
       shared_(shared),
       program_(std::move(program)),
       place_(std::move(place)),
-      health_(parts.findings, program_.name, place_.computer.name()),
-      disk_(parts.world, place_.computer.name(), name(), parts.hardware) {}
+      health_(parts.findings, program_.name, place_.host.name()),
+      disk_(parts.world, place_.host.name(), name(), parts.hardware) {}
 
 user_process::~user_process() {
   destroy_life(false);
@@ -63,12 +63,12 @@ bool user_process::runs_guest() const {
   return place_.node && shared_.guests.nodes()[*place_.node].has_command;
 }
 
-// The time of day is a little off, as on computers with NTP.
+// The time of day is a little off, as on hosts with NTP.
 void user_process::boot() {
   constexpr sim_duration error_max = 5 * millisecond;
   world& w = parts_.world;
   has_power_ = true;
-  clock_ = place_.computer.clock_at_start();
+  clock_ = place_.host.clock_at_start();
   const sim_duration ahead = w.rng_for("time of day of " + name()).below(2 * error_max);
   day_ahead_ =
       first_time_of_day_ms * millisecond + w.now() + ahead - error_max - clock_.local(w.now());
@@ -80,7 +80,7 @@ void user_process::launch() {
   world& w = parts_.world;
   if (!has_power_) boot();
   life_ = std::make_unique<life>();
-  set_process(std::make_unique<process>(w, place_.computer.name(), clock_));
+  set_process(std::make_unique<process>(w, place_.host.name(), clock_));
   const process_id id = running().id();
   life_->port = parts_.network.attach(host(), id);
   life_->datagrams = std::make_unique<datagram_network::endpoint>(shared_.datagrams, host(), id);
@@ -113,13 +113,13 @@ void user_process::launch() {
   health_.on_start();
   life_->program = std::make_unique<actors::running_program>(
       running().system(), outside, setup_of_life(outside), program_.main);
-  if (place_.computer.is_paused()) pause();
-  if (place_.computer.is_stalled()) stall();
+  if (place_.host.is_paused()) pause();
+  if (place_.host.is_stalled()) stall();
 }
 
 actors::program_setup user_process::setup_of_life(const actors::world& outside) {
   actors::program_setup setup;
-  setup.name = place_.computer.name();
+  setup.name = place_.host.name();
   setup.directory = node_directory;
   // The node of a guest kills it at the `stop_timeout` of its role.
   if (runs_guest()) setup.stop_timeout = std::chrono::days{365};
@@ -127,7 +127,7 @@ actors::program_setup user_process::setup_of_life(const actors::world& outside) 
   setup.log = [this](std::string_view line) {
     life_->environment->when_unblocked([this, text = std::string{line}] {
       note(visible(text));
-      parts_.system.on_log(place_.computer.name(), text);
+      parts_.system.on_log(place_.host.name(), text);
     });
   };
   setup.on_result = [this](const absl::Status& result) {
@@ -239,7 +239,7 @@ void user_process::interrupt(ending how) {
   destroy_life(!loses_power);
   if (!loses_power) return;
   has_power_ = false;
-  if (program_.is_role) place_.computer.switch_off();
+  if (program_.is_role) place_.host.switch_off();
 }
 
 void user_process::destroy_life(bool has_power) {
@@ -276,8 +276,8 @@ void user_process::set_clock_rate(std::uint64_t rate_ppm) {
                : clock_.set_rate(parts_.world.now(), rate_ppm);
 }
 
-void user_process::on_event(computer_event what) {
-  if (what == computer_event::clock_changed) life_->alarm->on_clock_changed();
+void user_process::on_event(host_event what) {
+  if (what == host_event::clock_changed) life_->alarm->on_clock_changed();
 }
 
 void user_process::heal() {
@@ -292,25 +292,25 @@ void user_process::heal() {
   if (std::exchange(holds_, 0) != 0) launch_if_due();
 }
 
-void user_process::on_computer_event(computer_event what) {
+void user_process::on_host_event(host_event what) {
   switch (what) {
-    case computer_event::started:
+    case host_event::started:
       return start();
-    case computer_event::stopping:
+    case host_event::stopping:
       return end(ending::stopped);
-    case computer_event::killed:
+    case host_event::killed:
       return end(ending::killed);
-    case computer_event::lost_power:
+    case host_event::lost_power:
       return end(ending::power_loss);
-    case computer_event::paused:
+    case host_event::paused:
       return pause();
-    case computer_event::unpaused:
+    case host_event::unpaused:
       return unpause();
-    case computer_event::stalled:
+    case host_event::stalled:
       return stall();
-    case computer_event::unstalled:
+    case host_event::unstalled:
       return unstall();
-    case computer_event::clock_changed:
+    case host_event::clock_changed:
       return;  // the process has a clock of its own
   }
 }

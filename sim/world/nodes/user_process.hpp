@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file A user's program on one simulated computer, through all its lives. Only its disk and its
+/// \file A user's program on one simulated host, through all its lives. Only its disk and its
 /// clocks stay.
 #pragma once
 
 #include "sim/world/faults/node_tags.hpp"
-#include "sim/world/hosts/computer.hpp"
+#include "sim/world/hosts/simulated_host.hpp"
 #include "sim/world/network/datagrams.hpp"
 #include "sim/world/nodes/guest_stage.hpp"
 #include "sim/world/nodes/node_disk.hpp"
@@ -30,7 +30,7 @@ using session_opener =
     std::function<void(caf::actor_system&, const actors::world&, actors::program_setup&)>;
 
 struct process_place {
-  sim::computer& computer;
+  sim::simulated_host& host;
   session_opener open_session;
   node_address self;
   std::optional<std::size_t> node = {};  ///< its position among the nodes, if it is one
@@ -51,7 +51,7 @@ class user_process final : public fault_target {
   void start();
   /// Ends the process, which stays down until `start`.
   void end(ending how);
-  void on_computer_event(computer_event what);
+  void on_host_event(host_event what);
 
   // Faults.
   /// Keeps the process from starting until each call has had its `release`. It does not end a
@@ -74,7 +74,7 @@ class user_process final : public fault_target {
   /// Whether the process is not wanted, or has run for a while without an error. A process that
   /// runs after the faults must have returned ok.
   [[nodiscard]] bool is_settled() const;
-  [[nodiscard]] std::string name() const { return place_.computer.name() + " " + program_.name; }
+  [[nodiscard]] std::string name() const { return place_.host.name() + " " + program_.name; }
   [[nodiscard]] const process_program& program() const { return program_; }
   /// Its position among the nodes, if it is one.
   [[nodiscard]] std::optional<std::size_t> node() const { return place_.node; }
@@ -92,7 +92,7 @@ class user_process final : public fault_target {
   void note(const std::string& text) const;
   void on_result(const absl::Status& result);
   void on_tag(const std::string& tag, bool is_set);
-  void on_event(computer_event what) override;
+  void on_event(host_event what) override;
   void on_exit();
   void interrupt(ending how);
   void destroy_life(bool has_power);

@@ -13,12 +13,12 @@ user_processes::user_processes(const process_parts& parts, std::span<const user_
       shared_{{parts.world, parts.network.paths()}, guest_stage{nodes}} {}
 
 user_processes::~user_processes() {
-  for (computer* box : watched_)
+  for (simulated_host* box : watched_)
     box->watch(nullptr);
 }
 
-// Each process on a computer gets its own port.
-void user_processes::add(const process_program& program, computer& box, session_opener open) {
+// Each process on a host gets its own port.
+void user_processes::add(const process_program& program, simulated_host& box, session_opener open) {
   constexpr std::size_t first_port = 7000;
   const auto port = static_cast<std::uint16_t>(first_port + on(bit_of(box.host())).size());
   const net::address address{parts_.network.paths().name_of(box.host()), port};
@@ -32,18 +32,18 @@ void user_processes::add(const process_program& program, computer& box, session_
           box,
           std::move(open),
           self,
-          program.is_role ? std::optional{own_computers_.size() - 1} : std::nullopt});
+          program.is_role ? std::optional{own_hosts_.size() - 1} : std::nullopt});
   watched_.push_back(&box);
-  box.watch([this, &box](computer_event what) {
-    if (is_stopped_ && what == computer_event::started) return;
+  box.watch([this, &box](host_event what) {
+    if (is_stopped_ && what == host_event::started) return;
     for (user_process* one : on(bit_of(box.host())))
-      one->on_computer_event(what);
+      one->on_host_event(what);
   });
 }
 
 void user_processes::add_node(
     const user_node& node, const process_program& program, session_opener open) {
-  computer& box = own_computers_.emplace_back(
+  simulated_host& box = own_hosts_.emplace_back(
       parts_.world, parts_.network, node.name, node.name, parts_.hardware.drift_ppm);
   parts_.network.paths().set_apart(box.host());
   if (recorder* const record = parts_.world.recording()) record->add_node(node.name);

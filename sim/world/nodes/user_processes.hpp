@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file All processes of a user in one run: on the computers of replicas and clients, and on
-/// computers of their own.
+/// \file All processes of a user in one run: on the hosts of replicas and clients, and on
+/// hosts of their own.
 #pragma once
 
 #include "sim/world/engine/program_environment.hpp"
@@ -20,9 +20,9 @@ class user_processes {
   user_processes& operator=(const user_processes&) = delete;
   ~user_processes();
 
-  /// Adds a process that starts, ends and pauses with the computer's own one.
-  void add(const process_program& program, computer& box, session_opener open);
-  /// Adds a process on a new computer. Requires: the nodes come in order, after all other hosts.
+  /// Adds a process that starts, ends and pauses with the host's own one.
+  void add(const process_program& program, simulated_host& box, session_opener open);
+  /// Adds a process on a new host. Requires: the nodes come in order, after all other hosts.
   void add_node(const user_node& node, const process_program& program, session_opener open);
 
   void start();
@@ -44,8 +44,8 @@ class user_processes {
   process_parts parts_;
   environment_scope scope_;
   process_network shared_;
-  std::list<computer> own_computers_;
-  std::vector<computer*> watched_;
+  std::list<simulated_host> own_hosts_;
+  std::vector<simulated_host*> watched_;
   std::list<user_process> all_;
   bool is_stopped_ = false;
 };

@@ -6,35 +6,35 @@
 /// milliseconds, its traits (see `kind_facts`), and its meaning. Seeds depend on the order.
 // clang-format off
 #define ATOMIX_FAULT_KINDS(X) \
-  X(halves, "halves", 200, 6'000, partitions | hits_computers, "the network is cut into two groups") \
-  X(isolated, "isolate", 200, 6'000, partitions | hits_computers, "one replica is cut off from all others") \
-  X(isolated_leader, "isolated-leader", 200, 6'000, partitions | hits_computers, "the leader is cut off from all others") \
-  X(one_way, "one-way", 200, 6'000, partitions | hits_computers, "one replica can receive but not send, or the other way round") \
-  X(bridge, "bridge", 200, 6'000, partitions | hits_computers, "two groups can only talk through one replica") \
-  X(ring, "ring", 200, 6'000, partitions | hits_computers, "each replica only reaches its two neighbours") \
-  X(chain, "chain", 200, 6'000, partitions | hits_computers, "each replica only reaches its neighbours in a row") \
-  X(star, "star", 200, 6'000, partitions | hits_computers, "replicas only reach each other through one of them") \
-  X(leader_sees_few, "leader-sees-few", 200, 6'000, partitions | hits_computers, "the leader only reaches some of the replicas") \
-  X(partial, "partial", 200, 6'000, partitions | hits_computers, "some links between replicas are cut, some of them in one direction only") \
+  X(halves, "halves", 200, 6'000, partitions | hits_hosts, "the network is cut into two groups") \
+  X(isolated, "isolate", 200, 6'000, partitions | hits_hosts, "one replica is cut off from all others") \
+  X(isolated_leader, "isolated-leader", 200, 6'000, partitions | hits_hosts, "the leader is cut off from all others") \
+  X(one_way, "one-way", 200, 6'000, partitions | hits_hosts, "one replica can receive but not send, or the other way round") \
+  X(bridge, "bridge", 200, 6'000, partitions | hits_hosts, "two groups can only talk through one replica") \
+  X(ring, "ring", 200, 6'000, partitions | hits_hosts, "each replica only reaches its two neighbours") \
+  X(chain, "chain", 200, 6'000, partitions | hits_hosts, "each replica only reaches its neighbours in a row") \
+  X(star, "star", 200, 6'000, partitions | hits_hosts, "replicas only reach each other through one of them") \
+  X(leader_sees_few, "leader-sees-few", 200, 6'000, partitions | hits_hosts, "the leader only reaches some of the replicas") \
+  X(partial, "partial", 200, 6'000, partitions | hits_hosts, "some links between replicas are cut, some of them in one direction only") \
   X(client_cut, "client-cut", 200, 9'000, partitions | of_client, "one client reaches no replica") \
   X(clients_cut, "clients-cut", 200, 9'000, partitions, "no client reaches any replica") \
-  X(half_open, "half-open", 1, 1, hits_computers, "connections are gone at one end, and the other end does not know") \
-  X(clogged, "clogged", 50, 3'000, worsens_links | hits_computers, "all messages to and from one replica are held back until the fault ends") \
+  X(half_open, "half-open", 1, 1, hits_hosts, "connections are gone at one end, and the other end does not know") \
+  X(clogged, "clogged", 50, 3'000, worsens_links | hits_hosts, "all messages to and from one replica are held back until the fault ends") \
   X(killed, "kill", 20, 4'000, hits_nodes, "processes are killed and started again") \
   X(power_loss, "power-cut", 20, 4'000, hits_nodes, "machines lose power: what was not synced may be gone") \
   X(blackout, "blackout", 50, 2'000, hits_nodes, "all machines lose power at once") \
   X(struck, "struck", 20, 2'000, hits_nodes, "a replica crashes at a fault point") \
   X(stopped, "stop", 20, 4'000, hits_nodes, "a replica is shut down normally and started again") \
   X(paused, "pause", 50, 3'000, hits_nodes, "a process is suspended") \
-  X(clock_jump, "clock-jump", 1, 1, hits_computers, "a clock jumps ahead") \
-  X(clock_rate, "clock-rate", 500, 6'000, hits_computers, "a clock runs at another speed") \
-  X(lossy, "lossy", 200, 6'000, worsens_links | hits_computers, "messages get lost, repeated and reordered") \
-  X(corrupting, "corrupting", 200, 6'000, worsens_links | hits_computers, "bits flip on the way") \
-  X(slow_link, "slow-link", 200, 6'000, worsens_links | hits_computers, "messages to and from one replica are slow") \
-  X(slow_disk, "slow-disk", 200, 6'000, of_disk | hits_computers, "a disk is slow") \
-  X(failed_sync, "fail-sync", 500, 3'000, of_disk | hits_computers, "a sync of the disk fails") \
-  X(failed_write, "fail-write", 500, 3'000, of_disk | hits_computers, "a write to the disk fails") \
-  X(full_disk, "full-disk", 200, 4'000, of_disk | hits_computers, "a disk is full") \
+  X(clock_jump, "clock-jump", 1, 1, hits_hosts, "a clock jumps ahead") \
+  X(clock_rate, "clock-rate", 500, 6'000, hits_hosts, "a clock runs at another speed") \
+  X(lossy, "lossy", 200, 6'000, worsens_links | hits_hosts, "messages get lost, repeated and reordered") \
+  X(corrupting, "corrupting", 200, 6'000, worsens_links | hits_hosts, "bits flip on the way") \
+  X(slow_link, "slow-link", 200, 6'000, worsens_links | hits_hosts, "messages to and from one replica are slow") \
+  X(slow_disk, "slow-disk", 200, 6'000, of_disk | hits_hosts, "a disk is slow") \
+  X(failed_sync, "fail-sync", 500, 3'000, of_disk | hits_hosts, "a sync of the disk fails") \
+  X(failed_write, "fail-write", 500, 3'000, of_disk | hits_hosts, "a write to the disk fails") \
+  X(full_disk, "full-disk", 200, 4'000, of_disk | hits_hosts, "a disk is full") \
   X(hunted_leader, "hunted-leader", 1'000, 8'000, hits_nodes, "each new leader is hit by a fault at once") \
   X(hunted_candidate, "hunted-candidate", 1'000, 8'000, 0, "each candidate is hit by a fault at once") \
   X(bit_rot, "bit-rot", 300, 3'000, costs_replicas, "a bit flips in the log on one disk") \

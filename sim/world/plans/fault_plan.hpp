@@ -37,7 +37,7 @@ struct kind_facts {
     by_operator = 64,      ///< only runs with an operator have it
     costs_replicas = 128,  ///< such faults are rare, or the others would mostly meet small clusters
     changes_members = 256,  ///< it replaces or moves members, or needs all of them
-    hits_computers = 512,   ///< it is drawn for all computers of users, too
+    hits_hosts = 512,       ///< it is drawn for all hosts of users, too
     hits_nodes = 1024,      ///< it is drawn for users' nodes, too
     of_role = 2048,         ///< it runs a command of a role, and no list of faults names it
     hits_guests = 4096,     ///< it is drawn for nodes with unmodified programs, too
@@ -96,7 +96,7 @@ enum class fault_aim : std::uint8_t {
   successor,  ///< the replica that a leader last began to hand over to
   learner,    ///< the replica that was last seen without a vote
   role,       ///< replicas are counted from the leader on: see `counted_from`
-  hosts,      ///< `group` and `others` hold computers of users: see node_fault_plan.hpp
+  hosts,      ///< `group` and `others` hold hosts of users: see node_fault_plan.hpp
 };
 /// A fault that aims at a role waits this long for a leader.
 inline constexpr sim_duration wait_for_leader = 5 * second;
@@ -198,7 +198,7 @@ struct plan_limits {
 /// Appends faults of some of `limits.kinds`, at a drawn rate, without those of the operator.
 void draw_accidents(prng rng, const plan_limits& limits, fault_plan& plan);
 
-/// Adds faults of those `limits.kinds` that hit users' processes or their computers.
+/// Adds faults of those `limits.kinds` that hit users' processes or their hosts.
 void add_process_faults(prng rng, const plan_limits& limits, fault_plan& plan);
 
 /// Swarm testing (Groce et al., ISSTA 2012): each run first drops half of the kinds, so that rare

@@ -18,7 +18,7 @@ struct plan_world {
   std::size_t clients = 0;
   sim_duration time = 0;
   bool is_real = false;
-  bool has_processes = false;  ///< a user's processes run on the computers of the clients
+  bool has_processes = false;  ///< a user's processes run on the hosts of the clients
   bool has_cluster = true;     ///< without one, `servers` and `clients` are 0
   std::vector<user_node> nodes = {};
 

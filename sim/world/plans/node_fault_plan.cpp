@@ -58,7 +58,7 @@ std::vector<fault> draw_name_outages(prng rng, const plan_limits& limits) {
 
 bool fault_pools::pool::takes(fault_kind kind) const {
   if (damages_disk(kind)) return has_disk_damage;
-  return has_trait<kind_facts::hits_computers>(kind)
+  return has_trait<kind_facts::hits_hosts>(kind)
          || (are_nodes && has_trait<kind_facts::hits_nodes>(kind))
          || (are_guests && has_trait<kind_facts::hits_guests>(kind));
 }

@@ -20,16 +20,16 @@ namespace atomix::sim {
   return costs_replicas(kind) || kind == fault_kind::emptied_disk;
 }
 
-/// Groups of users' computers that faults treat alike: the nodes of a role, or all clients with
+/// Groups of users' hosts that faults treat alike: the nodes of a role, or all clients with
 /// processes.
 class fault_pools {
  public:
-  /// `has_processes`: users' processes run on the computers of the clients.
+  /// `has_processes`: users' processes run on the hosts of the clients.
   fault_pools(const host_counts& hosts, bool has_processes);
 
   /// Whether a drawn fault of this kind can hit one of them.
   [[nodiscard]] bool can_hit(fault_kind kind) const;
-  /// Returns `drawn`, aimed at some of these computers. Requires: `can_hit(drawn.kind)`.
+  /// Returns `drawn`, aimed at some of these hosts. Requires: `can_hit(drawn.kind)`.
   [[nodiscard]] fault aim(prng& rng, const fault& drawn) const;
   /// Adds faults of those `limits.kinds` that can hit them.
   void add_faults(prng rng, plan_limits limits, fault_plan& plan) const;

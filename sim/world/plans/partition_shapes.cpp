@@ -59,7 +59,7 @@ host_pairs some_of(const fault& f, std::uint64_t among, const host_counts& hosts
   });
 }
 
-// Names the hosts of a cluster's partition as one among users' computers does: see
+// Names the hosts of a cluster's partition as one among users' hosts does: see
 // node_fault_plan.hpp.
 fault with_hosts(fault f, const host_counts& hosts, std::optional<host_id> leader) {
   using enum fault_kind;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The computers of a run, in the order of their host numbers: replicas, clients, and the
+/// \file The hosts of a run, in the order of their numbers: replicas, clients, and the
 /// nodes of a user's system. Sets of hosts are bits.
 #pragma once
 
@@ -16,7 +16,7 @@ namespace atomix::sim {
 /// With nine replicas and nine clients, all hosts fit into 64 bits.
 inline constexpr std::size_t user_nodes_max = 40;
 
-/// A computer that runs one program of a user.
+/// A host that runs one program of a user.
 struct user_node {
   std::string name;
   std::string role;

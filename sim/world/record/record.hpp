@@ -18,7 +18,7 @@ namespace atomix::sim {
 
 enum class message_fate : std::uint8_t {
   arrived,
-  swallowed,  ///< by a partition, or by a computer without power
+  swallowed,  ///< by a partition, or by a host without power
   lost,
   corrupted,  ///< altered on the way; the receiver's check noticed
   repeated,   ///< arrived, and was not the first copy

@@ -89,13 +89,13 @@ class recorder {
       std::size_t from, std::size_t to, sim_time arrives, std::string head, std::string_view bytes);
   void met(std::uint64_t message, message_fate fate);
 
-  /// Records disk work of the computer called `name`, and sets the mark's lane.
+  /// Records disk work of the host called `name`, and sets the mark's lane.
   void disk_worked(const std::string& name, disk_mark mark);
   /// Records a fault that begins now.
   void fault(fault_band band);
   /// Ends now all recorded faults that were to last longer.
   void healed();
-  /// Records the lane's clock from now on. `fresh` says that the computer was switched on.
+  /// Records the lane's clock from now on. `fresh` says that the host was switched on.
   void clock(std::size_t lane, const local_clock& now, bool fresh);
 
   void line(trace_kind kind, process_id who, std::string text);

@@ -226,7 +226,7 @@ main_task exchange_datagrams(context& c, std::string first, std::string second) 
   co_return co_await c.stop_requested();
 }
 
-TEST(node_datagrams, at_the_loopback_stay_on_their_computer) {
+TEST(node_datagrams, at_the_loopback_stay_on_their_host) {
   const auto with = [](const char* first, const char* second) {
     return check_servers(
         2, [=](context& c) { return exchange_datagrams(c, first, second); }, runs_with("none", 3));

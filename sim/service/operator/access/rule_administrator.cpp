@@ -179,7 +179,7 @@ void rule_administrator::check_intruder() {
     context_.report(
         "certificates of members",
         "accepts a server that has a client's certificate",
-        c.computer_of(i).name());
+        c.host_of(i).name());
   }
   intruder_.reset();
 }

@@ -26,7 +26,7 @@ absl::Status extra_server::start(actors::core_observer* observer) {
   world& where = context_.world;
   const host_id host = context_.network.paths().find(setup_.listen.host);
   const std::string lane =
-      host == context_.host() ? operator_name : context_.cluster.computer_of(host).name();
+      host == context_.host() ? operator_name : context_.cluster.host_of(host).name();
   is_alive_ = std::make_shared<bool>(true);
   context_.network.paths().set_power(host, true);
   process_ = std::make_unique<process>(where, lane, clock_);

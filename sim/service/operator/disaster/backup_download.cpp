@@ -14,7 +14,7 @@ namespace atomix::sim {
 
 backup_download::backup_download(operator_context& context, std::size_t replica)
     : context_(context),
-      member_(context.cluster.computer_of(replica).name()),
+      member_(context.cluster.host_of(replica).name()),
       connection_(*context.actor_world().network, context.cluster.members()[replica].address) {
   context.note_need({actors::feature_snapshots});
   request_.set_client(context.world.now() | 1U);

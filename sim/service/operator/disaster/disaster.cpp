@@ -84,7 +84,7 @@ class disaster {
  private:
   [[nodiscard]] extra_server& first() const { return *servers_.front(); }
   void report(const char* check, std::string sentence) const {
-    context_.report(check, std::move(sentence), cluster_.computer_of(replica_).name());
+    context_.report(check, std::move(sentence), cluster_.host_of(replica_).name());
   }
   [[nodiscard]] sim_duration time_limit() const {
     return 20 * second + 40 * cluster_.election_timeout();
@@ -93,7 +93,7 @@ class disaster {
   /// Ends all members and clients, except for one client of the operator.
   bool lose_cluster() {
     for (std::size_t i = 0; i < cluster_.clients(); ++i)
-      cluster_.all_clients().computer_of(i).pause();
+      cluster_.all_clients().host_of(i).pause();
     actors::session_options options;
     for (const actors::member& m : cluster_.members())
       options.servers.push_back(m.address);
@@ -230,7 +230,7 @@ class disaster {
     }
   }
 
-  /// Two servers join, while computers fail and the client writes.
+  /// Two servers join, while hosts fail and the client writes.
   void grow() {
     for (const char* name : {"m2", "m3"}) {
       actors::replica_setup setup = cluster_.setup_for({name, context_.new_address()});

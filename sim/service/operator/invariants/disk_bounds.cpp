@@ -54,7 +54,7 @@ disk_bounds::~disk_bounds() {
   context_.cluster.traffic().remove_watcher(*this);
 }
 
-/// A computer that returns with an empty disk is another member, and finishes no earlier transfer.
+/// A host that returns with an empty disk is another member, and finishes no earlier transfer.
 node_id disk_bounds::member_at(host_id host) const {
   return host < context_.cluster.replicas() ? context_.cluster.number_of(host) : node_id{host};
 }
@@ -119,7 +119,7 @@ void disk_bounds::check_progress(std::size_t replica, log_cuts& cuts, index_t up
           upto.value(),
           cuts.repeats,
           cuts.unexplained),
-      context_.cluster.computer_of(replica).name());
+      context_.cluster.host_of(replica).name());
 }
 
 /// A damaged snapshot that was skipped at the start stays until a newer one is taken.
@@ -137,7 +137,7 @@ std::string disk_bounds::excess_segments(std::size_t replica) {
   cluster& c = context_.cluster;
   const due_cut& due = cuts_[c.number_of(replica)].due;
   disk& media = c.disk_of(replica);
-  if (!c.computer_of(replica).runs(due.process) || errors_of(media) != due.disk_errors) return {};
+  if (!c.host_of(replica).runs(due.process) || errors_of(media) != due.disk_errors) return {};
   const std::string unneeded = segment_before(media, due.upto);
   if (unneeded.empty()) return {};
   return absl::StrCat("keeps ", unneeded, ", although its log is cut at index ", due.upto.value());
@@ -206,7 +206,7 @@ void disk_bounds::await_end_of_download(std::size_t replica) {
   context_.report(
       "disk use is bounded",
       absl::StrCat("keeps ", download_name, ": it neither finishes nor abandons that download"),
-      c.computer_of(replica).name());
+      c.host_of(replica).name());
 }
 
 void disk_bounds::check_at_rest() {
@@ -221,7 +221,7 @@ void disk_bounds::check_at_rest() {
       excess = excess_of(replica);
     }
     if (!excess.empty())
-      context_.report("disk use is bounded", excess, context_.cluster.computer_of(replica).name());
+      context_.report("disk use is bounded", excess, context_.cluster.host_of(replica).name());
   }
 }
 

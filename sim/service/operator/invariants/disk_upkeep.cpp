@@ -27,7 +27,7 @@ void disk_upkeep::poll() {
   context_.world.after(upkeep_period, process_id{}, [this] { poll(); });
   for (std::size_t i = 0; i < watches_.size(); ++i) {
     if (context_.cluster.actors_of(i) == nullptr) continue;
-    const process_id now = context_.cluster.computer_of(i).id();
+    const process_id now = context_.cluster.host_of(i).id();
     if (watches_[i].process != now)
       watches_[i] = {.process = now, .hindered_at = context_.world.now(), .last_pass = {}};
     check_seal(i, watches_[i]);
@@ -39,7 +39,7 @@ void disk_upkeep::poll() {
 // pause or a stall makes that write look long, and a full disk has no room for the seal.
 void disk_upkeep::check_seal(std::size_t replica, replica_watch& watch) {
   cluster& c = context_.cluster;
-  const computer& box = c.computer_of(replica);
+  const simulated_host& box = c.host_of(replica);
   const disk_manner& manner = c.manner_of(replica);
   const disk_counts& counts = c.disk_of(replica).counts();
   const sim_time now = context_.world.now();
@@ -90,7 +90,7 @@ void disk_upkeep::check_scrubber(std::size_t replica, replica_watch& watch) {
   context_.report(
       "damage is mended",
       "has read all its files twice, and has not noticed that " + damage,
-      c.computer_of(replica).name());
+      c.host_of(replica).name());
 }
 
 }  // namespace atomix::sim

@@ -38,7 +38,7 @@ endless_work::~endless_work() {
 
 bool endless_work::is_healed_member(host_id host, process_id process) const {
   return host < context_.cluster.replicas() && context_.faults.in_core(host)
-         && context_.cluster.computer_of(host).runs(process);
+         && context_.cluster.host_of(host).runs(process);
 }
 
 void endless_work::on_frame(const arriving_frame& frame) {
@@ -77,10 +77,10 @@ void endless_work::report(const char* when) const {
       "work ends",
       absl::Substitute(
           "sends $0 a request of the kind '$1', $2",
-          context_.cluster.computer_of(answerer_).name(),
+          context_.cluster.host_of(answerer_).name(),
           std::string{to_string(kind_)},
           when),
-      context_.cluster.computer_of(asker_).name());
+      context_.cluster.host_of(asker_).name());
 }
 
 }  // namespace atomix::sim

@@ -32,7 +32,7 @@ std::string overfull_queue(const member_status& status, bool with_events) {
 
 void memory_bounds::report(node_id node, const std::string& sentence) const {
   cluster& c = context_.cluster;
-  context_.report("memory is bounded", sentence, c.computer_of(c.replica_of(node)).name());
+  context_.report("memory is bounded", sentence, c.host_of(c.replica_of(node)).name());
 }
 
 void memory_bounds::stepped(const core_step& step) {

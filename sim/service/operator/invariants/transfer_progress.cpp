@@ -54,8 +54,7 @@ std::uint64_t transfer_progress::excuses_for(const transfer& one) const {
 bool transfer_progress::is_excused(process_id sender, const transfer& one) const {
   // Only the steps and disks of the replicas themselves are seen here.
   cluster& c = context_.cluster;
-  if (std::max(one.from, one.to) >= c.replicas() || !c.computer_of(one.from).runs(sender))
-    return true;
+  if (std::max(one.from, one.to) >= c.replicas() || !c.host_of(one.from).runs(sender)) return true;
   if (excuses_for(one) != one.excuses || context_.damaged_snapshots(one.from) != 0) return true;
   if (context_.world.now() > one.last_request + idle_transfer) return true;
   const auto cuts = cuts_.find(sender);
@@ -128,9 +127,9 @@ void transfer_progress::count_waste(transfer& next) const {
       absl::Substitute(
           "begins to fetch a snapshot from $0 again, after $1 transfers that were given up or "
           "repeated without a reason",
-          context_.cluster.computer_of(next.from).name(),
+          context_.cluster.host_of(next.from).name(),
           next.wasted_before),
-      context_.cluster.computer_of(next.to).name());
+      context_.cluster.host_of(next.to).name());
 }
 
 void transfer_progress::stepped(const core_step& step) {
@@ -146,7 +145,7 @@ void transfer_progress::stepped(const core_step& step) {
     if (processes.first != sender || !one.has_begun || one.is_requested) continue;
     // The first cut may have been chosen before the transfer began.
     if (++one.cuts == 1 || kept->start.id.index <= one.snapshot) continue;
-    if (is_excused(sender, one) || !context_.cluster.computer_of(one.to).runs(processes.second)) {
+    if (is_excused(sender, one) || !context_.cluster.host_of(one.to).runs(processes.second)) {
       count_exempt(conditional::snapshot_transfer);
       continue;
     }
@@ -156,9 +155,9 @@ void transfer_progress::stepped(const core_step& step) {
             "cuts its log at index $0 while $1 fetches snapshot $2, so that member will need "
             "another snapshot",
             kept->start.id.index.value(),
-            context_.cluster.computer_of(one.to).name(),
+            context_.cluster.host_of(one.to).name(),
             one.snapshot.value()),
-        context_.cluster.computer_of(replica).name());
+        context_.cluster.host_of(replica).name());
   }
 }
 

@@ -103,7 +103,7 @@ void change_state_in_memory(operator_context& context, const fault& f) {
     context.report(
         "differences are found",
         "goes on with a changed state of '" + change->resource + "'",
-        c.computer_of(replica).name());
+        c.host_of(replica).name());
   }
   context.wait(500 * millisecond);  // no other member may stop
 }

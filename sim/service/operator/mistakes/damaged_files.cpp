@@ -174,7 +174,7 @@ void damaged_files::await_each_replica() {
   cluster& c = context_.cluster;
   for (std::size_t i = 0; i < c.replicas(); ++i) {
     if (!context_.wait_until([&c, i] { return !c.is_mending(i); }, time_to_mend))
-      context_.report("damage is mended", "still has a damaged file", c.computer_of(i).name());
+      context_.report("damage is mended", "still has a damaged file", c.host_of(i).name());
   }
 }
 

@@ -204,8 +204,7 @@ void disk_mistakes::found_second_cluster(std::size_t replica) {
   };
   context_.when(has_stopped, ~sim_time{0}, [this, &c, replica] {
     if (founder_->start().ok()) {
-      context_.report(
-          "one cluster", "starts its second cluster again", c.computer_of(replica).name());
+      context_.report("one cluster", "starts its second cluster again", c.host_of(replica).name());
     }
     founder_.reset();
     c.hold(replica, false);

@@ -70,7 +70,7 @@ void admin_client::ask(std::size_t replica, const admin_request& request, listen
   open_request& open = open_[number];
   open.replica = replica;
   open.node = context_.cluster.number_of(replica);
-  open.server = context_.cluster.computer_of(replica).id();
+  open.server = context_.cluster.host_of(replica).id();
   open.request = request;
   open.done = std::move(done);
   note_state(open);
@@ -150,7 +150,7 @@ void admin_client::note_state(open_request& open) {
 }
 
 bool admin_client::is_server_alive(const open_request& open) const {
-  return context_.cluster.computer_of(open.replica).runs(open.server);
+  return context_.cluster.host_of(open.replica).runs(open.server);
 }
 
 std::string admin_client::fault_of(const open_request& open, const admin_answer& answer) const {
@@ -175,7 +175,7 @@ void admin_client::check(const open_request& open, const admin_answer& answer) c
       open.request.words(),
       answer.status.ok() && !answer.leader.empty() ? answer.leader + " leads"
                                                    : answer.status.ToString());
-  const std::string& who = context_.cluster.computer_of(open.replica).name();
+  const std::string& who = context_.cluster.host_of(open.replica).name();
   context_.world.remark(trace_kind::fault, absl::StrCat(who, " ", said));
   const std::string wrong = fault_of(open, answer);
   if (!wrong.empty()) context_.report("operators get true answers", said + ", but " + wrong, who);
@@ -213,7 +213,7 @@ void admin_client::await_answers() {
           "has not answered $0, $1 s after the faults",
           late->second.request.words(),
           time_to_answer / second),
-      context_.cluster.computer_of(late->second.replica).name());
+      context_.cluster.host_of(late->second.replica).name());
 }
 
 }  // namespace atomix::sim

@@ -53,8 +53,7 @@ class maintenance_task {
     return cluster_.members()[replica].name;
   }
   void report(std::string sentence) const {
-    context_.report(
-        "maintenance succeeds", std::move(sentence), cluster_.computer_of(leader_).name());
+    context_.report("maintenance succeeds", std::move(sentence), cluster_.host_of(leader_).name());
   }
 
   void expect(std::size_t server, const admin_request& request, absl::StatusCode code) {

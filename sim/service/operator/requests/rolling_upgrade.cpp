@@ -76,7 +76,7 @@ void rolling_upgrade::restart_with(std::size_t replica, program_age which) {
   cluster& c = context_.cluster;
   const bool is_older = which == program_age::older;
   const char* const words = is_older ? " goes back to the older program" : " is upgraded";
-  context_.world.remark(trace_kind::fault, c.computer_of(replica).name() + words);
+  context_.world.remark(trace_kind::fault, c.host_of(replica).name() + words);
   c.install(replica, which);
   if (!c.is_running(replica) || c.is_old(replica) == is_older) return;
   c.end(replica, ending::stopped);
@@ -160,7 +160,7 @@ void rolling_upgrade::stepped(const core_step& step) {
   check_members(added, step);
   if (!step.after.members().successors.empty()) added.erase(actors::feature_successors);
   cluster& c = context_.cluster;
-  if (finishes_ == 0) check_need(added, c.computer_of(c.replica_of(step.now.self)).name());
+  if (finishes_ == 0) check_need(added, c.host_of(c.replica_of(step.now.self)).name());
 }
 
 /// Returns the features that any call so far needs. A call that has failed may still be on its way.
@@ -216,8 +216,8 @@ void rolling_upgrade::check_members(
     if (c.ever_ran_newer(i) && !(c.is_old(i) && is_known)) continue;
     return context_.report(
         "members have all features",
-        absl::StrCat("turns on '", *lacked, "', which ", c.computer_of(i).name(), " lacks"),
-        c.computer_of(c.replica_of(step.now.self)).name());
+        absl::StrCat("turns on '", *lacked, "', which ", c.host_of(i).name(), " lacks"),
+        c.host_of(c.replica_of(step.now.self)).name());
   }
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Questions to NETLINK_ROUTE. Only the answers about loopback are the same on all computers.
+// Questions to NETLINK_ROUTE. Only the answers about loopback are the same on all hosts.
 #include <ifaddrs.h>
 #include <linux/netlink.h>
 #include <linux/rtnetlink.h>

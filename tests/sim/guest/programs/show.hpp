@@ -39,7 +39,7 @@ inline pid_t start_child(const std::function<void()>& work) {
 inline int status_of(pid_t child, int options = 0) {
   int status = -1;
   waitpid(child, &status, options);
-  return status & ~0x80;  // a core file depends on the computer
+  return status & ~0x80;  // a core file depends on the host
 }
 
 void use_files();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file A simulated computer: a host of the network, a clock, and at most one process.
+/// \file A simulated host: a place in the network, a clock, and at most one process.
 #pragma once
 
 #include "actors/base/world.hpp"
@@ -13,7 +13,7 @@
 
 namespace atomix::sim {
 
-/// The clocks and disks that the computers of a run have.
+/// The clocks and disks that the hosts of a run have.
 struct hardware_options {
   /// The most by which a clock runs slow or fast. Units: parts per million.
   std::uint64_t drift_ppm = 1'000;
@@ -29,32 +29,32 @@ struct hardware_options {
 /// Writes the log of a process into the trace. `prefix` does not enter the hash.
 [[nodiscard]] actors::log_sink log_to_trace(world& w, process_id who, std::string prefix = {});
 
-class computer final : public fault_target {
+class simulated_host final : public fault_target {
  public:
   /// Its clock is up to `drift_ppm` slow or fast.
-  computer(
+  simulated_host(
       world& w, network& n, std::string name, const std::string& host, std::uint64_t drift_ppm);
 
   [[nodiscard]] const std::string& name() const { return name_; }
-  /// The computer's own generator, so that what happens to other computers does not change its
+  /// The host's own generator, so that what happens to other hosts does not change its
   /// numbers.
   [[nodiscard]] prng& rng() { return rng_; }
-  /// The clock with which a process on this computer starts.
+  /// The clock with which a process on this host starts.
   [[nodiscard]] const local_clock& clock_at_start() const { return clock_; }
 
   /// `watcher` is told what happens to the process. It may be null.
-  void watch(std::function<void(computer_event)> watcher) { watcher_ = std::move(watcher); }
-  void announce(computer_event what) const {
+  void watch(std::function<void(host_event)> watcher) { watcher_ = std::move(watcher); }
+  void announce(host_event what) const {
     if (watcher_) watcher_(what);
   }
 
-  /// Switches the computer on and starts a process. Requires: no process runs.
+  /// Switches the host on and starts a process. Requires: no process runs.
   void start();
   /// Stops all actors and connections. Peers are told only if the kernel is alive.
   void kill(bool kernel_alive);
   /// Kills and destroys the process. Requires: all handles to its actors are gone.
   void end(bool kernel_alive);
-  /// Switches the computer off. It comes back with another clock.
+  /// Switches the host off. It comes back with another clock.
   void switch_off();
 
   [[nodiscard]] bool runs(process_id who) const { return is_running() && id() == who; }
@@ -74,14 +74,14 @@ class computer final : public fault_target {
 
  private:
   void draw_clock();
-  void on_event(computer_event what) override;
+  void on_event(host_event what) override;
 
   network& network_;
   std::string name_;
   prng rng_;
   std::uint64_t drift_ppm_;
   local_clock clock_;
-  std::function<void(computer_event)> watcher_;
+  std::function<void(host_event)> watcher_;
   std::uint64_t clock_jumps_ = 0;
   std::unique_ptr<endpoint> port_;
 };

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Where the clients of a workload are: computers of the simulated cluster, or this process.
+/// \file Where the clients of a workload are: hosts of the simulated cluster, or this process.
 #pragma once
 
 #include "actors/session/session.hpp"
@@ -12,12 +12,12 @@
 
 namespace atomix::sim {
 
-class client_computers {
+class client_hosts {
  public:
-  client_computers() = default;
-  client_computers(const client_computers&) = delete;
-  client_computers& operator=(const client_computers&) = delete;
-  virtual ~client_computers() = default;
+  client_hosts() = default;
+  client_hosts(const client_hosts&) = delete;
+  client_hosts& operator=(const client_hosts&) = delete;
+  virtual ~client_hosts() = default;
 
   [[nodiscard]] virtual std::size_t clients() const = 0;
   /// Opens a new session for the client. The caller drops any earlier one.
@@ -30,7 +30,7 @@ class client_computers {
   [[nodiscard]] virtual std::string reachable_name_of_client(std::size_t client) const {
     return name_of_client(client);
   }
-  /// What the clock of its computer shows, in milliseconds.
+  /// What the clock of its host shows, in milliseconds.
   [[nodiscard]] virtual std::uint64_t shown_to_client(std::size_t client) const = 0;
   /// Whether the client is paused or stalled, or just was, so that it may not know yet that its
   /// session has ended.
