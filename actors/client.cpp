@@ -34,10 +34,9 @@ bool wait_until_usable(actors::session& session, const client_options& options) 
   }
   const session_state reached = actors::wait_for_session(session, left);
   // A session takes up to seven round trips: three to a follower, three to the leader, and its own.
-  const std::chrono::milliseconds patience = session.patience();
-  const bool is_distant =
-      reached == session_state::connecting && patience > std::chrono::seconds{1};
-  return (is_distant ? actors::wait_for_session(session, 3 * patience) : reached)
+  const std::chrono::milliseconds timeout = session.answer_timeout();
+  const bool is_distant = reached == session_state::connecting && timeout > std::chrono::seconds{1};
+  return (is_distant ? actors::wait_for_session(session, 3 * timeout) : reached)
          == session_state::connected;
 }
 

@@ -69,7 +69,7 @@ absl::StatusOr<member_status> status_in(const absl::StatusOr<wire::Response>& r)
 
 // One attempt of `init_cluster`.
 struct init_round {
-  std::chrono::milliseconds patience;
+  std::chrono::milliseconds timeout;
   const tls_options& tls;
   wire::InitCluster order;
 
@@ -77,7 +77,7 @@ struct init_round {
     wire::Request what;
     *what.mutable_init_cluster() = order;
     what.mutable_init_cluster()->set_only_asks(!orders);
-    const auto answer = ask_for(server, std::move(what), patience, tls);
+    const auto answer = ask_for(server, std::move(what), timeout, tls);
     if (!answer.ok()) return answer.status();
     return answer->init_state();
   }

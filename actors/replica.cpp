@@ -230,19 +230,19 @@ bool replica::is_leader() const {
   return leads;
 }
 
-bool replica::wait_until_applied(index_t index, std::chrono::microseconds patience) const {
-  return !parts_->origin.is_inherited() && parts_->applied->wait_for(index, patience);
+bool replica::wait_until_applied(index_t index, std::chrono::microseconds timeout) const {
+  return !parts_->origin.is_inherited() && parts_->applied->wait_for(index, timeout);
 }
 
 absl::StatusOr<member_status> replica::status(
-    std::chrono::milliseconds patience, const status_scope& scope) const {
+    std::chrono::milliseconds timeout, const status_scope& scope) const {
   if (parts_->origin.is_inherited()) return inherited_by_fork();
   const promise<member_status> answer;
   const auto ask = [&](actors::replica_actors& member) {
     member.report(scope, [answer](member_status found) { answer.set(std::move(found)); });
   };
   if (!parts_->call(ask)) return absl::UnavailableError("this member has stopped");
-  auto result = answer.get_future().get_for(patience).value_or(
+  auto result = answer.get_future().get_for(timeout).value_or(
       absl::UnavailableError("this member does not answer"));
   if (!result.ok() || !parts_->tls) return result;
   const auto own = parts_->tls->identity();
@@ -331,12 +331,12 @@ void replica::stop() {
 }
 
 // A leader that leaves hands over first, so the request may have to be repeated.
-absl::StatusOr<init_outcome> replica::init(std::chrono::milliseconds patience) const {
+absl::StatusOr<init_outcome> replica::init(std::chrono::milliseconds timeout) const {
   if (parts_->origin.is_inherited()) return inherited_by_fork();
-  return init_cluster(servers(), patience, parts_->options.tls, parts_->options.cluster);
+  return init_cluster(servers(), timeout, parts_->options.tls, parts_->options.cluster);
 }
 
-absl::Status replica::leave(std::chrono::milliseconds patience) {
+absl::Status replica::leave(std::chrono::milliseconds timeout) {
   auto& p = *parts_;
   if (p.origin.is_inherited()) return inherited_by_fork();
   const future<void> over = p.over.get_future();
@@ -354,9 +354,9 @@ absl::Status replica::leave(std::chrono::milliseconds patience) {
   };
   constexpr std::chrono::milliseconds pause{50};
   *p.is_leaving = true;
-  absl::Status outcome = remove(patience);
-  while (absl::IsUnavailable(outcome) && (patience -= pause).count() > 0)
-    outcome = over.get_for(pause) ? over.get() : remove(patience);
+  absl::Status outcome = remove(timeout);
+  while (absl::IsUnavailable(outcome) && (timeout -= pause).count() > 0)
+    outcome = over.get_for(pause) ? over.get() : remove(timeout);
   *p.is_leaving = outcome.ok();
   if (outcome.ok()) stop();
   return outcome;

@@ -164,19 +164,19 @@ class replica {
   /// `election` to guard work. False after `stop`.
   [[nodiscard]] bool is_leader() const;
   /// Waits until local reads at this member show the log entry at `index`. Returns false if they do
-  /// not within `patience`.
-  [[nodiscard]] bool wait_until_applied(index_t index, std::chrono::microseconds patience) const;
+  /// not within `timeout`.
+  [[nodiscard]] bool wait_until_applied(index_t index, std::chrono::microseconds timeout) const;
   /// What this member knows about itself and the cluster.
-  /// Needs no leader. Errors: unavailable – stopped, or no answer within `patience`.
+  /// Needs no leader. Errors: unavailable – stopped, or no answer within `timeout`.
   [[nodiscard]] absl::StatusOr<member_status> status(
-      std::chrono::milliseconds patience, const status_scope& scope = {}) const;
+      std::chrono::milliseconds timeout, const status_scope& scope = {}) const;
   /// The addresses at which a client in this process finds the cluster, this member's first.
   [[nodiscard]] std::vector<std::string> servers() const;
 
   /// Creates the cluster of `replica_options::members`: see `init_cluster`. Call it on one
   /// member, when the user asks for a new cluster, and not at every start.
   [[nodiscard]] absl::StatusOr<init_outcome> init(
-      std::chrono::milliseconds patience = std::chrono::seconds{30}) const;
+      std::chrono::milliseconds timeout = std::chrono::seconds{30}) const;
 
   /// Shuts down gracefully: closes its own session, hands leadership over if it leads, and closes
   /// its connections; then the log. The data is kept. Tasks that its workers are doing get 10 s to
@@ -187,7 +187,7 @@ class replica {
   /// With access rules its certificate must be an administrator's. After an error it keeps running.
   /// Errors: as `client::remove_member`. After unavailable or deadline_exceeded it may yet be
   ///         removed.
-  [[nodiscard]] absl::Status leave(std::chrono::milliseconds patience = std::chrono::seconds{30});
+  [[nodiscard]] absl::Status leave(std::chrono::milliseconds timeout = std::chrono::seconds{30});
   /// Waits until the replica has failed (its disk, lack of memory, a state that differs), was
   /// removed from the cluster, or was stopped.
   /// Returns ok after `stop` and `leave`, else why it failed.

@@ -34,8 +34,8 @@ void destroy_program(actors::running_program* program) {
 
 // Calls wait for the first session without a limit, and a wrong address must not go unnoticed.
 task<> report_lack_of_session(
-    context& c, const actors::session& session, std::chrono::milliseconds patience) {
-  co_await c.sleep(patience);
+    context& c, const actors::session& session, std::chrono::milliseconds timeout) {
+  co_await c.sleep(timeout);
   if (c.stopping() || session.state() != session_state::connecting) co_return;
   const std::string errors = session.server_errors();
   c.log("no session yet, still trying: " + (errors.empty() ? "no server has answered" : errors));

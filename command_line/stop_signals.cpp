@@ -99,12 +99,12 @@ void bell::clear() const {
   [[maybe_unused]] const auto taken = ::read(fd_, &rings, sizeof rings);
 }
 
-void wait_for_any(absl::Span<const int> fds, std::optional<std::chrono::milliseconds> patience) {
+void wait_for_any(absl::Span<const int> fds, std::optional<std::chrono::milliseconds> timeout) {
   std::vector<pollfd> all;
   for (const int fd : fds)
     all.push_back({fd, POLLIN, 0});
   constexpr std::int64_t longest = std::numeric_limits<int>::max();
-  const std::int64_t ms = patience ? std::clamp<std::int64_t>(patience->count(), 0, longest) : -1;
+  const std::int64_t ms = timeout ? std::clamp<std::int64_t>(timeout->count(), 0, longest) : -1;
   ::poll(all.data(), all.size(), static_cast<int>(ms));
 }
 

@@ -71,9 +71,9 @@ class bell {
   int fd_ = -1;
 };
 
-/// Waits until one of `fds` is readable or `patience` is over (absent: for ever).
+/// Waits until one of `fds` is readable or `timeout` is over (absent: for ever).
 void wait_for_any(
-    absl::Span<const int> fds, std::optional<std::chrono::milliseconds> patience = std::nullopt);
+    absl::Span<const int> fds, std::optional<std::chrono::milliseconds> timeout = std::nullopt);
 
 /// Whether a read would return at once.
 [[nodiscard]] bool is_readable(int fd);

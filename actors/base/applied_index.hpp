@@ -21,10 +21,10 @@ class applied_index {
     }
     has_changed_.notify_all();
   }
-  /// Returns false if the index is still lower after `patience`.
-  [[nodiscard]] bool wait_for(index_t wanted, std::chrono::microseconds patience) {
+  /// Returns false if the index is still lower after `timeout`.
+  [[nodiscard]] bool wait_for(index_t wanted, std::chrono::microseconds timeout) {
     std::unique_lock lock{mutex_};
-    return has_changed_.wait_for(lock, patience, [&] { return index_ >= wanted; });
+    return has_changed_.wait_for(lock, timeout, [&] { return index_ >= wanted; });
   }
 
  private:

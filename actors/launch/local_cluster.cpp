@@ -38,9 +38,9 @@ absl::StatusOr<std::string> fresh_directory_in(const std::string& parent) {
   return path;
 }
 
-// Waits up to `patience` for the process to end. Returns whether it has.
-bool wait_for_end(process_launcher& by, pid_t pid, milliseconds patience) {
-  const auto deadline = steady::now() + patience;
+// Waits up to `timeout` for the process to end. Returns whether it has.
+bool wait_for_end(process_launcher& by, pid_t pid, milliseconds timeout) {
+  const auto deadline = steady::now() + timeout;
   while (!by.reap(pid)) {
     if (steady::now() > deadline) return false;
     std::this_thread::sleep_for(milliseconds{5});
@@ -169,8 +169,8 @@ absl::StatusOr<std::size_t> local_cluster::leader_in_sync(member_status& goal) c
   return static_cast<std::size_t>(leader - answers.begin());
 }
 
-absl::StatusOr<std::size_t> local_cluster::wait_until_in_sync(milliseconds patience) {
-  const auto deadline = steady::now() + patience;
+absl::StatusOr<std::size_t> local_cluster::wait_until_in_sync(milliseconds timeout) {
+  const auto deadline = steady::now() + timeout;
   std::string doubt;
   member_status goal;
   while (steady::now() < deadline) {

@@ -76,7 +76,7 @@ class local_cluster {
   /// Waits until all members answer, and all but reserves have committed the log that the leader
   /// has now. Returns the leader's index.
   /// Errors: deadline_exceeded, with what a member said last.
-  [[nodiscard]] absl::StatusOr<std::size_t> wait_until_in_sync(std::chrono::milliseconds patience);
+  [[nodiscard]] absl::StatusOr<std::size_t> wait_until_in_sync(std::chrono::milliseconds timeout);
   void signal(std::size_t place, int signal) const;
   /// Waits for the end of a member that was told to end, or killed, and starts it again, at the
   /// same address.

@@ -77,9 +77,8 @@ void leave_slow_disk(node_self self) {
   const save_queue::save* oldest = s.saves.oldest_with_entries();
   if (oldest == nullptr) return;
   const auto now = self->clock().now();
-  const std::chrono::milliseconds patience{
-      s.parts.options.election_ticks * s.parts.options.tick_ms};
-  if (!s.slow_disk.look(now, *oldest, patience, s.core->peers()) || s.requests.is_handing_over())
+  const std::chrono::milliseconds timeout{s.parts.options.election_ticks * s.parts.options.tick_ms};
+  if (!s.slow_disk.look(now, *oldest, timeout, s.core->peers()) || s.requests.is_handing_over())
     return;
   const auto waited = std::chrono::duration_cast<std::chrono::milliseconds>(now - oldest->since);
   const auto faster =
@@ -88,7 +87,7 @@ void leave_slow_disk(node_self self) {
     return start_hand_over(self, to).ok();
   };
   if (std::none_of(faster.begin(), faster.end(), takes_over)) return;
-  s.slow_disk.pause_until(now + 4 * patience);
+  s.slow_disk.pause_until(now + 4 * timeout);
   sometimes(probe::slow_disk_hands_over);
   s.parts.log(
       severity::warning,

@@ -24,12 +24,12 @@ class link_silence {
   };
 
   /// The first request without an answer leaves at most a heartbeat after the last answer.
-  void set_election_timeout(std::chrono::milliseconds timeout) { patience_ = timeout * 3 / 4; }
+  void set_election_timeout(std::chrono::milliseconds timeout) { timeout_ = timeout * 3 / 4; }
 
   /// Returns when to call `on_timer`, unless a timer is set already.
   [[nodiscard]] std::optional<time_point> on_request(node_id peer, time_point now) {
     state& of = peers_[peer];
-    if (!of.due) of.due = now + patience_ * (1U << of.alarms);
+    if (!of.due) of.due = now + timeout_ * (1U << of.alarms);
     return std::exchange(of.has_timer, true) ? std::nullopt : of.due;
   }
   void on_answer(node_id peer) {
@@ -52,7 +52,7 @@ class link_silence {
     unsigned alarms = 0;  // since the last answer
   };
 
-  std::chrono::milliseconds patience_{};
+  std::chrono::milliseconds timeout_{};
   std::map<node_id, state> peers_;
 };
 

@@ -66,11 +66,11 @@ class context {
   [[nodiscard]] future<void> after(std::chrono::nanoseconds duration);
   /// Suspends the calling task until `after(duration)` is ready.
   task<> sleep(std::chrono::nanoseconds duration);
-  /// Returns `call`, and cancels it after `patience` or when a stop is requested: see
+  /// Returns `call`, and cancels it after `timeout` or when a stop is requested: see
   /// `future::cancel`.
   template <class T>
-  [[nodiscard]] future<T> within(std::chrono::nanoseconds patience, future<T> call) {
-    const std::function<void()> forget = at_timeout(patience, [call] {
+  [[nodiscard]] future<T> within(std::chrono::nanoseconds timeout, future<T> call) {
+    const std::function<void()> forget = at_timeout(timeout, [call] {
       if (!call.is_ready()) call.cancel();
     });
     resources::when_readable(call, forget);
@@ -91,8 +91,8 @@ class context {
   /// `within` for a coarser unit.
   template <class T, std::integral Count, class Unit>
     requires(Unit::den < std::nano::den && std::nano::den % Unit::den == 0)
-  [[nodiscard]] future<T> within(std::chrono::duration<Count, Unit> patience, future<T> call) {
-    return within(saturated(patience), std::move(call));
+  [[nodiscard]] future<T> within(std::chrono::duration<Count, Unit> timeout, future<T> call) {
+    return within(saturated(timeout), std::move(call));
   }
 
   /// Runs `work` concurrently with the caller, until it or the program ends. The future is ready
@@ -106,13 +106,12 @@ class context {
   future_of_task<T> spawn(task<T> work) {
     return run_revocably(std::move(work));
   }
-  /// Runs `work` for at most `patience`, or until a stop is requested. Then the future that `work`
+  /// Runs `work` for at most `timeout`, or until a stop is requested. Then the future that `work`
   /// awaits is cancelled, `work` is destroyed, and the result fails with cancelled. Nothing is
   /// rolled back.
   template <class T, std::integral Count, class Unit>
-  [[nodiscard]] future_of_task<T> within(
-      std::chrono::duration<Count, Unit> patience, task<T> work) {
-    return within(saturated(patience), run_revocably(std::move(work)));
+  [[nodiscard]] future_of_task<T> within(std::chrono::duration<Count, Unit> timeout, task<T> work) {
+    return within(saturated(timeout), run_revocably(std::move(work)));
   }
 
   /// Like `within`, but runs `work` until `stop` is requested: for the function of a `leadership`

@@ -75,11 +75,11 @@ class queued_output::queue {
   // Polls, because a signal handler may take no lock. Returns false if the reader is stuck.
   [[nodiscard]] bool drain() const {
     constexpr int step_ms = 5;
-    constexpr int patience_ms = 2'000;
+    constexpr int timeout_ms = 2'000;
     std::uint64_t seen = writes_;
     for (int idle_ms = 0; has_work_; idle_ms += step_ms) {
       if (const std::uint64_t now = writes_; std::exchange(seen, now) != now) idle_ms = 0;
-      if (idle_ms >= patience_ms) return false;
+      if (idle_ms >= timeout_ms) return false;
       ::poll(nullptr, 0, step_ms);
     }
     return true;
@@ -114,11 +114,11 @@ class queued_output::queue {
     const clock::time_point start = clock::now();
     if (start >= period_end_) {
       period_end_ = start + std::chrono::seconds{1};
-      patience_ = std::chrono::milliseconds{50};
+      timeout_ = std::chrono::milliseconds{50};
     }
-    if (is_behind_ || patience_ <= clock::duration::zero()) return;
-    is_behind_ = !changed_.wait_until(lock, start + patience_, [this] { return !has_work_; });
-    patience_ -= clock::now() - start;
+    if (is_behind_ || timeout_ <= clock::duration::zero()) return;
+    is_behind_ = !changed_.wait_until(lock, start + timeout_, [this] { return !has_work_; });
+    timeout_ -= clock::now() - start;
   }
 
   // Returns how many lines are lost, and not yet reported.
@@ -141,8 +141,8 @@ class queued_output::queue {
   std::size_t bytes_ = 0;
   std::uint64_t dropped_ = 0;
   clock::time_point period_end_;
-  clock::duration patience_{0};  // how long callers may still wait in this period
-  bool is_behind_ = false;       // a caller has waited in vain, and the queue was not empty since
+  clock::duration timeout_{0};  // how long callers may still wait in this period
+  bool is_behind_ = false;      // a caller has waited in vain, and the queue was not empty since
   bool is_closed_ = false;
 };
 

@@ -31,8 +31,8 @@ namespace caf::core {
 namespace atomix::actors {
 
 struct runtime::parts {
-  explicit parts(std::chrono::nanoseconds patience)
-      : sharing(std::make_shared<shared_loop>(patience)) {}
+  explicit parts(std::chrono::nanoseconds timeout)
+      : sharing(std::make_shared<shared_loop>(timeout)) {}
   parts(const parts&) = delete;
   parts& operator=(const parts&) = delete;
   ~parts() { timer->stop(); }
@@ -67,8 +67,8 @@ struct runtime::parts {
 namespace {
 
 // See `shared_loop`. Raft never waits for a user's callback.
-constexpr std::chrono::microseconds client_patience{2500};
-constexpr std::chrono::microseconds replica_patience{0};
+constexpr std::chrono::microseconds client_timeout{2500};
+constexpr std::chrono::microseconds replica_timeout{0};
 
 void report_reload(const log_sink& log, const absl::Status& outcome) {
   if (outcome.ok()) {
@@ -91,7 +91,7 @@ runtime::runtime(
     std::shared_ptr<net::tls_credentials> tls,
     std::shared_ptr<raft::file_system> files,
     log_sink log)
-    : parts_(std::make_unique<parts>(files ? replica_patience : client_patience)) {
+    : parts_(std::make_unique<parts>(files ? replica_timeout : client_timeout)) {
   auto& p = *parts_;
   // Asio opens the loop's descriptors for its first timer or socket. On the loop, a failure would
   // end the process.

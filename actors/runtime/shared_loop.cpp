@@ -83,9 +83,9 @@ void shared_loop::before_blocking() {
 }
 
 bool shared_loop::try_release() {
-  if (patience_.count() == 0 || !policy_.should_share() || !watchdog_.open()) return false;
+  if (timeout_.count() == 0 || !policy_.should_share() || !watchdog_.open()) return false;
   runner_ = runner::nobody;
-  watchdog_.postpone(patience_);
+  watchdog_.postpone(timeout_);
   return true;
 }
 

@@ -27,9 +27,9 @@ class reactor;
 /// once after each such turn.
 class shared_loop final : public wake_signal, public blocking_listener {
  public:
-  /// The loop's own thread takes over after between one and two times `patience`. Zero: the loop is
+  /// The loop's own thread takes over after between one and two times `timeout`. Zero: the loop is
   /// never shared.
-  explicit shared_loop(std::chrono::nanoseconds patience) : patience_(patience) {}
+  explicit shared_loop(std::chrono::nanoseconds timeout) : timeout_(timeout) {}
 
   /// For the loop's own thread. Returns when `loop` has stopped, and does not use it afterwards.
   /// May be called again after an exception; an exception on the callback thread ends the process.
@@ -57,7 +57,7 @@ class shared_loop final : public wake_signal, public blocking_listener {
   bool try_release();
   void give_back();
 
-  const std::chrono::nanoseconds patience_;
+  const std::chrono::nanoseconds timeout_;
   semaphore_signal news_;
   clock::time_point idle_since_ = clock::now();  // of the callback thread
   clock::time_point busy_since_ = idle_since_;

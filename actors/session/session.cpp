@@ -211,8 +211,8 @@ class session_proxy final : public session {
   [[nodiscard]] std::string server_errors() const override {
     return is_inherited() ? std::string{} : mailbox_->server_errors();
   }
-  [[nodiscard]] std::chrono::milliseconds patience() const override {
-    return std::chrono::milliseconds{mailbox_->patience_ms()};
+  [[nodiscard]] std::chrono::milliseconds answer_timeout() const override {
+    return std::chrono::milliseconds{mailbox_->timeout_ms()};
   }
   [[nodiscard]] closed_session last_closed() const override {
     return is_inherited() ? closed_session{} : mailbox_->last_closed();

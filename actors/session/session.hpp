@@ -45,7 +45,7 @@ class session : public invoker {
   /// See `client::last_refusal`.
   [[nodiscard]] virtual absl::Status last_refusal() const = 0;
   /// The time that an answer of a server may take, by the measured round trips; 0: none has come.
-  [[nodiscard]] virtual std::chrono::milliseconds patience() const { return {}; }
+  [[nodiscard]] virtual std::chrono::milliseconds answer_timeout() const { return {}; }
   /// The last session of this client that an administrator has closed.
   [[nodiscard]] virtual closed_session last_closed() const { return {}; }
 };

@@ -74,7 +74,7 @@ class session_mailbox {
   [[nodiscard]] session_state state() const;
   [[nodiscard]] std::shared_ptr<grant_deadline> deadline() const;
   [[nodiscard]] std::string server_errors() const;
-  [[nodiscard]] std::uint64_t patience_ms() const { return patience_ms_; }
+  [[nodiscard]] std::uint64_t timeout_ms() const { return timeout_ms_; }
   [[nodiscard]] absl::Status last_refusal() const;
   [[nodiscard]] closed_session last_closed() const;
 
@@ -98,7 +98,7 @@ class session_mailbox {
   void publish(const std::string& resource, index_t index, std::string_view event) const;
   /// Notifies the watchers of a change. The final state drops all listeners, and never changes.
   void set_state(session_state next, session_id id);
-  void record_patience(std::uint64_t ms) { patience_ms_.store(ms, std::memory_order_relaxed); }
+  void record_timeout(std::uint64_t ms) { timeout_ms_.store(ms, std::memory_order_relaxed); }
   void record_error(const net::address& server, std::string why);
   /// Records why the cluster refuses this client. The refusal is kept until the state is
   /// `connected` again.
@@ -147,7 +147,7 @@ class session_mailbox {
   session_id id_;
   absl::Status refusal_;
   closed_session closed_;
-  std::atomic<std::uint64_t> patience_ms_{0};
+  std::atomic<std::uint64_t> timeout_ms_{0};
   std::map<net::address, std::string> server_errors_;  // the latest of each server
 };
 

@@ -293,9 +293,9 @@ void tcp_connection::write() {
 // Keep-alive only probes idle connections. With data in flight the kernel would go on sending for a
 // quarter of an hour to a host that is gone.
 void tcp_connection::expect_acknowledgement() {
-  const std::chrono::milliseconds patience = all_->options.keep_alive;
-  if (patience.count() == 0 || handler_ == nullptr || std::exchange(expecting_, true)) return;
-  timer_.expires_after(patience / 2);
+  const std::chrono::milliseconds timeout = all_->options.keep_alive;
+  if (timeout.count() == 0 || handler_ == nullptr || std::exchange(expecting_, true)) return;
+  timer_.expires_after(timeout / 2);
   timer_.async_wait([weak = weak_from_this()](const std::error_code& error) {
     const auto self = weak.lock();
     if (self && !error && !self->gone_) self->check_acknowledgement();
@@ -305,12 +305,12 @@ void tcp_connection::expect_acknowledgement() {
 // The peer must be silent at two checks in a row: what was written just before the first one had no
 // time to be answered.
 void tcp_connection::check_acknowledgement() {
-  const std::chrono::milliseconds patience = all_->options.keep_alive;
+  const std::chrono::milliseconds timeout = all_->options.keep_alive;
   const int socket = socket_.native_handle();
   expecting_ = false;
   const bool waits = awaits_acknowledgement(socket);
   const bool was_silent =
-      std::exchange(silent_, waits && is_other_machine_silent(socket, patience / 2));
+      std::exchange(silent_, waits && is_other_machine_silent(socket, timeout / 2));
   if (silent_ && was_silent) return finish(stream_error(asio::error::timed_out, remote_));
   if (waits) expect_acknowledgement();
 }

@@ -51,8 +51,8 @@ future<void> barrier::wait() const {
   return calls_->ask<void, barrier_machine>(wait_at_latch(is_temporary()), std::nullopt);
 }
 
-future<bool> barrier::try_wait(std::chrono::milliseconds patience) const {
-  return calls_->ask<bool, barrier_machine>(wait_at_latch(is_temporary()), patience);
+future<bool> barrier::try_wait(std::chrono::milliseconds timeout) const {
+  return calls_->ask<bool, barrier_machine>(wait_at_latch(is_temporary()), timeout);
 }
 
 future<index_t> barrier::meet(std::uint64_t parties) const {
@@ -60,9 +60,9 @@ future<index_t> barrier::meet(std::uint64_t parties) const {
 }
 
 future<std::optional<index_t>> barrier::try_meet(
-    std::uint64_t parties, std::chrono::milliseconds patience) const {
+    std::uint64_t parties, std::chrono::milliseconds timeout) const {
   return calls_->ask<std::optional<index_t>, barrier_machine>(
-      meeting_of(parties, is_temporary()), patience);
+      meeting_of(parties, is_temporary()), timeout);
 }
 
 future<bool> barrier::prune() const {

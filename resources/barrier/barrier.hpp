@@ -50,9 +50,9 @@ class barrier : public handle {
   /// Errors: cancelled – by the future; aborted – the barrier was deleted, or the session ended;
   ///         resource_exhausted – 40,000 calls wait.
   [[nodiscard]] future<void> wait() const;
-  /// Like `wait`, for at most `patience`. Returns false on timeout.
+  /// Like `wait`, for at most `timeout`. Returns false on timeout.
   /// Errors: deadline_exceeded – the cluster has not answered 2 s after the timeout.
-  [[nodiscard]] future<bool> try_wait(std::chrono::milliseconds patience) const;
+  [[nodiscard]] future<bool> try_wait(std::chrono::milliseconds timeout) const;
 
   /// Waits until `parties` calls wait here, this one included; then the next meeting begins. A call
   /// that gives up, or whose session ends, no longer counts. All calls of a meeting return the same
@@ -60,11 +60,11 @@ class barrier : public handle {
   /// Errors: invalid_argument – `parties` is outside [1, 40,000]; failed_precondition – the others
   ///         wait for another number; and those of `wait`.
   [[nodiscard]] future<index_t> meet(std::uint64_t parties) const;
-  /// Like `meet`, for at most `patience`. Returns nothing on timeout.
+  /// Like `meet`, for at most `timeout`. Returns nothing on timeout.
   /// Errors: deadline_exceeded – the cluster has not answered 2 s after the timeout. The
   ///         meeting may still count this call.
   [[nodiscard]] future<std::optional<index_t>> try_meet(
-      std::uint64_t parties, std::chrono::milliseconds patience) const;
+      std::uint64_t parties, std::chrono::milliseconds timeout) const;
 
   /// A copy that asks the cluster to remove the barrier whenever no call waits. Once its count was
   /// set or lowered, it stays until `destroy`: an open latch must not close again.

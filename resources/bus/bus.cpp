@@ -156,7 +156,7 @@ struct delivery : std::enable_shared_from_this<delivery> {
   std::shared_ptr<direct_port> port;
   std::string service;
   std::string message;
-  std::chrono::milliseconds patience{};
+  std::chrono::milliseconds timeout{};
   std::deque<std::string> consumers;
   promise<std::string> answered;
 
@@ -164,7 +164,7 @@ struct delivery : std::enable_shared_from_this<delivery> {
     if (consumers.empty()) return answered.set(so_far);
     const std::string to = std::move(consumers.front());
     consumers.pop_front();
-    port->request(to, service, message, patience, [self = shared_from_this()](const auto& answer) {
+    port->request(to, service, message, timeout, [self = shared_from_this()](const auto& answer) {
       const bool is_untouched =
           !answer.ok()
           && (absl::IsUnavailable(answer.status()) || absl::IsNotFound(answer.status()))
@@ -244,13 +244,13 @@ bus_consumer bus::consume_async(const std::string& topic, async_consumer answer)
 }
 
 future<std::string> bus::send(
-    const std::string& topic, std::string message, std::chrono::milliseconds patience) const {
+    const std::string& topic, std::string message, std::chrono::milliseconds timeout) const {
   if (exchange_->port == nullptr) return ready_future<std::string>(no_port());
   const auto sent = std::make_shared<delivery>();
   sent->port = exchange_->port;
   sent->service = exchange_->service_of(topic);
   sent->message = std::move(message);
-  sent->patience = patience;
+  sent->timeout = timeout;
   sent->answered = promise<std::string>{callbacks()};
   const auto deliver = [sent, here = exchange_, topic] {
     sent->consumers = here->in_turn(topic);

@@ -90,7 +90,7 @@ class bus : public handle {
   [[nodiscard]] future<std::string> send(
       const std::string& topic,
       std::string message,
-      std::chrono::milliseconds patience = std::chrono::seconds{5}) const;
+      std::chrono::milliseconds timeout = std::chrono::seconds{5}) const;
 
   /// Returns the consumers in the order of their registration.
   [[nodiscard]] future<std::vector<bus_route>> routes(freshness level = {}) const;

@@ -49,7 +49,7 @@ class direct_port {
       const std::string& address,
       const std::string& name,
       std::string content,
-      std::chrono::milliseconds patience,
+      std::chrono::milliseconds timeout,
       answer done) = 0;
 
   [[nodiscard]] resources::port_registry& registry() const { return *registry_; }

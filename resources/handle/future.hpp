@@ -49,11 +49,11 @@ class future {
     claim();
     return shared_->value();
   }
-  /// Waits for the result for at most `patience`, and returns nothing after that. The call itself
+  /// Waits for the result for at most `timeout`, and returns nothing after that. The call itself
   /// then goes on, and its outcome is unknown. A wait for a lock, permits or an element is
   /// withdrawn if its future is dropped unread.
-  [[nodiscard]] std::optional<result> get_for(std::chrono::milliseconds patience) const {
-    if (!wait(patience)) return std::nullopt;
+  [[nodiscard]] std::optional<result> get_for(std::chrono::milliseconds timeout) const {
+    if (!wait(timeout)) return std::nullopt;
     return get();
   }
   /// Whether the result is there, so that `get` does not wait. It may be an error.
@@ -122,10 +122,10 @@ class future {
 
   explicit future(std::shared_ptr<shared> s) : shared_(std::move(s)) {}
   // A wait that throws counts as timed out.
-  bool wait(std::chrono::milliseconds patience) const {  // NOLINT(modernize-use-nodiscard)
+  bool wait(std::chrono::milliseconds timeout) const {  // NOLINT(modernize-use-nodiscard)
     if (is_ready()) return true;
     if (control_ != nullptr) control_->note_timeout(true);
-    return shared_->wait(patience, control_.get());
+    return shared_->wait(timeout, control_.get());
   }
   void claim() const {
     if (control_ == nullptr) return;

@@ -13,10 +13,10 @@ future_signal::~future_signal() {
   if (!is_inherited()) ready_.~condition_variable();
 }
 
-bool future_signal::wait(std::chrono::milliseconds patience, const call_control* control) {
-  if (is_ready() || patience.count() <= 0) return is_ready();
+bool future_signal::wait(std::chrono::milliseconds timeout, const call_control* control) {
+  if (is_ready() || timeout.count() <= 0) return is_ready();
   check_blocking_is_allowed();
-  if (patience >= longest_wait && control != nullptr && control->may_deadlock()
+  if (timeout >= longest_wait && control != nullptr && control->may_deadlock()
       && callbacks_ != nullptr && callbacks_->is_here()) {
     while (!wait(std::chrono::milliseconds{100}))
       control->check_for_deadlock();
@@ -26,7 +26,7 @@ bool future_signal::wait(std::chrono::milliseconds patience, const call_control*
     return is_set_.load();
   };
   std::unique_lock held{mutex_};
-  if (patience < longest_wait) return ready_.wait_for(held, patience, has_result);
+  if (timeout < longest_wait) return ready_.wait_for(held, timeout, has_result);
   ready_.wait(held, has_result);
   return true;
 }

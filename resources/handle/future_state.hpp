@@ -40,7 +40,7 @@ class future_signal {
   [[nodiscard]] bool is_ready() const { return is_set_ || is_inherited(); }
   /// Waits for the result, and returns `is_ready`. Throws std::logic_error if it would block a
   /// thread that may not block. `control` may end a callback's wait that has no limit.
-  bool wait(std::chrono::milliseconds patience, const call_control* control = nullptr);
+  bool wait(std::chrono::milliseconds timeout, const call_control* control = nullptr);
 
  protected:
   [[nodiscard]] bool is_inherited() const { return owner_ && owner_->is_inherited(); }

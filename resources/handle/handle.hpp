@@ -78,13 +78,13 @@ class handle {
   /// command to it. For types whose calls wait, also when it loses the right to write.
   [[nodiscard]] listening on_denied(std::function<void(const absl::Status&)> listener) const;
 
-  /// Returns the result of `call`, or deadline_exceeded after `patience` of real time, also during
+  /// Returns the result of `call`, or deadline_exceeded after `timeout` of real time, also during
   /// an outage. Use the result in place of `call`. A wait for a grant or an element is then
   /// withdrawn, and what it got too late is given back. Any other call goes on.
   /// Certainty: unknown after the deadline.
   template <class T>
-  [[nodiscard]] future<T> within(std::chrono::milliseconds patience, const future<T>& call) const {
-    return resources::with_time_limit(*session_, patience, call);
+  [[nodiscard]] future<T> within(std::chrono::milliseconds timeout, const future<T>& call) const {
+    return resources::with_time_limit(*session_, timeout, call);
   }
 
  protected:

@@ -17,7 +17,7 @@ namespace atomix::resources {
 /// See `handle::within`.
 template <class T>
 [[nodiscard]] future<T> with_time_limit(
-    invoker& session, std::chrono::milliseconds patience, const future<T>& call) {
+    invoker& session, std::chrono::milliseconds timeout, const future<T>& call) {
   using state = future_state<result_t<T>>;
   struct race {
     promise<T> result;
@@ -35,13 +35,13 @@ template <class T>
     });
     both->control.reset();
   });
-  session.call_after(patience, [weak = std::weak_ptr{both}, patience] {
+  session.call_after(timeout, [weak = std::weak_ptr{both}, timeout] {
     const auto open = weak.lock();
     if (open == nullptr || open->is_decided.exchange(true)) return;
     if (const auto control = std::move(open->control)) control->give_up();
     open->result.set(unknown_outcome(
         absl::DeadlineExceededError(
-            "The call had no result within " + std::to_string(patience.count()) + " ms.")));
+            "The call had no result within " + std::to_string(timeout.count()) + " ms.")));
   });
   return both->result.get_future().controlled_by(call.control());
 }

@@ -208,16 +208,16 @@ future<optional_grant> lock::try_acquire() const {
   return ask(std::chrono::milliseconds{0});
 }
 
-future<optional_grant> lock::try_acquire(std::chrono::milliseconds patience) const {
-  if (patience.count() >= 0) return ask(patience);
+future<optional_grant> lock::try_acquire(std::chrono::milliseconds timeout) const {
+  if (timeout.count() >= 0) return ask(timeout);
   return ready_future<optional_grant>(
       absl::InvalidArgumentError("The time to wait must not be negative."));
 }
 
-future<optional_grant> lock::ask(std::optional<std::chrono::milliseconds> patience) const {
+future<optional_grant> lock::ask(std::optional<std::chrono::milliseconds> timeout) const {
   lock_proto::Acquire op;
-  op.set_wait_forever(!patience);
-  if (patience) op.set_wait_ms(static_cast<std::uint64_t>(patience->count()));
+  op.set_wait_forever(!timeout);
+  if (timeout) op.set_wait_ms(static_cast<std::uint64_t>(timeout->count()));
   op.set_handle(requests_->number());
   op.set_temporary(is_temporary());
   const auto one = std::make_shared<requests::call>();
@@ -234,7 +234,7 @@ future<optional_grant> lock::ask(std::optional<std::chrono::milliseconds> patien
   };
   return resources::limit_wait(
       unfenced_session(),
-      patience,
+      timeout,
       one->result.get_future().controlled_by(
           std::make_shared<resources::call_control>(cancel, abandon)));
 }

@@ -59,18 +59,18 @@ class lock : public handle {
   [[nodiscard]] future<lock_grant> acquire() const;
   /// Takes the lock if it is free. Absent if another session holds it.
   [[nodiscard]] future<std::optional<lock_grant>> try_acquire() const;
-  /// Waits for the lock for `patience`, and returns nothing on timeout.
-  /// Errors: as `acquire`; invalid_argument – `patience` is negative; deadline_exceeded – the
+  /// Waits for the lock for `timeout`, and returns nothing on timeout.
+  /// Errors: as `acquire`; invalid_argument – `timeout` is negative; deadline_exceeded – the
   ///         cluster has not answered 2 s after the timeout. A late grant is then released.
   [[nodiscard]] future<std::optional<lock_grant>> try_acquire(
-      std::chrono::milliseconds patience) const;
+      std::chrono::milliseconds timeout) const;
   /// Blocks until the lock is granted, and holds it until the result is destroyed.
   /// Errors: as `acquire`.
   [[nodiscard]] absl::StatusOr<lock_hold> hold() const;
-  /// Like `hold()`, but gives up after `patience` of real time, also during an outage. A late
+  /// Like `hold()`, but gives up after `timeout` of real time, also during an outage. A late
   /// grant is released. With 0, it takes the lock only if it is free.
   /// Errors: as `try_acquire`; deadline_exceeded – the time has passed.
-  [[nodiscard]] absl::StatusOr<lock_hold> hold(std::chrono::milliseconds patience) const;
+  [[nodiscard]] absl::StatusOr<lock_hold> hold(std::chrono::milliseconds timeout) const;
 
   /// Converts a result of `acquire` to the `fenced_grant` that all types share:
   /// `grant_guard guard{lock.grant_of(granted)}`. The result counts as lost if the lock is no
@@ -120,9 +120,9 @@ class lock : public handle {
   [[nodiscard]] lock holder_of(lock_grant granted) const;
   /// Returns false once the grant is lost or released, even before `on_lost` reports it.
   [[nodiscard]] bool is_held(lock_grant grant) const;
-  /// Requests the lock. Without `patience` it waits forever.
+  /// Requests the lock. Without `timeout` it waits forever.
   [[nodiscard]] future<std::optional<lock_grant>> ask(
-      std::optional<std::chrono::milliseconds> patience) const;
+      std::optional<std::chrono::milliseconds> timeout) const;
   [[nodiscard]] future<bool> release_token(std::optional<index_t> token) const;
   /// Releases `grant`. If too many calls are under way, it waits instead of failing, because a hold
   /// does not repeat its release.

@@ -90,9 +90,9 @@ absl::StatusOr<lock_hold> lock::hold() const {
   return lock_hold{*this, *grant};
 }
 
-absl::StatusOr<lock_hold> lock::hold(std::chrono::milliseconds patience) const {
+absl::StatusOr<lock_hold> lock::hold(std::chrono::milliseconds timeout) const {
   const absl::StatusOr<lock_grant> grant =
-      resources::wait_for_grant(try_acquire(patience), "lock '" + name() + "'", patience);
+      resources::wait_for_grant(try_acquire(timeout), "lock '" + name() + "'", timeout);
   if (!grant.ok()) return grant.status();
   return lock_hold{*this, *grant};
 }

@@ -92,9 +92,9 @@ void machine::apply(commit_context& c, const proto::Poll&) {
 void machine::apply(commit_context& c, const proto::Take& op) {
   proto::Taken reply;
   const bool accepts = op.accepts() && c.version() >= 1;
-  const bool has_patience = op.wait_forever() || op.wait_ms() != 0;
+  const bool may_wait = op.wait_forever() || op.wait_ms() != 0;
   if (!accepts && !elements_.empty()) reply.set_value(take_out(c, elements_.begin()));
-  if (reply.has_value() || (elements_.empty() && !has_patience)) return c.reply(reply);
+  if (reply.has_value() || (elements_.empty() && !may_wait)) return c.reply(reply);
   if (waiting_.size() + ready_.size() >= count_limit(requests_max)) {
     return c.fail(
         absl::ResourceExhaustedError(
@@ -102,11 +102,10 @@ void machine::apply(commit_context& c, const proto::Take& op) {
   }
   reply.set_request(c.index().value());
   reply.set_accepts(accepts);
-  reply.set_is_ready(elements_.size() > ready_.size() || !has_patience);
+  reply.set_is_ready(elements_.size() > ready_.size() || !may_wait);
   (reply.is_ready() ? ready_ : waiting_).emplace(c.index(), c.session());
-  if (accepts) accepting_.emplace(c.index(), !has_patience);
-  if (has_patience && !op.wait_forever())
-    c.schedule(c.index().value(), later(c.now(), op.wait_ms()));
+  if (accepts) accepting_.emplace(c.index(), !may_wait);
+  if (may_wait && !op.wait_forever()) c.schedule(c.index().value(), later(c.now(), op.wait_ms()));
   c.reply(reply);
 }
 

@@ -60,11 +60,11 @@ class queue : public queue_base {
           return *element;
         });
   }
-  /// Like `take()`, but returns nothing after `patience`.
-  /// Errors: invalid_argument – `patience` is negative; deadline_exceeded – the cluster has not
+  /// Like `take()`, but returns nothing after `timeout`.
+  /// Errors: invalid_argument – `timeout` is negative; deadline_exceeded – the cluster has not
   ///         answered 2 s after the timeout. A late element then returns to the queue.
-  [[nodiscard]] future<maybe> take(std::chrono::milliseconds patience) const {
-    return removed(begin_take(patience));
+  [[nodiscard]] future<maybe> take(std::chrono::milliseconds timeout) const {
+    return removed(begin_take(timeout));
   }
   /// Returns the first element without removing it.
   [[nodiscard]] future<maybe> peek(freshness level = {}) const {

@@ -84,20 +84,19 @@ queue_base::removal queue_base::removal_with(
       std::bind_front(&element_return::settle, back)};
 }
 
-queue_base::removal queue_base::begin_take(
-    std::optional<std::chrono::milliseconds> patience) const {
-  if (patience && patience->count() < 0) {
+queue_base::removal queue_base::begin_take(std::optional<std::chrono::milliseconds> timeout) const {
+  if (timeout && timeout->count() < 0) {
     const absl::Status why = absl::InvalidArgumentError("The time to wait must not be negative.");
     return {ready_future<optional_bytes>(why), nullptr};
   }
   queue_proto::Take op;
-  op.set_wait_forever(!patience);
-  if (patience) op.set_wait_ms(static_cast<std::uint64_t>(patience->count()));
+  op.set_wait_forever(!timeout);
+  if (timeout) op.set_wait_ms(static_cast<std::uint64_t>(timeout->count()));
   op.set_accepts(true);
   const auto back = std::make_shared<element_return>(unfenced_session(), name());
   const future<bytes> taken =
       waiting_->ask(unfenced_session(), encode_op<queue_machine::commands>(op), back);
-  return removal_with(resources::limit_wait(unfenced_session(), patience, taken), back);
+  return removal_with(resources::limit_wait(unfenced_session(), timeout, taken), back);
 }
 
 future<optional_bytes> queue_base::peek_bytes(freshness level) const {

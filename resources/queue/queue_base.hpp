@@ -87,8 +87,8 @@ class queue_base : public handle {
 
   [[nodiscard]] future<void> offer_bytes(std::string element) const;
   [[nodiscard]] removal begin_poll() const;
-  /// Without `patience` it waits forever.
-  [[nodiscard]] removal begin_take(std::optional<std::chrono::milliseconds> patience) const;
+  /// Without `timeout` it waits forever.
+  [[nodiscard]] removal begin_take(std::optional<std::chrono::milliseconds> timeout) const;
   [[nodiscard]] future<bytes> peek_bytes(freshness level) const;
   [[nodiscard]] future<bool> remove_bytes(std::string element) const;
   [[nodiscard]] future<bool> contains_bytes(std::string element, freshness level) const;

@@ -26,17 +26,17 @@ future<void> semaphore::set_permits(std::uint64_t permits) const {
 
 template <class Grant>
 future<Grant> semaphore::ask(
-    std::uint64_t permits, std::optional<std::chrono::milliseconds> patience) const {
+    std::uint64_t permits, std::optional<std::chrono::milliseconds> timeout) const {
   if (total_) {
     semaphore_proto::AcquireOfTotal op;
     op.set_permits(permits);
     op.set_total(*total_);
-    return calls_->ask<Grant, semaphore_machine>(op, patience);
+    return calls_->ask<Grant, semaphore_machine>(op, timeout);
   }
   semaphore_proto::Acquire op;
   op.set_permits(permits);
   op.set_temporary(is_temporary());
-  return calls_->ask<Grant, semaphore_machine>(op, patience);
+  return calls_->ask<Grant, semaphore_machine>(op, timeout);
 }
 
 future<fenced_grant> semaphore::acquire(std::uint64_t permits) const {
@@ -44,8 +44,8 @@ future<fenced_grant> semaphore::acquire(std::uint64_t permits) const {
 }
 
 future<std::optional<fenced_grant>> semaphore::try_acquire(
-    std::chrono::milliseconds patience, std::uint64_t permits) const {
-  return ask<std::optional<fenced_grant>>(permits, patience);
+    std::chrono::milliseconds timeout, std::uint64_t permits) const {
+  return ask<std::optional<fenced_grant>>(permits, timeout);
 }
 
 semaphore semaphore::temporary(std::uint64_t total) const {
@@ -60,9 +60,9 @@ future<bool> semaphore::prune() const {
 }
 
 absl::StatusOr<grant_guard> semaphore::hold(
-    std::chrono::milliseconds patience, std::uint64_t permits) const {
+    std::chrono::milliseconds timeout, std::uint64_t permits) const {
   return resources::wait_and_guard(
-      try_acquire(patience, permits), "semaphore '" + name() + "'", patience);
+      try_acquire(timeout, permits), "semaphore '" + name() + "'", timeout);
 }
 
 future<semaphore_state> semaphore::state(freshness level) const {

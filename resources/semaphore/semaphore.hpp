@@ -44,11 +44,11 @@ class semaphore : public handle {
   ///         cancelled – by the future; aborted – the semaphore was deleted, or the session ended;
   ///         resource_exhausted – 40,000 calls wait.
   [[nodiscard]] future<fenced_grant> acquire(std::uint64_t permits = 1) const;
-  /// Like `acquire`, but returns nothing after `patience`.
+  /// Like `acquire`, but returns nothing after `timeout`.
   /// Errors: deadline_exceeded – the cluster has not answered 2 s after the timeout. Late
   ///         permits are then released.
   [[nodiscard]] future<std::optional<fenced_grant>> try_acquire(
-      std::chrono::milliseconds patience = {}, std::uint64_t permits = 1) const;
+      std::chrono::milliseconds timeout = {}, std::uint64_t permits = 1) const;
 
   /// A copy that asks the cluster to remove the semaphore whenever no call holds or waits. After
   /// `set_permits` it stays until `destroy`, so that it never falls back to one permit.
@@ -62,9 +62,9 @@ class semaphore : public handle {
   /// Removes the semaphore if no call holds or waits, and no total was set. False if it stays.
   [[nodiscard]] future<bool> prune() const;
   /// Blocks until the permits are granted, and holds them until the result is destroyed.
-  /// Errors: as `acquire`; deadline_exceeded – `patience` of real time has passed.
+  /// Errors: as `acquire`; deadline_exceeded – `timeout` of real time has passed.
   [[nodiscard]] absl::StatusOr<grant_guard> hold(
-      std::chrono::milliseconds patience = std::chrono::milliseconds::max(),
+      std::chrono::milliseconds timeout = std::chrono::milliseconds::max(),
       std::uint64_t permits = 1) const;
 
   /// How many permits exist and are held, and how many calls wait.
@@ -75,7 +75,7 @@ class semaphore : public handle {
  private:
   template <class Grant>
   [[nodiscard]] future<Grant> ask(
-      std::uint64_t permits, std::optional<std::chrono::milliseconds> patience) const;
+      std::uint64_t permits, std::optional<std::chrono::milliseconds> timeout) const;
 
   std::shared_ptr<resources::waiting_calls> calls_;
   std::optional<std::uint64_t> total_;  // from `temporary`

@@ -39,23 +39,23 @@ future<fenced_grant> shared_lock::acquire_shared() const {
 }
 
 future<std::optional<fenced_grant>> shared_lock::try_acquire(
-    std::chrono::milliseconds patience) const {
+    std::chrono::milliseconds timeout) const {
   return calls_->ask<std::optional<fenced_grant>, shared_lock_machine>(
-      as_writer(is_temporary()), patience);
+      as_writer(is_temporary()), timeout);
 }
 
 future<std::optional<fenced_grant>> shared_lock::try_acquire_shared(
-    std::chrono::milliseconds patience) const {
+    std::chrono::milliseconds timeout) const {
   return calls_->ask<std::optional<fenced_grant>, shared_lock_machine>(
-      as_reader(is_temporary()), patience);
+      as_reader(is_temporary()), timeout);
 }
 
-absl::StatusOr<grant_guard> shared_lock::hold(std::chrono::milliseconds patience) const {
-  return resources::wait_and_guard(try_acquire(patience), "lock '" + name() + "'", patience);
+absl::StatusOr<grant_guard> shared_lock::hold(std::chrono::milliseconds timeout) const {
+  return resources::wait_and_guard(try_acquire(timeout), "lock '" + name() + "'", timeout);
 }
 
-absl::StatusOr<grant_guard> shared_lock::hold_shared(std::chrono::milliseconds patience) const {
-  return resources::wait_and_guard(try_acquire_shared(patience), "lock '" + name() + "'", patience);
+absl::StatusOr<grant_guard> shared_lock::hold_shared(std::chrono::milliseconds timeout) const {
+  return resources::wait_and_guard(try_acquire_shared(timeout), "lock '" + name() + "'", timeout);
 }
 
 future<bool> shared_lock::prune() const {

@@ -41,21 +41,21 @@ class shared_lock : public handle {
   [[nodiscard]] future<fenced_grant> acquire() const;
   /// Like `acquire`, but as a reader.
   [[nodiscard]] future<fenced_grant> acquire_shared() const;
-  /// Like `acquire`, but returns nothing after `patience`.
+  /// Like `acquire`, but returns nothing after `timeout`.
   /// Errors: deadline_exceeded – the cluster has not answered 2 s after the timeout. A late
   ///         grant is then released.
   [[nodiscard]] future<std::optional<fenced_grant>> try_acquire(
-      std::chrono::milliseconds patience = {}) const;
+      std::chrono::milliseconds timeout = {}) const;
   /// Like `try_acquire`, but as a reader.
   [[nodiscard]] future<std::optional<fenced_grant>> try_acquire_shared(
-      std::chrono::milliseconds patience = {}) const;
+      std::chrono::milliseconds timeout = {}) const;
   /// Blocks until the write lock is granted, and holds it until the result is destroyed.
-  /// Errors: as `acquire`; deadline_exceeded – `patience` of real time has passed.
+  /// Errors: as `acquire`; deadline_exceeded – `timeout` of real time has passed.
   [[nodiscard]] absl::StatusOr<grant_guard> hold(
-      std::chrono::milliseconds patience = std::chrono::milliseconds::max()) const;
+      std::chrono::milliseconds timeout = std::chrono::milliseconds::max()) const;
   /// Like `hold`, but as a reader.
   [[nodiscard]] absl::StatusOr<grant_guard> hold_shared(
-      std::chrono::milliseconds patience = std::chrono::milliseconds::max()) const;
+      std::chrono::milliseconds timeout = std::chrono::milliseconds::max()) const;
 
   /// A copy that asks the cluster to remove the lock whenever it is free.
   [[nodiscard]] shared_lock temporary() const { return made_temporary(*this); }

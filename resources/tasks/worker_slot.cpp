@@ -19,7 +19,7 @@ namespace atomix::resources::tasks {
 namespace {
 
 // A task goes back after it has waited for the thread of callbacks for once or twice this time.
-constexpr std::chrono::milliseconds step_patience{1'000};
+constexpr std::chrono::milliseconds step_timeout{1'000};
 
 absl::Status session_ended() {
   return absl::AbortedError("The worker's session ended.");
@@ -210,7 +210,7 @@ void worker_slot::queue_step(std::function<void()> step) {
 
 // One timer serves all steps, because most of them wait for microseconds.
 void worker_slot::watch_step(std::uint64_t step) {
-  by_->call_after(step_patience, [weak = std::weak_ptr{self()}, step] {
+  by_->call_after(step_timeout, [weak = std::weak_ptr{self()}, step] {
     if (const auto slot = weak.lock()) slot->check_step(step);
   });
 }

@@ -27,7 +27,7 @@ class background_health {
   [[nodiscard]] std::optional<actors::cluster_health> latest();
 
  private:
-  void collect(std::chrono::milliseconds patience);
+  void collect(std::chrono::milliseconds timeout);
 
   std::function<actors::member_answers()> ask_;
   health_watch watch_;

@@ -18,15 +18,15 @@ namespace {
 // Asks all `endpoints` at once, so that a dead one costs its time-out only once.
 void ask(
     const std::vector<std::string>& endpoints,
-    std::chrono::milliseconds patience,
+    std::chrono::milliseconds timeout,
     const tls_options& tls,
     const std::string& cluster,
     member_answers& into) {
   std::map<std::string, std::future<absl::StatusOr<member_status>>> pending;
   for (const std::string& endpoint : endpoints) {
     if (into.contains(endpoint)) continue;
-    pending.emplace(endpoint, std::async(std::launch::async, [endpoint, patience, &tls, &cluster] {
-                      return ask_server(endpoint, patience, tls, cluster);
+    pending.emplace(endpoint, std::async(std::launch::async, [endpoint, timeout, &tls, &cluster] {
+                      return ask_server(endpoint, timeout, tls, cluster);
                     }));
   }
   for (auto& [endpoint, answer] : pending)
@@ -98,11 +98,11 @@ std::vector<std::string> relayed_routes(const member_answers& given) {
 // A relay that fails adds nothing to the error of the direct way.
 void ask_through_relays(
     member_answers& given,
-    std::chrono::milliseconds patience,
+    std::chrono::milliseconds timeout,
     const tls_options& tls,
     const std::string& cluster) {
   member_answers relayed;
-  ask(relayed_routes(given), patience, tls, cluster, relayed);
+  ask(relayed_routes(given), timeout, tls, cluster, relayed);
   std::erase_if(relayed, [](const auto& each) { return !each.second.ok(); });
   given.merge(relayed);
 }
@@ -111,14 +111,14 @@ void ask_through_relays(
 // is unreachable from here, as behind port mapping, so that address is only a fallback.
 member_answers ask_listed_members(
     member_answers given,
-    std::chrono::milliseconds patience,
+    std::chrono::milliseconds timeout,
     const tls_options& tls,
     const std::string& cluster) {
   // A member that was away names the leader, and the leader names those that have joined since.
   constexpr int rounds = 3;
   for (int round = 0; round < rounds; ++round) {
     const std::set<std::string> missed = addresses_listed_in(given).missed;
-    ask({missed.begin(), missed.end()}, patience, tls, cluster, given);
+    ask({missed.begin(), missed.end()}, timeout, tls, cluster, given);
   }
   return given;
 }
@@ -148,10 +148,10 @@ member_answers of_named_clusters(const member_answers& given, const std::string&
 
 absl::StatusOr<member_status> ask_server(
     const std::string& endpoint,
-    std::chrono::milliseconds patience,
+    std::chrono::milliseconds timeout,
     const tls_options& tls,
     const std::string& cluster) {
-  auto answer = client::status_of(endpoint, patience, tls);
+  auto answer = client::status_of(endpoint, timeout, tls);
   if (!answer.ok()) return answer;
   const actors::cluster_names names{answer->cluster, answer->cluster_alias};
   if (auto ok = actors::check_wanted_cluster(names, cluster); !ok.ok()) return ok;
@@ -160,22 +160,22 @@ absl::StatusOr<member_status> ask_server(
 
 member_answers ask_members(
     const std::string& servers,
-    std::chrono::milliseconds patience,
+    std::chrono::milliseconds timeout,
     const tls_options& tls,
     const std::string& cluster) {
   member_answers given;
-  ask(split_list(servers), patience, tls, cluster, given);
-  given = ask_listed_members(std::move(given), patience, tls, cluster);
-  ask_through_relays(given, patience, tls, cluster);
+  ask(split_list(servers), timeout, tls, cluster, given);
+  given = ask_listed_members(std::move(given), timeout, tls, cluster);
+  ask_through_relays(given, timeout, tls, cluster);
   return one_of_each(given);
 }
 
 member_answers ask_other_members(
-    const member_status& own, std::chrono::milliseconds patience, const tls_options& tls) {
+    const member_status& own, std::chrono::milliseconds timeout, const tls_options& tls) {
   const member_status::peer* const entry = actors::entry_of(own, own);
   const bool has_address = entry != nullptr && !entry->address.empty();
   return one_of_each(
-      ask_listed_members({{has_address ? entry->address : this_server, own}}, patience, tls, {}));
+      ask_listed_members({{has_address ? entry->address : this_server, own}}, timeout, tls, {}));
 }
 
 std::string endpoint_of(const member_status& member, const std::string& endpoint) {
@@ -229,8 +229,8 @@ field::datum lag_of(const std::string& name, const member_status* leader) {
 }
 
 absl::Status retry_for(
-    std::chrono::milliseconds patience, const std::function<absl::Status()>& attempt) {
-  const auto deadline = std::chrono::steady_clock::now() + patience;
+    std::chrono::milliseconds timeout, const std::function<absl::Status()>& attempt) {
+  const auto deadline = std::chrono::steady_clock::now() + timeout;
   for (;;) {
     absl::Status outcome = attempt();
     if (!absl::IsUnavailable(outcome) || std::chrono::steady_clock::now() >= deadline)
@@ -259,12 +259,12 @@ absl::StatusOr<member_answers> of_one_cluster(
 
 absl::StatusOr<leading_member> find_leader(
     const std::string& servers,
-    std::chrono::milliseconds patience,
+    std::chrono::milliseconds timeout,
     const tls_options& tls,
     const std::string& cluster) {
   // A member that hangs must not delay the operator who wants to replace it.
-  const std::chrono::milliseconds hurry = std::min(patience, std::chrono::milliseconds{1'000});
-  for (std::chrono::milliseconds wait = hurry;; wait = patience) {
+  const std::chrono::milliseconds hurry = std::min(timeout, std::chrono::milliseconds{1'000});
+  for (std::chrono::milliseconds wait = hurry;; wait = timeout) {
     std::string endpoint;
     const auto answers = of_one_cluster(ask_members(servers, wait, tls, cluster), servers);
     if (!answers.ok()) return answers.status();
@@ -272,7 +272,7 @@ absl::StatusOr<leading_member> find_leader(
     if (const member_status* const leader = leader_in(given, &endpoint))
       return leading_member{*leader, endpoint_of(*leader, endpoint)};
     if (absl::Status refused = refusal_in(given); !refused.ok()) return refused;
-    if (wait == patience) return absl::UnavailableError(actors::sentences_without_leader(given));
+    if (wait == timeout) return absl::UnavailableError(actors::sentences_without_leader(given));
   }
 }
 

@@ -23,7 +23,7 @@ inline constexpr const char* this_server = "this server";
 /// an error.
 [[nodiscard]] absl::StatusOr<member_status> ask_server(
     const std::string& endpoint,
-    std::chrono::milliseconds patience,
+    std::chrono::milliseconds timeout,
     const tls_options& tls,
     const std::string& cluster);
 /// Asks `servers`, a comma-separated list, and all members that these know of. Returns one answer
@@ -31,12 +31,12 @@ inline constexpr const char* this_server = "this server";
 /// answers only through a relay has the endpoint "host:port/NAME".
 [[nodiscard]] member_answers ask_members(
     const std::string& servers,
-    std::chrono::milliseconds patience,
+    std::chrono::milliseconds timeout,
     const tls_options& tls,
     const std::string& cluster = {});
 /// Like `ask_members`, but called inside the server whose status is `own`.
 [[nodiscard]] member_answers ask_other_members(
-    const member_status& own, std::chrono::milliseconds patience, const tls_options& tls);
+    const member_status& own, std::chrono::milliseconds timeout, const tls_options& tls);
 
 /// Returns the endpoint for further requests to the member that has answered at `endpoint`. Behind
 /// a load balancer the next connection may reach another member, which then relays it.
@@ -60,7 +60,7 @@ inline constexpr const char* this_server = "this server";
 
 /// Repeats `attempt` while it fails with unavailable, as it does around an election.
 [[nodiscard]] absl::Status retry_for(
-    std::chrono::milliseconds patience, const std::function<absl::Status()>& attempt);
+    std::chrono::milliseconds timeout, const std::function<absl::Status()>& attempt);
 
 /// Returns only the answers from the cluster of `servers`.
 /// Errors: failed_precondition – `servers` belong to several clusters.
@@ -76,7 +76,7 @@ struct leading_member {
 /// Cost: a member that hangs costs a second at most, unless there is no leader.
 [[nodiscard]] absl::StatusOr<leading_member> find_leader(
     const std::string& servers,
-    std::chrono::milliseconds patience,
+    std::chrono::milliseconds timeout,
     const tls_options& tls,
     const std::string& cluster = {});
 

@@ -16,7 +16,7 @@
 namespace atomix::server {
 namespace {
 
-constexpr std::chrono::milliseconds leader_patience{500};
+constexpr std::chrono::milliseconds leader_timeout{500};
 
 // Returns the status of the member and of its leader. A follower alone does not know its lag.
 member_answers with_leader(const absl::StatusOr<member_status>& own, const tls_options& tls) {
@@ -25,9 +25,9 @@ member_answers with_leader(const absl::StatusOr<member_status>& own, const tls_o
   for (const member_status::peer& peer : own->members) {
     if (peer.id != own->leader_id || peer.address.empty()) continue;
     // TCP, TLS and the question take a round trip each.
-    const auto patience =
-        leader_patience + 4 * std::chrono::milliseconds{own->distance.leader_round_trip_ms};
-    given.emplace(peer.address, client::status_of(peer.address, patience, tls));
+    const auto timeout =
+        leader_timeout + 4 * std::chrono::milliseconds{own->distance.leader_round_trip_ms};
+    given.emplace(peer.address, client::status_of(peer.address, timeout, tls));
   }
   return given;
 }
@@ -40,7 +40,7 @@ bool is_lookup_failing(const std::string& host) {
                                  is_found = !found.error;
                                  waiting.reset();
                                }};
-  loop.run_for(leader_patience);
+  loop.run_for(leader_timeout);
   return !is_found;
 }
 

@@ -77,7 +77,7 @@ class backend {
   [[nodiscard]] const member_identity& self() const { return self_; }
   [[nodiscard]] const service_limits& limits() const { return limits_; }
   /// Returns how long a call that this member could answer waits for the leader.
-  [[nodiscard]] std::uint64_t patience_ms() const {
+  [[nodiscard]] std::uint64_t timeout_ms() const {
     return cluster_.leader().name.empty() ? 0 : self_.election_timeout_ms;
   }
   /// Returns the store with the rights of `principal`; without one, with those of this member.

@@ -98,7 +98,7 @@ std::function<void()> cluster_service::soon(call& c, void (cluster_service::*sen
   std::function<void()> answer = [this, send, weak = c.weak_from_this()] {
     if (const auto open = weak.lock(); open && !open->has_ended()) (this->*send)(*open);
   };
-  c.if_late(backend_.patience_ms(), answer);
+  c.if_late(backend_.timeout_ms(), answer);
   return answer;
 }
 

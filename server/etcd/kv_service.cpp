@@ -158,7 +158,7 @@ void kv_service::range(call& c, const kv::Range& request) {
     std::make_shared<range_call>(*this, c, request, level)->start(c);
   };
   if (!request.serializable()) return read(consistency::atomic);
-  c.if_late(backend_.patience_ms(), std::bind_front(read, consistency::local));
+  c.if_late(backend_.timeout_ms(), std::bind_front(read, consistency::local));
   read(consistency::sequential);
 }
 
@@ -197,7 +197,7 @@ void kv_service::txn(call& c, kv::Txn& request) {
   };
   // A transaction without steps may check a lock, so it never gets a stale answer.
   if (is_serializable(request) && request.success_size() + request.failure_size() > 0)
-    c.if_late(backend_.patience_ms(), std::bind_front(read, consistency::local));
+    c.if_late(backend_.timeout_ms(), std::bind_front(read, consistency::local));
   read(consistency::atomic);
 }
 

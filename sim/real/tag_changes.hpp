@@ -28,10 +28,10 @@ class tag_changes {
     added_.notify_one();
   }
 
-  /// Takes all waiting changes. If there is none, it waits for at most `patience`.
-  [[nodiscard]] std::vector<tag_change> take(std::chrono::nanoseconds patience) {
+  /// Takes all waiting changes. If there is none, it waits for at most `timeout`.
+  [[nodiscard]] std::vector<tag_change> take(std::chrono::nanoseconds timeout) {
     std::unique_lock lock{mutex_};
-    added_.wait_for(lock, patience, [this] { return !waiting_.empty(); });
+    added_.wait_for(lock, timeout, [this] { return !waiting_.empty(); });
     return std::exchange(waiting_, {});
   }
 

@@ -32,8 +32,8 @@ namespace {
 using std::chrono::milliseconds;
 using torture_clock = real_clients::clock;
 
-constexpr milliseconds start_patience{30'000};
-constexpr milliseconds calm_patience{30'000};
+constexpr milliseconds start_timeout{30'000};
+constexpr milliseconds calm_timeout{30'000};
 /// The polling interval: how late the end of something may be noticed.
 constexpr milliseconds glance{20};
 /// Users' nodes go on without faults for this long, so that their last calls show what was lost.
@@ -86,7 +86,7 @@ class one_run {
     if (!listening.ok()) return doubt(listening.status());
     if (cluster_->uses_tls()) network_->know_processes(cluster_->pids());
     network_->lead_to(*std::move(listening));
-    const auto leader = cluster_->wait_until_in_sync(start_patience);
+    const auto leader = cluster_->wait_until_in_sync(start_timeout);
     if (!leader.ok()) cluster_->keep_files();
     return leader.ok() || doubt(leader.status());
   }
@@ -202,7 +202,7 @@ class one_run {
   }
 
   bool come_to_rest(const char* what, sim_time not_before = 0) {
-    const auto deadline = torture_clock::now() + calm_patience;
+    const auto deadline = torture_clock::now() + calm_timeout;
     while (now() < not_before || !faults_->one_down().empty() || !clients_->at_rest()) {
       if (is_over()) return false;
       if (torture_clock::now() > deadline) {
@@ -211,7 +211,7 @@ class one_run {
             absl::Substitute(
                 "$0 have not ended $1 s after the last fault; waiting: $2",
                 what,
-                calm_patience.count() / 1000,
+                calm_timeout.count() / 1000,
                 faults_->one_down().empty() ? clients_->not_at_rest() : faults_->one_down()));
         return false;
       }
@@ -292,7 +292,7 @@ class one_run {
     // After a violation, users' processes keep writing.
     if (options_.about != nullptr && !clients_->found().empty()) return std::nullopt;
     if (!report_.violations.empty() || !report_.doubts.empty()) return std::nullopt;
-    const auto leader = cluster_->wait_until_in_sync(calm_patience);
+    const auto leader = cluster_->wait_until_in_sync(calm_timeout);
     if (!leader.ok()) {
       violated("liveness", std::string{leader.status().message()});
       return std::nullopt;

@@ -24,8 +24,8 @@ class stranger {
  public:
   explicit stranger(std::uint16_t port) : socket_(loop_) {
     socket_.connect({asio::ip::address_v4::loopback(), port});
-    const timeval patience{10, 0};
-    setsockopt(socket_.native_handle(), SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
+    const timeval timeout{10, 0};
+    setsockopt(socket_.native_handle(), SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
   }
   void say(const std::string& bytes) {
     std::error_code ignored;  // it may have been hung up on already
@@ -45,7 +45,7 @@ class stranger {
     hello.set_hears_denials(true);
     say(net::frame_type::client_hello, hello);
   }
-  /// The next frame; nothing at the end of the connection, or when patience has run out.
+  /// The next frame; nothing at the end of the connection, or when the timeout expires.
   std::optional<net::frame> hear() {
     while (heard_.empty()) {
       std::array<char, 4096> buffer{};

@@ -85,9 +85,9 @@ int fail(const call_arguments& a, const absl::Status& why);
 [[nodiscard]] absl::Status no_answer(std::chrono::milliseconds waited);
 
 template <class T>
-[[nodiscard]] result_t<T> await(const future<T>& pending, std::chrono::milliseconds patience) {
-  std::optional<result_t<T>> result = pending.get_for(patience);
-  return result ? *std::move(result) : result_t<T>{no_answer(patience)};
+[[nodiscard]] result_t<T> await(const future<T>& pending, std::chrono::milliseconds timeout) {
+  std::optional<result_t<T>> result = pending.get_for(timeout);
+  return result ? *std::move(result) : result_t<T>{no_answer(timeout)};
 }
 
 /// These print an answer or its error, and return the exit code. That is 1 for false and absent

@@ -23,11 +23,11 @@ class slow_disk_watch {
   [[nodiscard]] bool look(
       time_point now,
       const save_queue::save& oldest,
-      std::chrono::milliseconds patience,
+      std::chrono::milliseconds timeout,
       const std::map<node_id, raft::peer_status>& followers) {
     ATOMIX_CHECK(!oldest.last.is_none(), "disks are compared by entries");
     disks_.look(now, oldest.since, oldest.last, followers);
-    slow_wakes_ = now >= oldest.since + patience ? slow_wakes_ + 1 : 0;
+    slow_wakes_ = now >= oldest.since + timeout ? slow_wakes_ + 1 : 0;
     return slow_wakes_ >= few_wakes && now >= may_hand_over_;
   }
   [[nodiscard]] std::vector<node_id> faster() const { return disks_.faster(); }

@@ -62,7 +62,7 @@ void leader_link::attach(std::uint64_t now) {
   const bool is_own_address =
       listed == at_.members.end() || listed->second.address == at_.server.to_string();
   entry_.on_attached(is_relayed || !is_own_address ? std::optional{at_.server} : std::nullopt);
-  patience_.on_attached(term_t{at_.as_leader.term}, now);
+  timeout_.on_attached(term_t{at_.as_leader.term}, now);
   if (line_ && at_.takes_parts) line_->begin_pacing();
   mailbox_.cluster()->update(at_.members, at_.as_leader);
 }
@@ -95,7 +95,7 @@ void leader_link::leave() {
   line_.reset();
   relay_.on_detached();
   attempt left = std::exchange(at_, {});
-  patience_.use({});
+  timeout_.use({});
   if (left.phase == link_phase::idle) return;
   if (left.is_spent || !left.relayed_to.empty()) return network_.close(left.connection);
   stage reached = stage::greeted;
@@ -134,7 +134,7 @@ void leader_link::use(const spare_connection& spare, std::uint64_t now) {
   at_.connection = spare.connection;
   at_.server = spare.server;
   at_.relayed_to = spare.relayed_to;
-  patience_.use(at_.way());
+  timeout_.use(at_.way());
   at_.greeted_ms = spare.greeted_ms;
   at_.useless_ms = spare.useless_ms;
   at_.names_cluster = is_open && search_.has_session();

@@ -9,7 +9,7 @@
 
 #include "actors/session/link/entry_probe.hpp"
 #include "actors/session/link/leader_search.hpp"
-#include "actors/session/link/link_patience.hpp"
+#include "actors/session/link/link_timeout.hpp"
 #include "actors/session/link/relay_choice.hpp"
 #include "actors/session/link/spare_connections.hpp"
 #include "actors/session/session_mailbox.hpp"
@@ -83,10 +83,10 @@ class leader_link {
   /// So has a keep-alive, and the session now lasts until `expiry_ms`.
   void on_renewal(std::uint64_t sent_ms, std::uint64_t expiry_ms, std::uint64_t now);
   /// The time after which an answer of the server is overdue, by the measured round trips.
-  [[nodiscard]] std::uint64_t answer_timeout_ms() const { return patience_.timeout_ms(); }
+  [[nodiscard]] std::uint64_t answer_timeout_ms() const { return timeout_.timeout_ms(); }
   /// Whether the session has lately left this leader, which was only slow.
   [[nodiscard]] bool is_leader_slow(std::uint64_t now) const {
-    return patience_.doublings(now) != 0;
+    return timeout_.doublings(now) != 0;
   }
   void on_session_confirmed();
   /// Reconnects, because frames that are still in flight belong to the old session.
@@ -178,7 +178,7 @@ class leader_link {
   attempt at_;
   std::optional<net::paced_connection> line_;  // set unless the phase is idle
   spare_connections spares_;
-  link_patience patience_;
+  link_timeout timeout_;
   relay_choice relay_;
   entry_probe entry_;
   std::uint64_t session_expiry_ms_ = 0;

@@ -15,7 +15,7 @@ namespace atomix::resources {
 class waiting_calls final : public pending_requests<index_t> {
  public:
   /// How long a call waits; absent: forever.
-  using patience = std::optional<std::chrono::milliseconds>;
+  using optional_timeout = std::optional<std::chrono::milliseconds>;
 
   [[nodiscard]] static std::shared_ptr<waiting_calls> of(
       const std::shared_ptr<invoker>& session, const resource_name& resource);
@@ -24,7 +24,7 @@ class waiting_calls final : public pending_requests<index_t> {
   /// itself, or a `bool`; an optional one if the call may give up. Dropping the future unread
   /// withdraws the call, and releases what it was granted. Any thread may call it.
   template <class T, class Machine, class Command>
-  [[nodiscard]] future<T> ask(Command op, patience limit) {
+  [[nodiscard]] future<T> ask(Command op, optional_timeout limit) {
     if (limit && limit->count() < 0)
       return ready_future<T>(absl::InvalidArgumentError("The time to wait must not be negative."));
     if (limit) op.set_wait_ms(static_cast<std::uint64_t>(limit->count()));

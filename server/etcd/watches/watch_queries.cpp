@@ -19,7 +19,7 @@ void watch_queries::ask_anybody(
   const auto asked = std::make_shared<question>(question{principal, query, level, use});
   std::erase_if(for_member_, [](const auto& each) { return each.expired(); });
   for_member_.push_back(asked);
-  call_.if_late(backend_.patience_ms(), [this] {
+  call_.if_late(backend_.timeout_ms(), [this] {
     for (const auto& each : std::exchange(for_member_, {}))
       send_to_member(each.lock());
   });

@@ -15,9 +15,9 @@ constexpr moment first_timeout_of_opening = second;
 // Linux doubles up to two minutes. A system must serve again soon after the faults of a run.
 constexpr moment longest_timeout = 3 * second;
 // The defaults of Linux.
-constexpr moment patience_of_opening = 127 * second;
-constexpr moment patience_of_sending = 925 * second;
-constexpr moment patience_of_closing = 60 * second;
+constexpr moment timeout_of_opening = 127 * second;
+constexpr moment timeout_of_sending = 925 * second;
+constexpr moment timeout_of_closing = 60 * second;
 constexpr moment time_wait = 60 * second;
 
 }  // namespace
@@ -137,7 +137,7 @@ void tcp_stream::pass_time(moment elapsed) {
   if (!is_opening() && acknowledged_ == end_of_output()) return keep_alive();
   stalled_ += elapsed;
   unmoved_ += elapsed;
-  const moment usual = is_opening() ? patience_of_opening : patience_of_sending;
+  const moment usual = is_opening() ? timeout_of_opening : timeout_of_sending;
   if (options_.user_timeout == 0 ? stalled_ > usual : unmoved_ > options_.user_timeout)
     return drop(ETIMEDOUT);
   if (stalled_ <= repeat_at_) return;
@@ -146,7 +146,7 @@ void tcp_stream::pass_time(moment elapsed) {
 }
 
 void tcp_stream::keep_alive() {
-  if (is_closed_ && silence_ > patience_of_closing) return drop(0);
+  if (is_closed_ && silence_ > timeout_of_closing) return drop(0);
   if (silence_ < options_.idle_before_probe + probes_ * options_.between_probes) return;
   const bool has_failed = options_.user_timeout == 0
                               ? probes_ >= options_.probes_max

@@ -165,7 +165,7 @@ class preparation_output {
 std::string run_preparation(const role_settings& role, kernel_setup setup, prepared_data& into) {
   sim::disk& disk = into.disk;
   const moment day_ahead = first_day + shift_of_date(role) - 3600 * second;
-  constexpr moment patience = 600 * second;
+  constexpr moment timeout = 600 * second;
   moment now = 0;
   preparation_output printed{role, into.told};
   const auto own = std::ranges::find(setup.hosts, setup.host_name) - setup.hosts.begin();
@@ -188,7 +188,7 @@ std::string run_preparation(const role_settings& role, kernel_setup setup, prepa
   setup.show_call = nullptr;
   setup.has_input = false;
   kernel alone{std::move(setup)};
-  for (moment next = 0; !alone.status() && next < patience; disk.complete_syncs()) {
+  for (moment next = 0; !alone.status() && next < timeout; disk.complete_syncs()) {
     now = next;
     next = alone.run();
   }

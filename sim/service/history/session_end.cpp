@@ -34,7 +34,7 @@ class end_of_session {
   std::vector<history_violation> judge() {
     check_closing();
     check_wish();
-    check_patience();
+    check_timeout();
     if (log_.expired) check_expiry(entry_at(entries_, log_.ended).at);
     return std::move(found_);
   }
@@ -104,14 +104,14 @@ class end_of_session {
 
   // A client must count its timeout from when it sent its last message in the log, not from the
   // answer, and must leave a tenth of it for clock drift.
-  void check_patience() {
-    const std::uint64_t patience_ms = log_.timeout_ms - log_.timeout_ms / 10;
+  void check_timeout() {
+    const std::uint64_t client_timeout_ms = log_.timeout_ms - log_.timeout_ms / 10;
     if (s_.state != session_state::expired || log_.kept_ms == 0) return;
     const sim_time before =
         s_.state_since - std::min(s_.state_since, time_to_wake_ms * millisecond);
     if (slept_until(before) || slept_until(s_.state_since)) return;
     const std::uint64_t late =
-        log_.kept_ms + patience_ms + time_to_wake_ms + around_.client_lag / millisecond;
+        log_.kept_ms + client_timeout_ms + time_to_wake_ms + around_.client_lag / millisecond;
     if (s_.state_since_ms <= late) return;
     object(
         "session",
@@ -120,7 +120,7 @@ class end_of_session {
             "log; the limit is %d ms",
             s_.id.value(),
             s_.state_since_ms - log_.kept_ms,
-            patience_ms));
+            client_timeout_ms));
   }
 
   // A client that still trusts an expired session may believe that it holds what others were

@@ -14,7 +14,7 @@ namespace atomix::sim {
 namespace {
 
 /// A connected session must have received all events that are older than this.
-constexpr sim_duration event_patience = 12 * second;
+constexpr sim_duration event_timeout = 12 * second;
 
 // Returns the entry from which the session gets no more events; none if there is no such entry.
 index_t end_of_events(const reference_session& log) {
@@ -70,7 +70,7 @@ class events_of_session {
       return;
     const reference_event& due = due_.events[heard_.events.size()];
     const sim_time at = entry_at(log_, due.index).at;
-    if (at + event_patience > around_.now) return;
+    if (at + event_timeout > around_.now) return;
     object(
         absl::StrFormat(
             "the event of %s at index %d, committed at %s, never arrived, although the session is "

@@ -212,7 +212,7 @@ void quorum_properties::check_term(const node_facts& node, const raft::status& n
 }
 
 /// A node that has voted gives the candidate a timeout's time to win (thesis 3.4).
-void quorum_properties::check_patience(
+void quorum_properties::check_timeout(
     node_facts& node, const raft::status& now, const raft::input& in, const raft::effects& out) {
   const auto* passed = std::get_if<raft::tick>(&in);
   if (passed != nullptr && node.voted) *node.voted += passed->count;

@@ -57,7 +57,7 @@ void quorum_properties::stepped(
   check_campaign(node, now, in);
   if (is_founding(after, in, out)) campaigns_.insert(now.state.term);
   check_term(node, now);
-  check_patience(node, now, in, out);
+  check_timeout(node, now, in, out);
   check_pace(node, now, in, out);
   if (now.state.term != node.term) node.ballots.clear();
   const bool led = node.leads && node.term == now.state.term;

@@ -134,7 +134,7 @@ class quorum_properties {
   void check_hint(const node_facts& node, const raft::received& in, const raft::effects& out);
   void check_campaign(node_facts& node, const raft::status& now, const raft::input& in);
   void check_term(const node_facts& node, const raft::status& now);
-  void check_patience(
+  void check_timeout(
       node_facts& node, const raft::status& now, const raft::input& in, const raft::effects& out);
   void check_pace(
       node_facts& node, const raft::status& now, const raft::input& in, const raft::effects& out);

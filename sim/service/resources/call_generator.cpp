@@ -54,7 +54,7 @@ std::chrono::milliseconds call_generator::draw_time_to_live(prng& rng) const {
   return std::chrono::milliseconds{ms % 4 == 0 ? ms + (std::int64_t{1} << 32U) : ms};
 }
 
-std::chrono::milliseconds call_generator::draw_patience(prng& rng, std::uint64_t limit_ms) const {
+std::chrono::milliseconds call_generator::draw_timeout(prng& rng, std::uint64_t limit_ms) const {
   if (has_everything() && rng.chance(1, 32)) return std::chrono::milliseconds{-1};
   return std::chrono::milliseconds{rng.chance(1, 16) ? 0 : rng.below(limit_ms)};
 }

@@ -189,7 +189,7 @@ class call_generator {
   /// Draws a time to live; none for the repertoire `modelled`. A few are negative.
   [[nodiscard]] std::chrono::milliseconds draw_time_to_live(prng& rng) const;
   /// Draws a timeout below `limit_ms`. A few are negative, except for the repertoire `modelled`.
-  [[nodiscard]] std::chrono::milliseconds draw_patience(prng& rng, std::uint64_t limit_ms) const;
+  [[nodiscard]] std::chrono::milliseconds draw_timeout(prng& rng, std::uint64_t limit_ms) const;
   /// Draws a consistency level. Sometimes it is none, so that the handle's level applies.
   [[nodiscard]] static freshness draw_level(prng& rng);
 

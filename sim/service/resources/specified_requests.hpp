@@ -27,7 +27,7 @@ class specified_requests : public specification_of<Self, Machine, checker_model:
     end_if(waiting_proto::Ended::DELETED, [](const request&) { return true; });
   }
   [[nodiscard]] std::optional<log_time> next_deadline() const override {
-    return this->earliest(all_, &request::patience);
+    return this->earliest(all_, &request::timeout);
   }
 
  protected:
@@ -36,7 +36,7 @@ class specified_requests : public specification_of<Self, Machine, checker_model:
     index_t asked;
     std::uint64_t amount = 0;  ///< its meaning is up to the type
     bool holds = false;
-    std::optional<log_time> patience = {};
+    std::optional<log_time> timeout = {};
   };
 
   /// Whether a request for `amount` can be granted beside the current holders.
@@ -52,7 +52,7 @@ class specified_requests : public specification_of<Self, Machine, checker_model:
   specified_answer wait(session_id from, const Command& m, std::uint64_t amount) {
     if (m.has_wait_ms() && m.wait_ms() == 0) return {};
     all_.push_back({from, this->index(), amount});
-    if (m.has_wait_ms()) all_.back().patience = later(this->now(), m.wait_ms());
+    if (m.has_wait_ms()) all_.back().timeout = later(this->now(), m.wait_ms());
     waiting_proto::Asked reply;
     reply.set_request(this->index().value());
     return this->with(reply);
@@ -109,7 +109,7 @@ class specified_requests : public specification_of<Self, Machine, checker_model:
   specified_requests() = default;
 
   void expire() override {
-    for (const request& late : this->due(all_, &request::patience)) {
+    for (const request& late : this->due(all_, &request::timeout)) {
       end_if(waiting_proto::Ended::TIMED_OUT, [&](const request& r) {
         return !r.holds && r.asked == late.asked;
       });
@@ -121,7 +121,7 @@ class specified_requests : public specification_of<Self, Machine, checker_model:
       if (r.holds) continue;
       if (!has_room_for(r.amount)) return;
       r.holds = true;
-      r.patience.reset();
+      r.timeout.reset();
       tell_end(r, waiting_proto::Ended::SUCCEEDED, r.asked);
     }
   }

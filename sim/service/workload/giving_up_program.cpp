@@ -46,15 +46,15 @@ class giving_up_program final : public library_program {
     prng& rng = parts().rng;
     has_called_ = true;
     // From less than a message to an outage.
-    const sim_duration patience = (20 * microsecond) << rng.below(16);
+    const sim_duration timeout = (20 * microsecond) << rng.below(16);
     const std::uint64_t kind = rng.below(8);
-    if (kind == 0) return add_and_withdraw(patience);
+    if (kind == 0) return add_and_withdraw(timeout);
     if (kind < 4) return offer();
     const std::chrono::milliseconds wait{rng.below(400)};
     const auto removal = rng.chance(1, 2) ? elements().poll() : elements().take(wait);
     if (removal.is_ready()) return finish_with(removal);  // it was refused, and never sent
     await_removal(removal);
-    if (kind > 4) after(patience, [removal] { removal.cancel(); });
+    if (kind > 4) after(timeout, [removal] { removal.cancel(); });
   }
 
   void session_changed(session_state state) override {
@@ -143,10 +143,10 @@ class giving_up_program final : public library_program {
             ledger_.may_be_lost));
   }
 
-  void add_and_withdraw(sim_duration patience) {
+  void add_and_withdraw(sim_duration timeout) {
     static const std::string nothing = addition_of(0);
     const auto is_withdrawn = std::make_shared<bool>(false);
-    after(patience, [is_withdrawn] { *is_withdrawn = true; });
+    after(timeout, [is_withdrawn] { *is_withdrawn = true; });
     began();
     session()->withdrawable_command(
         {"withdrawn", std::string{counter::type_name}},

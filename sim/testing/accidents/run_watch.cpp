@@ -20,7 +20,7 @@ constexpr std::int64_t ticks_per_limit = 10;
 /// These ticks may interrupt a system call, so they are few.
 constexpr std::int64_t real_ticks_per_limit = 3;
 /// The checks at the end of a run are not steps, and may take this many times the hang limit.
-constexpr std::uint64_t patience_between_steps = 12;
+constexpr std::uint64_t timeout_between_steps = 12;
 
 thread_local run_watch* watch_of_this_thread = nullptr;
 
@@ -104,7 +104,7 @@ void run_watch::on_cpu_tick(const void* caller) {
   }
   const bool is_in_step =
       w != nullptr && (!w->running().is_none() || sim::running_environment() != nullptr);
-  const std::uint64_t limit = ticks_per_limit * (is_in_step ? 1 : patience_between_steps);
+  const std::uint64_t limit = ticks_per_limit * (is_in_step ? 1 : timeout_between_steps);
   if (++ticks_in_step_ == limit) on_hang("got stuck in one step (an endless loop?)", caller);
 }
 

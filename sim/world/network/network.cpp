@@ -10,10 +10,10 @@
 namespace atomix::sim {
 namespace {
 
-constexpr sim_duration dial_patience = 1 * second;
+constexpr sim_duration dial_timeout = 1 * second;
 // The values of `net::tcp_options::keep_alive`, with a second for each of three probes.
 constexpr sim_duration keep_alive_idle = 10 * second;
-constexpr sim_duration keep_alive_patience = 3 * second;
+constexpr sim_duration keep_alive_timeout = 3 * second;
 
 std::string wildcard_key(host_id host, std::uint16_t port) {
   return absl::StrCat("*", host, ":", port);
@@ -116,7 +116,7 @@ net::connection_id network::dial(
   if (is_answered) owner.looked_up_.insert(remote.host);
   if (!is_answered) ++counts_.lookups_failed;
   if (!owner.looked_up_.contains(remote.host)) {
-    tell_closed(dialled, dial_patience, absl::UnavailableError("No name server answers."));
+    tell_closed(dialled, dial_timeout, absl::UnavailableError("No name server answers."));
     return dialled.id();
   }
   const net::address reached{names.host_of(remote.host), remote.port};
@@ -129,7 +129,7 @@ net::connection_id network::dial(
         dialled, 5 * millisecond, absl::UnavailableError("No host is called " + remote.host));
     return dialled.id();
   }
-  const sim_duration wait = links_.delay(owner.host_, to) + (is_answered ? 0 : dial_patience / 2);
+  const sim_duration wait = links_.delay(owner.host_, to) + (is_answered ? 0 : dial_timeout / 2);
   world_.after(wait, process_id{}, [this, dialled, reached] { arrive_dial(dialled, reached); });
   return dialled.id();
 }
@@ -143,7 +143,7 @@ void network::arrive_dial(end_ref from, const net::address& remote) {
     ++(there ? links_.counts(to, dialled->host) : links_.counts(dialled->host, to)).swallowed;
     tell_closed(
         from,
-        dial_patience,
+        dial_timeout,
         absl::DeadlineExceededError(absl::StrCat("No answer from ", remote.to_string(), ".")));
     return;
   }
@@ -322,7 +322,7 @@ void network::keep_alive(end_ref end) {
   const host_id gone = find(end.other())->host;
   if (!links_.passes(left->host, gone) || !links_.passes(gone, left->host)) {
     const absl::Status silence = absl::UnavailableError("The connection timed out.");
-    return tell_closed(end, keep_alive_patience, silence);
+    return tell_closed(end, keep_alive_timeout, silence);
   }
   const sim_duration wait = links_.delay(left->host, gone) + links_.delay(gone, left->host);
   tell_closed(end, wait, absl::UnavailableError("The other side does not know this connection."));

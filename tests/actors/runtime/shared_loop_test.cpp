@@ -20,7 +20,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// With this patience the watchdog cannot hide a lost wake-up.
+/// With this timeout the watchdog cannot hide a lost wake-up.
 constexpr auto no_watchdog = 1h;
 
 bool completes(const promise<void>& done) {
@@ -35,8 +35,8 @@ std::function<void()> completing(const promise<void>& done) {
 
 class loop_with_callbacks {
  public:
-  explicit loop_with_callbacks(std::chrono::nanoseconds patience)
-      : sharing_(std::make_shared<shared_loop>(patience)) {
+  explicit loop_with_callbacks(std::chrono::nanoseconds timeout)
+      : sharing_(std::make_shared<shared_loop>(timeout)) {
     const promise<void> started;
     in_loop(completing(started));
     EXPECT_TRUE(completes(started));
@@ -112,7 +112,7 @@ TEST(shared_loop, stops_while_the_callback_thread_runs_it) {
   EXPECT_TRUE(completes(later));
 }
 
-TEST(shared_loop, is_never_shared_without_patience) {
+TEST(shared_loop, is_never_shared_with_a_zero_timeout) {
   int left = 1'000;
   const promise<void> done;
   loop_with_callbacks both{0ms};

@@ -131,7 +131,7 @@ TEST_F(lock_machine, only_the_token_of_the_present_holder_passes_the_check) {
   EXPECT_FALSE(check(0));
 }
 
-TEST_F(lock_machine, a_held_lock_is_not_acquired_without_patience) {
+TEST_F(lock_machine, a_held_lock_is_not_acquired_without_waiting) {
   acquire(1);
   const auto reply = acquire(2, 0);
   EXPECT_EQ(reply.token(), 0U);

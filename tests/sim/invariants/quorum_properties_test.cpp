@@ -94,7 +94,7 @@ TEST_F(quorum_properties_test, a_term_without_a_candidate) {
 }
 
 /// Bob votes for ada, hears no more of her, and asks for votes himself.
-struct patience : quorum_properties_test {
+struct election_wait : quorum_properties_test {
   void give_up_on_ada() {
     start(ada, 1, {});
     start(bob, 1, {});
@@ -105,13 +105,13 @@ struct patience : quorum_properties_test {
   }
 };
 
-TEST_F(patience, of_a_timeout_is_enough) {
+TEST_F(election_wait, of_a_timeout_is_enough) {
   quorums.know_election_ticks(raft::options{}.election_ticks);
   give_up_on_ada();
   EXPECT_EQ(first(), "");
 }
 
-TEST_F(patience, of_less_is_too_little) {
+TEST_F(election_wait, of_less_is_too_little) {
   quorums.know_election_ticks(2 * raft::options{}.election_ticks);
   give_up_on_ada();
   EXPECT_EQ(first(), "votes reset the election timeout");

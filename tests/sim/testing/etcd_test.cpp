@@ -106,7 +106,7 @@ class etcd_user {
   void write_then_read() {
     if (single_ != nullptr && !single_->end()) {
       // After that time a serializable read shows what the member has.
-      is_late_ = world_.now() - sent_at_ >= std::chrono::milliseconds{patience_ms_};
+      is_late_ = world_.now() - sent_at_ >= std::chrono::milliseconds{timeout_ms_};
       return;
     }
     const bool is_late = std::exchange(is_late_, false);
@@ -135,7 +135,7 @@ class etcd_user {
   caller caller_{.principal = "client"};  // only members may read the passwords
   std::shared_ptr<call> watches_;
   std::shared_ptr<call> single_;
-  const std::uint64_t patience_ms_ = member_identity{}.election_timeout_ms;
+  const std::uint64_t timeout_ms_ = member_identity{}.election_timeout_ms;
   decltype(world_.now()) sent_at_{};
   bool is_late_ = false;
   bool is_writing_ = false;

@@ -127,7 +127,7 @@ TEST(session_of_a_test, ends_on_purpose_and_handles_go_on) {
     const auto ended = co_await pending;
     auto later = co_await hits.get();
     // Frames get lost without faults too, which can delay the next session beyond a call's
-    // patience.
+    // timeout.
     if (absl::IsUnavailable(later.status())) later = co_await hits.get();
     c.require(absl::IsAborted(ended.status()) && later.ok(), "only the pending call fails");
   };

@@ -135,10 +135,10 @@ class generator {
     for (const auto& session : sessions_) {
       int fd = -1;
       int interest = 0;
-      timeval patience{};
-      zookeeper_interest(session.get(), &fd, &interest, &patience);
-      const auto patience_ms = static_cast<int>(patience.tv_sec * 1000 + patience.tv_usec / 1000);
-      timeout_ms = std::clamp(patience_ms, 0, timeout_ms);
+      timeval timeout{};
+      zookeeper_interest(session.get(), &fd, &interest, &timeout);
+      const auto wanted_ms = static_cast<int>(timeout.tv_sec * 1000 + timeout.tv_usec / 1000);
+      timeout_ms = std::clamp(wanted_ms, 0, timeout_ms);
       const int events = ((interest & ZOOKEEPER_READ) != 0 ? POLLIN : 0)
                          | ((interest & ZOOKEEPER_WRITE) != 0 ? POLLOUT : 0);
       polled_.push_back({.fd = fd, .events = static_cast<short>(events), .revents = 0});

@@ -98,9 +98,7 @@ class run_keeper {
 }  // namespace
 
 command_keeper::list command_keeper::start(
-    const std::vector<std::string>& command,
-    std::size_t count,
-    std::chrono::milliseconds patience) {
+    const std::vector<std::string>& command, std::size_t count, std::chrono::milliseconds timeout) {
   adopt_orphans();
   list all;
   while (all.size() < count) {
@@ -111,12 +109,12 @@ command_keeper::list command_keeper::start(
     if (next->pid_ == 0) {
       all.clear();  // closes the other keepers' links, so that they notice when the owner ends
       ::close(connection[0]);
-      watchdog_link owner{connection[1], patience};
+      watchdog_link owner{connection[1], timeout};
       run_keeper{command, owner, next->mailbox_}.serve();
       ::_exit(0);
     }
     ::close(connection[1]);
-    next->link_ = std::make_unique<watchdog_link>(connection[0], patience);
+    next->link_ = std::make_unique<watchdog_link>(connection[0], timeout);
     all.push_back(std::move(next));
   }
   return all;

@@ -26,12 +26,12 @@ class command_keeper {
  public:
   using list = std::vector<std::unique_ptr<command_keeper>>;
 
-  /// Starts `count` keepers. A run is killed after `patience` without a `poll`.
+  /// Starts `count` keepers. A run is killed after `timeout` without a `poll`.
   /// Requires: this process has no other threads yet, and has blocked the signals that stop it.
   [[nodiscard]] static list start(
       const std::vector<std::string>& command,
       std::size_t count,
-      std::chrono::milliseconds patience);
+      std::chrono::milliseconds timeout);
   /// Kills the processes that dead keepers have left behind, and waits until they have ended.
   /// `others` are children of this process that are not keepers, and are spared.
   static void kill_orphans(const list& keepers, std::vector<pid_t> others);

@@ -188,11 +188,11 @@ int guard(
       work.pass_on(*signal);
     watch.keep(work);
     work.look_at(loss, c);
-    const std::optional<milliseconds> patience = work.keep_time();
+    const std::optional<milliseconds> timeout = work.keep_time();
     if (const auto code = work.ended()) return *code;
     wait_for_any(
         {children.fd(), parts.front.fd(), loss.news().fd()},
-        std::min(patience.value_or(parts.front.beat_interval()), parts.front.beat_interval()));
+        std::min(timeout.value_or(parts.front.beat_interval()), parts.front.beat_interval()));
     loss.news().clear();
     while (children.take()) {
     }

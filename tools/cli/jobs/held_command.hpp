@@ -35,7 +35,7 @@ class held_for_command {
   [[nodiscard]] virtual const lock_loss& loss() const = 0;
   /// Returns false if `loss` never reports anything.
   [[nodiscard]] virtual bool ends_command() const { return true; }
-  virtual void release(std::chrono::milliseconds patience) = 0;
+  virtual void release(std::chrono::milliseconds timeout) = 0;
 };
 using holder_of = std::function<std::unique_ptr<held_for_command>(const client&)>;
 

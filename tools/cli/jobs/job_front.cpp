@@ -56,13 +56,13 @@ class front_process {
       hear_keeper();
       int status = 0;
       if (::waitpid(keeper_pid_, &status, WNOHANG) == keeper_pid_) return finish(status, failed);
-      std::optional<std::chrono::milliseconds> patience;
+      std::optional<std::chrono::milliseconds> timeout;
       if (command_ != 0) {
         keeper_.beat();
         if (keeper_.is_silent()) ::kill(keeper_pid_, SIGKILL);
-        patience = keeper_.beat_interval();
+        timeout = keeper_.beat_interval();
       }
-      wait_for_any({signals_.fd(), keeper_.fd()}, patience);
+      wait_for_any({signals_.fd(), keeper_.fd()}, timeout);
     }
   }
 
@@ -131,9 +131,9 @@ class front_process {
 int be_keeper(
     const std::vector<std::string>& words,
     int connection,
-    std::chrono::milliseconds patience,
+    std::chrono::milliseconds timeout,
     const std::function<int(const keeper_parts&)>& keep) {
-  watchdog_link front{connection, patience};
+  watchdog_link front{connection, timeout};
   adopt_orphans();
   waiting_command command{words, connection};
   const pid_t job_session = ::getsid(0);
@@ -145,7 +145,7 @@ int be_keeper(
 
 int run_with_keeper(
     const std::vector<std::string>& command,
-    std::chrono::milliseconds patience,
+    std::chrono::milliseconds timeout,
     const std::function<int(const keeper_parts&)>& keep,
     int failed) {
   occupy_standard_files_for_job();
@@ -161,10 +161,10 @@ int run_with_keeper(
   ATOMIX_CHECK(keeper >= 0, "there is a process for the keeper");
   if (keeper == 0) {
     ::close(connection[0]);
-    ::_exit(be_keeper(command, connection[1], patience, keep));
+    ::_exit(be_keeper(command, connection[1], timeout, keep));
   }
   ::close(connection[1]);
-  watchdog_link line{connection[0], patience};
+  watchdog_link line{connection[0], timeout};
   return front_process{signals, earlier, keeper, line}.run(failed);
 }
 

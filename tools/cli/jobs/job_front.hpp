@@ -32,14 +32,14 @@ struct keeper_parts {
 };
 
 /// Runs `keep` in a process of its own and returns its result once that process has ended; 75 if
-/// the keeper was killed or stopped for `patience` while the command ran, `failed` if it was
+/// the keeper was killed or stopped for `timeout` while the command ran, `failed` if it was
 /// killed before. The keeper says when the
 /// work has ended (`work_has_ended`). Signals for this process are passed to it. If Ctrl-C ended
 /// the command, this process ends by SIGINT, so that a shell ends its script.
 /// Requires: this process has no other threads yet.
 [[nodiscard]] int run_with_keeper(
     const std::vector<std::string>& command,
-    std::chrono::milliseconds patience,
+    std::chrono::milliseconds timeout,
     const std::function<int(const keeper_parts&)>& keep,
     int failed = exit_failed);
 

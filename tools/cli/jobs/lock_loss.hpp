@@ -36,10 +36,9 @@ class lock_loss {
   /// Whether the lost lock was deleted, and has not ended with its session. A lock tells its loss
   /// before the session tells its end, so this may wait a moment.
   [[nodiscard]] bool was_deleted() const {
-    constexpr std::chrono::milliseconds patience{500};
+    constexpr std::chrono::milliseconds timeout{500};
     std::unique_lock lock{mutex_};
-    return !is_suspended()
-           && !ended_.wait_for(lock, patience, [this] { return is_session_over(); });
+    return !is_suspended() && !ended_.wait_for(lock, timeout, [this] { return is_session_over(); });
   }
   /// Whether the servers are unreachable, so that the session may end soon.
   [[nodiscard]] bool is_suspended() const { return state_ == session_state::suspended; }

@@ -26,8 +26,8 @@ std::array<int, 2> watchdog_link::connect() {
   return ends;
 }
 
-watchdog_link::watchdog_link(int connection, std::chrono::milliseconds patience)
-    : connection_(connection), patience_(patience) {}
+watchdog_link::watchdog_link(int connection, std::chrono::milliseconds timeout)
+    : connection_(connection), timeout_(timeout) {}
 
 watchdog_link::~watchdog_link() {
   ::close(connection_);
@@ -74,8 +74,8 @@ std::optional<int> watchdog_link::take() {
 bool watchdog_link::is_silent() {
   const auto now = steady::now();
   // If this process was stopped itself, the peer's silence means nothing.
-  if (now - std::exchange(last_asked_, now) > patience_ / 2) last_heard_ = now;
-  return !is_gone_ && !has_announced_stop_ && now - last_heard_ >= patience_;
+  if (now - std::exchange(last_asked_, now) > timeout_ / 2) last_heard_ = now;
+  return !is_gone_ && !has_announced_stop_ && now - last_heard_ >= timeout_;
 }
 
 void watchdog_link::forgive() {

@@ -17,8 +17,8 @@ class watchdog_link {
   /// Returns both ends of a connection. After a fork, each process keeps one.
   [[nodiscard]] static std::array<int, 2> connect();
 
-  /// Takes ownership of `connection`. The peer counts as silent after `patience` without a message.
-  watchdog_link(int connection, std::chrono::milliseconds patience);
+  /// Takes ownership of `connection`. The peer counts as silent after `timeout` without a message.
+  watchdog_link(int connection, std::chrono::milliseconds timeout);
   watchdog_link(const watchdog_link&) = delete;
   watchdog_link& operator=(const watchdog_link&) = delete;
   ~watchdog_link();
@@ -31,7 +31,7 @@ class watchdog_link {
   /// Tells the peer that this process is about to stop with its job, so that its silence is
   /// expected until its next message.
   void announce_stop();
-  [[nodiscard]] std::chrono::milliseconds beat_interval() const { return patience_ / 10; }
+  [[nodiscard]] std::chrono::milliseconds beat_interval() const { return timeout_ / 10; }
 
   /// Returns the next word, if one has arrived. Heartbeats are consumed on the way.
   [[nodiscard]] std::optional<int> take();
@@ -40,7 +40,7 @@ class watchdog_link {
   [[nodiscard]] int fd() const { return is_gone_ ? -1 : connection_; }
   /// Whether the peer has ended: its end of the connection is closed.
   [[nodiscard]] bool is_gone() const { return is_gone_; }
-  /// Whether nothing arrived for `patience`, although this process was running.
+  /// Whether nothing arrived for `timeout`, although this process was running.
   [[nodiscard]] bool is_silent();
   /// Restarts the time that `is_silent` measures.
   void forgive();
@@ -49,7 +49,7 @@ class watchdog_link {
   using steady = std::chrono::steady_clock;
 
   int connection_;
-  std::chrono::milliseconds patience_;
+  std::chrono::milliseconds timeout_;
   steady::time_point last_heard_ = steady::now();
   steady::time_point last_asked_ = steady::now();
   std::optional<steady::time_point> last_beat_;

@@ -31,12 +31,11 @@ int wait_at_barrier(const arguments& a, Call call) {
 }
 
 int wait_for_zero(const arguments& a) {
-  return wait_at_barrier(a, [&a](const barrier& b) { return b.try_wait(patience_of(a)); });
+  return wait_at_barrier(a, [&a](const barrier& b) { return b.try_wait(timeout_of(a)); });
 }
 
 int meet(const arguments& a) {
-  return wait_at_barrier(
-      a, [&a](const barrier& b) { return b.try_meet(a.number, patience_of(a)); });
+  return wait_at_barrier(a, [&a](const barrier& b) { return b.try_meet(a.number, timeout_of(a)); });
 }
 
 int set_count(const arguments& given) {

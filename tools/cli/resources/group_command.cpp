@@ -51,8 +51,8 @@ class member_for_command final : public held_for_command {
   [[nodiscard]] std::string_view as_said() const override { return "the member stays"; }
   [[nodiscard]] const lock_loss& loss() const override { return never_; }
   [[nodiscard]] bool ends_command() const override { return false; }
-  void release(std::chrono::milliseconds patience) override {
-    const absl::StatusOr<bool> left = await(group_.leave(), patience);
+  void release(std::chrono::milliseconds timeout) override {
+    const absl::StatusOr<bool> left = await(group_.leave(), timeout);
     if (!left.ok()) say("The member did not leave; it does when its session has timed out.");
   }
 

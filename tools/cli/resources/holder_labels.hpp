@@ -21,8 +21,8 @@ class holder_labels {
   holder_labels(
       const client& c, const call_arguments& a, const std::vector<session_id>& sessions = {}) {
     if (c.state() != session_state::connected) return;
-    const auto patience = std::min(a.timeout, std::chrono::milliseconds{1'000});
-    all_ = await(c.labels_at(a.name, sessions), patience).value_or(std::vector<labelled_session>{});
+    const auto timeout = std::min(a.timeout, std::chrono::milliseconds{1'000});
+    all_ = await(c.labels_at(a.name, sessions), timeout).value_or(std::vector<labelled_session>{});
     for (const labelled_session& each : all_) {
       by_session_[each.session] = each.label;
       by_member_[each.member] = each.label;

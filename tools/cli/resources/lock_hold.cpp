@@ -40,12 +40,12 @@ int fail_without_input(const lock_arguments& a) {
 int hold_lock(
     const client& c, const awaited_lock& l, const lock_arguments& a, const stop_signals& signals) {
   // Poll, because no event tells that a job has come to the foreground.
-  constexpr std::chrono::milliseconds background_patience{500};
+  constexpr std::chrono::milliseconds background_timeout{500};
   while (!l.loss().is_lost()) {
     const bool listens = !is_in_background();
     wait_for_any(
         {signals.fd(), l.loss().news().fd(), listens ? STDIN_FILENO : -1},
-        listens ? std::nullopt : std::optional{background_patience});
+        listens ? std::nullopt : std::optional{background_timeout});
     l.loss().news().clear();
     if (!signals.take() && (!listens || is_in_background() || !is_readable(STDIN_FILENO))) continue;
     l.release(a.timeout);

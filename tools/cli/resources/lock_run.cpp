@@ -23,7 +23,7 @@ class lock_for_command final : public held_for_command {
   }
   [[nodiscard]] std::string_view as_said() const override { return "the lock is held"; }
   [[nodiscard]] const lock_loss& loss() const override { return lock_.loss(); }
-  void release(std::chrono::milliseconds patience) override { lock_.release(patience); }
+  void release(std::chrono::milliseconds timeout) override { lock_.release(timeout); }
 
  private:
   awaited_lock lock_;

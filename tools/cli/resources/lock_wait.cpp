@@ -11,8 +11,8 @@ namespace atomix::tools {
 namespace {
 
 future<std::optional<lock_grant>> ask(
-    const lock& l, std::optional<std::chrono::milliseconds> patience) {
-  if (patience) return l.try_acquire(*patience);
+    const lock& l, std::optional<std::chrono::milliseconds> timeout) {
+  if (timeout) return l.try_acquire(*timeout);
   return transform<std::optional<lock_grant>>(
       l.acquire(),
       [](const absl::StatusOr<lock_grant>& r) -> absl::StatusOr<std::optional<lock_grant>> {
@@ -49,9 +49,9 @@ std::optional<int> awaited_lock::acquire(const signal_source& signals) {
   return std::nullopt;
 }
 
-void awaited_lock::release(std::chrono::milliseconds patience) const {
+void awaited_lock::release(std::chrono::milliseconds timeout) const {
   if (loss_->is_lost()) return;
-  const absl::StatusOr<bool> released = await(lock_.release(*grant_), patience);
+  const absl::StatusOr<bool> released = await(lock_.release(*grant_), timeout);
   if (!released.ok()) say("The lock was not released; it is free when the session has timed out.");
 }
 

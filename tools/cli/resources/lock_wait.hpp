@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Waiting for a lock on behalf of a command line: until the grant, the end of patience or a
+/// \file Waiting for a lock on behalf of a command line: until the grant, the timeout or a
 /// signal.
 #pragma once
 
@@ -27,7 +27,7 @@ class awaited_lock {
   [[nodiscard]] index_t token() const { return grant_->token; }
   [[nodiscard]] const lock_loss& loss() const { return *loss_; }
   /// Does nothing if the lock is lost.
-  void release(std::chrono::milliseconds patience) const;
+  void release(std::chrono::milliseconds timeout) const;
 
  private:
   const lock_arguments& arguments_;

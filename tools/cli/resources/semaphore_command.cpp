@@ -33,7 +33,7 @@ std::string check_total(const arguments& a) {
 
 int run(const arguments& a) {
   return run_with_grant(
-      a, [&a](const client& c) { return handle_for(c, a).try_acquire(patience_of(a), a.permits); });
+      a, [&a](const client& c) { return handle_for(c, a).try_acquire(timeout_of(a), a.permits); });
 }
 
 int print_state(const client& c, const arguments& a) {

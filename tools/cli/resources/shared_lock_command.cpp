@@ -16,7 +16,7 @@ struct arguments : lock_arguments {
 int run(const arguments& a) {
   return run_with_grant(a, [&a](const client& c) {
     const auto l = c.get<shared_lock>(a.name);
-    return a.is_shared ? l.try_acquire_shared(patience_of(a)) : l.try_acquire(patience_of(a));
+    return a.is_shared ? l.try_acquire_shared(timeout_of(a)) : l.try_acquire(timeout_of(a));
   });
 }
 

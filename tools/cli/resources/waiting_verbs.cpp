@@ -29,7 +29,7 @@ class grant_for_command final : public held_for_command {
           absl::Substitute(
               "'$0' was not free within $1.",
               arguments_.name,
-              format_duration(patience_of(arguments_))));
+              format_duration(timeout_of(arguments_))));
     }
     grant_->on_lost([loss = loss_] { loss->lock_is_lost(); });
     return std::nullopt;
@@ -39,8 +39,8 @@ class grant_for_command final : public held_for_command {
   }
   [[nodiscard]] std::string_view as_said() const override { return "the grant is held"; }
   [[nodiscard]] const lock_loss& loss() const override { return *loss_; }
-  void release(std::chrono::milliseconds patience) override {
-    if (!await(grant_->release(), patience).ok())
+  void release(std::chrono::milliseconds timeout) override {
+    if (!await(grant_->release(), timeout).ok())
       say("The grant was not released; it ends when the session has timed out.");
   }
 
@@ -66,7 +66,7 @@ verb_options options_of_run(verb_option own) {
   return {takes::command, std::move(own), take_waiting, takes::no_as_answer};
 }
 
-std::chrono::milliseconds patience_of(const lock_arguments& a) {
+std::chrono::milliseconds timeout_of(const lock_arguments& a) {
   return a.wait.value_or(std::chrono::years{100});
 }
 

@@ -18,7 +18,7 @@ inline constexpr const char* help_of_run =
 /// Adds `--wait` and `--session-timeout`.
 void take_waiting(CLI::App& verb, verb_arguments& into);
 /// Returns the value of `--wait`, or else a hundred years.
-[[nodiscard]] std::chrono::milliseconds patience_of(const lock_arguments& a);
+[[nodiscard]] std::chrono::milliseconds timeout_of(const lock_arguments& a);
 
 /// Waits until `call` is ready, and returns none; or until a signal, and returns 128 + signal.
 template <class T>

@@ -80,9 +80,9 @@ class bus_audit final : public audit_subject {
   /// Only a message that has reached a consumer waits, and has an unknown outcome.
   void expect_error(absl::StatusCode code, std::uint64_t after_ms) {
     const sim_time since = scene().now();
-    const std::chrono::milliseconds patience{after_ms == 0 ? 1'000 : after_ms};
+    const std::chrono::milliseconds timeout{after_ms == 0 ? 1'000 : after_ms};
     const absl::Status how =
-        scene().finish(truth_.send(audited_topic, unanswered_message, patience)).status();
+        scene().finish(truth_.send(audited_topic, unanswered_message, timeout)).status();
     const std::uint64_t took_ms = (scene().now() - since) / millisecond;
     const certainty due = after_ms == 0 ? certainty::not_done : certainty::unknown;
     if (how.code() == code && certainty_of(how) == due && took_ms + 1 >= after_ms

@@ -8,7 +8,7 @@ namespace {
 
 constexpr const char* init_check = "only init creates a cluster";
 constexpr sim_duration init_pause = 50 * millisecond;
-constexpr sim_duration init_patience = 2 * second;
+constexpr sim_duration init_timeout = 2 * second;
 // The year 2001, so that the log stays below that of a restored cluster.
 constexpr std::uint64_t clock_at_start_us = 1'000'000'000'000'000;
 
@@ -67,7 +67,7 @@ void init_commands::send(std::size_t replica, bool only_asks) {
 void init_commands::act_on_answers() {
   const std::size_t all = context_.cluster.replicas();
   if (answers_.size() < all) {
-    if (context_.world.now() >= asked_at_ + init_patience) return ask_all();
+    if (context_.world.now() >= asked_at_ + init_timeout) return ask_all();
     return after(5 * millisecond, &init_commands::act_on_answers);
   }
   const bool may_order = actors::plan_init(answers_).to_order.size() == all;

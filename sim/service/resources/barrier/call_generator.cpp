@@ -31,7 +31,7 @@ class barrier_calls final : public waiting_calls_of<atomix::barrier, resources::
   }
   void meet(prng& rng) {
     const std::uint64_t n = rng.chance(3, 4) ? 3 : rng.below(3);
-    const auto limit = draw_patience(rng, 800);
+    const auto limit = draw_timeout(rng, 800);
     if (rng.chance(1, 2)) {
       return await<index_t>(command<barrier_proto::Meet>(std::nullopt, n, is_temporary()), [&] {
         return it().meet(n);
@@ -42,7 +42,7 @@ class barrier_calls final : public waiting_calls_of<atomix::barrier, resources::
     });
   }
   void wait_at_latch(prng& rng) {
-    const auto limit = draw_patience(rng, 500);
+    const auto limit = draw_timeout(rng, 500);
     if (rng.chance(1, 2)) {
       return await<void>(
           command<barrier_proto::Wait>(std::nullopt, is_temporary()), [&] { return it().wait(); });

@@ -331,7 +331,7 @@ class group_calls final : public calls_of<group, resources::group::machine> {
     group_membership as;
     if (rng.chance(3, 4)) as.id = id;
     as.data = data;
-    if (has_everything() && rng.chance(1, 2)) as.stays = draw_patience(rng, 2'000);
+    if (has_everything() && rng.chance(1, 2)) as.stays = draw_timeout(rng, 2'000);
     // Senders would wait for ever for such a member, so it is given an id that the cluster refuses.
     if (has_everything() && rng.chance(1, 16)) {
       as.stays = group_membership::always;

@@ -54,11 +54,11 @@ class lock_calls : public calls_of<lock, resources::lock::machine> {
   }
 
  protected:
-  using patience = std::chrono::milliseconds;
+  using timeout_duration = std::chrono::milliseconds;
 
   /// Without a limit, the request waits for ever.
-  [[nodiscard]] expected_call request(std::optional<patience> limit) const {
-    return command<lock_proto::Acquire>(limit.value_or(patience{}), !limit, is_temporary())
+  [[nodiscard]] expected_call request(std::optional<timeout_duration> limit) const {
+    return command<lock_proto::Acquire>(limit.value_or(timeout_duration{}), !limit, is_temporary())
         .gives<lock_proto::Asked>(granted_at_once)
         .or_ends_with(granted_later);
   }
@@ -96,12 +96,12 @@ class contended_lock final : public lock_calls {
       if (rng.chance(1, 8)) return release_older();
       return rng.chance(1, 4) ? check() : release();
     }
-    const patience limit = draw_patience(rng, 800);
+    const timeout_duration limit = draw_timeout(rng, 800);
     switch (rng.below(3)) {
       case 0:
         return ask(request(std::nullopt).checked(it().acquire()));
       case 1:
-        return ask(request(patience{}).checked(it().try_acquire()));
+        return ask(request(timeout_duration{}).checked(it().try_acquire()));
       default:
         return ask(request(limit).checked(it().try_acquire(limit)));
     }
@@ -196,7 +196,7 @@ class lock_of_many_handles final : public lock_calls {
     if (hold_) return end_hold(rng.chance(1, 2));
     if (may_hold_) return release(rng.chance(1, 4) ? another() : it());
     if (rng.chance(1, 3)) return ask_and_withdraw(rng);
-    const patience limit = draw_patience(rng, 500);
+    const timeout_duration limit = draw_timeout(rng, 500);
     if (rng.chance(1, 4)) return ask(another(), limit, false);
     ask(it(), limit, rng.chance(2, 3));
   }
@@ -234,7 +234,7 @@ class lock_of_many_handles final : public lock_calls {
     command<lock_proto::Prune, lock_proto::Answer>().from(it().prune(), inspect);
   }
 
-  void ask(const lock& with, patience limit, bool makes_hold) {
+  void ask(const lock& with, timeout_duration limit, bool makes_hold) {
     is_asking_ = true;
     asked_at_ = beliefs().now();
     // A release that a hold repeats may come after this call.
@@ -254,7 +254,7 @@ class lock_of_many_handles final : public lock_calls {
 
   // `hold` would block, so the monitor gives it at once the answer that `try_acquire` has waited
   // for.
-  void make_hold(const optional_grant& grant, patience limit) {
+  void make_hold(const optional_grant& grant, timeout_duration limit) {
     const bool has_limit = !grant || noise().chance(1, 2);
     lock_proto::Asked answer;
     if (grant) answer.set_token(grant->token.value());
@@ -305,7 +305,7 @@ class lock_of_many_handles final : public lock_calls {
 
   // The wait ends with the grant, with its timeout, or with a withdrawal a moment later.
   void ask_and_withdraw(prng& rng) {
-    ask(it(), patience{2'000}, false);
+    ask(it(), timeout_duration{2'000}, false);
     by().after(rng.below(800) * millisecond, [this] {
       if (!is_asking_ || !is_bound() || by().is_without_session()) return;
       if (noise().chance(1, 2)) return asked_->cancel();

@@ -38,7 +38,7 @@ class lock_specification final
     }
   }
   [[nodiscard]] std::optional<log_time> next_deadline() const override {
-    return earliest(line_, &request::patience);
+    return earliest(line_, &request::timeout);
   }
   [[nodiscard]] std::vector<std::string> state_queries() const override {
     lock_proto::Check last;
@@ -94,7 +94,7 @@ class lock_specification final
     session_id session;
     std::uint64_t handle = 0;
     index_t asked;
-    std::optional<log_time> patience;  // none: for ever
+    std::optional<log_time> timeout;  // none: for ever
   };
 
   specified_answer apply(session_id from, const lock_proto::Acquire& m) {
@@ -108,7 +108,7 @@ class lock_specification final
       token_ = std::max(index(), token_.next());  // tokens never repeat
       reply.set_token(token_.value());
     } else if (m.wait_forever() || m.wait_ms() != 0) {
-      if (!m.wait_forever()) r.patience = later(now(), m.wait_ms());
+      if (!m.wait_forever()) r.timeout = later(now(), m.wait_ms());
       line_.push_back(r);
       reply.set_request(r.asked.value());
     }
@@ -156,7 +156,7 @@ class lock_specification final
 
   [[nodiscard]] bool holds_nothing() const override { return !holder_; }
   void expire() override {
-    for (const request& r : due(line_, &request::patience)) {
+    for (const request& r : due(line_, &request::timeout)) {
       lock_proto::TimedOut event;
       event.set_request(r.asked.value());
       tell(r.session, event);

@@ -96,13 +96,13 @@ class queue_calls final : public calls_of<text_queue, resources::queue::machine>
   void call(prng& rng) override {
     const std::string element =
         has_everything() ? draw_text(rng) : absl::StrCat(parts().client, " ", ++offered_);
-    const auto patience = draw_patience(rng, 500);
+    const auto timeout = draw_timeout(rng, 500);
     switch (rng.below(has_everything() ? 15 : 4)) {
       case 0:
         return ++polls_ % 2 == 0 ? poll() : poll_as_last_release();
       case 1:
         // The wait goes on if the handle is destroyed.
-        return take(rng.chance(1, 4) ? another() : it(), patience);
+        return take(rng.chance(1, 4) ? another() : it(), timeout);
       case 4:
         return take_without_limit();
       case 5:
@@ -113,7 +113,7 @@ class queue_calls final : public calls_of<text_queue, resources::queue::machine>
       case 7:
         return configure(rng.chance(1, 8) ? 1'000'001 : rng.below(20));
       case 14:
-        return take_and_give_up(patience, rng.below(300) * millisecond);
+        return take_and_give_up(timeout, rng.below(300) * millisecond);
       case 8:
       case 9:
       case 10:
@@ -154,11 +154,11 @@ class queue_calls final : public calls_of<text_queue, resources::queue::machine>
     command<queue_proto::Poll, queue_proto::Found>().from(earlier.poll());
   }
 
-  void take(const text_queue& with, std::chrono::milliseconds patience) {
-    command<queue_proto::Take>(patience, false, true)
+  void take(const text_queue& with, std::chrono::milliseconds timeout) {
+    command<queue_proto::Take>(timeout, false, true)
         .gives<queue_proto::Taken>(taken_at_once)
         .or_ends_with(taken_later)
-        .from(with.take(patience));
+        .from(with.take(timeout));
   }
 
   // The same client offers elements until the wait has ended.
@@ -172,9 +172,9 @@ class queue_calls final : public calls_of<text_queue, resources::queue::machine>
   }
 
   // The future is cancelled or dropped, at any step of the call.
-  void take_and_give_up(std::chrono::milliseconds patience, sim_duration delay) {
+  void take_and_give_up(std::chrono::milliseconds timeout, sim_duration delay) {
     auto taken = std::make_shared<future<std::optional<std::string>>>(
-        command<queue_proto::Take>(patience, false, true).made(it().take(patience)));
+        command<queue_proto::Take>(timeout, false, true).made(it().take(timeout)));
     const bool cancels = noise().chance(1, 2);
     if (cancels) wait_for(*taken);
     by().after(delay, [taken = std::move(taken), cancels] {

@@ -37,7 +37,7 @@ class queue_specification final : public specification_with_listeners<
     static_cast<void>(apply({}, queue_proto::Clear{}));
   }
   [[nodiscard]] std::optional<log_time> next_deadline() const override {
-    return earliest(requests_, &request::patience);
+    return earliest(requests_, &request::timeout);
   }
   [[nodiscard]] std::vector<std::string> state_queries() const override {
     return encoded(queue_proto::Scan{});
@@ -83,7 +83,7 @@ class queue_specification final : public specification_with_listeners<
   struct request {
     session_id session;
     index_t asked;
-    std::optional<log_time> patience;  // none: for ever
+    std::optional<log_time> timeout;  // none: for ever
     bool accepts = false;
     bool is_ready = false;  // the waiter was told of an element
     bool is_over = false;   // the waiter was told, and does not wait again
@@ -131,7 +131,7 @@ class queue_specification final : public specification_with_listeners<
       reply.set_value(take_out(0));
     } else if (!elements_.empty() || may_wait) {
       request r{from, index(), std::nullopt, accepts, has_spare_element() || !may_wait, !may_wait};
-      if (may_wait && !m.wait_forever()) r.patience = later(now(), m.wait_ms());
+      if (may_wait && !m.wait_forever()) r.timeout = later(now(), m.wait_ms());
       requests_.push_back(r);
       reply.set_request(index().value());
       reply.set_accepts(accepts);
@@ -210,12 +210,12 @@ class queue_specification final : public specification_with_listeners<
   }
 
   void expire() override {
-    for (const request& r : due(requests_, &request::patience)) {
+    for (const request& r : due(requests_, &request::timeout)) {
       if (r.is_ready || (r.accepts && !elements_.empty())) {
         request& late = *request_of(r.session, r.asked.value());
         if (!late.is_ready) make_ready(late);
         late.is_over = true;
-        late.patience.reset();
+        late.timeout.reset();
         continue;
       }
       queue_proto::TimedOut event;

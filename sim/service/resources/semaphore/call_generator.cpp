@@ -36,7 +36,7 @@ class semaphore_calls final
   }
   void request(prng& rng) override {
     const std::uint64_t n = rng.chance(1, 2) ? 1 : rng.below(4);
-    const auto limit = rng.chance(1, 4) ? std::chrono::milliseconds{} : draw_patience(rng, 500);
+    const auto limit = rng.chance(1, 4) ? std::chrono::milliseconds{} : draw_timeout(rng, 500);
     const auto wait = rng.chance(1, 3) ? std::nullopt : std::optional{limit};
     if (has_everything() && rng.chance(1, is_temporary() ? 2 : 8)) {
       const std::uint64_t total = rng.chance(3, 4) ? 3 : rng.below(3);

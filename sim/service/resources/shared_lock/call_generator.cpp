@@ -38,7 +38,7 @@ class shared_lock_calls final
   void request(prng& rng) override {
     const bool shares = rng.chance(2, 3);
     const std::uint64_t amount = shares ? 1 : readers_max;
-    const auto limit = draw_patience(rng, 500);
+    const auto limit = draw_timeout(rng, 500);
     if (rng.chance(1, 3)) {
       return acquire(
           command<shared_lock_proto::Acquire>(std::nullopt, shares, is_temporary()), amount, [&] {

@@ -128,7 +128,7 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
     const std::string key = draw_key(rng);
     const std::string task = key.empty() ? unique : key;
     const bool waits = !key.empty() && rng.chance(1, 2);
-    const auto drawn = draw_patience(rng, 800);
+    const auto drawn = draw_timeout(rng, 800);
     const task_options options{.delay = key.empty() && drawn == 0ms ? 1ms : drawn, .key = key};
     send(
         command<tasks_proto::Schedule>(task, waits, options.delay, key, 0, 0),
@@ -143,7 +143,7 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
     const std::string key = draw_key(rng);
     const std::string task = key.empty() ? unique : key;
     const bool waits = rng.chance(1, 3);
-    const auto delay = rng.chance(1, 4) ? draw_patience(rng, 800) : 0ms;
+    const auto delay = rng.chance(1, 4) ? draw_timeout(rng, 800) : 0ms;
     const std::chrono::milliseconds every{rng.chance(1, 3) ? rng.between(200, 1'500) : 0};
     const std::uint64_t now_ms = time_of_day_ms_at(by().present_time());
     const std::uint64_t at_ms =
@@ -216,10 +216,10 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
   void reconfigure(prng& rng) {
     const tasks_config c{
         rng.between(1, 4),
-        draw_patience(rng, 200),
-        draw_patience(rng, 600),
-        rng.chance(1, 2) ? 0ms : draw_patience(rng, 300),
-        draw_patience(rng, 3'000)};
+        draw_timeout(rng, 200),
+        draw_timeout(rng, 600),
+        rng.chance(1, 2) ? 0ms : draw_timeout(rng, 300),
+        draw_timeout(rng, 3'000)};
     const bool is_first = rng.chance(1, 4);
     const auto maybe = [&](auto value) {
       return is_first || rng.chance(2, 3) ? std::optional{value} : std::nullopt;

@@ -32,19 +32,19 @@ class link {
     ::sendto(socket_, &sent, sizeof sent, 0, other_->ai_addr, other_->ai_addrlen);
   }
   /// Returns nothing if no message comes in time.
-  [[nodiscard]] std::optional<message> receive(int patience_ms) const {
+  [[nodiscard]] std::optional<message> receive(int timeout_ms) const {
     pollfd asked{socket_, POLLIN, 0};
     message got;
-    if (::poll(&asked, 1, patience_ms) != 1 || ::recv(socket_, &got, sizeof got, 0) != sizeof got)
+    if (::poll(&asked, 1, timeout_ms) != 1 || ::recv(socket_, &got, sizeof got, 0) != sizeof got)
       return std::nullopt;
     return got;
   }
   /// Sends a request, and waits for the reply of the same kind and number.
-  [[nodiscard]] std::optional<message> ask(const message& request, int patience_ms) const {
+  [[nodiscard]] std::optional<message> ask(const message& request, int timeout_ms) const {
     send(request);
-    std::optional<message> reply = receive(patience_ms);
+    std::optional<message> reply = receive(timeout_ms);
     while (reply && (reply->kind != request.kind || reply->number != request.number))
-      reply = receive(patience_ms);
+      reply = receive(timeout_ms);
     return reply;
   }
 

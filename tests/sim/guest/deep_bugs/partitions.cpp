@@ -10,7 +10,7 @@
 namespace deep_bugs {
 namespace {
 
-constexpr int patience_ms = 100;
+constexpr int timeout_ms = 100;
 
 enum message_kind : std::uint8_t { hand_over, accept, prepare, commit, fetch };
 
@@ -22,13 +22,13 @@ link link_to_other() {
 
 message ask_until_answered(const link& other, const message& request) {
   for (;;)
-    if (const auto reply = other.ask(request, patience_ms)) return *reply;
+    if (const auto reply = other.ask(request, timeout_ms)) return *reply;
 }
 
 // Returns whether the other node has shown that it has the token.
 bool hand_token_over(const link& other, std::int64_t generation) {
   other.send({hand_over, generation});
-  while (const auto got = other.receive(patience_ms)) {
+  while (const auto got = other.receive(timeout_ms)) {
     if (got->kind == hand_over && got->number < generation) other.send({accept, got->number});
     if (got->number >= generation) return true;
   }
@@ -92,7 +92,7 @@ void abort_after_vote(bool has_bug) {
   std::set<std::int64_t> aborted;
   std::int64_t decided = 0;
   for (std::int64_t prepared = 0;;) {
-    const auto got = other.receive(5 * patience_ms);
+    const auto got = other.receive(5 * timeout_ms);
     if (!got && has_bug && prepared > decided) aborted.insert(decided = prepared);
     if (!got) continue;
     if (got->kind == prepare && got->number > prepared)
@@ -110,7 +110,7 @@ void abort_after_vote(bool has_bug) {
 void mix_snapshots(bool has_bug) {
   const link other = link_to_other();
   for (std::int64_t version = 1; is_first_node();) {
-    const auto got = other.receive(5 * patience_ms);
+    const auto got = other.receive(5 * timeout_ms);
     if (got) other.send({fetch, got->number, version});
     version += got ? 0 : 1;
   }

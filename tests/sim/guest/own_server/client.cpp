@@ -27,7 +27,7 @@ namespace {
 
 using nlohmann::json;
 
-constexpr std::chrono::seconds patience{2};
+constexpr std::chrono::seconds timeout{2};
 
 json answer_to(const absl::Status& result) {
   if (result.ok()) return {{"type", "ok"}};
@@ -37,7 +37,7 @@ json answer_to(const absl::Status& result) {
 
 template <class T, class Show>
 json answer_of(const atomix::future<T>& call, const Show& show) {
-  const auto result = call.get_for(patience);
+  const auto result = call.get_for(timeout);
   if (!result) return {{"type", "info"}};
   return result->ok() ? json{{"type", "ok"}, {"value", show(**result)}}
                       : answer_to(result->status());
@@ -71,7 +71,7 @@ json use_lock(const atomix::lock& lock, const json& call) {
 
 json use_queue(const atomix::queue<int>& queue, const json& call) {
   if (call["f"] == "enqueue") {
-    const std::optional<absl::Status> added = queue.offer(call["value"]).get_for(patience);
+    const std::optional<absl::Status> added = queue.offer(call["value"]).get_for(timeout);
     return added ? answer_to(*added) : json{{"type", "info"}};
   }
   // A poll that is dropped after a timeout puts its element back, which the workload's queue never

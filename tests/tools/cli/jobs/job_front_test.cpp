@@ -22,11 +22,11 @@ class open_file_of_children {
  public:
   open_file_of_children() { EXPECT_EQ(::pipe(ends_.data()), 0); }
   ~open_file_of_children() { ::close(ends_[0]); }
-  /// Whether all of them have ended, or do so within `patience`. Once only.
-  bool is_closed(milliseconds patience = {}) {
+  /// Whether all of them have ended, or do so within `timeout`. Once only.
+  bool is_closed(milliseconds timeout = {}) {
     ::close(ends_[1]);
     pollfd end{ends_[0], POLLIN, 0};
-    return ::poll(&end, 1, static_cast<int>(patience.count())) == 1;
+    return ::poll(&end, 1, static_cast<int>(timeout.count())) == 1;
   }
 
  private:

@@ -14,7 +14,7 @@
 
 namespace atomix::actors {
 
-class link_patience {
+class link_timeout {
  public:
   /// The next three functions concern this route. One that was never measured counts as the latest
   /// one that was.
