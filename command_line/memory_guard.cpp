@@ -34,9 +34,9 @@ std::uint64_t limit_of_control_group() {
   std::ifstream groups{"/proc/self/cgroup"};
   for (std::string line; std::getline(groups, line);) {
     if (!line.starts_with("0::/")) continue;
-    std::filesystem::path folder = "/sys/fs/cgroup";
+    std::filesystem::path directory = "/sys/fs/cgroup";
     for (const auto& part : std::filesystem::path{line.substr(4)})
-      least = std::min(least, number_in((folder /= part) / "memory.max"));
+      least = std::min(least, number_in((directory /= part) / "memory.max"));
   }
   return least;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The list of resource types. A new one is its folder and one line here: CMake reads the
+/// \file The list of resource types. A new one is its directory and one line here: CMake reads the
 /// names from it and finds the files.
 #pragma once
 

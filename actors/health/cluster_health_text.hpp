@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The texts of health findings. Used in this folder only.
+/// \file The texts of health findings. Used in this directory only.
 #pragma once
 
 #include "actors/health/cluster_health.hpp"

@@ -74,7 +74,7 @@ struct node_parts {
   std::function<void()> on_admitted;
 };
 
-/// Each part keeps its own state. The functions of this folder pass messages between the parts.
+/// Each part keeps its own state. The functions of this directory pass messages between the parts.
 struct node_state {
   static constexpr const char* name = "node";
 

@@ -80,7 +80,7 @@ struct disk_space {
   std::uint64_t total_bytes = 0;  ///< the capacity of the disk
 };
 
-/// Tells a file or folder from another one that takes its name.
+/// Tells a file or directory from another one that takes its name.
 struct file_id {
   std::uint64_t device = 0;  ///< the file system that holds it
   std::uint64_t inode = 0;   ///< its number there
@@ -88,9 +88,9 @@ struct file_id {
   friend bool operator==(const file_id&, const file_id&) = default;
 };
 
-/// Paths are plain strings with '/'. A created, renamed or removed name, of a file or of a folder,
-/// survives a power cut only after `sync_directory` of the folder that holds the name. Errors name
-/// the path and the cause.
+/// Paths are plain strings with '/'. A created, renamed or removed name, of a file or of a
+/// directory, survives a power cut only after `sync_directory` of the directory that holds the
+/// name. Errors name the path and the cause.
 class file_system {
  public:
   file_system() = default;
@@ -118,7 +118,7 @@ class file_system {
   [[nodiscard]] virtual std::optional<disk_space> space(const std::string& /*directory*/) {
     return std::nullopt;
   }
-  /// Returns which file or folder has this name now.
+  /// Returns which file or directory has this name now.
   /// Errors: not_found – there is none; unimplemented – this file system cannot tell.
   [[nodiscard]] virtual absl::StatusOr<file_id> identify(const std::string& /*path*/) {
     return absl::Status{absl::StatusCode::kUnimplemented, ""};

@@ -68,19 +68,19 @@ absl::Status write_file(const fs::path& path, Write write, const Content& conten
   return out.close();
 }
 
-absl::Status write_files(const run_record& record, const fs::path& folder) {
-  absl::Status status = write_file(folder / "history.edn", write_history, record);
-  status.Update(write_file(folder / "results.edn", write_results, record));
-  status.Update(write_file(folder / "trace", write_trace, record));
-  status.Update(write_file(folder / "timeline.html", write_timeline, record));
-  status.Update(write_file(folder / "plan", write_text, record.plan));
+absl::Status write_files(const run_record& record, const fs::path& directory) {
+  absl::Status status = write_file(directory / "history.edn", write_history, record);
+  status.Update(write_file(directory / "results.edn", write_results, record));
+  status.Update(write_file(directory / "trace", write_trace, record));
+  status.Update(write_file(directory / "timeline.html", write_timeline, record));
+  status.Update(write_file(directory / "plan", write_text, record.plan));
   if (!record.repro.empty()) {
-    status.Update(write_file(folder / "repro.json", write_text, record.repro));
+    status.Update(write_file(directory / "repro.json", write_text, record.repro));
     return status;
   }
   std::error_code error;  // ignored: there may be no earlier report to remove
-  if (fs::remove(folder / "repro.json", error); error)
-    status.Update(file_error("remove", (folder / "repro.json").string(), error.value()));
+  if (fs::remove(directory / "repro.json", error); error)
+    status.Update(file_error("remove", (directory / "repro.json").string(), error.value()));
   return status;
 }
 
@@ -92,15 +92,15 @@ std::string report_place::path_of(const run_record& record) const {
 }
 
 absl::Status write_report(const run_record& record, const report_place& place) {
-  const fs::path folder = place.path_of(record);
-  const std::string stamp = folder.filename().string();
+  const fs::path directory = place.path_of(record);
+  const std::string stamp = directory.filename().string();
   absl::Status status = check_part("name", place.name);
   status.Update(check_part("stamp", place.stamp.empty() ? stamp : place.stamp));
   if (!status.ok()) return status;
   std::error_code error;
-  fs::create_directories(folder, error);
-  if (error) return file_error("create the directory", folder.string(), error.value());
-  if (status = write_files(record, folder); !status.ok()) return status;
+  fs::create_directories(directory, error);
+  if (error) return file_error("create the directory", directory.string(), error.value());
+  if (status = write_files(record, directory); !status.ok()) return status;
   const fs::path top = place.directory.empty() ? "." : place.directory;
   status = point(top / place.name / "latest", stamp, stamp);
   if (status.ok())

@@ -20,9 +20,9 @@ std::map<std::string, target_function>& targets() {
   return by_name;
 }
 
-std::vector<std::filesystem::path> files_in(const std::filesystem::path& folder) {
+std::vector<std::filesystem::path> files_in(const std::filesystem::path& directory) {
   std::vector<std::filesystem::path> files;
-  for (const auto& each : std::filesystem::directory_iterator{folder})
+  for (const auto& each : std::filesystem::directory_iterator{directory})
     files.push_back(each.path());
   std::sort(files.begin(), files.end());
   return files;

@@ -20,8 +20,8 @@ namespace {
 
 std::vector<std::string> script_names() {
   std::vector<std::string> names;
-  const std::filesystem::path folder = source_directory() / "tests/scripts/raft";
-  for (const auto& file : std::filesystem::directory_iterator(folder)) {
+  const std::filesystem::path directory = source_directory() / "tests/scripts/raft";
+  for (const auto& file : std::filesystem::directory_iterator(directory)) {
     if (file.path().extension() == ".txt") names.push_back(file.path().stem().string());
   }
   std::sort(names.begin(), names.end());

@@ -30,7 +30,7 @@ class check_page {
   }
   void add_doubt(const std::string& why);
 
-  /// Creates the folder of `path` too.
+  /// Creates the directory of `path` too.
   [[nodiscard]] absl::Status write(const std::string& path) &&;
 
  private:

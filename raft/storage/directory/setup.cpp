@@ -56,10 +56,10 @@ absl::Status check_owner(const log_options& o, const identity& id) {
 /// An empty cluster in etcd's directory would look like a move that has lost all keys.
 absl::Status check_not_of_etcd(
     file_system& files, const std::string& directory, const std::vector<std::string>& names) {
-  const auto is_member_folder = [](const std::vector<std::string>& inside) {
+  const auto is_member_directory = [](const std::vector<std::string>& inside) {
     return std::ranges::count(inside, "snap") != 0 && std::ranges::count(inside, "wal") != 0;
   };
-  bool is_of_etcd = is_member_folder(names) || absl::StrContains(directory + "/", "member/snap/")
+  bool is_of_etcd = is_member_directory(names) || absl::StrContains(directory + "/", "member/snap/")
                     || absl::StrContains(directory + "/", "member/wal/");
   if (std::ranges::count(names, "member") != 0) {
     const auto inside = files.list(directory + "/member");

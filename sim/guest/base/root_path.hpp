@@ -13,14 +13,14 @@ namespace atomix::guest {
   return path.substr(0, std::max<std::size_t>(1, path.rfind('/')));
 }
 
-[[nodiscard]] inline std::string child_of(const std::string& folder, std::string_view name) {
-  return (folder == "/" ? folder : folder + "/") + std::string{name};
+[[nodiscard]] inline std::string child_of(const std::string& directory, std::string_view name) {
+  return (directory == "/" ? directory : directory + "/") + std::string{name};
 }
 
-/// Whether `path` is `folder`, or inside it.
-[[nodiscard]] inline bool is_within(std::string_view path, std::string_view folder) {
-  return path.starts_with(folder)
-         && (folder == "/" || path.size() == folder.size() || path[folder.size()] == '/');
+/// Whether `path` is `directory`, or inside it.
+[[nodiscard]] inline bool is_within(std::string_view path, std::string_view directory) {
+  return path.starts_with(directory)
+         && (directory == "/" || path.size() == directory.size() || path[directory.size()] == '/');
 }
 
 /// Returns `path` as guests see it, absolute and without dots and links. Neither ".." nor a link

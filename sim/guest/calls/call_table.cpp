@@ -90,10 +90,10 @@ void refuse_variant(thread& t, const std::string& variant, int error) {
   throw call_error{error};
 }
 
-std::string resolve_at(thread& t, int folder, path_argument name, bool follows) {
-  if (name.starts_with('/') || folder == AT_FDCWD)
-    return t.node.tree.resolve(*t.owner->folder, name, follows);
-  const std::shared_ptr<open_file> start = t.file(folder);
+std::string resolve_at(thread& t, int directory, path_argument name, bool follows) {
+  if (name.starts_with('/') || directory == AT_FDCWD)
+    return t.node.tree.resolve(*t.owner->directory, name, follows);
+  const std::shared_ptr<open_file> start = t.file(directory);
   require(S_ISDIR(start->status().mode), ENOTDIR);
   return t.node.tree.resolve(start->path(), name, follows);
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The system calls that are modelled. Each file of this folder adds one family.
+/// \file The system calls that are modelled. Each file of this directory adds one family.
 ///
 /// A handler takes the calling thread and the first arguments. A `path_argument` is read from the
 /// guest's memory. It returns the result or one of the constants below, or it throws `call_error`.
@@ -92,8 +92,8 @@ class call_table {
 [[nodiscard]] word wait_for(thread& t, waiting_call call);
 /// Counts a variant of a call that is not modelled, and throws `error`.
 [[noreturn]] void refuse_variant(thread& t, const std::string& variant, int error = ENOSYS);
-/// Resolves a path that is relative to the descriptor `folder`, which may be AT_FDCWD.
-[[nodiscard]] std::string resolve_at(thread& t, int folder, path_argument name, bool follows);
+/// Resolves a path that is relative to the descriptor `directory`, which may be AT_FDCWD.
+[[nodiscard]] std::string resolve_at(thread& t, int directory, path_argument name, bool follows);
 /// Reads the `timespec` at `limit`. Returns the moment that is so far from now; null means never.
 [[nodiscard]] moment deadline_after(thread& t, address limit);
 /// Blocks the signals at `mask` until the call ends. Does nothing if it is null.

@@ -27,11 +27,11 @@ word open_named_pipe(thread& t, const std::string& path, const file_status& file
       t, {.attempt = attempt, .restarts = true, .awaits = waiting_call::cause::other_thread});
 }
 
-word open_at(thread& t, int folder, path_argument name, int flags, mode_t mode) {
+word open_at(thread& t, int directory, path_argument name, int flags, mode_t mode) {
   if ((flags & O_TMPFILE) == O_TMPFILE) refuse_variant(t, "open with O_TMPFILE", EOPNOTSUPP);
   const bool is_exclusive = (flags & (O_CREAT | O_EXCL)) == (O_CREAT | O_EXCL);
   const std::string resolved =
-      resolve_at(t, folder, name, (flags & O_NOFOLLOW) == 0 && !is_exclusive);
+      resolve_at(t, directory, name, (flags & O_NOFOLLOW) == 0 && !is_exclusive);
   require((flags & O_CREAT) == 0 || !name.ends_with('/'), EISDIR);
   const bool may_be_named_pipe = t.node.tree.volume_of(resolved).is_writable() && !is_exclusive
                                  && (flags & (O_PATH | O_DIRECTORY)) == 0;
@@ -41,28 +41,28 @@ word open_at(thread& t, int folder, path_argument name, int flags, mode_t mode) 
   return add_descriptor(*t.owner, t.node.tree.open(resolved, flags, after_umask(t, mode)), flags);
 }
 
-word make_folder_at(thread& t, int folder, path_argument name, mode_t mode) {
-  t.node.tree.create(resolve_at(t, folder, name, false), S_IFDIR | after_umask(t, mode));
+word make_directory_at(thread& t, int directory, path_argument name, mode_t mode) {
+  t.node.tree.create(resolve_at(t, directory, name, false), S_IFDIR | after_umask(t, mode));
   return 0;
 }
 
 // Only root may make devices.
-word make_node_at(thread& t, int folder, path_argument name, mode_t mode) {
+word make_node_at(thread& t, int directory, path_argument name, mode_t mode) {
   const mode_t kind = (mode & S_IFMT) == 0 ? S_IFREG : mode & S_IFMT;
   require(S_ISREG(kind) || S_ISFIFO(kind) || S_ISSOCK(kind), EPERM);
-  t.node.tree.create(resolve_at(t, folder, name, false), kind | after_umask(t, mode));
+  t.node.tree.create(resolve_at(t, directory, name, false), kind | after_umask(t, mode));
   return 0;
 }
 
-word make_symlink_at(thread& t, path_argument target, int folder, path_argument name) {
+word make_symlink_at(thread& t, path_argument target, int directory, path_argument name) {
   require(!target.empty(), ENOENT);
-  t.node.tree.create(resolve_at(t, folder, name, false), S_IFLNK | ACCESSPERMS, target);
+  t.node.tree.create(resolve_at(t, directory, name, false), S_IFLNK | ACCESSPERMS, target);
   return 0;
 }
 
-word read_link_at(thread& t, int folder, path_argument name, address to, word size) {
+word read_link_at(thread& t, int directory, path_argument name, address to, word size) {
   require(size > 0, EINVAL);
-  const std::string resolved = resolve_at(t, folder, name, false);
+  const std::string resolved = resolve_at(t, directory, name, false);
   require(!S_ISDIR(t.node.tree.existing(resolved).mode), EINVAL);
   const std::string target =
       t.node.tree.volume_of(resolved).link_target(resolved).substr(0, to_size(size));
@@ -70,49 +70,51 @@ word read_link_at(thread& t, int folder, path_argument name, address to, word si
   return std::ssize(target);
 }
 
-word remove_at(thread& t, int folder, path_argument name, int flags) {
+word remove_at(thread& t, int directory, path_argument name, int flags) {
   require((flags & AT_REMOVEDIR) == 0 || (name != "." && !name.ends_with("/.")), EINVAL);
-  t.node.tree.remove(resolve_at(t, folder, name, false), (flags & AT_REMOVEDIR) != 0);
+  t.node.tree.remove(resolve_at(t, directory, name, false), (flags & AT_REMOVEDIR) != 0);
   return 0;
 }
 
-word rename_at(thread& t, int from_folder, path_argument from, int to_folder, path_argument to) {
+word rename_at(
+    thread& t, int from_directory, path_argument from, int to_directory, path_argument to) {
   const int flags =
       t.real->registers().orig_rax == SYS_renameat2 ? static_cast<int>(t.argument(4)) : 0;
   if ((flags & ~RENAME_NOREPLACE) != 0) refuse_variant(t, "renameat2 with RENAME_EXCHANGE", EINVAL);
-  const std::string source = resolve_at(t, from_folder, from, false);
-  const std::string target = resolve_at(t, to_folder, to, false);
+  const std::string source = resolve_at(t, from_directory, from, false);
+  const std::string target = resolve_at(t, to_directory, to, false);
   require(flags == 0 || !t.node.tree.status(target), EEXIST);
   t.node.tree.rename(source, target);
   return 0;
 }
 
-word link_at(thread& t, int from_folder, path_argument from, int to_folder, path_argument to) {
+word link_at(
+    thread& t, int from_directory, path_argument from, int to_directory, path_argument to) {
   const bool follows =
       t.real->registers().orig_rax == SYS_linkat && (t.argument(4) & AT_SYMLINK_FOLLOW) != 0;
-  const std::string source = resolve_at(t, from_folder, from, follows);
-  t.node.tree.link(source, resolve_at(t, to_folder, to, false));
+  const std::string source = resolve_at(t, from_directory, from, follows);
+  t.node.tree.link(source, resolve_at(t, to_directory, to, false));
   return 0;
 }
 
-word list_folder(thread& t, int descriptor, address to, unsigned size) {
-  const auto folder = std::dynamic_pointer_cast<open_folder>(t.file(descriptor));
-  require(folder != nullptr, ENOTDIR);
-  const std::string records = folder->read_entries(size);
+word list_directory(thread& t, int descriptor, address to, unsigned size) {
+  const auto directory = std::dynamic_pointer_cast<open_directory>(t.file(descriptor));
+  require(directory != nullptr, ENOTDIR);
+  const std::string records = directory->read_entries(size);
   t.real->write(to, records);
   return std::ssize(records);
 }
 
-word change_folder(thread& t, int folder, path_argument name) {
-  const std::string resolved = resolve_at(t, folder, name, true);
+word change_directory(thread& t, int directory, path_argument name) {
+  const std::string resolved = resolve_at(t, directory, name, true);
   require(S_ISDIR(t.node.tree.existing(resolved).mode), ENOTDIR);
-  t.owner->folder = t.node.tree.hold_folder(resolved);
+  t.owner->directory = t.node.tree.hold_directory(resolved);
   return 0;
 }
 
-word tell_folder(thread& t, address to, word size) {
-  const std::string text = *t.owner->folder + '\0';
-  require(t.node.tree.status(*t.owner->folder).has_value(), ENOENT);
+word tell_directory(thread& t, address to, word size) {
+  const std::string text = *t.owner->directory + '\0';
+  require(t.node.tree.status(*t.owner->directory).has_value(), ENOENT);
   require(std::ssize(text) <= size, ERANGE);
   t.real->write(to, text);
   return std::ssize(text);
@@ -130,10 +132,10 @@ void add_name_calls(call_table& table) {
       SYS_creat, +[](thread& t, path_argument name, mode_t mode) {
         return open_at(t, AT_FDCWD, name, O_CREAT | O_WRONLY | O_TRUNC, mode);
       });
-  table.add(SYS_mkdirat, make_folder_at);
+  table.add(SYS_mkdirat, make_directory_at);
   table.add(
       SYS_mkdir, +[](thread& t, path_argument name, mode_t mode) {
-        return make_folder_at(t, AT_FDCWD, name, mode);
+        return make_directory_at(t, AT_FDCWD, name, mode);
       });
   table.add(SYS_mknodat, make_node_at);
   table.add(
@@ -167,11 +169,13 @@ void add_name_calls(call_table& table) {
       SYS_link, +[](thread& t, path_argument from, path_argument to) {
         return link_at(t, AT_FDCWD, from, AT_FDCWD, to);
       });
-  table.add(SYS_getdents64, list_folder);
+  table.add(SYS_getdents64, list_directory);
   table.add(
-      SYS_chdir, +[](thread& t, path_argument name) { return change_folder(t, AT_FDCWD, name); });
-  table.add(SYS_fchdir, +[](thread& t, int folder) { return change_folder(t, folder, "."); });
-  table.add(SYS_getcwd, tell_folder);
+      SYS_chdir,
+      +[](thread& t, path_argument name) { return change_directory(t, AT_FDCWD, name); });
+  table.add(
+      SYS_fchdir, +[](thread& t, int directory) { return change_directory(t, directory, "."); });
+  table.add(SYS_getcwd, tell_directory);
   table.add(
       SYS_umask, +[](thread& t, mode_t mask) -> word {
         return std::exchange(t.owner->umask, mask & ACCESSPERMS);

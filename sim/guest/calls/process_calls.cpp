@@ -84,12 +84,14 @@ word execute(thread& t, path_argument name, address arguments, address environme
   return call_does_not_return;
 }
 
-word execute_at(thread& t, int folder, path_argument name, address arguments, address environment) {
-  if (!name.empty()) return execute(t, resolve_at(t, folder, name, true), arguments, environment);
-  const bool has_name = t.file(folder)->status().links != 0;
+word execute_at(
+    thread& t, int directory, path_argument name, address arguments, address environment) {
+  if (!name.empty())
+    return execute(t, resolve_at(t, directory, name, true), arguments, environment);
+  const bool has_name = t.file(directory)->status().links != 0;
   return execute(
       t,
-      has_name ? t.file(folder)->path() : "/proc/self/fd/" + std::to_string(folder),
+      has_name ? t.file(directory)->path() : "/proc/self/fd/" + std::to_string(directory),
       arguments,
       environment);
 }

@@ -16,26 +16,26 @@ namespace atomix::guest {
 
 namespace {
 
-bool means_descriptor(int folder, path_argument name, int flags) {
-  return name.empty() && (flags & AT_EMPTY_PATH) != 0 && folder != AT_FDCWD;
+bool means_descriptor(int directory, path_argument name, int flags) {
+  return name.empty() && (flags & AT_EMPTY_PATH) != 0 && directory != AT_FDCWD;
 }
 
-std::string resolve_with(thread& t, int folder, path_argument name, int flags) {
+std::string resolve_with(thread& t, int directory, path_argument name, int flags) {
   const bool is_itself = name.empty() && (flags & AT_EMPTY_PATH) != 0;
-  return resolve_at(t, folder, is_itself ? "." : name, (flags & AT_SYMLINK_NOFOLLOW) == 0);
+  return resolve_at(t, directory, is_itself ? "." : name, (flags & AT_SYMLINK_NOFOLLOW) == 0);
 }
 
-file_status status_at(thread& t, int folder, path_argument name, int flags) {
-  if (means_descriptor(folder, name, flags)) return t.file(folder)->status();
-  return t.node.tree.existing(resolve_with(t, folder, name, flags));
+file_status status_at(thread& t, int directory, path_argument name, int flags) {
+  if (means_descriptor(directory, name, flags)) return t.file(directory)->status();
+  return t.node.tree.existing(resolve_with(t, directory, name, flags));
 }
 
 word blocks_of(const file_status& file) {
   return whole_pages(file.size) / S_BLKSIZE;
 }
 
-word tell_status(thread& t, int folder, path_argument name, address to, int flags) {
-  const file_status file = status_at(t, folder, name, flags);
+word tell_status(thread& t, int directory, path_argument name, address to, int flags) {
+  const file_status file = status_at(t, directory, name, flags);
   struct stat told{};
   told.st_dev = file.device;
   told.st_ino = file.number;
@@ -50,8 +50,8 @@ word tell_status(thread& t, int folder, path_argument name, address to, int flag
   return 0;
 }
 
-word tell_extended_status(thread& t, int folder, path_argument name, int flags) {
-  const file_status file = status_at(t, folder, name, flags);
+word tell_extended_status(thread& t, int directory, path_argument name, int flags) {
+  const file_status file = status_at(t, directory, name, flags);
   struct statx told{};
   told.stx_mask = STATX_BASIC_STATS;
   told.stx_dev_minor = static_cast<std::uint32_t>(file.device);
@@ -102,44 +102,44 @@ word sys_fstatfs(thread& t, int descriptor, address to) {
   return tell_space(t, is_in_tree ? path : "/dev/shm", to);
 }
 
-word check_access_at(thread& t, int folder, path_argument name, int rights, int flags) {
+word check_access_at(thread& t, int directory, path_argument name, int rights, int flags) {
   require((rights & ~(R_OK | W_OK | X_OK)) == 0, EINVAL);
-  t.node.tree.check_access(resolve_with(t, folder, name, flags), rights);
+  t.node.tree.check_access(resolve_with(t, directory, name, flags), rights);
   return 0;
 }
 
-word change_at(thread& t, int folder, path_argument name, int flags, const status_change& what) {
-  if (means_descriptor(folder, name, flags)) {
-    t.file(folder)->change(what);
+word change_at(thread& t, int directory, path_argument name, int flags, const status_change& what) {
+  if (means_descriptor(directory, name, flags)) {
+    t.file(directory)->change(what);
     return 0;
   }
-  const std::string resolved = resolve_with(t, folder, name, flags);
+  const std::string resolved = resolve_with(t, directory, name, flags);
   require(t.node.tree.status(resolved).has_value(), ENOENT);
   t.node.tree.volume_of(resolved).change(resolved, what);
   return 0;
 }
 
-word change_rights_at(thread& t, int folder, path_argument name, mode_t mode) {
-  return change_at(t, folder, name, AT_EMPTY_PATH, {.rights = mode & ALLPERMS});
+word change_rights_at(thread& t, int directory, path_argument name, mode_t mode) {
+  return change_at(t, directory, name, AT_EMPTY_PATH, {.rights = mode & ALLPERMS});
 }
 
-word change_owner_at(thread& t, int folder, path_argument name, uid_t user, gid_t group) {
+word change_owner_at(thread& t, int directory, path_argument name, uid_t user, gid_t group) {
   require((user == guest_user || user == ~0U) && (group == guest_user || group == ~0U), EPERM);
-  return change_at(t, folder, name, AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW, {});
+  return change_at(t, directory, name, AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW, {});
 }
 
 word change_owner(thread& t, path_argument name, uid_t user, gid_t group) {
   return change_owner_at(t, AT_FDCWD, name, user, group);
 }
 
-word change_times_at(thread& t, int folder, address name, address times, int flags) {
+word change_times_at(thread& t, int directory, address name, address times, int flags) {
   const timespec given =
       times == 0 ? timespec{0, UTIME_NOW} : t.real->get<std::array<timespec, 2>>(times)[1];
   status_change what;
   if (given.tv_nsec != UTIME_OMIT)
     what.modified = given.tv_nsec == UTIME_NOW ? t.node.clock.time_of_day() : moment_of(given);
-  return name == 0 ? change_at(t, folder, "", AT_EMPTY_PATH, what)
-                   : change_at(t, folder, t.real->read_text(name), flags, what);
+  return name == 0 ? change_at(t, directory, "", AT_EMPTY_PATH, what)
+                   : change_at(t, directory, t.real->read_text(name), flags, what);
 }
 
 }  // namespace
@@ -162,8 +162,8 @@ void add_status_calls(call_table& table) {
   table.add(SYS_fstatfs, sys_fstatfs);
   table.add(SYS_faccessat2, check_access_at);
   table.add(
-      SYS_faccessat, +[](thread& t, int folder, path_argument name, int rights) {
-        return check_access_at(t, folder, name, rights, 0);
+      SYS_faccessat, +[](thread& t, int directory, path_argument name, int rights) {
+        return check_access_at(t, directory, name, rights, 0);
       });
   table.add(
       SYS_access, +[](thread& t, path_argument name, int rights) {

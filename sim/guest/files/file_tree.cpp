@@ -20,7 +20,7 @@ volume& file_tree::volume_of(const std::string& path) const {
 
 std::optional<file_status> file_tree::status(const std::string& path) {
   if (auto found = volume_of(path).status(path)) return found;
-  // The folders that lead to a mount need not exist in their own volume.
+  // The directories that lead to a mount need not exist in their own volume.
   const auto next = mounts_.lower_bound(path + "/");
   if (next == mounts_.end() || !is_within(next->first, path)) return std::nullopt;
   return file_status{.mode = S_IFDIR | 0755, .number = number_of_path(path), .owner = 0};
@@ -70,18 +70,19 @@ void file_tree::check_access(const std::string& path, int rights) {
   require((rights & ~given) == 0, EACCES);
 }
 
-std::vector<std::string> file_tree::list(const std::string& folder) {
-  volume& content = volume_of(folder);
+std::vector<std::string> file_tree::list(const std::string& directory) {
+  volume& content = volume_of(directory);
   std::vector<std::string> names =
-      content.status(folder) ? content.list(folder) : std::vector<std::string>{};
+      content.status(directory) ? content.list(directory) : std::vector<std::string>{};
   for (const auto& [path, mounted] : mounts_)
-    if (path != "/" && parent_of(path) == folder) names.push_back(path.substr(path.rfind('/') + 1));
+    if (path != "/" && parent_of(path) == directory)
+      names.push_back(path.substr(path.rfind('/') + 1));
   std::ranges::sort(names);
   names.erase(std::ranges::unique(names).begin(), names.end());
   return names;
 }
 
-std::shared_ptr<const std::string> file_tree::hold_folder(const std::string& path) {
+std::shared_ptr<const std::string> file_tree::hold_directory(const std::string& path) {
   std::erase_if(held_, [](const auto& each) { return each.expired(); });
   auto held = std::make_shared<std::string>(path);
   held_.push_back(held);
@@ -98,14 +99,14 @@ std::shared_ptr<open_file> file_tree::open(const std::string& path, int flags, m
   const int access = flags & O_ACCMODE;
   require((flags & (O_CREAT | O_EXCL)) != (O_CREAT | O_EXCL), EEXIST);
   require((flags & O_DIRECTORY) == 0 || S_ISDIR(found->mode), ENOTDIR);
-  if ((flags & O_PATH) != 0) return std::make_shared<open_folder>(*this, path, O_PATH);
+  if ((flags & O_PATH) != 0) return std::make_shared<open_directory>(*this, path, O_PATH);
   require(!S_ISLNK(found->mode), ELOOP);
   require(!S_ISSOCK(found->mode), ENXIO);
   require(!S_ISDIR(found->mode) || (access == O_RDONLY && (flags & O_CREAT) == 0), EISDIR);
   const bool truncates = (flags & O_TRUNC) != 0 && S_ISREG(found->mode);
   check_access(
       path, (access == O_WRONLY ? 0 : R_OK) | (access == O_RDONLY && !truncates ? 0 : W_OK));
-  if (S_ISDIR(found->mode)) return std::make_shared<open_folder>(*this, path, flags);
+  if (S_ISDIR(found->mode)) return std::make_shared<open_directory>(*this, path, flags);
   std::shared_ptr<open_file> file = volume_of(path).open(path, flags);
   if (truncates) file->truncate(0);
   return file;
@@ -131,13 +132,13 @@ void file_tree::create(const std::string& path, mode_t mode, const std::string& 
   volume_to_change(path).create(path, mode, target);
 }
 
-void file_tree::check_replaceable(const std::string& path, bool is_folder) {
-  require(S_ISDIR(existing(path).mode) == is_folder, is_folder ? ENOTDIR : EISDIR);
-  require(!is_folder || list(path).empty(), ENOTEMPTY);
+void file_tree::check_replaceable(const std::string& path, bool is_directory) {
+  require(S_ISDIR(existing(path).mode) == is_directory, is_directory ? ENOTDIR : EISDIR);
+  require(!is_directory || list(path).empty(), ENOTEMPTY);
 }
 
-void file_tree::remove(const std::string& path, bool is_folder) {
-  check_replaceable(path, is_folder);
+void file_tree::remove(const std::string& path, bool is_directory) {
+  check_replaceable(path, is_directory);
   volume_to_change(path).remove(path);
 }
 
@@ -158,37 +159,38 @@ void file_tree::rename(const std::string& from, const std::string& to) {
 }
 
 void file_tree::link(const std::string& existing, const std::string& added) {
-  const bool is_folder = S_ISDIR(this->existing(existing).mode);
+  const bool is_directory = S_ISDIR(this->existing(existing).mode);
   require(!status(added), EEXIST);
   require(&volume_of(existing) == &volume_of(added), EXDEV);
-  require(!is_folder, EPERM);
+  require(!is_directory, EPERM);
   volume_to_change(added).link(existing, added);
 }
 
 // NOLINTNEXTLINE(misc-no-recursion): the length of a path bounds it
-void file_tree::sync_all(const std::string& folder) {
-  volume& content = volume_of(folder);
-  for (const std::string& name : content.list(folder)) {
-    const std::string path = child_of(folder, name);
+void file_tree::sync_all(const std::string& directory) {
+  volume& content = volume_of(directory);
+  for (const std::string& name : content.list(directory)) {
+    const std::string path = child_of(directory, name);
     const mode_t mode = content.status(path).value_or(file_status{}).mode;
     if (S_ISDIR(mode)) sync_all(path);
     if (S_ISREG(mode)) content.open(path, O_RDONLY)->sync();
   }
-  content.sync_folder(hold_folder(folder));
+  content.sync_directory(hold_directory(directory));
 }
 
-word open_folder::seek(word offset, int whence) {
+word open_directory::seek(word offset, int whence) {
   require(whence == SEEK_SET || (whence == SEEK_CUR && offset == 0), EINVAL);
   if (whence == SEEK_SET) position_ = to_size(offset);
   return static_cast<word>(position_);
 }
 
-void open_folder::sync() {
+void open_directory::sync() {
   require(may_read(), EBADF);
-  if (volume& content = tree_.volume_of(*path_); content.status(*path_)) content.sync_folder(path_);
+  if (volume& content = tree_.volume_of(*path_); content.status(*path_))
+    content.sync_directory(path_);
 }
 
-std::string open_folder::read_entries(word size) {
+std::string open_directory::read_entries(word size) {
   require(may_read(), EBADF);
   if (position_ == 0 || names_.empty()) {
     names_ = tree_.list(*path_);

@@ -34,36 +34,36 @@ class file_tree {
   /// Throws unless the guest has the `rights`, which are those of `access`.
   void check_access(const std::string& path, int rights);
   /// Sorted, without dots.
-  [[nodiscard]] std::vector<std::string> list(const std::string& folder);
+  [[nodiscard]] std::vector<std::string> list(const std::string& directory);
   [[nodiscard]] volume& volume_of(const std::string& path) const;
-  /// Returns a path that follows the renames of the folder.
-  [[nodiscard]] std::shared_ptr<const std::string> hold_folder(const std::string& path);
+  /// Returns a path that follows the renames of the directory.
+  [[nodiscard]] std::shared_ptr<const std::string> hold_directory(const std::string& path);
 
   [[nodiscard]] std::shared_ptr<open_file> open(const std::string& path, int flags, mode_t rights);
   void create(const std::string& path, mode_t mode, const std::string& target = {});
-  void remove(const std::string& path, bool is_folder);
+  void remove(const std::string& path, bool is_directory);
   void rename(const std::string& from, const std::string& to);
   void link(const std::string& existing, const std::string& added);
-  /// Makes all that is in the folder durable.
-  void sync_all(const std::string& folder);
+  /// Makes all that is in the directory durable.
+  void sync_all(const std::string& directory);
   /// The last path that has given EROFS.
   [[nodiscard]] const std::string& refused_change() const { return refused_change_; }
 
  private:
   void require_writable(const std::string& path);
   [[nodiscard]] volume& volume_to_change(const std::string& path);
-  void check_replaceable(const std::string& path, bool is_folder);
+  void check_replaceable(const std::string& path, bool is_directory);
 
   std::map<std::string, std::shared_ptr<volume>> mounts_;
   std::vector<std::weak_ptr<std::string>> held_;
   std::string refused_change_;
 };
 
-/// An open folder, or any name that was opened with `O_PATH`.
-class open_folder final : public open_file {
+/// An open directory, or any name that was opened with `O_PATH`.
+class open_directory final : public open_file {
  public:
-  open_folder(file_tree& tree, const std::string& path, int flags)
-      : open_file(flags, {}), tree_(tree), path_(tree.hold_folder(path)) {}
+  open_directory(file_tree& tree, const std::string& path, int flags)
+      : open_file(flags, {}), tree_(tree), path_(tree.hold_directory(path)) {}
 
   [[nodiscard]] const std::string& path() const override { return *path_; }
   [[nodiscard]] file_status status() const override {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/files/host_volume.hpp"
 
-#include "sim/guest/base/folder_alias.hpp"
+#include "sim/guest/base/directory_alias.hpp"
 #include "sim/guest/base/pattern.hpp"
 #include "sim/guest/base/real_file.hpp"
 
@@ -83,24 +83,24 @@ bool host_volume::is_in_alias(const std::string& path) {
   return is_within(path, top_of_alias);
 }
 
-bool host_volume::is_in_folder(const std::string& path) const {
-  return view_.root.empty() && is_within(path, view_.folder);
+bool host_volume::is_in_directory(const std::string& path) const {
+  return view_.root.empty() && is_within(path, view_.directory);
 }
 
 // The real name of a level leads to that level, so that each file has one path. The entries of the
 // host's root lead to the guests' own root, so that the host's /proc and /tmp stay hidden.
 std::optional<std::string> host_volume::link_in_alias(const std::string& path) const {
-  if (!is_in_alias(path) || is_within(alias_of_folder, path)) return std::nullopt;
+  if (!is_in_alias(path) || is_within(alias_of_directory, path)) return std::nullopt;
   const std::string real = real_path_of(path);
-  for (std::string level = alias_of_folder; level != "/"; level = parent_of(level))
+  for (std::string level = alias_of_directory; level != "/"; level = parent_of(level))
     if (real_path_of(level) == real) return level;
   return parent_of(real) == "/" ? std::optional{real} : std::nullopt;
 }
 
 std::string host_volume::real_path_of(const std::string& path) const {
-  if (is_in_alias(path)) return path_behind_alias(path, view_.folder);
-  const auto holds_path = [&path](const std::string& folder) {
-    return is_within(path, folder);
+  if (is_in_alias(path)) return path_behind_alias(path, view_.directory);
+  const auto holds_path = [&path](const std::string& directory) {
+    return is_within(path, directory);
   };
   return view_.root.empty() || std::ranges::any_of(view_.shown, holds_path) ? path
                                                                             : view_.root + path;
@@ -121,7 +121,7 @@ std::optional<file_status> host_volume::status(const std::string& path) {
 std::optional<file_status> host_volume::look_up(const std::string& path) const {
   struct stat real{};
   const std::string real_path = real_path_of(path);
-  const bool is_own = is_in_alias(path) || is_in_folder(path);
+  const bool is_own = is_in_alias(path) || is_in_directory(path);
   if (std::ranges::count(view_.hidden, real_path) != 0 || ::lstat(real_path.c_str(), &real) != 0)
     return std::nullopt;
   if (const std::optional<std::string> target = link_in_alias(path)) {
@@ -135,8 +135,8 @@ std::optional<file_status> host_volume::look_up(const std::string& path) const {
   file_status found{
       real.st_mode, 1, number_of_path(path), S_ISDIR(real.st_mode) ? page_bytes : real.st_size};
   found.owner = 0;
-  if (is_in_folder(path) && !is_in_alias(path))
-    found.number = number_of_path(alias_of_folder + path.substr(view_.folder.size()));
+  if (is_in_directory(path) && !is_in_alias(path))
+    found.number = number_of_path(alias_of_directory + path.substr(view_.directory.size()));
   if (S_ISREG(real.st_mode) && !is_own) found.modified = real.st_mtim.tv_sec * second;
   return found;
 }
@@ -149,10 +149,10 @@ std::string host_volume::link_target(const std::string& path) {
   return target;
 }
 
-std::vector<std::string> host_volume::list(const std::string& folder) {
+std::vector<std::string> host_volume::list(const std::string& directory) {
   std::error_code error;
   std::vector<std::string> names;
-  for (std::filesystem::directory_iterator each{real_path_of(folder), error}, end; each != end;
+  for (std::filesystem::directory_iterator each{real_path_of(directory), error}, end; each != end;
        each.increment(error))
     names.push_back(each->path().filename());
   require(!error, error.value());
@@ -164,9 +164,9 @@ std::shared_ptr<open_file> host_volume::open(const std::string& path, int flags)
   auto file = std::make_shared<host_file>(
       path, real_file::for_reading(real_path), flags, status(path).value_or(file_status{}));
   if (real_path != path) aliases_[real_path] = path;
-  const bool is_own = is_in_alias(path) || (is_in_folder(path) && view_.folder != "/");
+  const bool is_own = is_in_alias(path) || (is_in_directory(path) && view_.directory != "/");
   const std::string name =
-      is_own ? std::filesystem::path{real_path}.lexically_relative(view_.folder).string() : path;
+      is_own ? std::filesystem::path{real_path}.lexically_relative(view_.directory).string() : path;
   opened_.insert(absl::StrFormat("%08x %s", checksum_of(*file, real_path), name));
   return file;
 }

@@ -15,7 +15,7 @@
 namespace atomix::guest {
 
 struct host_view {
-  std::string folder;                   ///< the user's own files, whose times are fixed
+  std::string directory;                ///< the user's own files, whose times are fixed
   std::vector<std::string> hidden;      ///< the output of the simulator
   std::vector<std::string> shown = {};  ///< further paths that /tmp, /data or the root would hide
   std::string root = {};                ///< the directory that guests see as /; empty: the host's
@@ -27,21 +27,21 @@ class host_volume final : public volume {
 
   std::optional<file_status> status(const std::string& path) override;
   std::string link_target(const std::string& path) override;
-  std::vector<std::string> list(const std::string& folder) override;
+  std::vector<std::string> list(const std::string& directory) override;
   std::shared_ptr<open_file> open(const std::string& path, int flags) override;
 
   /// Returns the path on the host for one that guests use.
   [[nodiscard]] std::string real_path_of(const std::string& path) const;
   /// Returns the path by which guests have opened the file at that path of the host.
   [[nodiscard]] std::string guest_path_of(const std::string& real) const;
-  /// Returns "CHECKSUM PATH" for each file that was opened. Paths in the user's folder and its
+  /// Returns "CHECKSUM PATH" for each file that was opened. Paths in the user's directory and its
   /// alias are relative.
   [[nodiscard]] const std::set<std::string>& opened() const { return opened_; }
 
  private:
   [[nodiscard]] static bool is_in_alias(const std::string& path);
-  /// Whether this is the real path of something in the user's folder. A root hides those.
-  [[nodiscard]] bool is_in_folder(const std::string& path) const;
+  /// Whether this is the real path of something in the user's directory. A root hides those.
+  [[nodiscard]] bool is_in_directory(const std::string& path) const;
   /// Returns the target, if guests see this path in the alias as a link that the host lacks.
   [[nodiscard]] std::optional<std::string> link_in_alias(const std::string& path) const;
   [[nodiscard]] std::optional<file_status> look_up(const std::string& path) const;

@@ -52,17 +52,17 @@ void disk_access::begin_sync(word begin, word end, std::function<absl::Status()>
 
 file_status status_of(const sim::file_facts& facts, std::uint64_t device) {
   const sim::file_attributes& more = *facts.attributes;
-  const mode_t usual = facts.is_folder ? S_IFDIR : more.target.empty() ? S_IFREG : S_IFLNK;
+  const mode_t usual = facts.is_directory ? S_IFDIR : more.target.empty() ? S_IFREG : S_IFLNK;
   const mode_t special = more.rights.value_or(0) & S_IFMT;
   const mode_t kind = special != 0 ? special : usual;
   const auto size =
-      facts.is_folder ? page_bytes : static_cast<word>(facts.size + more.target.size());
+      facts.is_directory ? page_bytes : static_cast<word>(facts.size + more.target.size());
   return {
-      kind | more.rights.value_or(facts.is_folder ? 0700 : 0644),
+      kind | more.rights.value_or(facts.is_directory ? 0700 : 0644),
       device,
       more.number,
       size,
-      facts.is_folder ? 1 : facts.links,
+      facts.is_directory ? 1 : facts.links,
       more.modified_ns.value_or(fixed_file_time)};
 }
 

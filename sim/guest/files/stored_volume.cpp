@@ -60,8 +60,8 @@ std::string stored_volume::link_target(const std::string& path) {
   return target;
 }
 
-std::vector<std::string> stored_volume::list(const std::string& folder) {
-  auto names = disk_.calls.list(folder);
+std::vector<std::string> stored_volume::list(const std::string& directory) {
+  auto names = disk_.calls.list(directory);
   disk_.check(names.status());
   return *std::move(names);
 }
@@ -100,7 +100,7 @@ void stored_volume::create(const std::string& path, mode_t mode, const std::stri
 void stored_volume::remove(const std::string& path) {
   before_change(path, -1);
   disk_.check(
-      facts_of(path).is_folder ? disk_.calls.remove_directory(path) : disk_.calls.remove(path));
+      facts_of(path).is_directory ? disk_.calls.remove_directory(path) : disk_.calls.remove(path));
 }
 
 void stored_volume::rename(const std::string& from, const std::string& to) {
@@ -119,10 +119,10 @@ void stored_volume::change(const std::string& path, const status_change& what) {
   change_attributes(*facts_of(path).attributes, what);
 }
 
-void stored_volume::sync_folder(const std::shared_ptr<const std::string>& folder) {
-  disk_.begin_sync(0, never, [this, folder] {
-    const std::optional<sim::file_facts> found = disk_.direct.facts_of(*folder);
-    return found && found->is_folder ? disk_.calls.sync_directory(*folder) : absl::OkStatus();
+void stored_volume::sync_directory(const std::shared_ptr<const std::string>& directory) {
+  disk_.begin_sync(0, never, [this, directory] {
+    const std::optional<sim::file_facts> found = disk_.direct.facts_of(*directory);
+    return found && found->is_directory ? disk_.calls.sync_directory(*directory) : absl::OkStatus();
   });
 }
 

@@ -21,7 +21,7 @@ class stored_volume final : public volume {
 
   std::optional<file_status> status(const std::string& path) override;
   std::string link_target(const std::string& path) override;
-  std::vector<std::string> list(const std::string& folder) override;
+  std::vector<std::string> list(const std::string& directory) override;
   std::shared_ptr<open_file> open(const std::string& path, int flags) override;
 
   [[nodiscard]] bool is_writable() const override { return true; }
@@ -30,7 +30,7 @@ class stored_volume final : public volume {
   void rename(const std::string& from, const std::string& to) override;
   void link(const std::string& existing, const std::string& added) override;
   void change(const std::string& path, const status_change& what) override;
-  void sync_folder(const std::shared_ptr<const std::string>& folder) override;
+  void sync_directory(const std::shared_ptr<const std::string>& directory) override;
   [[nodiscard]] std::uint64_t order_of_names() const override { return disk_.rules.order_of_names; }
 
   /// See `stored_file::save_dirty_pages`.

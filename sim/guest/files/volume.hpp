@@ -27,14 +27,14 @@ class volume {
   [[nodiscard]] virtual std::optional<file_status> status(const std::string& path) = 0;
   /// Throws EINVAL if it is no link.
   [[nodiscard]] virtual std::string link_target(const std::string& path) = 0;
-  [[nodiscard]] virtual std::vector<std::string> list(const std::string& folder) = 0;
-  /// Requires: it is neither a folder nor a link.
+  [[nodiscard]] virtual std::vector<std::string> list(const std::string& directory) = 0;
+  /// Requires: it is neither a directory nor a link.
   [[nodiscard]] virtual std::shared_ptr<open_file> open(const std::string& path, int flags) = 0;
-  /// Seeds the order in which guests get the names of a folder; 0: sorted.
+  /// Seeds the order in which guests get the names of a directory; 0: sorted.
   [[nodiscard]] virtual std::uint64_t order_of_names() const { return 0; }
 
   [[nodiscard]] virtual bool is_writable() const { return false; }
-  /// Makes a file, a folder, a socket, a named pipe, or a symbolic link to `target`.
+  /// Makes a file, a directory, a socket, a named pipe, or a symbolic link to `target`.
   virtual void create(const std::string& /*path*/, mode_t /*mode*/, const std::string& /*target*/) {
   }
   virtual void remove(const std::string& /*path*/) {}
@@ -43,8 +43,8 @@ class volume {
   virtual void change(const std::string& /*path*/, const status_change& /*what*/) {
     throw call_error{EROFS};
   }
-  /// The path follows the folder if that is renamed during the sync.
-  virtual void sync_folder(const std::shared_ptr<const std::string>& /*folder*/) {}
+  /// The path follows the directory if that is renamed during the sync.
+  virtual void sync_directory(const std::shared_ptr<const std::string>& /*directory*/) {}
 };
 
 /// Returns the inode number of a file that has no other.

@@ -14,13 +14,13 @@
 namespace atomix::guest {
 
 /// Has the file sdk.jsonl, for programs without an SDK. Guests may add other files.
-inline constexpr const char* folder_of_assertions = "/dev/antithesis";
+inline constexpr const char* directory_of_assertions = "/dev/antithesis";
 
 /// Each file looks like a terminal, so that programs do not buffer what they write. It stores
 /// nothing, so neither a truncation nor a fault of the disk loses a message.
 class assertion_files final : public volume {
  public:
-  /// Messages go to the node's `on_line`. `scratch` holds the other files of the folder.
+  /// Messages go to the node's `on_line`. `scratch` holds the other files of the directory.
   [[nodiscard]] static std::shared_ptr<assertion_files> mount(
       node_state& node, const std::shared_ptr<volume>& scratch);
 
@@ -33,7 +33,7 @@ class assertion_files final : public volume {
 
   std::optional<file_status> status(const std::string& path) override;
   std::string link_target(const std::string& /*path*/) override { throw call_error{EINVAL}; }
-  std::vector<std::string> list(const std::string& /*folder*/) override { return {}; }
+  std::vector<std::string> list(const std::string& /*directory*/) override { return {}; }
   std::shared_ptr<open_file> open(const std::string& path, int flags) override;
   void change(const std::string& /*path*/, const status_change& /*what*/) override {}
 

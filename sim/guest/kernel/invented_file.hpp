@@ -38,9 +38,10 @@ using invented_files = std::map<std::string, invented_file>;
 void add_socket_lists(const node_state& node, invented_files& all);
 /// Adds the files of /proc that describe the host and its load.
 void add_statistics(node_state& node, invented_files& all);
-/// Adds `stat`, `statm` and `status` to the folder of a process. `first` is its first thread.
-void add_statistics_of_process(const thread& first, const std::string& folder, invented_files& all);
+/// Adds `stat`, `statm` and `status` to the directory of a process. `first` is its first thread.
+void add_statistics_of_process(
+    const thread& first, const std::string& directory, invented_files& all);
 /// Adds the same for process 1, which only adopts orphans, and its name and arguments.
-void add_statistics_of_init(const std::string& folder, invented_files& all);
+void add_statistics_of_init(const std::string& directory, invented_files& all);
 
 }  // namespace atomix::guest

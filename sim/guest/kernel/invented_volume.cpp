@@ -21,7 +21,7 @@ namespace atomix::guest {
 
 namespace {
 
-constexpr const char* folder_of_init = "/proc/1";
+constexpr const char* directory_of_init = "/proc/1";
 
 // A plain name has only IPv4, so that a server which listens at 0.0.0.0 gets all its clients.
 std::string text_of_hosts(const std::vector<std::string>& names) {
@@ -106,11 +106,11 @@ std::string text_of_mappings(const thread& of) {
 }
 
 // All processes see the same mounts.
-void add_mount_lists(node_state& node, const std::string& folder, invented_files& all) {
+void add_mount_lists(node_state& node, const std::string& directory, invented_files& all) {
   for (const auto& [name, make] :
        {std::pair{"/mounts", &text_of_mounts}, {"/mountinfo", &text_of_mountinfo}})
-    all[folder + name] =
-        invented_file::made_by(folder + name, std::bind_front(make, std::ref(node)));
+    all[directory + name] =
+        invented_file::made_by(directory + name, std::bind_front(make, std::ref(node)));
 }
 
 class invented_volume final : public volume {
@@ -125,8 +125,8 @@ class invented_volume final : public volume {
     add_device("/dev/urandom", random);
     add_socket_lists(node, fixed_);
     add_statistics(node, fixed_);
-    add_statistics_of_init(folder_of_init, fixed_);
-    add_mount_lists(node, folder_of_init, fixed_);
+    add_statistics_of_init(directory_of_init, fixed_);
+    add_mount_lists(node, directory_of_init, fixed_);
     fixed_["/dev/ptmx"] = {
         S_IFCHR | 0666, {}, std::bind_front(terminal_end::open_master, std::ref(node.terminals))};
   }
@@ -137,7 +137,7 @@ class invented_volume final : public volume {
     const invented_files all = files_near(path);
     const auto found = all.find(path);
     file_status told{S_IFDIR | 0555, device_of_invented_file(path), number_of_path(path)};
-    if (is_within(path, folder_of_init)) told.owner = 0;
+    if (is_within(path, directory_of_init)) told.owner = 0;
     if (found != all.end()) {
       told.mode = found->second.mode;
       told.size = std::ssize(found->second.text);
@@ -157,11 +157,11 @@ class invented_volume final : public volume {
     require(S_ISLNK(file.mode) || (file.open && !file.text.empty()), EINVAL);
     return file.text;
   }
-  std::vector<std::string> list(const std::string& folder) override {
+  std::vector<std::string> list(const std::string& directory) override {
     std::vector<std::string> names;
-    for (const auto& [path, file] : files_near(folder)) {
-      const std::size_t begin = folder.size() + 1;
-      if (is_within(path, folder))
+    for (const auto& [path, file] : files_near(directory)) {
+      const std::size_t begin = directory.size() + 1;
+      if (is_within(path, directory))
         names.push_back(path.substr(begin, path.find('/', begin) - begin));
     }
     return names;
@@ -190,8 +190,8 @@ class invented_volume final : public volume {
     if (node_.serving != nullptr)
       all["/proc/self"] = invented_file::link_to(std::to_string(node_.serving->owner->id));
     for (const std::shared_ptr<thread>& each : node_.threads) {
-      const std::string folder = absl::StrCat("/proc/", each->owner->id);
-      if (path == "/proc" || is_within(path, folder)) add_process(*each, folder, all);
+      const std::string directory = absl::StrCat("/proc/", each->owner->id);
+      if (path == "/proc" || is_within(path, directory)) add_process(*each, directory, all);
     }
     return all;
   }
@@ -214,32 +214,32 @@ class invented_volume final : public volume {
     return all;
   }
 
-  static void add_process(const thread& one, const std::string& folder, invented_files& all) {
+  static void add_process(const thread& one, const std::string& directory, invented_files& all) {
     const process& p = *one.owner;
-    all[absl::StrCat(folder, "/task/", one.id, "/comm")] =
+    all[absl::StrCat(directory, "/task/", one.id, "/comm")] =
         invented_file::with_text(one.name + "\n");
-    if (!all.try_emplace(folder + "/comm", invented_file::with_text(one.name + "\n")).second)
+    if (!all.try_emplace(directory + "/comm", invented_file::with_text(one.name + "\n")).second)
       return;
-    all[folder + "/exe"] = invented_file::link_to(p.program);
-    all[folder + "/cwd"] = invented_file::link_to(*p.folder);
-    all[folder + "/cmdline"] = invented_file::with_text(with_terminators(p.arguments));
-    all[folder + "/environ"] = invented_file::with_text(with_terminators(p.environment));
-    all[folder + "/auxv"] = invented_file::with_text(p.memory ? p.memory->auxiliary_vector : "");
-    add_statistics_of_process(one, folder, all);
-    add_mount_lists(one.node, folder, all);
-    all[folder + "/maps"] =
-        invented_file::made_by(folder + "/maps", [&one] { return text_of_mappings(one); });
+    all[directory + "/exe"] = invented_file::link_to(p.program);
+    all[directory + "/cwd"] = invented_file::link_to(*p.directory);
+    all[directory + "/cmdline"] = invented_file::with_text(with_terminators(p.arguments));
+    all[directory + "/environ"] = invented_file::with_text(with_terminators(p.environment));
+    all[directory + "/auxv"] = invented_file::with_text(p.memory ? p.memory->auxiliary_vector : "");
+    add_statistics_of_process(one, directory, all);
+    add_mount_lists(one.node, directory, all);
+    all[directory + "/maps"] =
+        invented_file::made_by(directory + "/maps", [&one] { return text_of_mappings(one); });
     for (const auto& [number, entry] : p.files.all()) {
       const std::shared_ptr<open_file>& file = entry.file;
-      // The status of an open folder would come from this volume, if the folder is in it.
-      const bool is_folder = dynamic_cast<const open_folder*>(file.get()) != nullptr;
-      const mode_t mode = is_folder ? S_IFDIR : file->status().mode;
-      const bool has_name = is_folder || (S_ISREG(mode) && file->status().links != 0);
+      // The status of an open directory would come from this volume, if the directory is in it.
+      const bool is_directory = dynamic_cast<const open_directory*>(file.get()) != nullptr;
+      const mode_t mode = is_directory ? S_IFDIR : file->status().mode;
+      const bool has_name = is_directory || (S_ISREG(mode) && file->status().links != 0);
       const auto open = [file](int flags) {
         const std::shared_ptr<open_file> again = file->reopen(flags);
         return again == nullptr ? file : again;
       };
-      all[absl::StrCat(folder, "/fd/", number)] =
+      all[absl::StrCat(directory, "/fd/", number)] =
           has_name ? invented_file::link_to(file->path()) : invented_file{mode, file->path(), open};
     }
   }
@@ -252,8 +252,8 @@ class invented_volume final : public volume {
 
 void mount_invented_files(node_state& node) {
   const auto all = std::make_shared<invented_volume>(node);
-  for (const char* folder : {"/proc", "/sys", "/dev"})
-    node.tree.mount(folder, all);
+  for (const char* directory : {"/proc", "/sys", "/dev"})
+    node.tree.mount(directory, all);
   for (const auto& [path, file] : all->fixed_files())
     if (is_within(path, "/etc")) node.tree.mount(path, all);
 }

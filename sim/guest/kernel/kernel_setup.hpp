@@ -27,7 +27,7 @@ enum class output : std::uint8_t {
 
 /// Where the SDKs of Antithesis write their assertions.
 inline constexpr const char* path_of_assertions = "/dev/assertions";
-inline constexpr const char* data_folder = "/data";
+inline constexpr const char* data_directory = "/data";
 
 struct kernel_setup {
   kernel_rules rules;
@@ -39,9 +39,9 @@ struct kernel_setup {
   bool has_shell = true;  ///< otherwise commands are only split into words
   host_view view;
   std::string working_directory;
-  std::vector<std::string> volumes{data_folder};  ///< the directories on `disk`
-  bool has_input = false;                         ///< otherwise the standard input is empty
-  std::chrono::milliseconds cpu_limit{10'000};    ///< from one system call to the next
+  std::vector<std::string> volumes{data_directory};  ///< the directories on `disk`
+  bool has_input = false;                            ///< otherwise the standard input is empty
+  std::chrono::milliseconds cpu_limit{10'000};       ///< from one system call to the next
 
   sim::disk* disk = nullptr;
   raft::file_system* disk_calls = nullptr;  ///< see `disk_access`

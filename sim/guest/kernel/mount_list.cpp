@@ -17,8 +17,8 @@ namespace {
 std::vector<std::string> mount_points(node_state& node) {
   std::vector<std::string> paths{"/"};
   for (const auto& [path, content] : node.tree.mounts()) {
-    const bool is_folder = S_ISDIR(node.tree.status(path).value_or(file_status{}).mode);
-    if (content != node.host && is_folder) paths.push_back(path);
+    const bool is_directory = S_ISDIR(node.tree.status(path).value_or(file_status{}).mode);
+    if (content != node.host && is_directory) paths.push_back(path);
   }
   return paths;
 }
@@ -37,7 +37,7 @@ const char* access_of(const file_system_kind& kind) {
 file_system_kind file_system_at(const node_state& node, const std::string& path) {
   const volume& content = node.tree.volume_of(path);
   if (content.is_writable()) {
-    if (&content == &node.tree.volume_of(data_folder))
+    if (&content == &node.tree.volume_of(data_directory))
       return {"disk", "ext4", EXT4_SUPER_MAGIC, node.setup.disk};
     return {"tmpfs", "tmpfs", TMPFS_MAGIC, node.setup.scratch.get()};
   }

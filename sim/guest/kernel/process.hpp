@@ -34,7 +34,7 @@ struct process {
   std::vector<std::string> arguments = {};
   std::vector<std::string> environment = {};  ///< as at the start of the program
   descriptor_table files = {};
-  std::shared_ptr<const std::string> folder = {};
+  std::shared_ptr<const std::string> directory = {};
   mode_t umask = 022;
   std::array<rlimit, RLIM_NLIMITS> limits{};
   std::shared_ptr<address_space> memory = {};

@@ -85,7 +85,7 @@ std::string replace_auxiliary_vector(node_state& node, tracee& fresh, std::map<w
 // Returns the path without its links, if it leads to something.
 std::optional<std::string> find_file(thread& caller, const std::string& path) {
   try {
-    std::string resolved = caller.node.tree.resolve(*caller.owner->folder, path, true);
+    std::string resolved = caller.node.tree.resolve(*caller.owner->directory, path, true);
     return caller.node.tree.status(resolved) ? std::optional{std::move(resolved)} : std::nullopt;
   } catch (const call_error&) {
     return std::nullopt;
@@ -153,7 +153,7 @@ void start_program(
   if (arguments.empty()) arguments.emplace_back();
   std::shared_ptr<open_file> file;
   for (int scripts_left = 4;; --scripts_left) {
-    const std::string resolved = node.tree.resolve(*caller.owner->folder, path, true);
+    const std::string resolved = node.tree.resolve(*caller.owner->directory, path, true);
     require(S_ISREG(node.tree.existing(resolved).mode), EACCES);
     node.tree.check_access(resolved, X_OK);
     file = node.tree.open(resolved, O_RDONLY, 0);

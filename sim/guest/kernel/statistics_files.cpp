@@ -117,12 +117,12 @@ std::string text_of_status(const process& of, const process_summary& summary) {
 void add_status_files(
     const process& of,
     const process_summary& summary,
-    const std::string& folder,
+    const std::string& directory,
     invented_files& all) {
-  all[folder + "/stat"] = invented_file::with_text(text_of_stat(of, summary));
-  all[folder + "/statm"] =
+  all[directory + "/stat"] = invented_file::with_text(text_of_stat(of, summary));
+  all[directory + "/statm"] =
       invented_file::with_text(absl::StrFormat("%1$d %1$d 0 0 0 0 0\n", pages_of_process));
-  all[folder + "/status"] = invented_file::with_text(text_of_status(of, summary));
+  all[directory + "/status"] = invented_file::with_text(text_of_status(of, summary));
 }
 
 }  // namespace
@@ -146,15 +146,15 @@ void add_statistics(node_state& node, invented_files& all) {
 }
 
 void add_statistics_of_process(
-    const thread& first, const std::string& folder, invented_files& all) {
-  add_status_files(*first.owner, {first.name, state_of(first), threads_in(first)}, folder, all);
+    const thread& first, const std::string& directory, invented_files& all) {
+  add_status_files(*first.owner, {first.name, state_of(first), threads_in(first)}, directory, all);
 }
 
-void add_statistics_of_init(const std::string& folder, invented_files& all) {
+void add_statistics_of_init(const std::string& directory, invented_files& all) {
   const process init{init_process, 0, init_process, init_process};
-  add_status_files(init, {"init", "S (sleeping)", 1, 0}, folder, all);
-  all[folder + "/comm"] = all[folder + "/task/1/comm"] = invented_file::with_text("init\n");
-  all[folder + "/cmdline"] = invented_file::with_text(std::string{"init"} + '\0');
+  add_status_files(init, {"init", "S (sleeping)", 1, 0}, directory, all);
+  all[directory + "/comm"] = all[directory + "/task/1/comm"] = invented_file::with_text("init\n");
+  all[directory + "/cmdline"] = invented_file::with_text(std::string{"init"} + '\0');
 }
 
 }  // namespace atomix::guest

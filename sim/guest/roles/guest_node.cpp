@@ -110,7 +110,7 @@ class guest_node {
   void start() {
     const std::vector<sim::user_node>& nodes = link_.stage.nodes();
     sim::disk& disk = link_.disk.media();
-    if (!disk.facts_of(data_folder))
+    if (!disk.facts_of(data_directory))
       judge_preparation(install_data(role_, nodes, link_.node, disk));
     kernel_setup setup = setup_of(role_, nodes, link_.node);
     setup.rules = rules_;
@@ -312,7 +312,7 @@ class guest_node {
   [[nodiscard]] bool is_start_empty() const {
     return young_ && kernel_->last_id() == ids_.last + 1 && !kernel_->ends().has_used_network()
            && !link_.program.after_faults && network_.has_only_guests()
-           && link_.disk.media().list(data_folder).value_or(std::vector<std::string>{}).empty();
+           && link_.disk.media().list(data_directory).value_or(std::vector<std::string>{}).empty();
   }
 
   void drop_kernel() {

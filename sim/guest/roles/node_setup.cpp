@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/roles/node_setup.hpp"
 
-#include "sim/guest/base/folder_alias.hpp"
+#include "sim/guest/base/directory_alias.hpp"
 #include "sim/guest/base/root_path.hpp"
 #include "sim/guest/ip/name_server.hpp"
 #include "sim/guest/kernel/assertion_files.hpp"
@@ -54,7 +54,7 @@ void store_file(
 // NOLINTNEXTLINE(misc-no-recursion): the length of a path bounds it
 void copy_tree(sim::disk& from, sim::disk& to, const std::string& path) {
   const sim::file_facts facts = from.facts_of(path).value();
-  if (!facts.is_folder) {
+  if (!facts.is_directory) {
     return store_file(
         to,
         path,
@@ -100,11 +100,11 @@ void load_entry(
 }
 
 // The order of the host's directories must not decide the numbers of the files.
-void load_tree(const std::filesystem::path& folder, sim::disk& to, const std::string& path) {
+void load_tree(const std::filesystem::path& directory, sim::disk& to, const std::string& path) {
   const std::set<std::filesystem::directory_entry> sorted(
-      std::filesystem::recursive_directory_iterator{folder}, {});
+      std::filesystem::recursive_directory_iterator{directory}, {});
   for (const std::filesystem::directory_entry& each : sorted)
-    load_entry(each, to, child_of(path, each.path().lexically_relative(folder).string()));
+    load_entry(each, to, child_of(path, each.path().lexically_relative(directory).string()));
 }
 
 // As in a container, a writable directory begins with the files that the root has there.
@@ -205,7 +205,7 @@ absl::StatusOr<std::unique_ptr<prepared_data>> make_data(
   try {
     for (const std::string& volume : setup.volumes)
       make_writable_directory(role.options.root, volume, made->disk);
-    if (!role.options.data.empty()) load_tree(role.options.data, made->disk, data_folder);
+    if (!role.options.data.empty()) load_tree(role.options.data, made->disk, data_directory);
     setup.command = role.options.prepare;
     const std::string wrong =
         setup.command.empty() ? "" : run_preparation(role, std::move(setup), *made);
@@ -227,7 +227,7 @@ kernel_setup setup_of(
   kernel_setup setup;
   setup.host_name = nodes[node].name;
   setup.working_directory =
-      role.working_directory.empty() ? alias_of_folder : role.working_directory;
+      role.working_directory.empty() ? alias_of_directory : role.working_directory;
   std::map<std::string, std::string> variables{
       {"PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"},
       {"HOME", "/tmp"},
@@ -237,7 +237,7 @@ kernel_setup setup_of(
       {"TZ", "UTC"},
       {"TERM", "dumb"},
       {"ANTITHESIS_SDK_LOCAL_OUTPUT", path_of_assertions},
-      {"ANTITHESIS_OUTPUT_DIR", folder_of_assertions},
+      {"ANTITHESIS_OUTPUT_DIR", directory_of_assertions},
       {"HOSTNAME", setup.host_name},
       {"NODE", setup.host_name},
       {"INDEX", setup.host_name.substr(nodes[node].role.size())},
@@ -248,7 +248,7 @@ kernel_setup setup_of(
     absl::StrAppend(&hosts, hosts.empty() ? "" : " ", nodes[i].name);
     setup.hosts.push_back(nodes[i].name);
   }
-  if (!options.root.empty()) variables["FOLDER"] = alias_of_folder;
+  if (!options.root.empty()) variables["FOLDER"] = alias_of_directory;
   for (const auto& [name, text] : options.environment)
     variables[name] = text;
   for (const auto& [name, text] : variables)

@@ -32,8 +32,9 @@ struct preparation {
     const role_settings& role, const std::vector<sim::user_node>& nodes, std::size_t node);
 /// Returns what the role's `date` adds to the time of day.
 [[nodiscard]] moment shift_of_date(const role_settings& role);
-/// Gives `disk` the folder /data and the other volumes, with the prepared files. They are durable.
-/// Errors: invalid_argument, with the output of a command that has failed without a violation.
+/// Gives `disk` the directory /data and the other volumes, with the prepared files. They are
+/// durable. Errors: invalid_argument, with the output of a command that has failed without a
+/// violation.
 [[nodiscard]] absl::StatusOr<preparation> install_data(
     const role_settings& role,
     const std::vector<sim::user_node>& nodes,

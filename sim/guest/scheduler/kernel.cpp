@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/scheduler/kernel.hpp"
 
-#include "sim/guest/base/folder_alias.hpp"
+#include "sim/guest/base/directory_alias.hpp"
 #include "sim/guest/files/pipe.hpp"
 #include "sim/guest/kernel/invented_volume.hpp"
 #include "sim/guest/kernel/lifecycle.hpp"
@@ -44,7 +44,7 @@ pid_t kernel::start(
       std::make_shared<process>(process{id, init_process, id, init_process});
   first->command = id;
   first->own.started_at = node_.setup.monotonic();
-  first->folder = node_.tree.hold_folder(node_.setup.working_directory);
+  first->directory = node_.tree.hold_directory(node_.setup.working_directory);
   first->limits.fill({RLIM_INFINITY, RLIM_INFINITY});
   first->limits[RLIMIT_NOFILE] = {1'024, 65'536};
   first->limits[RLIMIT_STACK].rlim_cur = 8U << 20U;
@@ -96,17 +96,17 @@ void kernel::mount_volumes() {
   const auto scratch = std::make_shared<stored_volume>(
       disk_access{*setup.scratch, *setup.scratch, node_.clock, setup.rules, 3});
   node_.tree.mount("/", node_.host);
-  node_.tree.mount(alias_of_folder, node_.host);
+  node_.tree.mount(alias_of_directory, node_.host);
   if (!setup.view.root.empty()) node_.tree.mount("/run", scratch);
-  for (const char* folder : {"/tmp", "/var/tmp", "/dev/shm"}) {
-    setup.scratch->make_directory(folder).IgnoreError();
-    node_.tree.mount(folder, scratch);
+  for (const char* directory : {"/tmp", "/var/tmp", "/dev/shm"}) {
+    setup.scratch->make_directory(directory).IgnoreError();
+    node_.tree.mount(directory, scratch);
   }
   for (const std::string& each : setup.volumes)
     node_.tree.mount(each, data_);
   mount_invented_files(node_);
   assertions_ = assertion_files::mount(node_, scratch);
-  if (setup.view.root.empty()) node_.tree.mount(setup.view.folder, node_.host);
+  if (setup.view.root.empty()) node_.tree.mount(setup.view.directory, node_.host);
   for (const std::string& path : setup.view.shown)
     node_.tree.mount(path, node_.host);
 }

@@ -34,7 +34,7 @@ struct command_options {
   std::string folder = ".";            ///< the working directory, which guests can read
   std::vector<std::string> show = {};  ///< further paths of the host below /tmp or /data
   std::map<std::string, std::string> environment = {};  ///< further variables
-  std::string data = {};     ///< a folder of the host whose files /data begins with
+  std::string data = {};     ///< a directory of the host whose files /data begins with
   std::string prepare = {};  ///< a command that fills /data, once for each node
   /// The date at which each run begins. By default that is 2020-01-01.
   std::optional<std::chrono::sys_days> date = {};

@@ -51,7 +51,7 @@ struct role_settings {
   pattern ready = {};
   pattern never = {};
   std::vector<tag> tags = {};
-  std::string working_directory = {};  ///< that of its image; empty: its folder
+  std::string working_directory = {};  ///< that of its image; empty: `options.folder`
   bool has_shell = true;               ///< a root may lack /bin/sh
 };
 

@@ -2,7 +2,7 @@
 #include "sim/guest/settings/root_settings.hpp"
 
 #include "sim/guest/base/command_words.hpp"
-#include "sim/guest/base/folder_alias.hpp"
+#include "sim/guest/base/directory_alias.hpp"
 #include "sim/guest/base/root_path.hpp"
 #include "sim/guest/images/image.hpp"
 #include "sim/world/record/escape.hpp"

@@ -8,7 +8,7 @@ namespace atomix::guest {
 
 /// Unpacks the role's image, and takes from it what the role does not say. Afterwards the root is
 /// an absolute path, and the volumes are apart from each other and from /data.
-/// Requires: the role's folder is absolute. Errors: as `check_settings`.
+/// Requires: `options.folder` is absolute. Errors: as `check_settings`.
 [[nodiscard]] absl::Status complete_root(role_settings& role);
 
 }  // namespace atomix::guest

@@ -26,12 +26,13 @@ own_processor::own_processor() {
   ::sched_setaffinity(0, sizeof one, &one);
 }
 
-// An advisory lock on the processor's folder tells other simulators, and leaves nothing behind.
+// An advisory lock on the processor's directory tells other simulators, and leaves nothing behind.
 bool own_processor::take(std::size_t processor) {
   try {
-    real_file folder =
+    real_file directory =
         real_file::for_reading(absl::StrCat("/sys/devices/system/cpu/cpu", processor));
-    if (::flock(folder.descriptor(), LOCK_EX | LOCK_NB) == 0) claim_.emplace(std::move(folder));
+    if (::flock(directory.descriptor(), LOCK_EX | LOCK_NB) == 0)
+      claim_.emplace(std::move(directory));
   } catch (const call_error&) {  // without /sys, the present processor is kept
   }
   return claim_.has_value();

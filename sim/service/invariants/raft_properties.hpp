@@ -41,7 +41,7 @@ class step_watcher {
   virtual void stepped(const raft::status& now, const raft::effects& out) = 0;
 };
 
-/// One step of a core, for checks outside this folder.
+/// One step of a core, for checks outside this directory.
 struct core_step {
   const raft::core& after;
   const raft::status& now;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The resource types of the catalog as the simulator knows them. Each has a folder here,
+/// \file The resource types of the catalog as the simulator knows them. Each has a directory here,
 /// with its specification and its generator of calls.
 #pragma once
 

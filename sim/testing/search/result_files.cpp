@@ -113,15 +113,16 @@ std::string junit_of_result(const search_result& r, const search_options& limits
   return xml + "</testsuite>\n</testsuites>\n";
 }
 
-absl::Status create_folder(const std::filesystem::path& folder) {
+absl::Status ensure_directory(const std::filesystem::path& directory) {
   std::error_code error;
-  if (!folder.empty()) std::filesystem::create_directories(folder, error);
-  return error ? sim::file_error("create the directory", folder, error.value()) : absl::OkStatus();
+  if (!directory.empty()) std::filesystem::create_directories(directory, error);
+  return error ? sim::file_error("create the directory", directory, error.value())
+               : absl::OkStatus();
 }
 
 absl::Status write_file(const std::string& path, const std::string& text) {
   if (path.empty()) return absl::OkStatus();
-  if (absl::Status made = create_folder(std::filesystem::path{path}.parent_path()); !made.ok())
+  if (absl::Status made = ensure_directory(std::filesystem::path{path}.parent_path()); !made.ok())
     return made;
   sim::file_sink out{path};
   out.write(text);
@@ -158,7 +159,7 @@ std::string text_of_group(const failure_group& group) {
 absl::Status prepare_result_files(const search_options& limits, const std::string& directory) {
   if (!limits.json_file.empty() && limits.json_file == limits.junit_file)
     return absl::InvalidArgumentError("the JSON and the JUnit XML need a file each");
-  return create_folder(directory);
+  return ensure_directory(directory);
 }
 
 absl::Status write_result_files(const search_result& r, const search_options& limits) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The sources of this folder define functions of the C and C++ libraries. A user's node gets
-/// the simulator's version, and every other caller gets the real function.
+/// \file The sources of this directory define functions of the C and C++ libraries. A user's node
+/// gets the simulator's version, and every other caller gets the real function.
 #pragma once
 
 namespace atomix::testing {
@@ -13,7 +13,7 @@ void link_random_numbers();
 void link_real_calls();
 void link_real_files();
 
-/// Links all definitions of this folder into the calling program.
+/// Links all definitions of this directory into the calling program.
 inline void link_standard_library() {
   link_clocks();
   link_random_numbers();

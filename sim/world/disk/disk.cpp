@@ -94,11 +94,11 @@ disk::disk(prng rng, disk_model model)
       root_(std::make_shared<inode>()),
       changes_(std::make_unique<disk_parts::write_back>(model)),
       mappings_(std::make_unique<disk_parts::mappings>()) {
-  root_->is_folder = true;
+  root_->is_directory = true;
 }
 
 disk::~disk() {
-  changes_->empty_moved_folders();
+  changes_->empty_moved_directories();
 }
 
 absl::Status disk::planned_fault::due() {
@@ -313,7 +313,7 @@ absl::Status disk::sync(const inode_ref& target) {
 
 absl::Status disk::sync_directory(const std::string& directory) {
   const sync_scope scope = std::exchange(next_sync_, {});
-  const auto at = locate_folder(root_, "sync the directory", directory);
+  const auto at = locate_directory(root_, "sync the directory", directory);
   if (!at.ok()) return at.status();
   absl::Status error = sync_fault_.due();
   ++(error.ok() ? counts_.syncs : counts_.failed_syncs);

@@ -56,7 +56,7 @@ enum class disk_model : std::uint8_t {
   ext4,
 };
 
-/// What guests keep beside the content of a file or folder. A power cut does not change it.
+/// What guests keep beside the content of a file or directory. A power cut does not change it.
 struct file_attributes {
   std::uint64_t number = 0;  ///< of the inode
   std::optional<std::uint32_t> rights = {};
@@ -65,7 +65,7 @@ struct file_attributes {
 };
 
 struct file_facts {
-  bool is_folder = false;
+  bool is_directory = false;
   std::uint64_t size = 0;
   std::uint64_t links = 0;
   std::shared_ptr<file_attributes> attributes;
@@ -172,10 +172,10 @@ class disk final : public raft::file_system {
   void forget_faults();
   [[nodiscard]] const disk_counts& counts() const { return counts_; }
 
-  // Names and folders are in disk_names.cpp.
+  // Names and directories are in disk_names.cpp.
   /// Returns nothing if there is no such name. Requires: the path has no "." and no "..".
   [[nodiscard]] std::optional<file_facts> facts_of(const std::string& path);
-  /// The next file or folder that is made gets these, in the same operation.
+  /// The next file or directory that is made gets these, in the same operation.
   void set_next_attributes(file_attributes next) {
     next_attributes_ = std::make_shared<file_attributes>(std::move(next));
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Paths, names and folders. The errors have the codes of the POSIX file system.
+// Paths, names and directories. The errors have the codes of the POSIX file system.
 #include "sim/world/disk/disk.hpp"
 #include "sim/world/disk/parts/inode_tree.hpp"
 #include "sim/world/disk/parts/write_back.hpp"
@@ -10,7 +10,7 @@ namespace atomix::sim {
 namespace {
 
 using enum absl::StatusCode;
-using disk_parts::must_be_folder;
+using disk_parts::must_be_directory;
 using disk_parts::operation_kind;
 using disk_parts::parts_of;
 using disk_parts::refusal;
@@ -31,7 +31,7 @@ std::optional<file_facts> disk::facts_of(const std::string& path) {
   const inode_ref found = find(root_, path, disk_parts::in_cache);
   if (found == nullptr) return std::nullopt;
   give_number(*found, last_inode_number_);
-  return file_facts{found->is_folder, found->cache.size(), found->links, found->attributes};
+  return file_facts{found->is_directory, found->cache.size(), found->links, found->attributes};
 }
 
 absl::StatusOr<raft::file_id> disk::identify(const std::string& path) {
@@ -59,7 +59,7 @@ void disk::drop_name(const place& at) {
 
 // A file keeps its space until it has neither a name nor a handle.
 void disk::forget_link(const inode_ref& file) {
-  if (file->is_folder || --file->links != 0) return;
+  if (file->is_directory || --file->links != 0) return;
   named_bytes_ -= file->cache.size();
   std::erase_if(removed_, [](const inode_ref& each) { return each->handles == 0; });
   if (file->handles != 0) removed_.push_back(file);
@@ -70,11 +70,11 @@ absl::StatusOr<std::unique_ptr<raft::file>> disk::open(
   const bool creates = mode == raft::open_mode::create;
   auto at = creates ? locate(root_, "create", path) : locate_existing(root_, "open", path);
   if (!at.ok()) return at.status();
-  if (creates && must_be_folder(path))
+  if (creates && must_be_directory(path))
     return refusal(kUnavailable, "create", path, "it names a directory");
   if (creates && at->found != nullptr)
     return refusal(kAlreadyExists, "create", path, "it exists already");
-  if (!creates && at->found->is_folder)
+  if (!creates && at->found->is_directory)
     return refusal(kUnavailable, "open", path, "it is a directory");
   inode_ref file = creates ? std::make_shared<inode>() : at->found;
   if (creates) add_name(*at, file);
@@ -88,7 +88,7 @@ absl::Status disk::rename(const std::string& from, const std::string& to) {
   if (!next.ok()) return next.status();
   const inode_ref& moved = old->found;
   const inode_ref& replaced = next->found;
-  if (!moved->is_folder && must_be_folder(to))
+  if (!moved->is_directory && must_be_directory(to))
     return refusal(kUnavailable, "rename to", to, "it names a directory");
   if (ends_in_dots(from) || ends_in_dots(to))
     return refusal(kUnavailable, "rename", from, "a path ends in dots");
@@ -96,7 +96,7 @@ absl::Status disk::rename(const std::string& from, const std::string& to) {
   if (next->path.starts_with(old->path + "/"))
     return refusal(kUnavailable, "rename", from, "the new name is inside it");
   const bool holds_old = old->path.starts_with(next->path + "/");
-  if (replaced != nullptr && replaced->is_folder != moved->is_folder && !holds_old) {
+  if (replaced != nullptr && replaced->is_directory != moved->is_directory && !holds_old) {
     return refusal(
         kUnavailable, "rename to", to, "a file and a directory cannot replace each other");
   }
@@ -118,8 +118,8 @@ absl::Status disk::link(const std::string& existing, const std::string& added) {
   const auto next = locate(root_, "create", added);
   if (!next.ok()) return next.status();
   if (next->found != nullptr) return refusal(kAlreadyExists, "create", added, "it exists already");
-  if (must_be_folder(added)) return refusal(kNotFound, "create", added, "it names a directory");
-  if (old->found->is_folder)
+  if (must_be_directory(added)) return refusal(kNotFound, "create", added, "it names a directory");
+  if (old->found->is_directory)
     return refusal(kPermissionDenied, "link", existing, "it is a directory");
   add_name(*next, old->found);
   return absl::OkStatus();
@@ -128,7 +128,7 @@ absl::Status disk::link(const std::string& existing, const std::string& added) {
 absl::Status disk::remove(const std::string& path) {
   const auto at = locate_existing(root_, "remove", path);
   if (!at.ok()) return at.status();
-  if (at->found->is_folder)
+  if (at->found->is_directory)
     return refusal(kUnavailable, "remove", path, "it is a directory; use remove_directory");
   drop_name(*at);
   lost_.erase(at->path);
@@ -136,9 +136,9 @@ absl::Status disk::remove(const std::string& path) {
 }
 
 absl::Status disk::remove_directory(const std::string& directory) {
-  const auto at = locate_folder(root_, "remove", directory);
+  const auto at = locate_directory(root_, "remove", directory);
   if (!at.ok()) return at.status();
-  if (at->folder == nullptr) return refusal(kUnavailable, "remove", directory, "it is the root");
+  if (at->directory == nullptr) return refusal(kUnavailable, "remove", directory, "it is the root");
   if (ends_in_dots(directory)) return refusal(kUnavailable, "remove", directory, "it ends in dots");
   if (!at->found->entries.empty())
     return refusal(kFailedPrecondition, "remove", directory, "it is not empty");
@@ -147,7 +147,7 @@ absl::Status disk::remove_directory(const std::string& directory) {
 }
 
 absl::StatusOr<std::vector<std::string>> disk::list(const std::string& directory) {
-  const auto at = locate_folder(root_, "list", directory);
+  const auto at = locate_directory(root_, "list", directory);
   if (!at.ok()) return at.status();
   std::vector<std::string> found;
   found.reserve(at->found->entries.size());
@@ -163,9 +163,9 @@ absl::Status disk::make_directory(const std::string& directory) {
     const auto at = locate(root_, "create the directory", path.append("/").append(part) + "/");
     if (!at.ok()) return at.status();
     if (at->found != nullptr) continue;
-    const auto folder = std::make_shared<inode>();
-    folder->is_folder = true;
-    add_name(*at, folder);
+    const auto made = std::make_shared<inode>();
+    made->is_directory = true;
+    add_name(*at, made);
   }
   return absl::OkStatus();
 }

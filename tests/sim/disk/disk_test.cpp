@@ -35,21 +35,21 @@ std::unique_ptr<raft::file> create(
   return made;
 }
 
-/// Returns all names below `folder`, with the contents of files: "a/ a/b=text". A zero shows as
+/// Returns all names below `directory`, with the contents of files: "a/ a/b=text". A zero shows as
 /// '0'.
-std::string tree_of(file_system& files, const std::string& folder = "") {
+std::string tree_of(file_system& files, const std::string& directory = "") {
   std::vector<std::string> parts;
   for (std::vector<std::string> left{"/"}; !left.empty();) {
     const std::string path = std::move(left.back());
     left.pop_back();
-    if (const auto file = files.open(folder + path, open_mode::existing); file.ok()) {
+    if (const auto file = files.open(directory + path, open_mode::existing); file.ok()) {
       std::string content = (*file)->read(0, 100).value();
       std::ranges::replace(content, '\0', '0');
       parts.push_back(absl::StrCat(path.substr(2), "=", content));
       continue;
     }
     if (path != "/") parts.push_back(path.substr(2) + "/");
-    const auto names = files.list(folder + path);
+    const auto names = files.list(directory + path);
     for (const std::string& name : names.value())
       left.push_back(absl::StrCat(path, "/", name));
   }
@@ -177,7 +177,7 @@ TEST(disk, is_a_tree_after_any_crash_and_loses_nothing_after_a_kill) {
   }
 }
 
-TEST(disk, loses_a_folder_until_its_parent_is_synced) {
+TEST(disk, loses_a_directory_until_its_parent_is_synced) {
   const auto work = [](disk& d) {
     must(d.make_directory("/a"));
     create(d, "/a/f", "x", true);
@@ -187,7 +187,7 @@ TEST(disk, loses_a_folder_until_its_parent_is_synced) {
   EXPECT_THAT(outcomes(disk_model::ext4, work), ElementsAre("a/ a/f=x"));
 }
 
-TEST(disk, keeps_a_rename_into_a_synced_folder) {
+TEST(disk, keeps_a_rename_into_a_synced_directory) {
   const auto work = [](disk& d) {
     must(d.make_directory("/new"));
     must(d.make_directory("/tmp"));
@@ -200,7 +200,7 @@ TEST(disk, keeps_a_rename_into_a_synced_folder) {
     EXPECT_THAT(outcomes(model, work), ElementsAre("new/ new/f=x tmp/"));
 }
 
-TEST(disk, renames_a_folder_atomically) {
+TEST(disk, renames_a_directory_atomically) {
   const auto work = [](disk& d) {
     must(d.make_directory("/wal.tmp"));
     create(d, "/wal.tmp/f", "x", true);

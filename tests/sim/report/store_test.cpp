@@ -97,7 +97,7 @@ TEST_F(store_test, a_file_in_the_way_is_named) {
   EXPECT_NE(status.message().find("move it"), absl::string_view::npos) << status;
 }
 
-TEST_F(store_test, a_folder_named_latest_is_kept) {
+TEST_F(store_test, a_directory_named_latest_is_kept) {
   fs::create_directories(top / "latest");
   const absl::Status status = write_report(record, place());
   EXPECT_EQ(status.code(), absl::StatusCode::kFailedPrecondition) << status;

@@ -24,18 +24,18 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// A folder with the file `old` and the folder `empty`.
+/// A directory with the file `old` and the directory `empty`.
 class real_files : public ::testing::Test {
  protected:
   real_files() {
-    fs::create_directories(folder_ / "empty");
+    fs::create_directories(directory_ / "empty");
     std::ofstream{old_} << "kept";
   }
-  ~real_files() override { fs::remove_all(folder_); }
+  ~real_files() override { fs::remove_all(directory_); }
 
   [[nodiscard]] std::map<fs::path, std::uintmax_t> sizes() const {
     std::map<fs::path, std::uintmax_t> all;
-    for (const fs::directory_entry& each : fs::directory_iterator{folder_})
+    for (const fs::directory_entry& each : fs::directory_iterator{directory_})
       all[each.path()] = each.is_regular_file() ? each.file_size() : 0;
     return all;
   }
@@ -60,14 +60,14 @@ class real_files : public ::testing::Test {
          .shrink_runs = 0});
   }
 
-  const fs::path folder_ = absl::StrCat(::testing::TempDir(), "real-files-", ::getpid());
-  const fs::path old_ = folder_ / "old";
-  const fs::path new_ = folder_ / "new";
+  const fs::path directory_ = absl::StrCat(::testing::TempDir(), "real-files-", ::getpid());
+  const fs::path old_ = directory_ / "old";
+  const fs::path new_ = directory_ / "new";
 };
 
 TEST_F(real_files, a_change_fails_the_run_and_does_not_happen) {
   std::error_code error;
-  std::string pattern = folder_ / "XXXXXX";
+  std::string pattern = directory_ / "XXXXXX";
   const int opened = ::open(old_.c_str(), O_WRONLY | O_CLOEXEC);
   // clang-format off
   const std::map<std::string, std::function<void()>> changes{
@@ -87,8 +87,8 @@ TEST_F(real_files, a_change_fails_the_run_and_does_not_happen) {
       {"symlink", [&] { fs::create_symlink(old_, new_, error); }},
       {"resize", [&] { fs::resize_file(old_, 0, error); }},
       {"mkdir", [&] { fs::create_directories(new_, error); }},
-      {"remove", [&] { fs::remove(folder_ / "empty", error); }},
-      {"remove_all", [&] { fs::remove_all(folder_, error); }}};
+      {"remove", [&] { fs::remove(directory_ / "empty", error); }},
+      {"remove_all", [&] { fs::remove_all(directory_, error); }}};
   // clang-format on
   const auto before = sizes();
   for (const auto& [name, change] : changes) {
@@ -105,8 +105,8 @@ TEST_F(real_files, a_change_fails_the_run_and_does_not_happen) {
 
 TEST_F(real_files, reads_devices_open_logs_traces_and_reports_work) {
   const bank::variable seed{"ATOMIX_SEED", "1"};
-  const bank::variable trace{"ATOMIX_TRACE", (folder_ / "trace").c_str()};
-  const bank::variable report{"ATOMIX_REPORT", (folder_ / "report").c_str()};
+  const bank::variable trace{"ATOMIX_TRACE", (directory_ / "trace").c_str()};
+  const bank::variable report{"ATOMIX_REPORT", (directory_ / "report").c_str()};
   std::ofstream log{new_};
   std::string read;
   const testing::result r = run([&] {
@@ -117,7 +117,7 @@ TEST_F(real_files, reads_devices_open_logs_traces_and_reports_work) {
   ASSERT_TRUE(r.ok()) << r;
   EXPECT_EQ(read, "kept");
   EXPECT_GT(fs::file_size(new_), 0U);
-  EXPECT_GT(fs::file_size(folder_ / "trace"), 0U);
+  EXPECT_GT(fs::file_size(directory_ / "trace"), 0U);
   EXPECT_TRUE(fs::exists(r.report)) << r;
 }
 

@@ -149,8 +149,8 @@ absl::Status backup_target::commit() {
   if (auto s = files->rename(draft_, path_); !s.ok()) return s;
   draft_to_remove = nullptr;
   draft_.clear();
-  const std::string folder = std::filesystem::path(path_).parent_path().string();
-  return files->sync_directory(folder.empty() ? "." : folder);
+  const std::string directory = std::filesystem::path(path_).parent_path().string();
+  return files->sync_directory(directory.empty() ? "." : directory);
 }
 
 }  // namespace atomix::tools

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The files and folders of a simulated disk, and the operations on them.
+/// \file The files and directories of a simulated disk, and the operations on them.
 #pragma once
 
 #include "sim/world/disk/pages.hpp"
@@ -28,7 +28,7 @@ enum class operation_kind : std::uint8_t {
   truncate,
   sync,
   failed_sync,
-  create,  ///< a new name: of a new file or folder, or a hard link
+  create,  ///< a new name: of a new file or directory, or a hard link
   rename,
   remove,
   sync_directory,
@@ -38,11 +38,11 @@ enum class operation_kind : std::uint8_t {
   return kind == operation_kind::sync || kind == operation_kind::sync_directory;
 }
 
-/// A name in a folder.
+/// A name in a directory.
 struct place {
-  inode_ref folder = {};  // null for the root
-  std::string path = {};  // without "//", "." and ".."
-  inode_ref found = {};   // what had this name when it was looked up
+  inode_ref directory = {};  // null for the root
+  std::string path = {};     // without "//", "." and ".."
+  inode_ref found = {};      // what had this name when it was looked up
 
   [[nodiscard]] std::string_view name() const {
     return std::string_view{path}.substr(path.rfind('/') + 1);
@@ -61,14 +61,14 @@ struct operation {
   std::uint64_t sequence = 0;
   sync_scope scope = {};  // of a sync
 
-  [[nodiscard]] bool moves_folder() const;
+  [[nodiscard]] bool moves_directory() const;
 };
 
-/// A file or a folder.
+/// A file or a directory.
 struct inode {
-  bool is_folder = false;
-  names entries;          // of a folder, as processes see them
-  names durable_entries;  // of a folder, as the media hold them
+  bool is_directory = false;
+  names entries;          // of a directory, as processes see them
+  names durable_entries;  // of a directory, as the media hold them
   std::string path;       // its latest name, for reports
   std::size_t links = 0;  // of a file: its names in the cache
   std::size_t handles = 0;
@@ -93,8 +93,8 @@ struct inode {
   }
 };
 
-inline bool operation::moves_folder() const {
-  return kind == operation_kind::rename && target->is_folder;
+inline bool operation::moves_directory() const {
+  return kind == operation_kind::rename && target->is_directory;
 }
 
 }  // namespace atomix::sim::disk_parts

@@ -27,18 +27,18 @@ absl::StatusOr<place> locate(const inode_ref& root, const char* verb, const std:
   place at{.found = root};
   for (const std::string& part : parts_of(path)) {
     if (at.found == nullptr) return refusal(kNotFound, verb, path, "its directory does not exist");
-    if (!at.found->is_folder)
+    if (!at.found->is_directory)
       return refusal(kUnavailable, verb, path, "a part of it is no directory");
     if (part.size() > name_bytes_max)
       return refusal(kInvalidArgument, verb, path, "a name has more than 255 bytes");
     if (part == "..") at = *locate(root, verb, at.path.substr(0, at.path.rfind('/')) + "/");
     if (part == "." || part == "..") continue;
-    at.folder = std::move(at.found);
+    at.directory = std::move(at.found);
     at.path.append("/").append(part);
-    const auto entry = at.folder->entries.find(part);
-    at.found = entry == at.folder->entries.end() ? nullptr : entry->second;
+    const auto entry = at.directory->entries.find(part);
+    at.found = entry == at.directory->entries.end() ? nullptr : entry->second;
   }
-  if (at.found != nullptr && !at.found->is_folder && must_be_folder(path))
+  if (at.found != nullptr && !at.found->is_directory && must_be_directory(path))
     return refusal(kUnavailable, verb, path, "it is no directory");
   return at;
 }
@@ -51,7 +51,7 @@ absl::StatusOr<place> locate_existing(
   return at;
 }
 
-absl::StatusOr<place> locate_folder(
+absl::StatusOr<place> locate_directory(
     const inode_ref& root, const char* verb, const std::string& path) {
   return locate_existing(root, verb, path.empty() ? path : path + "/");
 }
@@ -69,23 +69,23 @@ inode_ref find(const inode_ref& root, const std::string& path, view in) {
 
 names walk(const inode_ref& root, view in) {
   names all;
-  std::vector<std::pair<std::string, const inode*>> folders{{"", root.get()}};
-  while (!folders.empty()) {
-    const auto [path, folder] = std::move(folders.back());
-    folders.pop_back();
-    for (const auto& [name, each] : folder->*in) {
+  std::vector<std::pair<std::string, const inode*>> directories{{"", root.get()}};
+  while (!directories.empty()) {
+    const auto [path, directory] = std::move(directories.back());
+    directories.pop_back();
+    for (const auto& [name, each] : directory->*in) {
       const auto added = all.emplace(std::string{path}.append("/").append(name), each).first;
-      if (each->is_folder) folders.emplace_back(added->first, each.get());
+      if (each->is_directory) directories.emplace_back(added->first, each.get());
     }
   }
   return all;
 }
 
 void change_names(const operation& change, view in) {
-  if (change.from.folder != nullptr)
-    ((*change.from.folder).*in).erase(std::string{change.from.name()});
-  if (change.to.folder != nullptr)
-    ((*change.to.folder).*in)[std::string{change.to.name()}] = change.target;
+  if (change.from.directory != nullptr)
+    ((*change.from.directory).*in).erase(std::string{change.from.name()});
+  if (change.to.directory != nullptr)
+    ((*change.to.directory).*in)[std::string{change.to.name()}] = change.target;
 }
 
 std::uint64_t recount_links(const inode_ref& root) {
@@ -106,7 +106,7 @@ inode_ref durable_copy(const inode_ref& root, view in, bool keeps_rot) {
   for (std::vector left{std::pair{root, copy}}; !left.empty();) {
     const auto [original, twin] = std::move(left.back());
     left.pop_back();
-    twin->is_folder = original->is_folder;
+    twin->is_directory = original->is_directory;
     twin->attributes = original->attributes;
     twin->cache = twin->media = in == in_cache ? original->cache : original->media;
     if (keeps_rot) twin->rot = original->rot;

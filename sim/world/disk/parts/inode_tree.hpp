@@ -13,7 +13,7 @@
 
 namespace atomix::sim::disk_parts {
 
-/// The names of folders as processes see them, or as the media hold them.
+/// The names of directories as processes see them, or as the media hold them.
 using view = names inode::*;
 inline constexpr view in_cache = &inode::entries;
 inline constexpr view on_media = &inode::durable_entries;
@@ -22,7 +22,7 @@ inline constexpr view on_media = &inode::durable_entries;
 [[nodiscard]] absl::Status refusal(
     absl::StatusCode code, const char* verb, const std::string& path, const char* cause);
 [[nodiscard]] std::vector<std::string> parts_of(const std::string& path);
-[[nodiscard]] inline bool must_be_folder(const std::string& path) {
+[[nodiscard]] inline bool must_be_directory(const std::string& path) {
   return path.ends_with('/');
 }
 
@@ -31,11 +31,11 @@ inline constexpr view on_media = &inode::durable_entries;
     const inode_ref& root, const char* verb, const std::string& path);
 [[nodiscard]] absl::StatusOr<place> locate_existing(
     const inode_ref& root, const char* verb, const std::string& path);
-[[nodiscard]] absl::StatusOr<place> locate_folder(
+[[nodiscard]] absl::StatusOr<place> locate_directory(
     const inode_ref& root, const char* verb, const std::string& path);
 /// Null if there is no such name. Requires: the path has no "." and no "..".
 [[nodiscard]] inode_ref find(const inode_ref& root, const std::string& path, view in);
-/// Returns all files and folders, by path.
+/// Returns all files and directories, by path.
 [[nodiscard]] names walk(const inode_ref& root, view in);
 
 /// Takes away and gives the names that `change` does.

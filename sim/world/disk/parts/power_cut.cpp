@@ -10,10 +10,10 @@ namespace atomix::sim::disk_parts {
 
 void power_cut::keep_some_names(const std::vector<operation>& changes) {
   std::vector<bool> is_kept;
-  bool may_move_folders = true;  // see `write_back::settle_names`
+  bool may_move_directories = true;  // see `write_back::settle_names`
   for (const operation& change : changes) {
-    is_kept.push_back(rng_.chance(1, 2) && (may_move_folders || !change.moves_folder()));
-    if (!is_kept.back() && change.moves_folder()) may_move_folders = false;
+    is_kept.push_back(rng_.chance(1, 2) && (may_move_directories || !change.moves_directory()));
+    if (!is_kept.back() && change.moves_directory()) may_move_directories = false;
   }
   // A rename needs the earlier ones of its file, or the file would keep an old name as well.
   std::set<const inode*> renamed;  // only looked up

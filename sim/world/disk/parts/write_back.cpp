@@ -63,15 +63,15 @@ const operation& write_back::add(operation done) {
   done.sequence = ++sequence_;
   done.replaces = done.to.found != nullptr;
   done.from.found = done.to.found = nullptr;
-  if (done.moves_folder()) note_move(done.target);
+  if (done.moves_directory()) note_move(done.target);
   return in_flight_.emplace_back(std::move(done));
 }
 
-void write_back::note_move(const inode_ref& folder) {
-  std::erase_if(moved_folders_, [&folder](const inode_ref& each) {
-    return each == folder || each.use_count() == 1;
+void write_back::note_move(const inode_ref& directory) {
+  std::erase_if(moved_directories_, [&directory](const inode_ref& each) {
+    return each == directory || each.use_count() == 1;
   });
-  moved_folders_.push_back(folder);
+  moved_directories_.push_back(directory);
 }
 
 bool write_back::is_writing(const inode_ref& file) const {
@@ -200,25 +200,25 @@ void write_back::settle_files(bool all_of_it) {
   }
 }
 
-// A rename is atomic, so the sync of either folder settles all of it. That needs the earlier
-// changes of its two names too. Folders move in order, or one could end up inside itself.
-void write_back::settle_names(const inode_ref& folder, std::uint64_t last_covered) {
+// A rename is atomic, so the sync of either directory settles all of it. That needs the earlier
+// changes of its two names too. Directories move in order, or one could end up inside itself.
+void write_back::settle_names(const inode_ref& directory, std::uint64_t last_covered) {
   std::set<std::pair<const inode*, std::string_view>> needed;  // only looked up
-  bool moves_folder = false;
+  bool moves_directory = false;
   std::vector<bool> is_due(unsynced_names_.size());
   for (std::size_t i = is_due.size(); i-- > 0;) {
     const operation& change = unsynced_names_[i];
     if (change.sequence > last_covered) continue;
     const auto is_needed = [&](const place& at) {
-      return at.folder == folder || needed.contains({at.folder.get(), at.name()});
+      return at.directory == directory || needed.contains({at.directory.get(), at.name()});
     };
-    is_due[i] =
-        is_needed(change.from) || is_needed(change.to) || (moves_folder && change.moves_folder());
+    is_due[i] = is_needed(change.from) || is_needed(change.to)
+                || (moves_directory && change.moves_directory());
     if (!is_due[i]) continue;
-    moves_folder = moves_folder || change.moves_folder();
+    moves_directory = moves_directory || change.moves_directory();
     for (const place* at : {&change.from, &change.to}) {
-      if (at->folder != nullptr && at->folder != folder)
-        needed.emplace(at->folder.get(), at->name());
+      if (at->directory != nullptr && at->directory != directory)
+        needed.emplace(at->directory.get(), at->name());
     }
   }
   std::vector<operation> left;
@@ -260,15 +260,15 @@ std::vector<inode_ref*> write_back::references() {
   std::vector<inode_ref*> all;
   for (auto* changes : {&unsynced_names_, &in_flight_}) {
     for (operation& each : *changes)
-      all.insert(all.end(), {&each.target, &each.from.folder, &each.to.folder});
+      all.insert(all.end(), {&each.target, &each.from.directory, &each.to.directory});
   }
-  for (inode_ref& each : moved_folders_)
+  for (inode_ref& each : moved_directories_)
     all.push_back(&each);
   return all;
 }
 
-void write_back::empty_moved_folders() {
-  for (const inode_ref& each : moved_folders_) {
+void write_back::empty_moved_directories() {
+  for (const inode_ref& each : moved_directories_) {
     each->entries.clear();
     each->durable_entries.clear();
   }

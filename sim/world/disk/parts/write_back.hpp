@@ -40,23 +40,23 @@ class write_back {
   void swap_changes(write_back& other);
   /// Returns the references to inodes that the changes hold, for a copy of the disk.
   [[nodiscard]] std::vector<inode_ref*> references();
-  /// Call when the disk ends. After moves, a folder may hold another in the cache and lie in it on
-  /// the media, so that neither would be freed.
-  void empty_moved_folders();
+  /// Call when the disk ends. After moves, a directory may hold another in the cache and lie in it
+  /// on the media, so that neither would be freed.
+  void empty_moved_directories();
 
  private:
   void carry_out(std::size_t count, bool all_of_it);
   void settle_files(bool all_of_it);
-  void settle_names(const inode_ref& folder, std::uint64_t last_covered);
+  void settle_names(const inode_ref& directory, std::uint64_t last_covered);
   void commit_journal_up_to(std::uint64_t sequence);
   void touch(const inode_ref& file);
-  void note_move(const inode_ref& folder);
+  void note_move(const inode_ref& directory);
 
   disk_model model_;
   std::vector<operation> in_flight_;       // since `complete_syncs`
   std::vector<operation> unsynced_names_;  // older changes of names that are not durable yet
   std::vector<inode_ref> touched_;         // files that `settle_files` must look at
-  std::vector<inode_ref> moved_folders_;
+  std::vector<inode_ref> moved_directories_;
   std::uint64_t sequence_ = 0;   // of the last operation
   std::uint64_t committed_ = 0;  // ext4: the journal holds the operations up to this one
 };

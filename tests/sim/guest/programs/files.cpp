@@ -18,13 +18,13 @@ namespace {
 void show_status(const char* path) {
   struct stat file{};
   if (SHOW(lstat(path, &file)) != 0) return;
-  const bool is_folder = S_ISDIR(file.st_mode);
+  const bool is_directory = S_ISDIR(file.st_mode);
   std::printf(
       "%s: mode %o, %lu links, %ld bytes\n",
       path,
       file.st_mode,
-      is_folder ? 0 : file.st_nlink,
-      is_folder ? 0 : file.st_size);
+      is_directory ? 0 : file.st_nlink,
+      is_directory ? 0 : file.st_size);
 }
 
 long lock_range(int file, int command, short type, long start, long length) {
@@ -104,14 +104,14 @@ void use_names() {
   SHOW(utimensat(AT_FDCWD, "hard", times, 0) + statx(AT_FDCWD, "soft", 0, STATX_MTIME, &more));
   SHOW(more.stx_mtime.tv_sec);
   DIR* const listing = opendir("d");
-  const int folder = listing == nullptr ? -1 : dirfd(listing);
-  if (folder < 0) std::abort();
+  const int directory = listing == nullptr ? -1 : dirfd(listing);
+  if (directory < 0) std::abort();
   SHOW(
-      rename("d", "moved") + mkdirat(folder, "new", 0755) + fsync(folder)
-      + unlinkat(folder, "e", AT_REMOVEDIR));
+      rename("d", "moved") + mkdirat(directory, "new", 0755) + fsync(directory)
+      + unlinkat(directory, "e", AT_REMOVEDIR));
   for (const char* path : {"hard", "soft", "moved", "moved/new", "d"})
     show_status(path);
-  SHOW(fchdir(folder) + chdir("new/.."));
+  SHOW(fchdir(directory) + chdir("new/.."));
   char place[4096] = {};
   if (getcwd(place, sizeof place) != nullptr) std::puts(std::strrchr(place, '/'));
   std::set<std::string> names;
