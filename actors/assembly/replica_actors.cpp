@@ -173,7 +173,7 @@ void running_replica::give_up(const absl::Status& why) {
   if (setup_.on_failure) setup_.on_failure(why);
 }
 
-// A disk that damages files faster than the member mends them needs an operator.
+// A disk that damages files faster than the member repairs them needs an operator.
 void running_replica::on_node_failure(const absl::Status& why) {
   constexpr std::size_t failures_max = 3;
   constexpr std::chrono::minutes period{10};
@@ -254,7 +254,7 @@ absl::Status running_replica::launch() {
         "A leader has admitted this member, which now gets the data from it. The damaged files are "
         "set aside as *.damaged, and may be deleted.");
   } else if (!applicant_) {
-    view_->damage->mended_all(plain_log_, "The files were intact when they were read again.");
+    view_->damage->repaired_all(plain_log_, "The files were intact when they were read again.");
   }
   spawn_actors(*std::move(opened));
   return absl::OkStatus();

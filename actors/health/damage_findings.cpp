@@ -14,15 +14,15 @@ void add_damage_findings(const member_answers& given, cluster_health& to) {
   for (const auto& [endpoint, answer] : given) {
     if (!answer.ok() || answer->damage.found == 0 || !seen.insert(answer->id).second) continue;
     const damage_status& damage = answer->damage;
-    const bool is_mended = damage.mended == damage.found;
+    const bool is_repaired = damage.mended == damage.found;
     const std::string sentence = absl::StrCat(
         escaped(answer->name),
-        is_mended ? " has mended a damaged file: " : " has a damaged file: ",
+        is_repaired ? " has mended a damaged file: " : " has a damaged file: ",
         escaped(damage.cause, sentence_bytes_max),
         " ",
         escaped(damage.action, sentence_bytes_max),
         " Check its disk.");
-    if (is_mended) {
+    if (is_repaired) {
       to.notes.push_back({health_issue::mended, answer->name, "", sentence});
     } else {
       to.problems.insert(

@@ -6,8 +6,8 @@
 
 namespace atomix::actors::health_rules {
 
-/// Damage that is not mended yet is the first problem, because it explains others. Mended damage
-/// is a note.
+/// Damage that is not repaired yet is the first problem, because it explains others. Repaired
+/// damage is a note.
 void add_damage_findings(const member_answers& given, cluster_health& to);
 
 /// A member without its data directory is a problem, and may be the reason that there is no leader.

@@ -20,7 +20,7 @@ struct damage_found {
   absl::Status why;
 };
 /// To the node: no snapshot can replace the damaged file.
-struct mend_impossible {
+struct repair_impossible {
   absl::Status why;
 };
 struct scrub_due {};
@@ -33,7 +33,7 @@ struct scrub_step {
   index_t snapshot = {};                    ///< the damaged one; none: the damage is in the log
   std::vector<std::string> rewritten = {};  ///< why small files were written again
 };
-struct mend_due {};
+struct repair_due {};
 /// From the disk worker: the result of `raft::log::leave_segment`.
 struct segment_left {
   std::uint64_t sequence = 0;

@@ -59,7 +59,7 @@ using snapshots_actor = caf::typed_actor<
     caf::reacts_to<scrub_due>,
     caf::reacts_to<scrub_step>,
     caf::reacts_to<damage_found>,
-    caf::reacts_to<mend_due>,
+    caf::reacts_to<repair_due>,
     caf::reacts_to<segment_left>,
     caf::replies_to<view_request>::with<snapshot_view>>;
 using gateway_actor = caf::typed_actor<
@@ -113,7 +113,7 @@ using node_actor = caf::typed_actor<
     caf::reacts_to<log_saved>,
     caf::reacts_to<log_loaded>,
     caf::reacts_to<log_failed>,
-    caf::reacts_to<mend_impossible>,
+    caf::reacts_to<repair_impossible>,
     caf::reacts_to<applied_upto>,
     caf::reacts_to<peer_down>,
     caf::reacts_to<peer_greeted>,
@@ -169,7 +169,7 @@ struct replica_refs {
   X(balance_wanted) X(hashes_wanted) X(init_wanted) X(first_snapshot_wanted) \
   X(first_snapshot_written) X(list_agrees) X(refused_by_member) \
   X(absent_members) X(kind_change) X(kind_changed) X(lease_due) X(peer_said) X(retirement) \
-  X(closing_order) X(damage_found) X(mend_due) X(mend_impossible) X(scrub_due) X(scrub_step) \
+  X(closing_order) X(damage_found) X(repair_due) X(repair_impossible) X(scrub_due) X(scrub_step) \
   X(seal_due) X(segment_left) X(download_due) X(portion_taken)
 // clang-format on
 ATOMIX_REPLICA_MESSAGES(ATOMIX_DECLARE_MESSAGE)

@@ -350,7 +350,7 @@ node_actor::behavior_type node(
       [=](replica_refs& actors) { after_ticks(self, [&] { begin(self, actors); }); },
       [=](log_loaded& in) { after_ticks(self, [&] { step(self, std::move(in.entries)); }); },
       [=](const log_failed& f) { fail(self, f.why); },
-      [=](const mend_impossible& in) { on_mend_impossible(self, in); },
+      [=](const repair_impossible& in) { on_repair_impossible(self, in); },
       [=](const peer_down& p) { after_ticks(self, [&] { on_peer_down(self, p); }); },
       [=](peer_greeted& p) { after_ticks(self, [&] { on_peer_hello(self, std::move(p)); }); },
       [=](const removal& order) { after_ticks(self, [&] { remove_member(self, order); }); },

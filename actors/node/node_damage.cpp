@@ -23,8 +23,8 @@ bool are_others_a_majority(const node_state& s) {
          && std::ranges::all_of(c.voters, is_there);
 }
 
-// A member that lags may need the damaged entries, and may itself keep this one from being mended.
-// The choice turns with the term, because other voters may be damaged too.
+// A member that lags may need the damaged entries, and may itself keep this one from being
+// repaired. The choice turns with the term, because other voters may be damaged too.
 void hand_over_if_log_is_needed(node_self self) {
   const auto& s = self->state;
   bool is_needed = false;
@@ -71,7 +71,7 @@ void forget_mapped_entries(node_self self) {
   if (!s.parts.mapped->reaches(unused)) s.parts.mapped = nullptr;
 }
 
-void on_mend_impossible(node_self self, const mend_impossible& in) {
+void on_repair_impossible(node_self self, const repair_impossible& in) {
   auto& s = self->state;
   if (are_others_a_majority(s)) return fail(self, raft::damaged(raft::cause_of_damage(in.why)));
   s.parts.view->damage->change_plan(
@@ -98,7 +98,7 @@ void note_cluster(node_self self) {
   if (c.cluster.empty() || !s.core->is_member() || !s.core->is_settled()) return;
   if (s.parts.is_rejoining && !c.successors.contains(s.parts.options.self)) {
     s.parts.is_rejoining = false;
-    s.parts.view->damage->mended_all(
+    s.parts.view->damage->repaired_all(
         s.parts.log, "This member has got the data from the others, and is a full member again.");
   }
   note_values now = cluster_note::of(c, s.members->peers.own(), s.parts.cluster_name).values();

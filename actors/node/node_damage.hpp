@@ -15,7 +15,7 @@ void check_mapped_entries(node_self self, std::vector<raft::outbound>& messages)
 /// Frees the checksums of entries that neither the core nor the applier holds any more.
 void forget_mapped_entries(node_self self);
 /// Starts again as a damaged member, if the others can go on without this one.
-void on_mend_impossible(node_self self, const mend_impossible& in);
+void on_repair_impossible(node_self self, const repair_impossible& in);
 /// For an applicant: see actors/assembly/rejoining.hpp.
 void await_admission(node_self self, const peer_messages& in);
 /// Call it when the members may have changed.

@@ -17,7 +17,7 @@ void damage_record::found(const log_sink& log, const std::string& cause, const s
 
 void damage_record::found_again(
     const log_sink& log, const std::string& cause, const std::string& plan) {
-  if (is_mending()) --counts_.found;
+  if (is_repairing()) --counts_.found;
   found(log, cause, plan);
 }
 
@@ -26,18 +26,18 @@ void damage_record::change_plan(const log_sink& log, const std::string& plan) {
   if (std::exchange(counts_.action, plan) != plan) log(severity::warning, plan);
 }
 
-void damage_record::mended(const log_sink& log, const std::string& how) {
-  if (!is_mending()) return;
+void damage_record::repaired(const log_sink& log, const std::string& how) {
+  if (!is_repairing()) return;
   ++counts_.mended;
   counts_.may_pass = false;
-  if (!is_mending()) counts_.action = how;
+  if (!is_repairing()) counts_.action = how;
   log(severity::warning, absl::StrCat("the damage is mended. ", how, " Check this member's disk."));
 }
 
-void damage_record::mended_all(const log_sink& log, const std::string& how) {
-  if (!is_mending()) return;
+void damage_record::repaired_all(const log_sink& log, const std::string& how) {
+  if (!is_repairing()) return;
   counts_.mended = counts_.found - 1;
-  mended(log, how);
+  repaired(log, how);
 }
 
 damage_status damage_record::status(time_point now) const {

@@ -13,25 +13,25 @@
 namespace atomix::actors {
 
 /// Used on the actors' thread. It outlives a restart of the actors.
-/// Invariant: no more files are mended than were found damaged.
+/// Invariant: no more files are repaired than were found damaged.
 class damage_record {
  public:
   using time_point = std::chrono::steady_clock::time_point;
 
   /// `cause` and `plan` are whole sentences.
   void found(const log_sink& log, const std::string& cause, const std::string& plan);
-  /// Like `found`, but damage that is not mended yet counts as the same.
+  /// Like `found`, but damage that is not repaired yet counts as the same.
   void found_again(const log_sink& log, const std::string& cause, const std::string& plan);
   /// Marks the last damage as a read error that may pass, until the plan changes.
   void expect_to_pass() { counts_.may_pass = true; }
   /// Says what the replica does now about damage that was found before.
   void change_plan(const log_sink& log, const std::string& plan);
   /// Records that one damaged file is gone.
-  void mended(const log_sink& log, const std::string& how);
-  void mended_all(const log_sink& log, const std::string& how);
+  void repaired(const log_sink& log, const std::string& how);
+  void repaired_all(const log_sink& log, const std::string& how);
   void scrubbed(time_point now) { scrubbed_ = now; }
 
-  [[nodiscard]] bool is_mending() const { return counts_.mended < counts_.found; }
+  [[nodiscard]] bool is_repairing() const { return counts_.mended < counts_.found; }
   [[nodiscard]] damage_status status(time_point now) const;
 
  private:

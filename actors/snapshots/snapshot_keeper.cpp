@@ -3,7 +3,7 @@
 
 #include "actors/base/on_disk.hpp"
 #include "actors/base/parse.hpp"
-#include "actors/snapshots/keeper_mending.hpp"
+#include "actors/snapshots/keeper_repair.hpp"
 #include "actors/snapshots/keeper_space.hpp"
 #include "actors/snapshots/keeper_writing.hpp"
 #include "actors/state/first_snapshot.hpp"
@@ -355,7 +355,7 @@ snapshots_actor::behavior_type snapshot_keeper(
       [=](const scrub_due&) { continue_scrub(self); },
       [=](const scrub_step& step) { on_scrubbed(self, step); },
       [=](const damage_found& in) { on_unsendable_entry(self, in.why); },
-      [=](const mend_due&) { continue_mending(self); },
+      [=](const repair_due&) { continue_repair(self); },
       [=](const segment_left& left) { on_segment_left(self, left); },
       [=](const deliveries_due&) { self->state.sender->close_idle_files(); },
       [=](const download_due&) { self->state.fetcher->abandon_if_stalled(); },

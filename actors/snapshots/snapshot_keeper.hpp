@@ -51,8 +51,8 @@ struct snapshot_keeper_parts {
   std::string cluster_name = {};      ///< each snapshot records it, because any may become a backup
 };
 
-/// See keeper_mending.hpp.
-struct mending_state {
+/// See keeper_repair.hpp.
+struct repair_state {
   std::shared_ptr<scrubber> pass;  // null between two passes
   std::uint64_t scrubbed_bytes = 0;
   unsigned extra_passes = 0;                       // begun after a repair, beside the periodic one
@@ -111,7 +111,7 @@ struct snapshot_keeper_state {
   applied_bytes applied;               // bytes applied since the newest snapshot
   index_t trimmed_to;                  // the log was cut up to this snapshot
   std::optional<index_t> trim_wanted;  // cut the log once a snapshot covers this entry
-  mending_state mending;
+  repair_state repair;
 };
 
 using snapshots_self = snapshots_actor::stateful_pointer<snapshot_keeper_state>;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A register on a primary and a backup. It has a bug, which docs/learn/own_system.md finds and
-// mends.
+// fixes.
 #pragma once
 
 #include <absl/strings/str_cat.h>

@@ -179,7 +179,7 @@ class tasks_base : public handle {
   [[nodiscard]] future<bool> cancel(index_t number) const;
   /// `cancel` for the task that has this key. Requires `version 4 of tasks`.
   [[nodiscard]] future<bool> cancel_key(const std::string& key) const;
-  /// Mends a list that has seen a time of day in the future, because clocks were wrong: its time
+  /// Repairs a list that has seen a time of day in the future, because clocks were wrong: its time
   /// goes back to `now`, and its repeating tasks go on from there. Returns how many of them are now
   /// due earlier. Does nothing if the list is not ahead of `now`.
   [[nodiscard]] future<std::uint64_t> rewind(std::chrono::system_clock::time_point now) const;

@@ -70,7 +70,7 @@ inline node_actor::behavior_type hearing_node(node_actor::pointer, words* heard)
       [](const member_room&) {},
       [](const hashed_slice&) {},
       [](const peer_hashes&) {},
-      [](const mend_impossible&) {},
+      [](const repair_impossible&) {},
       [](const tick_due&) {},
       [](const turn_ends&) {},
       [](const view_request&) { return node_view{}; },

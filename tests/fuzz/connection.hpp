@@ -24,9 +24,9 @@ inline std::vector<net::frame> frames_in(std::string_view bytes) {
     const auto type = static_cast<net::frame_type>(bytes[4]);
     const std::string_view payload = bytes.substr(net::frame_header_bytes, length);
     bytes.remove_prefix(net::frame_header_bytes + payload.size());
-    std::string mended;
-    net::append_frame(mended, type, payload);
-    (void)net::frame_parser{}.push(mended, frames);
+    std::string repaired;
+    net::append_frame(repaired, type, payload);
+    (void)net::frame_parser{}.push(repaired, frames);
   }
   return frames;
 }

@@ -86,7 +86,7 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   std::vector<std::string> segments = fuzz::cut_into_segments(fuzz::text_of(data, size));
   run(segments);
   for (std::size_t i = 0; i < segments.size(); ++i)
-    fuzz::mend_checksums(segments[i], i + 1);
+    fuzz::repair_checksums(segments[i], i + 1);
   run(segments);
   return 0;
 }

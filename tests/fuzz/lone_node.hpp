@@ -64,7 +64,7 @@ inline actors::node_actor::behavior_type lone_node(lone_node_self self, std::uin
       [](const actors::member_room&) {},
       [](const actors::hashed_slice&) {},
       [](const actors::peer_hashes&) {},
-      [](const actors::mend_impossible&) {},
+      [](const actors::repair_impossible&) {},
       [](const actors::tick_due&) {},
       [](const actors::turn_ends&) {},
       [](const actors::view_request&) { return actors::node_view{}; },

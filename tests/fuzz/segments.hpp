@@ -32,7 +32,7 @@ inline std::vector<std::string> cut_into_segments(std::string_view bytes) {
 
 /// Puts every checksum right, as far as records follow each other: few that a fuzzer makes up would
 /// be read any further without it. Where the fields stand is said in docs/log_format.md.
-inline void mend_checksums(std::string& segment, std::uint64_t sequence) {
+inline void repair_checksums(std::string& segment, std::uint64_t sequence) {
   using raft::get;
   using raft::put;
   constexpr std::size_t header_crc = raft::segment_header_bytes - 4;

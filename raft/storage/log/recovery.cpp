@@ -6,9 +6,9 @@
 #include "instrumentation/probe.hpp"
 #include "raft/base/zeros.hpp"
 #include "raft/storage/files/chunk_reader.hpp"
-#include "raft/storage/log/mended_record.hpp"
 #include "raft/storage/log/record.hpp"
 #include "raft/storage/log/recovery_errors.hpp"
+#include "raft/storage/log/repaired_record.hpp"
 #include "raft/storage/log/segment.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -206,7 +206,7 @@ class log_scanner {
     record.offset = offset;
     const bool has_header =
         decode_header(*head, salt, offset, record.header)
-        || (range_.ends_at_damage && mend_state_record(*head, salt, offset, record.header));
+        || (range_.ends_at_damage && repair_state_record(*head, salt, offset, record.header));
     if (!has_header) return false;
     if (record.header.batch != out_.next_batch) return false;
     const std::uint64_t begin = offset + record_header_bytes;

@@ -213,7 +213,7 @@ void cluster::start(std::size_t replica) {
   if (!m.manner.lies) m.media->complete_syncs();
   if (started.ok()) {
     m.actors = *std::move(started);
-    if (m.actors->view().damage->is_mending()) return;
+    if (m.actors->view().damage->is_repairing()) return;
     note_intact(replica);
     if (has_damaged_log(m))
       findings_.add("recovery", "overlooks the damage of " + m.damaged_segment, m.box.name());

@@ -100,12 +100,12 @@ class cluster {
     return is_lost(replica) || replicas_[replica]->is_doomed;
   }
 
-  // Damage that replicas must mend (cluster_rot.cpp).
+  // Damage that replicas must repair (cluster_rot.cpp).
   /// Whether the replica's disk says durably how it returns to a cluster of three voters or more.
   [[nodiscard]] bool can_rejoin(std::size_t replica) const;
   /// See `sim::damage_log`. The replica must repair itself, and must not start as a full member
   /// before that. If it cannot rejoin, it must refuse to start. Returns a description.
-  /// Requires: not `is_mending`.
+  /// Requires: not `is_repairing`.
   [[nodiscard]] std::optional<std::string> damage_log(
       std::size_t replica, damage_kind how, prng rng, permanence lasts);
   /// Undoes temporary damage.
@@ -120,7 +120,7 @@ class cluster {
   /// The scrubber has read all files twice and left no damage: no earlier loss excuses anything.
   void note_scrubbed(std::size_t replica);
   /// Whether the replica has damage, or is no full member yet after it.
-  [[nodiscard]] bool is_mending(std::size_t replica) const;
+  [[nodiscard]] bool is_repairing(std::size_t replica) const;
   /// While damage is about to happen, `can_spare_one` is false.
   void reserve_damage(bool is_due) { is_due ? ++damage_due_ : --damage_due_; }
   /// From now on, a replica with damage may refuse to start.

@@ -51,7 +51,7 @@ bool cluster::can_spare_one() const {
          && std::ranges::all_of(replicas_, [&](const auto& m) {
               const bool knows_it = properties_.applied_by(m->number) >= properties_.committed_by();
               return now.voters.contains(m->number) && knows_it && !is_doomed(m->box.host())
-                     && !m->leaves_cluster && !m->is_removal_open && !is_mending(m->box.host());
+                     && !m->leaves_cluster && !m->is_removal_open && !is_repairing(m->box.host());
             });
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Replicas with damaged files, which must mend themselves.
+// Replicas with damaged files, which must repair themselves.
 #include "actors/rules/cluster_note.hpp"
 #include "sim/service/cluster/cluster.hpp"
 #include "sim/service/counts/conditional_checks.hpp"
@@ -102,10 +102,10 @@ actors::log_sink cluster::checked_log_of(const replica_state& m) {
   };
 }
 
-bool cluster::is_mending(std::size_t replica) const {
+bool cluster::is_repairing(std::size_t replica) const {
   const replica_state& m = *replicas_[replica];
   return m.lacks_file || (m.had_rot && has_harmful_rot(*m.media))
-         || (m.actors != nullptr && m.actors->view().damage->is_mending());
+         || (m.actors != nullptr && m.actors->view().damage->is_repairing());
 }
 
 /// No replica can tell such damage from a torn write, so Raft's assumptions would not hold.

@@ -16,7 +16,7 @@ std::optional<std::size_t> member_faults::expendable(std::size_t first) const {
   const auto counts = [&](std::size_t replica) {
     const bool votes = now.voters.empty() || now.voters.contains(cluster_.number_of(replica));
     return votes && actions_.in_core(replica) && !cluster_.is_leaving(replica)
-           && !cluster_.is_mending(replica);
+           && !cluster_.is_repairing(replica);
   };
   for (std::size_t i = 0; i < count; ++i) {
     const std::size_t candidate = (first % count + i) % count;
@@ -42,7 +42,7 @@ std::optional<std::size_t> member_faults::target_of_damage(const fault& f) const
 /// when it scrubs or reads the log, or when it is restarted at the end of the fault.
 void member_faults::damage_log(const fault& f, damage_kind how) {
   const auto found = target_of_damage(f);
-  if (!found || !cluster_.is_running(*found) || cluster_.is_mending(*found)) return;
+  if (!found || !cluster_.is_running(*found) || cluster_.is_repairing(*found)) return;
   const std::size_t replica = *found;
   const bool keeps_running = damages_while_running(f);
   if (!keeps_running) cluster_.end(replica, ending::power_loss);

@@ -124,7 +124,7 @@ void cluster_operator::after_faults() {
 
 void cluster_operator::after_calm() {
   admin_.await_answers();
-  damage_.await_mending();
+  damage_.await_repair();
   changes_.await_members();
   upgrade_.await_finish();
   if (rules_ != nullptr) rules_->finish();

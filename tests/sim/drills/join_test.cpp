@@ -132,7 +132,7 @@ TEST_P(join_drill, a_removed_newcomer_stops) {
 }
 
 // The leader reads its log for the newcomer, and must not send what it finds.
-TEST_P(join_drill, a_leader_mends_a_damaged_entry_that_it_reads) {
+TEST_P(join_drill, a_leader_repairs_a_damaged_entry_that_it_reads) {
   ASSERT_TRUE(found(2, without_cache));
   extra_server& leader = this->leader();
   const auto log = recover_copy(leader.media());
@@ -140,13 +140,13 @@ TEST_P(join_drill, a_leader_mends_a_damaged_entry_that_it_reads) {
   const raft::entry_location first = log->index.at(index_t{1});
   leader.media().overwrite(data_path(raft::segment_name(first.sequence)), first.offset, "damage");
   const extra_server& added = start(newcomer("t3"));
-  const auto is_mended = [&] {
+  const auto is_repaired = [&] {
     return leader.is_running() && leader.view().members.size() == 3
            && !leader.media()
                    .open(data_path(raft::segment_name(first.sequence)), raft::open_mode::existing)
                    .ok();
   };
-  ASSERT_TRUE(wait_until(is_mended)) << "the damaged segment is replaced by a snapshot";
+  ASSERT_TRUE(wait_until(is_repaired)) << "the damaged segment is replaced by a snapshot";
   EXPECT_TRUE(wait_until([&] { return added.view().applied == leader.view().applied; }));
 }
 

@@ -29,7 +29,7 @@ TEST(fault_plan, every_kind_comes_up_within_two_hundred_seeds) {
     for (const fault& f : draw_fault_plan(prng{seed}, all_kinds()).faults)
       ++seen[f.kind];
   }
-  // Damaged files are drawn with the scenario, because the cluster must be set to mend them.
+  // Damaged files are drawn with the scenario, because the cluster must be set to repair them.
   for (std::uint64_t seed = 0; seed < 200; ++seed) {
     const scenario drawn = draw_scenario({seed, 5 * second, 3, 1, all_kinds().kinds, false});
     for (const fault& f : drawn.faults.faults)

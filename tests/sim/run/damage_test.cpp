@@ -9,7 +9,7 @@
 namespace atomix::sim::damage_test {
 namespace {
 
-TEST(damaged_files, are_mended_by_running_and_by_starting_replicas) {
+TEST(damaged_files, are_repaired_by_running_and_by_starting_replicas) {
   std::set<probe> missing{probe::log_sealed, probe::damage_mended, probe::damaged_member_admitted};
   run_options options;
   options.time = 12 * second;

@@ -73,7 +73,7 @@ TEST(node_files, crashes_fall_between_any_two_calls) {
   }
 }
 
-// Wrong: the first start creates two files one after the other, and no later one mends that.
+// Wrong: the first start creates two files one after the other, and no later one repairs that.
 main_task create_two_files(context& c) {
   const std::string first = c.directory() + "/first";
   const std::string second = c.directory() + "/second";

@@ -107,7 +107,7 @@ void disk_bounds::check_progress(std::size_t replica, log_cuts& cuts, index_t up
     return;
   }
   if (replaces_damaged) return;  // the older snapshot is still the only fallback
-  if (context_.cluster.is_mending(replica)) return;  // it repeats a cut without a new snapshot
+  if (context_.cluster.is_repairing(replica)) return;  // it repeats a cut without a new snapshot
   ++cuts.repeats;
   if (!is_sending(context_.cluster.host_of_replica(replica), upto)) ++cuts.unexplained;
   if (cuts.repeats <= repeats_max && cuts.unexplained <= unexplained_repeats_max) return;

@@ -46,7 +46,7 @@ void disk_upkeep::check_seal(std::size_t replica, replica_watch& watch) {
   const std::uint64_t hindrances = box.clock_jumps() + counts.failed_writes + counts.failed_syncs;
   const bool is_hindered = std::exchange(watch.hindrances, hindrances) != hindrances
                            || !box.is_responsive() || now < manner.stall.until
-                           || c.actors_of(replica)->view().damage->is_mending();
+                           || c.actors_of(replica)->view().damage->is_repairing();
   if (is_hindered) watch.hindered_at = now;
   const sim_time idle_since = manner.log_idle_since;
   if (idle_since <= watch.hindered_at + 2 * upkeep_period
@@ -54,8 +54,8 @@ void disk_upkeep::check_seal(std::size_t replica, replica_watch& watch) {
     return;
   if (std::exchange(watch.checked_idle_since, idle_since) == idle_since) return;
   const auto log = scan_cache(c.disk_of(replica), disk::with_rot::no);
-  count_case(conditional::log_sealed, !log || c.is_mending(replica));
-  if (!log || log->is_sealed || c.is_mending(replica)) return;
+  count_case(conditional::log_sealed, !log || c.is_repairing(replica));
+  if (!log || log->is_sealed || c.is_repairing(replica)) return;
   context_.report(
       "damage is noticed",
       absl::StrCat("has not sealed its log, which is idle since ", show_time(idle_since)),
@@ -73,7 +73,7 @@ void disk_upkeep::check_scrubber(std::size_t replica, replica_watch& watch) {
   const std::uint64_t events = media.alterations().size() + status.found + status.mended;
   const bool has_passed =
       std::exchange(watch.last_pass, status.scrubbed_ms_ago) != status.scrubbed_ms_ago;
-  if (std::exchange(watch.events, events) != events || record.is_mending()) {
+  if (std::exchange(watch.events, events) != events || record.is_repairing()) {
     watch.passes = 0;
     return;
   }

@@ -7,7 +7,7 @@
 namespace atomix::sim {
 namespace {
 
-constexpr sim_duration time_to_mend = 40 * second;
+constexpr sim_duration time_to_repair = 40 * second;
 constexpr sim_duration time_to_shut_down = time_to_hand_over + 2 * time_to_stop;
 
 }  // namespace
@@ -79,7 +79,7 @@ void damaged_files::damage_after_each_repair(
     std::size_t replica, const fault& f, sim_time end, prng rng) {
   const cluster& c = context_.cluster;
   if (context_.world.now() >= end || context_.faults.is_healed()) return;
-  if (c.is_running(replica) && !c.is_mending(replica)) {
+  if (c.is_running(replica) && !c.is_repairing(replica)) {
     const prng own = rng.fork();
     rot(replica, f, rng.chance(1, 2) ? rot_place::any_file : rot_place::newest_snapshot, own);
   }
@@ -108,7 +108,7 @@ void damaged_files::rot(
   const std::string words = c.rot_file(replica, where, rng, after);
   if (words.empty()) return;
   context_.announce(
-      f, {{c.host_of_replica(replica)}, "has " + words}, [is_harmful = c.is_mending(replica)] {
+      f, {{c.host_of_replica(replica)}, "has " + words}, [is_harmful = c.is_repairing(replica)] {
         return is_harmful;
       });
 }
@@ -154,7 +154,7 @@ void damaged_files::damage(std::size_t replica, const fault& f, prng rng) {
   }
 }
 
-void damaged_files::await_mending() {
+void damaged_files::await_repair() {
   // A member that takes no snapshots needs all others for its repair.
   if (last_ || (context_.faults.are_all_in_core() && can_all_rejoin())) await_each_replica();
   if (!last_) return;
@@ -173,7 +173,7 @@ void damaged_files::await_mending() {
 void damaged_files::await_each_replica() {
   cluster& c = context_.cluster;
   for (std::size_t i = 0; i < c.replicas(); ++i) {
-    if (!context_.wait_until([&c, i] { return !c.is_mending(i); }, time_to_mend))
+    if (!context_.wait_until([&c, i] { return !c.is_repairing(i); }, time_to_repair))
       context_.report("damage is mended", "still has a damaged file", c.host_of(i).name());
   }
 }

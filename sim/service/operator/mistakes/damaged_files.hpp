@@ -13,11 +13,11 @@ class damaged_files {
  public:
   explicit damaged_files(operator_context& context) : context_(context) {}
 
-  /// Damages a minority of the replicas, once no other one is damaged or still mending.
+  /// Damages a minority of the replicas, once no other one is damaged or still under repair.
   void begin(const fault& f);
-  /// Waits until all damage is mended. Then damages a file of the idle cluster, which only the
+  /// Waits until all damage is repaired. Then damages a file of the idle cluster, which only the
   /// scrubber can find, and waits again. Lets the world run.
-  void await_mending();
+  void await_repair();
   /// Damages all replicas. They may stop then, but the checks of Raft and of the states go on. Lets
   /// the world run.
   void damage_all();

@@ -95,7 +95,7 @@ void disk_mistakes::put_back(const fault& f) {
   const auto held = recover_copy(c.disk_of(replica));
   if (!held.ok() || c.is_put_back(replica) || last_index_in(held->recovered).is_none()) return;
   const auto image = std::shared_ptr<disk>{c.disk_of(replica).copy_of_media()};
-  // A member that is being mended has its new number before its disk has.
+  // A member that is being repaired has its new number before its disk has.
   const auto owner = raft::read_identity(*image, data_directory).value_or(std::nullopt);
   if (!owner
       || (actors::id_of(owner->uuid) != c.number_of(replica)

@@ -13,7 +13,7 @@ void restart_from_older_snapshot(operator_context& context, const fault& f) {
   cluster& c = context.cluster;
   const std::size_t replica = f.target % c.replicas();
   const auto can_act = [&c, replica] {
-    return c.is_running(replica) && !c.is_put_back(replica) && !c.is_mending(replica)
+    return c.is_running(replica) && !c.is_put_back(replica) && !c.is_repairing(replica)
            && !raft::snapshots_among(data_files(c.disk_of(replica))).empty();
   };
   context.when(can_act, f.start + f.duration, [&context, &c, replica, f] {

@@ -14,7 +14,7 @@ namespace atomix::raft {
 /// Decodes a record of term and vote in which one byte is damaged. Its checksum finds that byte.
 /// Skipping the record would not do: it has the size of an empty entry, which could have replaced
 /// the last one.
-[[nodiscard]] inline bool mend_state_record(
+[[nodiscard]] inline bool repair_state_record(
     std::string_view damaged, std::uint32_t salt, std::uint64_t offset, record_header& out) {
   if (size_without_zeros(damaged) == 0) return false;
   std::string bytes{damaged};

@@ -17,7 +17,7 @@ void on_scrubbed(snapshots_self self, const scrub_step& step);
 void on_unsendable_entry(snapshots_self self, const absl::Status& why);
 void on_damaged_snapshot(snapshots_self self, index_t snapshot, const absl::Status& why);
 /// Takes the next step, and repeats that until no damaged file is left.
-void continue_mending(snapshots_self self);
+void continue_repair(snapshots_self self);
 void on_segment_left(snapshots_self self, const segment_left& left);
 
 }  // namespace atomix::actors
