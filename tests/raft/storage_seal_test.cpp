@@ -29,7 +29,7 @@ struct sealed_log : testing::Test {
     EXPECT_TRUE(subject.seal().ok());
     end = 128 + 2 * record_bytes(0) + 2 * record_bytes(20) + 2 * record_bytes(33);
   }
-  void flip(std::size_t at) { media.rot(path(), at, "\x10"); }
+  void flip(std::size_t at) { media.corrupt(path(), at, "\x10"); }
   static std::string path() { return absl::StrCat(directory, "/", segment); }
   absl::Status scrub(std::size_t step_bytes) {
     for (scrub_position at;;) {
@@ -91,7 +91,7 @@ TEST_F(sealed_log, shows_the_scrubber_each_damaged_byte) {
     for (std::size_t at = 0; at < end + 8; ++at) {
       flip(at);
       ASSERT_EQ(damaged_segment(scrub(step_bytes)).value_or(0), at < end ? 1U : 0U) << at;
-      media.undo_rot(path(), 0);
+      media.undo_corruption(path(), 0);
     }
   }
 }
@@ -111,12 +111,12 @@ TEST_F(sealed_log, gives_no_entry_that_has_changed_since_its_recovery) {
   copy->allow_mappings();
   opened again = open_log(*copy);
   std::vector<entry>& entries = again.found.recovered.entries;
-  copy->rot(path(), end - record_bytes(0) - 16, "\x10");
+  copy->corrupt(path(), end - record_bytes(0) - 16, "\x10");
   ASSERT_NE(entries, written.entries) << "the last entry maps the file";
   std::size_t intact = 0;
   EXPECT_EQ(damaged_segment(again.found.mapped.copy(entries, intact)), 1U);
   ASSERT_EQ(intact, 3U);
-  copy->rot(path(), 0, std::string(end, '\x01'));
+  copy->corrupt(path(), 0, std::string(end, '\x01'));
   EXPECT_TRUE(std::equal(entries.begin(), entries.begin() + 3, written.entries.begin()));
 }
 

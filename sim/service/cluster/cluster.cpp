@@ -144,7 +144,7 @@ actors::replica_setup cluster::setup_of(std::size_t replica) {
     replica_state& m = *replicas_[replica];
     const bool is_outvoted = m.observer->has_changed_state() && absl::IsFailedPrecondition(why);
     m.lost = m.lost || is_outvoted;
-    const bool harmed = is_outvoted || (m.had_rot && absl::IsDataLoss(why));
+    const bool harmed = is_outvoted || (m.had_corruption && absl::IsDataLoss(why));
     // A broken invariant arrives as an exception, and is among the findings already.
     if (!harmed && !blames_device(why) && findings_.empty())
       findings_.add("log", absl::StrCat("fails: ", why.ToString()), host_of(replica).name());
@@ -156,7 +156,7 @@ actors::replica_setup cluster::setup_of(std::size_t replica) {
 /// Sometimes the power fails during the recovery or first set-up of the log. Earlier votes and
 /// acknowledged entries must survive that.
 void cluster::interrupt_start(replica_state& m) {
-  if (options_.starts_until_cut == 0 || m.manner.lies || m.had_rot) return;
+  if (options_.starts_until_cut == 0 || m.manner.lies || m.had_corruption) return;
   prng rng = world_.rng_for(absl::StrCat("start ", ++m.starts, " of ", m.box.name()));
   if (!rng.chance(1, options_.starts_until_cut)) return;
   raft::log_options options = log_options_of(m);
@@ -170,10 +170,10 @@ void cluster::interrupt_start(replica_state& m) {
 void cluster::start(std::size_t replica) {
   replica_state& m = *replicas_[replica];
   ATOMIX_CHECK(!m.box.is_running(), "only a replica that does not run is started");
-  excuse_unsealed_rot(m);
+  excuse_unsealed_corruption(m);
   m.is_stopping = m.has_closed_log = false;
   m.media->allow_mappings();
-  m.observer->hide_rot_of(*m.media);
+  m.observer->hide_corruption_of(*m.media);
   interrupt_start(m);
   m.box.start();
   m.is_old = m.installed == program_age::older;

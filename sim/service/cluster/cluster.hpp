@@ -7,8 +7,8 @@
 #include "sim/service/cluster/client_pool.hpp"
 #include "sim/service/cluster/replica_observer.hpp"
 #include "sim/service/cluster/server_programs.hpp"
+#include "sim/service/damage/file_corruption.hpp"
 #include "sim/service/damage/file_loss.hpp"
-#include "sim/service/damage/file_rot.hpp"
 #include "sim/service/damage/log_damage.hpp"
 #include "sim/service/invariants/durability_check.hpp"
 #include "sim/service/invariants/raft_properties.hpp"
@@ -100,7 +100,7 @@ class cluster {
     return is_lost(replica) || replicas_[replica]->is_doomed;
   }
 
-  // Damage that replicas must repair (cluster_rot.cpp).
+  // Damage that replicas must repair (cluster_corruption.cpp).
   /// Whether the replica's disk says durably how it returns to a cluster of three voters or more.
   [[nodiscard]] bool can_rejoin(std::size_t replica) const;
   /// See `sim::damage_log`. The replica must repair itself, and must not start as a full member
@@ -111,9 +111,9 @@ class cluster {
   /// Undoes temporary damage.
   void repair_log(std::size_t replica);
   [[nodiscard]] bool has_lasting_damage(std::size_t replica) const;
-  /// See `sim::rot_file`.
-  [[nodiscard]] std::string rot_file(
-      std::size_t replica, rot_place where, prng& rng, index_t after);
+  /// See `sim::corrupt_file`.
+  [[nodiscard]] std::string corrupt_file(
+      std::size_t replica, corruption_place where, prng& rng, index_t after);
   /// See `sim::lose_file`. The disk is exempt from the check of durability until `note_intact`.
   [[nodiscard]] std::optional<file_loss> lose_file(std::size_t replica, prng& rng);
   void note_intact(std::size_t replica);
@@ -219,7 +219,7 @@ class cluster {
     bool is_doomed = false;  // its log is damaged permanently, and it cannot rejoin
     std::set<node_id> unreadable_numbers = {};  // the ids that it gave up for a read error
     std::int64_t clock_error_ms = 0;
-    bool had_rot = false;
+    bool had_corruption = false;
     bool lacks_file = false;
     std::set<std::string> lost_files = {};
     bool has_closed_log = false;  // its last process stopped in order, and its disk did not fail
@@ -258,7 +258,7 @@ class cluster {
   void check_snapshots(const replica_state& m);
 
   [[nodiscard]] static bool has_damaged_log(const replica_state& m);
-  void excuse_unsealed_rot(replica_state& m);
+  void excuse_unsealed_corruption(replica_state& m);
   [[nodiscard]] actors::log_sink checked_log_of(const replica_state& m);
   void on_restart(std::size_t replica);
   void on_applicant(replica_state& m);

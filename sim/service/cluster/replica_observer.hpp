@@ -50,9 +50,9 @@ class replica_observer final : public actors::core_observer {
 
   /// `then` is called before the replica's actors start again in the same process.
   void on_restart(std::function<void()> then) { on_restart_ = std::move(then); }
-  /// The core does not read the data of entries, so the checks see its effects without the rot of
-  /// this disk. What the replica sends and applies is checked where it arrives.
-  void hide_rot_of(const disk& media) { media_ = &media; }
+  /// The core does not read the data of entries, so the checks see its effects without the
+  /// corruption of this disk. What the replica sends and applies is checked where it arrives.
+  void hide_corruption_of(const disk& media) { media_ = &media; }
 
   void restarts() override {
     if (on_restart_) on_restart_();
@@ -69,7 +69,7 @@ class replica_observer final : public actors::core_observer {
     }
     if (is_muted_) return;
     if (media_ == nullptr || !media_->is_mapped()) return checks_.stepped(after, in, out);
-    checks_.stepped(after, in, without_rot(out));
+    checks_.stepped(after, in, without_corruption(out));
   }
   void applied(node_id /*node*/, const actors::applied_state& now) override {
     if (!is_muted_ && !has_changed_state_) checks_.applied(number_, now);
@@ -100,10 +100,10 @@ class replica_observer final : public actors::core_observer {
   }
 
  private:
-  [[nodiscard]] raft::effects without_rot(raft::effects out) const {
+  [[nodiscard]] raft::effects without_corruption(raft::effects out) const {
     const auto restore = [this](std::vector<raft::entry>& entries) {
       for (raft::entry& e : entries)
-        e.data = media_->without_rot(e.data);
+        e.data = media_->without_corruption(e.data);
     };
     restore(out.committed);
     for (raft::outbound& m : out.urgent)

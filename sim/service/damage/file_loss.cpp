@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/service/damage/file_loss.hpp"
 
-#include "sim/service/damage/file_rot.hpp"
+#include "sim/service/damage/file_corruption.hpp"
 #include "sim/service/damage/log_damage.hpp"
 #include "sim/service/damage/whole_files.hpp"
 
@@ -37,7 +37,7 @@ void make_durable(disk& media, absl::FunctionRef<absl::Status()> sync) {
 
 std::optional<file_loss> lose_file(disk& media, bool is_log_closed, prng& rng) {
   const std::string name = draw_file(data_files(media), rng);
-  const auto log = scan_cache(media, disk::with_rot::no);
+  const auto log = scan_cache(media, disk::with_corruption::no);
   if (name.empty() || !log || !log->last_batch) return std::nullopt;
   const std::string path = data_path(name);
   const std::size_t used = size_without_zeros(read_data_file(media, name));

@@ -63,8 +63,8 @@ std::optional<log_damage> misdirect_write(disk& media, const raft::byte_range& l
   std::string differences = media.media_of(path, met, sector);
   if (written == differences) return std::nullopt;
   std::ranges::transform(differences, written, differences.begin(), std::bit_xor<char>{});
-  media.rot(path, met, differences);
-  media.rot(path, meant, written);  // reads as zeros
+  media.corrupt(path, met, differences);
+  media.corrupt(path, meant, written);  // reads as zeros
   return log_damage{
       path, absl::StrCat("the write for offset ", meant, " of ", path, " went to offset ", met)};
 }
@@ -82,7 +82,7 @@ std::optional<log_damage> damage_log(disk& media, damage_kind kind, prng rng) {
   const std::uint64_t begin = hit->offset / sector * sector;
   switch (kind) {
     case damage_kind::flipped_bit:
-      media.rot(hit->path, hit->offset, std::string(1, static_cast<char>(1U << rng.below(8))));
+      media.corrupt(hit->path, hit->offset, std::string(1, static_cast<char>(1U << rng.below(8))));
       return log_damage{
           hit->path,
           absl::StrCat("a bit of ", hit->path, " at offset ", hit->offset, " is flipped")};

@@ -37,8 +37,8 @@ struct log_damage {
 
 inline constexpr const char* data_directory = "/data";  ///< of each replica, on its own disk
 
-/// Returns what the next process would recover, if the disk had no rot and no unreadable sector.
-/// Errors: those of `raft::scan_log`.
+/// Returns what the next process would recover, if the disk had no corruption and no unreadable
+/// sector. Errors: those of `raft::scan_log`.
 [[nodiscard]] absl::StatusOr<raft::scanned_log> recover_copy(const disk& d);
 
 }  // namespace atomix::sim

@@ -165,19 +165,19 @@ void disk::overwrite(const std::string& path, std::uint64_t offset, std::string_
   if (!file.unsynced.empty()) file.settled.write(offset, bytes);
 }
 
-void disk::rot(const std::string& path, std::uint64_t offset, std::string_view masks) {
+void disk::corrupt(const std::string& path, std::uint64_t offset, std::string_view masks) {
   note_alteration(path);
   const inode_ref file = find(root_, path, disk_parts::in_cache);
   for (const char mask : masks) {
-    if (mask != 0) file->rot[offset] = mask;
+    if (mask != 0) file->corruption[offset] = mask;
     ++offset;
   }
   mappings_->refresh();
 }
 
-void disk::undo_rot(const std::string& path, std::uint64_t from) {
-  auto& rot = find(root_, path, disk_parts::in_cache)->rot;
-  rot.erase(rot.lower_bound(from), rot.end());
+void disk::undo_corruption(const std::string& path, std::uint64_t from) {
+  auto& corruption = find(root_, path, disk_parts::in_cache)->corruption;
+  corruption.erase(corruption.lower_bound(from), corruption.end());
   mappings_->refresh();
 }
 
@@ -186,11 +186,11 @@ void disk::lose_sector(const std::string& path, std::uint64_t offset) {
   lost_[path].insert(offset);
 }
 
-std::map<std::string, std::uint64_t> disk::rotten_files() const {
+std::map<std::string, std::uint64_t> disk::corrupted_files() const {
   std::map<std::string, std::uint64_t> found;
   for (const auto& [path, file] : walk(root_, disk_parts::in_cache)) {
-    if (!file->rot.empty() && file->rot.begin()->first < file->cache.size())
-      found[path] = file->rot.begin()->first;
+    if (!file->corruption.empty() && file->corruption.begin()->first < file->cache.size())
+      found[path] = file->corruption.begin()->first;
   }
   for (const auto& [path, sectors] : lost_) {
     std::uint64_t& first = found.try_emplace(path, *sectors.begin()).first->second;
@@ -203,8 +203,8 @@ bool disk::is_mapped() const {
   return !mappings_->empty();
 }
 
-shared_bytes disk::without_rot(const shared_bytes& bytes) const {
-  return mappings_->without_rot(bytes);
+shared_bytes disk::without_corruption(const shared_bytes& bytes) const {
+  return mappings_->without_corruption(bytes);
 }
 
 absl::StatusOr<std::string> disk::read(
@@ -217,7 +217,7 @@ absl::StatusOr<std::string> disk::read(
     }
   }
   std::string bytes = source->cache.read(offset, size);
-  source->add_rot(offset, bytes);
+  source->add_corruption(offset, bytes);
   return bytes;
 }
 
@@ -290,8 +290,9 @@ absl::Status disk::write(const inode_ref& target, std::uint64_t offset, std::str
     const std::uint64_t before = target->cache.size();
     target->cache.write(offset, data);
     count_growth(*target, before);
-    target->rot.erase(
-        target->rot.lower_bound(offset), target->rot.lower_bound(offset + data.size()));
+    target->corruption.erase(
+        target->corruption.lower_bound(offset),
+        target->corruption.lower_bound(offset + data.size()));
     changes_->add(
         {.kind = operation_kind::write,
          .target = target,

@@ -139,28 +139,29 @@ class disk final : public raft::file_system {
   /// Corrupts bytes, on the media and in the cache.
   /// Requires: the file's name is durable, and no write to these bytes is in flight.
   void overwrite(const std::string& path, std::uint64_t offset, std::string_view bytes);
-  /// Records that a fault has changed this file. `overwrite` and `rot` call it.
+  /// Records that a fault has changed this file. `overwrite` and `corrupt` call it.
   void note_alteration(const std::string& path) { altered_.push_back(path); }
   /// The path of each such change, on this disk or on the one that it is a copy of.
   [[nodiscard]] const std::vector<std::string>& alterations() const { return altered_; }
   [[nodiscard]] bool was_altered() const { return !altered_.empty(); }
   [[nodiscard]] bool was_overwritten() const { return was_overwritten_; }
 
-  // Rot. Unlike `overwrite`, it leaves the intact bytes to the checks.
-  enum class with_rot : std::uint8_t { no, yes };
+  // Corruption. Unlike `overwrite`, it leaves the intact bytes to the checks.
+  enum class with_corruption : std::uint8_t { no, yes };
   /// From `offset` on, bytes read as their exclusive or with `masks`, until they are written again.
   /// Mappings change too. A copy of the media has the intact bytes.
-  void rot(const std::string& path, std::uint64_t offset, std::string_view masks);
-  void undo_rot(const std::string& path, std::uint64_t from);
-  /// The paths of the files with rot or an unreadable sector, each with the first such offset.
-  [[nodiscard]] std::map<std::string, std::uint64_t> rotten_files() const;
+  void corrupt(const std::string& path, std::uint64_t offset, std::string_view masks);
+  void undo_corruption(const std::string& path, std::uint64_t from);
+  /// The paths of the files with corruption or an unreadable sector, each with the first such
+  /// offset.
+  [[nodiscard]] std::map<std::string, std::uint64_t> corrupted_files() const;
   /// Returns a disk that holds what processes see now.
-  [[nodiscard]] std::unique_ptr<disk> copy_of_cache(with_rot keeps) const;
+  [[nodiscard]] std::unique_ptr<disk> copy_of_cache(with_corruption keeps) const;
   /// From now on, the results of `read_shared` are mappings.
   void allow_mappings() { has_mappings_ = true; }
   [[nodiscard]] bool is_mapped() const;
   /// If `bytes` are a part of a mapping, returns them as they were written; otherwise `bytes`.
-  [[nodiscard]] shared_bytes without_rot(const shared_bytes& bytes) const;
+  [[nodiscard]] shared_bytes without_corruption(const shared_bytes& bytes) const;
 
   /// Makes the sector at `offset` unreadable until `find_sectors`, also under a new name of its
   /// file. It stays readable in a copy of the media.

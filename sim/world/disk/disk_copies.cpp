@@ -21,8 +21,8 @@ std::unique_ptr<disk> disk::copy_of_media() const {
   return copy;
 }
 
-std::unique_ptr<disk> disk::copy_of_cache(with_rot keeps) const {
-  return another_with(durable_copy(root_, disk_parts::in_cache, keeps == with_rot::yes));
+std::unique_ptr<disk> disk::copy_of_cache(with_corruption keeps) const {
+  return another_with(durable_copy(root_, disk_parts::in_cache, keeps == with_corruption::yes));
 }
 
 std::unique_ptr<disk> disk::clone(prng rng) const {

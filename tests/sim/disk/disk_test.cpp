@@ -171,7 +171,7 @@ TEST(disk, is_a_tree_after_any_crash_and_loses_nothing_after_a_kill) {
       ASSERT_EQ(tree_of(d), before);
       d.crash();
       ASSERT_EQ(tree_of(d), tree_of(*d.copy_of_media()));
-      ASSERT_EQ(d.used_bytes(), d.copy_of_cache(disk::with_rot::no)->used_bytes());
+      ASSERT_EQ(d.used_bytes(), d.copy_of_cache(disk::with_corruption::no)->used_bytes());
       ASSERT_TRUE(tree_of(d) == before || !d.last_loss().empty());
     }
   }

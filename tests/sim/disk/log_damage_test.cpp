@@ -92,9 +92,9 @@ TEST(damage, an_unreadable_sector_goes_with_its_file) {
   const auto harm = damage_log(d, damage_kind::bad_sector, prng{1});
   ASSERT_TRUE(harm);
   ASSERT_TRUE(d.rename(harm->path, "/data/aside").ok());
-  EXPECT_EQ(d.rotten_files().begin()->first, "/data/aside");
+  EXPECT_EQ(d.corrupted_files().begin()->first, "/data/aside");
   ASSERT_TRUE(d.remove("/data/aside").ok());
-  EXPECT_TRUE(d.rotten_files().empty());
+  EXPECT_TRUE(d.corrupted_files().empty());
 }
 
 TEST(damage, is_repaired_by_the_members) {

@@ -2,7 +2,7 @@
 #include "sim/service/operator/invariants/disk_upkeep.hpp"
 
 #include "sim/service/counts/conditional_checks.hpp"
-#include "sim/service/damage/file_rot.hpp"
+#include "sim/service/damage/file_corruption.hpp"
 #include "sim/service/damage/whole_files.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -53,7 +53,7 @@ void disk_upkeep::check_seal(std::size_t replica, replica_watch& watch) {
       || now < idle_since + second + 25 * manner.log_latency)
     return;
   if (std::exchange(watch.checked_idle_since, idle_since) == idle_since) return;
-  const auto log = scan_cache(c.disk_of(replica), disk::with_rot::no);
+  const auto log = scan_cache(c.disk_of(replica), disk::with_corruption::no);
   count_case(conditional::log_sealed, !log || c.is_repairing(replica));
   if (!log || log->is_sealed || c.is_repairing(replica)) return;
   context_.report(
@@ -80,7 +80,7 @@ void disk_upkeep::check_scrubber(std::size_t replica, replica_watch& watch) {
   if (!has_passed || ++watch.passes != 2) return;
   // A member that has started with a damaged note must first learn its content from a leader.
   // A snapshot that is being fetched or written is read only when it is complete.
-  const bool must_wait = std::ranges::any_of(media.rotten_files(), [](const auto& file) {
+  const bool must_wait = std::ranges::any_of(media.corrupted_files(), [](const auto& file) {
     return file.first == data_path("cluster") || file.first.ends_with(".snapshot.new");
   });
   count_case(conditional::scrubbed_disk, must_wait);

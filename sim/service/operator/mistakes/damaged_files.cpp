@@ -72,7 +72,7 @@ void damaged_files::damage_on_return(const absence& missed, const fault& f, prng
   if (*leader == missed.replica) return;
   const bool is_loss = f.kind == fault_kind::lost_file;
   for (std::uint64_t left = is_loss ? 1 : rng.between(1, 24); left > 0; --left)
-    rot(*leader, f, rot_place::recovered_entry, rng.fork(), missed.after);
+    corrupt(*leader, f, corruption_place::recovered_entry, rng.fork(), missed.after);
 }
 
 void damaged_files::damage_after_each_repair(
@@ -81,7 +81,11 @@ void damaged_files::damage_after_each_repair(
   if (context_.world.now() >= end || context_.faults.is_healed()) return;
   if (c.is_running(replica) && !c.is_repairing(replica)) {
     const prng own = rng.fork();
-    rot(replica, f, rng.chance(1, 2) ? rot_place::any_file : rot_place::newest_snapshot, own);
+    corrupt(
+        replica,
+        f,
+        rng.chance(1, 2) ? corruption_place::any_file : corruption_place::newest_snapshot,
+        own);
   }
   context_.faults.schedule(
       50 * millisecond, [=, this] { damage_after_each_repair(replica, f, end, rng); });
@@ -101,11 +105,11 @@ void damaged_files::lose_file(std::size_t replica, const fault& f, prng rng) {
   });
 }
 
-void damaged_files::rot(
-    std::size_t replica, const fault& f, rot_place where, prng rng, index_t after) {
+void damaged_files::corrupt(
+    std::size_t replica, const fault& f, corruption_place where, prng rng, index_t after) {
   if (f.kind == fault_kind::lost_file) return lose_file(replica, f, rng);
   cluster& c = context_.cluster;
-  const std::string words = c.rot_file(replica, where, rng, after);
+  const std::string words = c.corrupt_file(replica, where, rng, after);
   if (words.empty()) return;
   context_.announce(
       f, {{c.host_of_replica(replica)}, "has " + words}, [is_harmful = c.is_repairing(replica)] {
@@ -118,17 +122,17 @@ void damaged_files::damage(std::size_t replica, const fault& f, prng rng) {
   const ending how = rng.chance(1, 2) ? ending::killed : ending::power_loss;
   const sim_duration soon = rng.below(f.duration / 4 + 1);
   const std::uint64_t moment = rng.below(6);
-  const auto rot_entry = [=, this, &c] {
+  const auto corrupt_entry = [=, this, &c] {
     c.reserve_damage(false);
-    rot(replica, f, rot_place::recovered_entry, rng);
+    corrupt(replica, f, corruption_place::recovered_entry, rng);
   };
-  rot_place where = rot_place::any_file;
+  corruption_place where = corruption_place::any_file;
   switch (moment) {
     case 0:  // while it runs
-      return rot(replica, f, where, rng);
+      return corrupt(replica, f, where, rng);
     case 1:  // while it runs, and then it crashes
-      if (rng.chance(1, 4)) where = rot_place::last_record;
-      rot(replica, f, where, rng);
+      if (rng.chance(1, 4)) where = corruption_place::last_record;
+      corrupt(replica, f, where, rng);
       return context_.faults.schedule(soon, [this, &c, replica, how] {
         if (!c.is_running(replica)) return;
         c.end(replica, how);
@@ -136,21 +140,21 @@ void damaged_files::damage(std::size_t replica, const fault& f, prng rng) {
       });
     case 2:  // while it is down
       c.end(replica, how);
-      rot(replica, f, where, rng);
+      corrupt(replica, f, where, rng);
       return context_.faults.restart(replica, soon);
     case 3:  // after an orderly stop
       c.end(replica, ending::stopped);
       c.reserve_damage(true);
       return context_.world.after(time_to_shut_down, process_id{}, [=, this, &c] {
         c.reserve_damage(false);
-        rot(replica, f, rot_place::last_record, rng);
+        corrupt(replica, f, corruption_place::last_record, rng);
         context_.faults.restart(replica, 0);
       });
     default:  // after a start, when its entries map the files
       c.end(replica, ending::killed);
       c.start_again(replica);
       c.reserve_damage(true);
-      return context_.world.after(rng.chance(1, 2) ? 0 : soon, process_id{}, rot_entry);
+      return context_.world.after(rng.chance(1, 2) ? 0 : soon, process_id{}, corrupt_entry);
   }
 }
 
@@ -165,8 +169,9 @@ void damaged_files::await_repair() {
   if (!can_all_rejoin() || !context_.is_settled() || !c.is_running(replica)) return;
   fault at_rest = last_->with_duration(400 * millisecond);
   at_rest.kind = fault_kind::damaged_file;
-  const rot_place where = rng.chance(1, 2) ? rot_place::any_file : rot_place::newest_snapshot;
-  rot(replica, at_rest, where, rng);
+  const corruption_place where =
+      rng.chance(1, 2) ? corruption_place::any_file : corruption_place::newest_snapshot;
+  corrupt(replica, at_rest, where, rng);
   await_each_replica();
 }
 

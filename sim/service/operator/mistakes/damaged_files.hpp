@@ -38,7 +38,8 @@ class damaged_files {
   void damage_on_return(const absence& missed, const fault& f, prng rng);
   void damage_after_each_repair(std::size_t replica, const fault& f, sim_time end, prng rng);
   /// Loses a file instead, if that is the kind of `f`.
-  void rot(std::size_t replica, const fault& f, rot_place where, prng rng, index_t after = {});
+  void corrupt(
+      std::size_t replica, const fault& f, corruption_place where, prng rng, index_t after = {});
   void lose_file(std::size_t replica, const fault& f, prng rng);
 
   operator_context& context_;

@@ -77,15 +77,16 @@ struct inode {
 
   pages cache;
   pages media;
-  pages settled;                      // what the cache held after `unsynced`; unused without any
-  std::vector<operation> unsynced;    // certainly in `cache`, but not in `media`
-  std::size_t synced = 0;             // how many of `unsynced` a sync covers
-  bool touched = false;               // it is in the list of inodes to settle
-  std::map<std::uint64_t, char> rot;  // by offset: the bits that read wrong
+  pages settled;                    // what the cache held after `unsynced`; unused without any
+  std::vector<operation> unsynced;  // certainly in `cache`, but not in `media`
+  std::size_t synced = 0;           // how many of `unsynced` a sync covers
+  bool touched = false;             // it is in the list of inodes to settle
+  std::map<std::uint64_t, char> corruption;  // by offset: the bits that read wrong
 
   /// Changes `bytes`, which were read at `offset`.
-  void add_rot(std::uint64_t offset, std::string& bytes) const {
-    for (auto at = rot.lower_bound(offset); at != rot.end() && at->first < offset + bytes.size();
+  void add_corruption(std::uint64_t offset, std::string& bytes) const {
+    for (auto at = corruption.lower_bound(offset);
+         at != corruption.end() && at->first < offset + bytes.size();
          ++at) {
       char& byte = bytes[at->first - offset];
       byte = static_cast<char>(byte ^ at->second);

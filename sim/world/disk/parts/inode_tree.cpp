@@ -100,7 +100,7 @@ std::uint64_t recount_links(const inode_ref& root) {
   return bytes;
 }
 
-inode_ref durable_copy(const inode_ref& root, view in, bool keeps_rot) {
+inode_ref durable_copy(const inode_ref& root, view in, bool keeps_corruption) {
   auto copy = std::make_shared<inode>();
   std::map<const inode*, inode_ref> twins;  // only looked up: the order does not matter
   for (std::vector left{std::pair{root, copy}}; !left.empty();) {
@@ -109,7 +109,7 @@ inode_ref durable_copy(const inode_ref& root, view in, bool keeps_rot) {
     twin->is_directory = original->is_directory;
     twin->attributes = original->attributes;
     twin->cache = twin->media = in == in_cache ? original->cache : original->media;
-    if (keeps_rot) twin->rot = original->rot;
+    if (keeps_corruption) twin->corruption = original->corruption;
     for (const auto& [name, each] : (*original).*in) {
       inode_ref& known = twins[each.get()];
       if (known == nullptr) left.emplace_back(each, known = std::make_shared<inode>());

@@ -44,7 +44,7 @@ void change_names(const operation& change, view in);
 [[nodiscard]] std::uint64_t recount_links(const inode_ref& root);
 
 /// Returns the root of a copy in which everything is durable. Copies share pages until one writes.
-[[nodiscard]] inode_ref durable_copy(const inode_ref& root, view in, bool keeps_rot);
+[[nodiscard]] inode_ref durable_copy(const inode_ref& root, view in, bool keeps_corruption);
 /// Points each reference to a copy of its inode, and so all that it leads to. Nothing is open in
 /// the copy.
 void replace_by_copies(std::vector<inode_ref*> references);

@@ -20,7 +20,7 @@ void mappings::refresh() {
     const auto live = each.lock();
     if (live == nullptr) continue;
     std::ranges::copy(live->intact.view(), live->seen.begin());
-    live->source->add_rot(live->offset, live->seen);
+    live->source->add_corruption(live->offset, live->seen);
   }
 }
 
@@ -28,7 +28,7 @@ bool mappings::empty() const {
   return std::ranges::all_of(all_, [](const auto& each) { return each.expired(); });
 }
 
-shared_bytes mappings::without_rot(const shared_bytes& bytes) const {
+shared_bytes mappings::without_corruption(const shared_bytes& bytes) const {
   constexpr std::less<const char*> is_before;
   const char* const begin = bytes.view().data();
   for (const auto& each : all_) {

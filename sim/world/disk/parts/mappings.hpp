@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The parts of files that processes have mapped into memory. Rot changes what they show.
+/// \file The parts of files that processes have mapped into memory. Corruption changes what they
+/// show.
 #pragma once
 
 #include "sim/world/disk/parts/inode.hpp"
@@ -18,11 +19,11 @@ class mappings {
   /// Returns a mapping of `bytes`, which were read at `offset`. It lasts while somebody holds a
   /// part of it.
   [[nodiscard]] shared_bytes add(const inode_ref& source, std::uint64_t offset, std::string bytes);
-  /// Shows the present rot of their files in all mappings.
+  /// Shows the present corruption of their files in all mappings.
   void refresh();
   [[nodiscard]] bool empty() const;
   /// If `bytes` are a part of a mapping, returns them as they were written; otherwise `bytes`.
-  [[nodiscard]] shared_bytes without_rot(const shared_bytes& bytes) const;
+  [[nodiscard]] shared_bytes without_corruption(const shared_bytes& bytes) const;
 
  private:
   struct mapping {

@@ -26,7 +26,7 @@ std::optional<std::string> cluster::damage_log(
   replica_state& m = *replicas_[replica];
   const auto damage = sim::damage_log(*m.media, how, rng);
   if (!damage) return std::nullopt;
-  m.had_rot = true;
+  m.had_corruption = true;
   m.damaged_segment = damage->path;
   m.damage_lasts = lasts;
   if (lasts == permanence::permanent && !can_rejoin(replica)) m.is_doomed = true;
@@ -39,8 +39,8 @@ void cluster::repair_log(std::size_t replica) {
 }
 
 bool cluster::has_damaged_log(const replica_state& m) {
-  return !m.damaged_segment.empty() && m.media->rotten_files().contains(m.damaged_segment)
-         && has_harmful_rot(*m.media);
+  return !m.damaged_segment.empty() && m.media->corrupted_files().contains(m.damaged_segment)
+         && has_harmful_corruption(*m.media);
 }
 
 bool cluster::has_lasting_damage(std::size_t replica) const {
@@ -59,10 +59,11 @@ void cluster::on_refusal_for_damage(std::size_t replica, const absl::Status& why
   world_.after(0, process_id{}, [this, replica] { end(replica, ending::killed); });
 }
 
-std::string cluster::rot_file(std::size_t replica, rot_place where, prng& rng, index_t after) {
+std::string cluster::corrupt_file(
+    std::size_t replica, corruption_place where, prng& rng, index_t after) {
   replica_state& m = *replicas_[replica];
-  std::string words = sim::rot_file(*m.media, where, rng, after);
-  m.had_rot = m.had_rot || !words.empty();
+  std::string words = sim::corrupt_file(*m.media, where, rng, after);
+  m.had_corruption = m.had_corruption || !words.empty();
   return words;
 }
 
@@ -70,7 +71,7 @@ std::optional<file_loss> cluster::lose_file(std::size_t replica, prng& rng) {
   replica_state& m = *replicas_[replica];
   auto loss = sim::lose_file(*m.media, m.has_closed_log, rng);
   if (!loss) return std::nullopt;
-  m.had_rot = m.lacks_file = true;
+  m.had_corruption = m.lacks_file = true;
   m.lost_files.insert(loss->path);
   durability_.set_lacks_file(m.number, true);
   return loss;
@@ -95,7 +96,7 @@ actors::log_sink cluster::checked_log_of(const replica_state& m) {
     to_trace(level, text);
     if (level != actors::severity::error || !findings_.empty()) return;
     count_checked(conditional::logged_error);
-    const bool has_damage = m.lacks_file || has_harmful_rot(*m.media);
+    const bool has_damage = m.lacks_file || has_harmful_corruption(*m.media);
     if (!is_explained(
             text, {*m.media, m.lost_files, has_damage, m.media->counts().failed_writes != failed}))
       findings_.add("logged errors have causes", "logs: " + text, m.box.name());
@@ -104,16 +105,17 @@ actors::log_sink cluster::checked_log_of(const replica_state& m) {
 
 bool cluster::is_repairing(std::size_t replica) const {
   const replica_state& m = *replicas_[replica];
-  return m.lacks_file || (m.had_rot && has_harmful_rot(*m.media))
+  return m.lacks_file || (m.had_corruption && has_harmful_corruption(*m.media))
          || (m.actors != nullptr && m.actors->view().damage->is_repairing());
 }
 
 /// No replica can tell such damage from a torn write, so Raft's assumptions would not hold.
-void cluster::excuse_unsealed_rot(replica_state& m) {
+void cluster::excuse_unsealed_corruption(replica_state& m) {
   if (has_damaged_log(m)) return;  // later records prove that these bytes were durable
-  const rot_at_end found = undo_rot_at_end(*m.media);
-  if (found == rot_at_end::none) return;
-  if (found == rot_at_end::seal_is_ignored || (found == rot_at_end::unsealed && m.has_closed_log)) {
+  const corruption_at_end found = undo_corruption_at_end(*m.media);
+  if (found == corruption_at_end::none) return;
+  if (found == corruption_at_end::seal_is_ignored
+      || (found == corruption_at_end::unsealed && m.has_closed_log)) {
     findings_.add(
         "damage is noticed",
         "takes a damaged record for a torn write, although it had time to seal it",
@@ -124,7 +126,7 @@ void cluster::excuse_unsealed_rot(replica_state& m) {
 
 void cluster::on_restart(std::size_t replica) {
   replica_state& m = *replicas_[replica];
-  excuse_unsealed_rot(m);
+  excuse_unsealed_corruption(m);
   if (m.lacks_file && damage_in_cache(*m.media).empty() && recover_copy(*m.media).ok())
     note_intact(replica);
   properties_.restarted(m.number);
