@@ -17,17 +17,17 @@ namespace atomix::guest {
 
 namespace {
 
-word close_one(thread& t, int descriptor) {
+word sys_close(thread& t, int descriptor) {
   close_descriptor(t.node, *t.owner, descriptor);
   return 0;
 }
 
-word close_many(thread& t, unsigned first, unsigned last, unsigned flags) {
+word sys_close_range(thread& t, unsigned first, unsigned last, unsigned flags) {
   require(first <= last, EINVAL);
   for (const auto& [number, entry] : std::map{t.owner->files.all()}) {
     if (to_size(number) < first || to_size(number) > last) continue;
     t.owner->files.at(number).closes_on_exec = true;
-    if ((flags & CLOSE_RANGE_CLOEXEC) == 0) close_one(t, number);
+    if ((flags & CLOSE_RANGE_CLOEXEC) == 0) sys_close(t, number);
   }
   return 0;
 }
@@ -36,15 +36,15 @@ bool is_within_limit(const thread& t, word descriptor) {
   return descriptor >= 0 && to_size(descriptor) < t.owner->limits[RLIMIT_NOFILE].rlim_cur;
 }
 
-word duplicate_to(thread& t, int from, int to, int flags) {
+word sys_dup3(thread& t, int from, int to, int flags) {
   require(from != to && (flags & ~O_CLOEXEC) == 0, EINVAL);
   std::shared_ptr<open_file> file = t.file(from);
   require(is_within_limit(t, to), EBADF);
-  if (t.owner->files.all().contains(to)) close_one(t, to);
+  if (t.owner->files.all().contains(to)) sys_close(t, to);
   return add_descriptor(*t.owner, std::move(file), flags, to);
 }
 
-word open_pipe(thread& t, address descriptors, int flags) {
+word sys_pipe2(thread& t, address descriptors, int flags) {
   require((flags & ~(O_CLOEXEC | O_NONBLOCK)) == 0, EINVAL);
   const pipe_ends ends = make_pipe(flags, ++t.node.last_number);
   require(
@@ -57,7 +57,7 @@ word open_pipe(thread& t, address descriptors, int flags) {
   return 0;
 }
 
-word open_counter(thread& t, unsigned count, int flags) {
+word sys_eventfd2(thread& t, unsigned count, int flags) {
   return add_descriptor(
       *t.owner,
       std::make_shared<counter_file>(flags & O_NONBLOCK, count, (flags & EFD_SEMAPHORE) != 0),
@@ -69,7 +69,7 @@ void ask_for_sigio(thread& t) {
   ++t.node.missing_calls["the sending of SIGIO"];
 }
 
-word control_descriptor(thread& t, int descriptor, int command, word argument) {
+word sys_fcntl(thread& t, int descriptor, int command, word argument) {
   constexpr int large_file = 0100000;  // the headers define it as 0
   descriptor_table::entry& entry = t.owner->files.at(descriptor);
   const auto number = static_cast<int>(argument);
@@ -101,7 +101,7 @@ word control_descriptor(thread& t, int descriptor, int command, word argument) {
 }
 
 // No device has further requests, and no file system can clone files.
-word control_device(thread& t, int descriptor, unsigned request, address argument) {
+word sys_ioctl(thread& t, int descriptor, unsigned request, address argument) {
   descriptor_table::entry& entry = t.owner->files.at(descriptor);
   open_file& file = *entry.file;
   if (request == FIOCLEX || request == FIONCLEX) {
@@ -124,22 +124,22 @@ word control_device(thread& t, int descriptor, unsigned request, address argumen
 }  // namespace
 
 void add_descriptor_calls(call_table& table) {
-  table.add(SYS_close, close_one);
-  table.add(SYS_close_range, close_many);
+  table.add(SYS_close, sys_close);
+  table.add(SYS_close_range, sys_close_range);
   table.add(
       SYS_dup,
       +[](thread& t, int from) -> word { return add_descriptor(*t.owner, t.file(from), 0); });
   table.add(
       SYS_dup2, +[](thread& t, int from, int to) -> word {
-        return t.file(from) && from == to ? to : duplicate_to(t, from, to, 0);
+        return t.file(from) && from == to ? to : sys_dup3(t, from, to, 0);
       });
-  table.add(SYS_dup3, duplicate_to);
-  table.add(SYS_pipe, +[](thread& t, address descriptors) { return open_pipe(t, descriptors, 0); });
-  table.add(SYS_pipe2, open_pipe);
-  table.add(SYS_eventfd, +[](thread& t, unsigned count) { return open_counter(t, count, 0); });
-  table.add(SYS_eventfd2, open_counter);
-  table.add(SYS_fcntl, control_descriptor);
-  table.add(SYS_ioctl, control_device);
+  table.add(SYS_dup3, sys_dup3);
+  table.add(SYS_pipe, +[](thread& t, address descriptors) { return sys_pipe2(t, descriptors, 0); });
+  table.add(SYS_pipe2, sys_pipe2);
+  table.add(SYS_eventfd, +[](thread& t, unsigned count) { return sys_eventfd2(t, count, 0); });
+  table.add(SYS_eventfd2, sys_eventfd2);
+  table.add(SYS_fcntl, sys_fcntl);
+  table.add(SYS_ioctl, sys_ioctl);
 }
 
 }  // namespace atomix::guest

@@ -47,7 +47,7 @@ word wake_waiters(
   return all;
 }
 
-word use_futex(thread& t, address place, int operation, int count) {
+word sys_futex(thread& t, address place, int operation, int count) {
   require(place % 4 == 0, EINVAL);
   const bool is_private = (operation & FUTEX_PRIVATE_FLAG) != 0;
   const futex_key key = key_of_futex(t, place, is_private);
@@ -69,12 +69,12 @@ word use_futex(thread& t, address place, int operation, int count) {
       waiters_of(t.node, key), count, moved, key_of_futex(t, t.argument(4), is_private));
 }
 
-word set_id_address(thread& t, address place) {
+word sys_set_tid_address(thread& t, address place) {
   t.id_to_clear = place;
   return t.id;
 }
 
-word set_robust_list(thread& t, address head) {
+word sys_set_robust_list(thread& t, address head) {
   t.robust_list = head;
   return 0;
 }
@@ -82,9 +82,9 @@ word set_robust_list(thread& t, address head) {
 }  // namespace
 
 void add_futex_calls(call_table& table) {
-  table.add(SYS_futex, use_futex);
-  table.add(SYS_set_tid_address, set_id_address);
-  table.add(SYS_set_robust_list, set_robust_list);
+  table.add(SYS_futex, sys_futex);
+  table.add(SYS_set_tid_address, sys_set_tid_address);
+  table.add(SYS_set_robust_list, sys_set_robust_list);
 }
 
 }  // namespace atomix::guest

@@ -20,14 +20,14 @@ namespace atomix::guest {
 
 namespace {
 
-word tell_ids(thread& t, address real, address effective, address saved) {
+word sys_getresuid(thread& t, address real, address effective, address saved) {
   for (const address to : {real, effective, saved})
     t.real->put(to, guest_user);
   return 0;
 }
 
 template <std::size_t count>
-word keep_ids(thread& t) {
+word sys_setuid(thread& t) {
   for (std::size_t i = 0; i < count; ++i) {
     require(
         static_cast<uid_t>(t.argument(i)) == guest_user || static_cast<int>(t.argument(i)) == -1,
@@ -36,14 +36,14 @@ word keep_ids(thread& t) {
   return 0;
 }
 
-word tell_system(thread& t, address to) {
+word sys_uname(thread& t, address to) {
   utsname told{"Linux", "", "6.1.0", "#1 simulated", "x86_64", "(none)"};
   t.node.setup.host_name.copy(told.nodename, sizeof told.nodename - 1);
   t.real->write(to, bytes_of(told));
   return 0;
 }
 
-word tell_memory(thread& t, address to) {
+word sys_sysinfo(thread& t, address to) {
   struct sysinfo told{};
   told.uptime = t.node.clock.now() / second;
   told.totalram = told.freeram = memory_of_node;
@@ -54,7 +54,7 @@ word tell_memory(thread& t, address to) {
 }
 
 // Only the limit of descriptors has an effect.
-word swap_limit(thread& t, pid_t id, unsigned resource, address wanted, address old) {
+word sys_prlimit64(thread& t, pid_t id, unsigned resource, address wanted, address old) {
   require(id == 0 || t.node.processes.contains(id), ESRCH);
   require(resource < RLIM_NLIMITS, EINVAL);
   rlimit& limit = (id == 0 ? t.owner : t.node.processes.at(id))->limits.at(resource);
@@ -75,7 +75,7 @@ word tell_auxiliary_vector(thread& t, address to, std::size_t size) {
   return buffer_bytes;
 }
 
-word control_process(thread& t, int option, word argument) {
+word sys_prctl(thread& t, int option, word argument) {
   constexpr std::size_t name_bytes = 16;
   constexpr int pr_get_auxv = 0x4155'5856;  // in the headers from Linux 6.4 on
   switch (option) {
@@ -106,27 +106,27 @@ word control_process(thread& t, int option, word argument) {
   }
 }
 
-word tell_processors(thread& t, pid_t /*id*/, unsigned size, address to) {
+word sys_sched_getaffinity(thread& t, pid_t /*id*/, unsigned size, address to) {
   constexpr std::uint64_t all = (1U << unsigned{processor_count}) - 1;
   require(size >= sizeof all, EINVAL);
   t.real->put(to, all);
   return sizeof all;
 }
 
-word tell_zeros(thread& t, address first, address other) {
+word sys_getcpu(thread& t, address first, address other) {
   t.real->put(first, 0);
   t.real->put(other, 0);
   return 0;
 }
 
-word draw_bytes(thread& t, address to, word size) {
+word sys_getrandom(thread& t, address to, word size) {
   const std::string bytes = t.node.random_bytes(std::min(size, word{32} << 20U));
   t.real->write(to, bytes);
   return std::ssize(bytes);
 }
 
 // A guest has no capabilities. Without `sets`, it only asks for the version of this call.
-word tell_capabilities(thread& t, address header, address sets) {
+word sys_capget(thread& t, address header, address sets) {
   const bool is_known = t.real->get<std::uint32_t>(header) == _LINUX_CAPABILITY_VERSION_3;
   t.real->put(header, std::uint32_t{_LINUX_CAPABILITY_VERSION_3});
   require(is_known || sets == 0, EINVAL);
@@ -137,38 +137,38 @@ word tell_capabilities(thread& t, address header, address sets) {
 }  // namespace
 
 void add_identity_calls(call_table& table) {
-  table.add(SYS_capget, tell_capabilities);
+  table.add(SYS_capget, sys_capget);
   table.add_ignored({SYS_capset});
   table.add_constant({SYS_getuid, SYS_geteuid, SYS_getgid, SYS_getegid}, guest_user);
-  table.add(SYS_getresuid, tell_ids);
-  table.add(SYS_getresgid, tell_ids);
-  table.add(SYS_setuid, keep_ids<1>);
-  table.add(SYS_setgid, keep_ids<1>);
-  table.add(SYS_setreuid, keep_ids<2>);
-  table.add(SYS_setregid, keep_ids<2>);
-  table.add(SYS_setresuid, keep_ids<3>);
-  table.add(SYS_setresgid, keep_ids<3>);
+  table.add(SYS_getresuid, sys_getresuid);
+  table.add(SYS_getresgid, sys_getresuid);
+  table.add(SYS_setuid, sys_setuid<1>);
+  table.add(SYS_setgid, sys_setuid<1>);
+  table.add(SYS_setreuid, sys_setuid<2>);
+  table.add(SYS_setregid, sys_setuid<2>);
+  table.add(SYS_setresuid, sys_setuid<3>);
+  table.add(SYS_setresgid, sys_setuid<3>);
   table.add_constant(
       {SYS_setgroups, SYS_chroot, SYS_mount, SYS_sethostname, SYS_settimeofday, SYS_clock_settime},
       -EPERM);
-  table.add(SYS_uname, tell_system);
-  table.add(SYS_sysinfo, tell_memory);
-  table.add(SYS_prlimit64, swap_limit);
+  table.add(SYS_uname, sys_uname);
+  table.add(SYS_sysinfo, sys_sysinfo);
+  table.add(SYS_prlimit64, sys_prlimit64);
   table.add(
       SYS_getrlimit, +[](thread& t, unsigned resource, address old) {
-        return swap_limit(t, 0, resource, 0, old);
+        return sys_prlimit64(t, 0, resource, 0, old);
       });
   table.add(
       SYS_setrlimit, +[](thread& t, unsigned resource, address wanted) {
-        return swap_limit(t, 0, resource, wanted, 0);
+        return sys_prlimit64(t, 0, resource, wanted, 0);
       });
-  table.add(SYS_prctl, control_process);
-  table.add(SYS_getrandom, draw_bytes);
-  table.add(SYS_sched_getaffinity, tell_processors);
-  table.add(SYS_getcpu, tell_zeros);
+  table.add(SYS_prctl, sys_prctl);
+  table.add(SYS_getrandom, sys_getrandom);
+  table.add(SYS_sched_getaffinity, sys_sched_getaffinity);
+  table.add(SYS_getcpu, sys_getcpu);
   table.add(
       SYS_sched_getparam,
-      +[](thread& t, pid_t /*id*/, address to) { return tell_zeros(t, to, 0); });
+      +[](thread& t, pid_t /*id*/, address to) { return sys_getcpu(t, to, 0); });
   // The seed picks the next thread, whatever its priority.
   table.add_constant({SYS_getpriority}, 20);
   table.add_constant(

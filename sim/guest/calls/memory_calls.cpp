@@ -91,13 +91,13 @@ word sys_mmap(thread& t, address hint, word size, int given_protection, int give
   return begin;
 }
 
-word unmap_memory(thread& t, address begin, word size) {
+word sys_munmap(thread& t, address begin, word size) {
   require(begin % page_bytes == 0 && size > 0 && size < never, EINVAL);
   t.owner->memory->remove(begin, begin + whole_pages(size));
   return call_passes;
 }
 
-word protect_memory(thread& t, address begin, word size, int protection) {
+word sys_mprotect(thread& t, address begin, word size, int protection) {
   for (const shared_mapping& each : t.owner->memory->shared.overlapping(begin, begin + size))
     if ((protection & PROT_WRITE) != 0) each.object->expect_writes();
   if (real_protection(protection) == protection) return call_passes;
@@ -198,7 +198,7 @@ word sys_arch_prctl(thread& /*t*/, int option) {
   return option == ARCH_SET_CPUID ? -ENODEV : -EINVAL;
 }
 
-word sync_memory(thread& t, address begin, word size, int flags) {
+word sys_msync(thread& t, address begin, word size, int flags) {
   require(begin % page_bytes == 0 && size >= 0 && size < never, EINVAL);
   const address end = (flags & MS_SYNC) == 0 ? 0 : begin + whole_pages(size);
   for (const shared_mapping& each : t.owner->memory->shared.overlapping(begin, end)) {
@@ -209,13 +209,13 @@ word sync_memory(thread& t, address begin, word size, int flags) {
 }
 
 // Which pages are in memory depends on the real host, so all seem to be.
-word tell_residence(thread& t, address begin, word size, address to) {
+word sys_mincore(thread& t, address begin, word size, address to) {
   t.real->call(SYS_mincore, {begin, size, to});
   t.real->write(to, std::string(to_size(whole_pages(size) / page_bytes), '\1'));
   return 0;
 }
 
-word open_memory_file(thread& t, path_argument name, unsigned flags) {
+word sys_memfd_create(thread& t, path_argument name, unsigned flags) {
   constexpr std::size_t longest_name = 249;
   require((flags & ~(MFD_CLOEXEC | MFD_ALLOW_SEALING)) == 0, EINVAL);
   require(name.size() <= longest_name, EINVAL);
@@ -235,12 +235,12 @@ void add_memory_calls(call_table& table) {
   table.add(SYS_madvise, sys_madvise);
   table.add(SYS_arch_prctl, sys_arch_prctl);
   table.add(SYS_mmap, sys_mmap);
-  table.add(SYS_munmap, unmap_memory);
-  table.add(SYS_mprotect, protect_memory);
+  table.add(SYS_munmap, sys_munmap);
+  table.add(SYS_mprotect, sys_mprotect);
   table.add(SYS_mremap, sys_mremap);
-  table.add(SYS_msync, sync_memory);
-  table.add(SYS_mincore, tell_residence);
-  table.add(SYS_memfd_create, open_memory_file);
+  table.add(SYS_msync, sys_msync);
+  table.add(SYS_mincore, sys_mincore);
+  table.add(SYS_memfd_create, sys_memfd_create);
   table.add_ignored(
       {SYS_mlock, SYS_mlock2, SYS_munlock, SYS_mlockall, SYS_munlockall, SYS_membarrier});
 }

@@ -101,12 +101,12 @@ word send_parts(
       std::move(sink));
 }
 
-word send_to(thread& t, int descriptor, address from, word size, int flags) {
+word sys_sendto(thread& t, int descriptor, address from, word size, int flags) {
   const message_header header{t.argument(4), static_cast<int>(t.argument(5)), 0, 0, 0, 0, 0};
   return send_parts(t, descriptor, header, {{from, size}}, flags);
 }
 
-word send_message(thread& t, int descriptor, address at, int flags) {
+word sys_sendmsg(thread& t, int descriptor, address at, int flags) {
   const auto header = t.real->get<message_header>(at);
   return send_parts(
       t, descriptor, header, buffers_at(t, header.parts, header.count_of_parts), flags);
@@ -161,7 +161,7 @@ word receive_parts(
   return wait_for(t, std::move(call));
 }
 
-word receive_from(thread& t, int descriptor, address to, word size, int flags) {
+word sys_recvfrom(thread& t, int descriptor, address to, word size, int flags) {
   return receive_parts(t, descriptor, {{to, size}}, flags, [&t](const socket_message& taken) {
     put_name(t, taken.with.other.bytes, t.argument(4), t.argument(5));
   });
@@ -209,7 +209,7 @@ class control_buffer {
   bool is_truncated_ = false;
 };
 
-word receive_message(thread& t, int descriptor, address at, int flags) {
+word sys_recvmsg(thread& t, int descriptor, address at, int flags) {
   const auto header = t.real->get<message_header>(at);
   const buffers parts = buffers_at(t, header.parts, header.count_of_parts);
   const auto tell = [=, &t, size = size_of(parts)](const socket_message& taken) {
@@ -249,12 +249,12 @@ word transfer_first(thread& t, int descriptor, address list, unsigned count, int
 }  // namespace
 
 void add_message_calls(call_table& table) {
-  table.add(SYS_sendto, send_to);
-  table.add(SYS_sendmsg, send_message);
-  table.add(SYS_sendmmsg, transfer_first<send_message>);
-  table.add(SYS_recvfrom, receive_from);
-  table.add(SYS_recvmsg, receive_message);
-  table.add(SYS_recvmmsg, transfer_first<receive_message>);
+  table.add(SYS_sendto, sys_sendto);
+  table.add(SYS_sendmsg, sys_sendmsg);
+  table.add(SYS_sendmmsg, transfer_first<sys_sendmsg>);
+  table.add(SYS_recvfrom, sys_recvfrom);
+  table.add(SYS_recvmsg, sys_recvmsg);
+  table.add(SYS_recvmmsg, transfer_first<sys_recvmsg>);
 }
 
 }  // namespace atomix::guest

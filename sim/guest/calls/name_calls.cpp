@@ -27,7 +27,7 @@ word open_named_pipe(thread& t, const std::string& path, const file_status& file
       t, {.attempt = attempt, .restarts = true, .awaits = waiting_call::cause::other_thread});
 }
 
-word open_at(thread& t, int directory, path_argument name, int flags, mode_t mode) {
+word sys_openat(thread& t, int directory, path_argument name, int flags, mode_t mode) {
   if ((flags & O_TMPFILE) == O_TMPFILE) refuse_variant(t, "open with O_TMPFILE", EOPNOTSUPP);
   const bool is_exclusive = (flags & (O_CREAT | O_EXCL)) == (O_CREAT | O_EXCL);
   const std::string resolved =
@@ -41,26 +41,26 @@ word open_at(thread& t, int directory, path_argument name, int flags, mode_t mod
   return add_descriptor(*t.owner, t.node.tree.open(resolved, flags, after_umask(t, mode)), flags);
 }
 
-word make_directory_at(thread& t, int directory, path_argument name, mode_t mode) {
+word sys_mkdirat(thread& t, int directory, path_argument name, mode_t mode) {
   t.node.tree.create(resolve_at(t, directory, name, false), S_IFDIR | after_umask(t, mode));
   return 0;
 }
 
 // Only root may make devices.
-word make_node_at(thread& t, int directory, path_argument name, mode_t mode) {
+word sys_mknodat(thread& t, int directory, path_argument name, mode_t mode) {
   const mode_t kind = (mode & S_IFMT) == 0 ? S_IFREG : mode & S_IFMT;
   require(S_ISREG(kind) || S_ISFIFO(kind) || S_ISSOCK(kind), EPERM);
   t.node.tree.create(resolve_at(t, directory, name, false), kind | after_umask(t, mode));
   return 0;
 }
 
-word make_symlink_at(thread& t, path_argument target, int directory, path_argument name) {
+word sys_symlinkat(thread& t, path_argument target, int directory, path_argument name) {
   require(!target.empty(), ENOENT);
   t.node.tree.create(resolve_at(t, directory, name, false), S_IFLNK | ACCESSPERMS, target);
   return 0;
 }
 
-word read_link_at(thread& t, int directory, path_argument name, address to, word size) {
+word sys_readlinkat(thread& t, int directory, path_argument name, address to, word size) {
   require(size > 0, EINVAL);
   const std::string resolved = resolve_at(t, directory, name, false);
   require(!S_ISDIR(t.node.tree.existing(resolved).mode), EINVAL);
@@ -70,13 +70,13 @@ word read_link_at(thread& t, int directory, path_argument name, address to, word
   return std::ssize(target);
 }
 
-word remove_at(thread& t, int directory, path_argument name, int flags) {
+word sys_unlinkat(thread& t, int directory, path_argument name, int flags) {
   require((flags & AT_REMOVEDIR) == 0 || (name != "." && !name.ends_with("/.")), EINVAL);
   t.node.tree.remove(resolve_at(t, directory, name, false), (flags & AT_REMOVEDIR) != 0);
   return 0;
 }
 
-word rename_at(
+word sys_renameat2(
     thread& t, int from_directory, path_argument from, int to_directory, path_argument to) {
   const int flags =
       t.real->registers().orig_rax == SYS_renameat2 ? static_cast<int>(t.argument(4)) : 0;
@@ -88,7 +88,7 @@ word rename_at(
   return 0;
 }
 
-word link_at(
+word sys_linkat(
     thread& t, int from_directory, path_argument from, int to_directory, path_argument to) {
   const bool follows =
       t.real->registers().orig_rax == SYS_linkat && (t.argument(4) & AT_SYMLINK_FOLLOW) != 0;
@@ -97,7 +97,7 @@ word link_at(
   return 0;
 }
 
-word list_directory(thread& t, int descriptor, address to, unsigned size) {
+word sys_getdents64(thread& t, int descriptor, address to, unsigned size) {
   const auto directory = std::dynamic_pointer_cast<open_directory>(t.file(descriptor));
   require(directory != nullptr, ENOTDIR);
   const std::string records = directory->read_entries(size);
@@ -112,7 +112,7 @@ word change_directory(thread& t, int directory, path_argument name) {
   return 0;
 }
 
-word tell_directory(thread& t, address to, word size) {
+word sys_getcwd(thread& t, address to, word size) {
   const std::string text = *t.owner->directory + '\0';
   require(t.node.tree.status(*t.owner->directory).has_value(), ENOENT);
   require(std::ssize(text) <= size, ERANGE);
@@ -123,59 +123,60 @@ word tell_directory(thread& t, address to, word size) {
 }  // namespace
 
 void add_name_calls(call_table& table) {
-  table.add(SYS_openat, open_at);
+  table.add(SYS_openat, sys_openat);
   table.add(
       SYS_open, +[](thread& t, path_argument name, int flags, mode_t mode) {
-        return open_at(t, AT_FDCWD, name, flags, mode);
+        return sys_openat(t, AT_FDCWD, name, flags, mode);
       });
   table.add(
       SYS_creat, +[](thread& t, path_argument name, mode_t mode) {
-        return open_at(t, AT_FDCWD, name, O_CREAT | O_WRONLY | O_TRUNC, mode);
+        return sys_openat(t, AT_FDCWD, name, O_CREAT | O_WRONLY | O_TRUNC, mode);
       });
-  table.add(SYS_mkdirat, make_directory_at);
+  table.add(SYS_mkdirat, sys_mkdirat);
   table.add(
       SYS_mkdir, +[](thread& t, path_argument name, mode_t mode) {
-        return make_directory_at(t, AT_FDCWD, name, mode);
+        return sys_mkdirat(t, AT_FDCWD, name, mode);
       });
-  table.add(SYS_mknodat, make_node_at);
+  table.add(SYS_mknodat, sys_mknodat);
   table.add(
       SYS_mknod, +[](thread& t, path_argument name, mode_t mode) {
-        return make_node_at(t, AT_FDCWD, name, mode);
+        return sys_mknodat(t, AT_FDCWD, name, mode);
       });
-  table.add(SYS_symlinkat, make_symlink_at);
+  table.add(SYS_symlinkat, sys_symlinkat);
   table.add(
       SYS_symlink, +[](thread& t, path_argument target, path_argument name) {
-        return make_symlink_at(t, target, AT_FDCWD, name);
+        return sys_symlinkat(t, target, AT_FDCWD, name);
       });
-  table.add(SYS_readlinkat, read_link_at);
+  table.add(SYS_readlinkat, sys_readlinkat);
   table.add(
       SYS_readlink, +[](thread& t, path_argument name, address to, word size) {
-        return read_link_at(t, AT_FDCWD, name, to, size);
+        return sys_readlinkat(t, AT_FDCWD, name, to, size);
       });
-  table.add(SYS_unlinkat, remove_at);
+  table.add(SYS_unlinkat, sys_unlinkat);
   table.add(
-      SYS_unlink, +[](thread& t, path_argument name) { return remove_at(t, AT_FDCWD, name, 0); });
+      SYS_unlink,
+      +[](thread& t, path_argument name) { return sys_unlinkat(t, AT_FDCWD, name, 0); });
   table.add(
       SYS_rmdir,
-      +[](thread& t, path_argument name) { return remove_at(t, AT_FDCWD, name, AT_REMOVEDIR); });
-  table.add(SYS_renameat, rename_at);
-  table.add(SYS_renameat2, rename_at);
+      +[](thread& t, path_argument name) { return sys_unlinkat(t, AT_FDCWD, name, AT_REMOVEDIR); });
+  table.add(SYS_renameat, sys_renameat2);
+  table.add(SYS_renameat2, sys_renameat2);
   table.add(
       SYS_rename, +[](thread& t, path_argument from, path_argument to) {
-        return rename_at(t, AT_FDCWD, from, AT_FDCWD, to);
+        return sys_renameat2(t, AT_FDCWD, from, AT_FDCWD, to);
       });
-  table.add(SYS_linkat, link_at);
+  table.add(SYS_linkat, sys_linkat);
   table.add(
       SYS_link, +[](thread& t, path_argument from, path_argument to) {
-        return link_at(t, AT_FDCWD, from, AT_FDCWD, to);
+        return sys_linkat(t, AT_FDCWD, from, AT_FDCWD, to);
       });
-  table.add(SYS_getdents64, list_directory);
+  table.add(SYS_getdents64, sys_getdents64);
   table.add(
       SYS_chdir,
       +[](thread& t, path_argument name) { return change_directory(t, AT_FDCWD, name); });
   table.add(
       SYS_fchdir, +[](thread& t, int directory) { return change_directory(t, directory, "."); });
-  table.add(SYS_getcwd, tell_directory);
+  table.add(SYS_getcwd, sys_getcwd);
   table.add(
       SYS_umask, +[](thread& t, mode_t mask) -> word {
         return std::exchange(t.owner->umask, mask & ACCESSPERMS);

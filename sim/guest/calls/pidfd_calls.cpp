@@ -11,14 +11,14 @@ namespace atomix::guest {
 
 namespace {
 
-word open_process_file(thread& t, pid_t id, int flags) {
+word sys_pidfd_open(thread& t, pid_t id, int flags) {
   require(id > 0 && (flags & ~O_NONBLOCK) == 0, EINVAL);
   require(t.node.processes.contains(id), ESRCH);
   return add_descriptor(
       *t.owner, std::make_shared<process_file>(t.node.processes.at(id), flags), O_CLOEXEC);
 }
 
-word signal_through_file(thread& t, int descriptor, int signal, address info, unsigned flags) {
+word sys_pidfd_send_signal(thread& t, int descriptor, int signal, address info, unsigned flags) {
   const pid_t id = process_file::id_at(t, descriptor);
   require(flags == 0 && signal >= 0 && signal <= last_signal, EINVAL);
   require(t.node.processes.contains(id), ESRCH);
@@ -33,8 +33,8 @@ word signal_through_file(thread& t, int descriptor, int signal, address info, un
 }  // namespace
 
 void add_pidfd_calls(call_table& table) {
-  table.add(SYS_pidfd_open, open_process_file);
-  table.add(SYS_pidfd_send_signal, signal_through_file);
+  table.add(SYS_pidfd_open, sys_pidfd_open);
+  table.add(SYS_pidfd_send_signal, sys_pidfd_send_signal);
 }
 
 }  // namespace atomix::guest

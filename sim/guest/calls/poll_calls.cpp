@@ -62,7 +62,7 @@ word poll_list(thread& t, address list, word count, moment deadline) {
   });
 }
 
-word poll_with_mask(thread& t, address list, word count, address limit, address mask) {
+word sys_ppoll(thread& t, address list, word count, address limit, address mask) {
   mask_during_call(t, mask);
   return poll_list(t, list, count, deadline_after(t, limit));
 }
@@ -109,7 +109,7 @@ word select_until(
   // NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
 }
 
-word select_sets(thread& t, int count) {
+word sys_select(thread& t, int count) {
   const address limit = t.argument(4);
   const timeval given = limit == 0 ? timeval{} : t.real->get<timeval>(limit);
   const moment wait = limit == 0 ? never
@@ -121,7 +121,7 @@ word select_sets(thread& t, int count) {
   });
 }
 
-word select_with_mask(thread& t, int count) {
+word sys_pselect6(thread& t, int count) {
   if (t.argument(5) != 0) mask_during_call(t, t.real->get<address>(t.argument(5)));
   return select_until(t, count, deadline_after(t, t.argument(4)), [&t](moment rest) {
     t.real->put(t.argument(4), timespec_of(rest));
@@ -134,14 +134,14 @@ std::shared_ptr<epoll_file> epoll_at(const thread& t, int descriptor) {
   return found;
 }
 
-word control_epoll(thread& t, int epoll, int operation, int descriptor, address event) {
+word sys_epoll_ctl(thread& t, int epoll, int operation, int descriptor, address event) {
   const epoll_event wanted =
       operation == EPOLL_CTL_DEL ? epoll_event{} : t.real->get<epoll_event>(event);
   epoll_at(t, epoll)->control(operation, descriptor, t.file(descriptor), wanted);
   return 0;
 }
 
-word wait_for_epoll(thread& t, int descriptor, address to, int most, word limit) {
+word sys_epoll_wait(thread& t, int descriptor, address to, int most, word limit) {
   const auto number = t.real->registers().orig_rax;
   require(most > 0, EINVAL);
   if (number != SYS_epoll_wait) mask_during_call(t, t.argument(4));
@@ -158,7 +158,7 @@ word wait_for_epoll(thread& t, int descriptor, address to, int most, word limit)
                                   : deadline_in_milliseconds(t, static_cast<int>(limit))});
 }
 
-word open_epoll(thread& t, int flags) {
+word sys_epoll_create1(thread& t, int flags) {
   return add_descriptor(*t.owner, std::make_shared<epoll_file>(), flags);
 }
 
@@ -169,15 +169,15 @@ void add_poll_calls(call_table& table) {
       SYS_poll, +[](thread& t, address list, word count, int limit) {
         return poll_list(t, list, count, deadline_in_milliseconds(t, limit));
       });
-  table.add(SYS_ppoll, poll_with_mask);
-  table.add(SYS_select, select_sets);
-  table.add(SYS_pselect6, select_with_mask);
-  table.add(SYS_epoll_create, +[](thread& t) { return open_epoll(t, 0); });
-  table.add(SYS_epoll_create1, open_epoll);
-  table.add(SYS_epoll_ctl, control_epoll);
-  table.add(SYS_epoll_wait, wait_for_epoll);
-  table.add(SYS_epoll_pwait, wait_for_epoll);
-  table.add(SYS_epoll_pwait2, wait_for_epoll);
+  table.add(SYS_ppoll, sys_ppoll);
+  table.add(SYS_select, sys_select);
+  table.add(SYS_pselect6, sys_pselect6);
+  table.add(SYS_epoll_create, +[](thread& t) { return sys_epoll_create1(t, 0); });
+  table.add(SYS_epoll_create1, sys_epoll_create1);
+  table.add(SYS_epoll_ctl, sys_epoll_ctl);
+  table.add(SYS_epoll_wait, sys_epoll_wait);
+  table.add(SYS_epoll_pwait, sys_epoll_wait);
+  table.add(SYS_epoll_pwait2, sys_epoll_wait);
 }
 
 }  // namespace atomix::guest

@@ -64,7 +64,7 @@ word clone_as_ordered(thread& t, const clone_order& order) {
   return wait_for(t, {.attempt = attempt, .awaits = waiting_call::cause::other_thread});
 }
 
-word clone_with_struct(thread& t, address arguments) {
+word sys_clone3(thread& t, address arguments) {
   const auto [flags, descriptor, for_child, for_parent, signal, stack, stack_size, storage] =
       t.real->get<std::array<word, 8>>(arguments);
   return clone_as_ordered(
@@ -79,29 +79,29 @@ std::vector<std::string> texts_at(const thread& t, address list) {
   return all;
 }
 
-word execute(thread& t, path_argument name, address arguments, address environment) {
+word sys_execve(thread& t, path_argument name, address arguments, address environment) {
   start_program(t, name, texts_at(t, arguments), texts_at(t, environment));
   return call_does_not_return;
 }
 
-word execute_at(
+word sys_execveat(
     thread& t, int directory, path_argument name, address arguments, address environment) {
   if (!name.empty())
-    return execute(t, resolve_at(t, directory, name, true), arguments, environment);
+    return sys_execve(t, resolve_at(t, directory, name, true), arguments, environment);
   const bool has_name = t.file(directory)->status().links != 0;
-  return execute(
+  return sys_execve(
       t,
       has_name ? t.file(directory)->path() : "/proc/self/fd/" + std::to_string(directory),
       arguments,
       environment);
 }
 
-word exit_thread(thread& t, int code) {
+word sys_exit(thread& t, int code) {
   end_thread(t, W_EXITCODE(code & 0xff, 0));
   return call_does_not_return;
 }
 
-word exit_process(thread& t, int code) {
+word sys_exit_group(thread& t, int code) {
   end_process(t.node, *t.owner, W_EXITCODE(code & 0xff, 0));
   return call_does_not_return;
 }
@@ -137,7 +137,7 @@ word wait_for_child(
       t, {.attempt = attempt, .restarts = true, .awaits = waiting_call::cause::other_thread});
 }
 
-word wait_with_status(thread& t, pid_t which, address to, int options, address usage) {
+word sys_wait4(thread& t, pid_t which, address to, int options, address usage) {
   return wait_for_child(t, which, options | WEXITED, [&t, to, usage](pid_t child, int status) {
     if (child != 0) t.real->put(to, status);
     t.real->put(usage, rusage{});
@@ -145,7 +145,7 @@ word wait_with_status(thread& t, pid_t which, address to, int options, address u
   });
 }
 
-word wait_with_info(thread& t, int kind, pid_t id, address to, int options) {
+word sys_waitid(thread& t, int kind, pid_t id, address to, int options) {
   if (kind == P_PIDFD) {
     kind = P_PID;
     id = process_file::id_at(t, id);
@@ -177,7 +177,7 @@ word sys_getsid(thread& t, pid_t id) {
   return id == init_process ? init_process : process_with(t, id).session;
 }
 
-word join_group(thread& t, pid_t id, pid_t group) {
+word sys_setpgid(thread& t, pid_t id, pid_t group) {
   process& target = process_with(t, id);
   require(group >= 0, EINVAL);
   require(&target == t.owner.get() || target.parent == t.owner->id, ESRCH);
@@ -193,7 +193,7 @@ word join_group(thread& t, pid_t id, pid_t group) {
   return 0;
 }
 
-word begin_session(thread& t) {
+word sys_setsid(thread& t) {
   require(t.owner->group != t.owner->id, EPERM);
   return t.owner->session = t.owner->group = t.owner->id;
 }
@@ -206,23 +206,23 @@ void add_process_calls(call_table& table) {
         return clone_as_ordered(
             t, {flags, stack, for_parent, for_child, t.argument(4), for_parent});
       });
-  table.add(SYS_clone3, clone_with_struct);
+  table.add(SYS_clone3, sys_clone3);
   table.add(SYS_fork, +[](thread& t) { return clone_as_ordered(t, {}); });
   table.add(SYS_vfork, +[](thread& t) { return clone_as_ordered(t, {CLONE_VM | CLONE_VFORK}); });
-  table.add(SYS_execve, execute);
-  table.add(SYS_execveat, execute_at);
-  table.add(SYS_exit, exit_thread);
-  table.add(SYS_exit_group, exit_process);
-  table.add(SYS_wait4, wait_with_status);
-  table.add(SYS_waitid, wait_with_info);
+  table.add(SYS_execve, sys_execve);
+  table.add(SYS_execveat, sys_execveat);
+  table.add(SYS_exit, sys_exit);
+  table.add(SYS_exit_group, sys_exit_group);
+  table.add(SYS_wait4, sys_wait4);
+  table.add(SYS_waitid, sys_waitid);
   table.add(SYS_getpid, +[](thread& t) -> word { return t.owner->id; });
   table.add(SYS_gettid, +[](thread& t) -> word { return t.id; });
   table.add(SYS_getppid, +[](thread& t) -> word { return t.owner->parent; });
   table.add(SYS_getpgrp, +[](thread& t) -> word { return t.owner->group; });
   table.add(SYS_getpgid, sys_getpgid);
   table.add(SYS_getsid, sys_getsid);
-  table.add(SYS_setpgid, join_group);
-  table.add(SYS_setsid, begin_session);
+  table.add(SYS_setpgid, sys_setpgid);
+  table.add(SYS_setsid, sys_setsid);
 }
 
 }  // namespace atomix::guest

@@ -37,7 +37,7 @@ shared_segment& segment_with(node_state& node, int id) {
   return node.segments.at(id);
 }
 
-word get_segment(thread& t, key_t key, word size, int flags) {
+word sys_shmget(thread& t, key_t key, word size, int flags) {
   for (const auto& [id, segment] : t.node.segments) {
     if (key == IPC_PRIVATE || segment.facts.shm_perm.__key != key) continue;
     require((flags & (IPC_CREAT | IPC_EXCL)) != (IPC_CREAT | IPC_EXCL), EEXIST);
@@ -58,7 +58,7 @@ word get_segment(thread& t, key_t key, word size, int flags) {
   return id;
 }
 
-word attach_segment(thread& t, int id, address wanted, int flags) {
+word sys_shmat(thread& t, int id, address wanted, int flags) {
   const shared_segment& segment = segment_with(t.node, id);
   const word size = whole_pages(static_cast<word>(segment.facts.shm_segsz));
   const bool may_write = (flags & SHM_RDONLY) == 0;
@@ -74,14 +74,14 @@ word attach_segment(thread& t, int id, address wanted, int flags) {
   return begin;
 }
 
-word detach_segment(thread& t, address begin) {
+word sys_shmdt(thread& t, address begin) {
   const std::vector<shared_mapping> found = t.owner->memory->shared.overlapping(begin, begin + 1);
   require(!found.empty() && found.front().begin == begin, EINVAL);
   t.owner->memory->remove(begin, found.front().end);
   return t.real->call(SYS_munmap, {begin, found.front().end - begin});
 }
 
-word control_segment(thread& t, int id, int command, address to) {
+word sys_shmctl(thread& t, int id, int command, address to) {
   shared_segment& segment = segment_with(t.node, id);
   if (command == IPC_RMID) {
     segment.facts.shm_perm.__key = IPC_PRIVATE;
@@ -97,10 +97,10 @@ word control_segment(thread& t, int id, int command, address to) {
 }  // namespace
 
 void add_segment_calls(call_table& table) {
-  table.add(SYS_shmget, get_segment);
-  table.add(SYS_shmat, attach_segment);
-  table.add(SYS_shmdt, detach_segment);
-  table.add(SYS_shmctl, control_segment);
+  table.add(SYS_shmget, sys_shmget);
+  table.add(SYS_shmat, sys_shmat);
+  table.add(SYS_shmdt, sys_shmdt);
+  table.add(SYS_shmctl, sys_shmctl);
 }
 
 }  // namespace atomix::guest

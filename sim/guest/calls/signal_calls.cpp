@@ -52,7 +52,7 @@ class signal_file final : public open_file {
   std::uint64_t taken_ = 0;
 };
 
-word open_signal_file(thread& t, int descriptor, address mask, word /*size*/, int flags) {
+word sys_signalfd4(thread& t, int descriptor, address mask, word /*size*/, int flags) {
   const auto file = descriptor == -1 ? std::make_shared<signal_file>(t.node, flags & O_NONBLOCK)
                                      : std::dynamic_pointer_cast<signal_file>(t.file(descriptor));
   require(file != nullptr, EINVAL);
@@ -60,7 +60,7 @@ word open_signal_file(thread& t, int descriptor, address mask, word /*size*/, in
   return descriptor == -1 ? add_descriptor(*t.owner, file, flags) : descriptor;
 }
 
-word swap_action(thread& t, int signal, address wanted, address old) {
+word sys_rt_sigaction(thread& t, int signal, address wanted, address old) {
   require(
       signal > 0 && signal <= last_signal && (wanted == 0 || (only(signal) & blockable) != 0),
       EINVAL);
@@ -73,7 +73,7 @@ word swap_action(thread& t, int signal, address wanted, address old) {
   return 0;
 }
 
-word swap_mask(thread& t, int how, address wanted, address old) {
+word sys_rt_sigprocmask(thread& t, int how, address wanted, address old) {
   const signal_set before = t.mask;
   if (wanted != 0) {
     require(how == SIG_BLOCK || how == SIG_UNBLOCK || how == SIG_SETMASK, EINVAL);
@@ -87,7 +87,7 @@ word swap_mask(thread& t, int how, address wanted, address old) {
   return 0;
 }
 
-word swap_stack(thread& t, address wanted, address old) {
+word sys_sigaltstack(thread& t, address wanted, address old) {
   constexpr word smallest = 2048;
   signal_stack before = t.alternate_stack;
   const bool is_in_use = before.holds(static_cast<address>(t.real->registers().rsp));
@@ -117,7 +117,7 @@ word signal_processes(thread& t, pid_t which, const siginfo_t& info) {
   return has_target ? 0 : -ESRCH;
 }
 
-word signal_thread(thread& t, pid_t owner, pid_t id, int signal) {
+word sys_tgkill(thread& t, pid_t owner, pid_t id, int signal) {
   thread* const target = t.node.thread_with(id);
   require(signal >= 0 && signal <= last_signal, EINVAL);
   if (target == nullptr || (owner != 0 && target->owner->id != owner)) return -ESRCH;
@@ -126,13 +126,13 @@ word signal_thread(thread& t, pid_t owner, pid_t id, int signal) {
   return 0;
 }
 
-word queue_signal(thread& t, pid_t which, int signal, address info) {
+word sys_rt_sigqueueinfo(thread& t, pid_t which, int signal, address info) {
   auto given = t.real->get<siginfo_t>(info);
   given.si_signo = signal;
   return which > 0 ? signal_processes(t, which, given) : -ESRCH;
 }
 
-word await_signal(thread& t, address wanted, address to, address limit) {
+word sys_rt_sigtimedwait(thread& t, address wanted, address to, address limit) {
   const auto attempt =
       [&t, to, all = t.real->get<signal_set>(wanted) & blockable]() -> std::optional<word> {
     const std::optional<siginfo_t> info = take_signal(t, all);
@@ -143,17 +143,17 @@ word await_signal(thread& t, address wanted, address to, address limit) {
       t, {.attempt = attempt, .deadline = deadline_after(t, limit), .at_deadline = -EAGAIN});
 }
 
-word await_handler(thread& t, address mask) {
+word sys_rt_sigsuspend(thread& t, address mask) {
   mask_during_call(t, mask);
   return wait_for(t, {[] { return std::nullopt; }});
 }
 
-word tell_pending(thread& t, address to) {
+word sys_rt_sigpending(thread& t, address to) {
   t.real->put(to, (t.pending.all() | t.owner->own.pending.all()) & t.mask);
   return 0;
 }
 
-word return_from_handler(thread& t) {
+word sys_rt_sigreturn(thread& t) {
   leave_handler(t);
   return call_does_not_return;
 }
@@ -161,23 +161,23 @@ word return_from_handler(thread& t) {
 }  // namespace
 
 void add_signal_calls(call_table& table) {
-  table.add(SYS_rt_sigaction, swap_action);
-  table.add(SYS_rt_sigprocmask, swap_mask);
-  table.add(SYS_rt_sigpending, tell_pending);
-  table.add(SYS_rt_sigreturn, return_from_handler);
-  table.add(SYS_sigaltstack, swap_stack);
+  table.add(SYS_rt_sigaction, sys_rt_sigaction);
+  table.add(SYS_rt_sigprocmask, sys_rt_sigprocmask);
+  table.add(SYS_rt_sigpending, sys_rt_sigpending);
+  table.add(SYS_rt_sigreturn, sys_rt_sigreturn);
+  table.add(SYS_sigaltstack, sys_sigaltstack);
   table.add(
       SYS_kill, +[](thread& t, pid_t which, int signal) {
         return signal_processes(t, which, signal_from(t.owner->id, signal));
       });
-  table.add(SYS_tgkill, signal_thread);
+  table.add(SYS_tgkill, sys_tgkill);
   table.add(
-      SYS_tkill, +[](thread& t, pid_t id, int signal) { return signal_thread(t, 0, id, signal); });
-  table.add(SYS_rt_sigqueueinfo, queue_signal);
-  table.add(SYS_rt_sigtimedwait, await_signal);
-  table.add(SYS_rt_sigsuspend, await_handler);
-  table.add(SYS_pause, +[](thread& t) { return await_handler(t, 0); });
-  table.add(SYS_signalfd4, open_signal_file);
+      SYS_tkill, +[](thread& t, pid_t id, int signal) { return sys_tgkill(t, 0, id, signal); });
+  table.add(SYS_rt_sigqueueinfo, sys_rt_sigqueueinfo);
+  table.add(SYS_rt_sigtimedwait, sys_rt_sigtimedwait);
+  table.add(SYS_rt_sigsuspend, sys_rt_sigsuspend);
+  table.add(SYS_pause, +[](thread& t) { return sys_rt_sigsuspend(t, 0); });
+  table.add(SYS_signalfd4, sys_signalfd4);
 }
 
 }  // namespace atomix::guest

@@ -74,11 +74,11 @@ std::shared_ptr<socket_file> make_socket(thread& t, int family, int type, int pr
   return made;
 }
 
-word open_socket(thread& t, int family, int type, int protocol) {
+word sys_socket(thread& t, int family, int type, int protocol) {
   return add_socket(t, make_socket(t, family, type & ~flags_of_type, protocol), type);
 }
 
-word open_socket_pair(thread& t, int family, int type, int /*protocol*/, address descriptors) {
+word sys_socketpair(thread& t, int family, int type, int /*protocol*/, address descriptors) {
   require(family == AF_UNIX, EOPNOTSUPP);
   const auto one = make_unix_socket(t, type & ~flags_of_type);
   const auto other = make_unix_socket(t, type & ~flags_of_type);
@@ -87,18 +87,18 @@ word open_socket_pair(thread& t, int family, int type, int /*protocol*/, address
   return 0;
 }
 
-word bind_socket(thread& t, int descriptor, address name, int size) {
+word sys_bind(thread& t, int descriptor, address name, int size) {
   const std::shared_ptr<socket_file> socket = socket_at(t, descriptor);
   socket->bind(name_at(t, *socket, name, size, name_use::to_bind));
   return 0;
 }
 
-word listen_at(thread& t, int descriptor, unsigned backlog) {
+word sys_listen(thread& t, int descriptor, unsigned backlog) {
   socket_at(t, descriptor)->listen(std::min(backlog, unsigned{SOMAXCONN}));
   return 0;
 }
 
-word accept_with(thread& t, int descriptor, address name, address size, int flags) {
+word sys_accept4(thread& t, int descriptor, address name, address size, int flags) {
   require((flags & ~flags_of_type) == 0, EINVAL);
   const std::shared_ptr<socket_file> listener = socket_at(t, descriptor);
   const auto attempt = [=, &t, number = ++t.node.last_number]() -> std::optional<word> {
@@ -112,7 +112,7 @@ word accept_with(thread& t, int descriptor, address name, address size, int flag
   return wait_for(t, call_on(t, *listener, true, 0, attempt));
 }
 
-word connect_to(thread& t, int descriptor, address name, int size) {
+word sys_connect(thread& t, int descriptor, address name, int size) {
   const std::shared_ptr<socket_file> socket = socket_at(t, descriptor);
   const socket_name to = name_at(t, *socket, name, size, name_use::to_reach);
   const int first = socket->connect(to);
@@ -124,14 +124,14 @@ word connect_to(thread& t, int descriptor, address name, int size) {
   return wait_for(t, std::move(call));
 }
 
-word shut_down(thread& t, int descriptor, unsigned how) {
+word sys_shutdown(thread& t, int descriptor, unsigned how) {
   const std::shared_ptr<socket_file> socket = socket_at(t, descriptor);
   require(how <= SHUT_RDWR, EINVAL);
   socket->shut_down(how != SHUT_WR, how != SHUT_RD);
   return 0;
 }
 
-word tell_own_name(thread& t, int descriptor, address to, address size) {
+word sys_getsockname(thread& t, int descriptor, address to, address size) {
   put_name(t, socket_at(t, descriptor)->own_name(), to, size);
   return 0;
 }
@@ -140,7 +140,7 @@ bool is_broken(const socket_file& socket) {
   return (socket.events() & POLLHUP) != 0 && socket.kind().protocol == IPPROTO_TCP;
 }
 
-word tell_peer_name(thread& t, int descriptor, address to, address size) {
+word sys_getpeername(thread& t, int descriptor, address to, address size) {
   const std::shared_ptr<socket_file> socket = socket_at(t, descriptor);
   require(socket->peer_name() && !is_broken(*socket), ENOTCONN);
   put_name(t, *socket->peer_name(), to, size);
@@ -156,7 +156,7 @@ void require_known(thread& t, int level, int name) {
   }
 }
 
-word set_option(thread& t, int descriptor, int level, int name, address from) {
+word sys_setsockopt(thread& t, int descriptor, int level, int name, address from) {
   const std::shared_ptr<socket_file> socket = socket_at(t, descriptor);
   require_known(t, level, name);
   socket_options all = socket->options();
@@ -198,7 +198,7 @@ std::string value_of_option(thread& t, socket_file& socket, int level, int name)
   return socket.options().get(level, name);
 }
 
-word tell_option(thread& t, int descriptor, int level, int name, address to) {
+word sys_getsockopt(thread& t, int descriptor, int level, int name, address to) {
   const std::string value = value_of_option(t, *socket_at(t, descriptor), level, name);
   const address size = t.argument(4);
   put_name(t, value.substr(0, to_size(t.real->get<int>(size))), to, size);
@@ -236,21 +236,21 @@ word control_socket(thread& t, int descriptor, unsigned request, address argumen
 }
 
 void add_socket_calls(call_table& table) {
-  table.add(SYS_socket, open_socket);
-  table.add(SYS_socketpair, open_socket_pair);
-  table.add(SYS_bind, bind_socket);
-  table.add(SYS_listen, listen_at);
-  table.add(SYS_accept4, accept_with);
+  table.add(SYS_socket, sys_socket);
+  table.add(SYS_socketpair, sys_socketpair);
+  table.add(SYS_bind, sys_bind);
+  table.add(SYS_listen, sys_listen);
+  table.add(SYS_accept4, sys_accept4);
   table.add(
       SYS_accept, +[](thread& t, int descriptor, address name, address size) {
-        return accept_with(t, descriptor, name, size, 0);
+        return sys_accept4(t, descriptor, name, size, 0);
       });
-  table.add(SYS_connect, connect_to);
-  table.add(SYS_shutdown, shut_down);
-  table.add(SYS_getsockname, tell_own_name);
-  table.add(SYS_getpeername, tell_peer_name);
-  table.add(SYS_setsockopt, set_option);
-  table.add(SYS_getsockopt, tell_option);
+  table.add(SYS_connect, sys_connect);
+  table.add(SYS_shutdown, sys_shutdown);
+  table.add(SYS_getsockname, sys_getsockname);
+  table.add(SYS_getpeername, sys_getpeername);
+  table.add(SYS_setsockopt, sys_setsockopt);
+  table.add(SYS_getsockopt, sys_getsockopt);
 }
 
 }  // namespace atomix::guest

@@ -34,7 +34,7 @@ word blocks_of(const file_status& file) {
   return whole_pages(file.size) / S_BLKSIZE;
 }
 
-word tell_status(thread& t, int directory, path_argument name, address to, int flags) {
+word sys_newfstatat(thread& t, int directory, path_argument name, address to, int flags) {
   const file_status file = status_at(t, directory, name, flags);
   struct stat told{};
   told.st_dev = file.device;
@@ -50,7 +50,7 @@ word tell_status(thread& t, int directory, path_argument name, address to, int f
   return 0;
 }
 
-word tell_extended_status(thread& t, int directory, path_argument name, int flags) {
+word sys_statx(thread& t, int directory, path_argument name, int flags) {
   const file_status file = status_at(t, directory, name, flags);
   struct statx told{};
   told.stx_mask = STATX_BASIC_STATS;
@@ -102,7 +102,7 @@ word sys_fstatfs(thread& t, int descriptor, address to) {
   return tell_space(t, is_in_tree ? path : "/dev/shm", to);
 }
 
-word check_access_at(thread& t, int directory, path_argument name, int rights, int flags) {
+word sys_faccessat2(thread& t, int directory, path_argument name, int rights, int flags) {
   require((rights & ~(R_OK | W_OK | X_OK)) == 0, EINVAL);
   t.node.tree.check_access(resolve_with(t, directory, name, flags), rights);
   return 0;
@@ -119,20 +119,20 @@ word change_at(thread& t, int directory, path_argument name, int flags, const st
   return 0;
 }
 
-word change_rights_at(thread& t, int directory, path_argument name, mode_t mode) {
+word sys_fchmodat(thread& t, int directory, path_argument name, mode_t mode) {
   return change_at(t, directory, name, AT_EMPTY_PATH, {.rights = mode & ALLPERMS});
 }
 
-word change_owner_at(thread& t, int directory, path_argument name, uid_t user, gid_t group) {
+word sys_fchownat(thread& t, int directory, path_argument name, uid_t user, gid_t group) {
   require((user == guest_user || user == ~0U) && (group == guest_user || group == ~0U), EPERM);
   return change_at(t, directory, name, AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW, {});
 }
 
-word change_owner(thread& t, path_argument name, uid_t user, gid_t group) {
-  return change_owner_at(t, AT_FDCWD, name, user, group);
+word sys_chown(thread& t, path_argument name, uid_t user, gid_t group) {
+  return sys_fchownat(t, AT_FDCWD, name, user, group);
 }
 
-word change_times_at(thread& t, int directory, address name, address times, int flags) {
+word sys_utimensat(thread& t, int directory, address name, address times, int flags) {
   const timespec given =
       times == 0 ? timespec{0, UTIME_NOW} : t.real->get<std::array<timespec, 2>>(times)[1];
   status_change what;
@@ -145,46 +145,47 @@ word change_times_at(thread& t, int directory, address name, address times, int 
 }  // namespace
 
 void add_status_calls(call_table& table) {
-  table.add(SYS_newfstatat, tell_status);
+  table.add(SYS_newfstatat, sys_newfstatat);
   table.add(
       SYS_stat, +[](thread& t, path_argument name, address to) {
-        return tell_status(t, AT_FDCWD, name, to, 0);
+        return sys_newfstatat(t, AT_FDCWD, name, to, 0);
       });
   table.add(
       SYS_lstat, +[](thread& t, path_argument name, address to) {
-        return tell_status(t, AT_FDCWD, name, to, AT_SYMLINK_NOFOLLOW);
+        return sys_newfstatat(t, AT_FDCWD, name, to, AT_SYMLINK_NOFOLLOW);
       });
   table.add(
-      SYS_fstat,
-      +[](thread& t, int file, address to) { return tell_status(t, file, "", to, AT_EMPTY_PATH); });
-  table.add(SYS_statx, tell_extended_status);
+      SYS_fstat, +[](thread& t, int file, address to) {
+        return sys_newfstatat(t, file, "", to, AT_EMPTY_PATH);
+      });
+  table.add(SYS_statx, sys_statx);
   table.add(SYS_statfs, sys_statfs);
   table.add(SYS_fstatfs, sys_fstatfs);
-  table.add(SYS_faccessat2, check_access_at);
+  table.add(SYS_faccessat2, sys_faccessat2);
   table.add(
       SYS_faccessat, +[](thread& t, int directory, path_argument name, int rights) {
-        return check_access_at(t, directory, name, rights, 0);
+        return sys_faccessat2(t, directory, name, rights, 0);
       });
   table.add(
       SYS_access, +[](thread& t, path_argument name, int rights) {
-        return check_access_at(t, AT_FDCWD, name, rights, 0);
+        return sys_faccessat2(t, AT_FDCWD, name, rights, 0);
       });
-  table.add(SYS_fchmodat, change_rights_at);
+  table.add(SYS_fchmodat, sys_fchmodat);
   table.add(
       SYS_chmod, +[](thread& t, path_argument name, mode_t mode) {
-        return change_rights_at(t, AT_FDCWD, name, mode);
+        return sys_fchmodat(t, AT_FDCWD, name, mode);
       });
   table.add(
       SYS_fchmod,
-      +[](thread& t, int file, mode_t mode) { return change_rights_at(t, file, "", mode); });
-  table.add(SYS_fchownat, change_owner_at);
+      +[](thread& t, int file, mode_t mode) { return sys_fchmodat(t, file, "", mode); });
+  table.add(SYS_fchownat, sys_fchownat);
   table.add(
       SYS_fchown, +[](thread& t, int file, uid_t user, gid_t group) {
-        return change_owner_at(t, file, "", user, group);
+        return sys_fchownat(t, file, "", user, group);
       });
-  table.add(SYS_chown, change_owner);
-  table.add(SYS_lchown, change_owner);
-  table.add(SYS_utimensat, change_times_at);
+  table.add(SYS_chown, sys_chown);
+  table.add(SYS_lchown, sys_chown);
+  table.add(SYS_utimensat, sys_utimensat);
   // The disks have no extended attributes.
   table.add_constant(
       {SYS_getxattr,

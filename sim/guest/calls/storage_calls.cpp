@@ -14,12 +14,12 @@ namespace atomix::guest {
 
 namespace {
 
-word sync_file(thread& t, int descriptor) {
+word sys_fsync(thread& t, int descriptor) {
   t.file(descriptor)->sync();
   return 0;
 }
 
-word sync_disk(thread& t) {
+word sys_sync(thread& t) {
   for (const std::string& each : t.node.setup.volumes)
     t.node.tree.sync_all(each);
   return 0;
@@ -32,7 +32,7 @@ word truncate_file(open_file& file, word size) {
 }
 
 // The disk reserves no space: a later write may still find it full.
-word allocate(thread& t, int descriptor, int mode, word offset, word size) {
+word sys_fallocate(thread& t, int descriptor, int mode, word offset, word size) {
   constexpr word piece = 256 * page_bytes;
   const std::shared_ptr<open_file> file = t.file(descriptor);
   require(offset >= 0 && size > 0 && offset < never && size < never, EINVAL);
@@ -72,7 +72,7 @@ word take_lock(
       t, {.attempt = attempt, .restarts = true, .awaits = waiting_call::cause::other_thread});
 }
 
-word lock_whole_file(thread& t, int descriptor, int operation) {
+word sys_flock(thread& t, int descriptor, int operation) {
   const std::shared_ptr<open_file> file = t.file(descriptor);
   const int kind = operation & ~LOCK_NB;
   require(kind == LOCK_SH || kind == LOCK_EX || kind == LOCK_UN, EINVAL);
@@ -128,10 +128,10 @@ word control_lock(thread& t, int descriptor, int command, address range) {
 }
 
 void add_storage_calls(call_table& table) {
-  table.add(SYS_fsync, sync_file);
-  table.add(SYS_fdatasync, sync_file);
-  table.add(SYS_sync, sync_disk);
-  table.add(SYS_syncfs, sync_disk);
+  table.add(SYS_fsync, sys_fsync);
+  table.add(SYS_fdatasync, sys_fsync);
+  table.add(SYS_sync, sys_sync);
+  table.add(SYS_syncfs, sys_sync);
   table.add(
       SYS_ftruncate,
       +[](thread& t, int file, word size) { return truncate_file(*t.file(file), size); });
@@ -140,8 +140,8 @@ void add_storage_calls(call_table& table) {
         return truncate_file(
             *t.node.tree.open(resolve_at(t, AT_FDCWD, name, true), O_WRONLY, 0), size);
       });
-  table.add(SYS_fallocate, allocate);
-  table.add(SYS_flock, lock_whole_file);
+  table.add(SYS_fallocate, sys_fallocate);
+  table.add(SYS_flock, sys_flock);
   // These are hints. In particular, sync_file_range makes nothing durable.
   table.add_ignored({SYS_fadvise64, SYS_readahead, SYS_sync_file_range});
 }

@@ -37,28 +37,28 @@ timeval timeval_of(moment time) {
   return {time / second, time % second / microsecond};
 }
 
-word tell_time(thread& t, clockid_t clock, address to) {
+word sys_clock_gettime(thread& t, clockid_t clock, address to) {
   t.real->put(to, timespec_of(time_by(t, clock)));
   return 0;
 }
 
-word tell_time_of_day(thread& t, address to, address zone) {
+word sys_gettimeofday(thread& t, address to, address zone) {
   t.real->put(to, timeval_of(t.node.clock.time_of_day()));
   t.real->put(zone, word{0});
   return 0;
 }
 
-word tell_seconds(thread& t, address to) {
+word sys_time(thread& t, address to) {
   t.real->put(to, t.node.clock.time_of_day() / second);
   return t.node.clock.time_of_day() / second;
 }
 
-word tell_resolution(thread& t, clockid_t clock, address to) {
+word sys_clock_getres(thread& t, clockid_t clock, address to) {
   t.real->put(to, timespec{0, is_of_processor(clock) ? microsecond : 1});
   return 0;
 }
 
-word tell_usage(thread& t, int who, address to) {
+word sys_getrusage(thread& t, int who, address to) {
   rusage told{};
   told.ru_utime = timeval_of(
       who == RUSAGE_SELF     ? t.owner->own.cpu_time
@@ -68,13 +68,13 @@ word tell_usage(thread& t, int who, address to) {
   return 0;
 }
 
-word tell_ticks(thread& t, address to) {
+word sys_times(thread& t, address to) {
   constexpr moment tick = 10 * millisecond;
   t.real->put(to, tms{t.owner->own.cpu_time / tick, 0, 0, 0});
   return t.node.clock.now() / tick;
 }
 
-word sleep_on(thread& t, clockid_t clock, int flags, address length, address rest) {
+word sys_clock_nanosleep(thread& t, clockid_t clock, int flags, address length, address rest) {
   if (is_of_processor(clock)) refuse_variant(t, "clock_nanosleep on a processor clock", EINVAL);
   waiting_call call{[] { return std::nullopt; }};
   if ((flags & TIMER_ABSTIME) != 0) {
@@ -140,7 +140,7 @@ itimerval in_microseconds(const itimerspec& setting) {
   return {timeval_of(moment_of(setting.it_interval)), timeval_of(moment_of(setting.it_value))};
 }
 
-word swap_alarm(thread& t, int kind, address wanted, address old) {
+word sys_setitimer(thread& t, int kind, address wanted, address old) {
   const auto [interval, first] = wanted == 0 ? itimerval{} : t.real->get<itimerval>(wanted);
   const itimerspec setting{
       {interval.tv_sec, interval.tv_usec * microsecond},
@@ -149,18 +149,18 @@ word swap_alarm(thread& t, int kind, address wanted, address old) {
   return 0;
 }
 
-word tell_alarm(thread& t, int kind, address to) {
+word sys_getitimer(thread& t, int kind, address to) {
   t.real->put(to, in_microseconds(setting_of(t, alarm_of(t, kind))));
   return 0;
 }
 
-word swap_seconds_of_alarm(thread& t, unsigned seconds) {
+word sys_alarm(thread& t, unsigned seconds) {
   const moment rest =
       moment_of(swap_setting(t, alarm_of(t, ITIMER_REAL), {{}, {seconds, 0}}, 0).it_value);
   return rest == 0 ? 0 : std::max<word>(1, (rest + second / 2) / second);
 }
 
-word create_timer(thread& t, clockid_t clock, address event, address to) {
+word sys_timer_create(thread& t, clockid_t clock, address event, address to) {
   if (is_of_processor(clock)) refuse_variant(t, "timer_create on a processor clock", EINVAL);
   process::own_part& own = t.owner->own;
   const int id = own.timers.empty() ? 0 : own.timers.rbegin()->first + 1;
@@ -191,13 +191,13 @@ std::shared_ptr<timer_file> timer_file_at(const thread& t, int descriptor) {
   return found;
 }
 
-word open_timer_file(thread& t, clockid_t clock, int flags) {
+word sys_timerfd_create(thread& t, clockid_t clock, int flags) {
   require(!is_of_processor(clock), EINVAL);
   return add_descriptor(
       *t.owner, std::make_shared<timer_file>(flags & O_NONBLOCK, t.node.clock, clock), flags);
 }
 
-word set_timer_file(thread& t, int descriptor) {
+word sys_timerfd_settime(thread& t, int descriptor) {
   const std::shared_ptr<timer_file> file = timer_file_at(t, descriptor);
   file->clear();
   return set_timer(t, file->setting(), file->clock());
@@ -206,21 +206,21 @@ word set_timer_file(thread& t, int descriptor) {
 }  // namespace
 
 void add_time_calls(call_table& table) {
-  table.add(SYS_clock_gettime, tell_time);
-  table.add(SYS_clock_getres, tell_resolution);
-  table.add(SYS_gettimeofday, tell_time_of_day);
-  table.add(SYS_time, tell_seconds);
-  table.add(SYS_getrusage, tell_usage);
-  table.add(SYS_times, tell_ticks);
-  table.add(SYS_clock_nanosleep, sleep_on);
+  table.add(SYS_clock_gettime, sys_clock_gettime);
+  table.add(SYS_clock_getres, sys_clock_getres);
+  table.add(SYS_gettimeofday, sys_gettimeofday);
+  table.add(SYS_time, sys_time);
+  table.add(SYS_getrusage, sys_getrusage);
+  table.add(SYS_times, sys_times);
+  table.add(SYS_clock_nanosleep, sys_clock_nanosleep);
   table.add(
       SYS_nanosleep, +[](thread& t, address length, address rest) {
-        return sleep_on(t, CLOCK_MONOTONIC, 0, length, rest);
+        return sys_clock_nanosleep(t, CLOCK_MONOTONIC, 0, length, rest);
       });
-  table.add(SYS_setitimer, swap_alarm);
-  table.add(SYS_getitimer, tell_alarm);
-  table.add(SYS_alarm, swap_seconds_of_alarm);
-  table.add(SYS_timer_create, create_timer);
+  table.add(SYS_setitimer, sys_setitimer);
+  table.add(SYS_getitimer, sys_getitimer);
+  table.add(SYS_alarm, sys_alarm);
+  table.add(SYS_timer_create, sys_timer_create);
   table.add(
       SYS_timer_settime, +[](thread& t, int id) {
         return set_timer(t, timer_with(t, id), t.owner->own.clocks_of_timers[id]);
@@ -231,8 +231,8 @@ void add_time_calls(call_table& table) {
   table.add(
       SYS_timer_delete,
       +[](thread& t, int id) -> word { return t.owner->own.timers.erase(id) == 0 ? -EINVAL : 0; });
-  table.add(SYS_timerfd_create, open_timer_file);
-  table.add(SYS_timerfd_settime, set_timer_file);
+  table.add(SYS_timerfd_create, sys_timerfd_create);
+  table.add(SYS_timerfd_settime, sys_timerfd_settime);
   table.add(
       SYS_timerfd_gettime, +[](thread& t, int file, address to) {
         return tell_setting(t, timer_file_at(t, file)->setting(), to);

@@ -74,7 +74,7 @@ std::shared_ptr<open_file> source_at(const thread& t, int from, int to) {
   return source;
 }
 
-word copy_range(thread& t, int from, address from_offset, int to, address to_offset) {
+word sys_copy_file_range(thread& t, int from, address from_offset, int to, address to_offset) {
   require(S_ISREG(t.file(to)->status().mode), EINVAL);
   const word target = to_offset == 0 ? at_position : offset_of(t.real->get<word>(to_offset));
   const word count = *copy_piece(
@@ -85,7 +85,7 @@ word copy_range(thread& t, int from, address from_offset, int to, address to_off
   return count;
 }
 
-word send_file(thread& t, int to, int from, address offset, word size) {
+word sys_sendfile(thread& t, int to, int from, address offset, word size) {
   const auto attempt = [=, &t, source = source_at(t, from, to), target = t.file(to)] {
     if ((target->events() & (POLLOUT | POLLERR | POLLHUP)) == 0) return std::optional<word>{};
     return copy_piece(t, *source, offset, size, std::bind_front(&open_file::write, target));
@@ -94,7 +94,7 @@ word send_file(thread& t, int to, int from, address offset, word size) {
 }
 
 // The offset -1 means the position.
-word transfer_with_flags(thread& t, int descriptor, address list, int count, word offset) {
+word sys_preadv2(thread& t, int descriptor, address list, int count, word offset) {
   const int flags = static_cast<int>(t.argument(5));
   if ((flags & ~(RWF_HIPRI | RWF_DSYNC | RWF_SYNC)) != 0)
     refuse_variant(t, "flags of preadv2 and pwritev2", EOPNOTSUPP);
@@ -143,10 +143,10 @@ void add_transfer_calls(call_table& table) {
       SYS_pwritev, +[](thread& t, int file, address list, int count, word offset) {
         return write_from(t, file, buffers_at(t, list, count), offset_of(offset));
       });
-  table.add(SYS_preadv2, transfer_with_flags);
-  table.add(SYS_pwritev2, transfer_with_flags);
-  table.add(SYS_copy_file_range, copy_range);
-  table.add(SYS_sendfile, send_file);
+  table.add(SYS_preadv2, sys_preadv2);
+  table.add(SYS_pwritev2, sys_preadv2);
+  table.add(SYS_copy_file_range, sys_copy_file_range);
+  table.add(SYS_sendfile, sys_sendfile);
   table.add_constant({SYS_splice}, -EINVAL);  // as for files that cannot do it
   table.add(
       SYS_lseek, +[](thread& t, int file, word offset, int whence) {
