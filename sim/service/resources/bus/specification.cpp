@@ -71,8 +71,10 @@ class bus_specification final : public specification_with_listeners<
     });
     return {};
   }
-  [[nodiscard]] specified_answer ask(const bus_proto::GetConsumers&) const {
+  [[nodiscard]] specified_answer ask(const bus_proto::GetConsumers& m) const {
     bus_proto::Consumers reply;
+    // A consumer only asks whether the rules allow this sender.
+    if (!m.sender().empty()) return with(reply);
     for (const consumer& each : consumers_)
       *reply.add_consumers() = each.shown;
     return with(reply);
