@@ -39,7 +39,9 @@ bool shows_state(const model& m, const operation& op) {
   return !only_confirms(op) && op.result != value{true};
 }
 
+// A register takes a call that has failed for one that only observes.
 bool asks_for_change(const model& m, const operation& op) {
+  if (op.f == "write" || op.f == "cas") return true;
   return !m.observes(op) && op.f != "dequeue" && op.f != "drain" && op.f != "end-session";
 }
 
@@ -94,6 +96,15 @@ const char* lack_of_proof(const history& h, const std::function<bool(const histo
     return call_role{op.f != "read", op.f == "read" && op.known == certainty::ok};
   };
   return lack_among_calls(h, role_of, is_invalid);
+}
+
+const char* lack_of_changes(const history& h) {
+  bool has_attempt = false;
+  for (const operation& op : h.operations) {
+    if (op.f != "read" && op.known != certainty::failed) return nullptr;
+    has_attempt = has_attempt || op.f != "read";
+  }
+  return has_attempt ? no_change : nullptr;
 }
 
 const char* lack_of_proof(const transaction_history& h) {

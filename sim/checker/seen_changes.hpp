@@ -20,6 +20,8 @@ class transaction_history;
 /// For models whose calls are `read` or changes. `is_invalid` checks another history.
 [[nodiscard]] const char* lack_of_proof(
     const history& h, const std::function<bool(const history&)>& is_invalid);
+/// Only for the case that all calls but `read` have failed.
+[[nodiscard]] const char* lack_of_changes(const history& h);
 /// Most levels allow a stale read, so a transaction must have read the write of another one.
 [[nodiscard]] const char* lack_of_proof(const transaction_history& h);
 

@@ -134,6 +134,10 @@ absl::StatusOr<anomaly_report> workload::check_transactions(const history& h) co
   }
   all.finish(true);
   auto report = judge(all);
+  // The failed calls of registers become transactions without steps, which `judge` takes for reads.
+  if (report.ok() && report->answer == verdict::valid && joins_keys() && requires_proof_) {
+    if (const char* const why = lack_of_changes(h)) report->doubt(why);
+  }
   const auto mismatches = std::ranges::count_if(h.operations, [](const operation& op) {
     return op.f == "cas" && op.known == certainty::ok && op.result == value{false};
   });

@@ -71,11 +71,12 @@ class Files(unittest.TestCase):
 
     def test_a_history(self):
         write = "{:process 0 :type :invoke :f :write :value "
+        read = "{:process 0 :type :invoke :f :read} {:process 0 :type :ok :f :read :value 1}"
         self.check(["check", "--model=register"], MIB, [
-            ("valid", "", write + "1} {:process 0 :type :ok :f :write :value 1}\n", ""),
+            ("valid", "", write + "1} {:process 0 :type :ok :f :write :value 1}\n", read),
             ("nothing to judge", write + "#{", ":k%07d ", "}}"),
             ("nothing to judge", write + "1 ", ":k%07d 1 ", "}"),
-            ("valid", '{"p": 0, "f": "write", "a": 1, "call": 1, "ret": 2, ', '"k%07d": {}, ', '"k": null}'),
+            ("valid", '{"p": 0, "f": "read", "call": 1, "ret": 2, ', '"k%07d": {}, ', '"k": null}'),
             ("nothing to judge", "", "[1%06d :invoke :read nil]\n", ""),
             ("nothing to judge", "", "x [ {\n", "0 :invoke :read nil\n")])
 

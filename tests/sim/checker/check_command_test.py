@@ -18,6 +18,7 @@ def op(process, kind, f, value):
 
 
 WRITE = op(0, "invoke", "write", 1) + op(0, "ok", "write", 1)
+READ = op(1, "invoke", "read", "nil") + op(1, "ok", "read", 1)
 # Valid for Knossos, invalid by the strict rules.
 NIL_AFTER_WRITE = WRITE + op(1, "invoke", "read", "nil") + op(1, "ok", "read", "nil")
 FAILED_CAS = WRITE + op(1, "invoke", "cas", "[1 2]") + op(1, "fail", "cas", "[1 2]")
@@ -50,8 +51,8 @@ class Check(unittest.TestCase):
 
     def test_a_write_that_never_returned_may_count_or_not(self):
         lost = op(0, "invoke", "write", 5) + op(0, "info", "write", 5)
-        for seen in ("5", "nil"):
-            code, said = check(lost + op(1, "invoke", "read", "nil") + op(1, "ok", "read", seen), "register")
+        for seen in (5, 1):
+            code, said = check(WRITE + lost + call(1, "read", "nil", seen), "register")
             self.assertEqual(code, VALID, said)
 
     def test_what_the_register_holds_at_first(self):
@@ -68,7 +69,8 @@ class Check(unittest.TestCase):
         self.assertIn("--init '0'", said)
 
     def test_console_logs(self):
-        lines = ["0\t:invoke\t:cas\t[1 2]", "0\t:fail\t:cas\t[1 2]", "1\t:invoke\t:read\tnil", "1\t:ok\t:read\tnil"]
+        lines = ["0\t:invoke\t:cas\t[1 2]", "0\t:fail\t:cas\t[1 2]", "1\t:invoke\t:read\tnil", "1\t:ok\t:read\tnil",
+                 "0\t:invoke\t:write\t3", "0\t:ok\t:write\t3", "1\t:invoke\t:read\tnil", "1\t:ok\t:read\t3"]
         log = "".join(f"INFO  jepsen.util - {line}\n" for line in lines)
         self.assertEqual(check("something else\n" + log, "cas-register")[0], VALID)
         self.assertEqual(check(log, "cas-register", "--init", "1")[0], INVALID)
@@ -98,7 +100,7 @@ class Check(unittest.TestCase):
         self.assertEqual(code, UNKNOWN, said)
         self.assertRegex(said, "valid with --nil unobserved.*invalid with --nil observed.*by process 1")
         nil_first = call(1, "read", "nil", "nil") + WRITE
-        self.assertEqual(check(nil_first, "register")[0], VALID)
+        self.assertEqual(check(nil_first + READ, "register")[0], VALID)
         self.assertEqual(check(nil_first + call(1, "read", "nil", 2), "register")[0], INVALID)
 
     def test_our_files_are_read_strictly(self):
@@ -139,7 +141,7 @@ class Check(unittest.TestCase):
     def test_a_long_list_takes_a_small_multiple_of_its_memory(self):
         size = 10_000_000
         with tempfile.NamedTemporaryFile("w", suffix=".edn") as file:
-            file.write(WRITE + "{:process 0, :type :invoke, :f :write, :value [" + "1 " * (size // 2) + "]}")
+            file.write(WRITE + READ + "{:process 0, :type :invoke, :f :write, :value [" + "1 " * (size // 2) + "]}")
             file.flush()
             child = subprocess.Popen([PROGRAM, "check", file.name, "--model", "register"], stdout=subprocess.DEVNULL)
             _, status, used = os.wait4(child.pid, 0)
@@ -211,21 +213,21 @@ class Check(unittest.TestCase):
             self.assertEqual(check(numbered(lists, "time", *times), "list-append", "--isolation", "serializable")[0], VALID)
 
     def test_a_mistyped_line_does_not_pass(self):
-        start = "0 :invoke :write 1\n0 :ok :write 1\n"
+        start = "0 :invoke :write 1\n0 :ok :write 1\n2 :invoke :read nil\n2 :ok :read 1\n"
         returns = ("1 :ok:read 2", "1:ok :read 2", "1 :ok,:read 2", "1 :OK :READ 2", "1 :okread 2", ":ok :read 2", "l :ok :read 2")
         for lines in (*(f"1 :invoke :read nil\n{line}" for line in returns), "1 invoke read nil\n1 ok read 2", "1 :invoke:read nil\n1 :ok:read 2"):
             with self.subTest(lines):
-                code, said = check(start + "2 :invoke :read nil\n2 :ok :read 1\n" + lines, "register")
+                code, said = check(start + lines, "register")
                 self.assertEqual((code in (UNKNOWN, BAD_ARGUMENTS), "line " in said), (True, True), said)
         self.assertEqual(check(start + "1 :ok:read 2", "register", "--ignore", "times,stray-lines")[0], VALID)
         results = "INFO [12:00:01] jepsen.core - {:ok-count 1,\n :op {:process 0, :type :ok, :f :write},\n :ok \"#{1}\",\n :valid? true}\n"
         self.assertEqual(check(start + results, "register")[0], VALID)
 
     def test_operations_without_a_model_make_the_verdict_unknown(self):
-        history = WRITE.replace("}", ", :model :register}") + call(1, "read", "nil", 2).replace("}", ", :modle :register}")
+        history = (WRITE + READ).replace("}", ", :model :register}") + call(1, "read", "nil", 2).replace("}", ", :modle :register}")
         code, said = check(history, None)
         self.assertEqual(code, UNKNOWN, said)
-        self.assertRegex(said, "1 of 2 operations name no model.*line 3.*--ignore no-model")
+        self.assertRegex(said, "1 of 3 operations name no model.*line 5.*--ignore no-model")
         self.assertEqual(check(history, None, "--ignore", "no-model")[0], VALID)
 
     def test_a_false_cas_is_not_judged_as_sequential(self):
@@ -314,7 +316,7 @@ class Check(unittest.TestCase):
 
     @unittest.skipIf(os.environ.get("ATOMIX_SANITIZER"), "sanitizers need memory of their own")
     def test_a_check_that_exceeds_the_memory_is_unknown(self):
-        history = WRITE * 200_000
+        history = WRITE * 200_000 + READ
         code, said = check(history, "register", "--memory-limit", "20MiB")
         self.assertEqual((code, "--memory-limit" in said), (UNKNOWN, True), said)
         self.assertEqual(check(history, "register", "--memory-limit", "500MiB")[0], VALID)

@@ -527,8 +527,9 @@ class AnyHistory(unittest.TestCase):
 
     def test_latency_and_rate_are_plotted_with_the_faults(self):
         write = [(0, "invoke", "write", 1), (0, "ok", "write", 1)]
+        read = [(0, "invoke", "read", "nil"), (0, "ok", "read", 1)]
         b = self.show("register", write * 5 + [(":nemesis", "info", "start-partition", "nil")] * 2 + write * 5
-                      + [(":nemesis", "info", "stop-partition", "nil")] + write * 5, 0)
+                      + [(":nemesis", "info", "stop-partition", "nil")] + write * 4 + read, 0)
         self.assertEqual(b.script("return record.faults.map((f) => [f.kind, f.from / 1e8, f.to / 1e8])"), [["partition", 10, 22]])
         self.assertEqual(b.script("return record.load.reduce((sum, slice) => sum + slice.ended[0], 0)"), 15)
         pictures = "return [$('latency').toDataURL(), $('rate').toDataURL()]"

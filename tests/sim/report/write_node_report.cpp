@@ -27,9 +27,12 @@ atomix::task<absl::Status> object_late(atomix::context& c) {
 int main(int count, char** arguments) {
   const bool fails_a_claim = count > 1 && std::string_view{arguments[1]} == "claim";
   const auto make = [fails_a_claim] {
-    atomix::testing::experiment what = store::forgetful().describe_messages(words_of);
-    if (fails_a_claim) what.nodes("auditor", 1, object_late, {.after_faults = true});
-    return what;
+    if (!fails_a_claim) return store::forgetful().describe_messages(words_of);
+    // No write is lost here, because the page would open at that earlier failure.
+    return store::nodes(true)
+        .without_cluster()
+        .linearizable("key/*", "register", 0)
+        .nodes("auditor", 1, object_late, {.after_faults = true});
   };
   std::puts(atomix::testing::check(make, store::one_run()).report.c_str());
 }
