@@ -12,7 +12,8 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 MANUAL = sorted(ROOT.glob("docs/**/*.md"))
-SOURCES = ("actors", "cmake", "command_line", "examples", "instrumentation", "net", "packaging", "raft", "resources", "server", "sim", "tests", "tools")
+SOURCES = ("actors", "cmake", "command_line", "examples", "instrumentation", "net", "packaging", "raft", "resources",
+           "server", "sim", "tests", "tools")
 PAGES = [*ROOT.glob("*.md"), *MANUAL, *(page for folder in SOURCES for page in ROOT.glob(f"{folder}/**/*.md"))]
 
 

@@ -7,6 +7,8 @@
 
 #include <functional>
 
+#include "tools/cli/failure.hpp"
+
 namespace atomix::tools {
 
 /// Calls `stop`, on any thread, if a rule denies the service or the session is closed. A denial is

@@ -43,11 +43,12 @@ class Batch:
 
 
 def owned_names(text: str) -> set[str]:
-    """The names that only this source knows: in an unnamed namespace, aliases, macros."""
+    """The names that only this source knows: in an unnamed namespace, aliases, macros, and `main`."""
     unnamed = "".join(UNNAMED_NAMESPACE.findall(text))
     overloads = {f"{name}({actor})" for name, actor in ACTOR_FUNCTION.findall(unnamed)}
     found = (LAST_NAME.search(line) for line in DECLARATION.findall(ACTOR_FUNCTION.sub("", unnamed)))
-    return {match[1] for match in found if match} | overloads | set(ALIAS.findall(text))
+    mains = {"main"} if "\nint main(" in text else set()
+    return {match[1] for match in found if match} | overloads | mains | set(ALIAS.findall(text))
 
 
 def names_of(text: str) -> tuple[set[str], set[str]]:

@@ -87,13 +87,19 @@ bool is_read_of_bank(const operation& op) {
   return op.f == "read" && op.known == certainty::ok;
 }
 
+struct read_states {
+  bank_state seen;
+  const bank_state& due;
+};
+
 void judge_read(
     const part& p,
     std::size_t i,
-    const bank_state& seen,
-    const bank_state& due,
+    const read_states& states,
     const bank_rules& rules,
     anomaly_report& report) {
+  const bank_state& seen = states.seen;
+  const bank_state& due = states.due;
   const auto add = [&](const char* name, const auto& what) {
     report.add(name, [&] {
       return anomaly{{}, {cat("The ", describe(p.at(i)), " ", what(), ".")}, {{p.numbers[i]}}};
@@ -187,7 +193,7 @@ absl::Status check_bank(const part& p, const bank_rules& rules, anomaly_report& 
   }
   for (std::size_t i = 0; i < p.size(); ++i) {
     if (!is_read_of_bank(p.at(i))) continue;
-    judge_read(p, i, bank_in(p.at(i).result, names).value_or(due), due, rules, report);
+    judge_read(p, i, {bank_in(p.at(i).result, names).value_or(due), due}, rules, report);
   }
   if (report.anomalies.empty()) judge_last_read(p, rules, names, report);
   return absl::OkStatus();

@@ -242,8 +242,8 @@ word take_events(thread& t, aio_context& context, word most, address to) {
 }
 
 // At its deadline, and at a signal, it returns fewer events than `least`.
-word sys_io_getevents(thread& t, address id, word least, word most, address to, address limit) {
-  const moment deadline = deadline_after(t, limit);
+word sys_io_getevents(thread& t, address id, word least, word most, address to) {
+  const moment deadline = deadline_after(t, t.argument(4));
   require(least >= 0 && least <= most, EINVAL);
   const auto attempt = [=, &t]() -> std::optional<word> {
     const std::shared_ptr<aio_context> context = context_at(t, id);
@@ -257,9 +257,9 @@ word sys_io_getevents(thread& t, address id, word least, word most, address to, 
   return wait_for(t, {.attempt = attempt, .deadline = deadline, .interrupt = interrupt});
 }
 
-word sys_io_pgetevents(thread& t, address id, word least, word most, address to, address limit) {
+word sys_io_pgetevents(thread& t, address id, word least, word most, address to) {
   if (t.argument(5) != 0) mask_during_call(t, t.real->get<address>(t.argument(5)));
-  return sys_io_getevents(t, id, least, most, to, limit);
+  return sys_io_getevents(t, id, least, most, to);
 }
 
 }  // namespace

@@ -74,9 +74,10 @@ std::vector<std::string> file_tree::list(const std::string& directory) {
   volume& content = volume_of(directory);
   std::vector<std::string> names =
       content.status(directory) ? content.list(directory) : std::vector<std::string>{};
-  for (const auto& [path, mounted] : mounts_)
+  for (const auto& [path, mounted] : mounts_) {
     if (path != "/" && parent_of(path) == directory)
       names.push_back(path.substr(path.rfind('/') + 1));
+  }
   std::ranges::sort(names);
   names.erase(std::ranges::unique(names).begin(), names.end());
   return names;

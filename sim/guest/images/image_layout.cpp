@@ -183,9 +183,10 @@ image_layout read_docker_layout(
   const auto layers = optional_field<text_list>(chosen, "Layers");
   if (layers.size() != digests.size())
     refuse_damaged("its manifest and its configuration have different numbers of layers");
-  for (std::size_t i = 0; i < layers.size(); ++i)
+  for (std::size_t i = 0; i < layers.size(); ++i) {
     layout.layers.push_back(
         {file_in(directory, layers[i]), layers[i], digits_of(digests[i]), false});
+  }
   return layout;
 }
 

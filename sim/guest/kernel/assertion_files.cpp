@@ -82,9 +82,10 @@ assertion_files::message assertion_files::take_message_for(std::string_view byte
 
 void assertion_files::write(std::string_view bytes) {
   message next = take_message_for(bytes);
-  for (const char c : bytes)
+  for (const char c : bytes) {
     if (next.add(c))
       node_.setup.on_line(output::assertions, std::exchange(next, {next.writer}).text);
+  }
   if (!next.text.empty()) begun_.push_back(std::move(next));
 }
 

@@ -108,9 +108,10 @@ std::string text_of_mappings(const thread& of) {
 // All processes see the same mounts.
 void add_mount_lists(node_state& node, const std::string& directory, invented_files& all) {
   for (const auto& [name, make] :
-       {std::pair{"/mounts", &text_of_mounts}, {"/mountinfo", &text_of_mountinfo}})
+       {std::pair{"/mounts", &text_of_mounts}, {"/mountinfo", &text_of_mountinfo}}) {
     all[directory + name] =
         invented_file::made_by(directory + name, std::bind_front(make, std::ref(node)));
+  }
 }
 
 class invented_volume final : public volume {

@@ -103,7 +103,8 @@ void exception_watch::on_line(const std::string& line) {
 
 void exception_watch::on_exit_of_process(int code) {
   const process* const ended = running_process();
-  const auto found = ended == nullptr ? outputs_.end() : outputs_.find(ended->id);
+  if (ended == nullptr) return;
+  const auto found = outputs_.find(ended->id);
   if (found == outputs_.end()) return;
   const report_reader& reader = found->second.reader;
   const sim::sim_time now = of_.link.parts.world.now();

@@ -98,9 +98,10 @@ failure_place place_of_rust_panic(const printed_report& report) {
 // error: MESSAGE".
 failure_place place_of_sanitizer_report(const printed_report& report) {
   const std::string& last = report.lines.back();
-  if (!last.starts_with("SUMMARY: "))
+  if (!last.starts_with("SUMMARY: ")) {
     return {
         visible(last.substr(0, last.find(": runtime error")) + ": runtime error"), visible(last)};
+  }
   const std::string frame = own_frame_in(report);
   if (frame.empty()) return place_of_line(last);
   const std::vector<std::string> words = absl::StrSplit(last, ' ');

@@ -188,7 +188,7 @@ stack_frames frames_of_go(const std::vector<std::string>& lines) {
 // A traceback may lack the source, or have only the first line of a statement.
 std::string assertion_of_python(
     const std::string& source, const std::string& line, const std::string& message) {
-  const std::string statement{absl::StripAsciiWhitespace(source)};
+  std::string statement{absl::StripAsciiWhitespace(source)};
   const bool is_shown = statement.starts_with("assert ") || statement.starts_with("raise ");
   if (is_shown && !statement.ends_with('(')) return statement;
   return is_shown || message.starts_with("AssertionError") ? "line " + line : "";

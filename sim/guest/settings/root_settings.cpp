@@ -62,9 +62,10 @@ absl::Status take_from_image(role_settings& role) {
   }
   options.root = found->root;
   role.working_directory = resolve_in_root(options.root, found->working_directory);
-  for (const auto& [name, text] : found->environment)
+  for (const auto& [name, text] : found->environment) {
     if (!names_the_node(name) && !leads_to_assertions(name))
       options.environment.try_emplace(name, text);
+  }
   for (const std::string& each : found->volumes)
     if (!belongs_to_kernel(resolve_in_root(options.root, each))) options.volumes.push_back(each);
   if (!role.command.empty()) return absl::OkStatus();
@@ -192,9 +193,10 @@ absl::Status complete_or_throw(role_settings& role) {
   for (const std::string& each : options.volumes)
     if (!each.starts_with('/')) return wrong_option("volumes", "each path begins with /");
   for (const auto& [name, text] : options.environment) {
-    if (leads_to_assertions(name))
+    if (leads_to_assertions(name)) {
       return wrong_option(
           "environment", "remove " + name + ": the simulator sets it, to get the assertions");
+    }
   }
   absl::Status all = options.image.empty() ? absl::OkStatus() : take_from_image(role);
   if (all.ok() && !options.root.empty()) all = find_root(options);

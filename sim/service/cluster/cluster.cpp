@@ -187,9 +187,10 @@ void cluster::start(std::size_t replica) {
       m.media.get(),
       m.worker.get(),
       m.box.rng().next(),
-      checked_log_of(m),
+      nullptr,
       m.observer.get(),
   };
+  m.actor_world.log = checked_log_of(m);
   m.actor_world.time_of_day_ms = [&m, usual = time_of_day_of(world_, m.actor_world.seed)] {
     return usual() + static_cast<std::uint64_t>(m.clock_error_ms);
   };

@@ -39,7 +39,7 @@ class entry_terms {
     std::vector<term_t> all = terms_;
     return static_cast<std::size_t>(std::unique(all.begin(), all.end()) - all.begin());
   }
-  /// Returns the last index at which two logs agree. By log matching, all earlier entries agree too.
+  /// Returns the last index at which two logs agree. By log matching, all earlier ones do too.
   [[nodiscard]] index_t agreement_with(const entry_terms& other) const {
     std::uint64_t beyond = std::min(last().index, other.last().index).value() + 1;
     std::uint64_t agreed = std::min({skipped_, other.skipped_, beyond - 1});

@@ -49,7 +49,7 @@ class fault_history {
   /// crashes count only if others have gone down with it.
   [[nodiscard]] bool explains_lost_peer(host_id host, sim_time since, sim_time now) const {
     return do_holds_explain(since, now) || std::ranges::any_of(faults_, [&](const fault& f) {
-             return lasts(f, since, now) && !(ends_life(f.kind) && f.group == bit_of(host));
+             return lasts(f, since, now) && (!ends_life(f.kind) || f.group != bit_of(host));
            });
   }
   /// Whether the host has just been paused, or has had a wrong clock. A watchdog ends a program

@@ -103,7 +103,7 @@ TEST(bank, the_last_read_must_fit_the_transfers) {
     const std::string last = read(0, absl::StrCat("[", balance, " ", 100 - balance, "]"));
     const bool fits = balance == 48 || balance == 53 || balance == 39 || balance == 44;
     const char* const expected = fits ? "valid" : "wrong-balance";
-    EXPECT_EQ(finding_of("bank", first + transfers + last), expected) << balance;
+    EXPECT_EQ(finding_of("bank", absl::StrCat(first, transfers, last)), expected) << balance;
     EXPECT_EQ(finding_of("bank", transfers + last, "[50 50]"), expected) << balance;
   }
   EXPECT_EQ(finding_of("bank", first + transfers), "unknown");
@@ -133,9 +133,10 @@ TEST(bank, a_read_may_name_the_accounts_of_its_list) {
 
 TEST(bank, thousands_of_transfers_may_have_no_answer) {
   std::string text = change(0, "transfer", "[0 1 1]");
-  for (int i = 1; i <= 3'000; ++i)
+  for (int i = 1; i <= 3'000; ++i) {
     text += change(
         i, "transfer", absl::StrCat("[", i % 2, " ", 1 - i % 2, " ", 1 + i % 97, "]"), "info");
+  }
   EXPECT_EQ(finding_of("bank:overdraft", text + read(0, "[-1234 1234]"), "0"), "valid");
 }
 

@@ -170,6 +170,15 @@ enum class flaw : std::uint8_t {
   dies_at_once,
 };
 
+void end_call(observed& call, const reply& answer, flaw has) {
+  if (has == flaw::never_answers) return;
+  if (answer && has != flaw::refuses_all) {
+    call.returned(*answer);
+  } else {
+    call.failed();
+  }
+}
+
 task<absl::Status> serve_own_calls(context& c, const small_system& system, flaw has) {
   if (has == flaw::dies_at_once) co_return absl::InternalError("it cannot start");
   store stored;
@@ -185,12 +194,7 @@ task<absl::Status> serve_own_calls(context& c, const small_system& system, flaw 
       const bool repeats_steps = argument.items() != nullptr && answer == argument;
       if (has == flaw::answers_a_constant && !repeats_steps)
         answer = first_replies.try_emplace(each.f, answer).first->second;
-      if (has == flaw::never_answers) continue;
-      if (answer && has != flaw::refuses_all) {
-        call.returned(*answer);
-      } else {
-        call.failed();
-      }
+      end_call(call, answer, has);
     }
   }
   co_return co_await c.stop_requested();

@@ -31,7 +31,7 @@ class real_files : public ::testing::Test {
     fs::create_directories(directory_ / "empty");
     std::ofstream{old_} << "kept";
   }
-  ~real_files() override { fs::remove_all(directory_); }
+  void TearDown() override { fs::remove_all(directory_); }
 
   [[nodiscard]] std::map<fs::path, std::uintmax_t> sizes() const {
     std::map<fs::path, std::uintmax_t> all;

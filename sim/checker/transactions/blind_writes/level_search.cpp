@@ -44,7 +44,7 @@ void level_search::search_around_blamed(const isolation& level) {
       focus.insert(history_.versions()[read.version].writer);
   }
   order_search_outcome outcome =
-      search_write_order(history_, index_, known_, level, usual_budget({}), focus);
+      search_write_order({history_, index_, known_}, level, usual_budget({}), focus);
   if (outcome.result == search_result::refuted) searched_.emplace_back(level, std::move(outcome));
 }
 
@@ -55,7 +55,7 @@ void level_search::extend(const isolation& level, const std::function<bool()>& m
 void level_search::search(const isolation& level, const std::function<bool()>& may_go_on) {
   if (result_at(level) != search_result::undecided) return;
   order_search_outcome outcome =
-      search_write_order(history_, index_, known_, level, usual_budget(may_go_on));
+      search_write_order({history_, index_, known_}, level, usual_budget(may_go_on));
   for (const order_conflict& conflict : outcome.conflicts) {
     for (const writer_order order : conflict)
       blamed_.insert(blamed_.end(), {order.first, order.second});

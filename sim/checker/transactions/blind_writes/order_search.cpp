@@ -52,14 +52,18 @@ std::vector<std::uint64_t> groups_at(
   return std::vector<std::uint64_t>(h.keys().size());
 }
 
+struct searched_writes {
+  std::vector<version_number> all;
+  std::vector<std::uint64_t> groups;  // by key
+};
+
 class write_order_rules final : public choice_rules {
  public:
   write_order_rules(
       const transaction_history& h,
       const write_index& index,
       const level_graph& states,
-      std::vector<version_number> all,
-      const std::vector<std::uint64_t>& groups,
+      searched_writes searched,
       step_budget& budget)
       : history_(h),
         index_(index),
@@ -71,6 +75,7 @@ class write_order_rules final : public choice_rules {
         places_(h.versions().size()),
         is_searched_(h.versions().size()),
         is_suspect_(h.versions().size()) {
+    std::vector<version_number>& all = searched.all;
     std::ranges::sort(all, writes_.key_comp());
     for (const version_number v : all) {
       places_[v] = writes_.insert(writes_.end(), v);
@@ -78,7 +83,7 @@ class write_order_rules final : public choice_rules {
     }
     std::erase_if(all, [this](version_number v) { return !misfit_after(v); });
     std::ranges::stable_sort(all, std::greater{}, [&](version_number v) {
-      return std::pair{groups[key(v)], commit_rank(writer(v))};
+      return std::pair{searched.groups[key(v)], commit_rank(writer(v))};
     });
     for (const version_number v : all)
       suspect(v);
@@ -233,18 +238,19 @@ class write_order_rules final : public choice_rules {
 }  // namespace
 
 order_search_outcome search_write_order(
-    const transaction_history& h,
-    const write_index& index,
-    const dependency_graph& known,
+    const searched_history& searched,
     const isolation& level,
     step_budget budget,
     const std::set<txn_number>& focus) {
+  const transaction_history& h = searched.history;
+  const write_index& index = searched.index;
   std::vector<version_number> writes;
   std::ranges::copy_if(index.installed(), std::back_inserter(writes), [&](version_number v) {
     return focus.empty() || focus.contains(h.versions()[v].writer);
   });
-  const level_graph states{known, level};
-  write_order_rules rules{h, index, states, std::move(writes), groups_at(level, h, index), budget};
+  const level_graph states{searched.known, level};
+  write_order_rules rules{
+      h, index, states, {std::move(writes), groups_at(level, h, index)}, budget};
   choice_solver solver{rules, budget};
   order_search_outcome outcome{solver.run()};
   if (outcome.result == search_result::undecided)

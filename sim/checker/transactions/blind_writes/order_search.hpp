@@ -27,14 +27,18 @@ struct order_search_outcome {
   std::size_t open_choices = 0;                ///< if undecided: those that are known to matter
 };
 
+struct searched_history {
+  const transaction_history& history;
+  const write_index& index;
+  const dependency_graph& known;
+};
+
 /// With a `focus`, only the writes of those transactions get an order. Then `refuted` still holds
 /// for the whole history, but `solved` does not.
 /// Requires: the level is of snapshot isolation or serializability. It forbids no anomaly that
 ///           `check_reads` finds, and no cycle of `known`.
 [[nodiscard]] order_search_outcome search_write_order(
-    const transaction_history& h,
-    const write_index& index,
-    const dependency_graph& known,
+    const searched_history& searched,
     const isolation& level,
     step_budget budget,
     const std::set<txn_number>& focus = {});
