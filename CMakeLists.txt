@@ -4,7 +4,7 @@ string(REGEX MATCH "[0-9]+\\.[0-9]+\\.[0-9]+" ATOMIX_VERSION "${ATOMIX_VERSION}"
 project(atomix VERSION ${ATOMIX_VERSION} LANGUAGES CXX DESCRIPTION "Fault-tolerant coordination for C++")
 
 # As a part of another project (add_subdirectory, FetchContent): libraries only, and of these what is linked.
-option(ATOMIX_PROGRAMS "Build the programs atomix and atomix-sim" ${PROJECT_IS_TOP_LEVEL})
+option(ATOMIX_PROGRAMS "Build the programs atomix, atomix-sim and atomix-simulator" ${PROJECT_IS_TOP_LEVEL})
 option(ATOMIX_INSTALL "Install with the project" ${PROJECT_IS_TOP_LEVEL})
 option(ATOMIX_OWN_CAF "Build a private copy of CAF, so that programs may use another version" OFF)
 include(CMakeDependentOption)

@@ -12,10 +12,13 @@ atomix_library(
 
 # Calls and their values, for programs and for the checker of histories.
 atomix_find_sources(of_history history/*.cpp)
-atomix_library(atomix_history SOURCES ${of_history} DEPENDS atomix_handles)
+atomix_library(atomix_history SOURCES ${of_history} DEPENDS atomix_futures)
 
+# The context of users' programs, without what starts them for real.
 atomix_find_sources(of_programs program/*.cpp)
-list(APPEND of_programs run.cpp run_as_node.cpp)
+set(of_real_programs program/stop_signal_set.cpp run.cpp run_as_node.cpp)
+list(REMOVE_ITEM of_programs ${of_real_programs})
+atomix_library(atomix_programs SOURCES ${of_programs} DEPENDS atomix_frames atomix_history ${ATOMIX_CAF})
 
 # The same for both worlds. toml++ is compiled in, so that users need no further package.
 atomix_find_sources(of_config config/*.cpp)
@@ -27,7 +30,7 @@ atomix_compile_as(atomix_config library)
 set_property(GLOBAL APPEND PROPERTY ATOMIX_LIBRARIES atomix_config)
 
 atomix_find_sources(of_server *.cpp)
-list(REMOVE_ITEM of_server ${of_client} ${of_history} ${of_programs} ${of_config} run_with_replica.cpp)
+list(REMOVE_ITEM of_server ${of_client} ${of_history} ${of_programs} ${of_real_programs} ${of_config} run_with_replica.cpp)
 list(FILTER of_server EXCLUDE REGEX "^launch/")
 atomix_library(
   atomix_actors
@@ -36,7 +39,7 @@ atomix_library(
   PRIVATE_DEPENDS absl::time atomix::asio)
 
 # Users' programs. Only one that embeds a replica gets the code of the server.
-atomix_library(atomix_context SOURCES ${of_programs} DEPENDS atomix_client atomix_files atomix_history PRIVATE_DEPENDS atomix::asio)
+atomix_library(atomix_context SOURCES ${of_real_programs} DEPENDS atomix_programs atomix_client atomix_files PRIVATE_DEPENDS atomix::asio)
 atomix_library(atomix_embedding SOURCES run_with_replica.cpp DEPENDS atomix_context atomix_actors)
 
 set(ATOMIX_LIBRARY_PROFILE library)

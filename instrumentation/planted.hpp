@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file Bugs that are planted on purpose, so that the simulator can prove that it finds them. Only
 /// builds for the simulator contain them; each is one condition at the place where the bug would
-/// live. What each of them is, and where it was seen in the wild: `sim/run/bug_zoo.cpp`.
+/// live. What each of them is, and where it was seen in the wild: `sim/service/run/bug_zoo.cpp`.
 #pragma once
 
 #ifdef ATOMIX_COMMON

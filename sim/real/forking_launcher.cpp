@@ -114,7 +114,7 @@ void supervise(const own_host& at, const placed_program& placed, const future<vo
   }
 }
 
-replica start_member(const launch::local_process& self, system_under_test& system) {
+replica start_member(const launch::local_process& self, client_programs& system) {
   replica_options options;
   options.name = self.name;
   options.members = absl::StrSplit(self.members, ',');
@@ -128,7 +128,7 @@ replica start_member(const launch::local_process& self, system_under_test& syste
 }
 
 [[noreturn]] void live(
-    const launch::local_process& self, const system_description& about, const host_counts& hosts) {
+    const launch::local_process& self, const cluster_description& about, const host_counts& hosts) {
   const int output = ::open(self.output().c_str(), O_WRONLY | O_CREAT | O_APPEND, 0644);
   if (output < 0) ::_exit(1);
   ::dup2(output, STDOUT_FILENO);
@@ -136,7 +136,7 @@ replica start_member(const launch::local_process& self, system_under_test& syste
   // The test checks the invariants of machines itself, when it replays the log.
   world unused{0};
   findings ignored{unused};
-  const auto system = about.begin(ignored);
+  const auto system = about.make_programs(ignored);
   std::optional<replica> member;
   if (!self.listen.empty()) {
     const replica& running = member.emplace(start_member(self, *system));
@@ -164,7 +164,7 @@ replica start_member(const launch::local_process& self, system_under_test& syste
 
 }  // namespace
 
-forking_launcher::forking_launcher(const system_description& about, const host_counts& hosts) {
+forking_launcher::forking_launcher(const cluster_description& about, const host_counts& hosts) {
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0) return;
   std::fflush(nullptr);
@@ -184,7 +184,7 @@ forking_launcher::~forking_launcher() {
 }
 
 // A request is a process id to reap, or the fields of a `local_process`. -1 answers "none".
-void forking_launcher::serve(const system_description& about, const host_counts& hosts) {
+void forking_launcher::serve(const cluster_description& about, const host_counts& hosts) {
   const sigset_t blocked = awaited_signals();
   ::sigprocmask(SIG_BLOCK, &blocked, nullptr);
   ::signal(SIGCHLD, SIG_DFL);

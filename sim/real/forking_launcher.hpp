@@ -5,7 +5,7 @@
 #pragma once
 
 #include "actors/launch/process_launcher.hpp"
-#include "sim/service/workload/system_under_test.hpp"
+#include "sim/service/run/cluster_system.hpp"
 
 #include <csignal>
 
@@ -17,14 +17,14 @@ inline constexpr int stop_programs_signal = SIGUSR1;
 class forking_launcher final : public launch::process_launcher {
  public:
   /// Requires: no other thread of this process holds a lock that the programs need.
-  forking_launcher(const system_description& about, const host_counts& hosts);
+  forking_launcher(const cluster_description& about, const host_counts& hosts);
   ~forking_launcher() override;
 
   [[nodiscard]] absl::StatusOr<pid_t> start(const launch::local_process& what) override;
   [[nodiscard]] std::optional<int> reap(pid_t process) override;
 
  private:
-  [[noreturn]] void serve(const system_description& about, const host_counts& hosts);
+  [[noreturn]] void serve(const cluster_description& about, const host_counts& hosts);
   [[nodiscard]] int ask(const std::string& request) const;
 
   int socket_ = -1;

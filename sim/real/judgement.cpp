@@ -2,8 +2,9 @@
 #include "sim/real/judgement.hpp"
 
 #include "sim/real/member_logs.hpp"
-#include "sim/run/check_calls.hpp"
-#include "sim/run/record_calls.hpp"
+#include "sim/run/calls/check_calls.hpp"
+#include "sim/run/run_record.hpp"
+#include "sim/service/run/record_calls.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/substitute.h>

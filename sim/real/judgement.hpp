@@ -6,7 +6,7 @@
 #include "sim/real/torture_run.hpp"
 #include "sim/service/history/client_history.hpp"
 #include "sim/service/history/log_order_check.hpp"
-#include "sim/service/workload/system_under_test.hpp"
+#include "sim/service/run/cluster_system.hpp"
 #include "sim/world/record/record.hpp"
 
 #include "raft/core/entry.hpp"

@@ -2,7 +2,7 @@
 /// \file Which of a user's programs run on which host.
 #pragma once
 
-#include "sim/service/workload/system_under_test.hpp"
+#include "sim/service/run/cluster_system.hpp"
 
 #include <vector>
 

@@ -25,7 +25,7 @@ real_clients::real_clients(
     const std::string& directory,
     clock::time_point zero)
     : is_users_(options.about != nullptr),
-      about_(is_users_ ? *options.about : catalog_description()),
+      about_(is_users_ ? options.about : describe_catalog()),
       zero_(zero),
       servers_(network.fronts()),
       host_addresses_(network.host_addresses()),
@@ -40,7 +40,7 @@ real_clients::real_clients(
     recorder_.add_lane(name, false);
     processes_.push_back(world_.add_process(name));
   }
-  for (const user_node& node : about_.nodes)
+  for (const user_node& node : about_->nodes)
     recorder_.add_node(node.name);
   world_.record(recorder_);
   workload_ = std::make_unique<sim::workload>(world_, *this, findings_, book_, calls);
@@ -71,7 +71,7 @@ void real_clients::start() {
   on_thread([this] {
     world_.run_until(now());
     allow_blocking(!is_users_);
-    workload_->start(*system_, about_.programs.size() - about_.added);
+    workload_->start(*system_, about_->programs.size() - about_->added);
   });
   pump_ = std::thread{[this] { pump(); }};
 }
@@ -159,7 +159,8 @@ void real_clients::end() {
 
 void real_clients::judge() {
   const auto before = std::ssize(findings_.all());
-  system_->judge(book_);
+  system_->see_calls(book_);
+  system_->judge();
   found_.insert(found_.end(), findings_.all().begin() + before, findings_.all().end());
 }
 

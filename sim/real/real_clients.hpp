@@ -10,7 +10,7 @@
 #include "sim/run/scenario/scenario.hpp"
 #include "sim/service/cluster/client_hosts.hpp"
 #include "sim/service/history/client_history.hpp"
-#include "sim/service/workload/system_under_test.hpp"
+#include "sim/service/run/cluster_system.hpp"
 #include "sim/service/workload/workload.hpp"
 #include "sim/world/engine/violations.hpp"
 #include "sim/world/engine/world.hpp"
@@ -68,7 +68,7 @@ class real_clients final : public sim::client_hosts {
   void judge();
 
   [[nodiscard]] const sim::client_history& book() const { return book_; }
-  [[nodiscard]] system_under_test& system() { return *system_; }
+  [[nodiscard]] client_programs& system() { return *system_; }
   /// The violations found until `end`, and by the checks since.
   [[nodiscard]] std::vector<sim::violation> found() const {
     return is_users_ ? findings_.all() : found_;
@@ -117,7 +117,7 @@ class real_clients final : public sim::client_hosts {
 
   std::optional<muted_callbacks> muted_;  // no code of a user runs while the rest is destroyed
   const bool is_users_;
-  const system_description& about_;
+  std::shared_ptr<const cluster_description> about_;
   const clock::time_point zero_;
   const std::vector<net::address> servers_;
   const std::optional<run_addresses> host_addresses_;
@@ -127,7 +127,7 @@ class real_clients final : public sim::client_hosts {
   sim::world world_;
   sim::recorder recorder_{world_, {}};
   sim::findings findings_{world_};
-  std::unique_ptr<sim::system_under_test> system_ = about_.begin(findings_);
+  std::unique_ptr<sim::client_programs> system_ = about_->make_programs(findings_);
   event_reader events_;
   sim::client_history book_;
   std::vector<sim::violation> found_;  // the violations found before `end`

@@ -10,8 +10,8 @@
 #include "sim/real/real_faults.hpp"
 #include "sim/real/torture_record.hpp"
 #include "sim/report/store.hpp"
-#include "sim/run/scenario/scenario.hpp"
 #include "sim/service/history/log_order_check.hpp"
+#include "sim/service/scenario/drawn_scenario.hpp"
 #include "sim/world/plans/plan_text.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -235,7 +235,7 @@ class one_run {
     cluster_->stop();
     if (std::string missed = faults_->missed_step(); !missed.empty())
       report_.doubts.push_back(std::move(missed));
-    system_under_test& system = clients_->system();
+    client_programs& system = clients_->system();
     judgement judge{clients_->book(), clients_->clocks_trusted(), report_};
     if (!system.processes().empty()) judge.expect_other_callers();
     judge.allow_for(clients_->all_stalls());

@@ -4,9 +4,9 @@
 
 #include "actors/launch/process_launcher.hpp"
 #include "sim/real/fault_network.hpp"
-#include "sim/run/check_calls.hpp"
+#include "sim/run/calls/check_calls.hpp"
 #include "sim/run/verdict.hpp"
-#include "sim/service/workload/system_under_test.hpp"
+#include "sim/service/run/cluster_system.hpp"
 #include "sim/service/workload/workload.hpp"
 #include "sim/world/engine/time.hpp"
 #include "sim/world/engine/violations.hpp"
@@ -35,8 +35,8 @@ struct torture_options {
   std::string directory;  ///< for data, logs, histories; empty: a temporary one
   std::string report;     ///< where a report is written in any case; empty: nowhere
   std::shared_ptr<launch::process_launcher> launcher;
-  std::shared_ptr<const system_description> about;  ///< null: the catalog
-  std::shared_ptr<const fitted_plan> plan;          ///< null: faults are drawn from `faults`
+  std::shared_ptr<const cluster_description> about;  ///< null: the catalog
+  std::shared_ptr<const fitted_plan> plan;           ///< null: faults are drawn from `faults`
   /// The steps of a user's test, in addition to the other faults.
   std::shared_ptr<const fitted_plan> steps;
   std::string name = "atomix-torture";            ///< the test's name in its reports

@@ -8,28 +8,7 @@
 namespace atomix::sim {
 
 scenario scenario_of(const run_options& options) {
-  scenario_limits limits{
-      options.seed,
-      options.time,
-      options.nodes,
-      options.clients,
-      options.faults,
-      options.disks_lie};
-  limits.focus = options.focus;
-  limits.plan = options.plan;
-  limits.steps = options.steps;
-  limits.disks = options.disks;
-  if (const system_description* const about = options.about.get()) {
-    limits.programs = about->programs.size();
-    limits.has_versions = about->has_versions;
-    limits.has_upgrade = about->has_upgrade;
-    limits.has_processes = about->has_processes;
-    limits.embeds_replicas = about->embeds_replicas;
-    limits.has_cluster = about->has_cluster;
-    limits.has_calls = about->has_calls;
-    limits.user_nodes = about->nodes;
-  }
-  scenario drawn = with_calls_of_guests(draw_scenario(limits));
+  scenario drawn = with_calls_of_guests(options.about->draw(options));
   if (options.plan) return drawn;
   return with_crash_in_first_start(
       with_commands_of_roles(std::move(drawn)), options.faults, options.crashes_first_starts);

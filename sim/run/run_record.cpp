@@ -1,20 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/run/run_record.hpp"
 
-#include "sim/run/check_calls.hpp"
-#include "sim/run/record_calls.hpp"
-#include "sim/service/wire/wire_words.hpp"
 #include "sim/world/record/marks.hpp"
 
 #include <absl/strings/str_cat.h>
 
+#include <algorithm>
+#include <set>
 #include <string>
+#include <utility>
 
 namespace atomix::sim {
 namespace {
-
-/// The search budget for all objects; seconds at worst. It is a count, so that no clock decides.
-constexpr std::size_t report_configurations_max = 200'000;
 
 // Formats a duration. Short ones get tenths, because shrunk runs last less than a second.
 std::string seconds_of(sim_duration time) {
@@ -23,38 +20,24 @@ std::string seconds_of(sim_duration time) {
   return absl::StrCat(tenths / 10, ".", tenths % 10, " s");
 }
 
-// The names are keys in results.edn; `page/words.js` has the labels of the page.
-void tell_figures(const run_report& report, run_record& record) {
-  auto& figures = record.statistics;
-  const auto put = [&figures](const char* name, std::uint64_t value) {
-    figures[name] = std::to_string(value);
-  };
-  put("events", report.events);
-  if (!report.scenario.has_cluster()) return;
-  put("elections", report.elections);
-  put("ends of replicas", report.restarts);
-  put("entries committed", report.committed);
-  put("steps of actors", report.actor_steps);
-  put("sessions", report.clients.sessions);
-}
-
-checked_calls write_resource_calls(const run_traces& traces, run_record& record) {
-  const judgement all =
-      judge_and_place(traces.book, traces.log, traces.around, {.machines = traces.machines});
-  record.calls = record_calls(traces.book, all.places, traces.words);
-  mark_calls(all.history_violations, record.calls);
-  checker::search_limits limits;
-  limits.configurations = report_configurations_max;
-  return check_calls(record.calls, limits);
-}
-
 }  // namespace
 
-void use_words_of(const system_under_test& system, recorder& events, recorder_log& log) {
-  log.speak_also(system.words());
-  events.describe_messages(system.message_words());
-  events.describe_writes([more = system.words(), own = system.message_words()](
-                             std::string_view bytes) { return write_words(bytes, more, own); });
+void add_own_calls(std::vector<call_bar> own, run_record& record) {
+  std::set<std::string> resources;
+  std::int64_t first_process = 0;
+  for (const call_bar& bar : record.calls) {
+    resources.insert(bar.object());
+    first_process = std::max(first_process, *bar.op.process.as<std::int64_t>() + 1);
+  }
+  const std::size_t first_call = record.calls.size();
+  for (call_bar& bar : own) {
+    *bar.op.process.as<std::int64_t>() += first_process;
+    if (resources.contains(bar.object())) bar.op.key = bar.object() + " (own)";
+    if (bar.proof) *bar.proof += first_call;
+    if (std::ranges::count(record.lanes, bar.caller, &lane::name) == 0)
+      record.lanes.push_back({bar.caller, false});
+    record.calls.push_back(std::move(bar));
+  }
 }
 
 run_record write_down(const run_traces& traces, const run_report& report) {
@@ -73,15 +56,13 @@ run_record write_down(const run_traces& traces, const run_report& report) {
     record.valid = false;
     record.findings.push_back({"doubt", doubt, "", 0});
   }
-  tell_figures(report, record);
+  record.statistics["events"] = std::to_string(report.events);
   traces.recorded.fill(record);
-  traces.recorded_log.fill(record);
-
-  const bool has_cluster = report.scenario.has_cluster();
   checked_calls checked = traces.own.checked;
-  if (has_cluster) checked.add(write_resource_calls(traces, record));
+  traces.deployed.write(record, checked);
   add_own_calls(traces.own.calls, record);
-  if (has_cluster || !record.calls.empty()) record.statistics["history"] = checked.to_string();
+  if (report.scenario.has_cluster() || !record.calls.empty())
+    record.statistics["history"] = checked.to_string();
   leave_out_calls(record, traces.until, "history.edn");
   return record;
 }

@@ -4,9 +4,6 @@
 #pragma once
 
 #include "sim/run/run.hpp"
-#include "sim/service/history/client_history.hpp"
-#include "sim/service/history/log_order_check.hpp"
-#include "sim/service/wire/recorder_log.hpp"
 #include "sim/world/record/record.hpp"
 #include "sim/world/recording/recorder.hpp"
 
@@ -17,18 +14,14 @@ namespace atomix::sim {
 
 struct run_traces {
   recorder& recorded;
-  recorder_log& recorded_log;
-  const client_history& book;
-  const std::vector<committed_entry>& log;
-  circumstances around;
-  resources::machine_registry machines;  ///< the types that the replicas know
-  more_words words;                      ///< describes types that are not in the catalog
+  deployment& deployed;
   own_calls own;
   sim_time until;  ///< see `run_options::record_until`
 };
 
-/// Lets the record describe operations and messages as the system under test does.
-void use_words_of(const system_under_test& system, recorder& events, recorder_log& log);
+/// Adds the calls that users' programs have recorded to those of the deployment. They get processes
+/// of their own. An object that has the name of one of its objects is called "NAME (own)".
+void add_own_calls(std::vector<call_bar> own, run_record& record);
 
 /// Returns the record of the run. The caller adds the build, and how to repeat the run.
 [[nodiscard]] run_record write_down(const run_traces& traces, const run_report& report);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/run/shrink.hpp"
 
-#include "sim/run/scenario/knobs.hpp"
 #include "sim/run/scenario/scenario_reductions.hpp"
 
 #include <algorithm>
@@ -90,7 +89,7 @@ class shrinker {
   }
 
   static std::size_t size_of(const scenario& s) {
-    return s.cluster.replicas + s.cluster.clients + s.faults.faults.size() + s.placed.size()
+    return s.settings->replicas + s.settings->clients + s.faults.faults.size() + s.placed.size()
            + s.calls.size();
   }
 
@@ -183,9 +182,8 @@ class shrinker {
     return smaller;
   }
 
-  bool fill_sooner(const scenario& fewer_calls) {
-    return fewer_calls.cluster.segment_bytes > segment_bytes_min
-           && attempt(with_small_segments(fewer_calls), few_noises());
+  bool fill_sooner(scenario fewer_calls) {
+    return fewer_calls.settings->lower_limits() && attempt(std::move(fewer_calls), few_noises());
   }
 
   // Removes the quiet time before the first fault or call.
@@ -222,14 +220,14 @@ class shrinker {
 
   bool remove_clients() {
     bool smaller = false;
-    for (std::size_t i = best().cluster.clients; i-- > 0 && best().cluster.clients > 1;)
+    for (std::size_t i = best().settings->clients; i-- > 0 && best().settings->clients > 1;)
       smaller |= attempt(without_client(best(), i), few_noises());
     return smaller;
   }
 
   bool remove_replicas() {
     bool smaller = false;
-    while (best().cluster.replicas > 1 && attempt(without_last_replica(best()), few_noises()))
+    while (best().settings->replicas > 1 && attempt(without_last_replica(best()), few_noises()))
       smaller = true;
     return smaller;
   }
@@ -237,14 +235,11 @@ class shrinker {
   bool calm_down() {
     bool smaller = false;
     if (!best().calm_noise) smaller = attempt(calmed(best()));
-    if (best().core != ~std::uint64_t{0}) {
+    if (scenario healed = best(); healed.settings->heal_all())
+      smaller |= attempt(std::move(healed));
+    if (best().settings->drift_ppm != 0) {
       scenario candidate = best();
-      candidate.core = ~std::uint64_t{0};
-      smaller |= attempt(std::move(candidate));
-    }
-    if (best().cluster.drift_ppm != 0) {
-      scenario candidate = best();
-      candidate.cluster.drift_ppm = 0;
+      candidate.settings->drift_ppm = 0;
       smaller |= attempt(std::move(candidate));
     }
     return smaller;

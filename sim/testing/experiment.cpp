@@ -138,22 +138,6 @@ experiment& experiment::unchecked(std::string object) {
   return *this;
 }
 
-resources::machine_registry experiment::machines(const claim_listener& broken) const {
-  resources::machine_registry all = resources::builtin_machines();
-  for (const auto& [name, type] : types_) {
-    const auto plain = specifications_.find(name);
-    type->add_to(all, broken, plain == specifications_.end() ? nullptr : plain->second.make);
-  }
-  return all;
-}
-
-resources::machine_registry experiment::older_machines(const claim_listener& broken) const {
-  resources::machine_registry all = machines(broken);
-  for (const auto& [name, type] : older_types_)
-    type->add_to(all, broken, nullptr);
-  return all;
-}
-
 bool experiment::has_versions() const {
   return std::ranges::any_of(types_, [](const auto& each) { return each.second->version() > 0; });
 }

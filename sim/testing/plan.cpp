@@ -18,8 +18,8 @@ std::string size_of(const sim::scenario& s) {
   if (!s.nodes.empty()) return s.size_text();
   return absl::StrFormat(
       "%d replicas, %d clients, %d calls, %d faults",
-      s.cluster.replicas,
-      s.cluster.clients,
+      s.settings->replicas,
+      s.settings->clients,
       s.calls.size(),
       s.faults.faults.size());
 }

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/search.hpp"
 
-#include "sim/testing/campaign/environment.hpp"
 #include "sim/testing/search/result_files.hpp"
-#include "sim/testing/search/search_loop.hpp"
 
 #include <absl/strings/str_format.h>
 
@@ -59,17 +57,6 @@ std::string search_result::text() const {
 
 std::ostream& operator<<(std::ostream& out, const search_result& r) {
   return out << r.text();
-}
-
-search_result search(
-    const experiment_maker& what, const options& how, const search_options& limits) {
-  const auto chosen = read_environment();
-  if (!chosen.ok() || chosen->repro) return {{}, check(what, how), {}};
-  options adapted = how;
-  adapted.jobs = static_cast<std::size_t>(chosen->jobs.value_or(how.jobs));
-  search_options adapted_limits = limits;
-  if (!chosen->report.empty()) adapted_limits.report = chosen->report;
-  return run_search(what, adapted, adapted_limits);
 }
 
 }  // namespace atomix::testing

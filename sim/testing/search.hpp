@@ -35,6 +35,7 @@ struct search_options {
   std::string junit_file = {};  ///< where it is written as JUnit XML; empty: nowhere
   /// If set, this is asked after each run. True ends the search, which then does not pass.
   std::function<bool()> is_interrupted = {};
+  std::size_t reports_max = SIZE_MAX;  ///< only so many groups, the first ones, get a page
 };
 
 /// How far a search had come at some moment.

@@ -5,8 +5,8 @@
 #include "actors/config/quantities.hpp"
 #include "sim/testing/campaign/chosen_faults.hpp"
 #include "sim/testing/guest_role.hpp"
+#include "sim/testing/node_system.hpp"
 #include "sim/testing/search/known_failures.hpp"
-#include "sim/testing/user_subject.hpp"
 #include "sim/world/plans/node_fault_plan.hpp"
 
 #include "raft/base/text.hpp"
@@ -268,7 +268,7 @@ system_file read_system(const toml::table& table, role_settings common) {
   read.experiment = [all = read_roles(*roles, common)] {
     return all;
   };
-  const auto about = testing::describe_system(read.experiment, std::make_shared<testing::tally>());
+  const auto about = testing::system_of_nodes(read.experiment).about;
   for (const std::string& each : read.known) {
     if (const auto made = testing::known_failure::of(each, *about); !made.ok())
       refuse_at(*table.get("known"), std::string{made.status().message()});

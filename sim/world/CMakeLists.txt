@@ -11,4 +11,4 @@ atomix_find_sources(sources *.cpp)
 list(REMOVE_ITEM sources ${of_disk} ${of_record})
 # toml++ is compiled into this source, so that users' tests need no further package.
 set_source_files_properties(plans/plan_file.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-atomix_simulation_library(atomix_world SOURCES ${sources} DEPENDS atomix_context atomix_disk atomix_text ${ATOMIX_CAF} absl::any_invocable)
+atomix_simulation_library(atomix_world SOURCES ${sources} DEPENDS atomix_programs atomix_disk atomix_text ${ATOMIX_CAF} absl::any_invocable)

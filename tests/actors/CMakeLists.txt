@@ -22,8 +22,8 @@ atomix_test(own_signal_set_test SOURCES own_signal_set_test.cpp DEPENDS atomix_c
 target_include_directories(own_signal_set_test SYSTEM PRIVATE "${ATOMIX_ASIO_INCLUDE_DIR}")
 # Restore, recovery and transfers of snapshots, on simulated disks and modelled links.
 set(snapshots restore_test.cpp snapshots/snapshot_window_test.cpp)
-atomix_test(snapshots_test SOURCES ${snapshots} DEPENDS atomix_sim)
+atomix_test(snapshots_test SOURCES ${snapshots} DEPENDS atomix_service)
 # All others: a class, or an actor alone on the simulator's scheduler.
 atomix_find_sources(alone *_test.cpp)
 list(REMOVE_ITEM alone ${real} ${snapshots} own_signal_set_test.cpp)
-atomix_test(actors_alone_test SOURCES ${alone} DEPENDS atomix_sim)
+atomix_test(actors_alone_test SOURCES ${alone} DEPENDS atomix_service)

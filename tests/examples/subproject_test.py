@@ -68,7 +68,7 @@ class Subproject(unittest.TestCase):
     def test_it_builds_only_what_is_linked_and_installs_nothing(self) -> None:
         needed = built_by_default(FETCHED)
         self.assertEqual({"libatomix_actors.a", "libatomix_resources.a"} - needed, set())
-        self.assertEqual({"libatomix_actors_sim.a", "libatomix_sim.a", "lock_run.cpp.o"} & needed, set())
+        self.assertEqual({"libatomix_actors_sim.a", "libatomix_service.a", "lock_run.cpp.o"} & needed, set())
         self.assertIn("Total Tests: 0", run("ctest", "-N", folder=FETCHED))
         for folder, _, names in os.walk(os.path.join(FETCHED, OURS)):
             if "cmake_install.cmake" in names:

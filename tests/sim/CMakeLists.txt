@@ -5,19 +5,19 @@ atomix_test(sim_test SOURCES ${sources} DEPENDS atomix_real nlohmann_json::nlohm
 atomix_test(sim_coverage_test SOURCES workload/coverage_test.cpp DEPENDS atomix_simulated_port LABELS sim)
 atomix_test(sim_lists_test SOURCES workload/lists_test.cpp DEPENDS atomix_simulated_port LABELS sim)
 add_executable(sim_one_seed run/one_seed.cpp)
-target_link_libraries(sim_one_seed PRIVATE atomix_sim atomix_options)
+target_link_libraries(sim_one_seed PRIVATE atomix_service atomix_options)
 atomix_compile_as(sim_one_seed library)
 atomix_test(
   sim_run_test
   SOURCES run/run_test.cpp
-  DEPENDS atomix_sim
+  DEPENDS atomix_service
   TIMEOUT 1800
   LABELS sim)
 add_dependencies(sim_run_test sim_one_seed)
 
 # Each of these programs holds all objects of a wing, and links only if the wing calls nothing beyond its libraries.
 file(CONFIGURE OUTPUT wing_main.cpp CONTENT "int main() {}\n")
-foreach(wing world guest service)
+foreach(wing world guest run campaigns service)
   add_executable(links_${wing} "${CMAKE_CURRENT_BINARY_DIR}/wing_main.cpp")
   target_link_libraries(links_${wing} PRIVATE "$<LINK_LIBRARY:WHOLE_ARCHIVE,atomix_${wing}>")
 endforeach()
@@ -38,7 +38,7 @@ add_custom_command(
   COMMENT "Making a planted bug small"
   VERBATIM)
 add_executable(sim_written_test "${written_test}")
-target_link_libraries(sim_written_test PRIVATE atomix_sim atomix_options GTest::gtest_main)
+target_link_libraries(sim_written_test PRIVATE atomix_service atomix_options GTest::gtest_main)
 atomix_compile_as(sim_written_test test)
 add_test(NAME sim.written_test COMMAND sim_written_test)
 set_tests_properties(sim.written_test PROPERTIES LABELS sim PASS_REGULAR_EXPRESSION "Failure.*votes and acknowledgements are durable")
@@ -51,7 +51,7 @@ set_tests_properties(sim.all_traces PROPERTIES LABELS "seeds;sim;slow" TIMEOUT 3
 
 # Up to 400 runs, until the rarest exchange was interrupted.
 add_executable(sim_exchanges_test run/exchanges_test.cpp)
-target_link_libraries(sim_exchanges_test PRIVATE atomix_sim atomix_options GTest::gtest_main)
+target_link_libraries(sim_exchanges_test PRIVATE atomix_service atomix_options GTest::gtest_main)
 atomix_compile_as(sim_exchanges_test test)
 add_test(NAME sim.exchanges CONFIGURATIONS Full COMMAND sim_exchanges_test)
 set_tests_properties(sim.exchanges PROPERTIES LABELS "seeds;sim;slow" TIMEOUT 3600)

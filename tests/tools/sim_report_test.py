@@ -149,6 +149,21 @@ class Reports(SimTest):
                              (("--progress", "place"), "--progress has no effect without --seeds")):
             self.assertIn(error, self.atomix("sim", *flags, code=254).stderr)
 
+    def test_a_campaign_of_the_cluster_groups_its_failures(self):
+        said = self.atomix("sim", "--seeds", "1..6", *BUG, "--json", "groups.json", "--shrink-tries", 5, code=1).stdout
+        result = json.loads((self.folder / "groups.json").read_text())
+        self.assertEqual(result["verdict"], "invalid")
+        self.atomix("sim", "--replay", result["groups"][0]["scenario_file"], code=1)
+        self.assertRegex(said, r"6 runs, \d+ simulated seconds: [1-9]\d* calls")
+
+    def test_a_campaign_that_continues_shows_and_shrinks_its_first_failure(self):
+        campaign = ("sim", "--seeds", "1..6", *BUG, "--progress", "place")
+        first = re.search(r"seed (\d+): VIOLATION", self.atomix(*campaign, code=1).stdout)
+        said = self.atomix(*campaign, "--shrink", "--shrink-tries", 2, code=1).stdout
+        self.assertIn(first[0], said)
+        self.assertIn(f"seed_{first[1]}.json", said)
+        self.assertIn("cannot write absent/place: No such", self.atomix(*campaign[:-1], "absent/place", code=254).stderr)
+
     def test_a_damaged_progress_file_is_called_damaged(self):
         (self.folder / "place").write_text("x")
         done = self.atomix("sim", "--seeds", "1..1", "--time", "5s", "--progress", "place", code=0)

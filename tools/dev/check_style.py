@@ -37,15 +37,16 @@ WINGS = {
     "sim/world/": (INTERFACES, ("engine/", "record/", "recording/", "network/", "disk/", "hosts/", "plans/", "faults/", "nodes/")),
     "sim/guest/": ((*INTERFACES, "actors/config/", "sim/world/", "sim/checker/"), ("",)),
     "sim/service/": (
-        (*PRODUCT, "server/", "sim/world/", "sim/checker/"),
+        (*PRODUCT, "server/", "sim/world/", "sim/checker/", "sim/run/"),
         ("counts/", "resources/", "wire/", "damage/", "history/", "invariants/", "cluster/", "faults/", "operator/context/",
          "operator/requests/", "operator/mistakes/", "operator/invariants/", "operator/disaster/", "operator/access/", "operator/", "epilogues/",
-         "workload/", "etcd/"),
+         "workload/", "scenario/", "run/", "etcd/"),
     ),
-    "sim/": (
-        (*PRODUCT, "sim/world/", "sim/checker/", "sim/guest/", "sim/service/"), ("report/", "run/scenario/", "run/", "real/", "testing/"),
-    ),
+    "sim/": ((*INTERFACES, "actors/config/", "sim/world/", "sim/checker/"), ("report/", "run/")),
 }
+# What `atomix-simulator` is made of. An experiment may name machines, so their interfaces are there too.
+ANY_SYSTEM = (*INTERFACES, "actors/config/", "resources/machine/", "resources/host/", "sim/world/", "sim/checker/", "sim/guest/",
+              "sim/report/", "sim/run/", "sim/testing/")
 LAYERS = {
     "instrumentation/": (("instrumentation/",), ("std", "absl/")),
     "raft/base/": (("raft/base/",), ("std", "absl/")),
@@ -64,7 +65,13 @@ LAYERS = {
     "command_line/": (("raft/base/", "actors/config/", "command_line/"), ("std", "absl/", "posix", "CLI/", "nlohmann/")),
     "server/": ((*PRODUCT, "command_line/", "server/"), ANY),
     "sim/checker/": (("instrumentation/", "raft/base/", "resources/", "actors/history/", "sim/checker/"), ANY),
+    "sim/real/": ((*PRODUCT, "sim/world/", "sim/checker/", "sim/report/", "sim/run/", "sim/service/", "sim/real/"), ANY),
+    "sim/testing/": (ANY_SYSTEM, ANY),
+    "sim/testing/checked_machine.hpp": ((*ANY_SYSTEM, "sim/service/resources/user_type.hpp"), ANY),
+    "sim/testing/cluster/": ((*PRODUCT, "sim/"), ANY),
     "tools/": (ANY, ANY),
+    "tools/sim/": ((*ANY_SYSTEM, "command_line/", "tools/sim/"), ANY),
+    "tools/sim/cluster/": (ANY, ANY),
     "tests/": (ANY, ANY),
     "examples/": (("examples/", "atomix/"), ("std", "absl/", "atomix/", "caf/", "google/protobuf/", "gtest/", "rapidcheck", "raft.h", "asio")),
 }
@@ -112,6 +119,7 @@ SUBFOLDERS: dict[str, dict[str, tuple[str, ...]]] = {
         "os": (), "": ("os",), "import": ("",), "jobs": ("os", ""), "bench": ("os", ""),
         "cluster": ("os", "", "import"), "resources": ("os", "", "jobs", "import"),
     },
+    "tools/sim/": {"": (), "check": ("",), "cluster": ("",)},
     "tools/": {
         "": (), "cli": (), "sim": ("cli",), "benchmarks/competitors": ("cli",),
     },

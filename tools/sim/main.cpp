@@ -1,62 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-// The program `atomix-sim`: what `atomix sim`, `atomix check` and `atomix torture` run.
-#include "actors/base/version.hpp"
-#include "command_line/output.hpp"
-#include "command_line/strict_arguments.hpp"
-#include "command_line/verdict_codes.hpp"
-#include "sim/run/bug_zoo.hpp"
-#include "sim/service/etcd/list_program.hpp"
-#include "sim/service/etcd/port_program.hpp"
+// The program `atomix-simulator`: `sim --system` and `check`, without the service.
+#include <optional>
 
-#include "instrumentation/planted.hpp"
-
-#include <CLI/CLI.hpp>
-
-#include <string>
-
-#include "tools/cli/commands.hpp"
-#include "tools/cli/simulator_commands.hpp"
-
-namespace {
-
-// A real server of the simulator's build, so that `atomix torture` can show that it finds bugs.
-void add_server_with_bugs(CLI::App& app, int& exit_code) {
-  atomix::tools::server_command::add_to(app, exit_code);
-  const auto plant = [](const std::string& name) {
-    const auto* const found = atomix::sim::find_bug(name);
-    if (found == nullptr) throw CLI::ValidationError("--bug", "'" + name + "' cannot be planted");
-    atomix::plant(found->planted);
-  };
-  CLI::App* const server = app.get_subcommand("server");
-  server->add_option_function<std::string>("--bug", plant, "Plant this bug")->trigger_on_parse();
-  server->group("");  // for tests
-}
-
-int run_simulator(int argc, char** argv) {
-  CLI::App app{
-      "The simulator of Atomix: clusters in virtual time, and a checker of histories.", "atomix"};
-  app.set_version_flag("--version", std::string("atomix ") + atomix::version);
-  app.require_subcommand(1);
-  app.get_formatter()->column_width(36);
-  int exit_code = atomix::exit_internal_error;
-  atomix::simulated_etcd::add_port_program();
-  atomix::simulated_etcd::add_list_program();
-  atomix::tools::add_sim_command(app, exit_code);
-  atomix::tools::add_check_command(app, exit_code);
-  atomix::tools::add_torture_command(app, exit_code);
-  add_server_with_bugs(app, exit_code);
-  atomix::read_numbers_strictly(app);
-  try {
-    app.parse(argc, argv);
-  } catch (const CLI::ParseError& error) {
-    exit_code = app.exit(error) == 0 ? 0 : atomix::exit_bad_arguments;
-  }
-  return atomix::check_output(exit_code, atomix::exit_internal_error);
-}
-
-}  // namespace
+#include "tools/sim/commands.hpp"
+#include "tools/sim/sim_text.hpp"
 
 // An exception here (out of memory, for example) ends the process, and the runtime prints it.
 int main(int argc, char** argv) {
-  return run_simulator(argc, argv);
+  namespace tools = atomix::tools;
+  // Its package also installs it as `atomix`, but a build of it alone has no such program.
+  if (argc > 0) tools::program_name() = argv[0];
+  return tools::run_command(argc, argv, [](CLI::App& app, int& exit_code) {
+    tools::add_sim_command(app, exit_code, std::nullopt);
+    tools::add_check_command(app, exit_code);
+  });
 }

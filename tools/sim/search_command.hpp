@@ -1,24 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file `atomix sim --system FILE --search`, and the other campaigns that go on after a failure.
+/// \file The campaigns of `atomix sim` that go on after a failure, and group what they find.
 #pragma once
 
-#include "sim/testing/system_file.hpp"
+#include "sim/testing/campaign/tested_system.hpp"
+#include "sim/testing/plan.hpp"
 
 #include <CLI/CLI.hpp>
 
 #include <optional>
+#include <string>
+#include <vector>
 
-#include "tools/sim/sim_campaign.hpp"
-#include "tools/sim/sim_text.hpp"
+#include "tools/sim/sim_flags.hpp"
 
 namespace atomix::tools {
 
-/// Requires: `command` has --system, and its other options.
+struct searched_system {
+  testing::tested_system system;
+  testing::options how;  ///< its time, sizes, faults and disk
+  std::string name;
+  std::vector<std::string> known = {};  ///< see `testing::search_options`
+};
+
+/// Requires: `command` has the option `--system`.
 void add_search_options(CLI::App& command, sim_flags& flags);
-/// Whether the flags or the file ask for a campaign that goes on after a failure.
-[[nodiscard]] bool asks_for_search(const sim_flags& flags, const guest::system_file& file);
-/// Returns the exit code. `seeds` is absent without --seeds.
+[[nodiscard]] bool asks_for_groups(const sim_flags& flags);
+/// Sets what the flags say of the seeds, the plan and shrinking.
+void apply_flags(const sim_flags& flags, std::optional<seed_range> seeds, testing::options& how);
+/// Returns the exit code.
 [[nodiscard]] int search_system(
-    const sim_flags& flags, const guest::system_file& file, std::optional<seed_range> seeds);
+    const sim_flags& flags,
+    const CLI::App& command,
+    searched_system what,
+    std::optional<seed_range> seeds);
 
 }  // namespace atomix::tools

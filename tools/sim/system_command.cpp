@@ -5,6 +5,7 @@
 #include "command_line/verdict_codes.hpp"
 #include "sim/testing/campaign/campaign.hpp"
 #include "sim/testing/campaign/running_test.hpp"
+#include "sim/testing/node_system.hpp"
 #include "sim/testing/system_file.hpp"
 #include "sim/world/nodes/guest_stage.hpp"
 #include "sim/world/record/escape.hpp"
@@ -19,6 +20,7 @@
 #include <functional>
 #include <iostream>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "tools/sim/search_command.hpp"
@@ -27,27 +29,45 @@ namespace atomix::tools {
 
 namespace {
 
+// Returns the flags that all seeds have in common.
+std::string settings_of_system(const sim_flags& flags, const CLI::App& command) {
+  std::string text = " --system " + sim::shell_word(flags.system);
+  for (const char* flag : {"--time", "--faults", "--plan", "--until"}) {
+    if (command.count(flag) != 0) {
+      absl::StrAppend(
+          &text, " ", flag, " ", sim::shell_word(command.get_option(flag)->as<std::string>()));
+    }
+  }
+  return flags.disks_lie ? text + " --lying-disks" : text;
+}
+
 // The library asks with the variable that a test would set.
 std::string command_of_system(
     const sim_flags& flags,
     const CLI::App& command,
     const std::string& variable,
     const std::string& value) {
-  std::string text = "atomix sim --system " + sim::shell_word(flags.system);
-  if (variable == "ATOMIX_REPLAY") return text + " --replay " + sim::shell_word(value);
-  for (const char* flag : {"--time", "--faults", "--plan"}) {
-    if (command.count(flag) != 0) {
-      absl::StrAppend(
-          &text, " ", flag, " ", sim::shell_word(command.get_option(flag)->as<std::string>()));
-    }
+  const std::string start = sim::shell_word(program_name()) + " sim";
+  if (variable == "ATOMIX_REPLAY") {
+    return absl::StrCat(
+        start, " --system ", sim::shell_word(flags.system), " --replay ", sim::shell_word(value));
   }
+  const std::string text = start + settings_of_system(flags, command);
   if (variable == "ATOMIX_RUNS") return absl::StrCat(text, " --seeds ", flags.seeds, " --twice");
   return absl::StrCat(text, " --seed ", value);
 }
 
+// Failures that are known, or that each get a report, have to be told apart.
+bool needs_groups(const sim_flags& flags, const CLI::App& command, const guest::system_file& file) {
+  const bool is_campaign = !flags.seeds.empty() && !flags.twice;
+  return asks_for_groups(flags)
+         || (is_campaign && (!file.known.empty() || command.count("--reports-max") != 0));
+}
+
 absl::StatusOr<testing::environment> choices_of(
-    const sim_flags& flags, std::optional<seed_range> seeds) {
+    const sim_flags& flags, const CLI::App& command, std::optional<seed_range> seeds) {
   testing::environment chosen;
+  if (seeds) chosen.progress = progress_place_of(flags, *seeds, settings_of_system(flags, command));
   chosen.report = flags.report;
   chosen.runs_twice = flags.twice;
   if (!seeds) chosen.seed = flags.seed;
@@ -63,7 +83,7 @@ absl::StatusOr<testing::environment> choices_of(
   return chosen;
 }
 
-int tell_result(const testing::result& r, bool is_one_run, double seconds) {
+int tell_result(const testing::result& r, const sim_flags& flags, double seconds) {
   const std::string claim = r.ok() ? "" : r.found->claim;
   if (claim == "options") return refuse_sim(r.found->sentence);
   if (claim == sim::guest_tracing_check) return refuse_sim(r.found->sentence, exit_internal_error);
@@ -72,45 +92,22 @@ int tell_result(const testing::result& r, bool is_one_run, double seconds) {
   const checker::verdict answer = r.ok() ? checker::verdict::valid : failure;
   if (r.ok()) std::cout << verdict_name(answer) << "\n";
   std::cout << r.text();
-  if (is_one_run && r.runs != 0)
+  if (flags.seeds.empty() && r.runs != 0)
     std::cout << absl::StrFormat("  trace hash: %016x\n", r.trace_hash);
-  std::cout << absl::StrFormat("  real time: %.1f s\n", seconds);
+  std::cout << absl::StrFormat("  real time: %.1f s\n", seconds) << show_tables(flags, r.sums);
   return verdict_code(answer);
-}
-
-// Returns null if the command has no flag that only the simulation of Atomix takes.
-const char* flag_of_service_in(const CLI::App& command) {
-  for (const char* flag :
-       {"--nodes",
-        "--clients",
-        "--focus",
-        "--progress",
-        "--reports-max",
-        "--until",
-        "--bug",
-        "--probes",
-        "--checks",
-        "--list-bugs",
-        "--lying-disks"})
-    if (command.count(flag) != 0) return flag;
-  return nullptr;
 }
 
 }  // namespace
 
 void add_system_options(CLI::App& command, sim_flags& flags) {
-  CLI::Option* const system = command
-                                  .add_option(
-                                      "--system",
-                                      flags.system,
-                                      "Test the unmodified programs of this TOML file, in place of "
-                                      "Atomix. Begin with --search")
-                                  ->type_name("FILE");
-  command
-      .add_option(
-          "--shrink-time", flags.shrink_time, "With --system: real time that --shrink may take")
-      ->needs(system)
-      ->capture_default_str();
+  CLI::Option* const system =
+      command
+          .add_option(
+              "--system",
+              flags.system,
+              "Test the unmodified programs of this TOML file. Begin with --search")
+          ->type_name("FILE");
   command
       .add_flag("--trace-calls", flags.trace_calls, "With --system: --trace, with each system call")
       ->needs(system)
@@ -123,12 +120,9 @@ void add_system_options(CLI::App& command, sim_flags& flags) {
       ->type_name("TIME")
       ->needs(system)
       ->excludes("--seeds");
-  add_search_options(command, flags);
 }
 
 int run_system(const sim_flags& flags, const CLI::App& command, std::optional<seed_range> seeds) {
-  if (const char* const flag = flag_of_service_in(command))
-    return refuse_sim(absl::StrCat(flag, " is not for --system"));
   guest::debugging debug{flags.trace_calls};
   for (const std::string& output : {flags.report, flags.out, flags.json_file, flags.junit_file})
     if (!output.empty()) debug.outputs.push_back(output);
@@ -144,28 +138,30 @@ int run_system(const sim_flags& flags, const CLI::App& command, std::optional<se
   testing::options& how = file->options;
   if (command.count("--time") != 0) fits.Update(read_duration("--time", flags.time, how.time));
   if (command.count("--faults") != 0) how.faults = flags.faults;
-  fits.Update(read_duration("--shrink-time", flags.shrink_time, how.shrink_time));
-  const auto chosen = choices_of(flags, seeds);
+  const auto chosen = choices_of(flags, command, seeds);
   fits.Update(chosen.status());
   if (!fits.ok()) return refuse_sim(fits);
-  how.seed = seeds ? seeds->first : flags.seed;
-  how.runs = seeds ? seeds->size() : 1;
-  how.jobs = seeds ? std::max(1U, flags.jobs) : 0;
-  how.shrink_runs = flags.shrink ? flags.shrink_tries : 0;
-  how.directory = flags.out;
-  how.plan_file = flags.plan;
+  testing::tested_system system = testing::system_of_nodes(file->experiment);
+  system.disks_lie = flags.disks_lie;
+  system.until_event = flags.until;
   testing::hints() = {
       std::bind_front(command_of_system, std::cref(flags), std::cref(command)),
       "with --trace: the trace; with --report DIR: a page; with --shrink: a smaller run",
       "disk = \"ext4\"",
       "--trace shows their output."};
-  if (asks_for_search(flags, *file)) return search_system(flags, *file, seeds);
+  if (needs_groups(flags, command, *file)) {
+    return search_system(
+        flags, command, {std::move(system), how, flags.system, file->known}, seeds);
+  }
+  apply_flags(flags, seeds, how);
+  how.jobs = seeds ? std::max(1U, flags.jobs) : 0;
+  how.shrink_runs = flags.shrink ? flags.shrink_tries : 0;
   for (const char* flag : {"--shrink-time", "--shrink-tries", "--out"}) {
     if (command.count(flag) != 0 && !flags.shrink)
       return refuse_sim(absl::StrCat(flag, " has no effect without --shrink"));
   }
   const stopwatch watch;
-  testing::result r = testing::simulate(file->experiment, how, *chosen);
+  testing::result r = testing::simulate(std::move(system), how, *chosen);
   const auto opens_core = [](const std::string& warning) {
     return warning.starts_with("gdb ");
   };
@@ -176,7 +172,7 @@ int run_system(const sim_flags& flags, const CLI::App& command, std::optional<se
     if (!r.ok()) std::cerr << "atomix sim: " << no_core.reason << "\n";
     testing::judge(r, {.counts = {r.runs}, .gaps = {no_core}}, testing::extent::part);
   }
-  return tell_result(r, !seeds, watch.seconds());
+  return tell_result(r, flags, watch.seconds());
 }
 
 }  // namespace atomix::tools

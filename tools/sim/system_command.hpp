@@ -6,7 +6,7 @@
 
 #include <optional>
 
-#include "tools/sim/sim_campaign.hpp"
+#include "tools/sim/sim_flags.hpp"
 #include "tools/sim/sim_text.hpp"
 
 namespace atomix::tools {

@@ -16,9 +16,10 @@ std::vector<machine_model_entry> models_of(resources::type_list<Machines...>) {
 
 }  // namespace
 
-const std::vector<machine_model_entry>& machine_models() {
-  static const std::vector<machine_model_entry> all = models_of(resources::catalog{});
-  return all;
-}
+// The linker is told to keep this variable.
+extern "C" const bool atomix_has_machine_models = []() noexcept {
+  machine_models() = models_of(resources::catalog{});
+  return true;
+}();
 
 }  // namespace atomix::checker

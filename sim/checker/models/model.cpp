@@ -37,6 +37,11 @@ std::string model::show(const value& state) const {
   return cat("the ", name(), " holds ", brief(state));
 }
 
+std::vector<machine_model_entry>& machine_models() {
+  static std::vector<machine_model_entry> all;
+  return all;
+}
+
 const std::vector<std::string>& model_names() {
   static const std::vector<std::string> names = [] {
     std::vector<std::string> all;

@@ -40,7 +40,8 @@ struct machine_model_entry {
   std::string name;
   model_ptr (*make)(const std::string& name);
 };
-[[nodiscard]] const std::vector<machine_model_entry>& machine_models();
+/// Empty unless the program links `atomix_machine_models`, which fills it before `main`.
+[[nodiscard]] std::vector<machine_model_entry>& machine_models();
 
 /// Returns the error "`f` is no operation of a NAME, which has read and write."
 [[nodiscard]] absl::Status unknown_operation(

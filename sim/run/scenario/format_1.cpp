@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/run/scenario/format_1.hpp"
 
-#include <algorithm>
 #include <cstddef>
 #include <map>
 
@@ -12,18 +11,6 @@ using nlohmann::json;
 
 bool holds(const json& object, const char* field, const json& value) {
   return object.contains(field) && object[field] == value;
-}
-
-void replace_number_by_name(json& file, const char* field, const std::vector<std::string>& names) {
-  for (std::size_t number = 0; number < names.size(); ++number)
-    if (holds(file, field, number)) file[field] = names[number];
-}
-
-// Replaces the value of `field` in each element of the list.
-void rename_in(json& file, const char* list, const char* field, const json& from, const json& to) {
-  if (!file.contains(list)) return;
-  for (json& each : file[list])
-    if (holds(each, field, from)) each[field] = to;
 }
 
 void rename_faults(json& file) {
@@ -44,23 +31,26 @@ void rename_faults(json& file) {
 
 }  // namespace
 
-void convert_format_1(json& file, const std::vector<std::string>& programs) {
+void replace_number_by_name(json& file, const char* field, const std::vector<std::string>& names) {
+  for (std::size_t number = 0; number < names.size(); ++number)
+    if (holds(file, field, number)) file[field] = names[number];
+}
+
+void rename_in(json& file, const char* list, const char* field, const json& from, const json& to) {
+  if (!file.contains(list)) return;
+  for (json& each : file[list])
+    if (holds(each, field, from)) each[field] = to;
+}
+
+void convert_format_1(
+    json& file, const system_settings& of, const std::vector<std::string>& programs) {
   if (!holds(file, "format", 1)) return;
   file["format"] = 2U;
   file["version"] = "0.13.0 or earlier";
-  // These turned off repair, checks, comparisons of states, or parts of the guests' kernel.
-  if (holds(file, "scrub_ms", 0)) file.erase("scrub_ms");
-  file.erase("member_checks");
-  file.erase("quiet_rounds");
-  file.erase("guest_kernel");
+  file.erase("guest_kernel");  // it turned off parts of the guests' kernel
   replace_number_by_name(file, "disk_model", {"posix", "posix", "ext4"});
-  replace_number_by_name(file, "finish", {"soon", "after-faults", "never"});
-  std::vector<std::string> drills(12, "none");  // drills that no longer exist
-  drills.insert(drills.end(), {"kinds", "reads"});
-  replace_number_by_name(file, "scripted_drill", drills);
   rename_faults(file);
-  if (std::ranges::find(programs, "solo") == programs.end())
-    rename_in(file, "calls", "program", "solo", "various");
+  of.convert_format_1(file, programs);
 }
 
 }  // namespace atomix::sim

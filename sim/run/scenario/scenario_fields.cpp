@@ -32,7 +32,7 @@ constexpr presence may_be_absent = presence::optional;
 
 constexpr std::array<std::string_view, 2> disk_model_names{"posix", "ext4"};
 
-// All but the knobs.
+// All but those of `system_settings::each_number`.
 constexpr number_field number_fields[] = {
     {"format", 0, 1'000, needed},
     {"seed", 0, no_limit, needed},
@@ -41,7 +41,7 @@ constexpr number_field number_fields[] = {
     {"clients", 1, hosts_max, needed},
     named_field("disk_model", disk_model_names),
     {"disk_noise", 0, no_limit, may_be_absent},
-    // Clients allow for clocks that differ by a tenth (`session_lease`).
+    // Leases allow for clocks that differ by a tenth.
     {"drift_ppm", 0, ppm_max / 20, may_be_absent},
     {"delay_ns", 0, 10 * millisecond, may_be_absent},
     {"delay_tail_ns", 0, 10 * millisecond, may_be_absent},
@@ -49,7 +49,6 @@ constexpr number_field number_fields[] = {
     {"repeated_ppm", 0, ppm_max, may_be_absent},
     {"reordered_ppm", 0, ppm_max, may_be_absent},
     {"corrupt_ppm", 0, ppm_max, may_be_absent},
-    {"core", 0, no_limit, may_be_absent},
     // The fields of a fault. Its target is taken modulo the number of hosts.
     {"start_ns", 0, duration_max, needed},
     {"duration_ns", 0, duration_max, needed},
@@ -74,6 +73,11 @@ constexpr number_field number_fields[] = {
     {"word", 0, no_limit, needed},
 };
 
+const number_field* find_in(std::span<const number_field> fields, std::string_view name) {
+  const auto found = std::ranges::find(fields, name, &number_field::name);
+  return found == fields.end() ? nullptr : &*found;
+}
+
 std::string one_of(std::span<const std::string_view> names) {
   const std::vector<std::string> texts(names.begin(), names.end());
   return "one of " + absl::StrJoin(texts, ", ");
@@ -96,7 +100,8 @@ std::optional<std::uint64_t> whole_number(const json& found) {
 
 // Describes where parsing stopped: line and column, the text there, and the valid range of a number
 // there.
-std::string describe_place(std::string_view text, std::size_t bytes_read) {
+std::string describe_place(
+    std::string_view text, std::size_t bytes_read, std::span<const number_field> own) {
   const std::size_t at = std::min(bytes_read == 0 ? 0 : bytes_read - 1, text.size());
   const std::string_view before = text.substr(0, at);
   const std::size_t begin = before.rfind('\n') + 1;  // 0 if there is none
@@ -109,7 +114,9 @@ std::string describe_place(std::string_view text, std::size_t bytes_read) {
       line.empty() ? " (the end)" : " in '" + checker::brief_text(line) + "'");
   const std::size_t name_end = std::min(before.rfind("\":"), before.size());
   const std::size_t name = before.substr(0, name_end).rfind('"') + 1;
-  const number_field* const field = find_number_field(before.substr(name, name_end - name));
+  const std::string_view key = before.substr(name, name_end - name);
+  const number_field* const of_all = find_number_field(key);
+  const number_field* const field = of_all == nullptr ? find_in(own, key) : of_all;
   if (field != nullptr && name >= begin)
     absl::StrAppend(&place, "; ", field->name, " must be ", range_of(*field));
   return place;
@@ -126,14 +133,7 @@ void check_shape(std::string_view text) {
 }  // namespace
 
 const number_field* find_number_field(std::string_view name) {
-  static const std::vector<number_field> all = [] {
-    std::vector<number_field> fields{std::begin(number_fields), std::end(number_fields)};
-    cluster_options any;
-    each_knob(any, [&fields](const number_field& knob, auto&) { fields.push_back(knob); });
-    return fields;
-  }();
-  const auto found = std::ranges::find(all, name, &number_field::name);
-  return found == all.end() ? nullptr : &*found;
+  return find_in(number_fields, name);
 }
 
 scenario_fields::scenario_fields(const json& object, std::string place)
@@ -214,7 +214,7 @@ void scenario_fields::expect_no_others() const {
   }
 }
 
-json parse_scenario_text(std::string_view text) {
+json parse_scenario_text(std::string_view text, std::span<const number_field> own) {
   const auto decoded = decode_text(text);
   if (!decoded.ok()) throw std::invalid_argument(std::string{decoded.status().message()});
   const std::string& utf8 = *decoded;
@@ -226,7 +226,7 @@ json parse_scenario_text(std::string_view text) {
     // Drop the prefix of "[json.exception.parse_error.101] parse error at line 1, column 2: syntax
     // ...".
     reason.erase(0, std::min(reason.find(": ") + 2, reason.size()));
-    throw std::invalid_argument(absl::StrCat(describe_place(utf8, wrong.byte), ": ", reason));
+    throw std::invalid_argument(absl::StrCat(describe_place(utf8, wrong.byte, own), ": ", reason));
   }
 }
 

@@ -3,7 +3,7 @@
 /// would report false violations, or run something other than the file says.
 #pragma once
 
-#include "sim/run/scenario/knobs.hpp"
+#include "sim/run/scenario/system_settings.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -15,7 +15,7 @@
 
 namespace atomix::sim {
 
-/// Returns the numeric field with this name; null if there is none.
+/// Returns the numeric field of all systems that has this name; null if there is none.
 [[nodiscard]] const number_field* find_number_field(std::string_view name);
 
 /// The fields of one JSON object. All errors are std::invalid_argument and name the field, its
@@ -28,8 +28,11 @@ class scenario_fields {
   /// Leaves `into` alone if the field is optional and not there.
   template <class Number>
   void read(const char* name, Number& into) {
-    const number_field& field = *find_number_field(name);
-    if (const nlohmann::json* found = find(name, field.when))
+    read(*find_number_field(name), into);
+  }
+  template <class Number>
+  void read(const number_field& field, Number& into) {
+    if (const nlohmann::json* found = find(field.name, field.when))
       into = static_cast<Number>(number_in(*found, field));
   }
   void read(const char* name, bool& into);
@@ -56,9 +59,10 @@ class scenario_fields {
   std::set<std::string, std::less<>> known_;
 };
 
-/// Parses `text` as JSON.
+/// Parses `text` as JSON. `own` are the fields of its kind of system, for messages.
 /// Errors: std::invalid_argument, with the line and column of a syntax error, or for a duplicate
 ///         field.
-[[nodiscard]] nlohmann::json parse_scenario_text(std::string_view text);
+[[nodiscard]] nlohmann::json parse_scenario_text(
+    std::string_view text, std::span<const number_field> own);
 
 }  // namespace atomix::sim

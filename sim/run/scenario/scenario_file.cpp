@@ -3,7 +3,6 @@
 
 #include "actors/base/version.hpp"
 #include "sim/run/scenario/format_1.hpp"
-#include "sim/run/scenario/knobs.hpp"
 #include "sim/run/scenario/placed_fault_file.hpp"
 #include "sim/run/scenario/scenario_fields.hpp"
 
@@ -16,7 +15,6 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
-#include <bit>
 #include <cstdint>
 #include <stdexcept>
 #include <utility>
@@ -30,23 +28,21 @@ using nlohmann::ordered_json;
 
 constexpr int format = 2;
 
-// Visits every scalar number of a scenario by name. Reading and writing share this one table.
-template <class Scenario, class Visit>
-void each_number(Scenario& s, Visit visit) {
+// Visits every scalar number of a scenario: by its name, or by its field if that depends on the
+// kind of system. Reading and writing share this one table.
+template <class Visit>
+void each_number(scenario& s, Visit visit) {
   visit("seed", s.seed);
   visit("time_ns", s.time);
   if (s.has_cluster()) {
-    visit("replicas", s.cluster.replicas);
-    visit("clients", s.cluster.clients);
-    each_knob(s.cluster, [&](const number_field& knob, auto& number) { visit(knob.name, number); });
-  } else {
-    visit("grain_ns", s.cluster.grain);
-    visit("step_ns", s.cluster.step);
+    visit("replicas", s.settings->replicas);
+    visit("clients", s.settings->clients);
   }
-  visit("drift_ppm", s.cluster.drift_ppm);
-  visit("disk_model", s.cluster.disks);
-  visit("disk_noise", s.cluster.disk_noise);
-  visit("disks_lie", s.cluster.disks_lie);
+  s.settings->each_number(visit);
+  visit("drift_ppm", s.settings->drift_ppm);
+  visit("disk_model", s.settings->disks);
+  visit("disk_noise", s.settings->disk_noise);
+  visit("disks_lie", s.settings->disks_lie);
   visit("delay_ns", s.network.base);
   visit("delay_tail_ns", s.network.tail);
   visit("lost_ppm", s.network.lost_ppm);
@@ -54,7 +50,6 @@ void each_number(Scenario& s, Visit visit) {
   visit("reordered_ppm", s.network.reordered_ppm);
   visit("corrupt_ppm", s.network.corrupt_ppm);
   visit("calm_noise", s.calm_noise);
-  visit("core", s.core);
 }
 
 json names_of_nodes(const std::vector<user_node>& nodes) {
@@ -64,27 +59,34 @@ json names_of_nodes(const std::vector<user_node>& nodes) {
   return names;
 }
 
-ordered_json numbers_of(const scenario& s) {
+struct number_writer {
+  ordered_json& numbers;
+
+  void operator()(const char* name, bool flag) const { numbers[name] = flag; }
+  template <class Number>
+  void operator()(const char* name, Number number) const {
+    (*this)(*find_number_field(name), static_cast<std::uint64_t>(number));
+  }
+  void operator()(const number_field& field, std::uint64_t number) const {
+    numbers[field.name] =
+        field.names.empty() ? ordered_json(number) : ordered_json(field.names[number]);
+  }
+};
+
+ordered_json numbers_of(scenario s) {
   ordered_json numbers;
-  each_number(s, [&]<class Number>(const char* name, const Number& number) {
-    const number_field* const field = find_number_field(name);  // null for a flag
-    if (field == nullptr || field->names.empty()) {
-      numbers[name] = number;
-    } else {
-      numbers[name] = field->names[static_cast<std::size_t>(number)];
-    }
-  });
+  each_number(s, number_writer{numbers});
   return numbers;
 }
 
 // Returns the fields in front of the lists, without those that may be left out.
-ordered_json head_of(const repro& r) {
+ordered_json head_of(const repro& r, const system_description& about) {
   ordered_json head{{"format", format}, {"version", version}};
   if (!r.check.empty()) head["check"] = r.check;
   if (!r.sentence.empty()) head["sentence"] = r.sentence;
   if (!r.bug.empty()) head["bug"] = r.bug;
   if (!r.what.nodes.empty()) head["nodes"] = names_of_nodes(r.what.nodes);
-  const ordered_json defaults = numbers_of({});
+  const ordered_json defaults = numbers_of(about.blank());
   const ordered_json numbers = numbers_of(r.what);
   for (const auto& [name, value] : numbers.items()) {
     const number_field* const field = find_number_field(name);
@@ -243,26 +245,6 @@ planned_call read_call(
   return c;
 }
 
-// Checks the constraints between several fields.
-void expect_sound(const scenario& s, const scenario_fields& fields) {
-  if (!s.has_cluster()) return;
-  const auto& timing = s.cluster.timing;
-  if (timing.election_ticks < 2 * timing.heartbeat_ticks) {
-    fields.refuse(
-        "election_ticks",
-        timing.election_ticks,
-        absl::StrCat("at least twice heartbeat_ticks, which is ", timing.heartbeat_ticks));
-  }
-  const std::uint64_t all = (std::uint64_t{1} << s.cluster.replicas) - 1;
-  if (2 * static_cast<std::size_t>(std::popcount(s.core & all)) <= s.cluster.replicas) {
-    fields.refuse(
-        "core",
-        s.core,
-        absl::StrCat(
-            "a number in whose lowest ", s.cluster.replicas, " bits more than half are set"));
-  }
-}
-
 void read_fields_of_guests(scenario_fields& fields, repro& r) {
   if (fields.has("host_files")) fields.list("host_files").get_to(r.host_files);
   r.what.placed = read_placed_faults(fields, r.what.nodes);
@@ -286,15 +268,14 @@ repro read_repro(const json& j, const system_description& about) {
   fields.read("format", written);
   if (written != format) fields.refuse("format", written, "1 or 2: a later version wrote the file");
   repro r;
-  r.what.nodes = about.nodes;
-  if (!about.has_cluster) r.what.cluster.replicas = r.what.cluster.clients = 0;
+  r.what = about.blank();
   if (fields.has("nodes") || !about.nodes.empty()) {
     const json& named = fields.list("nodes");
     const json own = names_of_nodes(about.nodes);
     if (named != own) fields.refuse("nodes", named, "those of the experiment, " + own.dump());
   }
-  each_number(r.what, [&](const char* name, auto& number) { fields.read(name, number); });
-  expect_sound(r.what, fields);
+  each_number(r.what, [&](const auto& field, auto& number) { fields.read(field, number); });
+  r.what.settings->expect_sound(fields);
   const auto place_in = [](const char* list, std::size_t i) {
     return absl::StrCat(list, "[", i, "].");
   };
@@ -304,7 +285,7 @@ repro read_repro(const json& j, const system_description& about) {
   const json& calls = fields.list("calls");
   for (std::size_t i = 0; i < calls.size(); ++i) {
     r.what.calls.push_back(
-        read_call(calls[i], place_in("calls", i), r.what.cluster.clients, about));
+        read_call(calls[i], place_in("calls", i), r.what.settings->clients, about));
   }
   read_fields_of_guests(fields, r);
   r.written_by = fields.text("version", presence::optional);
@@ -319,7 +300,7 @@ repro read_repro(const json& j, const system_description& about) {
 }  // namespace
 
 std::string to_json(const repro& r, const system_description& about) {
-  std::string text = head_of(r).dump(2, ' ', false, ordered_json::error_handler_t::replace);
+  std::string text = head_of(r, about).dump(2, ' ', false, ordered_json::error_handler_t::replace);
   text.resize(text.rfind('\n'));
   const auto fault_line = [](const fault& f) {
     return json_of(f);
@@ -347,8 +328,11 @@ std::string to_json(const repro& r, const system_description& about) {
 
 absl::StatusOr<repro> parse_repro(std::string_view text, const system_description& about) {
   try {
-    json file = parse_scenario_text(text);
-    convert_format_1(file, about.programs);
+    any_settings usual = about.blank().settings;
+    std::vector<number_field> own;
+    usual->each_number([&own](const number_field& field, std::uint64_t) { own.push_back(field); });
+    json file = parse_scenario_text(text, own);
+    convert_format_1(file, *usual, about.programs);
     return read_repro(file, about);
   } catch (const std::exception& wrong) {
     return absl::InvalidArgumentError(absl::StrCat("not a scenario: ", wrong.what()));
@@ -362,32 +346,6 @@ std::string note_on_version(const repro& r) {
       "may differ.",
       r.written_by,
       std::string{version});
-}
-
-std::string to_test(const repro& r, const std::string& name) {
-  std::string comment = r.sentence;
-  std::replace(comment.begin(), comment.end(), '\n', ' ');
-  const std::string plant =
-      r.bug.empty()
-          ? ""
-          : absl::StrCat(
-                "  plant(find_bug(\"", r.bug, "\")->planted);  // without it this is green\n");
-  return absl::Substitute(
-      "// SPDX-License-Identifier: Apache-2.0\n// $0: $1$2#include "
-      "\"sim/run/scenario/scenario_file.hpp\"\n#include \"sim/run/run.hpp\"\n\n#include "
-      "<gtest/gtest.h>\n\nnamespace atomix::sim {\nnamespace {\n\nconstexpr const char* "
-      "scenario_$3 = R\"json($4)json\";\n\nTEST(regression, $3) {\n  const auto found = "
-      "parse_repro(scenario_$3);\n  ASSERT_TRUE(found.ok()) << found.status();\n$5  const "
-      "run_report report = run(found->what, run_options{});\n$6  for (const violation& v : "
-      "report.violations)\n    ADD_FAILURE() << show_time(v.at) << \" \" << v.where << \": \" << "
-      "v.property << \": \" << v.sentence;\n}\n\n}  // namespace\n}  // namespace atomix::sim\n",
-      r.check,
-      comment,
-      r.bug.empty() ? "\n" : "\n#include \"sim/run/bug_zoo.hpp\"\n",
-      name,
-      to_json(r),
-      plant,
-      r.bug.empty() ? "" : "  plant(bug::none);\n");
 }
 
 }  // namespace atomix::sim

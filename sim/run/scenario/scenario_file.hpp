@@ -4,7 +4,7 @@
 #pragma once
 
 #include "sim/run/scenario/scenario.hpp"
-#include "sim/service/workload/system_under_test.hpp"
+#include "sim/run/system_under_test.hpp"
 #include "sim/world/engine/violations.hpp"
 
 #include <absl/status/statusor.h>
@@ -16,7 +16,7 @@ namespace atomix::sim {
 
 struct repro {
   scenario what;
-  std::string bug;       ///< the planted bug, if any: a name in `bug_zoo`
+  std::string bug;       ///< the name of the bug that was planted, if any
   std::string check;     ///< the property that is violated; empty: none
   std::string sentence;  ///< how it was violated
   /// "CHECKSUM PATH" for each file of the host that guests have read.
@@ -26,19 +26,14 @@ struct repro {
 
 /// Returns `r` as JSON, with one line for each fault and each call. Settings that have their
 /// defaults are left out.
-[[nodiscard]] std::string to_json(
-    const repro& r, const system_description& about = catalog_description());
+[[nodiscard]] std::string to_json(const repro& r, const system_description& about);
 
 /// Parses a scenario file. `about` is the system that it was drawn for, and names the programs.
 /// Errors: invalid_argument, the message says where the mistake is, and what is expected there.
 [[nodiscard]] absl::StatusOr<repro> parse_repro(
-    std::string_view text, const system_description& about = catalog_description());
+    std::string_view text, const system_description& about);
 
 /// Returns the sentences that a replay prints if another version wrote the file; otherwise nothing.
 [[nodiscard]] std::string note_on_version(const repro& r);
-
-/// Returns a GoogleTest file with the test `name`, which runs `r` and expects no violation. So it
-/// fails until the bug is fixed. The test plants the same bug as `r`, if any.
-[[nodiscard]] std::string to_test(const repro& r, const std::string& name);
 
 }  // namespace atomix::sim

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/run/scenario/scenario_reductions.hpp"
 
-#include "sim/run/scenario/knobs.hpp"
-
 #include <algorithm>
 #include <cstdint>
 #include <utility>
@@ -35,19 +33,6 @@ void remove_chunks(const scenario& s, List list_of, std::vector<scenario>& small
 std::uint64_t without_bit(std::uint64_t group, std::size_t bit) {
   const std::uint64_t low = (std::uint64_t{1} << bit) - 1;
   return (group & low) | ((group >> 1U) & ~low);
-}
-
-/// Returns a core of all replicas, or all but one. All are needed if clients were told of only
-/// some, or if something begins only once all members have met.
-std::uint64_t some_core(const scenario& s, prng& rng) {
-  const bool everybody = rng.chance(1, 2);
-  const std::uint64_t left_out = rng.below(s.cluster.replicas);
-  const cluster_options& c = s.cluster;
-  if (everybody || c.replicas < few_replicas || (c.untold | c.blank | c.older_programs) != 0)
-    return ~std::uint64_t{0};
-  const std::uint64_t down_for_good = rng.next() << 32U;
-  return (((std::uint64_t{1} << s.cluster.replicas) - 1) & ~(std::uint64_t{1} << left_out))
-         | down_for_good;
 }
 
 }  // namespace
@@ -116,11 +101,6 @@ std::vector<scenario> with_one_call_before_a_fault(const scenario& s) {
   return all;
 }
 
-scenario with_small_segments(scenario s) {
-  s.cluster.segment_bytes = segment_bytes_min;
-  return s;
-}
-
 scenario begun_earlier(scenario s, sim_duration by) {
   s.time -= by;
   for (fault& f : s.faults.faults)
@@ -145,16 +125,16 @@ sim_time first_start(const scenario& s) {
 
 scenario without_client(scenario s, std::size_t client) {
   for (fault& f : s.faults.faults) {
-    f.group = without_bit(f.group, s.cluster.replicas + client);
-    f.others = without_bit(f.others, s.cluster.replicas + client);
+    f.group = without_bit(f.group, s.settings->replicas + client);
+    f.others = without_bit(f.others, s.settings->replicas + client);
     if (!aims_at_client(f.kind)) continue;
-    f.target %= s.cluster.clients;
+    f.target %= s.settings->clients;
     if (f.target > client) --f.target;
   }
   std::erase_if(s.faults.faults, [](const fault& f) {
     return f.aim == fault_aim::hosts && (f.kind == fault_kind::bridge ? f.others : f.group) == 0;
   });
-  --s.cluster.clients;
+  --s.settings->clients;
   std::erase_if(s.calls, [&](const planned_call& c) {
     return c.program != planned_call::of_node && c.client == client;
   });
@@ -165,12 +145,12 @@ scenario without_client(scenario s, std::size_t client) {
 
 scenario without_last_replica(scenario s) {
   for (fault& f : s.faults.faults) {
-    if (!aims_at_client(f.kind)) f.target %= s.cluster.replicas;
-    f.group = without_bit(f.group, s.cluster.replicas - 1);
-    f.others = without_bit(f.others, s.cluster.replicas - 1);
+    if (!aims_at_client(f.kind)) f.target %= s.settings->replicas;
+    f.group = without_bit(f.group, s.settings->replicas - 1);
+    f.others = without_bit(f.others, s.settings->replicas - 1);
   }
-  --s.cluster.replicas;
-  s.core = ~std::uint64_t{0};
+  --s.settings->replicas;
+  s.settings->heal_all();
   return s;
 }
 
@@ -190,21 +170,14 @@ std::vector<scenario> with_fewer_victims(const scenario& s) {
 scenario calmed(scenario s) {
   s.calm_noise = true;
   s.network = {.base = 1 * millisecond, .tail = 0};
-  s.cluster.drift_ppm = 0;
+  s.settings->drift_ppm = 0;
   return s;
 }
 
 std::vector<scenario> more_usual(const scenario& s) {
-  const auto before = knob_values(s.cluster);
   std::vector<scenario> all;
-  scenario usual = s;
-  for (std::size_t knob = 0; knob < before.size(); ++knob) {
-    scenario one = s;
-    make_usual(one.cluster, knob);
-    make_usual(usual.cluster, knob);
-    if (knob_values(one.cluster) != before && are_sound(one.cluster)) all.push_back(std::move(one));
-  }
-  if (knob_values(usual.cluster) != before) all.insert(all.begin(), std::move(usual));
+  for (any_settings& usual : s.settings->more_usual())
+    all.emplace_back(s).settings = std::move(usual);
   return all;
 }
 
@@ -215,19 +188,19 @@ scenario part_of(const scenario& s, prng& rng) {
   if (begin != 0) part = without_time(std::move(part), 0, begin);
   part.seed = rng.next();
   if (rng.chance(1, 2)) {
-    while (part.cluster.replicas > few_replicas)
+    while (part.settings->replicas > few_replicas)
       part = without_last_replica(std::move(part));
-    part.core = some_core(part, rng);
+    part.settings->draw_healed(rng);
   }
   if (rng.chance(1, 2)) {
-    while (part.cluster.clients > 1)
-      part = without_client(part, part.cluster.clients - 1);
+    while (part.settings->clients > 1)
+      part = without_client(part, part.settings->clients - 1);
   }
   return part;
 }
 
 bool has_few(const scenario& s) {
-  return s.cluster.replicas <= few_replicas
+  return s.settings->replicas <= few_replicas
          && s.faults.faults.size() + s.placed.size() <= few_faults && s.calls.size() <= few_calls;
 }
 
@@ -244,9 +217,9 @@ std::vector<scenario> smaller_ones(const scenario& s) {
   remove_chunks(s, [](scenario& each) -> auto& { return each.faults.faults; }, smaller);
   remove_chunks(s, [](scenario& each) -> auto& { return each.placed; }, smaller);
   remove_chunks(s, [](scenario& each) -> auto& { return each.calls; }, smaller);
-  for (std::size_t i = s.cluster.clients; i-- > 0 && s.cluster.clients > 1;)
+  for (std::size_t i = s.settings->clients; i-- > 0 && s.settings->clients > 1;)
     smaller.push_back(without_client(s, i));
-  if (s.cluster.replicas > 1) smaller.push_back(without_last_replica(s));
+  if (s.settings->replicas > 1) smaller.push_back(without_last_replica(s));
   if (!s.calm_noise) smaller.push_back(calmed(s));
   for (scenario& usual : more_usual(s))
     smaller.push_back(std::move(usual));

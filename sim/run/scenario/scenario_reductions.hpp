@@ -26,8 +26,6 @@ namespace atomix::sim {
 /// faults. If only one call is left, it also tries that fault alone, with its own duration and with
 /// one that is long enough for a process to give up.
 [[nodiscard]] std::vector<scenario> with_one_call_before_a_fault(const scenario& s);
-/// Uses the smallest log segments, so that a segment fills after fewer calls.
-[[nodiscard]] scenario with_small_segments(scenario s);
 /// Moves all faults and calls earlier by `by`. Requires: none begins before `by`.
 [[nodiscard]] scenario begun_earlier(scenario s, sim_duration by);
 /// Returns the time of the first fault or call; 0 if there is none.
@@ -40,8 +38,7 @@ namespace atomix::sim {
 [[nodiscard]] std::vector<scenario> with_fewer_victims(const scenario& s);
 /// Gives all frames the same delay, and makes the clocks agree.
 [[nodiscard]] scenario calmed(scenario s);
-/// Returns `s` with all knobs reset to their defaults, and then with each single knob reset. It
-/// omits results that equal `s`.
+/// See `system_settings::more_usual`.
 [[nodiscard]] std::vector<scenario> more_usual(const scenario& s);
 
 /// Removes the items from `begin` to `end` of the list that `list_of` selects.

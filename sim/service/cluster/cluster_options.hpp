@@ -3,9 +3,9 @@
 #pragma once
 
 #include "actors/session/session.hpp"
+#include "sim/run/scenario/system_settings.hpp"
 #include "sim/service/cluster/cluster_age.hpp"
 #include "sim/world/engine/time.hpp"
-#include "sim/world/hosts/simulated_host.hpp"
 
 #include "resources/host/session_table.hpp"
 
@@ -15,7 +15,10 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
+#include <string>
 #include <string_view>
+#include <vector>
 
 namespace atomix::sim {
 
@@ -44,9 +47,25 @@ inline constexpr const char* administrator_name = "root";
 /// actors.
 inline constexpr std::array starvable_actors{"gateway", "applier", "node"};
 
-struct cluster_options : hardware_options {
-  std::size_t replicas = 5;
-  std::size_t clients = 3;
+/// The part of the product that a run keeps busy.
+enum class run_focus : std::uint8_t {
+  none,       ///< a mix of all faults, at random times
+  forming,    ///< a new cluster is formed from empty disks
+  members,    ///< members are removed, replaced and moved
+  transfers,  ///< leaders transfer their leadership
+  snapshots,  ///< snapshots are written, sent and installed
+  sessions,   ///< sessions open, move and end
+  one_type,   ///< many calls to one type of resource
+  rules,      ///< access rules are revoked under waiting calls; only on request
+  repair,     ///< files are damaged or lost while members lag, restart and take snapshots
+};
+
+struct cluster_options final : system_settings {
+  cluster_options() {
+    replicas = 5;
+    clients = 3;
+  }
+
   raft::options timing;  ///< of every replica
   std::uint64_t session_timeout_ms = 5'000;
   std::uint64_t segment_bytes = 64U << 10U;  ///< of the replicas' logs
@@ -88,20 +107,33 @@ struct cluster_options : hardware_options {
   std::uint64_t scripted_drill = 0;    ///< `drill_of_kinds`, `drill_of_reads`, or 0 for none
   std::uint64_t audit_rounds = 0;      ///< rounds of the audit after the run; 0: no audit
   std::uint64_t starts_until_cut = 0;  ///< one in this many starts loses power. 0: none
-  sim_duration grain = 1;              ///< time passes in steps of this size
-  sim_duration step = 0;               ///< about how long a step of an actor takes
-  bool disks_lie = false;              ///< for tests of the checks, see `disk_manner::lies`
-  bool clients_have_timers = true;     ///< see `run_options`; not in scenario files
+  bool clients_have_timers = true;     ///< see `catalog_options`; not in scenario files
   /// Replicas (bits) that have options for balancing. Not 0: the operator also sets goals.
   std::uint64_t balance_options = 0;
   std::uint64_t storage_cuts = 0;   ///< 1: the storage drill cuts its log at any moment
   std::uint64_t starved_actor = 0;  ///< its position in `starvable_actors`, from 1. 0: none
   constant_values constants{};
+  /// Bit i is set if replica i is healed for the calm end; these replicas are a majority. For any
+  /// other replica, bit 32 + i is set if it stays down, and clear if it stays cut off.
+  std::uint64_t core = ~std::uint64_t{0};
+  /// The focus that the scenario was drawn with. Only summaries use it, and files omit it.
+  run_focus focus = run_focus::none;
 
   /// Whether the cluster may begin without some features.
   [[nodiscard]] bool has_upgrade() const { return older_programs != 0 || format_1 != 0; }
   /// Whether the run has access rules. Tenants need all features, so an upgrade rules them out.
   [[nodiscard]] bool has_rules() const { return access_rules != 0 && !has_upgrade(); }
+
+  // These are in scenario/cluster_settings.cpp.
+  [[nodiscard]] std::unique_ptr<system_settings> clone() const override;
+  void each_number(const number_visitor& visit) override;
+  void expect_sound(const scenario_fields& file) const override;
+  void convert_format_1(
+      nlohmann::json& file, const std::vector<std::string>& programs) const override;
+  [[nodiscard]] std::vector<any_settings> more_usual() const override;
+  bool lower_limits() override;
+  bool heal_all() override;
+  void draw_healed(prng& rng) override;
 };
 
 }  // namespace atomix::sim

@@ -3,7 +3,7 @@
 
 #include "server/etcd/backend.hpp"
 #include "sim/service/etcd/list_store.hpp"
-#include "sim/service/workload/system_under_test.hpp"
+#include "sim/service/workload/catalog.hpp"
 
 #include <absl/strings/numbers.h>
 #include <absl/strings/str_cat.h>

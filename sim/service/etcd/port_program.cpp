@@ -3,7 +3,7 @@
 
 #include "sim/service/etcd/list_store.hpp"
 #include "sim/service/etcd/port_client.hpp"
-#include "sim/service/workload/system_under_test.hpp"
+#include "sim/service/workload/catalog.hpp"
 
 namespace atomix::simulated_etcd {
 namespace {

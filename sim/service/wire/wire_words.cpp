@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/service/wire/wire_words.hpp"
 
+#include "sim/world/recording/write_words.hpp"
+
 #include "net/frame.hpp"
 #include "net/wire.pb.h"
 #include "net/wire_codec.hpp"
@@ -16,26 +18,6 @@
 
 namespace atomix::sim {
 namespace {
-
-// Parts listed for one write; further ones are only counted.
-constexpr std::size_t listed_parts_max = 8;
-
-/// Joins up to `listed_parts_max` texts with commas, and counts the rest.
-class part_list {
- public:
-  void add(const std::string& text) {
-    if (++count_ <= listed_parts_max) absl::StrAppend(&text_, text_.empty() ? "" : ", ", text);
-  }
-  [[nodiscard]] std::string text() const {
-    return count_ <= listed_parts_max
-               ? text_
-               : absl::StrCat(text_, " and ", count_ - listed_parts_max, " more");
-  }
-
- private:
-  std::string text_;
-  std::size_t count_ = 0;
-};
 
 std::string data_words(const std::string& bytes, const more_words& more) {
   log::Entry e;
@@ -243,8 +225,7 @@ std::string frame_words(
     case net::frame_type::direct_reply:
       return "answer of another client";
     case net::frame_type::user_message:
-      // A channel begins with an empty frame, which is no message of the user's.
-      return user_message_words(f.payload.view(), f.payload.empty() ? nullptr : describe);
+      return channel_words(f, describe);
     case net::frame_type::requests:
       return batch_words(
           f, wire::RequestBatch{}, [&](const wire::Request& r) { return request_words(r, more); });
@@ -281,14 +262,7 @@ std::string message_words(const raft::message& m, const more_words& more) {
 
 std::string write_words(
     std::string_view bytes, const more_words& more, const message_describer& describe) {
-  net::frame_parser parser;
-  std::vector<net::frame> frames;
-  const absl::Status parsed = parser.push(bytes, frames);
-  part_list all;
-  for (const net::frame& f : frames)
-    all.add(frame_words(f, more, describe));
-  if (!parsed.ok() || frames.empty()) all.add(absl::StrCat(bytes.size(), " bytes"));
-  return all.text();
+  return write_words(bytes, [&](const net::frame& f) { return frame_words(f, more, describe); });
 }
 
 }  // namespace atomix::sim

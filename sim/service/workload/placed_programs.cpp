@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/service/workload/placed_programs.hpp"
 
+#include "sim/run/node_deployment.hpp"
 #include "sim/service/history/recording_invoker.hpp"
-
-#include "raft/base/check.hpp"
 
 #include <algorithm>
 #include <memory>
@@ -13,7 +12,6 @@ namespace {
 
 /// `caller` is the position of the process among the clients of the history.
 session_opener opener_for(cluster& c, client_history& book, std::size_t caller) {
-  if (c.replicas() == 0) return nullptr;
   return
       [&c, &book, caller](
           caf::actor_system& system, const actors::world& outside, actors::program_setup& setup) {
@@ -42,13 +40,7 @@ void place_programs(
   }
   const bool embeds_replicas = std::ranges::any_of(programs, &process_program::embeds_replica);
   std::size_t caller = c.clients() + (embeds_replicas ? c.replicas() : 0);
-  for (const user_node& node : into.guests().nodes()) {
-    const auto program = std::ranges::find_if(
-        programs, [&node](const process_program& p) { return p.is_role && p.name == node.role; });
-    ATOMIX_CHECK(
-        program != programs.end(), "a plan is played with the experiment it was drawn for");
-    into.add_node(node, *program, opener_for(c, book, caller++));
-  }
+  place_nodes(programs, into, [&] { return opener_for(c, book, caller++); });
 }
 
 }  // namespace atomix::sim

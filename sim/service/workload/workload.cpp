@@ -2,7 +2,7 @@
 #include "sim/service/workload/workload.hpp"
 
 #include "sim/service/history/recording_invoker.hpp"
-#include "sim/service/workload/system_under_test.hpp"
+#include "sim/service/workload/client_programs.hpp"
 
 #include "resources/tasks/tasks_base.hpp"
 
@@ -179,13 +179,13 @@ program_parts workload::parts_of(client& c, std::size_t position) {
   return parts;
 }
 
-void workload::start(system_under_test& about, std::size_t programs) {
+void workload::start(client_programs& about, std::size_t programs) {
   for (const planned_call& each : calls_)
     if (each.program != planned_call::of_node) programs = std::max(programs, each.program + 1);
   for (auto& c : clients_) {
     for (std::size_t i = 0; i < programs; ++i) {
       program_parts parts = parts_of(*c, i);
-      parts.record = std::bind_front(&system_under_test::begin_call, &about, parts.client);
+      parts.record = std::bind_front(&client_programs::begin_call, &about, parts.client);
       c->programs.push_back(about.make_program(i, std::move(parts), holdings_));
     }
   }

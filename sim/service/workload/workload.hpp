@@ -28,7 +28,7 @@
 namespace atomix::sim {
 
 class recording_invoker;
-class system_under_test;
+class client_programs;
 
 struct workload_counts {
   std::uint64_t calls = 0;
@@ -55,7 +55,7 @@ struct program_parts {
   std::function<void()> leave = {};   ///< closes the client's session; it gets another one
   std::function<void()> expire = {};  ///< abandons the session without closing it
   claim_sink claim = {};
-  /// Records the start of a call for a model: see `system_under_test::begin_call`.
+  /// Records the start of a call for a model: see `node_observer::begin_call`.
   std::function<observed(std::string_view object, const std::string& f, const checker::value&)>
       record = {};
 };
@@ -198,7 +198,7 @@ class workload {
   ~workload();
 
   /// Starts the first `programs` programs of `about`, and any later ones that have planned calls.
-  void start(system_under_test& about, std::size_t programs);
+  void start(client_programs& about, std::size_t programs);
   /// Starts no new operations. `at_rest` becomes true once all have ended.
   void stop();
   /// Sets whether clocks keep to the speed that sessions rely on; see `grant_beliefs`.

@@ -4,8 +4,7 @@
 #include "sim/checker/check.hpp"
 #include "sim/checker/drawing.hpp"
 #include "sim/checker/history/brief.hpp"
-#include "sim/service/history/workload_verdict.hpp"
-#include "sim/testing/calls/call_sessions.hpp"
+#include "sim/run/calls/workload_verdict.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/substitute.h>
@@ -60,7 +59,7 @@ class object_judge {
       history_.operations.emplace_back(into.history.calls[number].op).key.reset();
   }
 
-  void judge(const sim::client_history* book, history_end end) {
+  void judge(const session_finder& sessions, history_end end) {
     if (const auto* const ours = declared_.second.target<built_in_workload>()) {
       if (end == history_end::whole || !may_only_be_stale(*ours->model)) look_for_anomalies(*ours);
       return;
@@ -69,8 +68,8 @@ class object_judge {
       const std::unique_ptr<checker::model> model = declared_.second();
       if (model == nullptr) throw std::invalid_argument("its maker has returned null");
       if (!all_fit(*model)) return;
-      if (model->has_sessions() && book != nullptr) {
-        add_sessions(checked_, into_.history.calls, *book, type_of(*model));
+      if (model->has_sessions() && sessions) {
+        sessions(checked_, into_.history.calls, type_of(*model));
       } else {
         for (checker::operation& op : history_.operations)
           if (op.known == checker::certainty::failed) op.result = {};
@@ -228,7 +227,7 @@ void prepare_for_report(sim::call_bar& call) {
 call_verdict verdict_on(
     std::vector<sim::call_bar> calls,
     const declared_models& models,
-    const sim::client_history* book,
+    const session_finder& sessions,
     history_end end) {
   std::map<std::string, std::vector<std::size_t>> objects;
   for (std::size_t i = 0; i < calls.size(); ++i)
@@ -237,7 +236,7 @@ call_verdict verdict_on(
   verdict.history.calls = std::move(calls);
   for (const auto& [object, numbers] : objects) {
     if (const declared_model* const declared = model_for(models, object)) {
-      object_judge{object, numbers, *declared, verdict}.judge(book, end);
+      object_judge{object, numbers, *declared, verdict}.judge(sessions, end);
     } else {
       verdict.history.checked.without_model += numbers.size();
     }

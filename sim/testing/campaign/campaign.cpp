@@ -2,14 +2,11 @@
 #include "sim/testing/campaign/campaign.hpp"
 
 #include "sim/report/store.hpp"
-#include "sim/run/campaign_loop.hpp"
 #include "sim/run/interruption.hpp"
 #include "sim/run/scenario/scenario_file.hpp"
 #include "sim/testing/campaign/failure_views.hpp"
 #include "sim/testing/campaign/repro_file.hpp"
 #include "sim/testing/campaign/running_test.hpp"
-#include "sim/testing/real_run.hpp"
-#include "sim/testing/user_subject.hpp"
 #include "sim/world/nodes/guest_stage.hpp"
 
 #include "raft/base/visible_text.hpp"
@@ -66,16 +63,16 @@ std::string summary_so_far(const result& r) {
 
 }  // namespace
 
-campaign::campaign(const experiment_maker& what, const isolation& where)
+campaign::campaign(tested_system what, const isolation& where)
     : where_(where),
       turn_(where.jobs != 0),
-      runs_(what),
+      runs_(std::move(what)),
       watch_(hang_limit_of(where, runs_.about())) {
   where_.hang_limit = hang_limit_of(where, runs_.about());
   result_.has_cluster = runs_.about().has_cluster;
-  const experiment made = what();
-  const std::string mistake = made.mistake();
-  require(mistake.empty() ? prepare_guests(made) : absl::InvalidArgumentError(mistake));
+  const tested_system& system = runs_.system();
+  if (!system.mistake.empty()) require(absl::InvalidArgumentError(system.mistake));
+  if (!is_over() && system.prepare) require(system.prepare());
 }
 
 void campaign::require(const absl::Status& valid) {
@@ -118,7 +115,9 @@ void campaign::run(const sim::scenario& what, const std::string& name, const std
   progress_watch::note("playing " + name);
   last_.what = what;
   runs_.follow_places(sim::place_learning::nothing, !what.placed.empty());
-  add(what.seed, runs_.run(what));
+  run_outcome outcome = runs_.run(what);
+  if (sim::is_interrupted() && outcome.ok()) return;  // it may have been cut short
+  add(what.seed, std::move(outcome));
   result_.cause = cause_of(last_.outcome);
   compare_host_files();
 }
@@ -145,38 +144,29 @@ void campaign::run_seeds(const options& how, const environment& chosen, bool com
   const auto seed_of = [&](std::size_t i) {
     return how.seed + part.position_of(i);
   };
-  child_pool children;
-  sim::campaign_loop<run_outcome> all{
-      part.share_of(how.runs), std::max<std::size_t>(where_.jobs, 1), {}, {}, {}};
-  const auto run_one = [&](std::uint64_t i) {
+  const std::uint64_t count = part.share_of(how.runs);
+  campaign_steps steps;
+  steps.run = [&](std::uint64_t i) {
     return run_seed(seed_of(i), chosen.runs_twice || (compares_first && i == 0));
   };
-  const auto answer = [&](std::uint64_t i) {
-    return answer_of(std::bind_front(run_one, i));
-  };
-  all.start = [&](std::uint64_t i) {
-    if (where_.jobs == 0) return absl::OkStatus();
-    return children.start(i, {std::bind_front(answer, i), where_.hang_limit});
-  };
-  all.wait = [&](std::uint64_t first) -> std::pair<std::uint64_t, run_outcome> {
+  steps.on_wait = [&](std::uint64_t first) {
     watch_seed("played", seed_of(first), chosen.survives_interrupts ? "" : summary_so_far(result_));
     progress_watch::note(
-        absl::StrFormat("%d of %d seeds, playing seed %d", first, all.count, seed_of(first)));
-    if (where_.jobs == 0) return {first, run_one(first)};
-    const auto ended = children.wait();
-    if (!ended) return {first, {}};  // `add` ignores it
-    return {ended->first, outcome_of(ended->second)};
+        absl::StrFormat("%d of %d seeds, playing seed %d", first, count, seed_of(first)));
   };
-  all.take = [&](std::uint64_t i, run_outcome outcome) {
+  steps.take = [&](std::uint64_t i, run_outcome outcome) {
     add(seed_of(i), std::move(outcome));
-    return !is_over() && !sim::is_interrupted();
+    return !is_over();
   };
-  require(all.run());
-  children.end_all();
+  result_.seed = how.seed;  // the file may have the results of all seeds
+  progress_file saved{chosen.progress, sums_, [&] { return reads_known_files(seed_of(0)); }};
+  require(saved.load());
+  if (!is_over()) require(drive_campaign(count, where_, steps, &saved));
+  show_sums();
   if (result_.runs == 0) return;
   last_.what = runs_.draw(result_.seed);
-  if (first_excused_exit_ && !is_over() && !sim::is_interrupted())
-    run_without_faults(*first_excused_exit_);
+  if (!sums_.excused_seeds.empty() && !is_over() && !sim::is_interrupted())
+    run_without_faults(sums_.excused_seeds.front());
   if (!may_be_shrunk(last_.outcome)) return;
   shrink_failure(how, command_of_seed(result_.seed));
   // Further runs would add to the trace.
@@ -184,6 +174,15 @@ void campaign::run_seeds(const options& how, const environment& chosen, bool com
   watch_seed("tried a disk like ext4 for", result_.seed);
   progress_watch::note(absl::StrCat("trying seed ", result_.seed, " on a disk like ext4"));
   result_.happens_on_ext4 = happens_on_ext4(runs_, smallest_.value_or(last_), where_);
+}
+
+// Whether the guests of this run read only files, and contents, that the totals have.
+bool campaign::reads_known_files(std::uint64_t seed) {
+  const run_outcome again =
+      try_in_child([&] { return runs_.run(runs_.draw(seed)); }, where_.hang_limit);
+  return again.ok() && std::ranges::all_of(again.sums.host_files, [this](const auto& each) {
+           return sums_.host_files.contains(each.first);
+         });
 }
 
 // Some fault is near at almost any moment of a run, and so excuses a guest that always exits.
@@ -224,24 +223,25 @@ run_outcome campaign::run_seed(std::uint64_t seed, bool compares) {
 }
 
 void campaign::add(std::uint64_t seed, run_outcome outcome) {
-  if (sim::is_interrupted() && outcome.ok()) return;  // it may have been cut short
   result_.seed = seed;
   result_.trace_hash = outcome.trace_hash;
   sums_.add(outcome.sums);
-  if (!first_excused_exit_ && outcome.sums.guests.contains(sim::excused_exits))
-    first_excused_exit_ = seed;
   for (const failure_name& other : outcome.others)
     sums_.warnings.insert("the run has another failure: " + visible(other.title));
   if (outcome.survived != nullptr)
     sums_.warnings.insert(absl::StrCat("the run of seed ", seed, " ", outcome.survived));
   if (outcome.sums.inconclusive != 0 && sums_.inconclusive == 1 && !outcome.sums.guests.empty())
     sums_.warnings.insert(absl::StrCat("the first inconclusive run has the seed ", seed));
-  result_.sums = static_cast<const tally&>(sums_);
-  result_.runs = sums_.runs;
-  result_.inconclusive = sums_.inconclusive;
+  show_sums();
   if (!outcome.ok()) result_.found = finding_of(outcome.found);
   if (!outcome.difference.empty()) result_.found = finding_of_difference(outcome);
   last_.outcome = std::move(outcome);
+}
+
+void campaign::show_sums() {
+  result_.sums = static_cast<const tally&>(sums_);
+  result_.runs = sums_.runs;
+  result_.inconclusive = sums_.inconclusive;
 }
 
 void campaign::shrink_failure(const options& how, const std::string& command) {
@@ -279,7 +279,8 @@ void campaign::judge_seeds(extent scope) {
 
 void campaign::keep_repro() {
   const sim::violation& found = last_.outcome.found;
-  result_.repro = sim::to_json({last_.what, "", found.property, found.sentence}, runs_.about());
+  result_.repro =
+      sim::to_json({last_.what, runs_.system().bug, found.property, found.sentence}, runs_.about());
 }
 
 void campaign::write_repro(const std::string& directory) {

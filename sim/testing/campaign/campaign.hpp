@@ -25,7 +25,7 @@ namespace atomix::testing {
 /// A campaign runs nothing more after a violation or a usage error.
 class campaign {
  public:
-  explicit campaign(const experiment_maker& what, const isolation& where = {});
+  explicit campaign(tested_system what, const isolation& where = {});
 
   [[nodiscard]] bool is_over() const { return result_.found.has_value(); }
   /// Ends the campaign with the finding "options", unless `valid` is ok.
@@ -67,6 +67,8 @@ class campaign {
   void watch_seed(const char* verb, std::uint64_t seed, const std::string& more = {});
   [[nodiscard]] run_outcome run_seed(std::uint64_t seed, bool compares);
   void add(std::uint64_t seed, run_outcome outcome);
+  void show_sums();
+  [[nodiscard]] bool reads_known_files(std::uint64_t seed);
   void run_without_faults(std::uint64_t seed);
   void compare_host_files();
   void write_repro(const std::string& directory);
@@ -83,13 +85,12 @@ class campaign {
   std::vector<std::string> host_files_;  // of the scenario file that was read
   failure last_;                         // the last run that was executed; it may have passed
   std::optional<failure> smallest_;
-  std::optional<std::uint64_t> first_excused_exit_;  // the seed of that run
   totals sums_;
   result result_;
   std::string command_;  // the command that replays the run
 };
 
 /// What `check` does in the simulated world, with the choices of its variables.
-[[nodiscard]] result simulate(const experiment_maker& what, const options& how, environment chosen);
+[[nodiscard]] result simulate(tested_system what, const options& how, environment chosen);
 
 }  // namespace atomix::testing

@@ -40,7 +40,8 @@ absl::Status check_can_hit(sim::fault_kind kind, const sim::system_description& 
 kind_set all_kinds(const sim::system_description& about) {
   kind_set all;
   for (const sim::fault_kind kind : sim::known_fault_kinds()) {
-    if (!sim::needs_operator(kind) && sim::can_be_listed(kind) && check_can_hit(kind, about).ok())
+    const bool is_left_out = about.is_users && sim::needs_operator(kind);
+    if (!is_left_out && sim::can_be_listed(kind) && check_can_hit(kind, about).ok())
       all.insert(kind);
   }
   return all;
@@ -101,6 +102,18 @@ std::string steps_as_toml(const std::vector<fault_step>& steps) {
     *out += toml_step(step);
   };
   return steps.empty() ? "" : "step = [" + absl::StrJoin(steps, ",\n", write) + "]\n";
+}
+
+absl::Status check_options(const options& how) {
+  if (how.nodes > 9 || how.clients > 9) {
+    return absl::InvalidArgumentError(
+        "from 1 to 9 nodes and clients can run, or 0 to draw how many");
+  }
+  if (how.disk != "posix" && how.disk != "ext4")
+    return absl::InvalidArgumentError("the disk is \"" + how.disk + "\", not posix or ext4");
+  if (how.time < std::chrono::milliseconds{100})
+    return absl::InvalidArgumentError("a run takes 100 ms at least");
+  return absl::OkStatus();
 }
 
 absl::StatusOr<chosen_faults> choose_faults(

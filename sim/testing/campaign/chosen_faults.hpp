@@ -2,7 +2,7 @@
 /// \file The faults of a test: the kinds that its options name, its plan file, and its own steps.
 #pragma once
 
-#include "sim/service/workload/system_under_test.hpp"
+#include "sim/run/system_under_test.hpp"
 #include "sim/testing/nodes.hpp"
 #include "sim/testing/plan.hpp"
 #include "sim/world/plans/fitted_plan.hpp"
@@ -22,6 +22,9 @@ struct chosen_faults {
   std::shared_ptr<const sim::fitted_plan> plan;   ///< null: there is no plan file
   std::shared_ptr<const sim::fitted_plan> steps;  ///< null: the experiment has none
 };
+
+/// Errors: invalid_argument – a size, the time or the disk is not possible.
+[[nodiscard]] absl::Status check_options(const options& how);
 
 /// Errors: invalid_argument – a name is unknown, or a kind or a step has no possible target.
 [[nodiscard]] absl::StatusOr<chosen_faults> choose_faults(

@@ -2,6 +2,8 @@
 /// \file The variables that choose what `check` runs.
 #pragma once
 
+#include "sim/testing/campaign/progress_file.hpp"
+
 #include <absl/status/statusor.h>
 
 #include <cstdint>
@@ -43,6 +45,7 @@ struct environment {
   std::function<void(const std::string& line)> on_trace;  ///< takes the place of `trace`
   bool survives_interrupts = false;                       ///< the caller prints the summary then
   bool runs_twice = false;                                ///< each seed, and not only the first one
+  progress_place progress;
   bool insists_on_repro = false;  ///< never runs seeds in its place, and shrinks it if asked to
 };
 

@@ -38,7 +38,8 @@ std::string cause_of(const run_outcome& outcome) {
 }
 
 std::string scenario_file_of(const runner& runs, const failure& shown, const run_outcome& first) {
-  sim::repro file{shown.what, "", shown.outcome.found.property, shown.outcome.found.sentence};
+  sim::repro file{
+      shown.what, runs.system().bug, shown.outcome.found.property, shown.outcome.found.sentence};
   for (const auto& [line, lives] : first.sums.host_files)
     file.host_files.push_back(line);
   return sim::to_json(file, runs.about());

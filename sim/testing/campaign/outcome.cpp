@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/campaign/outcome.hpp"
 
-#include "sim/testing/campaign/place_notes_json.hpp"
+#include "sim/testing/campaign/outcome_json.hpp"
 #include "sim/testing/campaign/running_test.hpp"
 
 #include <absl/strings/ascii.h>
@@ -25,10 +25,10 @@ namespace {
 /// Visits what a child tells its parent.
 template <class Visit>
 void for_each_field(run_outcome& o, Visit visit) {
-  for (std::string* text : {&o.found.property, &o.found.sentence, &o.found.where, &o.difference})
-    visit(*text);
-  visit(o.found.at);
-  visit(o.found.happened);
+  visit(o.found);
+  visit(o.violations);
+  visit(o.difference);
+  visit(o.seconds);
   visit(o.trace_hash);
   visit(o.sums);
   visit(o.places);
@@ -36,22 +36,6 @@ void for_each_field(run_outcome& o, Visit visit) {
 }
 
 using nlohmann::json;
-template <class Field>
-void add_field(json& list, const Field& field) {
-  if constexpr (requires { field.has_value(); }) {
-    list.push_back(field ? json(*field) : json());
-  } else {
-    list.push_back(field);
-  }
-}
-template <class Field>
-void read_field(const json& sent, Field& field) {
-  if constexpr (requires { field.has_value(); }) {
-    if (!sent.is_null()) field = sent.get<std::uint64_t>();
-  } else {
-    sent.get_to(field);
-  }
-}
 
 std::string cause_of_death(const child_end& end) {
   if (end.seen.what != nullptr) return end.seen.what;
@@ -94,6 +78,10 @@ sim::violation violation_of_death(const child_end& end) {
 
 }  // namespace
 
+finding finding_of(const sim::violation& v) {
+  return {v.property, v.sentence, v.where, std::chrono::nanoseconds{v.moment()}};
+}
+
 failure_name name_of_failure(const std::string& claim, const sim::place_notes& at) {
   if (at.place_of_failure.empty()) return {claim, claim};
   return {claim + ": " + at.place_of_failure, claim + ": " + at.line_of_failure, true};
@@ -113,7 +101,7 @@ std::string answer_of(const std::function<run_outcome()>& run_one) {
         "the experiment"};
   }
   json fields;
-  for_each_field(outcome, [&fields](const auto& field) { add_field(fields, field); });
+  for_each_field(outcome, [&fields](const auto& field) { fields.push_back(field); });
   std::string answer;
   json::to_cbor(fields, answer);  // unlike JSON, it takes texts that are not UTF-8
   return answer;
@@ -124,7 +112,7 @@ run_outcome outcome_of(const child_end& end) {
   if (end.answer) {
     const json fields = json::from_cbor(*end.answer);
     auto next = fields.begin();
-    for_each_field(outcome, [&next](auto& field) { read_field(*next++, field); });
+    for_each_field(outcome, [&next](auto& field) { (next++)->get_to(field); });
     outcome.survived = end.seen.what;
   } else {
     outcome.found = violation_of_death(end);

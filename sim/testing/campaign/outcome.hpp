@@ -28,6 +28,8 @@ struct failure_name {
 
 [[nodiscard]] failure_name name_of_failure(const std::string& claim, const sim::place_notes& at);
 
+[[nodiscard]] finding finding_of(const sim::violation& v);
+
 struct run_outcome {
   sim::violation found;  ///< its property is empty if the run passed
   std::uint64_t trace_hash = 0;
@@ -36,8 +38,10 @@ struct run_outcome {
   std::optional<std::uint64_t> died_in_step;  ///< see `accident::step`
   const char* survived = nullptr;             ///< see `accident::what`: the child went on after it
   sim::place_notes places;
-  std::vector<failure_name> others;  ///< the failures of the run besides `found`
-  bool is_accepted = false;          ///< see `runner::accept`. A child does not send it
+  std::vector<sim::violation> violations;  ///< all of the run; empty if it has died
+  double seconds = 0;                      ///< the real time that it took
+  std::vector<failure_name> others;        ///< the failures of the run besides `found`
+  bool is_accepted = false;                ///< see `runner::accept`. A child does not send it
 
   [[nodiscard]] failure_name name() const { return name_of_failure(found.property, places); }
   [[nodiscard]] bool ok() const { return found.property.empty(); }

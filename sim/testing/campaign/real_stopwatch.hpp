@@ -14,6 +14,9 @@ class real_stopwatch {
     return std::chrono::duration_cast<std::chrono::milliseconds>(
         std::chrono::steady_clock::now() - start_);
   }
+  [[nodiscard]] double seconds() const {
+    return std::chrono::duration<double>{std::chrono::steady_clock::now() - start_}.count();
+  }
   /// The CPU time of this process, and of the runs that have ended.
   [[nodiscard]] std::chrono::milliseconds cpu_time() const { return cpu_total() - cpu_start_; }
 

@@ -3,9 +3,8 @@
 
 #include "sim/run/divergence.hpp"
 #include "sim/testing/campaign/chosen_faults.hpp"
+#include "sim/testing/campaign/real_stopwatch.hpp"
 #include "sim/testing/campaign/verdicts.hpp"
-#include "sim/testing/real_run.hpp"
-#include "sim/testing/user_subject.hpp"
 
 #include <cstddef>
 #include <fstream>
@@ -14,8 +13,10 @@
 
 namespace atomix::testing {
 
-runner::runner(const experiment_maker& what) {
-  options_.about = describe_system(what, sums_);
+runner::runner(tested_system what) : system_(std::move(what)) {
+  options_.about = system_.about;
+  options_.disks_lie = system_.disks_lie;
+  options_.until_event = system_.until_event;
   options_.checkpoints = true;
 }
 
@@ -62,13 +63,17 @@ absl::Status runner::write_trace(const std::string& path) {
 }
 
 run_outcome runner::run(const sim::scenario& what, bool calm_end) {
-  *sums_ = {};
+  *system_.sums = {};
   sim::run_options how = options_;
   how.calm_end = calm_end;
+  const real_stopwatch watch;
   last_ = sim::run(what, how);
+  if (!last_.judged && how.until_event != 0) last_.doubt = cut_short_by_until;
   run_outcome outcome;
+  outcome.seconds = watch.seconds();
+  outcome.violations = last_.violations;
   outcome.trace_hash = last_.trace_hash;
-  outcome.sums = totals_of(last_, *sums_);
+  outcome.sums = totals_of(last_, *system_.sums);
   outcome.places = std::move(last_.places);
   if (!last_.ok()) choose_failure(outcome);
   return outcome;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Runs the scenarios of one experiment, in this process.
+/// \file Runs the scenarios of one system, in this process.
 #pragma once
 
 #include "sim/run/run.hpp"
 #include "sim/testing/campaign/outcome.hpp"
-#include "sim/testing/experiment.hpp"
+#include "sim/testing/campaign/tested_system.hpp"
 
 #include <absl/status/status.h>
 
@@ -19,9 +19,10 @@ namespace atomix::testing {
 
 class runner {
  public:
-  explicit runner(const experiment_maker& what);
+  explicit runner(tested_system what);
 
   [[nodiscard]] const sim::system_description& about() const { return *options_.about; }
+  [[nodiscard]] const tested_system& system() const { return system_; }
   /// Returns options for runs that must not count in the statistics.
   [[nodiscard]] sim::run_options plain_options() const;
 
@@ -62,7 +63,7 @@ class runner {
   void choose_failure(run_outcome& outcome) const;
 
   std::function<bool(const std::string&, const failure_name&)> accepts_;
-  std::shared_ptr<tally> sums_ = std::make_shared<tally>();  // statistics of the current run
+  tested_system system_;  // its sums are those of the current run
   sim::run_options options_;
   std::string list_of_faults_;
   sim::run_report last_;

@@ -47,7 +47,7 @@ std::optional<bool> happens_on_ext4(runner& runs, const failure& failed, const i
     if (where.jobs == 0) return runs.run(what);
     return try_in_child([&] { return runs.run(what); }, limit_of_tries(failed, where));
   };
-  if (failed.what.cluster.disks == sim::disk_model::ext4) return std::nullopt;
+  if (failed.what.settings->disks == sim::disk_model::ext4) return std::nullopt;
   // A run that dies leaves no counts.
   const auto cuts_power = [](const sim::fault& f) {
     const sim::fault_kind effect = sim::facts_of(f.kind).effect;
@@ -57,9 +57,9 @@ std::optional<bool> happens_on_ext4(runner& runs, const failure& failed, const i
   if (std::ranges::none_of(failed.what.faults.faults, cuts_power)) return std::nullopt;
   if (!failed.outcome.died_in_step && run_one(failed.what).sums.crashes == 0) return std::nullopt;
   sim::scenario other = failed.what;
-  other.cluster.disks = sim::disk_model::ext4;
-  for (other.cluster.disk_noise = 0; other.cluster.disk_noise < outcomes;
-       ++other.cluster.disk_noise) {
+  other.settings->disks = sim::disk_model::ext4;
+  for (other.settings->disk_noise = 0; other.settings->disk_noise < outcomes;
+       ++other.settings->disk_noise) {
     if (run_one(other).found.property == failed.outcome.found.property) return true;
     if (sim::is_interrupted()) return std::nullopt;
   }

@@ -2,6 +2,7 @@
 /// \file Shrinks the failure of a test, and shows the progress.
 #pragma once
 
+#include "sim/testing/campaign/campaign_driver.hpp"
 #include "sim/testing/campaign/outcome.hpp"
 #include "sim/testing/campaign/runner.hpp"
 #include "sim/testing/plan.hpp"
@@ -15,12 +16,6 @@ namespace atomix::testing {
 struct failure {
   sim::scenario what;
   run_outcome outcome;
-};
-
-/// Where runs execute, and when a step counts as an endless loop.
-struct isolation {
-  std::size_t jobs = 0;  ///< 0: in this process
-  std::chrono::milliseconds hang_limit{5'000};
 };
 
 [[nodiscard]] std::chrono::milliseconds hang_limit_of(

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/campaign/totals.hpp"
 
+#include "sim/world/nodes/guest_stage.hpp"
+
 #include <absl/strings/str_cat.h>
 #include <nlohmann/json.hpp>
 
@@ -42,20 +44,12 @@ void for_each_sum(Act act, Totals&... all) {
   act("host_files", all.host_files...);
   act("failed_seeds", all.failed_seeds...);
   act("inconclusive_seeds", all.inconclusive_seeds...);
+  act("excused_seeds", all.excused_seeds...);
   act("warnings", all.idle_steps...);
   act("wall_ms", all.wall_ms...);
-  act("lost", all.lost...);
-  act("transactions", all.transactions...);
-  act("port_transactions", all.port_transactions...);
   act("fired", all.fired...);
   act("mattered", all.mattered...);
-  act("points", all.points...);
-  act("focus", all.runs_by_focus...);
-  act("probed_runs", all.probed_runs...);
-  act("probed", all.probed...);
-  act("checked_runs", all.checked_runs...);
-  act("checked", all.checked...);
-  act("exempt", all.exempt...);
+  act("tables", all.tables...);
 }
 
 void add_sum(std::uint64_t& total, std::uint64_t more) {
@@ -67,6 +61,10 @@ void add_sum(std::string& first, const std::string& later) {
 void add_sum(named_counts& total, const named_counts& more) {
   for (const auto& [name, count] : more)
     total[name] += count;
+}
+void add_sum(sim::count_tables& total, const sim::count_tables& more) {
+  for (const auto& [name, table] : more)
+    add_sum(total[name], table);
 }
 template <class Item>
 void add_sum(std::vector<Item>& total, const std::vector<Item>& more) {
@@ -104,6 +102,11 @@ void totals::add(const totals& more) {
   simulated += more.simulated;
 }
 
+std::uint64_t totals::count_in(const std::string& table, const std::string& name) const {
+  const bool is_there = tables.contains(table) && tables.at(table).contains(name);
+  return is_there ? tables.at(table).at(name) : 0;
+}
+
 totals totals_of(const sim::run_report& run, tally counted) {
   totals one;
   static_cast<tally&>(one) = std::move(counted);
@@ -113,39 +116,28 @@ totals totals_of(const sim::run_report& run, tally counted) {
     one.inconclusive_seeds = {run.scenario.seed};
     one.doubt = run.doubt;
   }
+  if (one.guests.contains(sim::excused_exits)) one.excused_seeds = {run.scenario.seed};
   one.aimed_faults = run.scenario.placed.size();
   one.fired_aimed_faults = run.places.fired.size();
   if (!run.idle_steps.empty())
     one.idle_steps = {absl::StrCat("seed ", run.scenario.seed, ": ", run.idle_steps.front())};
   one.warnings.insert(run.idle_steps.begin(), run.idle_steps.end());
   one.simulated = std::chrono::nanoseconds{run.simulated};
-  one.elections = run.elections;
-  one.restarts = run.restarts;
-  one.lost = run.lost;
-  one.transactions = run.clients.transactions;
-  one.port_transactions = run.clients.port_transactions;
+  one.tables = run.tables;
+  one.elections = one.count_in(sim::totals_table, "elections");
+  one.restarts = one.count_in(sim::totals_table, "restarts");
+  one.calls += one.count_in(sim::totals_table, "calls");
+  one.acknowledged += one.count_in(sim::totals_table, "acknowledged");
+  one.failed += one.count_in(sim::totals_table, "failed");
+  one.unknown += one.count_in(sim::totals_table, "unknown");
   one.crashes = run.crashes.all;
   one.crashes_in_file_calls = run.crashes.in_calls;
   one.lossy_power_cuts = run.crashes.lossy;
   one.fired = by_name(run.fired);
   one.mattered = by_name(run.mattered);
   one.faults = by_name(run.effective);
-  one.points = run.points;
-  one.runs_by_focus[std::string{sim::to_string(run.scenario.focus)}] = 1;
   for (const sim::fault& planned : run.scenario.faults.faults)
     one.planned_faults.emplace(sim::to_string(planned.kind));
-  for (std::size_t i = 0; i < probes; ++i) {
-    if (run.probed[i] == 0) continue;
-    one.probed[probe_name(i)] = run.probed[i];
-    one.probed_runs[probe_name(i)] = 1;
-  }
-  for (std::size_t i = 0; i < sim::conditional_checks; ++i) {
-    const auto [checked, exempt] = run.checks.at(i);
-    if (exempt != 0) one.exempt[sim::check_name(i)] = exempt;
-    if (checked == 0) continue;
-    one.checked[sim::check_name(i)] = checked;
-    one.checked_runs[sim::check_name(i)] = 1;
-  }
   return one;
 }
 

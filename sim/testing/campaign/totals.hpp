@@ -15,25 +15,27 @@
 
 namespace atomix::testing {
 
-using named_counts = std::map<std::string, std::uint64_t>;
+using sim::named_counts;
+
+/// The doubt of a run that `run_options::until_event` has ended.
+inline constexpr const char* cut_short_by_until = "--until ended the run before it was checked";
 
 /// Tests get only the `tally`. The lists keep their first 20 items.
 struct totals : tally, sim::run_counts {
   std::vector<std::uint64_t> failed_seeds;
   std::vector<std::uint64_t> inconclusive_seeds;
-  std::string doubt;               ///< why the first inconclusive run is so
-  std::uint64_t aimed_faults = 0;  ///< those at places of guests
+  std::vector<std::uint64_t> excused_seeds;  ///< runs in which a fault excused the exit of a guest
+  std::string doubt;                         ///< why the first inconclusive run is so
+  std::uint64_t aimed_faults = 0;            ///< those at places of guests
   std::uint64_t fired_aimed_faults = 0;
   std::vector<std::string> idle_steps;  ///< the first of each run, with its seed
   std::uint64_t wall_ms = 0;            ///< the time that earlier processes have used
-  std::uint64_t lost = 0;               ///< replicas
-  std::uint64_t transactions = 0;       ///< see `sim::workload_counts`
-  std::uint64_t port_transactions = 0;
-  named_counts fired, mattered, points, runs_by_focus;
-  named_counts probed_runs, probed;            ///< by probe: runs, and times
-  named_counts checked_runs, checked, exempt;  ///< by conditional check: runs, and cases
+  named_counts fired, mattered;
+  sim::count_tables tables;  ///< see `sim::run_report`
 
   void add(const totals& more);
+  /// Returns a count in one of the `tables`; 0 if there is none.
+  [[nodiscard]] std::uint64_t count_in(const std::string& table, const std::string& name) const;
 };
 
 /// `counted` has the calls of the run, and what else its system under test has counted.

@@ -94,6 +94,10 @@ sim::evidence evidence_of(const totals& sums) {
   sim::evidence seen{static_cast<const sim::run_counts&>(sums), sums.doubt};
   if (sums.runs > 1 && !sums.inconclusive_seeds.empty())
     seen.doubt = absl::StrCat("seed ", sums.inconclusive_seeds.front(), ": ", sums.doubt);
+  if (sums.doubt == cut_short_by_until) {
+    seen.counts.inconclusive = 0;
+    seen.gaps.push_back({cut_short_by_until, "Leave out --until."});
+  }
   seen.is_interrupted = sim::is_interrupted();
   seen.asks_for_faults = !sums.planned_faults.empty() || sums.aimed_faults != 0;
   seen.has_effective_fault = !sums.faults.empty() || sums.fired_aimed_faults != 0;

@@ -8,7 +8,6 @@
 #include "sim/testing/campaign/real_stopwatch.hpp"
 #include "sim/testing/campaign/repro_file.hpp"
 #include "sim/testing/campaign/running_test.hpp"
-#include "sim/testing/real_run.hpp"
 
 #include "raft/base/visible_text.hpp"
 
@@ -210,10 +209,11 @@ void failure_groups::finish() {
   const std::chrono::milliseconds time =
       how_.shrink_time.count() == 0 ? std::chrono::minutes{1} : how_.shrink_time;
   auto left = std::ranges::count_if(all_, is_shrunk);
+  std::size_t pages = 0;
   for (entry& each : all_) {
     if (!is_interrupted() && is_shrunk(each) && how_.shrink_runs != 0 && watch.elapsed() < time)
       shrink_example(each, (time - watch.elapsed()) / left--);
-    if (!limits_.report.empty()) write_page(each);
+    if (!limits_.report.empty() && pages++ < limits_.reports_max) write_page(each);
   }
 }
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "sim/guest/base/pattern.hpp"
-#include "sim/service/workload/system_under_test.hpp"
+#include "sim/run/system_under_test.hpp"
 #include "sim/testing/campaign/outcome.hpp"
 
 #include <absl/status/statusor.h>

@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/search/search_loop.hpp"
 
-#include "sim/run/campaign_loop.hpp"
 #include "sim/run/interruption.hpp"
 #include "sim/testing/accidents/progress_watch.hpp"
+#include "sim/testing/campaign/campaign_driver.hpp"
 #include "sim/testing/campaign/real_stopwatch.hpp"
 #include "sim/testing/campaign/verdicts.hpp"
-#include "sim/testing/real_run.hpp"
 #include "sim/testing/search/aiming.hpp"
 #include "sim/testing/search/failure_groups.hpp"
 #include "sim/testing/search/result_files.hpp"
-#include "sim/testing/user_subject.hpp"
 #include "sim/world/nodes/guest_stage.hpp"
 
 #include "raft/base/visible_text.hpp"
@@ -44,18 +42,22 @@ sim::place_learning learning_of(std::uint64_t run) {
 
 class search_loop {
  public:
-  search_loop(const experiment_maker& what, const options& how, const search_options& limits)
-      : how_(how), limits_(limits), runs_(what), where_{std::max<std::size_t>(how.jobs, 1)} {
+  search_loop(tested_system what, const options& how, const search_options& limits)
+      : how_(how),
+        limits_(limits),
+        runs_(std::move(what)),
+        where_{std::max<std::size_t>(how.jobs, 1)} {
     where_.hang_limit = hang_limit_of(where_, runs_.about());
     found_.overall.has_cluster = runs_.about().has_cluster;
     if (limits.aims) runs_.crash_first_starts();
-    require(prepare(what()));
+    require(prepare(runs_.system()));
   }
 
   search_result take() && {
     if (!found_.overall.ok()) return std::move(found_);
     run_all();
-    if (first_excused_exit_ && !is_interrupted()) run_without_faults(*first_excused_exit_);
+    if (!sums_.excused_seeds.empty() && !is_interrupted())
+      run_without_faults(sums_.excused_seeds.front());
     note_progress();
     groups_.finish();
     found_.groups = groups_.groups();
@@ -65,15 +67,15 @@ class search_loop {
   }
 
  private:
-  [[nodiscard]] absl::Status prepare(const experiment& made) {
-    if (!made.mistake().empty()) return absl::InvalidArgumentError(made.mistake());
+  [[nodiscard]] absl::Status prepare(const tested_system& system) {
+    if (!system.mistake.empty()) return absl::InvalidArgumentError(system.mistake);
     if (limits_.budget.count() <= 0 && limits_.runs == 0)
       return absl::InvalidArgumentError("a search needs a budget or a number of runs");
     absl::Status valid = runs_.prepare(how_);
     if (valid.ok()) valid = groups_.prepare();
     if (valid.ok()) valid = prepare_result_files(limits_, how_.directory);
     if (valid.ok()) valid = write_results_so_far();
-    return valid.ok() ? prepare_guests(made) : valid;
+    return valid.ok() && system.prepare ? system.prepare() : valid;
   }
 
   // A search that is killed must leave neither an earlier result nor an empty file.
@@ -93,45 +95,38 @@ class search_loop {
     return sim::is_interrupted() || groups_.is_interrupted();
   }
 
+  [[nodiscard]] bool has_used_budget() const {
+    return limits_.budget.count() > 0 && watch_.elapsed() >= limits_.budget;
+  }
+
   void require(const absl::Status& valid) {
     if (!valid.ok())
       found_.overall.found = finding{"options", std::string{valid.message()}, "the experiment"};
   }
 
   void run_all() {
-    child_pool children;
-    sim::campaign_loop<run_outcome> all{
-        limits_.runs == 0 ? std::numeric_limits<std::uint64_t>::max() : limits_.runs,
-        where_.jobs,
-        {},
-        {},
-        {}};
-    all.start = [&](std::uint64_t run) {
-      return start(run, children);
+    campaign_steps steps;
+    steps.prepare = std::bind_front(&search_loop::draw, this);
+    steps.run = [this](std::uint64_t run) {
+      if (limits_.aims) runs_.follow_places(learning_of(run), false);
+      return runs_.run(running_.at(run));
     };
-    all.wait = [&](std::uint64_t first) -> std::pair<std::uint64_t, run_outcome> {
-      const auto ended = children.wait([this] { return is_interrupted(); });
-      if (!ended) return {first, {}};  // `take_outcome` ignores it, and ends the loop
-      return {ended->first, outcome_of(ended->second)};
-    };
-    all.take = std::bind_front(&search_loop::take_outcome, this);
-    require(all.run());
-    children.end_all();
+    steps.take = std::bind_front(&search_loop::take_outcome, this);
+    steps.gives_up = std::bind_front(&search_loop::is_interrupted, this);
+    const std::uint64_t count =
+        limits_.runs == 0 ? std::numeric_limits<std::uint64_t>::max() : limits_.runs;
+    require(drive_campaign(count, where_, steps));
     learn_from(sums_.runs);
   }
 
-  [[nodiscard]] absl::Status start(std::uint64_t run, child_pool& children) {
+  [[nodiscard]] absl::Status draw(std::uint64_t run) {
     if (limits_.aims && sums_.runs < teachers_of(run))
       return absl::UnavailableError("earlier runs have to end first");
     learn_from(teachers_of(run));
     sim::scenario& what = running_[run] = runs_.draw(how_.seed + run);
     if (limits_.aims)
       what = with_aimed_faults(std::move(what), atlas_, {runs_.kinds(), runs_.has_plan()});
-    const auto run_one = [&] {
-      if (limits_.aims) runs_.follow_places(learning_of(run), false);
-      return runs_.run(what);
-    };
-    return children.start(run, {[&run_one] { return answer_of(run_one); }, where_.hang_limit});
+    return absl::OkStatus();
   }
 
   void learn_from(std::uint64_t runs) {
@@ -141,9 +136,7 @@ class search_loop {
     }
   }
 
-  // The signal of a terminal also reaches the runs, so their outcomes no longer count after it.
   bool take_outcome(std::uint64_t run, run_outcome outcome) {
-    if (is_interrupted()) return false;
     sim::scenario what = std::move(running_.extract(run).mapped());
     if (is_wrong_setup(outcome, run)) {
       found_.overall.found = finding_of(outcome.found);
@@ -151,8 +144,6 @@ class search_loop {
       return false;
     }
     sums_.add(outcome.sums);
-    if (!first_excused_exit_ && outcome.sums.guests.contains(sim::excused_exits))
-      first_excused_exit_ = what.seed;
     for (const std::string& file : outcome.places.files_without_places) {
       sums_.warnings.insert(
           "threads are held at few or no places in " + visible(file)
@@ -161,8 +152,7 @@ class search_loop {
     if (!outcome.ok() && groups_.add({what, outcome}, progress())) require(write_results_so_far());
     lessons_.emplace_back(std::move(what), std::move(outcome.places));
     show_progress();
-    const bool is_budget_used = limits_.budget.count() > 0 && watch_.elapsed() >= limits_.budget;
-    return !is_budget_used && (!limits_.stops_at_first || groups_.count_of_unknown() == 0);
+    return !has_used_budget() && (!limits_.stops_at_first || groups_.count_of_unknown() == 0);
   }
 
   // Some fault is near at almost any moment of a run, and so excuses a guest that always exits.
@@ -212,6 +202,10 @@ class search_loop {
     for (const std::string& text : groups_.warnings())
       all.sums.warnings.insert(text);
     if (is_interrupted()) all.sums.warnings.insert("the search was interrupted");
+    if (has_used_budget() && sums_.runs < limits_.runs) {
+      all.sums.warnings.insert(
+          absl::StrCat("the budget was used up after ", sums_.runs, " of ", limits_.runs, " runs"));
+    }
     sim::evidence seen = runs_.evidence_of_drawn(sums_);
     seen.is_interrupted = is_interrupted();
     for (const failure_group& each : found_.groups)
@@ -238,16 +232,14 @@ class search_loop {
   std::map<std::uint64_t, sim::scenario> running_;
   std::deque<std::pair<sim::scenario, sim::place_notes>> lessons_;  // of the runs from `learnt_` on
   std::uint64_t learnt_ = 0;
-  std::optional<std::uint64_t> first_excused_exit_;  // the seed of that run
   totals sums_;
   search_result found_;
 };
 
 }  // namespace
 
-search_result run_search(
-    const experiment_maker& what, const options& how, const search_options& limits) {
-  return search_loop{what, how, limits}.take();
+search_result run_search(tested_system what, const options& how, const search_options& limits) {
+  return search_loop{std::move(what), how, limits}.take();
 }
 
 }  // namespace atomix::testing

@@ -20,6 +20,7 @@ struct hardware_options {
   disk_model disks = disk_model::posix;
   /// Changes what power cuts leave on the disks, and nothing else.
   std::uint64_t disk_noise = 0;
+  bool disks_lie = false;  ///< for tests of the checks, see `disk_manner::lies`
 
   [[nodiscard]] prng disk_rng(prng drawn) const {
     return disk_noise == 0 ? drawn : prng{drawn.next() ^ disk_noise};

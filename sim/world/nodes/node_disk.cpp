@@ -24,6 +24,7 @@ constexpr sim_duration longest_call = 5 * second;
 node_disk::node_disk(
     world& w, std::string lane, const std::string& name, const hardware_options& options)
     : world_(w), lane_(std::move(lane)), options_(options), rng_(w.rng_for("media of " + name)) {
+  manner_.lies = options.disks_lie;
   manner_.on_job = [this] {
     if (!counts_weights_) count_down(1, false);
   };
@@ -121,7 +122,7 @@ void node_disk::on_call(
     media().forget_faults();
     manner_.slower = 1;
   }
-  if (is_sync) media().complete_syncs();
+  if (is_sync && !manner_.lies) media().complete_syncs();
   recorder* const record = world_.recording();
   if (record == nullptr || call.does == file_call::effect::none) return;
   const bool is_fault = absl::IsInternal(call.result) || absl::IsResourceExhausted(call.result);

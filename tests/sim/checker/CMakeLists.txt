@@ -20,7 +20,7 @@ atomix_test(
           transactions/anomalies_test.cpp
           transactions/blind_writes_test.cpp
           workloads_test.cpp
-  DEPENDS atomix_checker rapidcheck_gtest
+  DEPENDS atomix_machine_models rapidcheck_gtest
   LABELS sim)
 
 add_test(NAME checker.command COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/check_command_test.py")

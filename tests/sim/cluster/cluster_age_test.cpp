@@ -2,6 +2,9 @@
 // Clusters that are old when a run begins.
 #include "sim/service/cluster/cluster_age.hpp"
 
+#include "sim/service/run/cluster_counts.hpp"
+#include "sim/service/scenario/drawn_scenario.hpp"
+
 #include <bit>
 #include <cstdint>
 #include <set>
@@ -44,9 +47,9 @@ TEST(cluster_age, a_run_goes_on_from_there) {
   const auto& all = all_fault_kinds();
   for (std::uint64_t seed = 1; seed <= 5; ++seed) {
     scenario s = draw_scenario({seed, 20 * second, 3, 2, {all.begin(), all.end()}, false});
-    s.cluster.before = {1ULL << 47U, 1ULL << 41U};
+    cluster_of(s).before = {1ULL << 47U, 1ULL << 41U};
     const run_report report = clean_run(s);
-    EXPECT_GT(report.clients.acknowledged, 20U) << "seed " << seed;
+    EXPECT_GT(counts_of(report).clients.acknowledged, 20U) << "seed " << seed;
   }
 }
 

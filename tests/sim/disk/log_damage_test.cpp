@@ -2,6 +2,10 @@
 // What media do to a log by themselves: always noticed, wherever it is, and repaired.
 #include "sim/service/damage/log_damage.hpp"
 
+#include "sim/service/run/cluster_counts.hpp"
+#include "sim/service/run/cluster_system.hpp"
+#include "sim/service/scenario/cluster_scenario.hpp"
+
 #include <algorithm>
 #include <functional>
 #include <memory>
@@ -100,12 +104,12 @@ TEST(damage, an_unreadable_sector_goes_with_its_file) {
 TEST(damage, is_repaired_by_the_members) {
   probe_counts reached{};
   for (std::uint64_t seed = 1; seed <= 12; ++seed) {
-    run_options options;
+    run_options options = catalog_run();
     options.seed = seed;
     options.time = 10 * second;
     options.faults = {fault_kind::bit_rot, fault_kind::stray_write, fault_kind::bad_sector};
     const run_report report = clean_run(options);
-    std::ranges::transform(reached, report.probed, reached.begin(), std::plus{});
+    std::ranges::transform(reached, counts_of(report).probed, reached.begin(), std::plus{});
   }
   for (const probe each : {probe::damage_mended, probe::damaged_member_admitted})
     EXPECT_GT(reached.at(static_cast<std::size_t>(each)), 0U);
@@ -113,34 +117,37 @@ TEST(damage, is_repaired_by_the_members) {
 
 // No server can turn repair off, so no run may.
 TEST(damage, a_run_of_users_programs_seals_and_is_checked_like_ours) {
-  run_options options;
+  run_options options = catalog_run();
   options.time = 10 * second;
   options.faults = {};
-  options.about = std::make_shared<system_description>(catalog_description());
+  const auto about = describe_catalog();
+  about->is_users = true;
+  options.about = about;
   scenario idle = scenario_of(options);
   idle.calls.clear();
-  idle.cluster.session_timeout_ms = 20'000;  // rare keep-alives leave the log idle
+  cluster_of(idle).session_timeout_ms = 20'000;  // rare keep-alives leave the log idle
   const run_report report = expect_no_violations(run(idle, options), idle.seed);
-  EXPECT_GT(report.probed.at(static_cast<std::size_t>(probe::log_sealed)), 0U);
-  EXPECT_GT(report.checks.at(static_cast<std::size_t>(conditional::log_sealed)).checked, 0U);
+  EXPECT_GT(counts_of(report).probed.at(static_cast<std::size_t>(probe::log_sealed)), 0U);
+  EXPECT_GT(
+      counts_of(report).checks.at(static_cast<std::size_t>(conditional::log_sealed)).checked, 0U);
 }
 
 TEST(damage, a_lost_disk_is_gone_for_good_and_the_others_go_on) {
   for (std::uint64_t seed = 1; seed <= 8; ++seed) {
-    run_options options;
+    run_options options = catalog_run();
     options.seed = seed;
     options.time = 10 * second;
     options.nodes = 5;
     options.faults = {fault_kind::lost_disk, fault_kind::killed};
     const run_report report = clean_run(options);
     const auto fired = report.fired.find(fault_kind::lost_disk);
-    EXPECT_EQ(report.lost, fired == report.fired.end() ? 0 : fired->second);
-    EXPECT_LE(report.lost, 2U);
+    EXPECT_EQ(counts_of(report).lost, fired == report.fired.end() ? 0 : fired->second);
+    EXPECT_LE(counts_of(report).lost, 2U);
   }
 }
 
 TEST(damage, spares_clusters_that_need_every_replica) {
-  run_options options;
+  run_options options = catalog_run();
   options.time = 10 * second;
   options.nodes = 2;
   options.faults = {fault_kind::bit_rot, fault_kind::stray_write, fault_kind::lost_disk};

@@ -59,7 +59,7 @@ TEST(fault_names, scenario_files_of_format_1_may_have_either_name) {
     for (const std::string& stored : {former, present}) {
       nlohmann::json file{{"format", 1}};
       file["faults"][0]["kind"] = stored;
-      convert_format_1(file, {});
+      convert_format_1(file, system_settings{}, {});
       EXPECT_EQ(file["faults"][0]["kind"], present);
     }
   }

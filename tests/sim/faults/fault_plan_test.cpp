@@ -2,6 +2,7 @@
 #include "sim/world/plans/fault_plan.hpp"
 
 #include "sim/run/scenario/scenario.hpp"
+#include "sim/service/scenario/drawn_scenario.hpp"
 #include "sim/world/plans/fault_list.hpp"
 #include "sim/world/plans/partition_shapes.hpp"
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Faults that wait for a probe begin there, and hit the host that they aim at.
-#include "sim/run/scenario/scenario_file.hpp"
+#include "sim/service/run/catalog_files.hpp"
+#include "sim/service/run/cluster_counts.hpp"
+#include "sim/service/scenario/cluster_scenario.hpp"
 
 #include "instrumentation/probe.hpp"
 
@@ -12,15 +14,15 @@ namespace atomix::sim::fault_triggers_test {
 namespace {
 
 std::uint64_t times(const run_report& report, probe what) {
-  return report.probed[static_cast<std::size_t>(what)];
+  return counts_of(report).probed[static_cast<std::size_t>(what)];
 }
 
 /// The leader of three replicas is stopped after 2 s, and `strike` waits for its transfer.
 scenario transfer_with(fault_kind strike, fault_aim aim, std::uint64_t skip = 0) {
-  scenario s;
+  scenario s = cluster_scenario();
   s.time = 5 * second;
-  s.cluster.replicas = 3;
-  s.cluster.clients = 1;
+  cluster_of(s).replicas = 3;
+  cluster_of(s).clients = 1;
   const fault_trigger trigger{probe::transfer_begins, skip, 0, 1 * second};
   s.faults.faults = {
       {.kind = strike, .start = 1 * second, .duration = 3 * second, .aim = aim, .trigger = trigger},
@@ -53,11 +55,11 @@ TEST(fault_triggers, a_fault_is_dropped_if_its_moment_does_not_come_in_its_windo
 
 // The check of sessions excused only the client that the plan names, and not the one that was hit.
 TEST(fault_triggers, a_client_that_is_paused_at_a_probe_may_notice_its_expiry_late) {
-  scenario s;
+  scenario s = cluster_scenario();
   s.time = 8 * second;
-  s.cluster.replicas = 1;
-  s.cluster.clients = 2;
-  s.cluster.session_timeout_ms = 2'500;
+  cluster_of(s).replicas = 1;
+  cluster_of(s).clients = 2;
+  cluster_of(s).session_timeout_ms = 2'500;
   for (const std::size_t target : {0U, 1U}) {
     s.faults.faults = {
         {.kind = fault_kind::client_paused,

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Faults that wait for their target find it, and find the same one in a replay.
-#include "sim/run/scenario/scenario_file.hpp"
+#include "sim/service/run/catalog_files.hpp"
+#include "sim/service/run/cluster_counts.hpp"
+#include "sim/service/scenario/drawn_scenario.hpp"
 
 #include "tests/sim/run/clean_run.hpp"
 
@@ -9,7 +11,7 @@ namespace {
 
 scenario hunt_of(fault_kind kind, std::uint64_t seed, std::uint64_t detail) {
   scenario s = draw_scenario({seed, 10 * second, 5, 3, {}, false});
-  s.cluster = {};
+  cluster_of(s) = {};
   s.faults.faults.push_back({kind, 1 * second, 8 * second, seed, 0, detail});
   return s;
 }
@@ -19,7 +21,7 @@ TEST(hunt, leaders_are_struck_one_after_the_other) {
   std::uint64_t struck = 0;
   for (std::uint64_t detail = 0; detail < 10; ++detail) {
     const run_report report = clean_run(hunt_of(fault_kind::hunted_leader, 1 + detail, detail));
-    elections += report.elections;
+    elections += counts_of(report).elections;
     struck += report.fired.at(fault_kind::hunted_leader);
   }
   EXPECT_GT(struck, 50U);
@@ -44,7 +46,7 @@ TEST(hunt, newcomers_are_struck_once_each) {
     s.faults.faults.front().start = 0;
     const run_report report = clean_run(s);
     // Each is paused, and then is cut off.
-    EXPECT_EQ(report.fired.at(fault_kind::hunted_newcomer), 2 * s.cluster.clients);
+    EXPECT_EQ(report.fired.at(fault_kind::hunted_newcomer), 2 * cluster_of(s).clients);
   }
 }
 
@@ -57,7 +59,7 @@ TEST(hunt, a_replay_strikes_the_same_replicas) {
 
 TEST(hunt, a_lone_leader_is_struck_too) {
   scenario s = hunt_of(fault_kind::hunted_leader, 3, 1);
-  s.cluster.replicas = 1;
+  cluster_of(s).replicas = 1;
   EXPECT_GT(clean_run(s).fired.at(fault_kind::hunted_leader), 0U);
 }
 

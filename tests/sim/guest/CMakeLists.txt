@@ -13,7 +13,7 @@ foreach(program guest_program deep_bugs)
   target_link_options(${program} PRIVATE -fno-sanitize=all)
 endforeach()
 
-foreach(theme kernel choices system verdicts deaths silent_passes limits exit_codes network commands assertions roots workloads examples search search_results)
+foreach(theme campaign_options kernel choices system verdicts deaths silent_passes limits exit_codes network commands assertions roots workloads examples search search_results)
   add_test(NAME guest.${theme} COMMAND python3 -B "${CMAKE_CURRENT_SOURCE_DIR}/${theme}_test.py")
   set_tests_properties(guest.${theme} PROPERTIES LABELS "e2e;sim" TIMEOUT 600
                                                  ENVIRONMENT "ATOMIX_SIM=$<TARGET_FILE:atomix-sim>;GUEST_PROGRAM=$<TARGET_FILE:guest_program>;DEEP_BUGS=$<TARGET_FILE:deep_bugs>")

@@ -207,7 +207,7 @@ class Results(SystemTest):
             (["--budget", "soon"], "--budget"),
             (["--budget", "0s"], "budget"),
             (["--json", "system.toml/x"], "system.toml"),
-            (["--trace"], "for single runs"),
+            (["--trace"], "is not for campaigns that group"),
             (["--out", "system.toml"], "system.toml"),
             (["--json", "same", "--junit", "same"], "a file each"),
         ):

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs with the operator. The scenarios in tests/sim/planted show that its checks find bugs.
 
+#include "sim/service/run/cluster_counts.hpp"
+#include "sim/service/run/cluster_system.hpp"
+#include "sim/service/scenario/cluster_scenario.hpp"
+
 #include <cstdint>
 
 #include "tests/sim/run/clean_run.hpp"
@@ -13,7 +17,7 @@ TEST(cluster_operator, each_of_its_faults_matters_when_it_is_the_only_kind) {
     if (!needs_operator(kind)) continue;
     std::uint64_t mattered = 0;
     for (std::uint64_t seed = 1; seed <= 10 && mattered == 0; ++seed) {
-      run_options options;
+      run_options options = catalog_run();
       options.seed = seed;
       options.time = 10 * second;
       options.nodes = 3;
@@ -25,7 +29,7 @@ TEST(cluster_operator, each_of_its_faults_matters_when_it_is_the_only_kind) {
 }
 
 TEST(cluster_operator, a_report_changes_nothing) {
-  run_options options;
+  run_options options = catalog_run();
   options.time = 8 * second;
   options.nodes = 3;
   options.faults = {fault_kind::cloned_disks, fault_kind::twin, fault_kind::restored_backup};
@@ -39,10 +43,10 @@ TEST(cluster_operator, a_report_changes_nothing) {
 
 /// Three replicas, one client that only keeps its session alive, and this fault.
 scenario scenario_with(const fault& f) {
-  scenario s;
+  scenario s = cluster_scenario();
   s.time = 3 * second;
-  s.cluster.replicas = 3;
-  s.cluster.clients = 1;
+  cluster_of(s).replicas = 3;
+  cluster_of(s).clients = 1;
   s.faults.faults = {f};
   return s;
 }
@@ -58,11 +62,11 @@ TEST(cluster_operator, leaders_and_followers_are_removed_and_replaced) {
 
 /// A run of one replica and one client that is as short as possible, and then this drill.
 scenario scenario_with_drill(std::uint64_t seed, std::uint64_t drill) {
-  scenario s;
+  scenario s = cluster_scenario();
   s.seed = seed;
   s.time = 100 * millisecond;
-  s.cluster.replicas = s.cluster.clients = 1;
-  s.cluster.scripted_drill = drill;
+  cluster_of(s).replicas = cluster_of(s).clients = 1;
+  cluster_of(s).scripted_drill = drill;
   return s;
 }
 
@@ -82,7 +86,7 @@ TEST(cluster_operator, the_drills_of_kinds_and_reads_pass_with_more_seeds) {
 TEST(cluster_operator, audits_run_and_pass) {
   for (std::uint64_t seed = 1; seed <= 24; ++seed) {
     scenario s = scenario_with_drill(seed, 0);
-    s.cluster.audit_rounds = 16;
+    cluster_of(s).audit_rounds = 16;
     const sim_duration with = clean_run(s).simulated;
     if (seed == 1) {
       EXPECT_GT(with, clean_run(scenario_with_drill(seed, 0)).simulated + 2 * second);
@@ -117,7 +121,8 @@ TEST(cluster_operator, sessions_become_overdue_together_among_other_faults) {
     run_report report = clean_run(s);
     EXPECT_EQ(report.mattered[f.kind], 1U);
     most_closed = std::max<std::uint64_t>(
-        most_closed, report.probed[static_cast<std::size_t>(probe::overdue_session_closed)]);
+        most_closed,
+        counts_of(report).probed[static_cast<std::size_t>(probe::overdue_session_closed)]);
   }
   EXPECT_GE(most_closed, 2U);
 }
@@ -125,8 +130,8 @@ TEST(cluster_operator, sessions_become_overdue_together_among_other_faults) {
 TEST(cluster_operator, sets_goals_beside_the_options_of_members) {
   scenario s = scenario_with({fault_kind::isolated_leader, 8 * second, 2 * second});
   s.time = 20 * second;
-  s.cluster.balance_options = 7;
-  run_options options;
+  cluster_of(s).balance_options = 7;
+  run_options options = catalog_run();
   std::set<std::string> goals;
   options.trace = [&goals](const std::string& line) {
     if (const std::size_t at = line.find("balancing"); at != std::string::npos)
@@ -146,7 +151,7 @@ TEST(cluster_operator, a_stalled_write_outlasts_the_leader) {
   s.calls = {{1'100 * millisecond, 0, 0, 1}};
   run_report report = clean_run(s);
   EXPECT_EQ(report.mattered[f.kind], 1U);
-  EXPECT_GE(report.elections, 2U);
+  EXPECT_GE(counts_of(report).elections, 2U);
 }
 
 // The next leader had no acknowledgement yet, refused the repeated request, and then completed the
@@ -160,11 +165,11 @@ TEST(regression, a_removal_that_is_under_way_is_not_refused) {
 
 // A removed replica joined again during the inspection, so the cluster did not need the member.
 TEST(regression, an_inspection_notices_a_replica_that_returns) {
-  run_options options;
+  run_options options = catalog_run();
   options.seed = 2764;
   options.time = 20 * second;
   options.nodes = options.clients = 0;
-  options.focus.reset();
+  options.about = describe_catalog({.focus = std::nullopt});
   clean_run(options);
 }
 

@@ -3,7 +3,8 @@
 #pragma once
 
 #include "sim/run/run.hpp"
-#include "sim/run/scenario/scenario_file.hpp"
+#include "sim/service/run/catalog_files.hpp"
+#include "sim/service/run/cluster_system.hpp"
 
 #include <gtest/gtest.h>
 
@@ -24,7 +25,7 @@ inline run_report clean_run(const run_options& options) {
 }
 
 inline run_report clean_run(const scenario& what) {
-  return expect_no_violations(run(what, {}), what.seed);
+  return expect_no_violations(run(what, catalog_run()), what.seed);
 }
 
 }  // namespace atomix::sim

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs with one fault of bandwidth, handshakes or the DNS.
+#include "sim/service/scenario/cluster_scenario.hpp"
+
 #include <gtest/gtest.h>
 
 #include "tests/sim/run/clean_run.hpp"
@@ -9,12 +11,12 @@ namespace {
 
 /// Three replicas and six clients, with random calls. The fault lasts for eight seconds.
 run_report clean_run_with(fault_kind kind, std::uint64_t detail) {
-  scenario made;
+  scenario made = cluster_scenario();
   made.seed = 1;
   made.time = 12 * second;
-  made.cluster.replicas = 3;
-  made.cluster.clients = 6;
-  made.core = ~std::uint64_t{0};
+  cluster_of(made).replicas = 3;
+  cluster_of(made).clients = 6;
+  cluster_of(made).core = ~std::uint64_t{0};
   prng words{1};
   for (sim_time at = second; at < made.time; at += 20 * millisecond)
     made.calls.push_back({at, made.calls.size() % 6, words.below(3), words.next()});

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs in which members restart between a request and its answer.
+#include "sim/service/run/cluster_counts.hpp"
+#include "sim/service/run/cluster_system.hpp"
+#include "sim/service/scenario/cluster_scenario.hpp"
 #include "sim/service/wire/exchange.hpp"
 
 #include <gtest/gtest.h>
@@ -18,7 +21,7 @@ TEST(exchanges, each_kind_is_interrupted_on_both_sides) {
     for (const char* const side : {".asker", ".answerer"})
       missing.insert("exchange." + std::string{to_string(static_cast<exchange>(i))} + side);
   }
-  run_options options;
+  run_options options = catalog_run();
   options.time = 12 * second;
   options.nodes = 3;
   options.clients = 2;
@@ -30,10 +33,12 @@ TEST(exchanges, each_kind_is_interrupted_on_both_sides) {
       fault_kind::removed_member,
       fault_kind::transferred_leader};
   for (options.seed = 1; options.seed <= 400 && !missing.empty(); ++options.seed) {
-    options.focus = options.seed % 2 == 0 ? run_focus::snapshots : run_focus::members;
+    options.about = describe_catalog(
+        {.focus = options.seed % 2 == 0 ? run_focus::snapshots : run_focus::members});
     scenario drawn = scenario_of(options);
-    drawn.cluster.member_readers = 0b11;  // followers then ask for read indexes
-    for (const auto& [point, times] : expect_no_violations(run(drawn, options), drawn.seed).points)
+    cluster_of(drawn).member_readers = 0b11;  // followers then ask for read indexes
+    const run_report report = expect_no_violations(run(drawn, options), drawn.seed);
+    for (const auto& [point, times] : counts_of(report).points)
       missing.erase(point);
   }
   EXPECT_EQ(missing, std::set<std::string>{});

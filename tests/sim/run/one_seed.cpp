@@ -4,6 +4,7 @@
 // "lie": disks lose data that they reported as synced, and power losses are the only faults;
 // "trace": prints all lines of a trace before its hash.
 #include "sim/run/run.hpp"
+#include "sim/service/run/cluster_system.hpp"
 
 #include <cinttypes>
 #include <cstdio>
@@ -18,11 +19,11 @@ int main(int count, char** arguments) {
     return std::strtoull(arguments[i], nullptr, 10);
   };
   for (std::uint64_t seed = number(1); seed <= number(2); ++seed) {
-    sim::run_options options;
+    sim::run_options options = sim::catalog_run();
     options.seed = seed;
     options.time = number(3) * sim::second;
-    options.nodes = options.clients = 0;    // drawn
-    if (seed > 250) options.focus.reset();  // drawn too
+    options.nodes = options.clients = 0;                                             // drawn
+    if (seed > 250) options.about = sim::describe_catalog({.focus = std::nullopt});  // drawn too
     const std::string_view wish = count > 4 ? arguments[4] : "";
     if (wish == "trace") {
       options.trace = [](const std::string& line) {

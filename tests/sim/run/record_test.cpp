@@ -3,8 +3,10 @@
 #include "sim/checker/formats/read_history.hpp"
 #include "sim/report/history.hpp"
 #include "sim/report/text_sink.hpp"
-#include "sim/run/check_calls.hpp"
+#include "sim/run/calls/check_calls.hpp"
 #include "sim/run/run.hpp"
+#include "sim/service/run/cluster_counts.hpp"
+#include "sim/service/run/cluster_system.hpp"
 #include "sim/world/recording/recorder.hpp"
 
 #include <gtest/gtest.h>
@@ -16,7 +18,7 @@ namespace atomix::sim::record_test {
 namespace {
 
 run_report recorded(std::uint64_t seed, sim_duration time) {
-  run_options options;
+  run_options options = catalog_run();
   options.seed = seed;
   options.time = time;
   options.record = true;
@@ -25,7 +27,7 @@ run_report recorded(std::uint64_t seed, sim_duration time) {
 
 TEST(record, writing_a_run_down_changes_nothing) {
   for (std::uint64_t seed = 1; seed <= 8; ++seed) {
-    run_options options;
+    run_options options = catalog_run();
     options.seed = seed;
     options.time = 6 * second;
     EXPECT_EQ(run(options).trace_hash, recorded(seed, options.time).trace_hash) << seed;
@@ -89,7 +91,8 @@ TEST(record, the_checker_agrees_that_valid_runs_are_linearizable) {
 TEST(record, has_all_kinds_of_events) {
   const run_report report = recorded(1, 20 * second);
   const run_record& r = *report.record;
-  ASSERT_EQ(r.lanes.size(), report.scenario.cluster.replicas + report.scenario.cluster.clients + 1);
+  ASSERT_EQ(
+      r.lanes.size(), report.scenario.settings->replicas + report.scenario.settings->clients + 1);
   EXPECT_EQ(r.lanes.back().name, "operator");
   EXPECT_GT(r.messages.size(), 1'000U);
   EXPECT_GT(r.disk.size(), 100U);
@@ -99,7 +102,7 @@ TEST(record, has_all_kinds_of_events) {
         e.committed.begin(), e.committed.end(), [](const auto& at) { return at.has_value(); });
   });
   ASSERT_NE(last, r.entries.rend());
-  EXPECT_EQ(last->index, report.committed);
+  EXPECT_EQ(last->index, counts_of(report).committed);
   EXPECT_GE(r.faults.size(), report.fired.size());
   EXPECT_TRUE(r.left_out.empty());
   const auto led = std::count_if(r.roles.begin(), r.roles.end(), [](const role_span& s) {

@@ -2,6 +2,9 @@
 // Whole runs: the same everywhere, clean for many seeds, and not blind.
 #include "sim/run/run.hpp"
 
+#include "sim/service/run/cluster_counts.hpp"
+#include "sim/service/run/cluster_system.hpp"
+
 #include <absl/strings/str_cat.h>
 #include <gtest/gtest.h>
 
@@ -51,7 +54,7 @@ bool ends_badly(const std::string& arguments) {
 }
 
 TEST(determinism, another_seed_gives_another_trace) {
-  run_options options;
+  run_options options = catalog_run();
   options.time = 2 * second;
   const run_report one = run(options);
   options.seed = 2;
@@ -59,7 +62,7 @@ TEST(determinism, another_seed_gives_another_trace) {
 }
 
 TEST(determinism, reading_the_trace_changes_nothing) {
-  run_options options;
+  run_options options = catalog_run();
   options.time = 3 * second;
   const run_report silent = run(options);
   std::size_t lines = 0;
@@ -118,31 +121,35 @@ void expect_floors_of_checks(const std::vector<check_counts>& runs) {
 }
 
 TEST(campaign, seeds_are_clean_and_the_same_in_another_process) {
-  run_report all;
+  cluster_counts all;
+  std::map<fault_kind, std::uint64_t> fired;
+  std::map<fault_kind, std::uint64_t> mattered;
   std::string hashes;
   std::vector<check_counts> checks;
   for (std::uint64_t seed = 1; seed <= 406; ++seed) {
-    run_options options;
+    run_options options = catalog_run();
     options.seed = seed;
     options.time = 12 * second;
-    options.nodes = options.clients = 0;                   // drawn
-    if (seed > 250 && seed <= 320) options.focus.reset();  // drawn too, as in one_seed.cpp
-    if (seed > 400) options.focus = run_focus::members;    // other runs seldom replace one
+    options.nodes = options.clients = 0;  // drawn
+    // The focus is drawn too, as in one_seed.cpp.
+    if (seed > 250 && seed <= 320) options.about = describe_catalog({.focus = std::nullopt});
+    // Other runs seldom replace a member.
+    if (seed > 400) options.about = describe_catalog({.focus = run_focus::members});
     const run_report report = run(options);
     ASSERT_TRUE(report.ok()) << "seed " << seed << "\n" << explain(report);
     // The test sim.all_traces of the full run compares all of them.
     if (seed > 230 && seed <= 260)
       absl::StrAppend(&hashes, seed, " ", absl::Hex(report.trace_hash, absl::kZeroPad16), "\n");
-    all.clients.acknowledged += report.clients.acknowledged;
-    checks.push_back(report.checks);
-    all.elections += report.elections;
-    all.restarts += report.restarts;
+    all.clients.acknowledged += counts_of(report).clients.acknowledged;
+    checks.push_back(counts_of(report).checks);
+    all.elections += counts_of(report).elections;
+    all.restarts += counts_of(report).restarts;
     for (const auto& [kind, count] : report.fired)
-      all.fired[kind] += count;
+      fired[kind] += count;
     for (const auto& [kind, count] : report.mattered)
-      all.mattered[kind] += count;
+      mattered[kind] += count;
     for (std::size_t i = 0; i < probes; ++i)
-      all.probed[i] += report.probed[i];
+      all.probed[i] += counts_of(report).probed[i];
   }
   expect_same_in_another_process(hashes, "231 260 12");
   expect_floors_of_checks(checks);
@@ -153,10 +160,10 @@ TEST(campaign, seeds_are_clean_and_the_same_in_another_process) {
   EXPECT_GT(all.elections, 400U);
   EXPECT_GT(all.restarts, 200U);
   for (const fault_kind kind : all_fault_kinds())
-    EXPECT_GT(all.fired[kind], 10U) << to_string(kind);
+    EXPECT_GT(fired[kind], 10U) << to_string(kind);
   for (const fault_kind kind : all_fault_kinds()) {
-    EXPECT_GT(all.mattered[kind], 3U) << to_string(kind);
-    EXPECT_LE(all.mattered[kind], all.fired[kind]) << to_string(kind);
+    EXPECT_GT(mattered[kind], 3U) << to_string(kind);
+    EXPECT_LE(mattered[kind], fired[kind]) << to_string(kind);
   }
 }
 
@@ -171,7 +178,7 @@ TEST(planted_bug, disks_that_lie_about_syncs_are_found) {
 
 TEST(planted_bug, the_same_seeds_are_clean_without_it) {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
-    run_options options;
+    run_options options = catalog_run();
     options.seed = seed;
     options.time = 10 * second;
     options.faults = {fault_kind::blackout, fault_kind::power_loss};

@@ -3,8 +3,10 @@
 #include "sim/run/shrink.hpp"
 
 #include "sim/run/divergence.hpp"
-#include "sim/run/scenario/scenario_file.hpp"
 #include "sim/run/scenario/scenario_reductions.hpp"
+#include "sim/service/run/catalog_files.hpp"
+#include "sim/service/run/cluster_system.hpp"
+#include "sim/service/scenario/drawn_scenario.hpp"
 
 #include <gtest/gtest.h>
 
@@ -20,7 +22,7 @@ scenario draw(std::uint64_t seed, sim_duration time, std::set<fault_kind> kinds)
 
 /// Disks that lie lose what was acknowledged: a failure to make small.
 run_report failing_run() {
-  run_options options;
+  run_options options = catalog_run();
   options.time = 10 * second;
   options.faults = {fault_kind::blackout, fault_kind::power_loss, fault_kind::halves};
   options.disks_lie = true;
@@ -48,8 +50,8 @@ TEST(scenario, draws_all_sizes_of_clusters) {
   std::set<std::size_t> clients;
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     const scenario drawn = draw_scenario({seed, 1 * second, 0, 0, {}, false});
-    nodes.insert(drawn.cluster.replicas);
-    clients.insert(drawn.cluster.clients);
+    nodes.insert(cluster_of(drawn).replicas);
+    clients.insert(cluster_of(drawn).clients);
   }
   EXPECT_EQ(nodes, (std::set<std::size_t>{1, 2, 3, 4, 5, 6, 7}));
   EXPECT_EQ(clients, (std::set<std::size_t>{1, 2, 3, 4, 5, 6}));
@@ -62,7 +64,7 @@ TEST(scenario, runs_the_same_after_it_was_written_and_read) {
   ASSERT_TRUE(read.ok()) << read.status();
   EXPECT_EQ(read->sentence, "what \"was\" seen");
   EXPECT_EQ(read->what.calls, drawn.calls);
-  EXPECT_EQ(run(read->what, {}).trace_hash, run(drawn, {}).trace_hash);
+  EXPECT_EQ(run(read->what, catalog_run()).trace_hash, run(drawn, catalog_run()).trace_hash);
 }
 
 TEST(scenario, that_cannot_be_read_says_why) {
@@ -118,7 +120,7 @@ TEST(noise, a_run_is_unchanged_until_a_removed_fault) {
   other.faults.faults.pop_back();
   const auto lines_before = [&](const scenario& s) {
     std::vector<std::string> lines;
-    run_options options;
+    run_options options = catalog_run();
     const std::string limit = show_time(removed);
     bool past = false;
     options.trace = [&](const std::string& line) {
@@ -183,9 +185,9 @@ TEST(part, is_a_subset_of_its_scenario) {
   std::set<sim_duration> lengths;
   for (int i = 0; i < 100; ++i) {
     const scenario part = part_of(whole, rng);
-    replicas.insert(part.cluster.replicas);
+    replicas.insert(cluster_of(part).replicas);
     lengths.insert(part.time);
-    EXPECT_LE(part.cluster.clients, whole.cluster.clients);
+    EXPECT_LE(cluster_of(part).clients, cluster_of(whole).clients);
     EXPECT_LE(part.faults.faults.size(), whole.faults.faults.size());
     for (const planned_call& call : part.calls) {
       EXPECT_LT(call.at, part.time);
@@ -201,18 +203,18 @@ TEST(part, is_a_subset_of_its_scenario) {
 TEST(shrink, keeps_the_same_violation_and_little_else) {
   const run_report report = failing_run();
   ASSERT_FALSE(report.ok());
-  const shrunk small = shrink(report.scenario, report.violations.front(), {}, {});
+  const shrunk small = shrink(report.scenario, report.violations.front(), catalog_run(), {});
   EXPECT_EQ(small.found.property, report.violations.front().property);
   EXPECT_LE(small.smallest.faults.faults.size(), 4U);
   EXPECT_LE(small.smallest.calls.size(), 6U);
-  EXPECT_LE(small.smallest.cluster.replicas, 5U);
-  const run_report again = run(small.smallest, {});
+  EXPECT_LE(cluster_of(small.smallest).replicas, 5U);
+  const run_report again = run(small.smallest, catalog_run());
   ASSERT_FALSE(again.ok());
   EXPECT_EQ(again.violations.front().sentence, small.found.sentence);
 }
 
 TEST(divergence, is_not_there) {
-  run_options options;
+  run_options options = catalog_run();
   options.checkpoints = true;
   const scenario drawn = draw(2, 3 * second, {fault_kind::killed});
   const run_report once = run(drawn, options);
@@ -223,7 +225,7 @@ TEST(divergence, is_not_there) {
 // A stand-in for a run that went another way, once: what really differs is in
 // `bug.a_program_is_no_function_of_its_seed`.
 TEST(divergence, is_found_at_the_first_checkpoint_that_differs) {
-  run_options options;
+  run_options options = catalog_run();
   options.checkpoints = true;
   const scenario drawn = draw(2, 3 * second, {fault_kind::killed});
   run_report once = run(drawn, options);
@@ -236,7 +238,7 @@ TEST(divergence, is_found_at_the_first_checkpoint_that_differs) {
 }
 
 TEST(until, ends_a_run_after_so_many_events) {
-  run_options options;
+  run_options options = catalog_run();
   options.time = 5 * second;
   options.until_event = 1'000;
   const run_report report = run(options);

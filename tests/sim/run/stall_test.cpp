@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // A client's event loop stalls while it holds a grant. The checks pass with the client's timer, and
 // fail without it.
+#include "sim/service/run/cluster_counts.hpp"
+#include "sim/service/run/cluster_system.hpp"
+#include "sim/service/scenario/cluster_scenario.hpp"
+#include "sim/service/workload/catalog.hpp"
+
 #include <gtest/gtest.h>
 
 #include <set>
@@ -15,16 +20,16 @@ constexpr std::uint64_t seeds = 3;
 
 /// Three clients use only this type. They stall in turn, for twice the session timeout.
 scenario stalls_of(const std::string& type, std::uint64_t seed) {
-  const std::vector<std::string>& names = catalog_description().programs;
+  const std::vector<std::string>& names = catalog().programs;
   std::size_t program = 0;
   while (names.at(program) != type && names.at(program) != "atomix." + type)
     ++program;
-  scenario made;
+  scenario made = cluster_scenario();
   made.seed = seed;
   made.time = 10 * second;
-  made.cluster.replicas = 1;
-  made.cluster.session_timeout_ms = 500;
-  made.cluster.clients_reopen = seed % 2;
+  cluster_of(made).replicas = 1;
+  cluster_of(made).session_timeout_ms = 500;
+  cluster_of(made).clients_reopen = seed % 2;
   prng words{seed};
   for (sim_time at = second; at < made.time; at += 10 * millisecond)
     made.calls.push_back({at, made.calls.size() % 3, program, words.next()});
@@ -37,8 +42,8 @@ scenario stalls_of(const std::string& type, std::uint64_t seed) {
 
 /// The checks that fail if only the event loops notice deadlines.
 std::set<std::string> failures_without_timers(const std::string& type, fault_kind kind) {
-  run_options options;
-  options.clients_have_timers = false;
+  run_options options = catalog_run();
+  options.about = describe_catalog({.clients_have_timers = false});
   std::set<std::string> checks;
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     scenario what = stalls_of(type, seed);
@@ -58,7 +63,7 @@ TEST_P(stalled_holder, is_told_of_its_loss_and_believes_in_nothing) {
   std::uint64_t told = 0;
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     const run_report report = clean_run(stalls_of(GetParam(), seed));
-    told += report.probed[static_cast<std::size_t>(probe::stalled_holder_told)];
+    told += counts_of(report).probed[static_cast<std::size_t>(probe::stalled_holder_told)];
   }
   EXPECT_GT(told, 0U);
 }

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Files of scenarios: what cannot be run is refused with its field, and all that is drawn can
 // be.
-#include "sim/run/scenario/scenario_file.hpp"
-
 #include "actors/base/version.hpp"
 #include "sim/run/scenario/scenario_reductions.hpp"
+#include "sim/service/run/catalog_files.hpp"
+#include "sim/service/scenario/drawn_scenario.hpp"
+#include "sim/service/workload/catalog.hpp"
 
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
@@ -122,10 +123,10 @@ TEST(scenario_file, that_cannot_be_run_is_refused_with_its_field) {
 }
 
 TEST(scenario_file, holds_only_what_differs_from_the_defaults) {
-  scenario s;
-  s.cluster.disks = disk_model::ext4;
-  s.cluster.finish = finish_never;
-  s.cluster.scripted_drill = drill_of_reads;
+  scenario s = cluster_scenario();
+  cluster_of(s).disks = disk_model::ext4;
+  cluster_of(s).finish = finish_never;
+  cluster_of(s).scripted_drill = drill_of_reads;
   const nlohmann::json expected{
       {"format", 2},
       {"version", version},
@@ -148,12 +149,12 @@ TEST(scenario_file, of_format_1_gets_the_rules_of_today) {
       "disk_model": 0, "scripted_drill": 7, "finish": 1, "seed")";
   const auto read = parse_repro(with(with(old_file, "\"seed\"", switches), "counter", "solo"));
   ASSERT_TRUE(read.ok()) << read.status();
-  const cluster_options& cluster = read->what.cluster;
+  const cluster_options& cluster = cluster_of(read->what);
   EXPECT_EQ(cluster.scrub_ms, cluster_options{}.scrub_ms);
   EXPECT_EQ(cluster.disks, disk_model::posix);
   EXPECT_EQ(cluster.scripted_drill, 0U);
   EXPECT_EQ(cluster.finish, finish_after_faults);
-  EXPECT_EQ(catalog_description().programs.at(read->what.calls.at(0).program), "various");
+  EXPECT_EQ(catalog().programs.at(read->what.calls.at(0).program), "various");
   EXPECT_NE(note_on_version(*read).find("written by version 0.13.0 or earlier"), std::string::npos);
 }
 

@@ -7,7 +7,7 @@
 #include "sim/report/history.hpp"
 #include "sim/run/run.hpp"
 #include "sim/testing/campaign/chosen_faults.hpp"
-#include "sim/testing/user_subject.hpp"
+#include "sim/testing/cluster/experiment_system.hpp"
 
 #include "resources/counter/counter.hpp"
 
@@ -45,7 +45,7 @@ result run_once(const experiment& what, int seconds = 1) {
 
 sim::run_report recorded(const experiment& what, int seconds = 2) {
   sim::run_options how;
-  how.about = describe_system([what] { return what; }, std::make_shared<tally>());
+  how.about = system_of([what] { return what; }).about;
   how.steps = choose_faults(*how.about, one_run(seconds), false).value().steps;
   how.time = static_cast<sim::sim_duration>(seconds) * sim::second;
   how.faults.clear();
@@ -260,14 +260,15 @@ TEST(own_calls, the_file_has_the_verdict_of_the_run) {
   EXPECT_EQ(verdict_of_file(wrong), verdict::invalid);
 }
 
-TEST(own_calls, are_checked_for_the_report_after_another_claim_has_failed) {
+TEST(own_calls, are_checked_after_another_claim_has_failed) {
   const auto script = [](context& c) {
     write_and_lose(c);
     c.require(false, "all is well");
   };
   const sim::run_report report = recorded(scripted(script).linearizable("*", "register"));
-  ASSERT_EQ(report.violations.size(), 1U);
+  ASSERT_EQ(report.violations.size(), 2U);
   EXPECT_EQ(report.violations.front().property, "all is well");
+  EXPECT_EQ(report.violations.back().property, "linearizability of *");
   EXPECT_HAS(report.record->statistics.at("history"), "not linearizable");
 }
 

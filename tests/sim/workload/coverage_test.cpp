@@ -5,7 +5,8 @@
 #include "sim/run/run.hpp"
 #include "sim/service/etcd/port_program.hpp"
 #include "sim/service/resources/machine_messages.hpp"
-#include "sim/service/workload/system_under_test.hpp"
+#include "sim/service/run/cluster_system.hpp"
+#include "sim/service/workload/catalog.hpp"
 
 #include "resources/catalog.hpp"
 
@@ -25,8 +26,6 @@ using google::protobuf::Descriptor;
 using google::protobuf::FieldDescriptor;
 
 const std::set<std::string> constant_fields{
-    // No call of a user sets it. A consumer does, for the messages of senders with TLS.
-    "bus GetConsumers: GetConsumers.sender never varies",
     // Today's handles always set these. Older ones did not, and their entries are still in logs.
     "multimap Listen: Listen.reads_bulk never varies",
     "queue Take: Take.accepts never varies",
@@ -121,10 +120,10 @@ class field_coverage {
 };
 
 // Adds the calls of each run to the coverage.
-class observed_catalog final : public system_under_test {
+class observed_catalog final : public client_programs {
  public:
   observed_catalog(findings& found, std::function<void(const recorded_call&)> observer)
-      : catalog_(catalog_description().begin(found)), observer_(std::move(observer)) {}
+      : catalog_(begin_catalog(found)), observer_(std::move(observer)) {}
 
   resources::machine_registry machines() override { return catalog_->machines(); }
   resources::machine_registry older_machines() override { return catalog_->older_machines(); }
@@ -132,12 +131,12 @@ class observed_catalog final : public system_under_test {
       std::size_t position, program_parts parts, client_holdings& holdings) override {
     return catalog_->make_program(position, std::move(parts), holdings);
   }
-  void judge(const client_history& book) override {
+  void see_calls(const client_history& book) override {
     std::ranges::for_each(book.calls(), observer_);
   }
 
  private:
-  std::unique_ptr<system_under_test> catalog_;
+  std::unique_ptr<client_programs> catalog_;
   std::function<void(const recorded_call&)> observer_;
 };
 
@@ -151,8 +150,9 @@ class campaign_coverage {
           fields_.add("etcd", request);
           unused_methods_.erase(method.substr(method.rfind('.') + 1));
         });
-    about_ = std::make_shared<system_description>(catalog_description());
-    about_->begin = [this](findings& found) {
+    about_ = describe_catalog({.models_every = 0});
+    about_->is_users = true;
+    about_->make_programs = [this](findings& found) {
       return std::make_unique<observed_catalog>(
           found, std::bind_front(&campaign_coverage::add, this));
     };
@@ -160,14 +160,12 @@ class campaign_coverage {
 
   // A run of the default campaign, with one replica because replicas cost the time. Returns its
   // first violation, if any.
-  [[nodiscard]] std::string run(std::uint64_t seed) {
-    run_options options;
+  [[nodiscard]] std::string run_seed(std::uint64_t seed) {
+    run_options options = catalog_run({.focus = std::nullopt});
     options.seed = seed;
     options.time = 20 * second;
     options.nodes = 1;
     options.clients = 4;
-    options.focus.reset();
-    options.models = false;
     scenario drawn = scenario_of(options);
     // Most programs of one type make only calls that "various" makes too.
     std::erase_if(drawn.calls, [this](const planned_call& each) {
@@ -220,7 +218,7 @@ class campaign_coverage {
 
   field_coverage fields_;
   std::map<std::string, const machine_messages*> messages_;
-  std::shared_ptr<system_description> about_;
+  std::shared_ptr<cluster_description> about_;
   // Those that share their request with another one, or have an empty one.
   std::set<std::string> unused_methods_{
       "Lease/LeaseRevoke",
@@ -261,7 +259,7 @@ TEST(coverage, campaigns_vary_every_field_of_every_operation) {
   static campaign_coverage campaign;  // the catalog keeps the program of etcd's port
   std::uint64_t seed = 0;
   while (seed < seeds_min || (seed < seeds_max && campaign.gaps() != constant_fields))
-    ASSERT_EQ(campaign.run(++seed), "") << "seed " << seed;
+    ASSERT_EQ(campaign.run_seed(++seed), "") << "seed " << seed;
   RecordProperty("seeds", static_cast<int>(seed));
   EXPECT_EQ(absl::StrJoin(campaign.gaps(), "\n"), absl::StrJoin(constant_fields, "\n"));
 }

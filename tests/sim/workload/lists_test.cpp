@@ -2,7 +2,9 @@
 // The program "lists" passes on our store, and fails if its calls are told something wrong.
 #include "sim/run/run.hpp"
 #include "sim/service/etcd/list_program.hpp"
-#include "sim/service/workload/system_under_test.hpp"
+#include "sim/service/run/cluster_counts.hpp"
+#include "sim/service/run/cluster_system.hpp"
+#include "sim/service/workload/catalog.hpp"
 
 #include <gtest/gtest.h>
 
@@ -26,15 +28,16 @@ TEST(lists, are_judged_with_both_ways_to_the_store) {
     if (hides) hide_commits(parts);
     return simulated_etcd::make_list_program(std::move(parts));
   });
-  run_options options;
+  run_options options = catalog_run();
   options.time = 10 * second;
   options.nodes = 3;
   for (options.seed = 1;; ++options.seed) {
     ASSERT_LT(options.seed, 30U);
     const run_report honest = run(options);
     ASSERT_TRUE(honest.ok()) << honest.violations.front().sentence;
-    if (honest.clients.port_transactions > 20
-        && honest.clients.transactions > honest.clients.port_transactions + 20)
+    if (counts_of(honest).clients.port_transactions > 20
+        && counts_of(honest).clients.transactions
+               > counts_of(honest).clients.port_transactions + 20)
       break;
   }
   hides = true;
