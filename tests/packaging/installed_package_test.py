@@ -52,6 +52,21 @@ class InstalledPackage(unittest.TestCase):
             print(step.__name__.replace("_", " "), flush=True)
             step()
 
+    def test_the_simulator_alone_finds_the_lost_write_of_redis(self) -> None:
+        file = self.packages["atomix-simulator"]
+        shutil.copy(file, self.debian.path("/tmp"))
+        self.apt("update")
+        self.apt("install", f"/tmp/{file.name}", "redis-server", "python3-redis")
+        system = "/usr/share/doc/atomix-simulator/examples/systems/redis/sentinel.toml"
+        said = self.debian.run("atomix", "sim", "--system", system, "--search", "--budget", "10m", "--stop-at-first",
+                               "--shrink-tries", "0", "--out", "/tmp", code=1)
+        self.assertIn('"acknowledged appends survive" is violated', said)
+        # The server's package takes the name over, and keeps it when the simulator is upgraded.
+        shutil.copy(self.packages["atomix-server"], self.debian.path("/tmp"))
+        self.apt("install", f"/tmp/{self.packages['atomix-server'].name}")
+        self.debian.run("dpkg", "--install", f"/tmp/{file.name}")
+        self.assertIn("lock", self.debian.run("atomix", "--help"))
+
     def apt(self, *command: str) -> str:
         return self.debian.run("apt-get", "-q", "-y", "--no-install-recommends", *command)
 

@@ -17,7 +17,7 @@ import unittest
 from pathlib import Path
 
 from notify_socket import NotifySocket
-from packages import SOURCE, WORK, configure, make_packages, start_command
+from packages import BUILD, SOURCE, WORK, configure, make_packages, start_command
 
 FOLDER = WORK / "unpacked"
 SERVER, LIBRARY = FOLDER / "atomix-server", FOLDER / "libatomix-dev"
@@ -56,6 +56,13 @@ class Contents(unittest.TestCase):
         config = (LIBRARY / "usr/lib/cmake/atomix/atomixConfig.cmake").read_text(encoding="utf-8")
         # One for each of those, and Threads, which is the C library's.
         self.assertEqual(config.count("find_dependency("), 8)
+
+    def test_the_simulator_has_neither_raft_nor_a_resource_type(self) -> None:
+        symbols = run("nm", "--demangle", BUILD / "tools/atomix-simulator")
+        self.assertIn("atomix::guest::", symbols)
+        for name in ("atomix::raft::core", "atomix::raft::log::", "atomix::resources::lock", "atomix::wire::", "atomix::sim::cluster"):
+            self.assertFalse(name in symbols, name)
+        self.assertIn("--system", run(FOLDER / "atomix-simulator/usr/bin/atomix", "sim", "--help"))
 
     def test_the_server_checks_before_an_upgrade(self) -> None:
         self.assertTrue(os.access(SERVER / "DEBIAN/preinst", os.X_OK))
