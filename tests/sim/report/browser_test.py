@@ -483,11 +483,12 @@ class OwnNodes(unittest.TestCase):
         self.assertNotRegex(text, r"(?i)\b(raft|replicas?|terms?|elections?|leaders?|entries|sessions?|committed)\b")
 
     def test_the_files_have_the_verdict(self):
-        for page in (self.lost, self.claim):
-            self.assertIn('"history" "not linearizable', (page.parent / "results.edn").read_text())
+        for page, history, code, said in ((self.lost, "not linearizable", 1, "was acknowledged before it began"),
+                                          (self.claim, "linearizable", 0, "valid")):
+            self.assertIn(f'"history" "{history}', (page.parent / "results.edn").read_text())
             checked = subprocess.run([SIM, "check", page.parent / "history.edn"], capture_output=True, text=True, timeout=100)
-            self.assertEqual(checked.returncode, 1, checked.stderr)
-            self.assertIn("was acknowledged before it began", checked.stdout)
+            self.assertEqual(checked.returncode, code, checked.stdout + checked.stderr)
+            self.assertIn(said, checked.stdout)
 
 
 class AnyHistory(unittest.TestCase):
