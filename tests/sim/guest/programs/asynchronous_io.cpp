@@ -59,6 +59,7 @@ void transfer(aio_context_t context, int file) {
   SHOW(run(context, request_for(IOCB_CMD_FSYNC, file)));
   SHOW(run(context, request_for(IOCB_CMD_FDSYNC, open(".", O_RDONLY))));
   SHOW(run(context, request_for(IOCB_CMD_PWRITE, file, nullptr, 1)) == -EFAULT);
+  // NOLINTNEXTLINE(clang-analyzer-unix.StdCLibraryFunctions): each error is shown, also EBADF
   SHOW(lseek(file, 0, SEEK_CUR));
   show_content(file);
 }

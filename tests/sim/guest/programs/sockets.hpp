@@ -73,10 +73,12 @@ inline ip_name name_of(int socket) {
 }
 
 inline int connect_to(int socket, ip_name name) {
+  // NOLINTNEXTLINE(clang-analyzer-unix.StdCLibraryFunctions): each error is shown, also EBADF
   return connect(socket, name.get(), name.size);
 }
 
 inline int bind_to(int socket, ip_name name) {
+  // NOLINTNEXTLINE(clang-analyzer-unix.StdCLibraryFunctions): each error is shown, also EBADF
   return bind(socket, name.get(), name.size);
 }
 

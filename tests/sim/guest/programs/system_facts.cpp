@@ -76,6 +76,7 @@ void use_system_facts() {
   SHOW(getpgid(1) >= 0 && getsid(1) >= 0);
   std::array<int, 2> ends{};
   SHOW(pipe(ends.data()) + fchmod(ends[0], 0600));
+  // NOLINTNEXTLINE(clang-analyzer-unix.StdCLibraryFunctions): each error is shown, also EBADF
   SHOW(fchmod(socket(AF_UNIX, SOCK_STREAM, 0), 0600));
 }
 
