@@ -81,6 +81,7 @@ PLANTED = [
     ("actors/a.cpp", "auto t = caf::actor_clock::clock_type::now(); auto u = steady_clock::now();\n", {"clock"}),
     ("actors/a.cpp", "std::cout << 1;\n", {"cout"}),
     ("tools/a.cpp", "std::string t{std::istreambuf_iterator<char>{f}, {}};\n", {"stream-iterator"}),
+    ("tools/a.cpp", "std::condition_variable_any pause;\n", {"stoppable-wait"}),
     ("tools/a.cpp", "bool f(json::parse_event_t e);\n", {"json-callback"}),
     ("net/a.cpp", "\n" * 401, {"size"}),
     ("net/a.hpp", "#pragma once\n" + "\n" * 301, {"size"}),

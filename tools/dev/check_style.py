@@ -168,6 +168,8 @@ BANS = [
         "actors/config/json_shape.hpp: with a callback, the parser's cost is quadratic"),
     Ban("stream-iterator", EVERYWHERE, ("tests/",), r"\bistreambuf_iterator\b",
         "std::getline or `<< file.rdbuf()`: with the iterator, a failed read throws"),
+    Ban("stoppable-wait", EVERYWHERE, (), r"\bcondition_variable_any\b",
+        "absl::Notification: with a stop token, libstdc++ may report a stop as a timeout"),
     Ban("cout", EVERYWHERE, ("command_line/", "tools/", "examples/"), r"std::cout\b", "a returned text, or a sink that is handed in"),
 ]
 # The functions of the Python tests that may sleep: the one that polls, those whose job is to delay, and that of a guest.

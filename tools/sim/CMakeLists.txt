@@ -3,7 +3,7 @@ atomix_find_sources(of_any_system *.cpp)
 atomix_find_sources(of_cluster cluster/*.cpp)
 list(REMOVE_ITEM of_any_system ${of_cluster} main.cpp)
 add_library(atomix_sim_commands OBJECT ${of_any_system})
-target_link_libraries(atomix_sim_commands PUBLIC atomix_command_line atomix_campaigns atomix_options Threads::Threads)
+target_link_libraries(atomix_sim_commands PUBLIC atomix_command_line atomix_campaigns atomix_options absl::synchronization Threads::Threads)
 atomix_compile_as(atomix_sim_commands program)
 
 add_executable(atomix-simulator main.cpp)

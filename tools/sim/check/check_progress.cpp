@@ -4,27 +4,24 @@
 #include "command_line/stopwatch.hpp"
 
 #include <absl/strings/str_format.h>
+#include <absl/time/time.h>
 
-#include <chrono>
-#include <condition_variable>
 #include <cstdio>
-#include <mutex>
 #include <utility>
 
 namespace atomix::tools {
 
 check_progress::check_progress(std::string name)
-    : name_(std::move(name)),
-      reporter_([this](const std::stop_token& stop) { report_until(stop); }) {}
+    : name_(std::move(name)), reporter_([this] { report_until_end(); }) {}
+
+check_progress::~check_progress() {
+  end_.Notify();
+}
 
 // It does not use std::cerr, which would flush the std::cout of the other thread.
-void check_progress::report_until(const std::stop_token& stop) const {
-  constexpr std::chrono::seconds period{10};
+void check_progress::report_until_end() const {
   const stopwatch watch;
-  std::mutex mutex;
-  std::unique_lock lock{mutex};
-  std::condition_variable_any pause;
-  while (!pause.wait_for(lock, stop, period, [&stop] { return stop.stop_requested(); })) {
+  while (!end_.WaitForNotificationWithTimeout(absl::Seconds(10))) {
     absl::FPrintF(
         stderr,
         "atomix check: %s: still %s after %.0f s, %d MiB read\n",
