@@ -89,8 +89,10 @@ class Run:
         self._suite.test("Workflow", lambda test: "workflow" in test.labels, "Full")
 
     def upgrade(self) -> None:
-        """a rolling upgrade from the last release, which it builds, and the way back"""
-        self.phases.run("Upgrade", ["tools/dev/check_upgrade", "--new", self._program()])
+        """a rolling upgrade from the last release, which it builds, and the way back; with and without TLS"""
+        command = ["tools/dev/check_upgrade", "--new", self._program()]
+        self.phases.run("Upgrade", command)
+        self.phases.run("Upgrade with TLS", [*command, "--tls"])
 
     def search(self) -> None:
         """ten minutes of search in our own server as a guest, half of them with an upgrade from the last release"""
