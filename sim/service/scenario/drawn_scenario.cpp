@@ -254,6 +254,8 @@ scenario draw_scenario(scenario_limits limits) {
     });
   }
   if (is_free) leave_gap(w.rng_for("gap"), limits.time, drawn.faults);
+  if (own_programs && !limits.plan && !limits.steps)
+    leave_gap_for_users(w.rng_for("gap"), limits.time, drawn.faults);
   draw_file_damage(w.rng_for("mending"), limits, {own_programs, quiet}, drawn);
   if (is_free && !quiet) add_aimed_faults(w.rng_for("aimed faults"), whole, drawn.faults);
   prng lasting = w.rng_for("lasting");

@@ -56,7 +56,7 @@ void leave_gap(prng rng, sim_duration time, fault_plan& plan) {
     open_gap(rng, time, usual_gap, plan);
 }
 
-void leave_gap_for_guests(prng rng, sim_duration time, fault_plan& plan) {
+void leave_gap_for_users(prng rng, sim_duration time, fault_plan& plan) {
   const sim_duration gap = std::min(usual_gap, time / 20 * 7);
   if (time > usual_gap && fills(plan, time, gap, only_delays_calls)) open_gap(rng, time, gap, plan);
 }

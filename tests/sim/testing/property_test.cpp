@@ -27,6 +27,16 @@ RC_GTEST_PROP(property, a_bank_is_linearizable_and_keeps_its_money, ()) {
   if (!r.ok()) RC_FAIL(r.text());
 }
 
+TEST(property, drawn_faults_leave_a_correct_type_enough_time_to_be_checked) {
+  simulated::options how;
+  how.runs = 60;
+  how.clients = 2;
+  how.directory = "";
+  const auto r = simulated::check(experiment_with<machine>, how);
+  EXPECT_TRUE(r.ok()) << r;
+  EXPECT_LE(r.inconclusive, 1U);
+}
+
 simulated::experiment with_a_limit() {
   simulated::experiment e;
   e.invariant<machine>("carol stays poor", [](const machine& m) {
