@@ -11,12 +11,20 @@
 #include "instrumentation/planted.hpp"
 #include "raft/base/check.hpp"
 
+#include <algorithm>
 #include <atomic>
+#include <chrono>
 #include <cstdint>
 #include <string>
 #include <utility>
 
 namespace atomix {
+namespace {
+
+constexpr std::chrono::milliseconds first_pause{250};
+constexpr std::chrono::milliseconds longest_pause{4'000};
+
+}  // namespace
 
 struct subscription::body : std::enable_shared_from_this<body> {
   std::shared_ptr<invoker> session;
@@ -30,9 +38,12 @@ struct subscription::body : std::enable_shared_from_this<body> {
   listener_id notices{};
   promise<void> ready;
   std::atomic<bool> has_ended = false;
-  // Only the session's thread uses these three.
-  index_t registered_at;  // none: it is not registered
-  bool lost = false;      // the registration ended with its session, or there was no session
+  std::atomic<session_state> state_of_session = session_state::connecting;
+  std::atomic<std::uint64_t> registrations = 0;  // that were begun
+  // Only the session's thread uses these four.
+  std::chrono::milliseconds pause = first_pause;  // before a refused registration is repeated
+  index_t registered_at;                          // none: it is not registered
+  bool lost = false;  // the registration ended with its session, or there was no session
   std::uint64_t gaps = 0;
   std::shared_ptr<resources::loss_notifier<std::uint64_t>> missed;
   listening missed_listener;
@@ -63,6 +74,7 @@ struct subscription::body : std::enable_shared_from_this<body> {
   // Registers the listener. `has_gap` says that events may have been missed before. They may also
   // be missed if the command has to be repeated, because later calls overtake it.
   void listen(bool has_gap) {
+    ++registrations;
     const auto tries = std::make_shared<std::uint64_t>(0);
     const std::weak_ptr<body> weak = weak_from_this();
     resources::call_with_retry(
@@ -92,14 +104,39 @@ struct subscription::body : std::enable_shared_from_this<body> {
   }
 
   void on_reply(const absl::StatusOr<outcome>& reply, bool has_gap) {
-    const absl::Status& how = reply.status();
-    if (how.ok()) registered_at = reply->index;
-    if (absl::IsPermissionDenied(how)) return deny(how);
-    // No session was opened in time, so no expiry follows that would cause another try.
-    if (resources::is_without_session(how) && !planted(bug::subscription_gives_up)) lost = true;
-    if (!how.ok() || !has_gap) return;
+    if (!reply.ok()) return on_refusal(reply.status());
+    registered_at = reply->index;
+    pause = first_pause;
+    if (!has_gap) return;
     missed->hold(++gaps);
     missed->lose();
+  }
+
+  // Each error leads to another try or ends the subscription, so that it is never deaf in silence.
+  void on_refusal(const absl::Status& why) {
+    if (absl::IsPermissionDenied(why)) return deny(why);
+    if (is_cancelled()) return;
+    const session_state now = state_of_session;
+    const bool has_session = now == session_state::connected || now == session_state::suspended;
+    // If no session was opened in time, no expiry follows that would cause another try.
+    if ((!has_session || resources::is_without_session(why))
+        && !planted(bug::subscription_gives_up))
+      lost = true;
+    if (!has_session) return;
+    const bool may_pass = resources::is_outage(why) || absl::IsResourceExhausted(why);
+    if (may_pass) return listen_later();
+    deny(why);
+  }
+
+  // A registration in the next session may come first.
+  void listen_later() {
+    session->call_after(pause, [weak = weak_from_this(), refused = registrations.load()] {
+      const auto self = weak.lock();
+      if (!self || self->registrations != refused) return;
+      self->lost = false;
+      self->listen(true);
+    });
+    pause = std::min(2 * pause, longest_pause);
   }
 
   void on_event(index_t index, std::string_view event) {
@@ -126,6 +163,7 @@ struct subscription::body : std::enable_shared_from_this<body> {
   }
   // The listener ends with an expired session, so it is registered again in the next one.
   void on_state(session_state state) {
+    state_of_session = state;
     if (state == session_state::expired) {
       lost = true;
       registered_at = {};
@@ -189,7 +227,8 @@ void subscription::cancel() {
 }
 
 bool subscription::is_active() const {
-  return body_ != nullptr && !body_->is_cancelled();
+  return body_ != nullptr && !body_->is_cancelled()
+         && body_->state_of_session != session_state::closed;
 }
 
 future<void> subscription::ready() const {

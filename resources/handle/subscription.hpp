@@ -26,7 +26,8 @@ struct listen_operations {
 /// Keeps a listener registered with a resource.
 /// It ends on destruction or with `cancel`. If the session expires and the client opens the next
 /// one, it listens again there: events in between are lost, and `on_missed` is called. Deleting the
-/// resource ends it too, and `on_deleted` is called. So does the loss of access, with `on_denied`.
+/// resource ends it too, and `on_deleted` is called. So does the loss of access, or a
+/// refusal that another try would not change, with `on_denied`.
 ///
 /// May be destroyed on any thread. A listener call that is already running may still finish.
 class subscription {
@@ -48,11 +49,14 @@ class subscription {
 
   /// Ends the subscription, and does not wait for the cluster. Further calls do nothing.
   void cancel();
-  /// False once it is cancelled, its resource is deleted, or access is denied.
+  /// False once it is cancelled, its resource is deleted, it is refused, or its client is closed.
   [[nodiscard]] bool is_active() const;
   /// Ready when the listener is registered: it gets every later change. Requires: not cancelled.
   /// Errors: aborted, unavailable – the session expired, or the cluster is out of reach. It is then
   ///         registered in the next session, and `on_missed` is called.
+  ///         resource_exhausted – the cluster lacks space. It is registered once there is room, and
+  ///         `on_missed` is called.
+  ///         Any other error ends the subscription: see `on_denied`.
   [[nodiscard]] future<void> ready() const;
   /// Calls `listener` when events may have been missed: the session expired and a new session
   /// replaced it, or the registration was delayed. The subscription is already active again, so
@@ -63,8 +67,8 @@ class subscription {
   /// Calls `listener` when the resource is deleted, after its last events. To go on, subscribe
   /// again. Otherwise as `on_missed`.
   void on_deleted(std::function<void()> listener) const;
-  /// Calls `listener` with the error when an access rule ends the subscription, or refuses it.
-  /// Otherwise as `on_deleted`.
+  /// Calls `listener` with the error when an access rule ends the subscription, or when the cluster
+  /// refuses it, as for a name of another type. Otherwise as `on_deleted`.
   void on_denied(std::function<void(const absl::Status&)> listener) const;
 
  private:
