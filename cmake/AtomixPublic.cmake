@@ -84,6 +84,7 @@ set(ATOMIX_PUBLIC_HEADERS
     resources/machine/contexts.hpp
     resources/machine/failed_commands.hpp
     resources/machine/holder.hpp
+    resources/machine/hook_check.hpp
     resources/machine/key_range.hpp
     resources/machine/listeners.hpp
     resources/machine/machine.hpp

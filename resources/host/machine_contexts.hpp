@@ -59,6 +59,7 @@ class run_context final : public commit_context {
     reply.code = status.code();
     reply.error = std::string(status.message().data(), status.message().size());
   }
+  [[nodiscard]] bool has_answer() const override { return answered_; }
   void publish(session_id to, std::string event) override {
     if (!shares_events_) return results_->events.push_back({mark_.index, to, std::move(event)});
     if (last_event_.view() != event) last_event_ = shared_bytes{std::move(event)};
@@ -121,7 +122,10 @@ class ask_context final : public query_context {
   }
 
   [[nodiscard]] type_version version() const override { return version_; }
-  [[nodiscard]] log_time now() const override { return now_; }
+  [[nodiscard]] log_time now() const override {
+    has_read_time_ = true;
+    return now_;
+  }
   [[nodiscard]] session_id session() const override { return session_; }
   void reply(const google::protobuf::MessageLite& result) override {
     const std::size_t size = result.ByteSizeLong();
@@ -135,11 +139,15 @@ class ask_context final : public query_context {
     result_.code = status.code();
     result_.error = std::string(status.message().data(), status.message().size());
   }
+  [[nodiscard]] bool has_answer() const override { return answered_; }
   void wait(const key_range& range) override {
     result_.awaited = std::make_shared<key_range>(range);
   }
   [[nodiscard]] std::optional<std::uint64_t> first_touch() const override { return first_touch_; }
-  [[nodiscard]] query_result take() { return std::move(result_); }
+  [[nodiscard]] query_result take() {
+    result_.has_read_time = has_read_time_;
+    return std::move(result_);
+  }
 
  private:
   session_id session_;
@@ -148,6 +156,7 @@ class ask_context final : public query_context {
   std::optional<std::uint64_t> first_touch_;
   query_result result_;
   bool answered_ = false;
+  mutable bool has_read_time_ = false;
 };
 
 }  // namespace atomix::resources

@@ -10,9 +10,11 @@
 #include "resources/machine/revocation.hpp"
 #include "resources/machine/versions.hpp"
 
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace atomix::resources {
@@ -90,6 +92,20 @@ class machine_facts : public machine_host {
                                          : keys_in(typename M::commands{}, operation);
   }
 
+  [[nodiscard]] std::vector<listed_message> messages() const override {
+    std::vector<listed_message> all;
+    list(all, "command ", typename M::commands{});
+    list(all, "query ", queries_of<M>{});
+    if constexpr (requires { typename M::events; }) {
+      const std::size_t first = all.size();
+      list(all, "event ", typename M::events{});
+      // A machine does not say which version has added an event.
+      for (std::size_t i = first; i < all.size(); ++i)
+        all[i].since = version_of<M>;
+    }
+    return all;
+  }
+
  protected:
   template <class... Messages>
   static std::string name_of(op_list<Messages...> /*list*/, std::string_view operation) {
@@ -98,6 +114,29 @@ class machine_facts : public machine_host {
   }
 
  private:
+  template <class... Messages>
+  static void list(
+      std::vector<listed_message>& all,
+      [[maybe_unused]] std::string_view kind,
+      op_list<Messages...> /*list*/) {
+    [[maybe_unused]] std::size_t position = 0;
+    (all.push_back(describe<Messages>(std::string{kind} + std::to_string(position++))), ...);
+  }
+  template <class Message>
+  static listed_message describe(std::string place) {
+    const Message& message = Message::default_instance();
+    listed_message made{
+        std::move(place),
+        std::string{message.GetTypeName()},
+        {},
+        detail::first_version<M, Message>()};
+    if constexpr (was_renamed<M, Message>) {
+      for (const auto& name : M::former_names(message))
+        made.former_names.emplace_back(name);
+    }
+    return made;
+  }
+
   template <class... Operations>
   static std::optional<used_keys> keys_in(
       [[maybe_unused]] op_list<Operations...> list, [[maybe_unused]] std::string_view operation) {

@@ -111,6 +111,7 @@ struct query_result {
   std::string result;
   bool has_thrown = false;
   std::shared_ptr<const key_range> awaited = {};  ///< see `query_context::wait`
+  bool has_read_time = false;                     ///< the machine has called `query_context::now`
 };
 
 /// Adds the resource's name, which the host does not know, to the texts about exceptions.
@@ -125,6 +126,14 @@ void name_failures(query_result& result, std::string_view resource);
 enum class revocation_support : std::uint8_t { none, withholds_events, ends_waits };
 
 enum class operation_kind : std::uint8_t { command, query };
+
+/// A command, query or event of a type.
+struct listed_message {
+  std::string place;  ///< such as "command 0"
+  std::string name;   ///< with its package
+  std::vector<std::string> former_names;
+  type_version since = 0;  ///< a version that certainly has it
+};
 
 class machine_host {
  public:
@@ -217,6 +226,7 @@ class machine_host {
       operation_kind /*kind*/, std::string_view /*operation*/) const {
     return 0;
   }
+  [[nodiscard]] virtual std::vector<listed_message> messages() const { return {}; }
   /// Makes the host behave like this version instead of `own_version`, until a task upgrades it.
   /// Requires: nothing was run or loaded here.
   virtual void begin_at(type_version /*version*/) {}

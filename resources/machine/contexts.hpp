@@ -46,6 +46,8 @@ class commit_context {
   virtual void reply(const google::protobuf::MessageLite& result) = 0;
   /// Answers with an error. The machine must not have changed its state.
   virtual void fail(const absl::Status& status) = 0;
+  /// Whether `reply` or `fail` was called.
+  [[nodiscard]] virtual bool has_answer() const { return false; }
 
   /// Sends `event` (encoded, see `encode_op`) to a session, after the answer to what caused it.
   /// A session that is gone is ignored: a dead listener never breaks a write. A session that is
@@ -84,7 +86,8 @@ class query_context {
   query_context& operator=(const query_context&) = delete;
   virtual ~query_context() = default;
 
-  /// The log time of the state that is read.
+  /// The log time of the state that is read: all timers that are due by then have fired. In an
+  /// atomic query it is at most a heartbeat old. On a quiet cluster that costs a log entry.
   [[nodiscard]] virtual log_time now() const = 0;
   /// The session that sent the query.
   [[nodiscard]] virtual session_id session() const = 0;
@@ -95,6 +98,8 @@ class query_context {
   virtual void reply(const google::protobuf::MessageLite& result) = 0;
   /// Answers with an error, in place of `reply`.
   virtual void fail(const absl::Status& status) = 0;
+  /// Whether `reply` or `fail` was called.
+  [[nodiscard]] virtual bool has_answer() const { return false; }
 
   /// Holds the reply back until a command touches a key of the range, for at most a second. Then
   /// the query is asked once more, and that reply is sent. So always reply, too.

@@ -17,6 +17,7 @@
 #include "raft/base/ids.hpp"
 
 #include <absl/status/status.h>
+#include <absl/status/statusor.h>
 #include <google/protobuf/io/coded_stream.h>
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 #include <google/protobuf/message_lite.h>
@@ -33,7 +34,8 @@
 namespace atomix::resources {
 
 /// The Protobuf messages that are a machine's commands, queries or events.
-/// Positions in these lists are on disk and on the wire: only add at the end.
+/// Positions in these lists are on disk and on the wire: only add at the end. The cluster records
+/// the name at each position, and a member with another name there does not start.
 template <class... Messages>
 struct op_list {
   static constexpr std::size_t size = sizeof...(Messages);  ///< at most 255
@@ -131,31 +133,57 @@ struct query_list<M> {
 template <class M>
 using queries_of = typename query_list<M>::type;
 
-/// The error that `call` returns, as a `Status` or `StatusOr`; otherwise ok.
-template <class Call>
-[[nodiscard]] absl::Status status_returned_by(const Call& call) {
-  if constexpr (std::is_same_v<decltype(call()), absl::Status>) {
-    return call();
-  } else if constexpr (requires { absl::Status{call().status()}; }) {
-    return call().status();
-  } else {
+namespace detail {
+
+template <class T>
+concept message = std::derived_from<T, google::protobuf::MessageLite>;
+template <class T>
+inline constexpr bool is_message_or_error = false;
+template <message T>
+inline constexpr bool is_message_or_error<absl::StatusOr<T>> = true;
+
+/// What `apply` and `query` may return.
+template <class Returned, class T = std::remove_cvref_t<Returned>>
+concept answer =
+    std::is_void_v<T> || std::same_as<T, absl::Status> || message<T> || is_message_or_error<T>;
+
+/// Makes `call`, and sends the reply that it returns, unless it has answered through `context`.
+/// Returns its error, if any.
+template <class Context, class Call>
+[[nodiscard]] absl::Status send_returned_reply(Context& context, const Call& call) {
+  using returned = std::remove_cvref_t<decltype(call())>;
+  if constexpr (std::is_void_v<returned>) {
     call();
-    return absl::OkStatus();
+  } else if constexpr (std::same_as<returned, absl::Status>) {
+    return call();
+  } else if constexpr (message<returned>) {
+    const auto& reply = call();
+    if (!context.has_answer()) context.reply(reply);
+  } else {
+    static_assert(is_message_or_error<returned>, "apply() or query() returns no answer");
+    const auto& reply = call();
+    if (!reply.ok()) return reply.status();
+    if (!context.has_answer()) context.reply(*reply);
   }
+  return absl::OkStatus();
 }
 
-/// Calls the machine's `apply`, and returns its error, if any. As a template, it lets code compile
-/// for a machine without commands.
+}  // namespace detail
+
+/// Calls the machine's `apply`, sends the reply that it returns, and returns its error, if any. As
+/// a template, it lets code compile for a machine without commands.
 template <class M, class Command>
 [[nodiscard]] absl::Status apply_to_machine(
     M& machine, commit_context& context, const Command& command) {
-  return status_returned_by([&] { return machine.apply(context, command); });
+  return detail::send_returned_reply(
+      context, [&]() -> decltype(auto) { return machine.apply(context, command); });
 }
-/// Calls the machine's `query`, and returns its error, if any.
+/// Like `apply_to_machine`, for the machine's `query`.
 template <class M, class Query>
 [[nodiscard]] absl::Status query_machine(
     const M& machine, query_context& context, const Query& question) {
-  return status_returned_by([&] { return machine.query(context, question); });
+  return detail::send_returned_reply(
+      context, [&]() -> decltype(auto) { return machine.query(context, question); });
 }
 
 /// Optional: `void on_session_closed(commit_context&, session_id)`, for each session that ends and
@@ -205,6 +233,12 @@ concept has_read_commands = requires { typename M::read_commands; };
 template <class M>
 concept has_freeing_commands = requires { typename M::freeing_commands; };
 
+/// Optional, for a message that was renamed, or whose package was:
+///
+///   static std::vector<std::string> former_names(const Message&) { return {"old.Name"}; }
+template <class M, class Message>
+concept was_renamed = requires(const Message& message) { M::former_names(message); };
+
 /// Whether the encoded `operation` of `Commands` is one of `Some`.
 template <class Commands, class... Some>
 [[nodiscard]] bool is_one_of(op_list<Some...>, std::string_view operation) {
@@ -226,11 +260,12 @@ concept walks_state = requires(const M& m, state_walk& walk) { m.walk(walk); };
 
 /// The requirements on a machine, apart from one `apply` per command and one `query` per query:
 ///
-///   void apply(commit_context&, const Command&);
-///   void query(query_context&, const Query&) const;
+///   Reply apply(commit_context&, const Command&);
+///   Reply query(query_context&, const Query&) const;
 ///
-/// (both may return an `absl::Status` instead: an error fails the call, unless it has an answer)
-/// and its state, see `resources/state/state.hpp`:
+/// Both return a Protobuf message, an `absl::StatusOr` of one, an `absl::Status` or nothing. An
+/// answer that they have given through their context takes precedence.
+/// For its state, see `resources/state/state.hpp`:
 ///
 ///   auto state() { return std::tie(...); }
 ///

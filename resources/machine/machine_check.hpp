@@ -3,13 +3,14 @@
 /// Internal: installed only because other headers need it.
 #pragma once
 
+#include "resources/machine/hook_check.hpp"
 #include "resources/machine/machine.hpp"
-#include "resources/machine/revocation.hpp"
 #include "resources/machine/versions.hpp"
 #include "resources/state/state_check.hpp"
 
 #include <algorithm>
 #include <concepts>
+#include <utility>
 
 namespace atomix::resources {
 namespace detail {
@@ -26,6 +27,15 @@ struct needs_query {
   static constexpr bool holds = Claim;
 };
 
+template <class Operation, class Returned>
+struct returns_answer {
+  static constexpr bool holds = answer<Returned>;
+  static_assert(
+      holds,
+      "apply() and query() must return a Protobuf message, an absl::StatusOr of one, an "
+      "absl::Status or nothing.");
+};
+
 template <class M, class Operation>
 concept applies = requires(M& m, commit_context& context, const Operation& operation) {
   m.apply(context, operation);
@@ -35,12 +45,31 @@ concept answers = requires(const M& m, query_context& context, const Operation& 
   m.query(context, operation);
 };
 
+template <class M, class Operation>
+constexpr bool check_apply() {
+  if constexpr (applies<M, Operation>) {
+    using returned = decltype(std::declval<M&>().apply(
+        std::declval<commit_context&>(), std::declval<const Operation&>()));
+    return returns_answer<Operation, returned>::holds;
+  }
+  return false;
+}
+template <class M, class Operation>
+constexpr bool check_query() {
+  if constexpr (answers<M, Operation>) {
+    using returned = decltype(std::declval<const M&>().query(
+        std::declval<query_context&>(), std::declval<const Operation&>()));
+    return returns_answer<Operation, returned>::holds;
+  }
+  return false;
+}
+
 template <class M, class Commands = typename M::commands, class Queries = queries_of<M>>
 inline constexpr bool has_handlers = false;
 template <class M, class... Commands, class... Queries>
 inline constexpr bool has_handlers<M, op_list<Commands...>, op_list<Queries...>> =
-    (needs_apply<Commands, applies<M, Commands>>::holds && ...)
-    && (needs_query<Queries, answers<M, Queries>>::holds && ...);
+    ((needs_apply<Commands, applies<M, Commands>>::holds && check_apply<M, Commands>()) && ...)
+    && ((needs_query<Queries, answers<M, Queries>>::holds && check_query<M, Queries>()) && ...);
 
 template <class M, class List>
 inline constexpr bool is_in_order_of_versions = [] {
@@ -62,27 +91,6 @@ constexpr auto examine_state() {
     return no_state_problem{};
   }
 }
-
-struct hook_names {
-  int on_session_closed, on_timer, on_upgrade, on_revoked, migrate;
-};
-template <class M>
-struct with_hook_names : std::conditional_t<std::is_final_v<M>, op_list<>, M>, hook_names {};
-
-// A hook that is private, or has other parameters, would never be called. If M has a member of
-// that name, the name is ambiguous in `Both`.
-template <class M, class Both = with_hook_names<M>>
-inline constexpr bool has_usable_hooks =
-    (hears_closings<M> || requires { &Both::on_session_closed; })
-    && (hears_revocations<M> || requires { &Both::on_revoked; })
-    && (hears_timers<M> || requires { &Both::on_timer; })
-    && (hears_upgrades<M> || requires { &Both::on_upgrade; });
-
-// True if M has `migrate` but no `earlier`. Only for a machine with versions: in others, `migrate`
-// may mean something else.
-template <class M, class Both = with_hook_names<M>>
-inline constexpr bool lacks_earlier =
-    version_of<M> != 0 && !has_earlier<M> && !requires { &Both::migrate; };
 
 template <class M>
 constexpr bool check_earlier();
@@ -107,11 +115,7 @@ constexpr bool check_machine() {
         is_in_order,
         "Added operations must stand at the end of 'commands' and 'queries', in the order of their "
         "versions, and the machine's 'version' must be at least as high.");
-    static_assert(
-        detail::has_usable_hooks<M>,
-        "A hook is private, or has other parameters than on_session_closed(commit_context&, "
-        "session_id), on_revoked(commit_context&, session_id), "
-        "on_timer(commit_context&, timer_key) or on_upgrade(commit_context&).");
+    static_cast<void>(sizeof(detail::hook_report<M>));
     return found::fault == detail::state_fault::none && detail::has_handlers<M> && is_in_order
            && detail::check_earlier<M>();
   }

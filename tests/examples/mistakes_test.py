@@ -47,6 +47,12 @@ MISTAKES = {
     "migration with a status": ("struct old : base {" + STATE + "}; using earlier = old; static constexpr unsigned version = 1;"
                                 "absl::Status migrate(commit_context&, const earlier&);" + STATE, "needs 'void migrate"),
     "hook": ("void on_timer(timer_key) {}" + STATE, "A hook is private"),
+    "private on_deleted": (STATE + "private: void on_deleted(commit_context&) {}", "A hook is private"),
+    "private on_loaded": (STATE + "private: void on_loaded() {}", "A hook is private"),
+    "misspelt hook": ("void on_session_close(commit_context&, atomix::session_id) {}" + STATE, "misspelt hook"),
+    "returned number": ("int apply(commit_context&, const Put&) { return 1; }" + STATE, "must return a Protobuf message"),
+    "returned text": ("using queries = op_list<Get>; absl::StatusOr<std::string> query(query_context&, const Get&) const;" + STATE,
+                      "must return a Protobuf message"),
 }
 
 

@@ -96,6 +96,19 @@ struct release_2 {
   std::string sum = "0";
 };
 
+/// Answers `Get` with the log time.
+struct clock_release : release_0 {
+  void query(query_context& c, const messages::Get&) const {
+    c.reply(current(static_cast<std::int64_t>(c.now().value())));
+  }
+};
+
+/// `release_1` with a mistake: its commands have changed places.
+struct swapped_release : release_1 {
+  using commands = op_list<messages::Set, messages::Add>;
+  using added = op_list<>;
+};
+
 inline std::string addition(std::int64_t delta) {
   messages::Add op;
   op.set_delta(delta);

@@ -67,6 +67,7 @@ class model_commit final : public resources::commit_context {
   [[nodiscard]] session_id session() const override { return caller_; }
   void reply(const google::protobuf::MessageLite& result) override { answer_.take(result); }
   void fail(const absl::Status&) override { answer_.failed = true; }
+  [[nodiscard]] bool has_answer() const override { return answer_.failed || answer_.has_reply; }
   void publish(session_id, std::string) override {}
   void schedule(resources::timer_key, log_time) override { answer_.wants_time = true; }
   void cancel(resources::timer_key) override {}
@@ -84,6 +85,7 @@ class model_query final : public resources::query_context {
   [[nodiscard]] session_id session() const override { return caller_; }
   void reply(const google::protobuf::MessageLite& result) override { answer_.take(result); }
   void fail(const absl::Status&) override { answer_.failed = true; }
+  [[nodiscard]] bool has_answer() const override { return answer_.failed || answer_.has_reply; }
 
  private:
   model_answer& answer_;
