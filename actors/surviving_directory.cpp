@@ -7,6 +7,7 @@
 #include "actors/assembly/snapshot_backup.hpp"
 #include "actors/rules/cluster_note.hpp"
 #include "actors/rules/format_1.hpp"
+#include "actors/rules/message_record.hpp"
 #include "actors/rules/missing_features.hpp"
 #include "actors/rules/refused_command.hpp"
 #include "actors/rules/replica_start.hpp"
@@ -199,8 +200,9 @@ raft::entry surviving_directory::last() const {
   return {log_.start.id, raft::entry_kind::time, log_.start.time, {}};
 }
 
-// Without its machine, the replay would drop the commands of a type.
+// Without its machine, the replay would drop the commands of a type, or misread them.
 absl::Status surviving_directory::check_types() const {
+  if (auto s = message_record{machines_}.check(members_); !s.ok()) return s;
   log::Entry decoded;
   for (const raft::entry& e : log_.entries) {
     if (e.kind != raft::entry_kind::command) continue;

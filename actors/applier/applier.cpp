@@ -3,11 +3,11 @@
 
 #include "actors/applier/applier_queries.hpp"
 #include "actors/applier/applier_view.hpp"
+#include "actors/applier/free_memory.hpp"
 #include "actors/applier/resource.hpp"
 #include "actors/applier/slice_hashing.hpp"
 #include "actors/base/alarm.hpp"
 #include "actors/base/exceptions.hpp"
-#include "actors/base/free_memory.hpp"
 #include "actors/base/on_disk.hpp"
 #include "actors/rules/session_token.hpp"
 
@@ -19,6 +19,7 @@
 
 #include <absl/strings/str_cat.h>
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -107,16 +108,13 @@ void show_state(const applier_state& s) {
   s.world.observer->applied_to(s.role.self, s.log.summary(), all);
 }
 
-void report_applied(applier_self self, std::vector<session_id> overdue) {
-  const log_applier& log = self->state.log;
-  self->send(
-      self->state.actors.node,
-      applied_upto{
-          log.applied(),
-          log.next_deadline(),
-          std::move(overdue),
-          log.changed(),
-          log.table().awaited_time_of_day()});
+// Returns the earliest log time that a session, timer or query waits for; none if none waits.
+log_time next_wanted_time(const applier_state& s) {
+  const log_time deadline = s.log.next_deadline();
+  const log_time now = s.log.reached().time;
+  if (s.wanted_time <= now) return deadline;
+  // A deadline that has passed causes no entry.
+  return deadline <= now ? s.wanted_time : std::min(deadline, s.wanted_time);
 }
 
 void finish_run(applier_self self) {
@@ -231,7 +229,7 @@ void continue_from(applier_self self, decoded_snapshot& snapshot) {
   if (s.world.observer != nullptr) s.world.observer->loaded_snapshot(s.role.self, s.log.applied());
   show_state(s);
   publish_access(self);
-  report_applied(self, {});
+  report_applied(self);
 }
 
 applier_view view_of_applier(const applier_state& s, const view_request& wanted) {
@@ -301,6 +299,18 @@ void on_encoded(applier_self self, part_encoded& in) {
 }
 
 }  // namespace
+
+void report_applied(applier_self self, std::vector<session_id> overdue) {
+  const log_applier& log = self->state.log;
+  self->send(
+      self->state.actors.node,
+      applied_upto{
+          log.applied(),
+          next_wanted_time(self->state),
+          std::move(overdue),
+          log.changed(),
+          log.table().awaited_time_of_day()});
+}
 
 applier_actor::behavior_type applier(
     applier_self self, const world& world, const applier_parts& parts) {

@@ -59,6 +59,7 @@ struct applier_state {
   std::uint64_t member_reads = 0;
   std::uint64_t reads = 0;
   index_t asked_for_commit;  // the highest index whose commit it asked for, because a query waits
+  log_time wanted_time;      // the latest one that a query has waited for
   std::shared_ptr<direct_reads::answering> direct;
   std::tuple<term_t, index_t, bool> published_access;  // term, last change of the rules, version 1
 };
@@ -79,5 +80,7 @@ struct applier_parts {
 using applier_self = applier_actor::stateful_pointer<applier_state>;
 applier_actor::behavior_type applier(
     applier_self self, const world& world, const applier_parts& parts);
+/// Tells the node how far the log is applied, and which log time is needed next.
+void report_applied(applier_self self, std::vector<session_id> overdue = {});
 
 }  // namespace atomix::actors

@@ -24,15 +24,37 @@ bool is_slice_used_up(caf::actor_clock::duration_type spent) {
   return spent >= work_slice;
 }
 
+// Log time moves only with entries. So the query waits for the next one, which the leader writes if
+// nobody else does.
+void await_time(applier_self self, query_order&& q, log_time wanted) {
+  auto& s = self->state;
+  q.awaits_time = true;
+  query_orders again;
+  again.queries.push_back(std::move(q));
+  s.queries.add(std::move(again));
+  if (wanted <= s.wanted_time) return;
+  s.wanted_time = wanted;
+  report_applied(self);
+}
+
+void decline(query_answer& answer, const char* why) {
+  answer.result = {absl::StatusCode::kFailedPrecondition, why, {}};
+  answer.is_declined = true;
+}
+
 // A client soon gives up on a silent member, so only the leader lets a query wait.
 void add_answer(applier_self self, query_order& q, query_answer&& done, query_answers& out) {
   auto& s = self->state;
   if (s.world.observer != nullptr) s.world.observer->answered_query();
+  if (done.result.has_read_time && q.is_atomic) {
+    const std::optional<log_time> wanted = q.current_from;
+    if (wanted && s.log.reached().time < *wanted) return await_time(self, std::move(q), *wanted);
+    if (!wanted && q.reader) decline(done, "only the leader knows the current log time");
+  }
   if (done.result.has_thrown) report_failures(s, {{done.index, done.result.error}});
   if (done.result.awaited != nullptr && q.wait == 0) {
     if (!q.reader) return s.parked.add(std::move(q), *done.result.awaited, now_ms(self));
-    done.result = {absl::StatusCode::kFailedPrecondition, "only the leader lets a query wait", {}};
-    done.is_declined = true;
+    decline(done, "only the leader lets a query wait");
   }
   if (!done.is_declined) ++s.reads;
   out.answers.push_back(std::move(done));
@@ -92,7 +114,7 @@ void answer_next(applier_self self, query_answers& out) {
   auto& s = self->state;
   auto taken = s.turns.take();
   query_order& q = taken.front();
-  if (q.wait != 0) s.parked.end_wait(q);
+  if (!std::exchange(q.awaits_time, false) && q.wait != 0) s.parked.end_wait(q);
   query_answer answer;
   const auto host = prepare_answer(self, q, answer);
   const log_time now = s.log.reached().time;
@@ -143,6 +165,7 @@ void forget_queries(applier_state& s) {
   s.turns.clear();
   s.parked = {};
   s.wants_answer = false;
+  s.wanted_time = {};
 }
 
 void forget_queries(applier_state& s, net::connection_id connection) {
@@ -185,7 +208,10 @@ void finish_query(applier_self self, query_done done) {
   auto& s = self->state;
   s.phase.end_answering();
   query_answers out;
-  if (!s.wants_answer) done.answer.result.awaited = nullptr;
+  if (!s.wants_answer) {
+    done.answer.result.awaited = nullptr;
+    done.answer.result.has_read_time = false;
+  }
   add_answer(self, done.query, std::move(done.answer), out);
   if (s.wants_answer) self->send(s.actors.gateway, std::move(out));
   if (!s.log.has_backlog()) return;

@@ -12,6 +12,7 @@ namespace {
 // A session reads its own writes: its earlier commands are applied first, unless it has ended.
 bool waits_for_log(const log_applier& state, index_t read_index, const query_order& q) {
   if (state.applied() < read_index || state.applied() < q.seen) return true;
+  if (q.awaits_time && q.current_from > state.reached().time) return true;
   // A session's id is the index of the entry that opens it.
   if (q.after_sequence != 0 && state.applied() < index_t{q.session.value()}) return true;
   return state.sessions().is_in_use(q.session)

@@ -33,6 +33,7 @@ absl::Status read_query(const net::query_request& r, query_order& out) {
                              && what.caller == resources::access::member_principal;
   if (out.type == resources::access::type_with_callers || is_for_logins) out.caller = what.caller;
   out.own_after = index_t{what.own_after};
+  out.is_atomic = r.consistency == wire::ATOMIC;
   if (r.consistency == wire::SEQUENTIAL) out.seen = index_t{r.seen_index};
   if (r.consistency == wire::SEQUENTIAL || r.consistency == wire::ATOMIC)
     out.after_sequence = r.after_sequence;
@@ -60,8 +61,9 @@ void send_to_applier(gateway_self self, query_order&& order, bool needs_read_ind
 }
 
 // Requires: the query is in flight.
-void forward_query(gateway_self self, query_order&& order, bool is_atomic) {
+void forward_query(gateway_self self, query_order&& order) {
   auto& s = self->state;
+  const bool is_atomic = order.is_atomic;
   auto [wanted, refusal] = s.features.check(
       s.setup.registry, order.type, resources::operation_kind::query, order.operation);
   if ((!wanted.empty() || !refusal.empty()) && !s.leads()) {
@@ -74,8 +76,8 @@ void forward_query(gateway_self self, query_order&& order, bool is_atomic) {
     return;
   }
   if (!wanted.empty()) {
-    return await_features(self, std::move(wanted), [self, order = std::move(order), is_atomic] {
-      if (self->state.reads.is_in_flight(order)) forward_query(self, query_order{order}, is_atomic);
+    return await_features(self, std::move(wanted), [self, order = std::move(order)] {
+      if (self->state.reads.is_in_flight(order)) forward_query(self, query_order{order});
     });
   }
   if (planted(bug::seen_index_ignored) && s.leads()) order.seen = {};
@@ -102,9 +104,9 @@ void use_lease(const read_lease& lease, query_order& order) {
   order.lease_end_ms = lease.end_ms();
 }
 
-void forward_at_member(gateway_self self, query_order&& order, bool is_atomic) {
+void forward_at_member(gateway_self self, query_order&& order) {
   auto& s = self->state;
-  if (planted(bug::follower_skips_read_index)) is_atomic = false;
+  const bool is_atomic = !planted(bug::follower_skips_read_index) && order.is_atomic;
   // etcd's clients expect reads without a quorum, and there is no rule that could be outdated.
   const bool is_for_open_port = !order.caller.empty() && !s.access.guard().rules.are_on();
   if (!s.setup.tls || is_for_open_port) return send_to_applier(self, std::move(order), is_atomic);
@@ -154,9 +156,9 @@ absl::Status handle_query(
   if (!*is_new) {
     sometimes(probe::request_repeated);
   } else if (r.at_member) {
-    forward_at_member(self, std::move(order), r.consistency == wire::ATOMIC);
+    forward_at_member(self, std::move(order));
   } else {
-    forward_query(self, std::move(order), r.consistency == wire::ATOMIC);
+    forward_query(self, std::move(order));
   }
   return absl::OkStatus();
 }

@@ -45,8 +45,11 @@ void on_inbound(gateway_self self, const inbound& in) {
 
 void on_granted(gateway_self self, const read_granted& granted) {
   for (const raft::read_grant& grant : granted.grants) {
-    if (auto queries = self->state.reads.finish_read(grant.id, grant.index, self->clock().now()))
-      self->send(self->state.actors.applier, query_orders{grant.index, std::move(*queries)});
+    auto queries = self->state.reads.finish_read(grant.id, grant.index, self->clock().now());
+    if (!queries) continue;
+    for (query_order& each : *queries)
+      each.current_from = granted.current_from;
+    self->send(self->state.actors.applier, query_orders{grant.index, std::move(*queries)});
   }
 }
 

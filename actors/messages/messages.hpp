@@ -193,6 +193,8 @@ struct turn_away {
 struct keep_alives_due {};
 struct read_granted {
   std::vector<raft::read_grant> grants;
+  /// The earliest log time that counts as current for these reads. Only the leader knows it.
+  std::optional<log_time> current_from = {};
 };
 struct opened_session {
   std::string token;

@@ -34,6 +34,9 @@ struct query_order {
   std::string caller = {};                        ///< see `log::Query`
   std::uint64_t wait = 0;                         ///< its ticket, once it was parked
   std::optional<std::uint64_t> first_touch = {};  ///< see `query_context`
+  bool is_atomic = false;
+  std::optional<log_time> current_from = {};  ///< see `read_granted`
+  bool awaits_time = false;  ///< it has read a time before `current_from`, and is asked again
 };
 struct query_orders {
   index_t at_least;

@@ -209,6 +209,10 @@ bool may_go_on(node_self self) {
     return false;
   }
   if (is_member) s.standing.note_membership();
+  if (const absl::Status same = s.members->peers.own().messages.check(c); !same.ok()) {
+    fail(self, same);
+    return false;
+  }
   const std::string lacking = s.members->peers.lacks(c);
   if (lacking.empty()) return true;
   fail(

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/rules/balancing.hpp"
+#include "actors/rules/message_record.hpp"
 
 #include "raft/base/ids.hpp"
 
@@ -49,6 +50,7 @@ struct membership_setup {
   index_t reserve_at;  ///< see `note::reserve`
   /// The UUID of the only cluster that it may join while its log names none. Empty: any.
   std::string own_cluster;
+  message_record messages = {};
 };
 
 }  // namespace atomix::actors

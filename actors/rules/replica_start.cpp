@@ -270,6 +270,8 @@ absl::StatusOr<membership_setup> members_to_begin_with(
   m.features = features_of(setup.registry);
   for (const std::string& feature : setup.withheld)
     m.features.erase(feature);
+  m.messages = message_record{setup.registry};
+  if (auto s = m.messages.check(known.last.value_or(raft::configuration{})); !s.ok()) return s;
   m.limits = setup.sessions.by_name();
   if (setup.quota_bytes != 0) m.limits[quota_limit] = setup.quota_bytes;
   // Each attempt uses the same UUID, because a power cut may undo the first one.

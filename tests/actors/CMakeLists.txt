@@ -1,7 +1,7 @@
 set(ATOMIX_TEST_PROFILE actors_test)
 # On real sockets and threads.
 set(real between_clients_test.cpp callback_test.cpp client_test.cpp cluster_test.cpp failure_test.cpp host_thread_test.cpp
-         given_up_calls_test.cpp leading_test.cpp outage_test.cpp
+         given_up_calls_test.cpp leading_test.cpp message_order_test.cpp outage_test.cpp
          runtime/reactor_test.cpp runtime/shared_loop_test.cpp session/session_order_test.cpp session/session_test.cpp
          signals_test.cpp stalled_client_test.cpp users_process_test.cpp
          stranger_test.cpp embedded_test.cpp fairness_test.cpp type_upgrade_test.cpp users_machine_test.cpp worker_test.cpp)

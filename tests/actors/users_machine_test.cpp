@@ -6,7 +6,10 @@
 #include "resources/handle/reply.hpp"
 #include "resources/host/machine_registry.hpp"
 
+#include <set>
+
 #include "tests/actors/running_cluster.hpp"
+#include "tests/resources/tally_versions.hpp"
 
 namespace atomix {
 namespace {
@@ -93,6 +96,27 @@ TEST(users_machine, without_a_state_description_keeps_its_log_and_is_named_once)
   EXPECT_EQ(count, 1U);
   servers.start(0);
   EXPECT_EQ(*await(servers.connect().get<maximum>("m").offer(1)), 7);
+}
+
+// The client's keep-alives, which also move the log time, are rarer than the test's patience.
+TEST(users_machine, sees_time_pass_in_a_query_at_any_member) {
+  running_cluster servers{3};
+  start_with<tally::clock_release>(servers);
+  for (std::size_t i = 0; i < 3; ++i) {
+    client_options how = servers.how_to_connect();
+    how.session_timeout = 6 * long_enough;
+    how.read_from = servers.server(i);
+    const auto c = running_cluster::connect(how);
+    const auto log_time_ms = [&c] {
+      return await(c.get<tally::client_handle>("t").sum()).value_or(0);
+    };
+    std::set<std::int64_t> seen;
+    const auto has_seen_enough = [&] {
+      seen.insert(log_time_ms());
+      return seen.size() >= 8;
+    };
+    EXPECT_TRUE(wait_until(has_seen_enough)) << seen.size() << " times at member " << i;
+  }
 }
 
 struct throwing_machine : maximum_machine {

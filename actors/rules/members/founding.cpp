@@ -40,6 +40,7 @@ raft::configuration first_configuration(const connected_members& peers) {
     if (g.is_new->kind != member_kind::active) raft::make_spare(c, id, g.is_new->kind);
   }
   if (own.kind != member_kind::active) raft::make_spare(c, own.self, own.kind);
+  own.messages.write_to(c);
   if (c.features.contains(feature_snapshots)) c.founded_at = own.begins_behind;
   return c;
 }

@@ -104,6 +104,7 @@ std::optional<raft::input> next_change(const membership& known, const raft::core
     known.wanted.apply(find_pending_features(known, core), next);
   refresh_facts(known.peers, next);
   record_options(known.peers, next);
+  own.messages.write_to(next);
   drop_needless_successors(known.peers, core, next);
   if (auto without = next_removal(known, core, next)) return raft::reconfigure{*std::move(without)};
   for (const auto& [id, g] : known.peers.hellos()) {

@@ -29,6 +29,7 @@ atomix_test(
           own_calls_test.cpp
           process_test.cpp
           property_test.cpp
+          query_time_test.cpp
           specified_by_test.cpp
           standard_library_test.cpp
           real_files_test.cpp

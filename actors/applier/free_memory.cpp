@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "actors/base/free_memory.hpp"
+#include "actors/applier/free_memory.hpp"
 
 #include <malloc.h>
 
