@@ -71,7 +71,8 @@ class listener_audit final : public audit_subject {
 
   [[nodiscard]] std::string of_notices(const listener& one) const {
     const audit_client& by = one.by;
-    if (one.changes.is_active() != (one.deleted.value() + one.denied.value() == 0))
+    const bool is_told_of_end = one.deleted.value() + one.denied.value() != 0;
+    if (one.changes.is_active() == (is_told_of_end || by.is_closed()))
       return "a subscription of " + by.name() + " ends, or goes on, against what it was told";
     const unsigned deletions = scene().has_deletion() ? 1 : 0;
     const unsigned denials = by.lacks(access_level::read) ? 1 : 0;
