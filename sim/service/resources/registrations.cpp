@@ -92,9 +92,9 @@ std::uint64_t registrations::delays_of(std::uint64_t listener) const {
   return found == all_.end() ? 0 : found->second.delays;
 }
 
-bool registrations::has_refusal() const {
-  return std::ranges::any_of(
-      all_, [](const auto& each) { return each.second.is_wanted && each.second.is_refused; });
+bool registrations::is_refused(std::uint64_t listener) const {
+  const auto found = all_.find(listener);
+  return found != all_.end() && found->second.is_refused;
 }
 
 absl::Status registrations::check() const {

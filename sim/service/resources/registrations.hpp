@@ -48,8 +48,8 @@ class registrations {
   [[nodiscard]] bool was_registered_before(std::uint64_t listener, index_t index) const;
   /// How often its registration was refused because the client was busy.
   [[nodiscard]] std::uint64_t delays_of(std::uint64_t listener) const;
-  /// Whether the cluster has refused a registration that is still wanted.
-  [[nodiscard]] bool has_refusal() const;
+  /// Whether the cluster has refused its last registration.
+  [[nodiscard]] bool is_refused(std::uint64_t listener) const;
   /// Returns ok if the cluster knows exactly the wanted registrations, except those that it
   /// refused.
   [[nodiscard]] absl::Status check() const;

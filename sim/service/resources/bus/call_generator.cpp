@@ -82,7 +82,7 @@ class bus_calls final : public calls_of<bus, resources::bus::machine> {
 
   // In the end, a message to a topic that has a consumer must be answered.
   void look() override {
-    if (topic_ && !monitor()->registered().has_refusal()) return send(*topic_);
+    if (topic_ && !monitor()->registered().is_refused(listener_)) return send(*topic_);
     read_routes(consistency::atomic);
   }
 
@@ -118,6 +118,7 @@ class bus_calls final : public calls_of<bus, resources::bus::machine> {
                     .made(
                         noise().chance(1, 3) ? with.consume_async(topic, later)
                                              : with.consume(topic, answer));
+    listener_ = monitor()->registered().newest();
     topic_ = topic;
   }
 
@@ -174,6 +175,7 @@ class bus_calls final : public calls_of<bus, resources::bus::machine> {
   }
 
   bus_consumer consumer_;
+  std::uint64_t listener_ = 0;            // of `consumer_`
   std::optional<std::string> topic_;      // the topic that `consumer_` consumes
   std::shared_ptr<std::string> address_;  // null: this handle was not opened yet
   bool is_waiting_ = false;

@@ -85,7 +85,8 @@ class map_calls final : public calls_of<text_map, resources::map::machine> {
 
   // In the end, a cache must equal the map.
   void look() override {
-    if (!cache_ || monitor()->registered().has_refusal()) return get("a", consistency::atomic);
+    if (!cache_ || monitor()->registered().is_refused(cache_listener_))
+      return get("a", consistency::atomic);
     look_at(it().entries(consistency::atomic), "the cache is behind", [this](const auto& now) {
       if (!cache_) return true;
       const auto cached = cache_->entries();
@@ -253,6 +254,7 @@ class map_calls final : public calls_of<text_map, resources::map::machine> {
   [[nodiscard]] future<void> make_cache() {
     drop_cache();
     const auto& cache = cache_.emplace(command<map_proto::Follow>().made(it().cache()));
+    cache_listener_ = monitor()->registered().newest();
     cache_events_ = monitor()->observe([this](index_t, const any_message& e) { check_cache(e); });
     monitor()->observe_answers([this](const outcome& read) { note_page(read); });
     return cache.ready();
@@ -298,6 +300,7 @@ class map_calls final : public calls_of<text_map, resources::map::machine> {
   std::set<std::string> heard_keys_;  // keys in answers and events of this session
   std::uint64_t sessions_ = 0;
   std::optional<map_cache<std::string, std::string>> cache_;
+  std::uint64_t cache_listener_ = 0;
   listening cache_events_;
 };
 
