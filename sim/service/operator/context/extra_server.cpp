@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/service/operator/context/extra_server.hpp"
 
+#include "actors/rules/message_record.hpp"
 #include "sim/world/engine/time_of_day.hpp"
 
 #include <utility>
@@ -92,6 +93,8 @@ std::unique_ptr<extra_server> found_other_cluster(
       actors::id_of(setup.uuid), {setup.uuid, setup.name, setup.listen.to_string()}};
   auto members = cluster_age::first_configuration({self}, setup.registry, setup.sessions);
   members.cluster = uuid;
+  // Otherwise its leader adds the record, and the cluster no longer looks new.
+  actors::message_record{setup.registry}.write_to(members);
   if (learner) {
     const std::string former = context.new_uuid();
     members.learners = {actors::id_of(former)};
