@@ -22,6 +22,11 @@ using atomix::resources::encode_op;
 using atomix::resources::op_list;
 using atomix::resources::query_context;
 
+/// The limit keeps sums from overflowing.
+inline bool is_amount(std::int64_t cents) {
+  return cents >= 0 && cents <= 100'000'000;
+}
+
 /// Money moves, but never comes from nowhere and never gets lost. A pure function of the commands.
 class machine {
  public:
@@ -31,10 +36,12 @@ class machine {
   using events = op_list<>;
 
   void apply(commit_context& c, const proto::Deposit& op) {
+    if (!is_amount(op.cents())) return c.fail(absl::InvalidArgumentError("Not a valid amount."));
     balances_[op.account()] += op.cents();
     c.reply(cents(balances_[op.account()]));
   }
   void apply(commit_context& c, const proto::Transfer& op) {
+    if (!is_amount(op.cents())) return c.fail(absl::InvalidArgumentError("Not a valid amount."));
     if (balance(op.from()) < op.cents())
       return c.fail(absl::FailedPreconditionError("Not enough money."));
     balances_[op.from()] -= op.cents();

@@ -83,10 +83,12 @@ struct ledger {
   using queries = bank::machine::queries;
 
   void apply(bank::commit_context& c, const bank::proto::Deposit& op) {
+    if (!bank::is_amount(op.cents())) return c.fail(absl::InvalidArgumentError("no"));
     bookings.emplace_back(op.account(), op.cents());
     c.reply(sum(&op.account()));
   }
   void apply(bank::commit_context& c, const bank::proto::Transfer& op) {
+    if (!bank::is_amount(op.cents())) return c.fail(absl::InvalidArgumentError("no"));
     if (op.cents() > sum(&op.from()).cents()) return c.fail(absl::FailedPreconditionError("no"));
     bookings.emplace_back(op.from(), -op.cents());
     bookings.emplace_back(op.to(), op.cents());
@@ -113,11 +115,11 @@ TEST(bank, follows_its_specification) {
   ASSERT_TRUE(r.ok()) << r;
 }
 
-// This bank has <= in place of <, so nobody can empty an account.
+// This bank is off by one, so nobody can empty an account.
 struct stingy_bank : bank::machine {
   using machine::apply;
   void apply(bank::commit_context& c, const bank::proto::Transfer& op) {
-    if (balance(op.from()) <= op.cents()) return c.fail(absl::FailedPreconditionError("no"));
+    if (balance(op.from()) == op.cents()) return c.fail(absl::FailedPreconditionError("no"));
     machine::apply(c, op);
   }
 };

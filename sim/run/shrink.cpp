@@ -45,6 +45,9 @@ class shrinker {
   // too many tries.
   static constexpr std::size_t chunks_max = 48;
 
+  // A scenario that is small enough to read gets this many tries after its last gain.
+  static constexpr std::size_t idle_tries_max = 150;
+
   // The steps that make all later tries cheaper come first.
   bool make_smaller() {
     const sim_time before = best().time;
@@ -96,7 +99,15 @@ class shrinker {
   [[nodiscard]] std::uint64_t few_noises() const { return std::max(noises_, noises_max / 2); }
   [[nodiscard]] scenario& best() { return result_.smallest; }
   [[nodiscard]] bool over() const {
-    return result_.tries >= limits_.tries_max || (limits_.out_of_time && limits_.out_of_time());
+    const bool gains_no_more =
+        has_few(result_.smallest) && result_.tries >= last_gain_.tries + idle_tries_max;
+    return gains_no_more || result_.tries >= limits_.tries_max
+           || (limits_.out_of_time && limits_.out_of_time());
+  }
+
+  void note_gain() {
+    if (size_of(best()) != last_gain_.size || best().time < last_gain_.time / 8 * 7)
+      last_gain_ = {result_.tries, size_of(best()), best().time};
   }
 
   [[nodiscard]] bool same(const violation& v) const {
@@ -132,6 +143,7 @@ class shrinker {
     if (found.empty() || !same(found.front())) return false;
     result_.found = std::move(found.front());
     result_.smallest = candidate;
+    note_gain();
     if (limits_.progress) limits_.progress(result_.smallest, result_.tries);
     return true;
   }
@@ -263,11 +275,18 @@ class shrinker {
     }
   }
 
+  struct gain {
+    std::size_t tries = 0;
+    std::size_t size = 0;
+    sim_time time = 0;
+  };
+
   run_options options_;
   const shrink_limits& limits_;
   std::uint64_t noises_ = 1;  ///< noise seeds to try for each step
   shrunk result_;
   const scenario& failing_;
+  gain last_gain_{0, size_of(failing_), failing_.time};
   prng rng_;  ///< picks the parts for `look_elsewhere`
 };
 

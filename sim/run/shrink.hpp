@@ -31,7 +31,8 @@ struct shrunk {
 
 /// Applies delta debugging (Zeller, Hildebrandt, TSE 2002) to the lists and halves the numbers,
 /// until nothing gets smaller. Then does the same on parts of the scenario, until a result is small
-/// enough to read at a glance, and finally with other noise.
+/// enough to read at a glance, and finally with other noise. Such a result ends the work once it
+/// has not gained for a while.
 /// Requires: running `failing` finds `found`.
 /// Ensures: running the result violates the same property; for an invariant, at the same place.
 [[nodiscard]] shrunk shrink(

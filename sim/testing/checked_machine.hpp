@@ -32,6 +32,8 @@ struct told_operation {
   std::string f;  ///< the operation's name; empty if it is malformed
   std::string argument;
   checker::value value = {};  ///< `argument` as a value
+  /// Turns the reply to this operation into a value.
+  std::function<checker::value(const std::string& reply)> read_reply = {};
 };
 
 /// Creates the host of a specification. Null: there is none.
@@ -196,6 +198,10 @@ class machine_type_of final : public machine_type {
     static_cast<void>(
         is_query ? resources::decode_op(resources::queries_of<M>{}, operation, tell_one)
                  : resources::decode_op(typename M::commands{}, operation, tell_one));
+    told.read_reply = [is_query, asked = std::string{operation}](const std::string& reply) {
+      const checked_machine_host<M> fresh{{}, nullptr};
+      return sim::value_of_reply(fresh.reply_type(is_query, asked), reply);
+    };
     return told;
   }
   [[nodiscard]] std::string_view name() const override { return M::type_name; }

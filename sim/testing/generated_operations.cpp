@@ -4,13 +4,16 @@
 #include "resources/handle/forwarding_invoker.hpp"
 
 #include <absl/strings/str_cat.h>
+#include <absl/strings/str_format.h>
 #include <absl/strings/substitute.h>
 #include <google/protobuf/descriptor.h>
 #include <google/protobuf/text_format.h>
 #include <google/protobuf/util/message_differencer.h>
 
 #include <array>
+#include <limits>
 #include <map>
+#include <type_traits>
 
 namespace atomix::testing {
 namespace {
@@ -20,6 +23,32 @@ using google::protobuf::Message;
 using number_source = std::function<unsigned(unsigned)>;
 
 constexpr const char* tested_name = "tested";
+
+template <class Number>
+std::string boundary_of(bool is_highest) {
+  using limits = std::numeric_limits<Number>;
+  const Number value = is_highest ? limits::max() : limits::lowest();
+  if constexpr (std::is_floating_point_v<Number>) return absl::StrFormat("%.17g", value);
+  return absl::StrCat(value);
+}
+
+// Requires: `type` is a number.
+std::string boundary_of(FieldDescriptor::CppType type, bool is_highest) {
+  switch (type) {
+    case FieldDescriptor::CPPTYPE_INT32:
+      return boundary_of<std::int32_t>(is_highest);
+    case FieldDescriptor::CPPTYPE_INT64:
+      return boundary_of<std::int64_t>(is_highest);
+    case FieldDescriptor::CPPTYPE_UINT32:
+      return boundary_of<std::uint32_t>(true);
+    case FieldDescriptor::CPPTYPE_UINT64:
+      return boundary_of<std::uint64_t>(true);
+    case FieldDescriptor::CPPTYPE_FLOAT:
+      return boundary_of<float>(is_highest);
+    default:
+      return boundary_of<double>(is_highest);
+  }
+}
 
 // Returns a random value in Protobuf's text format, which can express every type of field.
 std::string draw_scalar(const FieldDescriptor& field, const number_source& below) {
@@ -33,6 +62,8 @@ std::string draw_scalar(const FieldDescriptor& field, const number_source& below
     const unsigned drawn = below(static_cast<unsigned>(names->value_count()));
     return std::string{names->value(static_cast<int>(drawn))->name()};
   }
+  // Boundaries are rare, because a machine may refuse them. 0 must stay the simplest choice.
+  if (const unsigned drawn = below(32); drawn >= 30) return boundary_of(type, drawn == 30);
   if (field.name().ends_with("_ms")) return one_of({"0", "50", "500", "3000"});
   const bool is_unsigned =
       type == FieldDescriptor::CPPTYPE_UINT32 || type == FieldDescriptor::CPPTYPE_UINT64;

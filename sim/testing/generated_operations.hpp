@@ -14,7 +14,8 @@
 
 namespace atomix::testing {
 
-/// Fills all fields from small domains, so that operations often conflict. `below(n)` is in [0, n).
+/// Fills all fields from small domains, so that operations often conflict. A few numbers are the
+/// boundaries of their type. `below(n)` is in [0, n).
 void fill_operation(
     google::protobuf::Message& operation, const std::function<unsigned(unsigned)>& below);
 

@@ -13,7 +13,8 @@
 
 namespace atomix::testing {
 
-/// The generator that is derived from a Protobuf message: few strings, small numbers, short lists.
+/// The generator that is derived from a Protobuf message: few strings, short lists, and numbers
+/// that are small or the boundaries of their type.
 template <class Operation>
 [[nodiscard]] rc::Gen<Operation> operations() {
   return rc::gen::exec([] {

@@ -112,6 +112,7 @@ std::string result::text() const {
         &text, "\"$0\" is violated with seed $1:\n$2", found->claim, seed, show(*found));
     if (smallest)
       absl::StrAppend(&text, "shrunk to:\n", smallest->to_string(), "which shows:\n", show(*shown));
+    if (!calls.empty()) absl::StrAppend(&text, "its calls:\n", calls);
     if (happens_on_ext4) text += show_other_disk(*happens_on_ext4);
     text += again;
   }

@@ -90,6 +90,8 @@ struct result {
   /// For a failure that a search has aimed at: which threads were held where, which nodes crashed
   /// where, and which writes were lost.
   std::string cause = {};
+  /// The last calls of `smallest` and their answers, a line each. Only for a test with a cluster.
+  std::string calls = {};
 
   /// True if the test passed: all that was asked for was checked, and nothing was found.
   [[nodiscard]] bool ok() const { return !found.has_value(); }

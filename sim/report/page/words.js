@@ -60,6 +60,8 @@ const CHECK_WORDS = {
   'bus': ['The answer to a message is not that of a consumer of its topic.', 'Messages go to consumers of their topic only, and senders get their answers.'],
   'specification': ['A resource gave an answer that its specification forbids.',
     'Each resource follows its specification after every entry of the log.'],
+  'refusals change nothing': ['A resource refused a command, but changed its state.',
+    'A client that gets a refusal may rely on the command having had no effect.'],
   'exception': ['The program under test threw an exception.', 'Programs handle every answer that they may get.'],
   'crash': ['The code under test crashed. The report ends one step before.', 'Programs do not crash, abort or exit.'],
   'endless loop': ['One step did not end. The report ends one step before.', 'Each step of a program returns, or waits with co_await.'],

@@ -307,7 +307,7 @@ class log_order_check {
   void check_machines() {
     const auto& wrong = replayed_.disagrees();
     if (!wrong) return;
-    history_violation o{"specification", wrong->sentence, "replicas", {}};
+    history_violation o{wrong->check, wrong->sentence, "replicas", {}};
     for (std::size_t i = 0; i < book_.calls().size() && !o.call; ++i) {
       const recorded_call& call = book_.calls()[i];
       if (places_.calls[i] != wrong->index || call.resource.name != wrong->resource) continue;

@@ -388,7 +388,7 @@ std::string reference_replay::contrast(
 
 void reference_replay::note(const std::string& name, const specified_machine& machine) {
   if (disagrees_ || machine.disagreement().empty()) return;
-  disagrees_ = disagreement{applied_, name, machine.disagreement()};
+  disagrees_ = disagreement{applied_, name, machine.violated_check(), machine.disagreement()};
 }
 
 }  // namespace atomix::sim

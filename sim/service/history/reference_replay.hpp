@@ -98,10 +98,11 @@ class reference_replay {
   [[nodiscard]] std::size_t living() const { return alive_.size(); }
   /// The hash of all machines, as in `actors::applied_state::resources`.
   [[nodiscard]] std::uint64_t hash_of_resources() const { return hash_of_resources_; }
-  /// The first place where a machine differed from its specification.
+  /// The first place where a machine was wrong: see `specified_machine::disagreement`.
   struct disagreement {
     index_t index;
     std::string resource;
+    std::string check;
     std::string sentence;
   };
   [[nodiscard]] const std::optional<disagreement>& disagrees() const { return disagrees_; }

@@ -20,6 +20,8 @@ struct described_call {
   std::string model;   ///< of `sim/checker`; empty: none knows this operation
   std::string f;
   checker::value argument;  ///< nil: none
+  /// Reads a reply of a user's type. Null for built-in types, which have `describe_answer`.
+  std::function<checker::value(const std::string& reply)> read_reply = {};
   [[nodiscard]] std::string text() const {
     return argument.is_nil() ? f : f + " " + checker::to_text(argument);
   }

@@ -4,6 +4,7 @@
 #include "sim/service/resources/operation_words.hpp"
 #include "sim/service/resources/resource_type.hpp"
 
+#include "resources/machine/failed_commands.hpp"
 #include "resources/map/machine.hpp"
 
 #include <absl/status/status.h>
@@ -71,7 +72,9 @@ resources::batch_results specified_machine::run(
   const resources::batch work{clock, std::move(tasks)};
   const std::vector<task>& asked = work.tasks;
   const bool removes = last_is(asked, task_kind::deleted);
+  const std::optional<std::uint64_t> before = hash_before(work);
   auto results = machine_->run(work);
+  if (before) check_refusal(asked.back(), results.replies.front(), *before);
   deadline_ = results.next_deadline;
   if (plain_ != nullptr) {
     compare(mark, command_of(asked), results, run_plain(work));
@@ -86,6 +89,29 @@ resources::batch_results specified_machine::run(
   const auto other = specification_->next_deadline();
   if (other && (!deadline_ || *other < *deadline_)) deadline_ = other;
   return results;
+}
+
+// Returns the hash of a user's machine, if only a command can change its state at this entry.
+std::optional<std::uint64_t> specified_machine::hash_before(const resources::batch& work) const {
+  const bool is_alone = work.tasks.size() == 1 && !is_due(work.clock->back().time);
+  if (of_user_ == nullptr || command_of(work.tasks) == nullptr || !is_alone) return std::nullopt;
+  return machine_->state_hash();
+}
+
+// A client that gets an error is told that its command had no effect.
+void specified_machine::check_refusal(
+    const task& command, const resources::task_reply& reply, std::uint64_t before) {
+  if (reply.code == absl::StatusCode::kOk || resources::may_have_changed(reply.code, reply.error))
+    return;
+  if (machine_->state_hash() == before) return;
+  object(
+      absl::Substitute(
+          "refuses $0 at index $1 with $2, but has changed its state or its timers. Refuse a "
+          "command before any change; note that [] adds a key to a map",
+          call_text(false, command.operation.view()),
+          command.index.value(),
+          absl::StatusCodeToString(reply.code)),
+      refusal_effect_check);
 }
 
 specified_machine::done specified_machine::run_plain(const resources::batch& work) {
@@ -266,9 +292,10 @@ std::pair<std::string, std::string> specified_machine::answer_texts(
 }
 
 // Keeps only the first disagreement, because later ones follow from it.
-void specified_machine::object(const std::string& what) {
-  if (disagreement_.empty())
-    disagreement_ = absl::StrCat(resource_.type, " ", resource_.name, " ", what);
+void specified_machine::object(const std::string& what, const char* check) {
+  if (!disagreement_.empty()) return;
+  disagreement_ = absl::StrCat(resource_.type, " ", resource_.name, " ", what);
+  violated_check_ = check;
 }
 
 }  // namespace atomix::sim

@@ -17,6 +17,9 @@
 
 namespace atomix::sim {
 
+inline constexpr const char* specification_check = "specification";
+inline constexpr const char* refusal_effect_check = "refusals change nothing";
+
 /// Runs a state machine, and records where its specification differs: in answers, events, expiries,
 /// or the state that queries show. A user's machine has the specification that its test gives it,
 /// or that of the catalog's type of its name. Otherwise it is only run.
@@ -69,8 +72,11 @@ class specified_machine {
     return specification_ != nullptr && specification_->has_grants();
   }
   [[nodiscard]] std::uint64_t state_hash() const { return machine_->state_hash(); }
-  /// Returns a description of the first difference between the two; empty while they agree.
+  /// Describes the first difference between the two, or the first command that a user's machine has
+  /// refused after a change of its state; empty if there is neither.
   [[nodiscard]] const std::string& disagreement() const { return disagreement_; }
+  /// The name of the check that `disagreement` violates.
+  [[nodiscard]] const char* violated_check() const { return violated_check_; }
   [[nodiscard]] const specified_keys* keys() const {
     return specification_ == nullptr ? nullptr : specification_->keys();
   }
@@ -109,7 +115,10 @@ class specified_machine {
       const std::string& when,
       const specified_answer& seen,
       const specified_answer& wanted);
-  void object(const std::string& what);
+  [[nodiscard]] std::optional<std::uint64_t> hash_before(const resources::batch& work) const;
+  void check_refusal(
+      const resources::task& command, const resources::task_reply& reply, std::uint64_t before);
+  void object(const std::string& what, const char* check = specification_check);
 
   resource_name resource_;
   std::unique_ptr<resources::machine_host> machine_;
@@ -121,6 +130,7 @@ class specified_machine {
   std::optional<log_time> deadline_;
   std::optional<log_time> plain_deadline_;
   std::string disagreement_;
+  const char* violated_check_ = "";
 };
 
 }  // namespace atomix::sim

@@ -4,6 +4,8 @@
 /// Internal: installed only because other headers need it.
 #pragma once
 
+#include "actors/history/value.hpp"
+
 #include "resources/host/machine_host.hpp"
 
 #include <google/protobuf/message.h>
@@ -37,6 +39,9 @@ class user_type {
 [[nodiscard]] std::string text_with_type(const google::protobuf::Message& message);
 /// Like `text_with_type`. Without a type, the fields have numbers in place of names.
 [[nodiscard]] std::string text_of_reply(
+    const google::protobuf::Descriptor* type, const std::string& bytes);
+/// Returns the reply as a value of a history. Without a type, that is its text; nil if it is empty.
+[[nodiscard]] checker::value value_of_reply(
     const google::protobuf::Descriptor* type, const std::string& bytes);
 
 }  // namespace atomix::sim

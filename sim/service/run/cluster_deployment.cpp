@@ -195,7 +195,7 @@ class cluster_deployment final : public deployment {
     note_places(all.places, seen.log(), !about_.has_versions, book_);
     const std::uint64_t every = about_.checks.models_every;
     if (every != 0 && run_.what.seed % every == 0 && findings_.empty())
-      ask_models(book_, all.places, programs_.words(), findings_);
+      ask_models(book_, all.places, findings_);
   }
 
   // Every replica must apply all entries in the end. Their states were compared on the way.

@@ -32,12 +32,8 @@ void add_violations(const client_history& book, const judgement& by_log, finding
     found.add(o.check, o.sentence, o.client, moment_of(book, o));
 }
 
-void ask_models(
-    const client_history& book,
-    const call_places& places,
-    const more_words& words,
-    findings& found) {
-  std::vector<call_bar> calls = record_calls(book, places, words);
+void ask_models(const client_history& book, const call_places& places, findings& found) {
+  std::vector<call_bar> calls = record_calls(book, places);
   checker::search_limits limits;
   limits.configurations = configurations_max;
   static_cast<void>(check_calls(calls, limits));

@@ -15,10 +15,6 @@ void add_violations(const client_history& book, const judgement& by_log, finding
 /// Adds a violation if the checker's models cannot explain a call of `book`. The models are
 /// independent of the state machines and of the order of the log. A history that they cannot decide
 /// quickly passes.
-void ask_models(
-    const client_history& book,
-    const call_places& places,
-    const more_words& words,
-    findings& found);
+void ask_models(const client_history& book, const call_places& places, findings& found);
 
 }  // namespace atomix::sim

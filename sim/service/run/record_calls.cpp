@@ -65,6 +65,10 @@ class writer {
     moments_.push_back({place, c.is_query ? 2U : 0U});
     waits_.push_back(0);
     if (c.returned) tell_answer(c, bar, waits_.back());
+    if (c.ok() && said.read_reply) {
+      const checker::value reply = said.read_reply(c.result);
+      if (!reply.is_nil()) tell_result(bar, reply, c.index);
+    }
     clients_.push_back(book_.sessions()[c.session].client);
     calls_.push_back(std::move(bar));
   }

@@ -267,6 +267,16 @@ void campaign::shrink_failure(const options& how, const std::string& command) {
   result_.shown = finding_of(shown);
   result_.repro = scenario_file_of(runs_, *smallest_, outcome);
   write_repro(how.directory);
+  if (result_.has_cluster && !sim::is_interrupted()) result_.calls = calls_of(*smallest_);
+}
+
+std::string campaign::calls_of(const failure& shown) const {
+  const auto list = [&] {
+    return calls_until(shown.outcome.found.moment(), record_of(shown));
+  };
+  if (where_.jobs == 0) return list();
+  const auto end = run_in_child({list, where_.hang_limit, true});
+  return end.ok() ? end->answer.value_or("") : "";
 }
 
 void campaign::judge_scenario() {

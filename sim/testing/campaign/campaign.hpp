@@ -71,6 +71,7 @@ class campaign {
   [[nodiscard]] bool reads_known_files(std::uint64_t seed);
   void run_without_faults(std::uint64_t seed);
   void compare_host_files();
+  [[nodiscard]] std::string calls_of(const failure& shown) const;
   void write_repro(const std::string& directory);
   [[nodiscard]] sim::run_record record_of(const failure& shown) const;
   [[nodiscard]] std::string write_pages(const std::string& directory, bool adds_whole_run) const;

@@ -3,16 +3,40 @@
 
 #include "sim/run/scenario/scenario_file.hpp"
 
+#include "raft/base/visible_text.hpp"
+
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
 #include <cstddef>
+#include <vector>
 
 namespace atomix::testing {
 namespace {
 
 bool is_found_by_parent(const sim::violation& v) {
   return v.property == crash_check || v.property == hang_check || v.property == expectation_check;
+}
+
+std::string shortened(const checker::value& v) {
+  constexpr std::size_t bytes_max = 200;
+  const std::string text = checker::to_text(v);
+  return text.size() > bytes_max ? text.substr(0, bytes_max) + " ..." : text;
+}
+
+std::string answer_text(const sim::call_bar& call) {
+  if (call.is_open()) return "has no answer yet";
+  if (call.is_ok()) return call.has_result ? "returns " + shortened(call.op.result) : "succeeds";
+  const bool has_failed = call.op.known == checker::certainty::failed;
+  return absl::StrCat(
+      has_failed ? "fails" : "has an unknown outcome", call.error.empty() ? "" : ": ", call.error);
+}
+
+std::string line_of(const sim::call_bar& call) {
+  const std::string argument = call.op.argument.is_nil() ? "" : " " + shortened(call.op.argument);
+  const std::string text = absl::StrCat(
+      call.caller, " ", call.object(), ": ", call.op.f, argument, " ", answer_text(call));
+  return absl::StrCat("  ", sim::show_time(call.began()), "  ", visible(text), "\n");
 }
 
 }  // namespace
@@ -59,6 +83,20 @@ sim::run_record record_of(const runner& runs, const failure& shown) {
   const auto own = std::ranges::find(record.findings, claim, &sim::reported_violation::check);
   if (own != record.findings.end()) std::rotate(record.findings.begin(), own, own + 1);
   return record;
+}
+
+std::string calls_until(sim::sim_time moment, const sim::run_record& record) {
+  constexpr std::size_t shown_max = 20;
+  std::vector<const sim::call_bar*> calls;
+  for (const sim::call_bar& each : record.calls)
+    if (!each.implied && each.began() <= moment) calls.push_back(&each);
+  std::ranges::stable_sort(calls, {}, &sim::call_bar::began);
+  const std::size_t hidden = calls.size() - std::min(calls.size(), shown_max);
+  std::string text;
+  if (hidden != 0) text = absl::StrCat("  (", hidden, " earlier calls are not shown)\n");
+  for (std::size_t i = hidden; i < calls.size(); ++i)
+    text += line_of(*calls[i]);
+  return text;
 }
 
 }  // namespace atomix::testing

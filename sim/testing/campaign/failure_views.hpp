@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The forms in which a failed run is shown: its cause, its scenario file and its record.
+/// \file The forms in which a failed run is shown: its cause, its calls, its scenario file and its
+/// record.
 #pragma once
 
 #include "sim/testing/campaign/shrinking.hpp"
@@ -19,5 +20,8 @@ namespace atomix::testing {
 
 /// Repeats the run, in this process. A run that dies is recorded up to the step before.
 [[nodiscard]] sim::run_record record_of(const runner& runs, const failure& shown);
+
+/// Returns the last calls that began until `moment`, with their answers, a line each.
+[[nodiscard]] std::string calls_until(sim::sim_time moment, const sim::run_record& record);
 
 }  // namespace atomix::testing

@@ -38,7 +38,8 @@ class cluster_subject final : public node_subject, public sim::client_programs {
                -> std::optional<sim::described_call> {
       told_operation told = tested().tell(resource.type, is_query, operation);
       if (told.f.empty()) return std::nullopt;
-      return sim::described_call{resource.name, {}, std::move(told.f), std::move(told.value)};
+      return sim::described_call{
+          resource.name, {}, std::move(told.f), std::move(told.value), std::move(told.read_reply)};
     };
   }
 

@@ -30,10 +30,8 @@ class generous : public like_a_bank {
  public:
   using like_a_bank::apply;
   void apply(commit_context& c, const proto::Transfer& op) {
-    proto::Deposit in;
-    in.set_account(op.from());
-    in.set_cents(-op.cents());
-    apply(c, in);
+    std::get<0>(state())[op.from()] -= op.cents();
+    c.reply(proto::Cents{});
   }
 };
 

@@ -165,6 +165,60 @@ TEST(linearizability_of, a_handle_that_drops_a_field_is_found) {
   EXPECT_THAT(r.text(), HasSubstr("cents"));
 }
 
+/// It counts a transfer before it knows whether it refuses it.
+struct hasty_bank : machine {
+  using machine::apply;
+  void apply(commit_context& c, const proto::Transfer& op) {
+    ++transfers;
+    machine::apply(c, op);
+  }
+  auto state() { return std::tuple_cat(machine::state(), std::tie(transfers)); }
+  std::uint64_t transfers = 0;
+};
+
+TEST(linearizability_of, a_refused_command_that_has_changed_the_state_is_found) {
+  const auto r = simulated::check(simulated::linearizability_of<hasty_bank>(), without_shrinking());
+  ASSERT_TRUE(r.found) << r;
+  EXPECT_EQ(r.found->claim, "refusals change nothing");
+  EXPECT_THAT(r.found->sentence, HasSubstr("refuses Transfer {"));
+}
+
+TEST(linearizability_of, most_numbers_are_small_and_some_are_the_boundaries_of_their_type) {
+  using limits = std::numeric_limits<std::int64_t>;
+  std::map<std::int64_t, int> counts;
+  for (std::uint64_t seed = 0; seed < 1'000; ++seed)
+    ++counts[simulated::operations<proto::Deposit>()(rc::Random{seed}).value().cents()];
+  EXPECT_GT(counts[limits::min()], 10);
+  EXPECT_GT(counts[limits::max()], 10);
+  EXPECT_LT(counts[limits::min()] + counts[limits::max()], 100);
+}
+
+simulated::task<> pay_and_overdraw(simulated::client& c) {
+  const auto savings = c.get<handle>("savings");
+  static_cast<void>(co_await savings.deposit("alice", 7'654'321));
+  static_cast<void>(co_await savings.transfer("bob", "alice", 5));
+  c.require(false, "nobody overdraws");
+}
+
+TEST(shrunk_failure, shows_its_calls_with_their_answers) {
+  const auto r = simulated::check(
+      [] { return simulated::experiment{}.machine<machine>().program("pay", pay_and_overdraw); },
+      {.runs = 5, .faults = "none", .shrink_runs = 100, .directory = ""});
+  EXPECT_THAT(r.calls, HasSubstr(R"(deposit {:account "alice", :cents 7654321} returns 7654321)"));
+  EXPECT_THAT(r.calls, ContainsRegex("transfer .*bob.* fails: Not enough money"));
+  EXPECT_THAT(r.text(), HasSubstr(r.calls));
+}
+
+TEST(shrunk_failure, takes_few_runs_once_it_gains_nothing) {
+  int runs = 0;
+  const auto counted = [&runs] {
+    ++runs;
+    return simulated::experiment{}.machine<machine>().program("pay", pay_and_overdraw);
+  };
+  EXPECT_TRUE(simulated::check(counted, {.runs = 5, .directory = ""}).smallest);
+  EXPECT_LT(runs, 300);
+}
+
 // Only the end of its session frees a desk that was taken with an odd number.
 simulated::task<> take_for_a_session(simulated::client& c) {
   const std::string name = "desk/" + std::to_string(c.chance().below(10));
