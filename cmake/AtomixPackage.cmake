@@ -95,9 +95,13 @@ if(absl_VERSION MATCHES "^[0-9]+")
   math(EXPR next "${CMAKE_MATCH_0} + 1")
   set(abseil "libabsl-dev (>= ${CMAKE_MATCH_0}), libabsl-dev (<< ${next})")
 endif()
+set(parser libhttp-parser-dev)
+if(TARGET PkgConfig::ATOMIX_LLHTTP)
+  set(parser libllhttp-dev)
+endif()
 set(CPACK_DEBIAN_BUILD_PACKAGE_DEPENDS
     "${abseil}, libasio-dev, libcaf-dev (>= 0.17), libcaf-dev (<< 0.18), \
-libicu-dev, libisal-dev, libprotobuf-dev (>= 3.21), libprotobuf-dev (<< 3.22), libssl-dev (>= 3)")
+libicu-dev, libisal-dev, libnghttp2-dev, ${parser}, libprotobuf-dev (>= 3.21), libprotobuf-dev (<< 3.22), libssl-dev (>= 3)")
 set(CPACK_DEBIAN_BUILD_PACKAGE_RECOMMENDS "cmake, protobuf-compiler")
 set(CPACK_DEBIAN_BUILD_PACKAGE_SUGGESTS "atomix-server, librapidcheck-dev")
 set(CPACK_DEBIAN_BUILD_DESCRIPTION

@@ -104,6 +104,7 @@ set(ATOMIX_PUBLIC_HEADERS
     resources/state/state_reader.hpp
     resources/state/state_slice.hpp
     resources/state/state_version.hpp
+    server/server_main.hpp
     sim/checker/check.hpp
     sim/checker/history/cat.hpp
     sim/checker/history/history.hpp
@@ -174,7 +175,7 @@ foreach(header actors/client actors/recovery actors/replica actors/base/version 
                resources/host/machine_registry resources/machine/listeners
                resources/state/large_map sim/testing/testing actors/program/context actors/program/task actors/run
                raft/base/signals sim/testing/command sim/testing/search resources/handle/callbacks/callback_scope
-               resources/leadership/leadership resources/leadership/shards)
+               resources/leadership/leadership resources/leadership/shards server/server_main)
   cmake_path(GET header FILENAME name)
   atomix_umbrella(${name} ${header}.hpp)
 endforeach()
@@ -203,10 +204,14 @@ function(atomix_show_headers target interface include)
   target_include_directories(${target} SYSTEM INTERFACE "$<${interface}:${include}>")
 endfunction()
 
+set(of_server atomix_context,atomix_embedding)
+if(ATOMIX_PROGRAMS)
+  string(APPEND of_server ,atomix_server_main)
+endif()
 # NAME:LIBRARIES:WORLD. atomix::NAME only links the libraries. CMake refuses a program that links both worlds.
 set(ATOMIX_PUBLIC_TARGETS "")
 foreach(public client:atomix_client,atomix_context,atomix_embedding:real client_only:atomix_client,atomix_context:real
-               server:atomix_context,atomix_embedding:real testing:atomix_testing:simulated)
+               server:${of_server}:real testing:atomix_testing:simulated)
   string(REPLACE ":" ";" public "${public}")
   list(GET public 0 name)
   list(GET public 1 library)

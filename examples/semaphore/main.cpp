@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Replicas and a client of the semaphore. RELEASE is 0, 1 or 2: it stands for the build that runs.
+// The server and a client of the semaphore. The variable RELEASE is 0, 1 or 2: it stands for the
+// build that runs.
 #include <atomix/client.hpp>
 #include <atomix/machine_registry.hpp>
 #include <atomix/recovery.hpp>
-#include <atomix/replica.hpp>
+#include <atomix/server_main.hpp>
 
+#include <cstdlib>
 #include <iostream>
 #include <memory>
 #include <sstream>
@@ -17,47 +19,38 @@
 namespace {
 
 constexpr const char* usage_text = R"(usage:
-  semaphore_app serve RELEASE DIRECTORY NAME MEMBER...     each MEMBER is NAME=HOST:PORT
-  semaphore_app restore RELEASE DIRECTORY NAME HOST:PORT BACKUP
-  semaphore_app recover RELEASE DIRECTORY
+  semaphore_app server OPTION...       the options are those of atomix server
+  semaphore_app restore DIRECTORY NAME HOST:PORT BACKUP
+  semaphore_app recover DIRECTORY
   semaphore_app client HOST:PORT,...   reads lines: acquire JOB, release TOKEN, usage JOB, resize N
 )";
 
 using arguments = std::vector<std::string>;
 
-std::shared_ptr<const atomix::resources::machine_registry> machines_of(const std::string& release) {
-  auto machines = atomix::resources::builtin_machines();
-  machines.add<semaphore::machine>();
-  if (release == "1") machines.add<semaphore::machine_1>();  // replaces the type of that name
-  if (release == "2") machines.add<semaphore::machine_2>();
-  return std::make_shared<const atomix::resources::machine_registry>(machines);
-}
-
-absl::Status serve(const arguments& a) {
-  atomix::replica_options options;
-  options.machines = machines_of(a[1]);
-  options.directory = a[2];
-  options.name = a[3];
-  options.members.assign(a.begin() + 4, a.end());
-  options.segment_bytes = 1 << 20;  // small, so that snapshots are taken early
-  const auto replica = atomix::replica::start(options);
-  return replica.ok() ? replica->wait() : replica.status();
+atomix::resources::machine_registry machines() {
+  const char* const variable = std::getenv("RELEASE");
+  const std::string release = variable == nullptr ? "0" : variable;
+  auto all = atomix::resources::builtin_machines();
+  all.add<semaphore::machine>();
+  if (release == "1") all.add<semaphore::machine_1>();  // replaces the type of that name
+  if (release == "2") all.add<semaphore::machine_2>();
+  return all;
 }
 
 absl::Status restore(const arguments& a) {
   atomix::restore_options options;
-  options.machines = machines_of(a[1]);
-  options.directory = a[2];
-  options.name = a[3];
-  options.address = a[4];
-  options.backup = a[5];
+  options.machines = std::make_shared<const atomix::resources::machine_registry>(machines());
+  options.directory = a[1];
+  options.name = a[2];
+  options.address = a[3];
+  options.backup = a[4];
   return atomix::restore(options).status();
 }
 
 absl::Status recover(const arguments& a) {
   atomix::recovery_options options;
-  options.machines = machines_of(a[1]);
-  options.directory = a[2];
+  options.machines = std::make_shared<const atomix::resources::machine_registry>(machines());
+  options.directory = a[1];
   const auto confirm = [](const atomix::survivor& found) {
     std::cout << "Writes after entry " << found.last_index << " are lost." << std::endl;
     return absl::OkStatus();
@@ -101,17 +94,16 @@ absl::Status run_client(const arguments& a) {
 
 absl::Status run(const arguments& a) {
   if (a.size() == 2 && a[0] == "client") return run_client(a);
-  if (a.size() >= 3 && (a[1] == "0" || a[1] == "1" || a[1] == "2")) {
-    if (a.size() >= 5 && a[0] == "serve") return serve(a);
-    if (a.size() == 6 && a[0] == "restore") return restore(a);
-    if (a.size() == 3 && a[0] == "recover") return recover(a);
-  }
+  if (a.size() == 5 && a[0] == "restore") return restore(a);
+  if (a.size() == 2 && a[0] == "recover") return recover(a);
   return absl::InvalidArgumentError(usage_text);
 }
 
 }  // namespace
 
 int main(int argc, char** argv) {
+  if (argc > 1 && std::string{argv[1]} == "server")
+    return atomix::server_main(argc, argv, machines());
   const absl::Status outcome = run({argv + 1, argv + argc});
   if (!outcome.ok()) std::cerr << outcome.message() << "\n";
   return outcome.ok() ? 0 : 1;

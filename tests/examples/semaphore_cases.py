@@ -4,8 +4,10 @@
 import os
 import re
 import subprocess
+import tempfile
 import threading
 import unittest
+import urllib.request
 from pathlib import Path
 
 from cluster import PATIENCE, Cluster, Process, call, free_ports, wait_until
@@ -17,8 +19,12 @@ PAGE = Path(os.environ["ATOMIX_SOURCE"], "docs/use/resources/your_own_type.md")
 SEMAPHORE = os.path.join(BUILT, "semaphore_app")
 
 
-def semaphore(*arguments):
-    return subprocess.run([SEMAPHORE, *map(str, arguments)], capture_output=True, text=True, timeout=PATIENCE, check=False)
+def program_of(release):
+    return ["env", f"RELEASE={release}", SEMAPHORE]
+
+
+def semaphore(verb, release, *arguments):
+    return subprocess.run([*program_of(release), verb, *map(str, arguments)], capture_output=True, text=True, timeout=PATIENCE, check=False)
 
 
 class Client(Process):
@@ -63,15 +69,15 @@ class Load(threading.Thread):
 
 
 class Replicas(Cluster):
-    """Three embedded replicas, each of the release that it was started with last."""
+    """Three servers, each of the release that it was started with last."""
 
     def __init__(self):
         self.releases = {}
         super().__init__()
 
     def command(self, name):
-        return [SEMAPHORE, "serve", str(self.releases.get(name, 0)), os.path.join(self.directory, name), name,
-                *self.members.split(",")]
+        return [*program_of(self.releases.get(name, 0)), "server", "--id", name, "--cluster", self.members,
+                "--data", os.path.join(self.directory, name), "--segment-size", "1MiB"]
 
     def run_release(self, release, *names):
         """One member after the other."""
@@ -148,8 +154,9 @@ class Semaphore(unittest.TestCase):
         self.check_refuses_to_start(replicas, 1, "version 2 of semaphore")
         replicas.run_release(2, "n1")
 
-    def serve_alone(self, folder, name, address):
-        self.enterContext(Process(SEMAPHORE, "serve", 2, folder, name, f"{name}={address}")).line_with(f"leader is {name}")
+    def serve_alone(self, folder, name, address, *options):
+        server = Process(*program_of(2), "server", "--data", folder, "--id", name, "--cluster", f"{name}={address}", *options)
+        self.enterContext(server).line_with(f"leader is {name}")
         return self.client(address)
 
     def restore(self, folder):
@@ -214,6 +221,21 @@ class Semaphore(unittest.TestCase):
             replicas.kill(name)
         said = call("recover", "--data", Path(replicas.directory, "n1")).stderr
         self.assertIn("The snapshot uses the resource type 'semaphore'", said)
+
+    def test_its_server_has_probes_metrics_the_dashboard_and_the_etcd_api(self):
+        def fetch(port, path, body=None):
+            with urllib.request.urlopen(f"http://127.0.0.1:{port}{path}", body, PATIENCE) as answer:
+                return answer.read().decode()
+
+        member, admin, etcd = free_ports(3)
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()), "data")
+        client = self.serve_alone(folder, "m", f"127.0.0.1:{member}", "--admin", admin, "--etcd-listen", etcd)
+        self.assertTrue(client.ask("acquire job").isdigit())
+        fetch(admin, "/readyz")
+        self.assertIn("atomix_resources", fetch(admin, "/metrics"))
+        self.assertIn("<title>", fetch(admin, "/"))
+        fetch(etcd, "/v3/kv/put", b'{"key": "YQ==", "value": "Yg=="}')
+        self.assertIn("Yg==", fetch(etcd, "/v3/kv/range", b'{"key": "YQ=="}'))
 
     def test_its_own_tests(self):
         self.assertIn("[  PASSED  ] 2 tests.", run(os.path.join(BUILT, "semaphore_test"), folder=BUILT))

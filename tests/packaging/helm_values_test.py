@@ -137,6 +137,11 @@ class Values(unittest.TestCase):
         (container,) = member_pod({"extraEnv": variables, "extraEnvFrom": sources})["spec"]["containers"]
         self.assertEqual((container["env"][-2:], container["envFrom"]), (variables, sources))
 
+    def test_members_may_run_a_program_of_the_user(self):
+        (container,) = member_pod({"program": "/opt/quota"})["spec"]["containers"]
+        self.assertEqual(container["command"][-1].count("exec /opt/quota server "), 2)
+        self.assertNotIn("exec atomix", container["command"][-1])
+
     def test_affinity_adds_to_one_pod_per_node(self):
         required = "requiredDuringSchedulingIgnoredDuringExecution"
         affinity = {"nodeAffinity": NODES, "podAntiAffinity": {required: [{"topologyKey": "zone"}]}}
@@ -191,7 +196,7 @@ class Values(unittest.TestCase):
         with tempfile.TemporaryDirectory() as folder:
             chart = shutil.copytree(CHART, Path(folder, "atomix"))
             values = yaml.safe_load((chart / "values.yaml").read_text())
-            for key in "extraEnv extraEnvFrom quota affinity serviceAccount commonLabels podLabels jobPodLabels service networkPolicy insecure".split():
+            for key in "extraEnv extraEnvFrom quota affinity serviceAccount commonLabels podLabels jobPodLabels service networkPolicy insecure program".split():
                 del values[key]
             (chart / "values.yaml").write_text(yaml.safe_dump(values))
             for more in ({"newCluster": False}, ALL_OPTIONS | {"newCluster": False}):

@@ -11,10 +11,10 @@ class App;
 
 namespace atomix::tools {
 
-/// `X(noun)` for each command, in the order of `atomix --help`.
+/// `X(noun)` for each command after `server`, in the order of `atomix --help`.
 // clang-format off
 #define ATOMIX_FOR_EACH_COMMAND(X)                             \
-  X(server) X(cert) X(init) X(status) X(top) X(access)         \
+  X(cert) X(init) X(status) X(top) X(access)                   \
   X(leader) X(member) X(balance) X(upgrade) X(quota)           \
   X(session)                                                   \
   ATOMIX_FOR_EACH_RESOURCE_TYPE(X)                             \

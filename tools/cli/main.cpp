@@ -2,16 +2,14 @@
 // The program `atomix`: servers, clients and tools in one.
 #include "actors/base/version.hpp"
 #include "command_line/output.hpp"
+#include "command_line/program.hpp"
 #include "command_line/strict_arguments.hpp"
-
-#include "raft/base/visible_text.hpp"
-
-#include <fcntl.h>
-#include <unistd.h>
+#include "server/server_command.hpp"
+#include "server/server_main.hpp"
 
 #include <algorithm>
-#include <csignal>
 #include <iterator>
+#include <string_view>
 #include <utility>
 
 #include "tools/cli/commands.hpp"
@@ -20,15 +18,6 @@
 
 namespace atomix::tools {
 namespace {
-
-// If a standard file is closed, the next file that is opened gets its number and receives the
-// output. This opens /dev/null read-only in its place, so that printing fails.
-void occupy_standard_files() {
-  int file = ::open("/dev/null", O_RDONLY | O_CLOEXEC);
-  while (file >= 0 && file <= STDERR_FILENO)
-    file = ::open("/dev/null", O_RDONLY | O_CLOEXEC);
-  if (file >= 0) ::close(file);
-}
 
 // CLI11 reads the environment for all verbs. Where two share their arguments, the variable of one
 // would replace the flag that the other was given.
@@ -61,10 +50,8 @@ int run_program(int argc, char** argv) {
       "that the call failed. Others where the command says so."};
   app.set_version_flag("--version", std::string("atomix ") + version);
   app.require_subcommand(1);
-  app.get_formatter()->column_width(36);
-  app.failure_message([](const CLI::App* /*app*/, const CLI::Error& error) {
-    return visible(error.what()) + "\nRun with --help for more information.\n";
-  });
+  set_layout(app);
+  app.add_subcommand("server", server::command_description);  // for the help: see `main`
   int exit_code = exit_ok;
 #define ATOMIX_ADD_COMMAND(noun) noun##_command::add_to(app, exit_code);
   ATOMIX_FOR_EACH_COMMAND(ATOMIX_ADD_COMMAND)
@@ -84,15 +71,7 @@ int run_program(int argc, char** argv) {
     say(stray->sentence);
     if (stray->has_unit) return exit_usage;
   }
-  try {
-    app.parse(count, given.data());
-  } catch (const CLI::ParseError& error) {
-    exit_code = app.exit(error) == 0 ? static_cast<int>(exit_ok) : static_cast<int>(exit_usage);
-    const auto hint =
-        exit_code == exit_ok ? std::nullopt : explain_dashes(app, count, given.data());
-    if (hint) say(*hint);
-  }
-  return check_output(exit_code);
+  return parse_and_run(app, count, given.data(), exit_code);
 }
 
 }  // namespace
@@ -100,9 +79,9 @@ int run_program(int argc, char** argv) {
 
 // An exception (out of memory, for example) ends the process, and the runtime prints it.
 int main(int argc, char** argv) {
-  // Writing to a closed pipe or connection must be an error to handle, and not end the process.
-  std::signal(SIGPIPE, SIG_IGN);
-  atomix::tools::occupy_standard_files();
+  if (argc > 1 && std::string_view{argv[1]} == "server")
+    return atomix::server_main(argc, argv, atomix::resources::builtin_machines());
+  atomix::prepare_process();
   if (atomix::tools::is_for_simulator(argc, argv)) return atomix::tools::become_simulator(argv);
   return atomix::tools::run_program(argc, argv);
 }

@@ -2,6 +2,7 @@
 # The manual is docs/operate/helm.md.
 
 image: atomix:local  # the image that you have built, of version 0.14.0 or later
+program: atomix  # or a program of that image that calls atomix::server_main
 imagePullSecrets: []  # such as [{name: registry}]
 replicas: 3  # 3 or more; 1 for a trial; 0 stops all members and keeps their volumes
 clusterDomain: cluster.local

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The program `atomix-sim`: what `atomix sim`, `atomix check` and `atomix torture` run.
+#include "server/server_command.hpp"
 #include "sim/service/etcd/list_program.hpp"
 #include "sim/service/etcd/port_program.hpp"
 #include "sim/service/run/bug_zoo.hpp"
@@ -10,7 +11,6 @@
 
 #include <string>
 
-#include "tools/cli/commands.hpp"
 #include "tools/sim/cluster/cluster_command.hpp"
 #include "tools/sim/commands.hpp"
 
@@ -18,13 +18,13 @@ namespace {
 
 // A real server of the simulator's build, so that `atomix torture` can show that it finds bugs.
 void add_server_with_bugs(CLI::App& app, int& exit_code) {
-  atomix::tools::server_command::add_to(app, exit_code);
+  CLI::App* const server = app.add_subcommand("server", atomix::server::command_description);
+  atomix::server::define_command(*server, atomix::resources::builtin_machines(), exit_code);
   const auto plant = [](const std::string& name) {
     const auto* const found = atomix::sim::find_bug(name);
     if (found == nullptr) throw CLI::ValidationError("--bug", "'" + name + "' cannot be planted");
     atomix::plant(found->planted);
   };
-  CLI::App* const server = app.get_subcommand("server");
   server->add_option_function<std::string>("--bug", plant, "Plant this bug")->trigger_on_parse();
   server->group("");  // for tests
 }

@@ -1,5 +1,6 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */}}
 {{- $name := include "atomix.name" . }}
+{{- $program := .Values.program | default "atomix" }}
 {{- $tls := .Values.tls.secret -}}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -45,9 +46,9 @@ spec:
               [ "$ATOMIX_CLUSTER_NAME" != "$ATOMIX_CLUSTER_ALIAS" ] || unset ATOMIX_CLUSTER_NAME
               # With empty volumes, the first pods join a cluster that exists, or wait for atomix init.
               case ",$FOUNDERS" in
-                *",$ATOMIX_ID="*) exec atomix server --cluster "$FOUNDERS" --join "$ATOMIX_CONNECT" ;;
+                *",$ATOMIX_ID="*) exec {{ $program }} server --cluster "$FOUNDERS" --join "$ATOMIX_CONNECT" ;;
               esac
-              exec atomix server --join "$ATOMIX_CONNECT"
+              exec {{ $program }} server --join "$ATOMIX_CONNECT"
           env:
             {{- include "atomix.clientVariables" . | nindent 12 }}
             - name: ATOMIX_ID

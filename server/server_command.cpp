@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// `atomix server`: options from flags, environment and a file, in this order of precedence.
+#include "server/server_command.hpp"
+
 #include "actors/config/config_file.hpp"
 #include "actors/config/quantities.hpp"
 #include "actors/config/settings_file.hpp"
@@ -15,36 +16,36 @@
 #include <algorithm>
 #include <filesystem>
 #include <iostream>
+#include <memory>
+#include <utility>
 
-#include "tools/cli/commands.hpp"
-
-namespace atomix::tools::server_command {
+namespace atomix::server {
 namespace {
 
-absl::Status read_config(CLI::App& command, server::server_arguments& a) {
+absl::Status read_config(CLI::App& command, server_arguments& a) {
   if (a.config.empty()) return absl::OkStatus();
   const auto text = read_settings_file(a.config);
-  return text.ok() ? server::apply_config(command, a, *text) : text.status();
+  return text.ok() ? apply_config(command, a, *text) : text.status();
 }
 
 std::string origin_of(
-    const CLI::App& command, const CLI::Option& option, const server::server_arguments& a) {
-  const auto from_file = a.from_file.find(server::bare_name(option));
+    const CLI::App& command, const CLI::Option& option, const server_arguments& a) {
+  const auto from_file = a.from_file.find(bare_name(option));
   if (from_file != a.from_file.end()) return from_file->second;
   const std::vector<CLI::Option*>& given = command.parse_order();
   if (std::find(given.begin(), given.end(), &option) != given.end()) return "flag";
   return option.count() > 0 ? option.get_envname() : "default";
 }
 
-void print_config(const CLI::App& command, const server::server_arguments& a) {
+void print_config(const CLI::App& command, const server_arguments& a) {
   for (const CLI::Option* option : command.get_options()) {
-    if (!server::is_setting(*option)) continue;
+    if (!is_setting(*option)) continue;
     const std::string value =
         option->count() > 0 ? option->results().back() : option->get_default_str();
     const bool bare = value == "true" || value == "false";
     const std::string fallback = option->get_expected_max() == 0 ? "false" : "\"\"";
     const std::string text = value.empty() ? fallback : (bare ? value : toml_string(value));
-    std::cout << server::bare_name(*option) << " = " << text << "  # "
+    std::cout << bare_name(*option) << " = " << text << "  # "
               << visible(origin_of(command, *option, a)) << "\n";
   }
   std::cout << std::flush;
@@ -59,7 +60,7 @@ bool has_been_started(const std::string& directory) {
          || std::filesystem::exists(path / "origin", ignored);
 }
 
-absl::Status complete(server::server_arguments& a) {
+absl::Status complete(server_arguments& a) {
   const bool needs_members = a.join.empty() && !has_been_started(a.options.directory);
   const std::vector<std::pair<const char*, bool>> needed{
       {"--id", a.options.name.empty()},
@@ -71,7 +72,7 @@ absl::Status complete(server::server_arguments& a) {
     return absl::InvalidArgumentError(
         absl::Substitute(
             "$0 is missing$1. A member needs --id, --cluster and --data (or --join instead of "
-            "--cluster); see atomix server --help.",
+            "--cluster); see --help.",
             flag,
             where));
   }
@@ -81,7 +82,7 @@ absl::Status complete(server::server_arguments& a) {
   return absl::OkStatus();
 }
 
-int start(CLI::App& command, server::server_arguments& a) {
+int start(CLI::App& command, server_arguments& a) {
   absl::Status ready = read_config(command, a);
   if (ready.ok() && a.print_config) {
     print_config(command, a);
@@ -92,19 +93,16 @@ int start(CLI::App& command, server::server_arguments& a) {
     say(std::string(ready.message()));
     return exit_usage;
   }
-  return server::run_server(a);
+  return run_server(a);
 }
 
 }  // namespace
 
-void add_to(CLI::App& app, int& exit_code) {
-  CLI::App* command = app.add_subcommand(
-      "server",
-      "Run a member of a cluster until SIGTERM or SIGINT. Options come from flags, else from\n"
-      "ATOMIX_* variables, else from the file, else from the defaults");
-  const auto a = std::make_shared<server::server_arguments>();
-  server::add_server_options(*command, *a);
-  command->callback([command, a, &exit_code] { exit_code = start(*command, *a); });
+void define_command(CLI::App& command, resources::machine_registry machines, int& exit_code) {
+  const auto a = std::make_shared<server_arguments>();
+  a->options.machines = std::make_shared<const resources::machine_registry>(std::move(machines));
+  add_server_options(command, *a);
+  command.callback([&command, a, &exit_code] { exit_code = start(command, *a); });
 }
 
-}  // namespace atomix::tools::server_command
+}  // namespace atomix::server
