@@ -23,7 +23,7 @@ PRECOMPILED = (
     ("absl/status/statusor.h",),
     ("functional", "ostream", "string", "vector"))
 # Operations of a machine are Protobuf messages: its author sees Protobuf. Nobody else does.
-FOR_MACHINES = ("machine", "machine_host", "machine_registry", "typed_machine_host", "timers", "state_hash", "listeners",
+FOR_MACHINES = ("machine", "machine_host", "machine_registry", "server_main", "typed_machine_host", "timers", "state_hash", "listeners",
                 "local_invoker", "local_replica", "checked_machine", "user_type", "command", "experiment", "machine_model", "machine_walks", "machine_words", "rapidcheck",
                 "testing", "testing_rapidcheck", "command_planner", "versions", "temporary", "machine_check", "machine_contexts",
                 "versioned_machine", "batch_order", "migration_context", "revocation", "generated_operations",
