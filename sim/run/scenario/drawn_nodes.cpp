@@ -57,7 +57,7 @@ scenario draw_nodes(const std::vector<user_node>& nodes, const run_options& opti
   add_faults_of_users(w, {{0, 0, nodes}, false}, limits, options.steps.get(), drawn.faults);
   const bool has_calls = std::ranges::any_of(nodes, &user_node::calls_a_second);
   if (has_calls && !options.plan && !options.steps)
-    leave_gap_for_users(w.rng_for("gap"), limits.duration, drawn.faults);
+    leave_gap_for_guests(w.rng_for("gap"), limits.duration, drawn.faults);
   return drawn;
 }
 

@@ -49,6 +49,11 @@ void open_gap(prng rng, sim_duration time, sim_duration gap, fault_plan& plan) {
     if (!lets_calls_pass(f) && f.start < begin) f.duration = std::min(f.duration, begin - f.start);
 }
 
+void leave_gap_of_at_most(sim_duration longest, prng rng, sim_duration time, fault_plan& plan) {
+  const sim_duration gap = std::min(longest, time / 20 * 7);
+  if (time > usual_gap && fills(plan, time, gap, only_delays_calls)) open_gap(rng, time, gap, plan);
+}
+
 }  // namespace
 
 void leave_gap(prng rng, sim_duration time, fault_plan& plan) {
@@ -57,8 +62,11 @@ void leave_gap(prng rng, sim_duration time, fault_plan& plan) {
 }
 
 void leave_gap_for_users(prng rng, sim_duration time, fault_plan& plan) {
-  const sim_duration gap = std::min(usual_gap, time / 20 * 7);
-  if (time > usual_gap && fills(plan, time, gap, only_delays_calls)) open_gap(rng, time, gap, plan);
+  leave_gap_of_at_most(usual_gap, rng, time, plan);
+}
+
+void leave_gap_for_guests(prng rng, sim_duration time, fault_plan& plan) {
+  leave_gap_of_at_most(14 * second, rng, time, plan);
 }
 
 }  // namespace atomix::sim

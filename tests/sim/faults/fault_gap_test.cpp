@@ -17,17 +17,29 @@ fault_plan cuts_each_second(sim_duration length, sim_time until) {
   return plan;
 }
 
+sim_duration longest_pause(const fault_plan& plan) {
+  sim_time covered = 0;
+  sim_duration longest = 0;
+  for (const fault& f : plan.faults) {
+    longest = std::max(longest, f.start - std::min(f.start, covered));
+    covered = std::max(covered, f.start + f.duration);
+  }
+  return longest;
+}
+
+TEST(fault_gap, grows_with_the_run_of_guests) {
+  for (const sim_duration time : {10 * second, 20 * second, 40 * second}) {
+    fault_plan plan = cuts_each_second(5 * second, time);
+    leave_gap_for_guests(prng{1}, time, plan);
+    EXPECT_GE(longest_pause(plan), time / 3);
+  }
+}
+
 TEST(fault_gap, is_made_where_faults_fill_the_run) {
   for (std::uint64_t seed = 0; seed < 50; ++seed) {
     fault_plan plan = cuts_each_second(5 * second, run_time);
     leave_gap(prng{seed}, run_time, plan);
-    sim_time covered = 0;
-    sim_duration longest = 0;
-    for (const fault& f : plan.faults) {
-      longest = std::max(longest, f.start - std::min(f.start, covered));
-      covered = std::max(covered, f.start + f.duration);
-    }
-    EXPECT_GE(longest, 3 * second);
+    EXPECT_GE(longest_pause(plan), 3 * second);
     EXPECT_GE(plan.faults.size(), 16U);
   }
 }
