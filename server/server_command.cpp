@@ -15,7 +15,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <iostream>
 #include <memory>
 #include <utility>
 
@@ -45,10 +44,10 @@ void print_config(const CLI::App& command, const server_arguments& a) {
     const bool bare = value == "true" || value == "false";
     const std::string fallback = option->get_expected_max() == 0 ? "false" : "\"\"";
     const std::string text = value.empty() ? fallback : (bare ? value : toml_string(value));
-    std::cout << bare_name(*option) << " = " << text << "  # "
-              << visible(origin_of(command, *option, a)) << "\n";
+    const std::string origin = visible(origin_of(command, *option, a));
+    const std::string line = absl::StrCat(bare_name(*option), " = ", text, "  # ", origin);
+    print_record(output_format::lines, {{"setting", line}});
   }
-  std::cout << std::flush;
 }
 
 /// Whether the member has run before. It then reads the cluster from its log.
