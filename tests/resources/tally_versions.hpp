@@ -98,6 +98,7 @@ struct release_2 {
 
 /// Answers `Get` with the log time.
 struct clock_release : release_0 {
+  // NOLINTNEXTLINE(bugprone-derived-method-shadowing-base-method): a host calls it by its class
   void query(query_context& c, const messages::Get&) const {
     c.reply(current(static_cast<std::int64_t>(c.now().value())));
   }

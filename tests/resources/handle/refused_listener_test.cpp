@@ -23,9 +23,11 @@ class refusing_session final : public resources::forwarding_invoker {
       std::string operation,
       completion done,
       const withdrawal& how) override {
-    if (error.ok())
-      return forwarding_invoker::withdrawable_command(
+    if (error.ok()) {
+      forwarding_invoker::withdrawable_command(
           resource, std::move(operation), std::move(done), how);
+      return;
+    }
     ++refusals;
     done(error);
   }

@@ -168,10 +168,12 @@ TEST(linearizability_of, a_handle_that_drops_a_field_is_found) {
 /// It counts a transfer before it knows whether it refuses it.
 struct hasty_bank : machine {
   using machine::apply;
+  // NOLINTNEXTLINE(bugprone-derived-method-shadowing-base-method): a host calls it by its class
   void apply(commit_context& c, const proto::Transfer& op) {
     ++transfers;
     machine::apply(c, op);
   }
+  // NOLINTNEXTLINE(bugprone-derived-method-shadowing-base-method): it includes that one
   auto state() { return std::tuple_cat(machine::state(), std::tie(transfers)); }
   std::uint64_t transfers = 0;
 };
