@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 file(STRINGS "${CMAKE_CURRENT_LIST_DIR}/actors/base/version.hpp" ATOMIX_VERSION REGEX " version = ")
 string(REGEX MATCH "[0-9]+\\.[0-9]+\\.[0-9]+" ATOMIX_VERSION "${ATOMIX_VERSION}")
 project(atomix VERSION ${ATOMIX_VERSION} LANGUAGES CXX DESCRIPTION "Fault-tolerant coordination for C++")
@@ -20,9 +20,10 @@ if(ATOMIX_TESTS)
   set(ATOMIX_PROGRAMS ON)  # tests run them
 endif()
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # there are none, and the scan would read every source twice
 if(PROJECT_IS_TOP_LEVEL)
   set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 endif()
@@ -32,6 +33,7 @@ list(PREPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/cmake")
 set(CMAKE_POSITION_INDEPENDENT_CODE OFF)  # would give programs another flag, and so other precompiled headers
 add_compile_options(-fPIC -fno-semantic-interposition)
 
+include(AtomixCompiler)
 include(AtomixOptions)
 include(AtomixCompileTime)
 include(AtomixDependencies)

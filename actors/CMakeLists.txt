@@ -25,7 +25,7 @@ atomix_find_sources(of_config config/*.cpp)
 add_library(atomix_config STATIC ${of_config})
 target_include_directories(atomix_config PRIVATE "${PROJECT_SOURCE_DIR}")
 target_link_libraries(atomix_config PUBLIC atomix_text absl::statusor absl::strings PRIVATE $<BUILD_INTERFACE:atomix_options>)
-target_compile_features(atomix_config PUBLIC cxx_std_20)
+target_compile_features(atomix_config PUBLIC cxx_std_23)
 atomix_compile_as(atomix_config library)
 set_property(GLOBAL APPEND PROPERTY ATOMIX_LIBRARIES atomix_config)
 

@@ -19,7 +19,7 @@ set(ATOMIX_HEADERS_test ${ATOMIX_HEADERS_library} <filesystem> <fstream> <gtest/
 set(ATOMIX_HEADERS_actors_test ${ATOMIX_HEADERS_test} <caf/all.hpp>)
 set(ATOMIX_RELEASE_FLAGS_program -O1)
 if(NOT ATOMIX_PROFILE AND NOT ATOMIX_SANITIZER)
-  # With -Og, g++ 12 takes the values of std::optional for uninitialised.
+  # With -Og, g++ takes the values of std::optional for uninitialised.
   set(ATOMIX_RELEASE_FLAGS_cold -Og $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 endif()
 if(NOT ATOMIX_SANITIZER)
@@ -29,7 +29,7 @@ endif()
 # Line numbers take 8 % of the time to compile, and change no instruction. Stack traces keep the names of functions.
 if(PROJECT_IS_TOP_LEVEL AND ATOMIX_UNITY AND NOT ATOMIX_SANITIZER)
   add_compile_options($<$<CONFIG:Release>:-g0>)
-  add_link_options($<$<CONFIG:Release>:-g0>)  # with link-time optimisation, g++ 12 crashes if only the link asks for line numbers
+  add_link_options($<$<CONFIG:Release>:-g0>)  # for link-time optimisation
 endif()
 # g++ collects its garbage from 128 MB on, and spends a tenth of its time on that. It may use a third of what each
 # job has (Ninja runs up to two more jobs than there are cores), and at most 2 GB, before it begins.

@@ -31,6 +31,9 @@ endmacro()
 
 find_package(Threads REQUIRED GLOBAL)
 atomix_dependency(Abseil absl::strings absl CONFIG)
+# Debian's Abseil includes <ciso646>, which is empty but for a warning that C++20 removed it. This is its include guard.
+set(ATOMIX_ABSEIL_DEFINITIONS _GLIBCXX_CISO646)
+add_compile_definitions(${ATOMIX_ABSEIL_DEFINITIONS})
 atomix_dependency(Asio atomix::asio AtomixAsio)
 # Asio's functions are inline, so the linker would mix ours with those of a program that has another version or other
 # settings. Our copy therefore gets its own names.

@@ -4,9 +4,6 @@ add_library(atomix_options INTERFACE)
 
 if(ATOMIX_SANITIZER)
   set(ATOMIX_SANITIZER_FLAGS -fsanitize=${ATOMIX_SANITIZER})
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 15)
-    list(APPEND ATOMIX_SANITIZER_FLAGS -fno-sanitize=function)  # with this check, inline coroutines do not compile
-  endif()
   add_compile_options(${ATOMIX_SANITIZER_FLAGS} -fno-omit-frame-pointer -fno-sanitize-recover=all)
   add_link_options(-fsanitize=${ATOMIX_SANITIZER})
 endif()
@@ -35,13 +32,9 @@ target_compile_options(
   atomix_options
   INTERFACE -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wold-style-cast
             -Wnon-virtual-dtor -Woverloaded-virtual -Wimplicit-fallthrough -Wformat=2 -Werror)
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  # g++ 12 reports null pointers and overlaps inside inlined library code (std::set, Asio) that are
-  # not there; clang's -Wnull-dereference, used by the sanitizer presets, does not.
-  target_compile_options(atomix_options INTERFACE -Wno-restrict)
-else()
-  # New versions of Clang report what libstdc++ 12 itself uses inside std::stable_sort. g++ checks for deprecated calls.
-  target_compile_options(atomix_options INTERFACE -Wnull-dereference -Wno-deprecated-declarations)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  # g++ reports null pointers inside inlined library code (std::set, Asio) that are not there.
+  target_compile_options(atomix_options INTERFACE -Wnull-dereference)
 endif()
 
 include("${CMAKE_CURRENT_LIST_DIR}/AtomixLauncher.cmake")

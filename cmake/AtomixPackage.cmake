@@ -8,6 +8,16 @@ foreach(program atomix atomix-sim atomix-simulator)
   target_link_options(${program} PRIVATE -Wl,-z,relro,-z,now)
 endforeach()
 
+# Debian's libstdc++ is older than the compiler's. So each package, archive and image brings the compiler's runtime.
+if(NOT ATOMIX_RUNTIME)
+  foreach(name libstdc++.so.6 libgcc_s.so.1)
+    execute_process(COMMAND g++ -print-file-name=${name} OUTPUT_VARIABLE path OUTPUT_STRIP_TRAILING_WHITESPACE)
+    list(APPEND runtime "${path}")
+  endforeach()
+  set(ATOMIX_RUNTIME "${runtime}" CACHE STRING "The shared libraries of GCC that packages include")
+endif()
+set(CPACK_ATOMIX_RUNTIME "${ATOMIX_RUNTIME}")  # for finish.cmake
+
 set(files "${PROJECT_SOURCE_DIR}/packaging")
 install(
   CODE "execute_process(
@@ -19,6 +29,7 @@ install(FILES "${files}/debian/server.toml" DESTINATION /etc/atomix COMPONENT se
 install(DIRECTORY "${files}/monitoring" DESTINATION share/atomix-server COMPONENT service EXCLUDE_FROM_ALL)
 function(atomix_install_copyrights package component)
   install(FILES "${files}/debian/copyright" DESTINATION share/doc/${package} COMPONENT ${component} EXCLUDE_FROM_ALL)
+  install(FILES "${files}/debian/gcc-runtime.copyright" DESTINATION share/doc/${package} COMPONENT ${component} EXCLUDE_FROM_ALL)
   # These libraries are compiled into the programs.
   foreach(library IN ITEMS libcli11-dev libtomlplusplus-dev nlohmann-json3-dev ${ARGN})
     install(FILES /usr/share/doc/${library}/copyright DESTINATION share/doc/${package} RENAME ${library}.copyright
@@ -102,13 +113,13 @@ endif()
 set(CPACK_DEBIAN_BUILD_PACKAGE_DEPENDS
     "${abseil}, libasio-dev, libcaf-dev (>= 0.17), libcaf-dev (<< 0.18), \
 libicu-dev, libisal-dev, libnghttp2-dev, ${parser}, libprotobuf-dev (>= 3.21), libprotobuf-dev (<< 3.22), libssl-dev (>= 3)")
-set(CPACK_DEBIAN_BUILD_PACKAGE_RECOMMENDS "cmake, protobuf-compiler")
+set(CPACK_DEBIAN_BUILD_PACKAGE_RECOMMENDS protobuf-compiler)
 set(CPACK_DEBIAN_BUILD_PACKAGE_SUGGESTS "atomix-server, librapidcheck-dev")
 set(CPACK_DEBIAN_BUILD_DESCRIPTION
     "fault-tolerant coordination: libraries for C++
 Headers, static libraries and the CMake package for programs that use an
 Atomix cluster, or are members of one, and for their tests in a simulated
-world: find_package(atomix).")
+world: find_package(atomix). They need GCC 16 and CMake 4.4.")
 
 include(CPack)
 cpack_add_component_group(run)

@@ -56,7 +56,6 @@ set(ATOMIX_PUBLIC_HEADERS
     resources/handle/invoker.hpp
     resources/handle/listening.hpp
     resources/handle/callbacks/off_loop.hpp
-    resources/handle/option_view.hpp
     resources/handle/reply.hpp
     resources/handle/result.hpp
     resources/handle/shared_observers.hpp
@@ -223,7 +222,8 @@ foreach(public client:atomix_client,atomix_context,atomix_embedding:real client_
   add_library(atomix::${name} ALIAS ${target})
   target_link_libraries(${target} INTERFACE ${library} absl::status absl::statusor absl::strings
                                             protobuf::libprotobuf Threads::Threads)
-  target_compile_features(${target} INTERFACE cxx_std_20)
+  target_compile_features(${target} INTERFACE cxx_std_23)
+  target_compile_definitions(${target} INTERFACE ${ATOMIX_ABSEIL_DEFINITIONS})
   atomix_show_headers(${target} BUILD_INTERFACE "${ATOMIX_INCLUDE_DIR}")
   set_target_properties(${target} PROPERTIES EXPORT_NAME ${name} INTERFACE_ATOMIX_WORLD ${world}
                                              COMPATIBLE_INTERFACE_STRING ATOMIX_WORLD)

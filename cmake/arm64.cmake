@@ -1,10 +1,16 @@
-# The toolchain of `tools/package --arch arm64`: Debian's cross compiler, and the libraries below ATOMIX_SYSROOT.
+# The toolchain of `tools/package --arch arm64`: Clang, the libstdc++ that tools/setup --cross installs, and the libraries
+# below ATOMIX_SYSROOT.
 set(CMAKE_SYSTEM_NAME Linux)
 set(CMAKE_SYSTEM_PROCESSOR aarch64)
-set(CMAKE_CXX_COMPILER aarch64-linux-gnu-g++)
+set(CMAKE_CXX_COMPILER clang++-22)
+set(CMAKE_CXX_COMPILER_TARGET aarch64-linux-gnu)
+cmake_path(SET gcc NORMALIZE "${CMAKE_CURRENT_LIST_DIR}/../build/arm64-gcc")
+file(GLOB gcc_folder "${gcc}/lib/gcc/*/16.*")
+set(CMAKE_CXX_FLAGS_INIT "--gcc-install-dir=${gcc_folder}")
+set(ATOMIX_RUNTIME "${gcc}/lib/libstdc++.so.6;${gcc}/lib/libgcc_s.so.1" CACHE STRING "")
 list(APPEND CMAKE_TRY_COMPILE_PLATFORM_VARIABLES ATOMIX_SYSROOT)
 set(CMAKE_SYSROOT "${ATOMIX_SYSROOT}")
-set(CMAKE_EXE_LINKER_FLAGS_INIT "-Wl,-rpath-link,${ATOMIX_SYSROOT}/usr/lib/aarch64-linux-gnu:${ATOMIX_SYSROOT}/lib/aarch64-linux-gnu")
+set(CMAKE_EXE_LINKER_FLAGS_INIT "-L${gcc}/lib -Wl,-rpath-link,${gcc}/lib:${ATOMIX_SYSROOT}/usr/lib/aarch64-linux-gnu:${ATOMIX_SYSROOT}/lib/aarch64-linux-gnu")
 set(CMAKE_FIND_ROOT_PATH_MODE_PROGRAM NEVER)
 foreach(kind LIBRARY INCLUDE PACKAGE)
   set(CMAKE_FIND_ROOT_PATH_MODE_${kind} ONLY)

@@ -13,7 +13,7 @@ add_library(atomix_text STATIC base/text.cpp)
 target_include_directories(atomix_text PRIVATE "${PROJECT_SOURCE_DIR}")
 target_link_libraries(atomix_text PUBLIC absl::statusor
                       PRIVATE absl::strings absl::str_format ICU::uc $<BUILD_INTERFACE:atomix_options>)
-target_compile_features(atomix_text PUBLIC cxx_std_20)
+target_compile_features(atomix_text PUBLIC cxx_std_23)
 atomix_compile_as(atomix_text library)
 set_property(GLOBAL APPEND PROPERTY ATOMIX_LIBRARIES atomix_text)
 

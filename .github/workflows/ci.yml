@@ -22,14 +22,25 @@ jobs:
       # Tests trace processes, create namespaces, and leave orphans for init to collect.
       options: --privileged --init
     steps:
-      - name: Install git, and npm for the test of the site
+      - name: Install git
         run: |
           apt-get update
-          apt-get install --yes --no-install-recommends ca-certificates git npm
+          apt-get install --yes --no-install-recommends bzip2 ca-certificates git
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 26
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+          micromamba-binary-path: /usr/local/bin/micromamba
+      - name: Install GCC and CMake
+        run: |
+          tools/setup --toolchain
+          echo "$PWD/build/toolchain/bin" >>"$GITHUB_PATH"
       # Results of the compiler and of lint, by the hash of their inputs. No result of a test is kept.
       - uses: actions/cache@v4
         with:

@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(scheduler LANGUAGES CXX)
 find_package(atomix REQUIRED COMPONENTS caf server testing)
 find_package(GTest REQUIRED)

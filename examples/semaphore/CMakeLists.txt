@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(semaphore LANGUAGES CXX)
 find_package(atomix REQUIRED)
 find_package(GTest REQUIRED)

@@ -27,7 +27,7 @@ std::string_view to_string(access_level level) {
 access_control::access_control(std::shared_ptr<invoker> session)
     : handle(std::move(session), resources::access::system_name, resources::access::system_name) {}
 
-future<bool> access_control::set(const access_rule& rule) const {
+future<bool> access_control::allow(const access_rule& rule) const {
   rules_proto::Set op;
   const bool is_exact = rule.level != access_level::none && !rule.is_prefix
                         && !resources::access::looks_like_prefix(rule.prefix);
@@ -47,7 +47,7 @@ future<bool> access_control::set(const access_rule& rule) const {
 }
 
 future<bool> access_control::revoke(const std::string& principal, const std::string& prefix) const {
-  return set({principal, access_level::none, prefix});
+  return allow({principal, access_level::none, prefix});
 }
 
 future<bool> access_control::clear() const {

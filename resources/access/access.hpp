@@ -3,7 +3,6 @@
 #pragma once
 
 #include "resources/handle/handle.hpp"
-#include "resources/handle/option_view.hpp"
 
 #include <cstdint>
 #include <memory>
@@ -25,21 +24,12 @@ enum class access_level : std::uint8_t {
 
 /// Grants one principal access to one resource, or to all whose names begin with a prefix.
 struct access_rule {
-  std::string principal;                    ///< the name in a certificate
+  std::string principal = {};               ///< the name in a certificate
   access_level level = access_level::none;  ///< what the principal may do
   /// The name of one resource, or `STORE:KEY`. If it is empty, or ends in `/` or `:`, the rule
   /// covers all names that begin with it.
-  std::string prefix;
+  std::string prefix = {};
   bool is_prefix = false;  ///< the rule covers all names that begin with `prefix`, however it ends
-};
-
-/// The type of a braced argument in place of an `access_rule`. Unlike that, it is safe inside
-/// `co_await` with GCC 12.
-struct access_rule_view {
-  resources::option_view<std::string> principal = {};  ///< as in `access_rule`
-  access_level level = access_level::none;             ///< as in `access_rule`
-  resources::option_view<std::string> prefix = {};     ///< as in `access_rule`
-  bool is_prefix = false;                              ///< as in `access_rule`
 };
 
 /// Reads and changes the access rules: `atomix::access_control rules{client.session()}`.
@@ -53,14 +43,7 @@ class access_control : private handle {
   /// Errors: permission_denied – the caller is no administrator; failed_precondition – the first
   ///         rule does not make the caller an administrator, or the last administrator would be
   ///         removed; invalid_argument – the rule is exact, and `version 3 of $access` is not on.
-  template <int = 0>  // a template, so that braced arguments choose the next overload
-  [[nodiscard]] future<bool> allow(const access_rule& rule) const {
-    return set(rule);
-  }
-  /// `allow` for a braced argument: `allow({"app", access_level::write, "app/"})`.
-  [[nodiscard]] future<bool> allow(const access_rule_view& rule) const {
-    return set({rule.principal.get(), rule.level, rule.prefix.get(), rule.is_prefix});
-  }
+  [[nodiscard]] future<bool> allow(const access_rule& rule) const;
   /// Removes the rule with this principal and prefix. Returns false if there is none.
   /// Errors: as `allow`.
   [[nodiscard]] future<bool> revoke(const std::string& principal, const std::string& prefix) const;
@@ -69,9 +52,6 @@ class access_control : private handle {
   [[nodiscard]] future<bool> clear() const;
   /// All rules, sorted by principal, then by prefix. `is_prefix` is false for the exact ones.
   [[nodiscard]] future<std::vector<access_rule>> list() const;
-
- private:
-  [[nodiscard]] future<bool> set(const access_rule& rule) const;
 };
 
 }  // namespace atomix

@@ -130,17 +130,17 @@ group::group(const std::shared_ptr<invoker>& session, const std::string& name)
   sent_->start(this->session(), {name, type()});
 }
 
-future<group_member> group::join_as(group_membership as) const {
+future<group_member> group::join(group_membership as) const {
   async_handler handler;
   if (as.on_message) {
     handler = [answer = std::exchange(as.on_message, nullptr)](const group_message& message) {
       return ready_future<std::string>(answer(message));
     };
   }
-  return send_join(std::move(as), std::move(handler));
+  return join_with_handler(std::move(as), std::move(handler));
 }
 
-future<group_member> group::send_join(group_membership as, async_handler handler) const {
+future<group_member> group::join_with_handler(group_membership as, async_handler handler) const {
   if (as.stays.count() < 0) {
     return ready_future<group_member>(absl::InvalidArgumentError(
         "How long a member stays must not be negative; zero means as long as its session."));
@@ -221,7 +221,7 @@ future<fenced_grant> group::win(group_membership as) const {
   const auto won = std::make_shared<resources::awaited_grant>();
   if (!presence_->await_term(won)) {
     resources::when_ready(
-        join_as(std::move(as)), [self = *this, won](const absl::StatusOr<group_member>& joined) {
+        join(std::move(as)), [self = *this, won](const absl::StatusOr<group_member>& joined) {
           if (!joined.ok()) return won->end(joined.status());
           term_check{self, self.session(), joined->id, won}();
         });

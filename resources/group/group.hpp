@@ -6,7 +6,6 @@
 #include "resources/handle/fenced_grant.hpp"
 #include "resources/handle/handle.hpp"
 #include "resources/handle/listening.hpp"
-#include "resources/handle/option_view.hpp"
 
 #include <chrono>
 #include <cstdint>
@@ -59,10 +58,10 @@ struct group_message {
 
 /// The options of `group::join`.
 struct group_membership {
-  std::string id;  ///< UTF-8, at most 256 bytes; empty: the cluster assigns one
+  std::string id = {};  ///< UTF-8, at most 256 bytes; empty: the cluster assigns one
   /// The member's data. All ids and data of a group are limited to 16 MiB. Empty: a member that
   /// comes back keeps its data.
-  std::string data;
+  std::string data = {};
   /// How long it stays a member after its session has ended, in log time; `always`: until it is
   /// removed. It comes back by joining under its id, in any session.
   std::chrono::milliseconds stays{0};
@@ -71,21 +70,6 @@ struct group_membership {
   /// Handles a message, in the order of sending, and returns the answer. A message fails if this is
   /// null or throws.
   std::function<absl::StatusOr<std::string>(const group_message&)> on_message = nullptr;
-};
-
-/// The type of a braced argument in place of a `group_membership`. Unlike that, it is safe inside
-/// `co_await` with GCC 12.
-struct group_membership_view {
-  resources::option_view<std::string> id = {};    ///< as in `group_membership`
-  resources::option_view<std::string> data = {};  ///< as in `group_membership`
-  std::chrono::milliseconds stays{0};             ///< as in `group_membership`
-  /// As in `group_membership`.
-  resources::option_view<decltype(group_membership::on_message)> on_message = {};
-
-  /// A copy of all fields.
-  [[nodiscard]] group_membership get() const {
-    return {id.get(), data.get(), stays, on_message.get()};
-  }
 };
 
 /// One member's answer to a message.
@@ -120,26 +104,11 @@ class group : public handle {
   /// Errors: failed_precondition – a member of that id is there, or this handle has joined already;
   ///         invalid_argument – the id is not valid, or `stays` is negative;
   ///         resource_exhausted – the group has too much data.
-  template <int = 0>  // a template, so that braced arguments choose the next overload
-  [[nodiscard]] future<group_member> join(group_membership as = anonymous()) const {
-    return join_as(std::move(as));
-  }
-  /// `join` for a braced argument: `join({.data = "10.0.0.1:80"})`.
-  [[nodiscard]] future<group_member> join(const group_membership_view& as) const {
-    return join_as(as.get());
-  }
+  [[nodiscard]] future<group_member> join(group_membership as = {}) const;
   /// Like `join`, with an asynchronous `handler` in place of `as.on_message`. The handler gets the
   /// messages in order, also while earlier ones are unanswered.
-  template <int = 0>
   [[nodiscard]] future<group_member> join_with_handler(
-      group_membership as, async_handler handler) const {
-    return send_join(std::move(as), std::move(handler));
-  }
-  /// `join_with_handler` for a braced argument.
-  [[nodiscard]] future<group_member> join_with_handler(
-      const group_membership_view& as, async_handler handler) const {
-    return send_join(as.get(), std::move(handler));
-  }
+      group_membership as, async_handler handler) const;
   /// Leaves the group. Returns false if this handle has not joined. If it fails during an outage,
   /// the member still does not join again.
   [[nodiscard]] future<bool> leave() const;
@@ -196,10 +165,6 @@ class group : public handle {
   friend struct resources::handle_access;
   struct presence;
   struct sent_messages;
-  // GCC 12 miscompiles `{}` as a default argument within `co_await`.
-  [[nodiscard]] static group_membership anonymous() { return {}; }
-  [[nodiscard]] future<group_member> join_as(group_membership as) const;
-  [[nodiscard]] future<group_member> send_join(group_membership as, async_handler handler) const;
   [[nodiscard]] future<std::vector<group_reply>> send_and_wait(
       std::string operation, std::function<bool(const std::string&)> is_receiver) const;
   [[nodiscard]] future<group_reply> send_to_one(std::string operation, const std::string& id) const;

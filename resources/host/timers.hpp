@@ -21,13 +21,6 @@ class timers {
  public:
   using due_timer = std::pair<log_time, timer_key>;
 
-  timers() = default;
-  timers(const timers&) = default;
-  timers(timers&&) = default;
-  timers& operator=(const timers&) = default;
-  timers& operator=(timers&&) = default;
-  ~timers();  // clang 14 does not emit an implicit one for the hosts that are compiled only once
-
   void schedule(timer_key key, log_time at) {
     cancel(key);
     deadlines_[key] = at;

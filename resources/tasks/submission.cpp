@@ -46,7 +46,7 @@ absl::StatusOr<submission> encode_submission(
   const std::uint64_t at_ms = options.at ? ms_since_1970(*options.at) : 0;
   const auto planned = [&](auto op) {
     op.set_delay_ms(delay_ms);
-    op.set_key(options.key.text());
+    op.set_key(options.key);
     op.set_at_ms(at_ms);
     op.set_every_ms(static_cast<std::uint64_t>(options.every.count()));
     return submission{encode_op<machine::commands>(op), options.at.has_value()};
@@ -58,13 +58,13 @@ absl::StatusOr<submission> encode_submission(
   // This clock may be wrong, so `at` is sent also if it seems to have passed. Only version 1, which
   // knows no time of day, goes by the time that is left.
   const std::uint64_t left_ms = now ? at_ms - std::min(at_ms, ms_since_1970(*now)) : 0;
-  if (delay_ms == 0 && !options.at && options.key.text().empty()) {
+  if (delay_ms == 0 && !options.at && options.key.empty()) {
     const auto plain = submitting<proto::Submit>(std::move(content), reports);
     return submission{encode_op<machine::commands>(plain)};
   }
   auto op = submitting<proto::Schedule>(std::move(content), reports);
   op.set_delay_ms(std::max(delay_ms, left_ms));
-  op.set_key(options.key.text());
+  op.set_key(options.key);
   if (options.at) {
     op.set_at_ms(at_ms);
     op.set_own_delay_ms(delay_ms);

@@ -5,9 +5,7 @@
 #include "resources/handle/handle.hpp"
 #include "resources/tasks/tasks_worker.hpp"
 
-#include <array>
 #include <chrono>
-#include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -41,26 +39,6 @@ struct tasks_changes {
   std::optional<std::chrono::milliseconds> key_lifetime = {};  ///< see `tasks_config::key_lifetime`
 };
 
-/// A text that is trivially copyable. With a `std::string`, GCC 12 miscompiles
-/// `co_await jobs.submit(job, {.key = key})`: it destroys the fields of such a temporary twice.
-class task_key {
- public:
-  task_key() = default;
-  /// Copies the text. A key of more than 256 bytes is refused at submission.
-  template <std::convertible_to<std::string_view> Text>
-  task_key(const Text& text) {  // NOLINT(*-explicit-constructor): it stands for a string
-    const std::string_view all{text};
-    size_ = all.copy(bytes_.data(), bytes_.size());
-  }
-
-  /// A copy of the key; empty if there is none.
-  [[nodiscard]] std::string text() const { return {bytes_.data(), size_}; }
-
- private:
-  std::array<char, 257> bytes_{};  // one more than the limit, so that a longer key is refused
-  std::size_t size_ = 0;
-};
-
 /// The settings of one submission.
 struct task_options {
   /// No worker gets the task before this delay has passed. It counts in log time, which stands
@@ -72,7 +50,7 @@ struct task_options {
   std::optional<std::chrono::system_clock::time_point> at = {};
   /// If a task with this key is in the list, or was done within `key_lifetime`, the call refers to
   /// that task and adds none. At most 256 bytes; empty: no key.
-  task_key key = {};
+  std::string key = {};
   /// The task is due again this long after `at`, and so on, until it is cancelled. Without `at`,
   /// the times count from when it is first due. It keeps its number and its key. Runs do not
   /// overlap, and missed runs are merged into one. 0: it does not repeat.

@@ -1,7 +1,7 @@
 # Writes guest_vdso.inc and guest_call_names.inc into the working directory. Takes COMPILER and ROOT.
 set(vdso "${ROOT}/sim/guest/tracing/vdso/vdso")
 execute_process(
-  COMMAND "${COMPILER}" -std=c++20 -O2 -fPIC -shared -nostdlib -s -fno-stack-protector -fcf-protection=none -fno-exceptions
+  COMMAND "${COMPILER}" -std=c++23 -O2 -fPIC -shared -nostdlib -s -fno-stack-protector -fcf-protection=none -fno-exceptions
           "-I${ROOT}" "-Wl,-T,${vdso}.ld" -Wl,--hash-style=sysv,--build-id=none,--no-undefined,-soname,linux-vdso.so.1 "${vdso}.cpp" -o guest_vdso.so
   COMMAND_ERROR_IS_FATAL ANY)
 file(READ guest_vdso.so bytes HEX)

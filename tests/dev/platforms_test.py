@@ -25,6 +25,23 @@ class OtherSystems(unittest.TestCase):
         self.assertEqual(done.returncode, 0)
         self.assertRegex(done.stderr, r"(?s)fedora 43.*\nAbseil +20220623.*\nProtobuf +3\.21")
 
+    def old_compiler(self):
+        compiler = self.folder / "g++"
+        compiler.write_text("#!/bin/sh\necho 'g++ (Debian 12.2.0-14) 12.2.0'\n", encoding="ascii")
+        compiler.chmod(0o755)
+        return compiler
+
+    def test_setup_refuses_an_old_compiler(self):
+        done = call(ROOT / "tools/setup", "--build", PATH=f"{self.old_compiler().parent}:{os.environ['PATH']}")
+        self.assertEqual(done.returncode, 1)
+        self.assertIn("needs g++ 16 or later, and PATH has 12.2.0. Install it, or run tools/setup --toolchain", done.stderr)
+
+    def test_cmake_refuses_an_old_standard_library(self):
+        (self.folder / "version").write_text("#define _GLIBCXX_RELEASE 12\n", encoding="ascii")
+        done = call("cmake", "-S", ROOT, "-B", self.folder / "build", f"-DCMAKE_CXX_FLAGS=-I{self.folder}")
+        self.assertEqual(done.returncode, 1)
+        self.assertIn("Atomix needs GCC 16 or later", done.stderr)
+
     def test_cmake_names_all_missing_libraries_at_once(self):
         nowhere = [f"-DCMAKE_FIND_ROOT_PATH_MODE_{kind}=ONLY" for kind in ("LIBRARY", "INCLUDE", "PACKAGE")]
         done = call("cmake", "-S", ROOT, "-B", self.folder / "build", f"-DCMAKE_FIND_ROOT_PATH={self.folder}", *nowhere,

@@ -9,7 +9,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 # With the real presets and compiler options.
-CMAKE_HEAD = """cmake_minimum_required(VERSION 3.25)
+CMAKE_HEAD = """cmake_minimum_required(VERSION 4.4)
 project(tiny CXX)
 include(cmake/AtomixOptions.cmake)
 """
@@ -46,5 +46,5 @@ def scratch_project(test, copies, files):
 
 def cmake_project(test, script, targets, files):
     """A scratch project with one script of tools/, whose CMakeLists.txt ends with `targets`."""
-    copies = (f"tools/{script}", "CMakePresets.json", "cmake/AtomixOptions.cmake", "cmake/AtomixLauncher.cmake")
+    copies = (f"tools/{script}", "CMakePresets.json", "cmake/AtomixOptions.cmake", "cmake/AtomixLauncher.cmake", "cmake/clang.cmake")
     return scratch_project(test, copies, {"CMakeLists.txt": CMAKE_HEAD + targets, **files})

@@ -13,7 +13,7 @@ from commands import run
 from precompiled import CORES, Precompiled
 
 BUILD, CXX = (os.environ[f"ATOMIX_{n}"] for n in ("BUILD", "CXX"))
-STRICT = ("-std=c++20", "-Wall", "-Wextra", "-Werror")
+STRICT = ("-std=c++23", "-D_GLIBCXX_CISO646", "-Wall", "-Wextra", "-Werror")
 # Headers of libraries that are precompiled.
 STANDARD = ("absl/status/statusor.h", "chrono", "functional", "memory", "optional", "vector")
 PRECOMPILED = (
@@ -90,7 +90,7 @@ class Headers(unittest.TestCase):
     def test_remove_without_an_argument_is_an_error_that_names_destroy(self):
         text = "".join(f"#include <atomix/{each.removesuffix('<>')}.hpp>\n" for each in HANDLES)
         text += "".join(f"void forget(const atomix::{each}& it) {{ (void)it.remove(); }}\n" for each in HANDLES)
-        said = subprocess.run([CXX, "-std=c++20", "-fsyntax-only", "-isystem", os.path.join(BUILD, "include"), "-x", "c++", "-"],
+        said = subprocess.run([CXX, "-std=c++23", "-fsyntax-only", "-isystem", os.path.join(BUILD, "include"), "-x", "c++", "-"],
                               input=text, capture_output=True, text=True, check=False).stderr
         errors = said.split("error:")[1:]
         self.assertEqual(len(errors), len(HANDLES), said)

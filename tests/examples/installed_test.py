@@ -266,7 +266,7 @@ class Examples(unittest.TestCase):
     def test_both_worlds_in_one_program_are_refused(self):
         with tempfile.TemporaryDirectory(dir=WORK) as folder:
             with open(os.path.join(folder, "CMakeLists.txt"), "w", encoding="utf-8") as file:
-                file.write("cmake_minimum_required(VERSION 3.25)\nproject(both LANGUAGES CXX)\n"
+                file.write("cmake_minimum_required(VERSION 4.4)\nproject(both LANGUAGES CXX)\n"
                            "find_package(atomix REQUIRED COMPONENTS client testing)\n"
                            "file(WRITE \"${CMAKE_BINARY_DIR}/main.cpp\" \"int main() {}\")\n"
                            "add_executable(both \"${CMAKE_BINARY_DIR}/main.cpp\")\n"

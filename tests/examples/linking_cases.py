@@ -24,7 +24,7 @@ class Linking(unittest.TestCase):
         """With nothing but what pkg-config says."""
         flags = run("env", f"PKG_CONFIG_PATH={self.prefix}/lib/pkgconfig", "pkg-config", "--cflags", "--libs", package)
         output = str(self.folder / package)
-        run(os.environ["ATOMIX_CXX"], "-std=c++20", *os.environ.get("ATOMIX_LINK", "").split(), *options, *map(str, objects),
+        run(os.environ["ATOMIX_CXX"], "-std=c++23", *os.environ.get("ATOMIX_LINK", "").split(), *options, *map(str, objects),
             *shlex.split(flags), "-o", output)
         return output
 
@@ -54,7 +54,7 @@ class Linking(unittest.TestCase):
 
     def test_cmake_takes_the_files_of_pkg_config(self):
         (self.folder / "CMakeLists.txt").write_text(
-            "cmake_minimum_required(VERSION 3.25)\nproject(user CXX)\nfind_package(PkgConfig)\n"
+            "cmake_minimum_required(VERSION 4.4)\nproject(user CXX)\nfind_package(PkgConfig)\n"
             "pkg_check_modules(ours REQUIRED IMPORTED_TARGET atomix-client)\n"
             f'add_executable(user "{self.objects_of("distributed_value")[0]}")\nset_target_properties(user PROPERTIES LINKER_LANGUAGE CXX)\n'
             "target_link_libraries(user PkgConfig::ours)\n", encoding="utf-8")

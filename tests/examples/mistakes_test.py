@@ -11,7 +11,7 @@ from precompiled import FAST_COMPILE
 
 BUILD, CXX = (os.environ[f"ATOMIX_{n}"] for n in ("BUILD", "CXX"))
 # As for an installed package: compilers hide warnings in system headers.
-FLAGS = ("-std=c++20", "-Wall", "-Wextra", "-isystem", os.path.join(BUILD, "include"))
+FLAGS = ("-std=c++23", "-D_GLIBCXX_CISO646", "-Wall", "-Wextra", "-isystem", os.path.join(BUILD, "include"))
 PRELUDE = """
 #include <atomix/machine.hpp>
 #include <atomix/machine_registry.hpp>

@@ -14,7 +14,7 @@ import tempfile
 from pathlib import Path
 
 # What a developer and an administrator have; the packages under test bring everything else.
-TOOLS = ("build-essential", "cmake", "systemd", "man-db", "bash-completion")
+TOOLS = ("build-essential", "systemd", "man-db", "bash-completion")
 ENVIRONMENT = {"DEBIAN_FRONTEND": "noninteractive", "LC_ALL": "C.UTF-8", "PATH": "/usr/sbin:/usr/bin:/sbin:/bin",
                "HOME": "/root", **{name: value for name, value in os.environ.items() if name.lower().endswith("_proxy")}}
 
@@ -77,6 +77,11 @@ class CleanDebian:
     def path(self, inside: str) -> Path:
         """A file of the system, to be read and written from outside."""
         return Path(f"/proc/{self.first}/root{self.root}{inside}")
+
+    def share(self, folder: Path) -> None:
+        """Makes a folder of this machine readable inside, under the same path."""
+        self.path(str(folder)).mkdir(parents=True)
+        checked(["nsenter", f"--target={self.first}", "--mount", "--pid", "mount", "--bind", "--read-only", str(folder), f"{self.root}{folder}"])
 
     def command(self, *command: str) -> list[str]:
         """The same command from outside."""

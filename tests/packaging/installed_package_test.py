@@ -24,8 +24,9 @@ from cluster import PATIENCE, free_ports  # noqa: E402
 UNIT = "/lib/systemd/system/atomix.service"
 SETTINGS = "/etc/atomix/server.toml"
 DATA = "/var/lib/atomix"
+TOOLCHAIN = SOURCE / "build/toolchain"
 CLIENT = """\
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(client LANGUAGES CXX)
 find_package(atomix REQUIRED COMPONENTS client)
 add_executable(client /usr/share/doc/libatomix-dev/examples/distributed_value.cpp)
@@ -111,8 +112,11 @@ class InstalledPackage(unittest.TestCase):
         folder = self.debian.path("/tmp/client")
         folder.mkdir()
         (folder / "CMakeLists.txt").write_text(CLIENT, encoding="utf-8")
-        self.debian.run("cmake", "-S", "/tmp/client", "-B", "/tmp/client/build")
-        self.debian.run("cmake", "--build", "/tmp/client/build")
+        subprocess.run([SOURCE / "tools/setup", "--toolchain"], check=True)
+        self.debian.share(TOOLCHAIN)
+        cmake = str(TOOLCHAIN / "bin/cmake")
+        self.debian.run(cmake, "-S", "/tmp/client", "-B", "/tmp/client/build", f"-DCMAKE_CXX_COMPILER={TOOLCHAIN}/bin/g++")
+        self.debian.run(cmake, "--build", "/tmp/client/build")
         self.assertIn("Value is: ", self.debian.run("/tmp/client/build/client", server, "1"))
 
     def read_the_manual(self) -> None:

@@ -64,6 +64,12 @@ class Contents(unittest.TestCase):
             self.assertFalse(name in symbols, name)
         self.assertIn("--system", run(FOLDER / "atomix-simulator/usr/bin/atomix", "sim", "--help"))
 
+    def test_the_programs_use_the_runtime_of_their_package(self) -> None:
+        """That of Debian is too old."""
+        for package in (SERVER, FOLDER / "atomix-simulator"):
+            for library in ("libstdc++.so.6", "libgcc_s.so.1"):
+                self.assertIn(f"{library} => {package}/", run("ldd", package / "usr/bin/atomix"))
+
     def test_the_server_checks_before_an_upgrade(self) -> None:
         self.assertTrue(os.access(SERVER / "DEBIAN/preinst", os.X_OK))
 
@@ -73,7 +79,7 @@ class Contents(unittest.TestCase):
         for program in ("atomix", "atomix-sim"):
             (path,) = FOLDER.glob(f"archive/*/bin/{program}")
             of_system = {line.split()[0] for line in run("ldd", path).splitlines() if "=>" in line and str(FOLDER) not in line}
-            self.assertEqual(of_system - {"libpthread.so.0"}, {"libc.so.6", "libm.so.6"})  # some libraries name that part too
+            self.assertEqual(of_system - {"libpthread.so.0", "libdl.so.2"}, {"libc.so.6", "libm.so.6"})  # some name those parts too
         for package in ("libssl*", "libasio-dev"):
             self.assertTrue(any(FOLDER.glob(f"archive/*/share/doc/atomix/{package}.copyright")), package)
         self.assertIn("seed 1: valid", run(path.with_name("atomix"), "sim", "--time", "1s"))

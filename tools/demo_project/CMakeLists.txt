@@ -1,6 +1,6 @@
 # For `tools/demo own-system`: the tutorial's project, with this checkout in place of an installed package.
 # As a part of another project, Atomix builds only the libraries that are linked.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(demo LANGUAGES CXX)
 cmake_path(SET root NORMALIZE "${PROJECT_SOURCE_DIR}/../..")
 

@@ -15,7 +15,7 @@ LAST_RELEASE = "50cddc0a"  # 0.13.0
 
 
 def build_last_release() -> Path:
-    """Returns the program. The build has the layout and the preset of a checkout, so both share their entries in ccache."""
+    """Returns the program."""
     source = ROOT / "build/last_release" / LAST_RELEASE
     program = source / "build/release/tools/atomix"
     if program.exists():
@@ -26,7 +26,8 @@ def build_last_release() -> Path:
         sys.exit(f"{ROOT} lacks the commit {LAST_RELEASE}: use a clone with the whole history, or run `git fetch --unshallow`")
     source.mkdir(parents=True, exist_ok=True)
     subprocess.run(["tar", "-x", "-C", str(source)], input=archive.stdout, check=True)
-    subprocess.run(["cmake", "--preset", "release", "-DATOMIX_TESTS=OFF"], cwd=source, stdout=subprocess.DEVNULL, check=True)
+    # Without warnings: the compiler may be newer than the release.
+    subprocess.run(["cmake", "--preset", "release", "-DATOMIX_TESTS=OFF", "-DCMAKE_CXX_FLAGS=-w"], cwd=source, stdout=subprocess.DEVNULL, check=True)
     jobs = os.environ.get("CMAKE_BUILD_PARALLEL_LEVEL") or str(len(os.sched_getaffinity(0)))
     subprocess.run(["cmake", "--build", "--preset", "release", "--parallel", jobs, "--target", "atomix"], cwd=source, check=True)
     return program

@@ -120,7 +120,7 @@ fault fault_pools::aim(prng& rng, const fault& drawn) const {
       f.detail = 0;  // both ways
       [[fallthrough]];
     case fault_kind::isolated_leader:
-      f.tags.of_group = std::string(fault_tags::any);  // g++ 12 warns wrongly about a view here
+      f.tags.of_group = fault_tags::any;
       [[fallthrough]];
     case fault_kind::hunted_leader:
       f.group = peers;

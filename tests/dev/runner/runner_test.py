@@ -28,7 +28,7 @@ if order.exists():
     exec(order.read_text())
 """
 FILES = {
-    "CMakeLists.txt": """cmake_minimum_required(VERSION 3.25)
+    "CMakeLists.txt": """cmake_minimum_required(VERSION 4.4)
 project(small NONE)
 enable_testing()
 add_custom_target(atomix_generated_code)

@@ -1,7 +1,8 @@
 # Every project that uses the installed package, in one build. Each one finds the package itself, as it does alone.
 # FROM_DOCUMENTS is the folder with the projects that installed_test.py copies from the manual. It also sets a launcher.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(all_examples LANGUAGES CXX)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 set(examples "${PROJECT_SOURCE_DIR}/../../../examples")
 
 find_program(CCACHE ccache)

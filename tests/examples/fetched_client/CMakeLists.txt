@@ -1,5 +1,5 @@
 # A client that takes Atomix by FetchContent, from the git URL ATOMIX_URL.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(fetched_client LANGUAGES CXX)
 option(WITH_OWN_ACTORS "Use the system's CAF too, which needs ATOMIX_OWN_CAF" OFF)
 

@@ -1,5 +1,5 @@
 # Two plugins that each have a client, and a program that knows nothing of Atomix and loads them.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(plugin LANGUAGES CXX)
 find_package(atomix REQUIRED)
 
@@ -12,5 +12,5 @@ foreach(name first second)
 endforeach()
 
 add_executable(host host.cpp)
-target_compile_features(host PRIVATE cxx_std_20)
+target_compile_features(host PRIVATE cxx_std_23)
 target_link_libraries(host PRIVATE ${CMAKE_DL_LIBS})

@@ -1,11 +1,12 @@
 # A project of a user's that could not be more in the way: a target `atomix`, folders named as ours, a FindCAF of its
 # own, and every warning an error. It takes atomix from an installed package, or from the git URL ATOMIX_URL.
 # It asks for the oldest version, which every later one must satisfy.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(user_project LANGUAGES CXX)
 set(CMAKE_CXX_STANDARD 17)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_UNITY_BUILD ON)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # scanned sources are left out of unity builds
 list(APPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/cmake")
 include_directories("${PROJECT_SOURCE_DIR}")
 add_compile_options(-Wall -Wextra -Wconversion -Wsign-conversion $<$<CXX_COMPILER_ID:GNU>:-Wuseless-cast> -Werror)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Options in braces inside `co_await`, whose fields GCC 12 destroys twice.
+// Options in braces inside `co_await`: the temporary owns its fields, and is destroyed once.
 #include "resources/access/access.hpp"
 #include "resources/group/group.hpp"
 

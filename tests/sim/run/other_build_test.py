@@ -14,7 +14,7 @@ SEEDS = ("239", "262", "8")  # first, last, seconds; those after 250 draw a focu
 def main():
     sources, build, here = sys.argv[1:]
     configure = ["cmake", "-S", sources, "-B", build, "-G", "Ninja", "-DCMAKE_BUILD_TYPE=Debug",
-                 "-DCMAKE_CXX_COMPILER=clang++-22", "-DATOMIX_TESTS=ON",
+                 "--toolchain", f"{sources}/cmake/clang.cmake", "-DATOMIX_TESTS=ON",
                  "-DATOMIX_UNITY=ON", "-DCMAKE_CXX_FLAGS_DEBUG=-O0"]
     for command in (configure, ["cmake", "--build", build, "--target", "sim_one_seed", "--parallel", "2"]):
         done = subprocess.run(command, capture_output=True, text=True)

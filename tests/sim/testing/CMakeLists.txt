@@ -46,7 +46,7 @@ atomix_test(own_time_test SOURCES own_time_test.cpp DEPENDS atomix_testing LABEL
 
 find_package(SQLite3)
 if(SQLite3_FOUND)
-  atomix_test(sqlite_test SOURCES sqlite_files.cpp sqlite_test.cpp DEPENDS atomix_testing SQLite::SQLite3 LABELS sim)
+  atomix_test(sqlite_test SOURCES sqlite_files.cpp sqlite_test.cpp DEPENDS atomix_testing SQLite3::SQLite3 LABELS sim)
 endif()
 
 # What failures print, pasted into a shell.

@@ -89,7 +89,6 @@ TEST(actor, that_has_ended_or_timed_out_takes_no_element) {
   EXPECT_TRUE(r.ok()) << r;
 }
 
-// GCC 12 frees a string in such an argument twice, unless its type prevents that.
 TEST(program, awaits_calls_with_options_in_braces) {
   const auto r = check_process([](context& c) -> main_task {
     const auto jobs = c.get<atomix::tasks<int>>("jobs");

@@ -3,8 +3,6 @@ find_path(ZOOKEEPER_INCLUDE_DIR zookeeper/zookeeper.h)
 find_library(ZOOKEEPER_LIBRARY zookeeper_st)
 
 add_library(peers_load STATIC load.cpp)
-# g++ 12 sees a null pointer in CLI11 that is not there.
-set_source_files_properties(load.cpp PROPERTIES COMPILE_OPTIONS -Wno-null-dereference)
 target_include_directories(peers_load PUBLIC "${PROJECT_SOURCE_DIR}")
 target_link_libraries(peers_load PRIVATE atomix_options CLI11::CLI11 nlohmann_json::nlohmann_json)
 

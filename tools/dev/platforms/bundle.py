@@ -44,6 +44,7 @@ class Bundle:
         shutil.copy(SOURCE / "LICENSE", self._licences)
         for package in COMPILED_IN:
             self._add_licence(package)
+        self._add_runtime(build)
         self._add_libraries(self._programs, with_c_library=False)
         for program in self._programs:
             # Unlike RUNPATH, RPATH also counts for the libraries' own needs.
@@ -63,9 +64,15 @@ class Bundle:
                 return found
         raise Failed(f"the programs need {name}, which is not one of Debian's files below {self._sysroot}")
 
+    def _add_runtime(self, build: Path) -> None:
+        """The compiler's libraries, which are newer than Debian's."""
+        (self.folder / "lib").mkdir()
+        for library in map(Path, cached(build, "ATOMIX_RUNTIME").split(";")):
+            run(cached(build, "CMAKE_STRIP"), "--strip-unneeded", "-o", self.folder / "lib" / library.name, library)
+        shutil.copy(SOURCE / "packaging/debian/gcc-runtime.copyright", self._licences)
+
     def _add_libraries(self, files: Iterable[Path], with_c_library: bool) -> None:
         target = self.folder / "lib"
-        target.mkdir(exist_ok=True)
         waiting, seen = list(files), set[str]()
         while waiting:
             for name in sorted(set(run("patchelf", "--print-needed", waiting.pop()).split()) - seen):

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Builds and runs the project on other systems, toolchains and processors. All parts take about two hours on two cores.
 
-It needs root on Debian 12 for x86-64, and Debian's mirror; the part conda also needs micromamba.
+It needs root on Debian 12 for x86-64, Debian's mirror, and micromamba.
 A part keeps its files, so a second run builds only what has changed. Exits with 0 only if every part passed.
 """
 
@@ -43,7 +43,8 @@ def main() -> int:
     options = parse_arguments()
     if os.geteuid() != 0 or this_release() != "12" or platform.machine() != "x86_64":
         raise Failed("this needs root on Debian 12 for x86-64: it installs and enters Debian systems in folders")
-    run(SOURCE / "tools/setup", "--platforms", shows_output=True)
+    for option in ("--toolchain", "--platforms"):
+        run(SOURCE / "tools/setup", option, shows_output=True)
     work = Workplace(options.work.resolve())
     verdicts = {}
     for name in options.parts or PARTS:

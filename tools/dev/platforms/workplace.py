@@ -19,6 +19,7 @@ sys.path.append(str(SOURCE / "tests/tools"))
 from cluster import Cluster as Cluster  # noqa: E402, PLC0414
 
 SEEDS = range(239, 263)  # those after 250 draw a focus
+COMPILERS = (SOURCE / "build/toolchain", SOURCE / "build/arm64-gcc")  # from tools/setup
 
 
 def files_of(checkout: Path) -> set[str]:
@@ -58,14 +59,14 @@ class Workplace:
         return copy
 
     def in_debian(self, release: str, script: str, shows_output: bool = True) -> str:
-        """Runs `script` in a checkout on a Debian that began with nothing but apt and git."""
+        """Runs `script` in a checkout on a Debian that began with nothing but apt, git, GCC and CMake."""
         name = f"debian-{release}"
         system = System(self.folder / name / "root", release, "minbase", ("git", "ca-certificates"))
         cache = Path(run("ccache", "--get-config", "cache_dir").strip())
         cache.mkdir(parents=True, exist_ok=True)
         # With the path of this checkout, what this machine has compiled is found in the cache.
-        mounts = {SOURCE: self.checkout(name), Path("/root/.cache/ccache"): cache}
-        return system.run(f"cd {shlex.quote(str(SOURCE))}\n{script}", mounts, shows_output)
+        mounts = {SOURCE: self.checkout(name), Path("/root/.cache/ccache"): cache, **{folder: folder for folder in COMPILERS}}
+        return system.run(f"cd {shlex.quote(str(SOURCE))}\nPATH=$PWD/build/toolchain/bin:$PATH\n{script}", mounts, shows_output)
 
     @functools.cached_property
     def packages(self) -> Path:

@@ -59,7 +59,7 @@ inline std::string submission_in(const tasks_proto::Submitted& reply) {
 /// Before version 2, a reply does not say whether the key was known.
 inline bool has_right_flags(
     const submitted_task& got, const tasks_proto::Submitted& reply, const task_options& options) {
-  if (got.was_known ? options.key.text().empty() : reply.has_known()) return false;
+  if (got.was_known ? options.key.empty() : reply.has_known()) return false;
   if (reply.is_scheduled() && got.was_known) return false;
   return !got.at_became_delay || (options.at && !got.was_known && !reply.is_scheduled());
 }
