@@ -47,7 +47,7 @@ bool is_broken_ipv4_number(const std::string& host) {
 std::string_view fault_of_host(const std::string& host, bool bracketed) {
   if (host.empty()) return "the host is missing";
   if (bracketed) return is_ipv6_number(host) ? "" : "no IPv6 number stands in the brackets";
-  if (host.find(':') != std::string::npos) return "an IPv6 number needs brackets";
+  if (host.contains(':')) return "an IPv6 number needs brackets";
   if (!std::all_of(host.begin(), host.end(), is_name_character)) {
     return "the host has a character that no name has";
   }
@@ -66,7 +66,7 @@ std::string_view trimmed(std::string_view text) {
 }  // namespace
 
 std::string address::to_string() const {
-  if (host.find(':') != std::string::npos) return absl::StrCat("[", host, "]:", port);
+  if (host.contains(':')) return absl::StrCat("[", host, "]:", port);
   return absl::StrCat(host, ":", port);
 }
 

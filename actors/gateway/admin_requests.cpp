@@ -75,7 +75,7 @@ void transfer_leadership(gateway_self self, requester by, const std::string& to)
 
 void request_removal(gateway_self self, requester by, const std::string& name) {
   const auto& s = self->state;
-  if (s.leads() && std::ranges::count(s.roster.members, name, &known_member::name) > 0)
+  if (s.leads() && std::ranges::contains(s.roster.members, name, &known_member::name))
     by.asks_to("remove the member " + in_quotes(name));
   self->send(s.actors.node, removal{name, by.report_as<member_removed>()});
 }

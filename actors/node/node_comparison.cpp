@@ -131,7 +131,7 @@ void on_own_slice(node_self self, hashed_slice own) {
 void on_peer_hashes(node_self self, peer_hashes in) {
   auto& s = self->state;
   const std::vector<node_id> peers = comparing_peers(s);
-  if (std::ranges::find(peers, in.from) == peers.end()) return;
+  if (!std::ranges::contains(peers, in.from)) return;
   if (in.said.quiet && in.from == s.told.who_leads().leader)
     self->send(s.actors.applier, hashes_wanted{*in.said.quiet, in.said.index});
   const state_hashes round{.index = in.said.index, .all = {}, .quiet = in.said.quiet};

@@ -30,7 +30,7 @@ bool has_first_members(const peer_hello& hello) {
 }
 
 bool is_on_roster(const roster& roster, node_id id) {
-  return std::ranges::find(roster.members, id, &known_member::id) != roster.members.end();
+  return std::ranges::contains(roster.members, id, &known_member::id);
 }
 
 }  // namespace

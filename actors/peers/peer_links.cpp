@@ -66,7 +66,7 @@ peer_links::link& peer_links::add(const std::string& name, const net::address& a
 // Whether the link may be reused for another node id.
 bool peer_links::is_free(const link& l) const {
   const auto is_in = [&](const std::vector<known_member>& list) {
-    return std::ranges::find(list, l.id, &known_member::id) != list.end();
+    return std::ranges::contains(list, l.id, &known_member::id);
   };
   return l.id.is_none() || planted(bug::link_follows_name)
          || !(is_in(roster_.members) || is_in(reported_) || callers_.is_connected(l.id));

@@ -29,7 +29,7 @@ std::optional<std::string> recorded_name(const raft::configuration& c, const std
 }
 
 bool is_known_as(const resources::listed_message& message, const std::string& name) {
-  return message.name == name || std::ranges::count(message.former_names, name) != 0;
+  return message.name == name || std::ranges::contains(message.former_names, name);
 }
 
 }  // namespace

@@ -27,7 +27,7 @@ scrub_step scrubber::check_small_files() {
   done.rewritten = parts_.notes.repair();
   if (!identity.value_or("").empty()) done.rewritten.push_back(*identity);
   snapshots_ = raft::snapshots_among(*names);
-  if (!parts_.newest.is_none() && std::ranges::count(snapshots_, parts_.newest) == 0)
+  if (!parts_.newest.is_none() && !std::ranges::contains(snapshots_, parts_.newest))
     snapshots_.insert(snapshots_.begin(), parts_.newest);
   std::ranges::reverse(snapshots_);  // the newest is read first
   return done;

@@ -67,7 +67,7 @@ bool tcp_connection::needs_turn() const {
 void tcp_connection::await_turn() {
   if (tls() == nullptr) {
     const std::string_view hello = peek_at(socket_.native_handle(), all_->read_buffer);
-    const bool is_member = hello.find(member_protocol) != std::string_view::npos;
+    const bool is_member = hello.contains(member_protocol);
     rank_ = is_member ? handshake_rank::member : handshake_rank::fresh;
   } else {
     rank_ = std::min(rank_, handshake_rank::begun);

@@ -29,7 +29,7 @@ std::string name_from(const ASN1_STRING* encoded) {
   const int size = ASN1_STRING_to_UTF8(&text, encoded);
   const std::string name(text, text + std::max(size, 0));
   OPENSSL_free(text);
-  return name.find('\0') == std::string::npos ? name : std::string{};
+  return name.contains('\0') ? std::string{} : name;
 }
 
 std::string alternative_name(const X509* holder) {

@@ -169,7 +169,7 @@ absl::Status check_renewal(
   }
   const std::vector<std::string> known = defects_for_member(present.chain, host);
   for (const std::string& defect : defects_for_member(next.chain, host))
-    if (std::ranges::find(known, defect) == known.end()) return unusable(defect);
+    if (!std::ranges::contains(known, defect)) return unusable(defect);
   return absl::OkStatus();
 }
 

@@ -73,7 +73,7 @@ absl::Status text_decoder::append(std::string_view bytes, bool is_last, std::str
   std::int32_t mark = 0;
   const char* const marked = ucnv_detectUnicodeSignature(
       start_.data(), static_cast<std::int32_t>(start_.size()), &mark, &error);
-  if (marked == nullptr && start_.find('\0') != std::string::npos) {
+  if (marked == nullptr && start_.contains('\0')) {
     return absl::InvalidArgumentError(
         "the text begins with a NUL byte, as UTF-16 without a byte order mark does. Save the file "
         "as UTF-8");
@@ -119,7 +119,7 @@ absl::StatusOr<std::string> decode_text(std::string_view bytes) {
   text.reserve(bytes.size());
   if (const absl::Status s = text_decoder{}.append(bytes, true, text); !s.ok())
     return absl::InvalidArgumentError(absl::StrCat(place_after(text), ": ", s.message()));
-  if (text.find('\r') != std::string::npos) text = with_line_feeds(text);
+  if (text.contains('\r')) text = with_line_feeds(text);
   return text;
 }
 

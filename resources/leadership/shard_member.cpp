@@ -139,7 +139,7 @@ void shard_member::on_members(const std::vector<group_member>& all) {
   const auto me =
       static_cast<std::size_t>(std::ranges::find(present.ids, id_) - present.ids.begin());
   const bool takes_part = me != plan.size();
-  const bool is_missing = !takes_part && std::ranges::count(present.leaving, id_) == 0;
+  const bool is_missing = !takes_part && !std::ranges::contains(present.leaving, id_);
   if (is_missing) id_.reset();
   lock.unlock();
   const bool stays_away = !is_missing && backs_off(plan.size() > (takes_part ? 1U : 0U));

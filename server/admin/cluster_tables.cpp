@@ -34,7 +34,7 @@ record version_row(const member_status& s, const member_status* leader) {
   record row{{"member", s.name}, {"version", s.version}, {"features_lacking", {}}};
   if (leader == nullptr) return row;
   const auto lacks = [&s](const pending_feature& feature) {
-    return std::ranges::count(feature.lacking, s.name) != 0;
+    return std::ranges::contains(feature.lacking, s.name);
   };
   row.back().value =
       static_cast<std::uint64_t>(std::ranges::count_if(leader->pending_features, lacks));

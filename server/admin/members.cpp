@@ -82,7 +82,7 @@ std::vector<std::string> relayed_routes(const member_answers& given) {
   std::map<std::string, std::string> by_name;
   const member_status* const leader = leader_in(given);
   for (const auto& [endpoint, answer] : given) {
-    if (!answer.ok() || endpoint.find('/') != std::string::npos) continue;
+    if (!answer.ok() || endpoint.contains('/')) continue;
     for (const member_status::peer& entry : (leader == nullptr ? *answer : *leader).members) {
       if (entry.active && !has_answered(entry, *answer, given))
         by_name.try_emplace(entry.name, endpoint + "/" + entry.name);
@@ -180,8 +180,7 @@ member_answers ask_other_members(
 
 std::string endpoint_of(const member_status& member, const std::string& endpoint) {
   const member_status::peer* const entry = actors::entry_of(member, member);
-  const bool is_certain =
-      entry == nullptr || entry->address == endpoint || endpoint.find('/') != std::string::npos;
+  const bool is_certain = entry == nullptr || entry->address == endpoint || endpoint.contains('/');
   return is_certain ? endpoint : endpoint + "/" + member.name;
 }
 

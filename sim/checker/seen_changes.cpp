@@ -62,7 +62,7 @@ const char* lack_among_calls(
     std::size_t& first = first_changes.try_emplace(op.key, op.ret).first->second;
     first = std::min(first, op.ret);
   }
-  if (std::ranges::count(h.operations, certainty::ok, &operation::known) == 0) return no_success;
+  if (!std::ranges::contains(h.operations, certainty::ok, &operation::known)) return no_success;
   if (!has_attempt) return nullptr;
   history reads{h.source, {}, h.nil, h.failed_cas_observes, h.initial_values};
   for (const operation& op : h.operations)

@@ -35,7 +35,7 @@ bool contains_nil(const value& v) {
 }
 
 bool has_failure(const history& h) {
-  return std::ranges::count(h.operations, certainty::failed, &operation::known) != 0;
+  return std::ranges::contains(h.operations, certainty::failed, &operation::known);
 }
 
 }  // namespace

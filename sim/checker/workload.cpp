@@ -51,7 +51,7 @@ const std::vector<std::string>& workload::names() {
 }
 
 bool workload::knows(std::string_view model) {
-  return std::ranges::count(names(), model_and_level(model).first) != 0;
+  return std::ranges::contains(names(), model_and_level(model).first);
 }
 
 absl::StatusOr<workload> workload::make(
@@ -114,8 +114,7 @@ absl::StatusOr<anomaly_report> workload::judge(const transaction_history& h) con
         "repeatable-read means serializable here. PostgreSQL's level of that name is "
         "snapshot-isolation.");
   }
-  const bool has_garbage =
-      std::ranges::count(report->anomalies, "garbage-read", &anomaly::name) != 0;
+  const bool has_garbage = std::ranges::contains(report->anomalies, "garbage-read", &anomaly::name);
   if (has_garbage && h.kind() == data_kind::registers && !initial_) {
     report->notes.emplace_back(
         "Each key holds nil at first, unless another initial value is given.");
@@ -162,7 +161,7 @@ absl::StatusOr<anomaly_report> workload::check_objects(const history& h) const {
   }
   constexpr std::size_t notes_max = 5;  // each object may add some
   report.notes.resize(std::min(report.notes.size(), notes_max));
-  if (std::ranges::count(h.operations, certainty::ok, &operation::known) == 0)
+  if (!std::ranges::contains(h.operations, certainty::ok, &operation::known))
     report.doubt("No operation succeeded, so there is nothing to judge.");
   return report;
 }

@@ -142,7 +142,7 @@ void event_reader::on_event(known_process& p, const event& e) {
   if (e.kind == "held" || e.kind == "not-held")
     return system_.on_sometimes(e.text, e.kind == "held");
   if (e.kind == "warning") return system_.on_warning(e.text);
-  if (e.kind.find(' ') != std::string::npos) return on_call(p, e);
+  if (e.kind.contains(' ')) return on_call(p, e);
   on_result(p, e);
 }
 

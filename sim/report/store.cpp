@@ -19,7 +19,7 @@ namespace fs = std::filesystem;
 
 absl::Status check_part(const std::string& what, const std::string& part) {
   const bool bad = part.empty() || part == "." || part == ".." || part == "latest"
-                   || part.find('/') != std::string::npos || part.find('\0') != std::string::npos;
+                   || part.contains('/') || part.contains('\0');
   if (!bad) return absl::OkStatus();
   return absl::InvalidArgumentError(
       "The " + what + " of a report is one part of a path, not \"" + part

@@ -34,7 +34,7 @@ void add_own_calls(std::vector<call_bar> own, run_record& record) {
     *bar.op.process.as<std::int64_t>() += first_process;
     if (resources.contains(bar.object())) bar.op.key = bar.object() + " (own)";
     if (bar.proof) *bar.proof += first_call;
-    if (std::ranges::count(record.lanes, bar.caller, &lane::name) == 0)
+    if (!std::ranges::contains(record.lanes, bar.caller, &lane::name))
       record.lanes.push_back({bar.caller, false});
     record.calls.push_back(std::move(bar));
   }

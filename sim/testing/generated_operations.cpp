@@ -151,7 +151,7 @@ std::string other_fields_in(const sent_operation& sent, const Message& wanted) {
     return {};
   std::string sentence = "sends {" + got->ShortDebugString() + "}";
   for (const FieldDescriptor* const field : given) {
-    if (std::ranges::count(present, field) != 0) continue;
+    if (std::ranges::contains(present, field)) continue;
     return absl::Substitute(
         "$0, without the field '$1'. If this call does not take that field, pass a generator that "
         "leaves it unset",

@@ -108,7 +108,7 @@ class table_reader {
   }
   void expect_no_others() const {
     for (const auto& [key, value] : *table_) {
-      if (std::ranges::count(known_, key.str()) == 0) {
+      if (!std::ranges::contains(known_, key.str())) {
         refuse_at(
             value,
             absl::Substitute(

@@ -40,7 +40,7 @@ std::string start_from(raft::file_system& files) {
   const auto log = raft::log::open(files, member_options(), found);
   if (!log.ok()) {
     const std::string why{log.status().message()};
-    return why.find("Repeat the") == std::string::npos ? why : "asks to repeat";
+    return why.contains("Repeat the") ? "asks to repeat" : why;
   }
   if (found.recovered.start.id.index == first_index) return "new cluster";
   return found.recovered.entries.empty() ? "empty" : "old cluster";

@@ -185,9 +185,8 @@ class running_cluster {
   /// Whether a replica said a sentence with these words; waits for it.
   [[nodiscard]] bool said(const std::string& words) {
     return sentences.await([&](const auto& all) {
-      return std::any_of(all.begin(), all.end(), [&](const auto& one) {
-        return one.find(words) != std::string::npos;
-      });
+      return std::any_of(
+          all.begin(), all.end(), [&](const auto& one) { return one.contains(words); });
     });
   }
 

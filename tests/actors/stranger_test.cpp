@@ -94,8 +94,7 @@ class strangers : public testing::Test {
     EXPECT_EQ(*await(c.get<counter>("alive").increment_and_get()), 1) << "the server is hurt";
   }
   static std::string has(const std::string& text, const std::string& part) {
-    return text.find(part) == std::string::npos ? absl::StrCat("'", part, "' not in '", text, "'")
-                                                : "";
+    return text.contains(part) ? "" : absl::StrCat("'", part, "' not in '", text, "'");
   }
   running_cluster server{1};
 };
@@ -248,9 +247,7 @@ TEST_F(strangers, a_batch_of_faults_is_refused_once) {
   const auto said = server.sentences.all();
   EXPECT_EQ(
       std::count_if(
-          said.begin(),
-          said.end(),
-          [](const auto& one) { return one.find("newer version") != std::string::npos; }),
+          said.begin(), said.end(), [](const auto& one) { return one.contains("newer version"); }),
       1);
 }
 

@@ -92,7 +92,7 @@ TEST(users_machine, without_a_state_description_keeps_its_log_and_is_named_once)
   servers.stop(0);
   std::size_t count = 0;
   for (const std::string& sentence : servers.sentences.all())
-    if (sentence.find(warning) != std::string::npos) ++count;
+    if (sentence.contains(warning)) ++count;
   EXPECT_EQ(count, 1U);
   servers.start(0);
   EXPECT_EQ(*await(servers.connect().get<maximum>("m").offer(1)), 7);

@@ -46,7 +46,7 @@ int count_library_descriptors() {
   for (const auto& each : std::filesystem::directory_iterator{"/proc/self/fd"}) {
     std::error_code closed;
     const std::string target = std::filesystem::read_symlink(each, closed);
-    const bool is_ours = target.starts_with("socket:") || target.find("/n1/") != std::string::npos;
+    const bool is_ours = target.starts_with("socket:") || target.contains("/n1/");
     count += is_ours ? 1 : 0;
   }
   return count;

@@ -43,7 +43,7 @@ void add_options(CLI::App& app, given& into) {
 
 int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   std::string text{atomix::fuzz::text_of(data, size)};
-  text.resize(text.find('\0') == std::string::npos ? text.size() : text.find('\0'));
+  text.resize(std::min(text.size(), text.find('\0')));
   std::vector<std::string> lines = absl::StrSplit(text, '\n');
   std::vector<const char*> argv{"atomix"};
   for (const std::string& line : lines)

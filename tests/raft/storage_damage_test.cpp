@@ -167,7 +167,7 @@ TEST(damage, in_any_sector_before_the_last_batch_is_refused) {
   const contents& whole = h.files.back();
   std::size_t tried = 0;
   for (const auto& [name, bytes] : whole) {
-    if (name.find(".log") == std::string::npos) continue;
+    if (!name.contains(".log")) continue;
     for (std::size_t at = 0; at < bytes.size(); at += 512) {
       contents lost = whole;
       lost[name].replace(at, 512, std::string(512, '\0'));
@@ -230,7 +230,7 @@ TEST(damage, of_a_segment_that_has_a_successor_and_no_records_is_refused) {
   ASSERT_FALSE(whole.contains("0000000000000005.log"));
   ASSERT_EQ(whole.at("0000000000000004.log").find_first_not_of('\0'), std::string::npos);
   for (const auto& [name, bytes] : whole) {
-    if (name.find(".log") == std::string::npos) continue;
+    if (!name.contains(".log")) continue;
     for (const std::size_t size : {std::size_t{0}, std::size_t{127}, bytes.size()}) {
       contents lost = whole;
       lost[name] = std::string(size, '\0');

@@ -63,7 +63,7 @@ absl::StatusOr<std::string> read_password(bool asks_twice) {
   std::string password = *line;
   if (password.empty() || password.size() > password_bytes_max)
     return absl::InvalidArgumentError("Give a password of 1 to 1024 bytes on standard input.");
-  if (!is_utf8(password) || password.find('\0') != std::string::npos)
+  if (!is_utf8(password) || password.contains('\0'))
     return absl::InvalidArgumentError("The password is not in UTF-8, so no client could send it.");
   if (is_typed && asks_twice && ask_unseen("Again: ") != password)
     return absl::InvalidArgumentError("The two passwords differ.");

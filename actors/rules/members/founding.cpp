@@ -23,7 +23,7 @@ std::map<node_id, peer_hello> possible_founders(const connected_members& peers) 
   std::erase_if(hellos, [&listed](const auto& each) {
     const peer_hello& g = each.second;
     return g.is_new && g.is_new->is_blank && g.is_new->joins
-           && std::ranges::find(listed, g.name, &known_member::name) == listed.end();
+           && !std::ranges::contains(listed, g.name, &known_member::name);
   });
   return hellos;
 }

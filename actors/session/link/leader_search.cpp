@@ -25,7 +25,7 @@ leader_search::leader_search(std::vector<net::address> servers, prng& random)
 std::vector<net::address> leader_search::all_servers() const {
   std::vector<net::address> all = servers_;
   for (const auto& [id, address] : members_)
-    if (std::ranges::find(all, address) == all.end()) all.push_back(address);
+    if (!std::ranges::contains(all, address)) all.push_back(address);
   return all;
 }
 
@@ -51,7 +51,7 @@ const net::address* leader_search::leader_address(std::uint64_t now) const {
 
 // A member has no UUID before it knows the founding to be committed, and none with format 1.
 bool leader_search::may_use(const wire::ServerHello& hello, const net::address& dialled) const {
-  if (hello.cluster_uuid() == cluster_ || std::ranges::count(servers_, dialled) != 0) return true;
+  if (hello.cluster_uuid() == cluster_ || std::ranges::contains(servers_, dialled)) return true;
   const bool lacks_uuid = hello.cluster_uuid().empty() || cluster_.empty();
   return lacks_uuid && members_.contains(node_id{hello.id()});
 }

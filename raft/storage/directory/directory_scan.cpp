@@ -100,7 +100,7 @@ absl::StatusOr<scanned_directory> scan_directory(
   auto snapshots = read_snapshots(files, directory, names, had_read_error);
   if (!snapshots.ok()) return snapshots.status();
   // The mark is read first, because a running member may append meanwhile.
-  const bool has_mark = std::ranges::find(names, end_mark_name) != names.end();
+  const bool has_mark = std::ranges::contains(names, end_mark_name);
   const std::uint64_t written = has_mark ? read_end_mark(files, directory, owner.uuid) : 0;
   auto log = scan_log(
       files, directory, owner.uuid, {owner.first, *last, snapshots->newest, snapshots->older.id});

@@ -57,13 +57,13 @@ absl::Status check_owner(const log_options& o, const identity& id) {
 absl::Status check_not_of_etcd(
     file_system& files, const std::string& directory, const std::vector<std::string>& names) {
   const auto is_member_directory = [](const std::vector<std::string>& inside) {
-    return std::ranges::count(inside, "snap") != 0 && std::ranges::count(inside, "wal") != 0;
+    return std::ranges::contains(inside, "snap") && std::ranges::contains(inside, "wal");
   };
   bool is_of_etcd = is_member_directory(names) || absl::StrContains(directory + "/", "member/snap/")
                     || absl::StrContains(directory + "/", "member/wal/");
-  if (std::ranges::count(names, "member") != 0) {
+  if (std::ranges::contains(names, "member")) {
     const auto inside = files.list(directory + "/member");
-    is_of_etcd = is_of_etcd || (inside.ok() && std::ranges::count(*inside, "snap") != 0);
+    is_of_etcd = is_of_etcd || (inside.ok() && std::ranges::contains(*inside, "snap"));
   }
   if (!is_of_etcd) return absl::OkStatus();
   return permanent(
@@ -168,7 +168,7 @@ absl::Status check_log_options(const log_options& o) {
   std::vector<std::string> names = o.members;
   names.insert(names.end(), {o.cluster, o.node});
   for (const std::string& name : names) {
-    if (name.find('\n') == std::string::npos) continue;
+    if (!name.contains('\n')) continue;
     return permanent(
         absl::InvalidArgumentError("A cluster's or member's name cannot contain a line break."));
   }

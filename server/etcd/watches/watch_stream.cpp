@@ -25,7 +25,7 @@ std::ptrdiff_t memory_for(const creation& request) {
 void drop_needless_filters(creation& request) {
   const auto given = std::exchange(*request.mutable_filters(), {});
   for (const auto filter : {creation::NOPUT, creation::NODELETE})
-    if (std::ranges::find(given, filter) != given.end()) request.add_filters(filter);
+    if (std::ranges::contains(given, filter)) request.add_filters(filter);
 }
 
 void refuse_watcher(backend& cluster, call& c, const std::string& reason) {

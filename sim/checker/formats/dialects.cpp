@@ -175,7 +175,7 @@ void split_keys(history& h) {
 }
 
 history with_dequeues_for_drains(history h) {
-  const bool drains = std::ranges::count(h.operations, "drain", &operation::f) != 0;
+  const bool drains = std::ranges::contains(h.operations, "drain", &operation::f);
   return drains ? drain_expander{std::move(h)}.expand() : h;
 }
 

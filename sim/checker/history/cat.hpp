@@ -29,7 +29,7 @@ template <class... Pieces>
 }
 
 [[nodiscard]] inline bool contains(std::string_view text, std::string_view piece) {
-  return text.find(piece) != std::string_view::npos;
+  return text.contains(piece);
 }
 
 }  // namespace atomix::checker

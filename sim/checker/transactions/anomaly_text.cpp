@@ -29,7 +29,7 @@ std::string place_of(const transaction& t) {
 }  // namespace
 
 std::string anomaly_text::name(txn_number t) {
-  if (std::ranges::count(named_, t) == 0) named_.push_back(t);
+  if (!std::ranges::contains(named_, t)) named_.push_back(t);
   return cat("T", std::ranges::find(named_, t) - named_.begin() + 1);
 }
 

@@ -34,7 +34,7 @@ cycle_kind kind_of_cycle(const std::vector<dependency>& cycle) {
   };
   const bool are_adjacent = are_both(cycle.back(), cycle.front())
                             || std::ranges::adjacent_find(cycle, are_both) != cycle.end();
-  const bool has_read = std::ranges::count(cycle, dependency_kind::wr, &dependency::kind) != 0;
+  const bool has_read = std::ranges::contains(cycle, dependency_kind::wr, &dependency::kind);
   using enum cycle_shape;
   cycle_shape shape = has_read ? g1c : g0;
   if (overwrites == 1) shape = g_single;

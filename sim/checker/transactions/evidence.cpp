@@ -9,14 +9,14 @@ namespace {
 
 bool has_read(const transaction_history& h, txn_number t, version_number v) {
   return std::ranges::any_of(h.steps_of(t), [&](const txn_step& step) {
-    return step.is_read && (step.version == v || std::ranges::count(h.elements_of(step), v) != 0);
+    return step.is_read && (step.version == v || std::ranges::contains(h.elements_of(step), v));
   });
 }
 
 bool has_read_list_without(const transaction_history& h, txn_number t, version_number v) {
   return std::ranges::any_of(h.steps_of(t), [&](const txn_step& step) {
     return step.is_read && h.key_of(step) == h.versions()[v].key
-           && std::ranges::count(h.elements_of(step), v) == 0;
+           && !std::ranges::contains(h.elements_of(step), v);
   });
 }
 
@@ -33,7 +33,7 @@ std::optional<evidence> order_in_list(const transaction_history& h, const depend
   const observed_list& list = h.lists()[longest];
   const auto first = std::ranges::find(list.elements, edge.earlier);
   const bool follows = std::find(first, list.elements.end(), edge.later) != list.elements.end();
-  const bool is_absent = std::ranges::count(list.elements, edge.later) == 0;
+  const bool is_absent = !std::ranges::contains(list.elements, edge.later);
   if (first == list.elements.end() || (!follows && !is_absent)) return std::nullopt;
   return evidence{list.reader};
 }

@@ -107,7 +107,7 @@ class isolation_checker {
       if (i <= static_cast<std::size_t>(level.family) && !found_.by_family.at(i).anomalies.empty())
         return false;
     }
-    return has_order(history_, level.order) && std::ranges::count(cyclic_, level) == 0;
+    return has_order(history_, level.order) && !std::ranges::contains(cyclic_, level);
   }
 
   // Below snapshot isolation, any order that follows the edges will do for the blind writes. For
@@ -168,10 +168,10 @@ class isolation_checker {
     const auto family = static_cast<std::size_t>(level.family);
     if (is_plain && family < found_.by_family.size())
       std::ranges::copy(found_.by_family.at(family).anomalies, std::back_inserter(all));
-    if (std::ranges::count(cyclic_, level) == 0 || (!is_plain && has_weaker_cycle(level))) return;
+    if (!std::ranges::contains(cyclic_, level) || (!is_plain && has_weaker_cycle(level))) return;
     anomaly cycle =
         explain_cycle(history_, short_cycle(graph_, level, history_.transactions().size()));
-    if (std::ranges::count(all, cycle.name, &anomaly::name) == 0) all.push_back(std::move(cycle));
+    if (!std::ranges::contains(all, cycle.name, &anomaly::name)) all.push_back(std::move(cycle));
   }
 
   void note_unread_appends(std::vector<std::string>& notes) const {

@@ -14,7 +14,7 @@ namespace atomix::guest {
 namespace {
 
 bool is_one_of(char c, std::string_view all) {
-  return all.find(c) != std::string_view::npos;
+  return all.contains(c);
 }
 
 bool is_part_of_name(char c) {
@@ -23,7 +23,7 @@ bool is_part_of_name(char c) {
 
 bool is_set_by_shells(std::string_view name) {
   constexpr std::array names{"PPID", "IFS", "RANDOM", "SECONDS", "UID", "EUID", "BASHPID"};
-  return !is_name_for_shells(name) || std::ranges::count(names, name) != 0;
+  return !is_name_for_shells(name) || std::ranges::contains(names, name);
 }
 
 class word_splitter {

@@ -23,8 +23,7 @@ class pattern {
     pattern made;
     const std::string expression = as_expression(text);
     if (expression.empty()) return made;
-    if (text.find("\\d") != std::string::npos)
-      return absl::InvalidArgumentError("write [0-9] for \\d");
+    if (text.contains("\\d")) return absl::InvalidArgumentError("write [0-9] for \\d");
     auto compiled = std::make_unique<regex_t>();
     if (const int error = ::regcomp(compiled.get(), expression.c_str(), REG_EXTENDED | REG_NOSUB)) {
       std::array<char, 100> cause{};

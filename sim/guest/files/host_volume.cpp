@@ -122,7 +122,7 @@ std::optional<file_status> host_volume::look_up(const std::string& path) const {
   struct stat real{};
   const std::string real_path = real_path_of(path);
   const bool is_own = is_in_alias(path) || is_in_directory(path);
-  if (std::ranges::count(view_.hidden, real_path) != 0 || ::lstat(real_path.c_str(), &real) != 0)
+  if (std::ranges::contains(view_.hidden, real_path) || ::lstat(real_path.c_str(), &real) != 0)
     return std::nullopt;
   if (const std::optional<std::string> target = link_in_alias(path)) {
     real.st_mode = S_IFLNK | ACCESSPERMS;

@@ -114,7 +114,7 @@ json entry_for_us(const std::vector<listed_image>& all, const std::string& choic
   std::set<std::string> others;
   std::map<std::string, const json*> ours;
   for (const listed_image& each : all) {
-    if (!choice.empty() && std::ranges::count(each.names, short_name(choice), short_name) == 0)
+    if (!choice.empty() && !std::ranges::contains(each.names, short_name(choice), short_name))
       continue;
     if (each.platform == our_platform) {
       ours.emplace(each.identity, each.entry);

@@ -43,7 +43,7 @@ std::string layer_unpacker::add(const std::string& file, const std::string& subj
 
 fs::path layer_unpacker::place_of(const std::string& name) const {
   fs::path path = (fs::path{"/"} / name).lexically_normal();
-  if (std::ranges::count(fs::path{name}, "..") != 0) refuse_name(name);
+  if (std::ranges::contains(fs::path{name}, "..")) refuse_name(name);
   if (!path.has_filename()) path = path.parent_path();
   return fs::path{root_ + resolve_in_root(root_, path.parent_path())} / path.filename();
 }

@@ -53,7 +53,7 @@ std::shared_ptr<assertion_files> assertion_files::mount(
 
 bool assertion_files::message::add(char c) {
   constexpr std::size_t bytes_max = 16U << 20U;
-  if (text.empty() && blanks.find(c) != std::string_view::npos) return false;
+  if (text.empty() && blanks.contains(c)) return false;
   if (c == '\n') return true;
   text += c;
   if (text.size() == bytes_max) return true;

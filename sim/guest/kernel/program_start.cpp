@@ -114,7 +114,7 @@ std::shared_ptr<open_file> loader_in_root(thread& caller, open_file& program) {
 }
 
 std::string find_on_path(thread& caller, const std::string& name) {
-  if (name.find('/') != std::string::npos) return name;
+  if (name.contains('/')) return name;
   const std::string directories = value_in(caller.node.setup.environment, "PATH");
   for (const auto directory : absl::StrSplit(directories, ':')) {
     std::string path = child_of(std::string{directory}, name);

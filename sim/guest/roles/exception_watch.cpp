@@ -135,7 +135,7 @@ void exception_watch::on_exit(int status) {
 // Scripts run a program to try something: they wait for a server, or look for a module.
 void exception_watch::judge(const uncaught& one) {
   const testing::command_options& options = of_.role.options;
-  const bool is_listed = std::ranges::count(options.exit_codes, code_of_exceptions) != 0;
+  const bool is_listed = std::ranges::contains(options.exit_codes, code_of_exceptions);
   if (one.is_excused || (one.ends_process && is_listed)) return;
   const std::string message = message_of(one.report);
   const bool is_of_peer = is_about_peer(one.report);

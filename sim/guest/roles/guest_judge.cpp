@@ -279,7 +279,7 @@ void guest_judge::on_exit(int status) {
     endings_.is_failing_to_start = !of_.log.is_ready();
     if (may_give_up() || blames_missing_call(ending) || runs_once) return;
     if (WIFEXITED(status)
-        && std::ranges::count(of_.role.options.exit_codes, WEXITSTATUS(status)) != 0)
+        && std::ranges::contains(of_.role.options.exit_codes, WEXITSTATUS(status)))
       return;
     if (of_.role.options.strict && is_exit_explained()) {
       note_excused_exit();

@@ -20,7 +20,7 @@ constexpr std::size_t unknown_host = 253;
 
 template <class Ports>
 void close_all_but(const std::vector<std::uint16_t>& open, Ports& ports) {
-  std::erase_if(ports, [&](const auto& each) { return std::ranges::count(open, each.first) == 0; });
+  std::erase_if(ports, [&](const auto& each) { return !std::ranges::contains(open, each.first); });
 }
 
 }  // namespace

@@ -28,7 +28,7 @@ const char* side_commands::add_action(const std::string& name) {
   const auto found = of_.role.options.actions.find(name);
   if (found == of_.role.options.actions.end()) return "has no such action";
   if (!is_up()) return "was not ready";
-  if (std::ranges::count(running_, name, &command::name) != 0) return "still ran that action";
+  if (std::ranges::contains(running_, name, &command::name)) return "still ran that action";
   running_.push_back({purpose::action, name, found->second});
   return nullptr;
 }
@@ -121,7 +121,7 @@ void side_commands::check_progress() {
     return stage.reach(node, sim::guest_phase::settled);
   stage.note_wait(now());
   // The last actions have their own limit.
-  if (!is_setup && is_up() && std::ranges::count(running_, purpose::action, &command::kind) != 0)
+  if (!is_setup && is_up() && std::ranges::contains(running_, purpose::action, &command::kind))
     return;
   const limit_clock& clock =
       stage.shared<due_clocks>().try_emplace({node, stage.phase_of(node)}, of_.link).first->second;

@@ -34,7 +34,7 @@ bool is_call_of_last_words(const thread& t, word number) {
       SYS_munmap};
   if (number == SYS_write || number == SYS_writev)
     return t.argument(0) == STDOUT_FILENO || t.argument(0) == STDERR_FILENO;
-  return std::ranges::count(calls, number) != 0;
+  return std::ranges::contains(calls, number);
 }
 
 }  // namespace
@@ -77,7 +77,7 @@ void end_watch::after_call(const thread& t, word result) {
 
 void end_watch::after_signal(thread& t, int signal, const user_regs_struct& interrupted) {
   constexpr std::array fatal{SIGSEGV, SIGBUS, SIGILL, SIGFPE, SIGABRT, SIGTRAP};
-  if (t.has_ended || std::ranges::count(fatal, signal) == 0) return;
+  if (t.has_ended || !std::ranges::contains(fatal, signal)) return;
   const auto frame = static_cast<address>(t.real->registers().rsp);
   // A handler that calls `abort` gets a second signal, deeper in the same stack.
   const auto outer = caught_.find(t.id);

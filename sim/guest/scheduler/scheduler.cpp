@@ -60,7 +60,7 @@ int yields_of_idle_call(word number, word result) {
       SYS_epoll_pwait,
       SYS_epoll_pwait2};
   if (result == -EAGAIN || (result == 0 && number == SYS_wait4)) return 1;
-  return result == 0 && std::ranges::count(polls, number) != 0 ? yields_per_poll : 0;
+  return result == 0 && std::ranges::contains(polls, number) ? yields_per_poll : 0;
 }
 
 // Two threads may wake each other while both spin, so that time hardly passes. After a long streak

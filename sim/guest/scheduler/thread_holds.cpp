@@ -45,7 +45,7 @@ std::uint8_t traits_of(const instruction_facts& facts, const address_space& memo
 
 bool is_output(const thread& t, word number, word result) {
   constexpr std::array sends{SYS_write, SYS_writev, SYS_sendto, SYS_sendmsg, SYS_sendmmsg};
-  if (result <= 0 || std::ranges::count(sends, number) == 0) return false;
+  if (result <= 0 || !std::ranges::contains(sends, number)) return false;
   const auto found = t.owner->files.all().find(static_cast<int>(t.argument(0)));
   if (found == t.owner->files.all().end()) return false;
   const open_file& file = *found->second.file;

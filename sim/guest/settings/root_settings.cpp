@@ -35,7 +35,7 @@ bool belongs_to_kernel(const std::string& path) {
 // The role's commands rely on these variables, so an image must not set them.
 bool names_the_node(const std::string& variable) {
   constexpr std::array names{"NODE", "INDEX", "ADDRESS", "ADDRESS6", "FOLDER"};
-  return std::ranges::count(names, variable) != 0 || variable.starts_with("HOSTS_");
+  return std::ranges::contains(names, variable) || variable.starts_with("HOSTS_");
 }
 
 bool leads_to_assertions(const std::string& variable) {

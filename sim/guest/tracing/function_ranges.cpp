@@ -136,7 +136,7 @@ std::optional<std::uint64_t> take_encoded(std::string_view& bytes, std::uint64_t
 // Returns nothing for a signal frame ("S"), which begins one byte before its code.
 std::optional<std::uint64_t> encoding_of_addresses(const Dwarf_CIE& common) {
   const std::string_view letters = common.augmentation;
-  if (letters.find('S') != std::string_view::npos) return std::nullopt;
+  if (letters.contains('S')) return std::nullopt;
   std::string_view data = bytes_between(
       common.augmentation_data, common.augmentation_data + common.augmentation_data_size);
   for (const char letter : letters.substr(letters.starts_with('z') ? 1 : 0)) {
@@ -207,7 +207,7 @@ go_table find_go_table(const elf_file& file) {
     const std::string_view bytes = file.content_of(name);
     for (std::size_t at = 0; at < bytes.size(); at += sizeof(std::uint64_t)) {
       const auto [version, sizes] = at_offset<std::array<std::uint32_t, 2>>(bytes, at);
-      if (sizes == for_x86_64 && std::ranges::count(versions, version) != 0)
+      if (sizes == for_x86_64 && std::ranges::contains(versions, version))
         return {bytes.substr(at), file.find(name).header.sh_addr + at};
     }
   }

@@ -86,7 +86,7 @@ class step_calls final : public workload {
  private:
   // Weak levels may order the writes of a register in any way, so each of them may be the last.
   [[nodiscard]] bool may_follow(const value& read, const value& written) const {
-    return !read.is_nil() && (!has_lists_ || std::ranges::count(*read.items(), written) != 0);
+    return !read.is_nil() && (!has_lists_ || std::ranges::contains(*read.items(), written));
   }
 
   bool has_lists_;

@@ -117,7 +117,7 @@ absl::StatusOr<bool> port_call::next(google::protobuf::Message& into) {
   body_.erase(0, text.size() + 2);
   if (method_.streams) text.erase(0, result_start.size());
   // Clients of the gateway know the names of fields only as the .proto files have them.
-  const bool has_other_names = text.find("Revision\"") != std::string::npos;
+  const bool has_other_names = text.contains("Revision\"");
   if (has_other_names || !google::protobuf::util::JsonStringToMessage(text, &into).ok())
     return malformed_output("the JSON " + text);
   return true;

@@ -161,7 +161,7 @@ void port_watchers::on_created(const api::WatchResponse& response) {
   const std::int64_t start = request.start_revision();
   watched.set_from(start == 0 ? revision + 1 : std::max<std::int64_t>(start, 1));
   const auto has = [&all = request.filters()](int filter) {
-    return std::ranges::count(all, filter) != 0;
+    return std::ranges::contains(all, filter);
   };
   const auto check = std::make_shared<sim::watch_check>(
       watched, sim::watch_check::filters{has(creation::NOPUT), has(creation::NODELETE)});

@@ -107,7 +107,7 @@ void grant_beliefs::check_total(const belief& newest) {
 void grant_beliefs::check_items(
     const std::vector<std::string>& items, call_moment asked, const std::string& reader) {
   for (const auto& each : accountable()) {
-    if (each->added > asked || std::ranges::count(items, each->terms.item) != 0) continue;
+    if (each->added > asked || std::ranges::contains(items, each->terms.item)) continue;
     if (!each->is_held()) continue;
     findings_.add(
         "believed grants",

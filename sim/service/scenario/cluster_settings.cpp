@@ -53,7 +53,7 @@ void cluster_options::convert_format_1(
   std::vector<std::string> drills(12, "none");  // drills that no longer exist
   drills.insert(drills.end(), {"kinds", "reads"});
   replace_number_by_name(file, "scripted_drill", drills);
-  if (std::ranges::find(programs, "solo") == programs.end())
+  if (!std::ranges::contains(programs, "solo"))
     rename_in(file, "calls", "program", "solo", "various");
 }
 

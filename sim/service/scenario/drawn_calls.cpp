@@ -46,8 +46,8 @@ void add_calls(
 }
 
 bool is_library_program(std::size_t position) {
-  return std::ranges::count(library_programs(), catalog().programs[position], &library_entry::name)
-         != 0;
+  return std::ranges::contains(
+      library_programs(), catalog().programs[position], &library_entry::name);
 }
 
 /// Each of the library's programs takes the place of another one, so that runs do not get longer.

@@ -29,7 +29,7 @@ bool refusal_check::lacks_named_feature(const net::frame& hello, const std::stri
   const auto said = actors::parse<wire::PeerHello>(hello);
   return said && std::ranges::any_of(features_, [&](const std::string& feature) {
            return absl::StrContains(reason, "runs a program without '" + feature + "'")
-                  && std::ranges::count(said->features(), feature) == 0;
+                  && !std::ranges::contains(said->features(), feature);
          });
 }
 

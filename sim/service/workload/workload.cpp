@@ -257,7 +257,7 @@ void workload::on_stall(std::size_t number, sim_duration session_timeout) {
 void workload::check_outcome(bool are_unused_left_out) {
   for (auto& c : clients_) {
     for (std::size_t i = 0; i < c->programs.size(); ++i) {
-      if (!are_unused_left_out || std::ranges::count(calls_, i, &planned_call::program) != 0)
+      if (!are_unused_left_out || std::ranges::contains(calls_, i, &planned_call::program))
         c->programs[i]->check_outcome();
     }
   }

@@ -18,7 +18,7 @@ bool is_call_wrapper(std::string_view function) {
   if (!function.starts_with("std::") && !function.starts_with("absl::")) return false;
   return std::ranges::any_of(
       std::array{"invoke", "InvokeObject", "std::function<", "coroutine_handle<"},
-      [function](const char* part) { return function.find(part) != std::string_view::npos; });
+      [function](const char* part) { return function.contains(part); });
 }
 
 }  // namespace

@@ -128,8 +128,8 @@ void campaign::compare_host_files() {
   };
   for (const auto& [present, lives] : result_.sums.host_files) {
     // Roles with different roots have different files at one path.
-    if (std::ranges::count(host_files_, path_in(present), path_in) != 0
-        && std::ranges::count(host_files_, present) == 0) {
+    if (std::ranges::contains(host_files_, path_in(present), path_in)
+        && !std::ranges::contains(host_files_, present)) {
       result_.sums.warnings.insert(
           "the run may differ from the recorded one, because this file has changed: "
           + path_in(present));

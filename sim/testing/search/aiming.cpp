@@ -153,7 +153,7 @@ class aimer {
     while (chain.size() < chain_max) {
       const known_place* const place = known_.find(run_.nodes[last.node].role, chain.back().at);
       if (place == nullptr || !place->cause
-          || std::ranges::count(crashes_, place->cause->effect) == 0)
+          || !std::ranges::contains(crashes_, place->cause->effect))
         break;
       const auto& [at, effect] = *place->cause;
       chain.push_back({last.node, last.start, at, 0, effect, downtime(), delay_at(at)});

@@ -19,7 +19,7 @@ std::size_t count_stems(std::string_view name, std::string_view text) {
   const std::string words = "-" + std::string{text};
   const std::vector<std::string> stems = absl::StrSplit(std::string{name}, '-');
   const auto begins_word = [&words](const std::string& stem) {
-    return words.find("-" + stem) != std::string::npos;
+    return words.contains("-" + stem);
   };
   return std::ranges::all_of(stems, begins_word) ? stems.size() : 0;
 }

@@ -138,7 +138,7 @@ std::string fault_trigger::name() const {
 }
 
 bool fault_plan::has(fault_kind kind) const {
-  return std::ranges::find(faults, kind, &fault::kind) != faults.end();
+  return std::ranges::contains(faults, kind, &fault::kind);
 }
 
 std::optional<sim_time> fault_plan::end() const {

@@ -133,8 +133,7 @@ std::string mistake_in_lists(const plan_step& step, const plan_world& w) {
 std::string lack_of_command(const plan_step& step, const plan_target& t, const plan_world& w) {
   const bool is_upgrade = step.action.of_server == fault_kind::upgrade;
   const auto has_command = [&](const user_node& node) {
-    return is_upgrade ? node.has_upgrade
-                      : std::ranges::count(node.actions, step.name_of_action) != 0;
+    return is_upgrade ? node.has_upgrade : std::ranges::contains(node.actions, step.name_of_action);
   };
   const bool is_found = t.hosts == plan_target::among::nodes
                             ? has_command(w.nodes.at(t.first_node))

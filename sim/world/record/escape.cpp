@@ -80,7 +80,7 @@ std::string edn_keyword(std::string_view text) {
   constexpr std::string_view allowed = "*+!-_?.=$";
   std::string out = ":";
   for (const char c : text) {
-    const bool fits = is_alphanumeric(c) || allowed.find(c) != std::string_view::npos;
+    const bool fits = is_alphanumeric(c) || allowed.contains(c);
     // Keep a colon between two words, as in `machine:set`.
     const bool divides = c == ':' && is_alphanumeric(out.back());
     out += fits || divides ? c : '-';

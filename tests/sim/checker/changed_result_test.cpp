@@ -148,7 +148,7 @@ class plain_run {
 // NOLINTNEXTLINE(misc-no-recursion): once for each of a few calls.
 bool has_order(
     const plain_object& object, const plain_state& state, const std::vector<operation>& rest) {
-  if (std::ranges::count(rest, certainty::ok, &operation::known) == 0) return true;
+  if (!std::ranges::contains(rest, certainty::ok, &operation::known)) return true;
   for (std::size_t i = 0; i < rest.size(); ++i) {
     const auto is_earlier = [&](const operation& other) {
       return other.ret < rest[i].call

@@ -119,7 +119,7 @@ result of_bank(plain_state& s, const operation& op) {
 // A drawn history has a keyword as the result that is not known yet.
 result of_ids(plain_state& s, const operation& op) {
   if (op.result.as<keyword>() != nullptr) return s.items.emplace_back(100 + s.items.size());
-  if (op.result.is_nil() || std::ranges::count(s.items, op.result) != 0) return std::nullopt;
+  if (op.result.is_nil() || std::ranges::contains(s.items, op.result)) return std::nullopt;
   return s.items.emplace_back(op.result);
 }
 

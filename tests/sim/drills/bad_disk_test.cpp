@@ -40,7 +40,7 @@ class bad_disk_drill : public drill {
     return found;
   }
   [[nodiscard]] bool votes(extra_server* server) const {
-    return std::ranges::count(of_kind(member_kind::active), server) != 0;
+    return std::ranges::contains(of_kind(member_kind::active), server);
   }
   static void spoil(extra_server& server) {
     if (variant({true, false})) return server.media().space_bytes(0);

@@ -51,7 +51,7 @@ AssertionResult is_error(const absl::Status& got, absl::StatusCode code, std::st
 }
 
 AssertionResult contains(std::string_view text, std::string_view words) {
-  if (text.find(words) != std::string_view::npos) return AssertionSuccess();
+  if (text.contains(words)) return AssertionSuccess();
   return AssertionFailure() << '"' << text << "\" lacks \"" << words << '"';
 }
 

@@ -72,7 +72,7 @@ class scripted_peer final : private net::connection_handler {
 
  private:
   void opened(net::connection_id connection, const std::string&) override {
-    if (std::ranges::find(open_, connection) == open_.end()) open_.push_back(connection);
+    if (!std::ranges::contains(open_, connection)) open_.push_back(connection);
   }
   void received(net::connection_id, std::vector<net::frame> frames) override {
     for (const net::frame& f : frames)

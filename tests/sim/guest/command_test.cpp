@@ -68,7 +68,7 @@ TEST(command, faults_of_disks_and_clocks_reach_it) {
     options how = few_runs(20);
     how.faults = fault;
     const auto is_quiet = [text = sign](const log_line& line) {
-      return line.text.find(text) == std::string::npos;
+      return !line.text.contains(text);
     };
     const result r =
         check([&] { return make().log_invariant("nothing is noticed", is_quiet); }, how);

@@ -7,7 +7,7 @@ void sample_author::head() {
   record_.seed = 42;
   record_.title = "5 replicas, 3 clients, faults for 60 s";
   record_.command = "atomix sim --seed 42 --faults isolated-leader,power-cut,lossy,pause";
-  record_.build = "release, g++ 12.2";
+  record_.build = "release, g++ 16.2";
   record_.trace_hash = 0x9f3c'51d2'07ab'e864;
   record_.duration = whole;
   for (std::size_t i = 1; i <= replicas; ++i)

@@ -13,7 +13,7 @@ namespace {
 namespace store = atomix::testing::small_store;
 
 std::string words_of(std::string_view message) {
-  if (message.find("key/b") != std::string_view::npos) throw std::runtime_error("not this key");
+  if (message.contains("key/b")) throw std::runtime_error("not this key");
   return "<i>says</i> " + std::string(message);
 }
 

@@ -23,7 +23,7 @@ struct answering_member {
 using answering_members = std::vector<answering_member>;
 
 bool is_address(const std::string& text) {
-  return text.find(':') != std::string::npos && net::parse_address(text).ok();
+  return text.contains(':') && net::parse_address(text).ok();
 }
 
 answering_members those_that_answered(const actors::member_answers& given) {

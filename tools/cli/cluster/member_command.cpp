@@ -51,7 +51,7 @@ int remove(const removal_arguments& a) {
     if (!leader.ok()) return leader.status();
     was_sent = true;
     const auto& members = leader->status.members;
-    was_member = was_member || std::ranges::count(members, a.name, &member_status::peer::name) > 0;
+    was_member = was_member || std::ranges::contains(members, a.name, &member_status::peer::name);
     const absl::Status answer = actors::repeatable_if_leader_changed(
         client::remove_member(leader->endpoint, a.name, a.timeout, a.tls));
     return was_member && absl::IsNotFound(answer) ? absl::OkStatus() : answer;

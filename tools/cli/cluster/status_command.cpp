@@ -159,7 +159,7 @@ int run(const call_arguments& a) {
     fit_to_terminal(keys, lines);
   print_table(a.output, keys, lines);
   for (const auto& [endpoint, answer] : found.answers) {
-    if (endpoint.find('/') != std::string::npos && answer.ok())
+    if (endpoint.contains('/') && answer.ok())
       say(answer->name + " cannot be reached from here, and has answered through another member.");
     if (absl::IsDeadlineExceeded(answer.status()))
       say("If " + endpoint + " is far away, give it more time with --timeout.");

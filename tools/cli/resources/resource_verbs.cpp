@@ -120,7 +120,7 @@ std::string complaint_about_name(const CLI::App& noun, const std::string& name) 
       "bus", "group", "multimap", "queue", "set", "store", "tasks", "topic"};
   const CLI::App* const parent = noun.get_parent();
   if (parent->get_parent() != nullptr) return complaint_about_name(*parent, name);
-  if (std::ranges::count(types, noun.get_name()) == 0) return {};
+  if (!std::ranges::contains(types, noun.get_name())) return {};
   const std::string wrong = must_be::text(resources::name_bytes_max)(name);
   return wrong.empty() ? wrong : "NAME: " + wrong;
 }

@@ -50,7 +50,7 @@ json parse_json(absl::string_view text) {
 void expect_fields(const json& object, const std::vector<std::string>& known) {
   if (!object.is_object()) reject(absl::StrCat("expected an object, found ", object.type_name()));
   for (const auto& each : object.items()) {
-    if (std::ranges::count(known, absl::StripSuffix(each.key(), "_base64")) == 0) {
+    if (!std::ranges::contains(known, absl::StripSuffix(each.key(), "_base64"))) {
       reject(
           absl::StrCat(
               "\"", each.key(), "\" is not one of the fields ", absl::StrJoin(known, ", ")));

@@ -107,7 +107,7 @@ class file_check {
   // Whether the order of the times may give the history another verdict than that of the lines.
   [[nodiscard]] bool has_two_orders(bool needs_real_time) const {
     return needs_real_time
-           && std::ranges::count(omissions_, omission::kind::times, &omission::what) != 0;
+           && std::ranges::contains(omissions_, omission::kind::times, &omission::what);
   }
 
   // Keeps no transaction as it is written. Returns nothing if the file must be read again, because

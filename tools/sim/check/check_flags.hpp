@@ -40,7 +40,7 @@ struct check_flags {
 
   [[nodiscard]] bool wants_json() const { return output == "json"; }
   [[nodiscard]] bool ignores(std::string_view what) const {
-    return std::ranges::count(ignored, what) != 0;
+    return std::ranges::contains(ignored, what);
   }
 };
 

@@ -45,7 +45,7 @@ class election_audit final : public audit_subject {
       scene().check_error(each.by, "a run", each.entered.get());
       if (!each.of_losses) each.listen();
       const bool is_listed =
-          std::ranges::count(listed, each.text, &election_candidate::candidate) != 0;
+          std::ranges::contains(listed, each.text, &election_candidate::candidate);
       if (is_listed == each.is_over())
         return each.by.name() + (is_listed ? " is still a candidate" : " is no candidate any more");
       if (is_listed) ++believed;

@@ -59,7 +59,7 @@ class group_audit final : public audit_subject {
       if (is_listed == each.is_over())
         return each.by.name() + (is_listed ? " is still a member" : " is no member any more");
       if (is_listed) ++believed;
-      if (is_listed && std::ranges::count(*each.data, found->data) == 0)
+      if (is_listed && !std::ranges::contains(*each.data, found->data))
         return each.by.name() + " is a member with outdated data";
       if (std::string wrong = of_notices(each); !wrong.empty()) return wrong;
     }

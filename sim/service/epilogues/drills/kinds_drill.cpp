@@ -237,8 +237,7 @@ class kinds_drill {
         actors::verdict_sentences(cluster_.context().health_of(all, actors::stuck_after));
     const auto due =
         absl::StrCat("Healthy. The cluster survives ", (count(member_kind::active) - 1) / 2);
-    cluster_.expect(
-        "the status \"" + said + "\" says \"" + due + "\"", said.find(due) != std::string::npos);
+    cluster_.expect("the status \"" + said + "\" says \"" + due + "\"", said.contains(due));
   }
 
   side_cluster& cluster_;

@@ -200,7 +200,7 @@ void disk_bounds::await_end_of_download(std::size_t replica) {
   const auto has_ended = [&] {
     if (!context_.faults.in_core(replica) || !c.is_running(replica)) return true;
     const file_names names = data_files(c.disk_of(replica));
-    return std::ranges::find(names, download_name) == names.end();
+    return !std::ranges::contains(names, download_name);
   };
   if (context_.wait_until(has_ended, time_for_download)) return;
   context_.report(

@@ -74,7 +74,7 @@ std::vector<std::optional<actors::balance_goal>> goal_commands::goals_since(
 }
 
 void goal_commands::on_answer(const actors::balance_goal& goal, std::size_t entries_before) {
-  if (std::ranges::count(goals_since(entries_before), std::optional{goal}) == 0) {
+  if (!std::ranges::contains(goals_since(entries_before), std::optional{goal})) {
     report(
         "a command that sets " + text_of_goal(goal)
         + " succeeds, but no committed configuration has that goal");
@@ -85,7 +85,7 @@ void goal_commands::check_at_rest() {
   if (asked_.empty()) return;
   std::optional<actors::balance_goal> last;
   for (const auto& goal : goals_since(0)) {
-    if (goal ? std::ranges::count(asked_, *goal) == 0 : last.has_value()) {
+    if (goal ? !std::ranges::contains(asked_, *goal) : last.has_value()) {
       report(
           "the goal changes from " + text_of_goal(last) + " to " + text_of_goal(goal)
           + " without a command");
@@ -97,7 +97,7 @@ void goal_commands::check_at_rest() {
   if (!status) return;
   const actors::balance_goal followed{status->balance.quorum_hint, status->balance.backup_count};
   // A command that is still on its way may change the goal.
-  if (!status->balance.is_set || std::ranges::count(asked_, followed) == 0) {
+  if (!status->balance.is_set || !std::ranges::contains(asked_, followed)) {
     report(
         "the leader follows " + text_of_goal(followed) + ", but a command has set "
         + text_of_goal(last));

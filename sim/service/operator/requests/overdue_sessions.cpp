@@ -133,7 +133,7 @@ std::pair<const raft::entry*, log_time> overdue_sessions::fate_of(session_id ses
       return {&e.entry, due};
     const bool speaks =
         body.keep_alive().session() == id || body.command().session() == id
-        || std::ranges::count(body.keep_alives().sessions(), id, &log::KeepAlive::session) != 0;
+        || std::ranges::contains(body.keep_alives().sessions(), id, &log::KeepAlive::session);
     const bool extends = e.entry.kind == raft::entry_kind::term_start && !is_extended;
     if (speaks || extends) due = later(e.entry.time, timeout_ms_);
     is_extended = !speaks && (is_extended || extends);

@@ -270,8 +270,7 @@ class shared_election final : public election_calls {
     const auto is_final = [this](const std::vector<election_candidate>& all) {
       if (all.empty()) return !candidate_;
       if (told_ && all.front().candidate == told_->text && !*told_->is_elected) return false;
-      return !candidate_
-             || std::ranges::find(all, *candidate_, &election_candidate::candidate) != all.end();
+      return !candidate_ || std::ranges::contains(all, *candidate_, &election_candidate::candidate);
     };
     look_at(
         it().candidates(consistency::atomic), "a candidate is missing, or was not told", is_final);

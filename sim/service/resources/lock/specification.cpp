@@ -99,7 +99,7 @@ class lock_specification final
 
   specified_answer apply(session_id from, const lock_proto::Acquire& m) {
     make_temporary_if(m.temporary());
-    const bool waits = std::ranges::find(line_, from, &request::session) != line_.end();
+    const bool waits = std::ranges::contains(line_, from, &request::session);
     if (waits || holds(from)) return refused(absl::StatusCode::kFailedPrecondition);
     request r{from, m.handle(), index(), std::nullopt};
     lock_proto::Asked reply;

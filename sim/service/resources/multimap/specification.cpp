@@ -113,7 +113,7 @@ class multimap_specification final : public specification_with_listeners<
     return yes(find(m.key(), m.value()) != entries_.size());
   }
   [[nodiscard]] specified_answer ask(const multimap_proto::ContainsValue& m) const {
-    return yes(std::ranges::find(entries_, m.value(), &entry::value) != entries_.end());
+    return yes(std::ranges::contains(entries_, m.value(), &entry::value));
   }
   [[nodiscard]] specified_answer ask(const multimap_proto::GetSize& m) const {
     return count(

@@ -114,7 +114,7 @@ class queue_specification final : public specification_with_listeners<
   specified_answer apply(session_id, const queue_proto::GiveBack& m) {
     if (version() == 0) return refused(absl::StatusCode::kInvalidArgument);
     const index_t place{m.place()};
-    const bool is_taken = std::ranges::count(elements_, place, &element::place) != 0;
+    const bool is_taken = std::ranges::contains(elements_, place, &element::place);
     add({place.is_none() || place >= index() || is_taken ? index() : place, m.value()});
     return {};
   }

@@ -97,7 +97,7 @@ class set_specification final : public specification_with_listeners<
     tell_listeners(event);
   }
   [[nodiscard]] bool has(const std::string& bytes) const {
-    return std::ranges::find(elements_, bytes, &element::bytes) != elements_.end();
+    return std::ranges::contains(elements_, bytes, &element::bytes);
   }
 
   std::vector<element> elements_;  // in the order in which they were last added

@@ -114,7 +114,7 @@ void store_calls::read(prng& rng) {
     const atomix::store<picky_text> typed{monitor(), parts().resource};
     const auto call = reading_at(level, [&] { return typed.with(level).range(keys.range, how); });
     check_read(call, asked, [](const store_proto::RangeResult& found) {
-      const bool fails = std::ranges::count(found.kvs(), "b", &store_proto::Entry::value) != 0;
+      const bool fails = std::ranges::contains(found.kvs(), "b", &store_proto::Entry::value);
       return fails ? as_text(absl::DataLossError("")) : text_of_range(found);
     });
   } else {

@@ -290,7 +290,7 @@ class tasks_specification final
     }
     for (worker& w : workers_)
       if (w.task == 0 && !waiting_.empty()) give(w, waiting_.front());
-    if (retries_.empty() || std::ranges::count(workers_, 0U, &worker::task) == 0) {
+    if (retries_.empty() || !std::ranges::contains(workers_, 0U, &worker::task)) {
       deadlines_.erase(any_worker);
     } else {
       deadlines_.try_emplace(any_worker, later(now(), config_.longest_pause_ms()));

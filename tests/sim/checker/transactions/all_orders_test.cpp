@@ -138,7 +138,7 @@ class all_orders {
   bool can_go_on() {
     bool is_complete = true;
     for (const operation& next : all_) {
-      if (next.known == certainty::failed || std::ranges::count(order_, &next) != 0) continue;
+      if (next.known == certainty::failed || std::ranges::contains(order_, &next)) continue;
       is_complete = is_complete && next.known != certainty::ok;
       if (!can_commit(next)) continue;
       order_.push_back(&next);
@@ -185,7 +185,7 @@ class all_orders {
     if (level_.family == isolation_family::read_committed)
       return next.known != certainty::ok || reads_committed(next);
     for (const operation& other : all_)
-      if (must_see(next, other) && std::ranges::count(order_, &other) == 0) return false;
+      if (must_see(next, other) && !std::ranges::contains(order_, &other)) return false;
     for (std::size_t snapshot = order_.size();; --snapshot) {
       if (next.known != certainty::ok
           || results_in(states_[snapshot], next, has_lists_) == next.result)
@@ -221,9 +221,8 @@ struct outcomes {
 };
 
 bool is_inferred(const anomaly& found) {
-  return std::ranges::any_of(found.sentences, [](const std::string& sentence) {
-    return sentence.find(" would ") != std::string::npos;
-  });
+  return std::ranges::any_of(
+      found.sentences, [](const std::string& sentence) { return sentence.contains(" would "); });
 }
 
 void compare_at(const isolation& level, const history& h, bool has_lists, outcomes& sums) {
@@ -248,7 +247,7 @@ void compare(bool has_lists, outcomes& sums) {
   const auto weakest = has_lists ? isolation_family::snapshot : isolation_family::read_committed;
   for (unsigned seed = 0, left = 10'000; left > 0 && !testing::Test::HasFailure(); ++seed) {
     const history h = careless_database{seed, has_lists}.draw();
-    if (std::ranges::count(h.operations, certainty::ok, &operation::known) == 0) continue;
+    if (!std::ranges::contains(h.operations, certainty::ok, &operation::known)) continue;
     --left;
     for (const isolation& level : isolation_levels)
       if (level.family >= weakest) compare_at(level, h, has_lists, sums);

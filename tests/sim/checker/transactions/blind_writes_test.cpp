@@ -199,7 +199,7 @@ class forbidden_combinations final : public choice_rules {
   [[nodiscard]] const std::vector<std::vector<literal>>& forbidden() const { return forbidden_; }
 
  private:
-  [[nodiscard]] bool holds(literal l) const { return std::ranges::count(assumed_, l) != 0; }
+  [[nodiscard]] bool holds(literal l) const { return std::ranges::contains(assumed_, l); }
 
   std::vector<std::vector<literal>> forbidden_;
   std::vector<literal> assumed_;

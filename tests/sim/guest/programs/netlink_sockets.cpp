@@ -79,8 +79,7 @@ void ask(int socket, const std::string& requests, const std::string& wanted = ""
     for (std::string_view rest{buffer.data(), static_cast<std::size_t>(size)}; !rest.empty();) {
       const auto head = plain_at<nlmsghdr>(rest, 0);
       const std::string_view body = rest.substr(sizeof head, head.nlmsg_len - sizeof head);
-      if (head.nlmsg_type == NLMSG_DONE || body.find(wanted) != std::string_view::npos)
-        show_message(head, body);
+      if (head.nlmsg_type == NLMSG_DONE || body.contains(wanted)) show_message(head, body);
       rest.remove_prefix(std::min<std::size_t>(NLMSG_ALIGN(head.nlmsg_len), rest.size()));
     }
   }
