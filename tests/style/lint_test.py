@@ -41,7 +41,7 @@ class Batches(unittest.TestCase):
         for path, text in sources.items():
             with open(path, "w", encoding="utf-8") as file:
                 file.write(text)
-        known = {path: f"c++ -std=c++20 -o {path}.o -c {path}" for path in sources}
+        known = {path: f"c++ -std=c++23 -o {path}.o -c {path}" for path in sources}
         options = types.SimpleNamespace(
             build=lint.write_database(self.folder, known), extra=lint.EXTRA + lint.SHALLOW, fix=False)
         batches = source_batches.batches_of(sources, known, len(sources))
@@ -100,6 +100,25 @@ class Batches(unittest.TestCase):
         commands = {"a": "c++ -o a.o -c a", "b": "c++ -DX -o b.o -c b", "c": "c++ -o c.o -c c"}
         batches = source_batches.batches_of(dict.fromkeys(commands, ""), commands, 8)
         self.assertEqual([batch.files for batch in batches], [["a", "c"], ["b"]])
+
+
+class Record(unittest.TestCase):
+    def test_a_folder_counts_until_an_input_changes(self):
+        texts = {"a/one.cpp": b'#include "b/shared.hpp"\n', "b/two.cpp": b"", "b/shared.hpp": b""}
+        known = ["a/one.cpp", "b/two.cpp"]
+
+        def recorded_after(changes, added=()):
+            with mock.patch.object(lint, "read", lambda path: {**texts, **changes}.get(path, b"")):
+                return lint.recorded_folders([*known, *added])
+
+        self.assertEqual(recorded_after({}), set())
+        with mock.patch.object(lint, "read", lambda path: texts.get(path, b"")):
+            texts[lint.RECORD] = "\n".join(lint.folder_lines(known).values()).encode()
+        self.assertEqual(recorded_after({}), {"a", "b"})
+        self.assertEqual(recorded_after({"b/two.cpp": b"int x;"}), {"a"})
+        self.assertEqual(recorded_after({"b/shared.hpp": b"int x;"}), {"b"})
+        self.assertEqual(recorded_after({}, added=["a/new.cpp"]), {"b"})
+        self.assertEqual(recorded_after({".clang-tidy": b"Checks: '*'"}), set())
 
 
 if __name__ == "__main__":

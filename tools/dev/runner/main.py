@@ -37,7 +37,7 @@ class Run:
         """layers, sizes, format, public headers, Python types, lint of scripts and clang-tidy"""
         self._test_style()
         self._suite.build("atomix_generated_code")
-        self.phases.run("Lint", self._lint_command())
+        self.phases.run("Lint", [*self._lint_command(), "--record"])
 
     def style_and_product(self) -> None:
         """Both parts, but lint runs while the tests leave a core idle."""
