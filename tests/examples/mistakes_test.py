@@ -2,6 +2,7 @@
 """Mistakes in a machine do not compile, and the compiler says why in a few lines. The environment is that of installed_test.py."""
 
 import os
+import re
 import subprocess
 import tempfile
 import unittest
@@ -76,7 +77,9 @@ class Mistakes(unittest.TestCase):
                 errors = [line for line in said.splitlines() if "error:" in line]
                 self.assertEqual(len(errors), 1, said)
                 self.assertIn(words, errors[0])
-                self.assertLessEqual(len(said.splitlines()), 14, said)
+                # Each step of an instantiation is one line, below which the compiler quotes the source.
+                steps = [line for line in said.splitlines() if not re.match(r" *\d* \|", line)]
+                self.assertLessEqual(len(steps), 12, said)
 
     def test_queries_events_and_hooks_may_be_left_out(self):
         for members in (STATE, "using queries = op_list<>; using events = op_list<>;" + STATE,

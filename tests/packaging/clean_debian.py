@@ -81,7 +81,8 @@ class CleanDebian:
     def share(self, folder: Path) -> None:
         """Makes a folder of this machine readable inside, under the same path."""
         self.path(str(folder)).mkdir(parents=True)
-        checked(["nsenter", f"--target={self.first}", "--mount", "--pid", "mount", "--bind", "--read-only", str(folder), f"{self.root}{folder}"])
+        checked(["nsenter", f"--target={self.first}", "--mount", "--pid",
+                 "mount", "--bind", "--read-only", str(folder), f"{self.root}{folder}"])
 
     def command(self, *command: str) -> list[str]:
         """The same command from outside."""

@@ -27,7 +27,8 @@ def build_last_release() -> Path:
     source.mkdir(parents=True, exist_ok=True)
     subprocess.run(["tar", "-x", "-C", str(source)], input=archive.stdout, check=True)
     # Without warnings: the compiler may be newer than the release.
-    subprocess.run(["cmake", "--preset", "release", "-DATOMIX_TESTS=OFF", "-DCMAKE_CXX_FLAGS=-w"], cwd=source, stdout=subprocess.DEVNULL, check=True)
+    subprocess.run(["cmake", "--preset", "release", "-DATOMIX_TESTS=OFF", "-DCMAKE_CXX_FLAGS=-w"],
+                   cwd=source, stdout=subprocess.DEVNULL, check=True)
     jobs = os.environ.get("CMAKE_BUILD_PARALLEL_LEVEL") or str(len(os.sched_getaffinity(0)))
     subprocess.run(["cmake", "--build", "--preset", "release", "--parallel", jobs, "--target", "atomix"], cwd=source, check=True)
     return program
