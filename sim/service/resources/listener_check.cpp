@@ -60,6 +60,15 @@ void listener_check::watch(const subscription& made) {
       self->report_listener("got on_deleted, although its resource is there");
     self->end();
   });
+  // The cluster refuses a registration for good while an upgrade has not turned its type on.
+  made.on_denied([weak](const absl::Status& why) {
+    const auto self = weak.lock();
+    if (!self) return;
+    const bool is_registered = self->monitor_->registered().is_registered(self->listener_);
+    if (!absl::IsPermissionDenied(why) && (is_registered || !absl::IsInvalidArgument(why)))
+      self->report_listener("got on_denied without a reason: " + why.ToString());
+    self->end();
+  });
   monitor_->registered().when_registered(listener_, [weak] {
     const auto self = weak.lock();
     if (!self || self->has_ended_) return;
