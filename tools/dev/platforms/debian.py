@@ -61,6 +61,11 @@ def make_sysroot(folder: Path, architecture: str) -> None:
     mode = "root" if os.geteuid() == 0 else "chrootless"
     bootstrap(folder, release, f"--mode={mode}", "--variant=extract", "--skip=check/qemu", f"--architectures={architecture}",
               f"--include={','.join(packages)},dash")  # the shell of the image
+    # An absolute link, such as libm.so, would lead out of the folder. The linker would then take the static library.
+    for link in folder.glob("usr/lib/*/*.so"):
+        if link.is_symlink() and (target := link.readlink()).is_absolute():
+            link.unlink()
+            link.symlink_to(os.path.relpath(folder / target.relative_to("/"), link.parent))
 
 
 class System:
