@@ -14,6 +14,7 @@ namespace atomix::sim {
 // clang-format off
 #define ATOMIX_CONDITIONAL_CHECKS(X) \
   X(event_order, "a session gets each event before any later answer") \
+  X(listener_hears, "a listener gets its events, unless the cluster has denied it") \
   X(close_order, "the close of a session overtakes no command, and is repeated") \
   X(session_expiry, "a client gives its session up before the cluster ends it") \
   X(believed_grants, "a new grant excludes no other that a client believes in") \

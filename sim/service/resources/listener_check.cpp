@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/service/resources/listener_check.hpp"
 
+#include "sim/service/counts/conditional_checks.hpp"
+
 #include "resources/handle/deletion_notice.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -31,6 +33,7 @@ void listener_check::expect_several(
         const auto self = weak.lock();
         if (!self) return;
         self->check_delivered();
+        count_checked(conditional::listener_hears);
         self->due_at_ = at;
         self->due_ = of_event(e);
       });
@@ -67,6 +70,7 @@ void listener_check::watch(const subscription& made) {
     const bool is_registered = self->monitor_->registered().is_registered(self->listener_);
     if (!absl::IsPermissionDenied(why) && (is_registered || !absl::IsInvalidArgument(why)))
       self->report_listener("got on_denied without a reason: " + why.ToString());
+    count_exempt(conditional::listener_hears);
     self->end();
   });
   monitor_->registered().when_registered(listener_, [weak] {
