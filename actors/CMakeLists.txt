@@ -1,9 +1,9 @@
 set(ATOMIX_LIBRARY_PROFILE actors)
 # All that a client needs. It has no code of servers, of storage or of Raft.
-atomix_find_sources(of_client base/*.cpp runtime/*.cpp session/*.cpp)
-list(APPEND of_client client.cpp client_administration.cpp client_options.cpp client_snapshots.cpp)
+atomix_find_sources(of_client admin/*.cpp base/*.cpp runtime/*.cpp session/*.cpp)
+list(APPEND of_client client.cpp client_options.cpp)
 # Only a program that saves backups gets the code that checks them.
-set_source_files_properties(client_snapshots.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(admin/snapshot_download.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 atomix_library(
   atomix_client
   SOURCES ${of_client}

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/client.hpp"
 
+#include "actors/admin/server_requests.hpp"
 #include "actors/base/member_question.hpp"
 #include "actors/client_options.hpp"
 #include "actors/runtime/runtime.hpp"
@@ -29,7 +30,7 @@ bool wait_until_usable(actors::session& session, const client_options& options) 
   if (!options.read_from.empty()) {
     const auto first = std::min(left, std::chrono::milliseconds{actors::first_session_ms});
     const bool is_late = actors::wait_for_session(session, first) == session_state::connecting;
-    if (is_late && client::status_of(options.read_from, first, options.tls).ok()) return true;
+    if (is_late && actors::status_of(options.read_from, first, options.tls).ok()) return true;
     left -= first;
   }
   const session_state reached = actors::wait_for_session(session, left);

@@ -58,7 +58,7 @@ struct recovery_options {
 
 /// The settings of `restore`. The first four are required.
 struct restore_options {
-  std::string backup;     ///< a file from `atomix snapshot save` or `client::save_snapshot`
+  std::string backup;     ///< a file from `atomix snapshot save` or `administration::save_snapshot`
   std::string directory;  ///< absent, empty, or left by a restore that failed
   std::string name;       ///< of the only member
   std::string address;    ///< "host:port" where others reach it

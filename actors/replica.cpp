@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/replica.hpp"
 
+#include "actors/admin/server_requests.hpp"
 #include "actors/base/former_leader.hpp"
 #include "actors/client.hpp"
 #include "actors/replica_options.hpp"
@@ -180,6 +181,10 @@ absl::StatusOr<replica> replica::start(const replica_options& options) {
     over.set(
         absl::InternalError("the log cannot be read or written: " + std::string(why.message())));
   };
+  // The admin port opens first, because /livez must answer while a large state is loaded.
+  if (!options.admin.empty()) {
+    if (auto s = p->open_admin_port(sink_of(options)); !s.ok()) return s;
+  }
   if (auto s = p->start_runtime(setup->is_in_memory); !s.ok()) return s;
   const bool only_here = net::is_name_of_loopback(setup->listen.host);
   absl::Status started;
@@ -202,7 +207,12 @@ absl::StatusOr<replica> replica::start(const replica_options& options) {
   p->runtime->keep(p->actors);
   p->address = p->actors->listening_on().to_string();
   p->servers = servers_for_own_session(*setup, p->actors->listening_on());
+  if (p->admin != nullptr) p->admin->watch(p->source_of_status());
   return replica{std::move(p)};
+}
+
+const replica_options& replica::options() const {
+  return parts_->options;
 }
 
 std::string replica::address() const {
@@ -232,25 +242,6 @@ bool replica::is_leader() const {
 
 bool replica::wait_until_applied(index_t index, std::chrono::microseconds timeout) const {
   return !parts_->origin.is_inherited() && parts_->applied->wait_for(index, timeout);
-}
-
-absl::StatusOr<member_status> replica::status(
-    std::chrono::milliseconds timeout, const status_scope& scope) const {
-  if (parts_->origin.is_inherited()) return inherited_by_fork();
-  const promise<member_status> answer;
-  const auto ask = [&](actors::replica_actors& member) {
-    member.report(scope, [answer](member_status found) { answer.set(std::move(found)); });
-  };
-  if (!parts_->call(ask)) return absl::UnavailableError("this member has stopped");
-  auto result = answer.get_future().get_for(timeout).value_or(
-      absl::UnavailableError("this member does not answer"));
-  if (!result.ok() || !parts_->tls) return result;
-  const auto own = parts_->tls->identity();
-  result->local.certificate_expires_s = net::first_expiry_s(own->chain);
-  result->local.ca_expires_s = net::first_expiry_s(own->authorities);
-  result->local.tls_reload_failed = std::ranges::any_of(
-      parts_->tls->last_reloads(), [](const auto& reload) { return !reload.outcome.ok(); });
-  return result;
 }
 
 namespace {
@@ -304,20 +295,24 @@ void replica::stop() {
   std::shared_ptr<actors::runtime> runtime;
   std::shared_ptr<actors::replica_actors> actors;
   std::shared_ptr<parts::watches> watch;
+  std::shared_ptr<actors::admin_port> admin;
   {
     const std::lock_guard lock{p.mutex};
     if (std::exchange(p.stopped, true)) return;
     runtime = std::move(p.runtime);
     actors = std::move(p.actors);
     watch = std::move(p.watch);
+    admin = std::move(p.admin);
   }
   const actors::runtime& host = *runtime;
   auto end = [runtime = std::move(runtime),
               actors = std::move(actors),
               watch = std::move(watch),
+              admin = std::move(admin),
               sessions = p.sessions,
               timeout = p.options.election_timeout,
               over = p.over]() mutable {
+    admin.reset();
     runtime->call([&](caf::actor_system&, const actors::world&) { watch.reset(); });
     wind_down(std::move(runtime), std::move(actors), sessions, timeout);
     over.set(absl::OkStatus());
@@ -330,12 +325,12 @@ void replica::stop() {
   }
 }
 
-// A leader that leaves hands over first, so the request may have to be repeated.
 absl::StatusOr<init_outcome> replica::init(std::chrono::milliseconds timeout) const {
   if (parts_->origin.is_inherited()) return inherited_by_fork();
   return init_cluster(servers(), timeout, parts_->options.tls, parts_->options.cluster);
 }
 
+// A leader that leaves hands over first, so the request may have to be repeated.
 absl::Status replica::leave(std::chrono::milliseconds timeout) {
   auto& p = *parts_;
   if (p.origin.is_inherited()) return inherited_by_fork();
@@ -348,7 +343,7 @@ absl::Status replica::leave(std::chrono::milliseconds timeout) {
         if (!m.id.is_none() && m.id == member.view().raft.leader) leader = m.address;
     });
     if (leader.empty()) return absl::UnavailableError("there is no leader that could remove it");
-    const absl::Status answer = client::remove_member(leader, p.options.name, left, p.options.tls);
+    const absl::Status answer = actors::remove_member(leader, p.options.name, left, p.options.tls);
     return absl::IsNotFound(answer) ? absl::OkStatus()
                                     : actors::repeatable_if_leader_changed(answer);
   };

@@ -71,11 +71,11 @@ struct replica_options {
   /// throughput.
   bool machine_thread = false;
   /// The kind with which this member first joins. To change it later, see
-  /// `client::set_member_kind`.
+  /// `administration::set_member_kind`.
   member_kind kind = member_kind::active;
   /// If not 0, the leader keeps this many voters and `backup_count` passive members, and makes all
   /// others reserves. The two options apply only if all members agree on them, and until
-  /// `client::set_balance` is called.
+  /// `administration::set_balance` is called.
   std::uint64_t quorum_hint = 0;
   std::uint64_t backup_count = 0;  ///< passive members to keep; needs `quorum_hint`
   /// With `quorum_hint`: a spare replaces a voter that was silent, or accepted no entries, for this
@@ -96,10 +96,15 @@ struct replica_options {
   /// Allows listening on an address that is not loopback although TLS is off, or only allowed.
   /// Whoever reaches that address can then read, change and delete all data.
   bool insecure = false;
+  /// "[https://][HOST:]PORT" at which to serve health checks, metrics and the dashboard; a port
+  /// alone means loopback. Empty: nowhere.
+  std::string admin = {};
+  /// Without TLS, show the dashboard to this machine also if `admin` is not on loopback.
+  bool admin_local_page = false;
 };
 
 /// Reads a configuration file as `atomix server --config` does, on top of `defaults`. The keys
-/// `admin`, `etcd-*` and `log-format` are for that program, and ignored. The environment does not
+/// `etcd-*` and `log-format` are for that program, and ignored. The environment does not
 /// count. Errors: not_found – it cannot be read; invalid_argument – with the line and what is
 /// expected.
 [[nodiscard]] absl::StatusOr<replica_options> read_replica_options(
@@ -111,7 +116,8 @@ class replica {
   /// Recovers the data directory, listens and joins the others. Does not wait for a leader.
   /// Errors: invalid_argument – options that contradict themselves, or an address that needs TLS or
   /// `insecure`; failed_precondition – data directory locked, another cluster's, or of other
-  /// members; already_exists – port in use; data_loss – damaged log.
+  /// members; already_exists – port in use; unavailable – the admin port cannot be opened;
+  /// data_loss – damaged log.
   [[nodiscard]] static absl::StatusOr<replica> start(const replica_options& options);
 
   /// Takes over the running member. The source may then only be destroyed or assigned to.
@@ -127,6 +133,7 @@ class replica {
   /// Returns a handle that uses this replica's own session, which is opened on first use. If the
   /// session expires, handles continue in a new one.
   template <class Handle>
+  // NOLINTNEXTLINE(performance-unnecessary-value-param)
   [[nodiscard]] Handle get(std::string name) const {
     return Handle{session(), std::move(name)};
   }
@@ -159,7 +166,12 @@ class replica {
   /// Calls `listener` with the state of this replica's own session, now and at each change.
   void on_state_change(state_listener listener) const;
 
-  [[nodiscard]] std::string address() const;  ///< where it listens
+  /// The options with which it was started.
+  [[nodiscard]] const replica_options& options() const;
+  /// Where it listens.
+  [[nodiscard]] std::string address() const;
+  /// The URL of its admin port; empty without `replica_options::admin`.
+  [[nodiscard]] std::string admin_url() const;
   /// Whether this member believes that it is the Raft leader. The answer may be stale: use an
   /// `election` to guard work. False after `stop`.
   [[nodiscard]] bool is_leader() const;
@@ -185,7 +197,8 @@ class replica {
   void stop();
   /// Removes this member from the cluster, then stops it. Its data directory cannot be used again.
   /// With access rules its certificate must be an administrator's. After an error it keeps running.
-  /// Errors: as `client::remove_member`. After unavailable or deadline_exceeded it may yet be
+  /// Errors: as `administration::remove_member`. After unavailable or deadline_exceeded it may yet
+  /// be
   ///         removed.
   [[nodiscard]] absl::Status leave(std::chrono::milliseconds timeout = std::chrono::seconds{30});
   /// Waits until the replica has failed (its disk, lack of memory, a state that differs), was

@@ -56,8 +56,8 @@ std::map<std::string, option_setter> setters_of(replica_options& o) {
   };
   return {
       {"address", text_into(o.address)},
-      {"admin", ignored},
-      {"admin-local-page", ignored},
+      {"admin", text_into(o.admin)},
+      {"admin-local-page", flag_into(o.admin_local_page)},
       {"backup-count", parsed_into(o.backup_count, parse_count)},
       {"cluster", parsed_into(o.members, split_list)},
       {"cluster-alias", text_into(o.cluster_alias)},

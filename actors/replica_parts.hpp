@@ -2,6 +2,7 @@
 /// \file The state of a `replica`, for its sources.
 #pragma once
 
+#include "actors/admin_port.hpp"
 #include "actors/assembly/directory_watch.hpp"
 #include "actors/assembly/reachability_check.hpp"
 #include "actors/assembly/replica_actors.hpp"
@@ -25,6 +26,7 @@ struct replica::parts {
   promise<void> over{nullptr};
   const std::shared_ptr<std::atomic<bool>> is_leaving = std::make_shared<std::atomic<bool>>(false);
   std::string address;
+  std::string admin_url;
   std::vector<net::address> servers;  // for its sessions; its own address first
   std::shared_ptr<net::tls_credentials> tls;
   std::shared_ptr<actors::applied_index> applied;
@@ -37,8 +39,13 @@ struct replica::parts {
   std::shared_ptr<actors::session> session;              // opened on first use
   actors::user_queues queues;                            // of that session; never changes
   std::vector<std::weak_ptr<actors::session>> sessions;  // `session`, and those of `create`
+  std::shared_ptr<actors::admin_port> admin;             // null: there is none
   bool stopped = false;
 
+  /// Requires: `tls` is set, if the member has TLS.
+  [[nodiscard]] absl::Status open_admin_port(const actors::log_sink& log);
+  /// The source keeps the actors and their runtime alive. It is null after `stop`.
+  [[nodiscard]] actors::status_source source_of_status();
   [[nodiscard]] absl::Status start_runtime(bool is_in_memory);
   enum class sharing : std::uint8_t { shared, separate };
   /// Returns a session. After `stop` it is one whose calls fail.

@@ -53,4 +53,10 @@ struct run_options {
 [[nodiscard]] absl::Status run(
     const replica_options& member, run_options options, const program_function& program);
 
+/// Like the overload above, with a replica that you have started. The program may capture it, and
+/// call `is_leader` or `admin_url`. Make calls that wait, such as `status` and `leave`, on another
+/// thread, and take handles from the `context`. The replica is stopped at the end.
+[[nodiscard]] absl::Status run(
+    replica& running, run_options options, const program_function& program);
+
 }  // namespace atomix

@@ -52,6 +52,8 @@ function(atomix_install_pkg_config name description)
   set(first "")
   if(name STREQUAL client)
     set(first ,-lstdc++)  # see AtomixPublic.cmake
+  elseif(name STREQUAL server AND ATOMIX_PROGRAMS)
+    set(first ,-u,atomix_admin_port)  # likewise
   endif()
   file(RELATIVE_PATH includes "${CMAKE_INSTALL_FULL_LIBDIR}" "${CMAKE_INSTALL_FULL_INCLUDEDIR}")
   configure_file("${PROJECT_SOURCE_DIR}/cmake/atomix.pc.in" "${PROJECT_BINARY_DIR}/atomix-${name}.pc" @ONLY)

@@ -5,6 +5,7 @@ set(ATOMIX_INCLUDE_DIR "${PROJECT_BINARY_DIR}/include")
 # Public headers and what they include. Only <atomix/caf.hpp> shows CAF, and only those for authors of machines
 # show Protobuf; the CTest `examples.headers` compiles each alone.
 set(ATOMIX_PUBLIC_HEADERS
+    actors/admin/administration.hpp
     actors/asio_operations.hpp
     actors/base/cluster_init.hpp
     actors/base/cluster_view.hpp
@@ -171,7 +172,7 @@ macro(atomix_umbrella name header)
 endmacro()
 foreach(header actors/client actors/recovery actors/replica actors/base/version resources/handle/codec
                resources/handle/consistency resources/handle/future resources/handle/handle resources/handle/reply
-               resources/host/machine_registry resources/machine/listeners
+               resources/host/machine_registry resources/machine/listeners actors/admin/administration
                resources/state/large_map sim/testing/testing actors/program/context actors/program/task actors/run
                raft/base/signals sim/testing/command sim/testing/search resources/handle/callbacks/callback_scope
                resources/leadership/leadership resources/leadership/shards server/server_main)
@@ -234,6 +235,10 @@ foreach(public client:atomix_client,atomix_context,atomix_embedding:real client_
   endif()
   list(APPEND ATOMIX_PUBLIC_TARGETS ${target})
 endforeach()
+# Embedded replicas refer to their admin port by a weak symbol, which alone takes nothing from an archive.
+if(ATOMIX_PROGRAMS)
+  target_link_options(atomix_public_server INTERFACE LINKER:-u,atomix_admin_port)
+endif()
 target_compile_definitions(atomix_public_testing INTERFACE ATOMIX_SIMULATION)
 # Shared libraries need functions of std::string, and our archives have copies of them. mold and lld take the first
 # that they see, with the server's code around it, unless the C++ library comes before the archives.

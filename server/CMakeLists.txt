@@ -42,21 +42,30 @@ target_compile_definitions(atomix_server_options PRIVATE ATOMIX_COMMON)
 target_link_libraries(atomix_server_options PUBLIC atomix_command_line PRIVATE $<BUILD_INTERFACE:atomix_options>)
 atomix_compile_as(atomix_server_options program)
 
-# The admin port and the run loop.
+# The admin port, which embedded replicas have too.
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS admin/page.html)
 file(READ admin/page.html admin_page)
 configure_file(admin/page.hpp.in "${PROJECT_BINARY_DIR}/generated/server/admin/page.hpp" @ONLY)
+atomix_find_sources(of_admin admin/*.cpp)
+add_library(atomix_admin STATIC ${of_admin})
+target_include_directories(atomix_admin SYSTEM PRIVATE "${PROJECT_BINARY_DIR}/generated")
+target_compile_definitions(atomix_admin PRIVATE ATOMIX_COMMON)
+target_link_libraries(atomix_admin PUBLIC atomix_command_line atomix_http atomix_net_protos
+                      PRIVATE $<BUILD_INTERFACE:atomix_options> atomix::asio OpenSSL::SSL)
+atomix_compile_as(atomix_admin program)
+
+# The run loop.
 atomix_find_sources(of_server *.cpp)
-list(REMOVE_ITEM of_server ${of_http} ${of_etcd} ${of_options} server_main.cpp)
+list(REMOVE_ITEM of_server ${of_admin} ${of_http} ${of_etcd} ${of_options} server_main.cpp)
 add_library(atomix_server STATIC ${of_server})
-target_include_directories(atomix_server SYSTEM PRIVATE "${PROJECT_BINARY_DIR}/generated")
 target_compile_definitions(atomix_server PRIVATE ATOMIX_COMMON)
-target_link_libraries(atomix_server PUBLIC atomix_server_options atomix_etcd PRIVATE $<BUILD_INTERFACE:atomix_options> atomix::asio OpenSSL::SSL)
+target_link_libraries(atomix_server PUBLIC atomix_server_options atomix_admin atomix_etcd
+                      PRIVATE $<BUILD_INTERFACE:atomix_options> atomix::asio OpenSSL::SSL)
 atomix_compile_as(atomix_server program)
 
 # The part of atomix::server that lists all of these in the real world.
 add_library(atomix_server_main STATIC server_main.cpp)
 target_compile_definitions(atomix_server_main PRIVATE ATOMIX_COMMON)
-target_link_libraries(atomix_server_main PRIVATE atomix_server atomix_actors $<BUILD_INTERFACE:atomix_options>)
+target_link_libraries(atomix_server_main PRIVATE atomix_server atomix_admin atomix_actors $<BUILD_INTERFACE:atomix_options>)
 atomix_compile_as(atomix_server_main program)
-set_property(GLOBAL APPEND PROPERTY ATOMIX_LIBRARIES atomix_http atomix_etcd atomix_server_options atomix_server atomix_server_main)
+set_property(GLOBAL APPEND PROPERTY ATOMIX_LIBRARIES atomix_http atomix_etcd atomix_server_options atomix_admin atomix_server atomix_server_main)

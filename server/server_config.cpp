@@ -78,13 +78,13 @@ void add_monitoring(CLI::App& command, server_settings& a) {
   command
       .add_option(
           "--admin",
-          a.admin,
+          a.options.admin,
           "Serve health checks, metrics and a web page; a port alone means loopback.\n"
           "Elsewhere, and with https:// in front, the page needs a client certificate")
       ->type_name("HOST:PORT");
   command.add_flag(
       "--admin-local-page",
-      a.admin_local_page,
+      a.options.admin_local_page,
       "Without TLS, show the page to this machine also if --admin is not on loopback");
   add_choice<log_format>(
       command,

@@ -23,7 +23,9 @@
 #include <atomic>
 #include <csignal>
 #include <cstdio>
+#include <functional>
 #include <thread>
+#include <utility>
 
 namespace atomix::server {
 namespace {
@@ -119,8 +121,9 @@ int run_server(const server_settings& settings) {
   absl::StatusOr<replica> member;  // outlives `admin`
   // The admin port starts first, because /livez must answer while a large state is loaded.
   admin_server admin{options};
-  if (!settings.admin.empty()) {
-    const auto url = admin.listen(settings.admin, settings.admin_local_page);
+  // The replica opens no port of its own, because this one also has the metrics of etcd's API.
+  if (!std::exchange(options.admin, {}).empty()) {
+    const auto url = admin.listen();
     if (!url.ok()) return log.fatal(url.status());
     log("info", "health checks, metrics and the web page are at " + *url);
   }
@@ -131,7 +134,7 @@ int run_server(const server_settings& settings) {
   log.tell_manager("STATUS=Reading the log");
   member = replica::start(options);
   if (!member.ok()) return log.fatal(member.status());
-  admin.watch(*member);
+  admin.watch(std::bind_front(&replica::status, &*member));
   if (*etcd_port != nullptr) {
     (*etcd_port)->serve(*member);
     admin.add_metrics((*etcd_port)->metrics());

@@ -14,8 +14,6 @@ enum class log_format : std::uint8_t { text, json };
 
 struct server_settings {
   replica_options options;
-  std::string admin;  ///< where to serve HTTP; empty: nowhere
-  bool admin_local_page = false;
   log_format logs = log_format::text;
   etcd::port_settings etcd;
 };

@@ -139,9 +139,9 @@ struct traffic_counts {
 
 /// How many voters and passive members the leader aims for when it assigns member kinds.
 struct balance_status {
-  std::uint64_t quorum_hint = 0;    ///< voters; 0: balancing is off
-  std::uint64_t backup_count = 0;   ///< passive members
-  bool is_set = false;              ///< by `client::set_balance`; otherwise it follows the options
+  std::uint64_t quorum_hint = 0;   ///< voters; 0: balancing is off
+  std::uint64_t backup_count = 0;  ///< passive members
+  bool is_set = false;  ///< by `administration::set_balance`; otherwise it follows the options
   std::string unused_options = {};  ///< says which members' options disagree or are ignored
   /// Compares all fields.
   friend bool operator==(const balance_status&, const balance_status&) = default;
@@ -235,7 +235,7 @@ struct member_status {
   std::string trouble = {};        ///< why it is not a member or has no leader, if known
   bool members_change = false;     ///< it leads, and a change of members is not committed yet
   bool directory_is_gone = false;  ///< its data directory was deleted or moved while it runs
-  /// The features that `client::finish_upgrade` has yet to turn on.
+  /// The features that `administration::finish_upgrade` has yet to turn on.
   std::vector<pending_feature> pending_features = {};
   /// The first difference found with each other member.
   std::vector<state_difference> differences = {};

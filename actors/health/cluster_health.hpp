@@ -3,7 +3,7 @@
 /// the page and the metrics all use this one function. No clock and no I/O.
 #pragma once
 
-#include "actors/health/member_answers.hpp"
+#include "actors/base/member_answers.hpp"
 
 #include <chrono>
 #include <cstdint>

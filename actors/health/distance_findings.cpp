@@ -18,11 +18,6 @@
 namespace atomix::actors {
 namespace {
 
-bool hears_its_leader(const member_status& s) {
-  const auto leader = std::ranges::find(s.members, s.leader_id, &member_status::peer::id);
-  return s.leader_id != 0 && leader != s.members.end() && leader->active;
-}
-
 // If only two voters are up, each differs from the other.
 std::string sentence_on_clock(const member_status& of, bool is_alone) {
   const std::int64_t ahead_ms = of.distance.clock_ahead_ms.value_or(0);
@@ -39,40 +34,6 @@ std::string sentence_on_clock(const member_status& of, bool is_alone) {
 }
 
 }  // namespace
-
-std::string sentences_without_leader(const member_answers& given) {
-  const member_status* newest = nullptr;
-  std::set<std::string> answering;
-  for (const auto& [endpoint, answer] : given) {
-    if (!answer.ok()) continue;
-    answering.insert(answer->name);
-    const bool is_newer =
-        newest == nullptr
-        || std::pair{answer->term, answer->last} > std::pair{newest->term, newest->last};
-    if (is_newer) newest = &*answer;
-  }
-  if (newest == nullptr) return "No member has answered, so it is not known whether one leads.";
-  if (hears_its_leader(*newest) && !answering.contains(newest->leader)) {
-    return absl::Substitute(
-        "$0 leads, as $1 says, but cannot be reached from here. Check its address and the "
-        "firewalls.",
-        escaped(newest->leader),
-        escaped(newest->name));
-  }
-  std::string text =
-      "No member leads, as far as the members that answered know. A majority must be up.";
-  std::vector<std::string> voters;
-  for (const member_status::peer& each : newest->members) {
-    if (!each.learns)
-      voters.push_back(escaped(each.name) + (answering.contains(each.name) ? "" : " (no answer)"));
-  }
-  if (voters.empty()) return text;
-  return absl::Substitute(
-      "$0 Only voters count. As far as $1 knows, they are: $2.",
-      text,
-      escaped(newest->name),
-      absl::StrJoin(voters, ", "));
-}
 
 // An election takes two round trips to a majority, and the timeout needs a margin beyond that.
 void health_rules::add_distance_findings(const member_answers& given, cluster_health& to) {

@@ -3,6 +3,7 @@
 /// object lives.
 #pragma once
 
+#include "actors/admin/administration.hpp"
 #include "actors/client.hpp"
 #include "actors/launch/process_launcher.hpp"
 
@@ -67,10 +68,10 @@ class local_cluster {
   }
   [[nodiscard]] std::vector<pid_t> pids() const;
   [[nodiscard]] bool uses_tls() const { return options_.tls.is_on(); }
-  /// Asks one member directly. Errors: as `client::status_of`.
+  /// Asks one member directly. Errors: as `administration::status_of`.
   [[nodiscard]] absl::StatusOr<member_status> status_of(
       std::size_t place, std::chrono::milliseconds timeout) const {
-    return client::status_of(address_of(place), timeout, options_.tls);
+    return administration{{.timeout = timeout, .tls = options_.tls}}.status_of(address_of(place));
   }
 
   /// Waits until all members answer, and all but reserves have committed the log that the leader

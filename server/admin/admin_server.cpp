@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/admin/admin_server.hpp"
 
+#include "actors/admin/server_requests.hpp"
 #include "actors/base/version.hpp"
-#include "actors/page_question.hpp"
 #include "actors/replica_options.hpp"
 #include "server/admin/background_health.hpp"
 #include "server/admin/metrics.hpp"
@@ -100,10 +100,10 @@ bool is_port_of_member(const net::address& admin, const replica_options& options
 
 struct admin_server::parts {
   replica_options options;
-  std::atomic<const replica*> member{nullptr};
+  actors::status_source member;  // set before `is_running`
+  std::atomic<bool> is_running = false;
   net::address address;
   bool is_on_loopback = false;
-  bool has_local_page = false;
   std::shared_ptr<net::tls_credentials> tls;  // null: plain HTTP
   std::mutex mutex;                           // guards the next three fields
   std::function<std::string()> more_metrics;
@@ -115,22 +115,23 @@ struct admin_server::parts {
   std::unique_ptr<http::threaded_port> port;
 
   [[nodiscard]] absl::StatusOr<member_status> status(const status_scope& scope = {}) const {
-    const replica* const running = member;
-    if (running == nullptr) return absl::UnavailableError("this member is reading its data");
-    return running->status(std::chrono::seconds{2}, scope);
+    if (!is_running) return absl::UnavailableError("this member is reading its data");
+    return member(std::chrono::seconds{2}, scope);
   }
 
-  [[nodiscard]] member_answers ask_all() const {
+  [[nodiscard]] actors::member_answers ask_all() const {
     const auto own = status();
-    if (!own.ok()) return {{this_server, own}};
-    return ask_other_members(*own, std::chrono::milliseconds{700}, options.tls);
+    if (!own.ok()) return {{actors::this_server, own}};
+    return actors::ask_other_members(*own, std::chrono::milliseconds{700}, options.tls);
   }
 
   // Only the leader knows the clients of sessions. Without its answer, the page has no labels.
   [[nodiscard]] member_status with_labels(
-      const member_status& own, const member_answers& members, const std::string& reader) const {
+      const member_status& own,
+      const actors::member_answers& members,
+      const std::string& reader) const {
     std::string endpoint;
-    const member_status* const leader = leader_in(members, &endpoint);
+    const member_status* const leader = actors::leader_in(members, &endpoint);
     if (leader == nullptr || leader->id == own.id || !actors::is_same_cluster(own, *leader))
       return own;
     return actors::overview_for_page(endpoint, reader, std::chrono::milliseconds{700}, options.tls)
@@ -144,7 +145,7 @@ struct admin_server::parts {
     if (tls)
       return from.principal == http::no_certificate ? "This needs a client certificate." : "";
     if (path == "/metrics" || path == "/version") return {};
-    if (!is_on_loopback && !(has_local_page && from.is_private))
+    if (!is_on_loopback && !(options.admin_local_page && from.is_private))
       return "The page needs a client certificate: turn TLS on, or use --admin on loopback.";
     return is_addressed_to(address.host, in) ? "" : "Open the page as localhost or 127.0.0.1.";
   }
@@ -214,8 +215,9 @@ admin_server::~admin_server() {
   parts_->port.reset();
 }
 
-void admin_server::watch(const replica& member) {
-  parts_->member = &member;
+void admin_server::watch(actors::status_source member) {
+  parts_->member = std::move(member);
+  parts_->is_running = true;
 }
 
 void admin_server::add_metrics(std::function<std::string()> source) {
@@ -223,9 +225,9 @@ void admin_server::add_metrics(std::function<std::string()> source) {
   parts_->more_metrics = std::move(source);
 }
 
-absl::StatusOr<std::string> admin_server::listen(const std::string& where, bool has_local_page) {
+absl::StatusOr<std::string> admin_server::listen() {
   parts& p = *parts_;
-  absl::string_view place = where;
+  absl::string_view place = p.options.admin;
   const bool wants_tls = absl::ConsumePrefix(&place, "https://");
   absl::ConsumePrefix(&place, ":");
   const bool has_host = place.find_first_not_of("0123456789") != absl::string_view::npos;
@@ -242,7 +244,6 @@ absl::StatusOr<std::string> admin_server::listen(const std::string& where, bool 
                 address->port)));
   }
   p.address = *address;
-  p.has_local_page = has_local_page;
   p.is_on_loopback = net::is_loopback(address->host);
   if (wants_tls || !p.is_on_loopback) p.tls = p.options.tls.loaded;
   if (wants_tls && !p.tls) {
@@ -267,3 +268,8 @@ absl::StatusOr<std::string> admin_server::listen(const std::string& where, bool 
 }
 
 }  // namespace atomix::server
+
+extern "C" const atomix::actors::admin_port_maker atomix_admin_port =
+    [](const atomix::replica_options& options) -> std::unique_ptr<atomix::actors::admin_port> {
+  return std::make_unique<atomix::server::admin_server>(options);
+};

@@ -2,6 +2,7 @@
 /// \file The HTTP port of `atomix server --admin`. It only reads, and has threads of its own.
 #pragma once
 
+#include "actors/admin_port.hpp"
 #include "actors/replica.hpp"
 
 #include <functional>
@@ -10,21 +11,16 @@
 
 namespace atomix::server {
 
-class admin_server {
+class admin_server final : public actors::admin_port {
  public:
   /// Requires: the TLS files of `options` are loaded (`net::with_files_loaded`), and it has a log.
   explicit admin_server(const replica_options& options);
   admin_server(const admin_server&) = delete;
   admin_server& operator=(const admin_server&) = delete;
-  ~admin_server();
+  ~admin_server() override;
 
-  /// `where` is "[https://][HOST:]PORT". Returns the URL. With `has_local_page`, clients on
-  /// loopback get the page without TLS wherever the port listens.
-  [[nodiscard]] absl::StatusOr<std::string> listen(
-      const std::string& where, bool has_local_page = false);
-  /// Reports on `member` from now on; before, the member counts as starting.
-  /// Requires: it outlives this object.
-  void watch(const replica& member);
+  [[nodiscard]] absl::StatusOr<std::string> listen() override;
+  void watch(actors::status_source member) override;
   /// Appends the text that `source` returns to `/metrics`. Any thread may call `source`.
   void add_metrics(std::function<std::string()> source);
 

@@ -55,7 +55,7 @@ record session_row(const session_info& session) {
 }
 
 void add_cluster_tables(
-    const member_answers& members, const member_status& resources, overview& view) {
+    const actors::member_answers& members, const member_status& resources, overview& view) {
   overview::table counts{"resources", {}};
   for (const auto& [type, count] : resources.resource_counts)
     counts.rows.push_back({{"type", type}, {"count", count}});
@@ -67,7 +67,7 @@ void add_cluster_tables(
   overview::table versions{"versions", {}};
   for (const member_status* const each : by_name) {
     space.rows.push_back(space_row(*each));
-    versions.rows.push_back(version_row(*each, leader_in(members)));
+    versions.rows.push_back(version_row(*each, actors::leader_in(members)));
   }
   overview::table sessions{"sessions", {}};
   for (const session_info& each : resources.session_list)

@@ -11,6 +11,6 @@ namespace atomix::server {
 
 /// Adds the tables to `view`. `resources` is a status that includes the holders.
 void add_cluster_tables(
-    const member_answers& members, const member_status& resources, overview& view);
+    const actors::member_answers& members, const member_status& resources, overview& view);
 
 }  // namespace atomix::server

@@ -2,6 +2,7 @@
 #include "server/admin/overview.hpp"
 
 #include "server/admin/cluster_tables.hpp"
+#include "server/admin/lag.hpp"
 #include "server/admin/resource_tables.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -84,7 +85,8 @@ std::string overview::json() const {
 
 record overview_builder::row_of(
     const member_status& member, const std::string& endpoint, const examination& found) const {
-  const member_status* const leader = member.role == "leader" ? &member : leader_in(found.answers);
+  const member_status* const leader =
+      member.role == "leader" ? &member : actors::leader_in(found.answers);
   const sample& oldest = samples_.front();
   const bool has_past = samples_.size() > 1 && oldest.by_endpoint.contains(endpoint);
   const member_activity before = has_past ? oldest.by_endpoint.at(endpoint) : member_activity{};
@@ -104,20 +106,20 @@ record overview_builder::row_of(
 }
 
 overview overview_builder::next(const examination& found, const member_status& resources) {
-  const member_answers& members = found.answers;
+  const actors::member_answers& members = found.answers;
   const auto now = std::chrono::steady_clock::now();
   samples_.push_back({now, {}});
   while (samples_.size() > 2 && now - samples_.front().when > std::chrono::seconds{10})
     samples_.pop_front();
-  const member_status* const leader = leader_in(members);
+  const member_status* const leader = actors::leader_in(members);
   std::vector<record> rows;
   for (const auto& [endpoint, answer] : members) {
     rows.push_back(
         answer.ok() ? row_of(*answer, endpoint, found)
-                    : row_of_silent(name_at(members, endpoint), endpoint, leader));
+                    : row_of_silent(actors::name_at(members, endpoint), endpoint, leader));
     if (answer.ok()) samples_.back().by_endpoint[endpoint] = answer->activity;
   }
-  for (const std::string& name : members_without_address(members))
+  for (const std::string& name : actors::members_without_address(members))
     rows.push_back(row_of_silent(name, "", leader));
   std::stable_sort(rows.begin(), rows.end(), [](const record& a, const record& b) {
     return a[0].value < b[0].value;

@@ -2,9 +2,9 @@
 /// \file The live cluster as tables: what the web page and `atomix top` show.
 #pragma once
 
+#include "actors/admin/member_search.hpp"
 #include "command_line/output.hpp"
 #include "server/admin/health_watch.hpp"
-#include "server/admin/members.hpp"
 
 #include <chrono>
 #include <deque>

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/admin/readiness.hpp"
 
+#include "actors/admin/member_search.hpp"
+#include "actors/admin/server_requests.hpp"
 #include "actors/base/escaped_text.hpp"
-#include "server/admin/members.hpp"
 
 #include "net/address.hpp"
 #include "net/tcp/tcp_lookup.hpp"
@@ -19,15 +20,16 @@ namespace {
 constexpr std::chrono::milliseconds leader_timeout{500};
 
 // Returns the status of the member and of its leader. A follower alone does not know its lag.
-member_answers with_leader(const absl::StatusOr<member_status>& own, const tls_options& tls) {
-  member_answers given{{this_server, own}};
+actors::member_answers with_leader(
+    const absl::StatusOr<member_status>& own, const tls_options& tls) {
+  actors::member_answers given{{actors::this_server, own}};
   if (!own.ok() || own->leader_id == 0 || own->role == "leader") return given;
   for (const member_status::peer& peer : own->members) {
     if (peer.id != own->leader_id || peer.address.empty()) continue;
     // TCP, TLS and the question take a round trip each.
     const auto timeout =
         leader_timeout + 4 * std::chrono::milliseconds{own->distance.leader_round_trip_ms};
-    given.emplace(peer.address, client::status_of(peer.address, timeout, tls));
+    given.emplace(peer.address, actors::status_of(peer.address, timeout, tls));
   }
   return given;
 }
@@ -44,7 +46,7 @@ bool is_lookup_failing(const std::string& host) {
   return !is_found;
 }
 
-std::string why_no_leader(const member_answers& given, const member_status& own) {
+std::string why_no_leader(const actors::member_answers& given, const member_status& own) {
   for (const auto& [endpoint, answer] : given)
     if (!answer.ok()) return std::string(answer.status().message());
   if (!own.trouble.empty()) return actors::escaped(own.trouble, actors::sentence_bytes_max);
@@ -59,7 +61,7 @@ void add_findings(const actors::cluster_health& health, std::vector<readiness_ch
   std::vector<actors::health_finding> findings = health.notes;
   findings.insert(findings.end(), health.problems.begin(), health.problems.end());
   for (const actors::health_finding& f : findings) {
-    if (f.endpoint != this_server && f.issue != health_issue::several_clusters) continue;
+    if (f.endpoint != actors::this_server && f.issue != health_issue::several_clusters) continue;
     // The member still serves. These issues may hit all members, and then none would be ready.
     if (f.issue == health_issue::slow_disk || f.issue == health_issue::states_differ
         || f.issue == health_issue::damaged)
@@ -93,8 +95,8 @@ std::vector<readiness_check> readiness::check(
     const std::function<absl::StatusOr<member_status>()>& own_status, const tls_options& tls) {
   constexpr std::uint64_t lag_max = 50'000;  // entries: about a second under full load
   const examination found =
-      watch_.examine([&] { return with_leader(own_status(), tls); }, this_server);
-  const absl::StatusOr<member_status>& own = found.answers.at(this_server);
+      watch_.examine([&] { return with_leader(own_status(), tls); }, actors::this_server);
+  const absl::StatusOr<member_status>& own = found.answers.at(actors::this_server);
   std::vector<readiness_check> checks{{"running", std::string(own.status().message())}};
   if (!own.ok()) return checks;
   const member_status::peer* const entry = actors::entry_of(*own, *own);
@@ -102,7 +104,7 @@ std::vector<readiness_check> readiness::check(
   const member_kind kind = entry == nullptr ? member_kind::active : entry->kind;
   if (kind == member_kind::active)
     checks.push_back({"voter", votes ? "" : "this member has no vote yet"});
-  const member_status* const leader = leader_in(found.answers);
+  const member_status* const leader = actors::leader_in(found.answers);
   const bool has_leader = leader != nullptr || follows_without_dns(*own);
   checks.push_back({"leader", has_leader ? "" : why_no_leader(found.answers, *own)});
   if (!has_leader) return checks;

@@ -3,6 +3,8 @@
 
 #include "server/http/listener.hpp"
 
+#include "raft/base/threads.hpp"
+
 #include <asio/post.hpp>
 #include <asio/steady_timer.hpp>
 
@@ -27,7 +29,7 @@ class threaded_port::parts final : public service {
     listener_ = std::make_shared<listener>(
         *std::move(sockets), *this, rules_, std::move(tls), handlers_.warn);
     tick();
-    thread_ = std::thread{[this] { loop_.run(); }};
+    thread_ = start_thread_or_throw([this] { loop_.run(); });
     return absl::OkStatus();
   }
 

@@ -1,6 +1,6 @@
 set(ATOMIX_TEST_PROFILE actors_test)
 # On real sockets and threads.
-set(real between_clients_test.cpp callback_test.cpp client_test.cpp cluster_test.cpp failure_test.cpp host_thread_test.cpp
+set(real administration_test.cpp between_clients_test.cpp callback_test.cpp client_test.cpp cluster_test.cpp failure_test.cpp host_thread_test.cpp
          given_up_calls_test.cpp leading_test.cpp message_order_test.cpp outage_test.cpp
          runtime/reactor_test.cpp runtime/shared_loop_test.cpp session/session_order_test.cpp session/session_test.cpp
          signals_test.cpp stalled_client_test.cpp users_process_test.cpp
@@ -16,7 +16,7 @@ endif()
 if(ATOMIX_SANITIZER)
   set_source_files_properties(users_process_test.cpp PROPERTIES COMPILE_DEFINITIONS ATOMIX_SANITIZED)
 endif()
-atomix_test(actors_test SOURCES ${real} DEPENDS atomix_actors atomix_context atomix::asio)
+atomix_test(actors_test SOURCES ${real} DEPENDS atomix_embedding atomix::asio)
 # With an Asio of its own, as a user's program has it.
 atomix_test(own_signal_set_test SOURCES own_signal_set_test.cpp DEPENDS atomix_context)
 target_include_directories(own_signal_set_test SYSTEM PRIVATE "${ATOMIX_ASIO_INCLUDE_DIR}")

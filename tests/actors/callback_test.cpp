@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Callbacks that take their time: on their own threads, in order, without harm to the session.
+#include "actors/admin/server_requests.hpp"
 #include "actors/runtime/callback_strand.hpp"
 #include "actors/runtime/callback_thread.hpp"
 
@@ -236,7 +237,7 @@ TEST(callbacks, a_log_function_that_throws_does_not_stop_its_replica) {
 TEST(callbacks, a_receiver_that_throws_fails_the_download_of_a_snapshot) {
   started_cluster servers{1};
   ASSERT_TRUE(await(servers.at(0).get<counter>("n").set(1)).ok());
-  const absl::Status saved = client::save_snapshot(
+  const absl::Status saved = actors::save_snapshot(
       servers.server(0), 1, long_enough, [](std::string_view, std::uint64_t) -> absl::Status {
         throw 7;
       });

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Clients that find no cluster, or the wrong one.
+#include "actors/admin/server_requests.hpp"
+
 #include <asio/io_context.hpp>
 #include <asio/ip/tcp.hpp>
 
@@ -61,7 +63,7 @@ TEST(client_connect, waits_for_the_cluster_to_form) {
 
 TEST(status_of, says_why_there_is_no_answer) {
   const auto server = absl::StrCat("127.0.0.1:", free_ports(1)[0]);
-  const auto s = client::status_of(server, long_enough);
+  const auto s = actors::status_of(server, long_enough);
   EXPECT_TRUE(absl::IsUnavailable(s.status())) << s.status();
   EXPECT_NE(std::string(s.status().message()).find(server), std::string::npos);
 }
@@ -69,7 +71,7 @@ TEST(status_of, says_why_there_is_no_answer) {
 TEST(status_of, needs_no_leader) {
   running_cluster servers{3};
   servers.start(0);
-  const auto s = client::status_of(servers.server(0), long_enough);
+  const auto s = actors::status_of(servers.server(0), long_enough);
   ASSERT_TRUE(s.ok()) << s.status();
   EXPECT_EQ(s->name, "n1");
   EXPECT_EQ(s->leader, "");
@@ -80,8 +82,8 @@ TEST(set_quota, has_an_unknown_outcome_after_a_timeout) {
   const asio::ip::tcp::acceptor silent{loop, {asio::ip::address_v4::loopback(), 0}};
   const auto server = absl::StrCat("127.0.0.1:", silent.local_endpoint().port());
   const milliseconds timeout{50};
-  EXPECT_EQ(certainty_of(client::set_quota(server, 1U << 20U, timeout)), certainty::unknown);
-  EXPECT_EQ(certainty_of(client::status_of(server, timeout).status()), certainty::not_done);
+  EXPECT_EQ(certainty_of(actors::set_quota(server, 1U << 20U, timeout)), certainty::unknown);
+  EXPECT_EQ(certainty_of(actors::status_of(server, timeout).status()), certainty::not_done);
 }
 
 }  // namespace

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Replicas and clients that are well: every handle, events, sessions.
 
+#include "actors/admin/server_requests.hpp"
+
 #include "tests/actors/running_cluster.hpp"
 #include "tests/real_time.hpp"
 
@@ -244,7 +246,7 @@ TEST_F(cluster, tells_its_status) {
   const auto c = shared->connect();
   EXPECT_TRUE(await(c.get<counter>("status").set(1)).ok());
   const auto leader = shared->leader();
-  const auto s = client::status_of(shared->server(leader), long_enough);
+  const auto s = actors::status_of(shared->server(leader), long_enough);
   ASSERT_TRUE(s.ok()) << s.status();
   EXPECT_EQ(s->cluster, "atomix");
   EXPECT_EQ(s->role, "leader");

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a program can do with a replica of its own.
+#include "actors/admin/server_requests.hpp"
 #include "actors/base/former_leader.hpp"
 
 #include <fcntl.h>
@@ -133,7 +134,7 @@ TEST(embedded, all_but_one_leave_at_once) {
 TEST(embedded, a_removal_that_meets_a_follower_can_be_repeated) {
   started_cluster cluster{3};
   const std::string follower = cluster.server((cluster.leader() + 1) % 3);
-  const absl::Status refusal = client::remove_member(follower, "n1", long_enough);
+  const absl::Status refusal = actors::remove_member(follower, "n1", long_enough);
   EXPECT_EQ(refusal.code(), absl::StatusCode::kFailedPrecondition);
   EXPECT_EQ(actors::repeatable_if_leader_changed(refusal).code(), absl::StatusCode::kUnavailable);
   const absl::Status other = absl::FailedPreconditionError("it is the last voter");

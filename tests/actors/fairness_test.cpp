@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Large events, long lists of names, temporary resources and slow machines, on real replicas.
+#include "actors/admin/server_requests.hpp"
+
 #include "resources/counter/counter.pb.h"
 #include "resources/handle/reply.hpp"
 #include "resources/host/machine_registry.hpp"
@@ -50,7 +52,7 @@ TEST(fairness, a_replica_with_a_thread_for_machines_answers_while_one_is_busy) {
   const client user = servers.connect();
   const future<std::int64_t> blocked = user.get<blocking_handle>("slow").block();
   ASSERT_TRUE(blocking_machine::steps().await("runs"));
-  EXPECT_EQ(client::status_of(servers.server(0), long_enough).value().role, "leader");
+  EXPECT_EQ(actors::status_of(servers.server(0), long_enough).value().role, "leader");
   blocking_machine::steps().add("may end");
   EXPECT_TRUE(await(blocked).ok());
   EXPECT_EQ(await(user.get<counter>("other").add_and_get(2)).value(), 2);

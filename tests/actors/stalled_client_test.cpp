@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Users' code that blocks: it cannot hang the client, and no grant is believed for too long.
+#include "actors/admin/server_requests.hpp"
+
 #include "resources/group/group.hpp"
 #include "resources/queue/queue.hpp"
 #include "resources/semaphore/semaphore.hpp"
@@ -220,7 +222,7 @@ TEST_F(stalled_client, waits_for_the_longest_duration) {
   EXPECT_TRUE(mine.get<counter>("count").increment_and_get().get_for(milliseconds::max()));
   const auto lease = await(mine.get<store<>>("store").keep_lease(std::chrono::years{9}));
   EXPECT_TRUE(lease.ok() && lease->is_held()) << lease.status();
-  EXPECT_TRUE(client::status_of(cluster.server(0), milliseconds::max()).ok());
+  EXPECT_TRUE(actors::status_of(cluster.server(0), milliseconds::max()).ok());
 }
 
 }  // namespace

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A user's type changes while its cluster runs, on real replicas.
+#include "actors/admin/server_requests.hpp"
+
 #include "resources/barrier/barrier.hpp"
 #include "resources/barrier/machine.hpp"
 #include "resources/host/machine_registry.hpp"
@@ -26,7 +28,7 @@ struct type_upgrade : testing::Test {
       return f.name == feature && f.lacking.size() == count;
     };
     const auto is_pending = [&] {
-      const auto status = client::status_of(servers.server(servers.leader()), long_enough);
+      const auto status = actors::status_of(servers.server(servers.leader()), long_enough);
       return status.ok() && std::ranges::any_of(status->pending_features, is_it);
     };
     EXPECT_TRUE(wait_until(is_pending)) << feature << " is not pending";
@@ -34,7 +36,7 @@ struct type_upgrade : testing::Test {
   absl::StatusOr<std::vector<std::string>> finish() {
     absl::StatusOr<std::vector<std::string>> outcome;
     const auto is_answered = [&] {
-      outcome = client::finish_upgrade(servers.server(servers.leader()), long_enough);
+      outcome = actors::finish_upgrade(servers.server(servers.leader()), long_enough);
       return !absl::IsUnavailable(outcome.status());
     };
     EXPECT_TRUE(wait_until(is_answered)) << outcome.status();
@@ -166,7 +168,7 @@ TEST_F(type_upgrade, a_member_that_differs_from_the_majority_stops) {
   ASSERT_TRUE(servers.said("and these are a majority"));
   EXPECT_TRUE(absl::IsFailedPrecondition(servers.at(2).wait()));
   ASSERT_TRUE(servers.said("on n1 differs from that on n3"));
-  const auto status = client::status_of(servers.server(0), long_enough);
+  const auto status = actors::status_of(servers.server(0), long_enough);
   ASSERT_EQ(status->differences.size(), 1U);
   EXPECT_EQ(status->differences[0].resource, "t");
   EXPECT_EQ(*await(servers.connect().get<tally::client_handle>("t").sum()), 5);

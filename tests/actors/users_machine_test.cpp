@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Machines of the user's, written as a user would, on real replicas.
+#include "actors/admin/server_requests.hpp"
 #include "actors/recovery.hpp"
 
 #include "resources/counter/counter.pb.h"
@@ -88,7 +89,7 @@ TEST(users_machine, without_a_state_description_keeps_its_log_and_is_named_once)
   const std::string warning =
       "'maximum' do not describe their state. Add a member function state()";
   ASSERT_TRUE(servers.said(warning));
-  EXPECT_EQ(client::status_of(servers.server(0), long_enough)->snapshot, 0U);
+  EXPECT_EQ(actors::status_of(servers.server(0), long_enough)->snapshot, 0U);
   servers.stop(0);
   std::size_t count = 0;
   for (const std::string& sentence : servers.sentences.all())

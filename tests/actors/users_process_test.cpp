@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The process is the user's: it forks, waits for signals, and runs out of threads or descriptors.
+#include "actors/admin/server_requests.hpp"
+
 #include <pthread.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
@@ -195,7 +197,7 @@ TEST_F(users_process, gets_a_status_without_descriptors) {
     rlimit none{};
     setrlimit(RLIMIT_NOFILE, &none);
     const absl::Status why = client::connect(cluster.how_to_connect()).status();
-    const absl::Status asked = client::status_of(cluster.server(0), long_enough).status();
+    const absl::Status asked = actors::status_of(cluster.server(0), long_enough).status();
     return absl::IsResourceExhausted(why) && why == asked ? "" : why.ToString();
   };
   EXPECT_EQ(faults_in_child(connect_without), "");

@@ -6,9 +6,10 @@ import re
 import subprocess
 import tempfile
 import unittest
+import urllib.request
 from pathlib import Path
 
-from cluster import Process, call, free_ports, wait_until
+from cluster import PATIENCE, Process, call, free_ports, wait_until
 
 
 class Embedded(unittest.TestCase):
@@ -58,6 +59,29 @@ class Embedded(unittest.TestCase):
         wait_until(self.balanced_members, "balance")
         self.assertGreater(len(self.acknowledged), 9000)
         self.assertEqual(self.acknowledged - {row["value"] for row in self.rows("set", "values", "orders")}, set())
+
+    def test_it_serves_its_admin_port_and_names_one_that_is_taken(self):
+        def fetch(path):
+            with urllib.request.urlopen(f"http://127.0.0.1:{admin}{path}", timeout=PATIENCE) as answer:
+                return answer.read().decode()
+
+        def configuration(name, port):
+            path = folder / f"{name}.toml"
+            path.write_text(f'id = "{name}"\ncluster = "{name}=127.0.0.1:{port}"\ndata = "{folder / name}"\nadmin = {admin}\n', encoding="utf-8")
+            return path
+
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="atomix-test-")))
+        own, other, admin = free_ports(3)
+        first = self.enterContext(Process(self.program, configuration("first", own)))
+        print("order", file=first.process.stdin, flush=True)
+        first.line_with("Stored order")
+        self.assertEqual(fetch("/readyz"), "ok\n")
+        self.assertIn("atomix_resources", fetch("/metrics"))
+        self.assertIn("orders", fetch("/overview"))
+        second = subprocess.run([self.program, configuration("second", other)], input="", capture_output=True, text=True, check=False)
+        self.assertIn(f"cannot listen on 127.0.0.1:{admin}", second.stderr)
+        first.process.stdin.close()
+        self.assertEqual(first.process.wait(PATIENCE), 0)
 
     def test_it_reads_every_option_of_a_server(self):
         options = set(re.findall(r"^  --([a-z-]+)", call("server", "--help").stdout, re.M)) - {"config", "print-config"}

@@ -26,7 +26,7 @@ list(REMOVE_ITEM atomix_commands ${of_cli} ${of_etcd_snapshots} ${of_calls})
 add_executable(${program} ${atomix_commands})
 set_target_properties(${program} PROPERTIES OUTPUT_NAME atomix)
 target_link_libraries(
-  ${program} PRIVATE atomix_calls atomix_cli atomix_server_main atomix_server atomix_server_options atomix_etcd atomix_etcd_snapshots atomix_command_line
+  ${program} PRIVATE atomix_calls atomix_cli atomix_server_main atomix_server atomix_admin atomix_server_options atomix_etcd atomix_etcd_snapshots atomix_command_line
                      atomix_local_cluster atomix_actors atomix_options ${ATOMIX_HTTP_CLIENT} Threads::Threads)
 # The clients of `atomix bench` should cost little beside the servers.
 if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug")

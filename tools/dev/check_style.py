@@ -61,7 +61,7 @@ LAYERS = {
     ),
     "resources/": (("instrumentation/", "raft/base/", "resources/"), ("std", "absl/", "google/protobuf/", "cxxabi.h")),
     "actors/": (("instrumentation/", "raft/", "net/", "resources/", "actors/"), ANY),
-    "actors/launch/": (("actors/client.hpp", "actors/launch/"), ("std", "absl/", "posix")),
+    "actors/launch/": (("actors/client.hpp", "actors/admin/administration.hpp", "actors/launch/"), ("std", "absl/", "posix")),
     "command_line/": (("raft/base/", "actors/config/", "command_line/"), ("std", "absl/", "posix", "CLI/", "nlohmann/")),
     "server/": ((*PRODUCT, "command_line/", "server/"), ANY),
     "sim/checker/": (("instrumentation/", "raft/base/", "resources/", "actors/history/", "sim/checker/"), ANY),
@@ -88,11 +88,11 @@ REPLICA_ACTORS = ("node", "peers", "gateway", "applier", "snapshots")
 SUBFOLDERS: dict[str, dict[str, tuple[str, ...]]] = {
     "actors/": {
         "base": (), "config": ("base",), "health": ("base",), "runtime": ("base",), "session": ("base",), "rules": ("base",),
-        "state": ("base", "rules"), "messages": ("base", "rules", "state"), "history": (), "launch": ("",),
-        "program": ("base", "session", "history"),
+        "state": ("base", "rules"), "messages": ("base", "rules", "state"), "history": (), "launch": ("", "admin"),
+        "admin": ("base", "runtime"), "program": ("base", "session", "history"),
         **{actor: ("base", "rules", "state", "messages") for actor in REPLICA_ACTORS},
         "assembly": ("base", "runtime", "rules", "state", "messages", *REPLICA_ACTORS),
-        "": ("base", "config", "runtime", "session", "history", "program", "rules", "state", "assembly"),
+        "": ("base", "config", "runtime", "admin", "session", "history", "program", "rules", "state", "assembly"),
     },
     "resources/": {
         "state": (), "machine": ("state",), "host": ("state", "machine"), "handle": ("machine",),
@@ -136,7 +136,7 @@ PURE = ("raft/core/", "resources/")
 ONE_THREAD = ("raft/core/", "resources/host/", "resources/state/", "resources/machine/", "resources/*/machine")
 # Code that has the real world as its job, and hands time and chance to the rest.
 REAL_WORLD = ("actors/runtime/", "actors/history/history_file", "net/tcp", "net/udp", "command_line/", "server/", "tools/",
-              "actors/launch/", "sim/real/")
+              "actors/launch/", "actors/admin/member_search.cpp", "sim/real/")
 TEST_TIME = "tests/real_time.hpp"
 # Code that defines the functions of the standard library for users' nodes, and its tests.
 STANDARD_LIBRARY = ("sim/testing/standard_library/", "tests/sim/testing/standard_library_test.cpp", "tests/sim/testing/own_time_test.cpp")

@@ -13,7 +13,7 @@ target_link_libraries(atomix-simulator PRIVATE atomix_sim_commands)
 # It runs real servers too, of either kind.
 add_executable(atomix-sim ${of_cluster})
 target_link_libraries(
-  atomix-sim PRIVATE atomix_sim_commands atomix_calls atomix_cli atomix_server atomix_server_options atomix_simulated_port atomix_etcd
+  atomix-sim PRIVATE atomix_sim_commands atomix_calls atomix_cli atomix_server atomix_admin atomix_server_options atomix_simulated_port atomix_etcd
                      atomix_real atomix::asio)
 
 foreach(simulator atomix-simulator atomix-sim)

@@ -4,12 +4,12 @@
 #include "actors/launch/local_cluster.hpp"
 #include "command_line/open_files.hpp"
 #include "command_line/strict_arguments.hpp"
-#include "server/admin/members.hpp"
 
 #include <algorithm>
 #include <csignal>
 #include <filesystem>
 
+#include "tools/cli/administered.hpp"
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/bench/coordination.hpp"
 #include "tools/cli/bench/crowd.hpp"
@@ -93,7 +93,7 @@ void print_one(output_format format, const record& line) {
 
 std::uint64_t newest_term(const arguments& a) {
   std::uint64_t term = 0;
-  for (const auto& [address, status] : server::ask_members(a.servers, milliseconds{5'000}, a.tls))
+  for (const auto& [address, status] : members_of(a, milliseconds{5'000}))
     if (status.ok()) term = std::max(term, status->term);
   return term;
 }
@@ -294,7 +294,7 @@ void add_snapshot(CLI::App& noun, int& exit_code) {
   a->value_bytes = 100;
   a->load.time = std::chrono::minutes{1};
   a->load.in_snapshot = [&asked = *a] {
-    const auto all = server::ask_members(asked.servers, milliseconds{1'000}, asked.tls);
+    const auto all = members_of(asked, milliseconds{1'000});
     return std::any_of(all.begin(), all.end(), [](const auto& member) {
       return member.second.ok() && member.second->snapshot_in_progress;
     });

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/cli/cluster/backup.hpp"
 
+#include "actors/admin/member_search.hpp"
+#include "actors/admin/server_requests.hpp"
 #include "actors/base/escaped_text.hpp"
-#include "server/admin/members.hpp"
 
 #include "raft/storage/snapshots/snapshot_stream.hpp"
 
@@ -78,7 +79,7 @@ class backup_run {
   // The last source may be starting or catching up, so it is asked again until the timeout.
   absl::Status save_from_last(const backup_source& source) {
     absl::Status outcome;
-    server::retry_for(a_.timeout, [&] {
+    actors::retry_for(a_.timeout, [&] {
       outcome = save_from(source);
       return absl::IsUnavailable(outcome) && target_.rewind() ? outcome : absl::OkStatus();
     }).IgnoreError();
@@ -106,7 +107,7 @@ class backup_run {
       progress.show(received_.bytes(), size);
       return written_;
     };
-    return client::save_snapshot(source.endpoint, source.at_least, a_.timeout, take, a_.tls);
+    return actors::save_snapshot(source.endpoint, source.at_least, a_.timeout, take, a_.tls);
   }
 
   absl::Status commit(const backup_source& source) {

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "tools/cli/cluster/backup_sources.hpp"
 
+#include "actors/admin/member_search.hpp"
+#include "actors/config/quantities.hpp"
 #include "actors/health/cluster_health.hpp"
-#include "server/admin/members.hpp"
 
 #include "net/address.hpp"
 
@@ -29,24 +30,24 @@ bool is_address(const std::string& text) {
 answering_members those_that_answered(const actors::member_answers& given) {
   answering_members found;
   for (const auto& [endpoint, answer] : given)
-    if (answer.ok()) found.push_back({server::endpoint_of(*answer, endpoint), *answer});
+    if (answer.ok()) found.push_back({actors::endpoint_of(*answer, endpoint), *answer});
   return found;
 }
 
 // Waits one second for a member that hangs; the whole timeout only if the answers name no source.
 actors::member_answers ask_for_sources(const std::string& servers, const backup_arguments& a) {
   const auto hurry = std::min(a.timeout, std::chrono::milliseconds{1'000});
-  actors::member_answers given = server::ask_members(servers, hurry, a.tls, a.cluster);
+  actors::member_answers given = actors::ask_members(split_list(servers), hurry, a.tls, a.cluster);
   const answering_members found = those_that_answered(given);
   const bool has_source = std::any_of(found.begin(), found.end(), [&](const auto& m) {
     return a.from.empty() || is_address(a.from) || m.status.name == a.from;
   });
-  const bool is_enough = has_source && (a.stale || server::leader_in(given) != nullptr);
+  const bool is_enough = has_source && (a.stale || actors::leader_in(given) != nullptr);
   const bool is_late = std::any_of(given.begin(), given.end(), [](const auto& each) {
     return absl::IsDeadlineExceeded(each.second.status());
   });
   if (is_enough || !is_late || hurry == a.timeout) return given;
-  return server::ask_members(servers, a.timeout, a.tls, a.cluster);
+  return actors::ask_members(split_list(servers), a.timeout, a.tls, a.cluster);
 }
 
 // A scheduled backup must not fail because the leader changes just then. The wait is short, because
@@ -54,10 +55,10 @@ actors::member_answers ask_for_sources(const std::string& servers, const backup_
 actors::member_answers ask_until_one_leads(const std::string& servers, const backup_arguments& a) {
   constexpr std::chrono::milliseconds time_for_election{5'000};
   actors::member_answers given;
-  server::retry_for(std::min(a.timeout, time_for_election), [&] {
+  actors::retry_for(std::min(a.timeout, time_for_election), [&] {
     given = ask_for_sources(servers, a);
     const bool awaits_leader =
-        !a.stale && server::leader_in(given) == nullptr && !those_that_answered(given).empty();
+        !a.stale && actors::leader_in(given) == nullptr && !those_that_answered(given).empty();
     return awaits_leader ? absl::UnavailableError("no member leads") : absl::OkStatus();
   }).IgnoreError();  // the caller explains the last answers
   return given;
@@ -149,17 +150,17 @@ absl::StatusOr<std::vector<backup_source>> find_backup_sources(const backup_argu
   const bool has_address = is_address(a.from);
   answering_members found;
   if (has_address) {
-    const auto chosen = server::ask_server(a.from, a.timeout, a.tls, a.cluster);
+    const auto chosen = actors::ask_server(a.from, a.timeout, a.tls, a.cluster);
     if (!chosen.ok()) return chosen.status();
-    found.push_back({server::endpoint_of(*chosen, a.from), *chosen});
+    found.push_back({actors::endpoint_of(*chosen, a.from), *chosen});
     if (a.stale) return stale_sources(found);
   }
   // The leader must be that of the chosen member's cluster.
   const std::string& servers = has_address ? a.from : a.servers;
-  const auto answers = server::of_one_cluster(ask_until_one_leads(servers, a), servers);
+  const auto answers = actors::of_one_cluster(ask_until_one_leads(servers, a), split_list(servers));
   if (!answers.ok()) return answers.status();
   const actors::member_answers& given = *answers;
-  if (absl::Status refused = server::refusal_in(given); !refused.ok()) return refused;
+  if (absl::Status refused = actors::refusal_in(given); !refused.ok()) return refused;
   if (!has_address) found = those_that_answered(given);
   if (found.empty()) {
     return absl::UnavailableError(
@@ -171,7 +172,7 @@ absl::StatusOr<std::vector<backup_source>> find_backup_sources(const backup_argu
     if (auto s = keep_named(found, a.from); !s.ok()) return s;
   }
   return a.stale ? stale_sources(found)
-                 : current_sources(std::move(found), server::leader_in(given));
+                 : current_sources(std::move(found), actors::leader_in(given));
 }
 
 }  // namespace atomix::tools

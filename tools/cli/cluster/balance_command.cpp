@@ -2,13 +2,13 @@
 // `atomix balance show` and `atomix balance set VOTERS [PASSIVE]`.
 #include "actors/base/escaped_text.hpp"
 #include "actors/rules/balancing.hpp"
-#include "server/admin/members.hpp"
 
 #include <cstdint>
 #include <memory>
 #include <string>
 #include <vector>
 
+#include "tools/cli/administered.hpp"
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/commands.hpp"
 
@@ -21,7 +21,7 @@ struct arguments : call_arguments {
 };
 
 int show_goal(const arguments& a) {
-  const auto leader = server::find_leader(a.servers, a.timeout, a.tls, a.cluster);
+  const auto leader = leader_of(a);
   if (!leader.ok()) return fail(leader.status());
   const balance_status& goal = leader->status.balance;
   const std::vector<record> lines{
@@ -35,11 +35,7 @@ int show_goal(const arguments& a) {
 }
 
 int set_goal(const arguments& a) {
-  return show(a, server::retry_for(a.timeout, [&] {
-                const auto leader = server::find_leader(a.servers, a.timeout, a.tls, a.cluster);
-                if (!leader.ok()) return leader.status();
-                return client::set_balance(leader->endpoint, a.voters, a.passive, a.timeout, a.tls);
-              }));
+  return show(a, administration_of(a).set_balance(a.voters, a.passive));
 }
 
 }  // namespace

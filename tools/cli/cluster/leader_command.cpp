@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix leader transfer [NAME]`
-#include "server/admin/members.hpp"
 
 #include <memory>
 
+#include "tools/cli/administered.hpp"
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/commands.hpp"
 
@@ -15,9 +15,7 @@ struct arguments : call_arguments {
 };
 
 int transfer(const arguments& a) {
-  const auto leader = server::find_leader(a.servers, a.timeout, a.tls, a.cluster);
-  if (!leader.ok()) return fail(leader.status());
-  const auto successor = client::transfer_leadership(leader->endpoint, a.to, a.timeout, a.tls);
+  const auto successor = administration_of(a).transfer_leadership(a.to);
   if (!successor.ok()) return fail(successor.status());
   print_record(a.output, {{"leader", *successor}});
   return exit_ok;

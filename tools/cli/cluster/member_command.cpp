@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix member list|remove|set`. A server joins by itself: `atomix server --join`.
-#include "actors/base/former_leader.hpp"
-#include "server/admin/members.hpp"
 
 #include <absl/strings/str_cat.h>
 
-#include <algorithm>
 #include <memory>
 
+#include "tools/cli/administered.hpp"
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/commands.hpp"
 
@@ -22,7 +20,7 @@ const char* role_of(const member_status::peer& member, const member_status& lead
 }
 
 int list(const call_arguments& a) {
-  const auto leader = server::find_leader(a.servers, a.timeout, a.tls, a.cluster);
+  const auto leader = leader_of(a);
   if (!leader.ok()) return fail(leader.status());
   std::vector<record> lines;
   lines.reserve(leader->status.members.size());
@@ -41,28 +39,15 @@ struct removal_arguments : call_arguments {
   bool if_exists = false;
 };
 
-// A leader that is removed transfers its leadership first, so the next leader is asked for the
-// outcome. It may not know the name any more, but neither does it know a mistyped one.
 int remove(const removal_arguments& a) {
-  bool was_sent = false;
-  bool was_member = false;
-  const absl::Status outcome = server::retry_for(a.timeout, [&] {
-    const auto leader = server::find_leader(a.servers, a.timeout, a.tls, a.cluster);
-    if (!leader.ok()) return leader.status();
-    was_sent = true;
-    const auto& members = leader->status.members;
-    was_member = was_member || std::ranges::contains(members, a.name, &member_status::peer::name);
-    const absl::Status answer = actors::repeatable_if_leader_changed(
-        client::remove_member(leader->endpoint, a.name, a.timeout, a.tls));
-    return was_member && absl::IsNotFound(answer) ? absl::OkStatus() : answer;
-  });
+  const absl::Status outcome = administration_of(a).remove_member(a.name);
   if (absl::IsNotFound(outcome)) {
     const std::string sentence = absl::StrCat("Nothing to remove: ", outcome.message(), ".");
     if (!a.if_exists) return fail(sentence + " To accept that, add --if-exists.");
     say(sentence);
     return exit_ok;
   }
-  if (was_sent && absl::IsUnavailable(outcome))
+  if (certainty_of(outcome) == certainty::unknown)
     say("A leader has got the request, so the member may be removed. See: atomix member list");
   if (!outcome.ok()) return fail(outcome);
   print_record(a.output, {{"removed", a.name}});
@@ -74,11 +59,7 @@ struct kind_arguments : call_arguments {
 };
 
 int set_kind(const kind_arguments& a) {
-  const absl::Status outcome = server::retry_for(a.timeout, [&a] {
-    const auto leader = server::find_leader(a.servers, a.timeout, a.tls, a.cluster);
-    if (!leader.ok()) return leader.status();
-    return client::set_member_kind(leader->endpoint, a.name, a.kind, a.timeout, a.tls);
-  });
+  const absl::Status outcome = administration_of(a).set_member_kind(a.name, a.kind);
   if (absl::IsDeadlineExceeded(outcome))
     return fail("The change is not complete, and may go on. See: atomix member list");
   if (!outcome.ok()) return fail(outcome);

@@ -3,11 +3,11 @@
 #include "actors/base/escaped_text.hpp"
 #include "actors/config/quantities.hpp"
 #include "actors/rules/space_rules.hpp"
-#include "server/admin/members.hpp"
 
 #include <memory>
 #include <string>
 
+#include "tools/cli/administered.hpp"
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/commands.hpp"
 
@@ -19,7 +19,7 @@ struct arguments : call_arguments {
 };
 
 int show_quota(const arguments& a) {
-  const auto leader = server::find_leader(a.servers, a.timeout, a.tls, a.cluster);
+  const auto leader = leader_of(a);
   if (!leader.ok()) return fail(leader.status());
   const member_status& s = leader->status;
   const std::vector<record> lines{
@@ -33,11 +33,7 @@ int show_quota(const arguments& a) {
 
 int set_quota(const arguments& a) {
   const std::uint64_t bytes = a.size == "none" ? 0 : parse_size(a.size).value();
-  return show(a, server::retry_for(a.timeout, [&] {
-                const auto leader = server::find_leader(a.servers, a.timeout, a.tls, a.cluster);
-                if (!leader.ok()) return leader.status();
-                return client::set_quota(leader->endpoint, bytes, a.timeout, a.tls);
-              }));
+  return show(a, administration_of(a).set_quota(bytes));
 }
 
 std::string check_size(const std::string& text) {

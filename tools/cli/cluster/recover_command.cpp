@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix recover --data DIR`
+#include "actors/admin/server_requests.hpp"
 #include "actors/assembly/snapshot_backup.hpp"
 #include "actors/recovery.hpp"
 
@@ -27,7 +28,7 @@ struct arguments : call_arguments {
 // Checks that no other member runs. It could form a second cluster, or have a longer log.
 absl::Status check_stopped(const survivor& found, const arguments& a) {
   for (const auto& [name, address] : found.others) {
-    const auto answer = client::status_of(address, a.timeout);
+    const auto answer = actors::status_of(address, a.timeout);
     // A server that requires TLS refuses the question, which shows that it runs.
     if (answer.ok() ? answer->name != name : !absl::IsFailedPrecondition(answer.status())) continue;
     return absl::FailedPreconditionError(

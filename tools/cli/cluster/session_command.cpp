@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix session list` and `atomix session close ID`.
 #include "server/admin/cluster_tables.hpp"
-#include "server/admin/members.hpp"
 
 #include <limits>
 #include <memory>
 #include <string>
 
+#include "tools/cli/administered.hpp"
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/commands.hpp"
 
@@ -17,22 +17,9 @@ struct arguments : call_arguments {
   std::uint64_t session = 0;
 };
 
-absl::Status at_leader(
-    const arguments& a, const std::function<absl::Status(const std::string& endpoint)>& ask) {
-  return server::retry_for(a.timeout, [&] {
-    const auto leader = server::find_leader(a.servers, a.timeout, a.tls, a.cluster);
-    if (!leader.ok()) return leader.status();
-    return ask(leader->endpoint);
-  });
-}
-
 int print_sessions(const arguments& a) {
-  absl::StatusOr<std::vector<session_info>> all;
-  const absl::Status done = at_leader(a, [&](const std::string& endpoint) {
-    all = client::list_sessions(endpoint, a.timeout, a.tls);
-    return all.status();
-  });
-  if (!done.ok()) return fail(done);
+  const auto all = administration_of(a).list_sessions();
+  if (!all.ok()) return fail(all.status());
   std::vector<record> lines;
   lines.reserve(all->size());
   for (const session_info& each : *all)
@@ -42,9 +29,7 @@ int print_sessions(const arguments& a) {
 }
 
 int close_session(const arguments& a) {
-  const absl::Status done = at_leader(a, [&](const std::string& endpoint) {
-    return client::close_session(endpoint, session_id{a.session}, a.timeout, a.tls);
-  });
+  const absl::Status done = administration_of(a).close_session(session_id{a.session});
   if (done.ok()) say("What the session holds is freed at its timeout, or when its client closes.");
   return show(a, done);
 }

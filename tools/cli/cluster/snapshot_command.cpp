@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix snapshot take`, `save FILE`, `inspect FILE` and `restore FILE --data DIR`.
+#include "actors/admin/server_requests.hpp"
 #include "actors/assembly/snapshot_backup.hpp"
 #include "actors/base/escaped_text.hpp"
 #include "actors/base/name_check.hpp"
+#include "actors/config/quantities.hpp"
 #include "actors/recovery.hpp"
 #include "actors/rules/missing_features.hpp"
 #include "actors/rules/releases.hpp"
 #include "actors/rules/replica_start.hpp"
-#include "server/admin/members.hpp"
 
 #include "net/address.hpp"
 #include "resources/access/machine.hpp"
@@ -29,6 +30,7 @@
 #include <memory>
 #include <optional>
 
+#include "tools/cli/administered.hpp"
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/cluster/backup.hpp"
 #include "tools/cli/cluster/start_commands.hpp"
@@ -223,9 +225,9 @@ int restore_backup(const restore_options& a) {
 
 absl::StatusOr<record> take_snapshot_at(
     const member_status& member, const std::string& endpoint, const call_arguments& a) {
-  const auto index = client::take_snapshot(endpoint, a.timeout, a.tls);
+  const auto index = actors::take_snapshot(endpoint, a.timeout, a.tls);
   if (!index.ok()) return index.status();
-  const auto after = client::status_of(endpoint, a.timeout, a.tls);
+  const auto after = actors::status_of(endpoint, a.timeout, a.tls);
   if (!after.ok()) return after.status();
   if (after->name != member.name) {
     return absl::UnavailableError(
@@ -239,17 +241,15 @@ absl::StatusOr<record> take_snapshot_at(
 
 // Asks one member after the other, because each is slower while it takes its snapshot.
 int take_snapshots(const call_arguments& a) {
-  const auto all = server::of_one_cluster(
-      server::ask_members(
-          a.servers, std::min(a.timeout, call_arguments{}.timeout), a.tls, a.cluster),
-      a.servers);
+  const auto all = actors::of_one_cluster(
+      members_of(a, std::min(a.timeout, call_arguments{}.timeout)), split_list(a.servers));
   if (!all.ok()) return fail(all.status());
   int code = exit_ok;
   std::vector<record> lines;
   for (const auto& [endpoint, before] : *all) {
     if (before.ok() && before->role == "reserve") continue;
     const absl::StatusOr<record> line =
-        before.ok() ? take_snapshot_at(*before, server::endpoint_of(*before, endpoint), a)
+        before.ok() ? take_snapshot_at(*before, actors::endpoint_of(*before, endpoint), a)
                     : absl::StatusOr<record>{before.status()};
     if (line.ok()) {
       lines.push_back(*line);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix status`: asks every member, also those that only the others know of.
 #include "server/admin/health_watch.hpp"
-#include "server/admin/members.hpp"
+#include "server/admin/lag.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <sys/ioctl.h>
@@ -9,6 +9,7 @@
 
 #include <algorithm>
 
+#include "tools/cli/administered.hpp"
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/commands.hpp"
 
@@ -60,7 +61,7 @@ record line_of(
       {"commit", s.commit},
       {"applied", s.applied},
       {"last", s.last},
-      {"lag", server::lag_of(s, s.role == "leader" ? &s : server::leader_in(found.answers))},
+      {"lag", server::lag_of(s, s.role == "leader" ? &s : actors::leader_in(found.answers))},
       {"sessions", s.sessions},
       {"resources", s.resources},
       {"version", s.version},
@@ -107,10 +108,10 @@ std::vector<record> lines_of(const server::examination& found, output_format for
       continue;
     }
     const silent_member m{
-        endpoint, server::name_at(found.answers, endpoint), std::string(answer.status().message())};
+        endpoint, actors::name_at(found.answers, endpoint), std::string(answer.status().message())};
     lines.push_back(line_of_silent(m, found, format));
   }
-  for (const std::string& name : server::members_without_address(found.answers))
+  for (const std::string& name : actors::members_without_address(found.answers))
     lines.push_back(line_of_silent({"", name, "its address is not known"}, found, format));
   return lines;
 }
@@ -151,8 +152,8 @@ void summarize(const actors::cluster_health& health) {
 }
 
 int run(const call_arguments& a) {
-  const server::examination found = server::health_watch{}.examine(
-      [&] { return server::ask_members(a.servers, a.timeout, a.tls, a.cluster); });
+  const server::examination found =
+      server::health_watch{}.examine([&] { return members_of(a, a.timeout); });
   std::vector<std::string> keys = columns();
   std::vector<record> lines = lines_of(found, a.output);
   if (a.output == output_format::table && ::isatty(STDOUT_FILENO) == 1)

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix top`
+#include "actors/admin/server_requests.hpp"
 #include "actors/base/escaped_text.hpp"
+#include "actors/config/quantities.hpp"
 #include "server/admin/overview.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -11,6 +13,7 @@
 #include <iostream>
 #include <memory>
 
+#include "tools/cli/administered.hpp"
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/commands.hpp"
 
@@ -24,15 +27,15 @@ struct arguments : call_arguments {
 
 // If the user has named several clusters, the examination says so.
 actors::member_answers ask_own_members(const arguments& a) {
-  const actors::member_answers given = server::ask_members(a.servers, a.timeout, a.tls, a.cluster);
-  return server::of_one_cluster(given, a.servers).value_or(given);
+  const actors::member_answers given = members_of(a, a.timeout);
+  return actors::of_one_cluster(given, split_list(a.servers)).value_or(given);
 }
 
 member_status resources_of(const actors::member_answers& members, const arguments& a) {
   std::string endpoint;
-  const member_status* const leader = server::leader_in(members, &endpoint);
+  const member_status* const leader = actors::leader_in(members, &endpoint);
   if (leader == nullptr) return {};
-  return client::overview_of(server::endpoint_of(*leader, endpoint), a.timeout, a.tls)
+  return actors::overview_of(actors::endpoint_of(*leader, endpoint), a.timeout, a.tls)
       .value_or(member_status{});
 }
 
@@ -104,7 +107,7 @@ int run(arguments a) {
   for (std::uint64_t shown = 1; !signals.take() && !is_reader_gone(); ++shown) {
     const server::examination found = watch.examine([&] { return ask_own_members(a); });
     const actors::member_answers& members = found.answers;
-    if (const absl::Status refused = server::refusal_in(members); !refused.ok())
+    if (const absl::Status refused = actors::refusal_in(members); !refused.ok())
       return fail(refused);
     const server::overview view = builder.next(found, resources_of(members, a));
     print(view, a.output, is_terminal && a.count != 1);
@@ -114,7 +117,7 @@ int run(arguments a) {
     std::string answered;
     for (const auto& [endpoint, answer] : members)
       if (answer.ok()) answered += (answered.empty() ? "" : ",") + endpoint;
-    if (server::leader_in(members) != nullptr) a.servers = answered;
+    if (actors::leader_in(members) != nullptr) a.servers = answered;
     wait_for_any({signals.fd()}, a.interval);
   }
   return exit_ok;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // `atomix upgrade status` and `atomix upgrade finish`.
 #include "actors/health/cluster_health.hpp"
-#include "server/admin/members.hpp"
 
 #include <absl/strings/str_join.h>
 
@@ -9,6 +8,7 @@
 #include <optional>
 #include <utility>
 
+#include "tools/cli/administered.hpp"
 #include "tools/cli/arguments.hpp"
 #include "tools/cli/commands.hpp"
 
@@ -16,7 +16,7 @@ namespace atomix::tools::upgrade_command {
 namespace {
 
 int status(const call_arguments& a) {
-  const auto leader = server::find_leader(a.servers, a.timeout, a.tls, a.cluster);
+  const auto leader = leader_of(a);
   if (!leader.ok()) return fail(leader.status());
   std::vector<record> lines;
   for (const pending_feature& f : leader->status.pending_features) {
@@ -34,8 +34,8 @@ int status(const call_arguments& a) {
 // Resources are migrated when the entry that turns their version on is applied.
 absl::Status await_migrations(const call_arguments& a) {
   std::optional<std::uint64_t> committed;
-  return server::retry_for(a.timeout, [&] {
-    const auto leader = server::find_leader(a.servers, a.timeout, a.tls, a.cluster);
+  return actors::retry_for(a.timeout, [&] {
+    const auto leader = leader_of(a);
     if (!leader.ok()) return leader.status();
     const member_status& s = leader->status;
     if (!committed) committed = s.commit;
@@ -49,18 +49,11 @@ absl::Status await_migrations(const call_arguments& a) {
 }
 
 int finish(const call_arguments& a) {
-  std::vector<std::string> features;
-  const absl::Status outcome = server::retry_for(a.timeout, [&] {
-    const auto leader = server::find_leader(a.servers, a.timeout, a.tls, a.cluster);
-    if (!leader.ok()) return leader.status();
-    auto turned_on = client::finish_upgrade(leader->endpoint, a.timeout, a.tls);
-    if (turned_on.ok()) features = *turned_on;
-    return turned_on.status();
-  });
-  if (!outcome.ok()) return fail(outcome);
+  const auto features = administration_of(a).finish_upgrade();
+  if (!features.ok()) return fail(features.status());
   std::vector<record> lines;
-  lines.reserve(features.size());
-  for (const std::string& feature : features)
+  lines.reserve(features->size());
+  for (const std::string& feature : *features)
     lines.push_back({{"feature", feature}, {"state", std::string("on")}});
   print_table(a.output, {"feature", "state"}, lines);
   if (const absl::Status migrated = await_migrations(a); !migrated.ok()) return fail(migrated);

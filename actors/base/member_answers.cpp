@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "actors/health/member_answers.hpp"
+#include "actors/base/member_answers.hpp"
 
 #include "actors/base/escaped_text.hpp"
 
@@ -8,6 +8,8 @@
 #include <absl/strings/substitute.h>
 
 #include <algorithm>
+#include <set>
+#include <utility>
 
 namespace atomix::actors {
 namespace {
@@ -49,6 +51,11 @@ struct found_cluster {
            && std::none_of(answers.begin(), answers.end(), competes);
   }
 };
+
+bool hears_its_leader(const member_status& s) {
+  const auto leader = std::ranges::find(s.members, s.leader_id, &member_status::peer::id);
+  return s.leader_id != 0 && leader != s.members.end() && leader->active;
+}
 
 }  // namespace
 
@@ -108,6 +115,40 @@ std::string several_clusters_in(const member_answers& given) {
       "These servers are $0 separate clusters, each with its own data: $1.",
       found.size(),
       absl::StrJoin(found, "; ", describe));
+}
+
+std::string sentences_without_leader(const member_answers& given) {
+  const member_status* newest = nullptr;
+  std::set<std::string> answering;
+  for (const auto& [endpoint, answer] : given) {
+    if (!answer.ok()) continue;
+    answering.insert(answer->name);
+    const bool is_newer =
+        newest == nullptr
+        || std::pair{answer->term, answer->last} > std::pair{newest->term, newest->last};
+    if (is_newer) newest = &*answer;
+  }
+  if (newest == nullptr) return "No member has answered, so it is not known whether one leads.";
+  if (hears_its_leader(*newest) && !answering.contains(newest->leader)) {
+    return absl::Substitute(
+        "$0 leads, as $1 says, but cannot be reached from here. Check its address and the "
+        "firewalls.",
+        escaped(newest->leader),
+        escaped(newest->name));
+  }
+  std::string text =
+      "No member leads, as far as the members that answered know. A majority must be up.";
+  std::vector<std::string> voters;
+  for (const member_status::peer& each : newest->members) {
+    if (!each.learns)
+      voters.push_back(escaped(each.name) + (answering.contains(each.name) ? "" : " (no answer)"));
+  }
+  if (voters.empty()) return text;
+  return absl::Substitute(
+      "$0 Only voters count. As far as $1 knows, they are: $2.",
+      text,
+      escaped(newest->name),
+      absl::StrJoin(voters, ", "));
 }
 
 }  // namespace atomix::actors

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// `client::save_snapshot`: one connection, many parts in flight, each checked as it arrives.
+// `save_snapshot`: one connection, many parts in flight, each checked as it arrives.
+#include "actors/admin/administration.hpp"
+#include "actors/admin/member_search.hpp"
+#include "actors/admin/server_requests.hpp"
 #include "actors/base/member_question.hpp"
-#include "actors/client.hpp"
 #include "actors/runtime/runtime.hpp"
 
 #include "net/address.hpp"
 #include "resources/handle/callbacks/callback_guard.hpp"
+#include "resources/handle/future.hpp"
 
 #include "raft/storage/snapshots/snapshot_stream.hpp"
 
@@ -185,7 +188,7 @@ class snapshot_download {
 
 }  // namespace
 
-absl::Status client::save_snapshot(
+absl::Status actors::save_snapshot(
     const std::string& server,
     std::uint64_t at_least,
     std::chrono::milliseconds timeout,
@@ -198,6 +201,22 @@ absl::Status client::save_snapshot(
   return actors::with_runtime([&] {
     return snapshot_download{*address, *std::move(credentials), timeout}.run(at_least, take);
   });
+}
+
+absl::Status administration::save_snapshot(const snapshot_receiver& take) const {
+  // A download that has begun is not repeated, because `take` would get its parts twice.
+  actors::leading_member source;
+  const absl::Status found = at_leader([&source](const actors::leading_member& leader) {
+    source = leader;
+    return absl::OkStatus();
+  });
+  return found.ok() ? save_snapshot_of(source.endpoint, source.status.commit, take) : found;
+}
+
+absl::Status administration::save_snapshot_of(
+    const std::string& server, std::uint64_t at_least, const snapshot_receiver& take) const {
+  if (absl::Status ours = check_cluster_of(server); !ours.ok()) return ours;
+  return actors::save_snapshot(server, at_least, options_.timeout, take, options_.tls);
 }
 
 }  // namespace atomix

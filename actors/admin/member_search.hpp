@@ -1,19 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Asks each member of a cluster for its own status.
+/// \file Asks each member of a cluster for its own status, and finds the leader.
 #pragma once
 
-#include "actors/client.hpp"
-#include "actors/health/member_answers.hpp"
-#include "command_line/output.hpp"
+#include "actors/base/member_answers.hpp"
+
+#include "net/tls_options.hpp"
 
 #include <chrono>
 #include <functional>
 #include <string>
 #include <vector>
 
-namespace atomix::server {
-
-using actors::member_answers;
+namespace atomix::actors {
 
 /// The placeholder endpoint for a server's own answer, where its address is not needed or not
 /// known.
@@ -26,11 +24,11 @@ inline constexpr const char* this_server = "this server";
     std::chrono::milliseconds timeout,
     const tls_options& tls,
     const std::string& cluster);
-/// Asks `servers`, a comma-separated list, and all members that these know of. Returns one answer
+/// Asks `servers`, and all members that these know of. Returns one answer
 /// for each server, and the errors of the members that answered at no address. A member that
 /// answers only through a relay has the endpoint "host:port/NAME".
 [[nodiscard]] member_answers ask_members(
-    const std::string& servers,
+    const std::vector<std::string>& servers,
     std::chrono::milliseconds timeout,
     const tls_options& tls,
     const std::string& cluster = {});
@@ -51,10 +49,6 @@ inline constexpr const char* this_server = "this server";
 [[nodiscard]] const member_status* leader_in(
     const member_answers& given, std::string* endpoint = nullptr);
 
-/// Returns how far the member's log is behind the leader's, according to the leader.
-[[nodiscard]] field::datum lag_of(const std::string& name, const member_status* leader);
-/// Like the overload above, but matches by id, so it works if two members have the same name.
-[[nodiscard]] field::datum lag_of(const member_status& member, const member_status* leader);
 /// Returns an error if no member answered and waiting would not help, as when TLS is misconfigured.
 [[nodiscard]] absl::Status refusal_in(const member_answers& given);
 
@@ -65,7 +59,7 @@ inline constexpr const char* this_server = "this server";
 /// Returns only the answers from the cluster of `servers`.
 /// Errors: failed_precondition – `servers` belong to several clusters.
 [[nodiscard]] absl::StatusOr<member_answers> of_one_cluster(
-    const member_answers& given, const std::string& servers);
+    const member_answers& given, const std::vector<std::string>& servers);
 
 struct leading_member {
   member_status status;
@@ -75,9 +69,9 @@ struct leading_member {
 ///         failed_precondition – `servers` belong to several clusters.
 /// Cost: a member that hangs costs a second at most, unless there is no leader.
 [[nodiscard]] absl::StatusOr<leading_member> find_leader(
-    const std::string& servers,
+    const std::vector<std::string>& servers,
     std::chrono::milliseconds timeout,
     const tls_options& tls,
     const std::string& cluster = {});
 
-}  // namespace atomix::server
+}  // namespace atomix::actors

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "server/admin/members.hpp"
+#include "actors/admin/member_search.hpp"
 
+#include "actors/admin/server_requests.hpp"
 #include "actors/base/cluster_names.hpp"
-#include "actors/config/quantities.hpp"
-#include "actors/health/distance_findings.hpp"
+
+#include "resources/handle/future.hpp"
 
 #include <algorithm>
 #include <future>
 #include <map>
 #include <set>
-#include <thread>
 #include <utility>
 
-namespace atomix::server {
+namespace atomix::actors {
 namespace {
 
 // Asks all `endpoints` at once, so that a dead one costs its time-out only once.
@@ -37,8 +37,8 @@ void ask(
 bool has_answered(
     const member_status::peer& entry, const member_status& lister, const member_answers& given) {
   return std::any_of(given.begin(), given.end(), [&](const auto& each) {
-    return each.second.ok() && actors::is_entry_of(entry, *each.second)
-           && actors::is_same_cluster(lister, *each.second);
+    return each.second.ok() && is_entry_of(entry, *each.second)
+           && is_same_cluster(lister, *each.second);
   });
 }
 
@@ -65,11 +65,11 @@ member_answers one_of_each(const member_answers& given) {
   const listed_addresses listed = addresses_listed_in(given);
   member_answers kept;
   for (const auto& each : given) {
-    const auto is_same_server = [&](const auto& other) {
-      return other.second.ok() && actors::is_same_server(*other.second, *each.second);
+    const auto is_the_same = [&](const auto& other) {
+      return other.second.ok() && is_same_server(*other.second, *each.second);
     };
     const bool is_repeated =
-        each.second.ok() ? std::any_of(kept.begin(), kept.end(), is_same_server)
+        each.second.ok() ? std::any_of(kept.begin(), kept.end(), is_the_same)
                          : listed.all.contains(each.first) && !listed.missed.contains(each.first);
     if (!is_repeated) kept.insert(each);
   }
@@ -125,17 +125,16 @@ member_answers ask_listed_members(
 
 // Drops answers of other clusters. Such a server may run at a member's address, but the user did
 // not name it. That member gets an error, unless it has answered elsewhere.
-member_answers of_named_clusters(const member_answers& given, const std::string& servers) {
-  const std::vector<std::string> named = split_list(servers);
+member_answers of_named_clusters(
+    const member_answers& given, const std::vector<std::string>& servers) {
   member_answers kept;
   for (const auto& each : given) {
     const auto is_its_cluster = [&](const std::string& endpoint) {
       const auto other = given.find(endpoint);
       return other != given.end() && other->second.ok()
-             && actors::is_same_cluster(*other->second, *each.second);
+             && is_same_cluster(*other->second, *each.second);
     };
-    if (!each.second.ok() || std::any_of(named.begin(), named.end(), is_its_cluster))
-      kept.insert(each);
+    if (!each.second.ok() || std::ranges::any_of(servers, is_its_cluster)) kept.insert(each);
   }
   for (const std::string& address : addresses_listed_in(kept).missed) {
     if (!given.contains(address)) continue;
@@ -151,20 +150,20 @@ absl::StatusOr<member_status> ask_server(
     std::chrono::milliseconds timeout,
     const tls_options& tls,
     const std::string& cluster) {
-  auto answer = client::status_of(endpoint, timeout, tls);
+  auto answer = status_of(endpoint, timeout, tls);
   if (!answer.ok()) return answer;
-  const actors::cluster_names names{answer->cluster, answer->cluster_alias};
-  if (auto ok = actors::check_wanted_cluster(names, cluster); !ok.ok()) return ok;
+  const cluster_names names{answer->cluster, answer->cluster_alias};
+  if (auto ok = check_wanted_cluster(names, cluster); !ok.ok()) return ok;
   return answer;
 }
 
 member_answers ask_members(
-    const std::string& servers,
+    const std::vector<std::string>& servers,
     std::chrono::milliseconds timeout,
     const tls_options& tls,
     const std::string& cluster) {
   member_answers given;
-  ask(split_list(servers), timeout, tls, cluster, given);
+  ask(servers, timeout, tls, cluster, given);
   given = ask_listed_members(std::move(given), timeout, tls, cluster);
   ask_through_relays(given, timeout, tls, cluster);
   return one_of_each(given);
@@ -172,14 +171,14 @@ member_answers ask_members(
 
 member_answers ask_other_members(
     const member_status& own, std::chrono::milliseconds timeout, const tls_options& tls) {
-  const member_status::peer* const entry = actors::entry_of(own, own);
+  const member_status::peer* const entry = entry_of(own, own);
   const bool has_address = entry != nullptr && !entry->address.empty();
   return one_of_each(
       ask_listed_members({{has_address ? entry->address : this_server, own}}, timeout, tls, {}));
 }
 
 std::string endpoint_of(const member_status& member, const std::string& endpoint) {
-  const member_status::peer* const entry = actors::entry_of(member, member);
+  const member_status::peer* const entry = entry_of(member, member);
   const bool is_certain = entry == nullptr || entry->address == endpoint || endpoint.contains('/');
   return is_certain ? endpoint : endpoint + "/" + member.name;
 }
@@ -203,38 +202,22 @@ std::vector<std::string> members_without_address(const member_answers& given) {
 }
 
 const member_status* leader_in(const member_answers& given, std::string* endpoint) {
-  const auto found = actors::latest_leader(given);
+  const auto found = latest_leader(given);
   if (found == given.end()) return nullptr;
   if (endpoint != nullptr) *endpoint = found->first;
   return &*found->second;
 }
 
-field::datum lag_of(const member_status& member, const member_status* leader) {
-  if (leader == nullptr || !actors::is_same_cluster(member, *leader)) return {};
-  if (member.id == leader->id) return std::uint64_t{0};
-  const member_status::peer* const entry = actors::entry_of(member, *leader);
-  if (entry == nullptr || entry->kind == member_kind::reserve) return {};
-  return leader->last - std::min(leader->last, entry->match);
-}
-
-field::datum lag_of(const std::string& name, const member_status* leader) {
-  if (leader == nullptr) return {};
-  if (leader->name == name) return std::uint64_t{0};
-  for (const member_status::peer& peer : leader->members) {
-    if (peer.name == name && peer.kind != member_kind::reserve)
-      return leader->last - std::min(leader->last, peer.match);
-  }
-  return {};
-}
-
 absl::Status retry_for(
     std::chrono::milliseconds timeout, const std::function<absl::Status()>& attempt) {
-  const auto deadline = std::chrono::steady_clock::now() + timeout;
+  const promise<void> pause;  // never set
+  const auto start = std::chrono::steady_clock::now();
   for (;;) {
     absl::Status outcome = attempt();
-    if (!absl::IsUnavailable(outcome) || std::chrono::steady_clock::now() >= deadline)
+    const auto spent = std::chrono::steady_clock::now() - start;
+    if (!absl::IsUnavailable(outcome) || floor<std::chrono::milliseconds>(spent) >= timeout)
       return outcome;
-    std::this_thread::sleep_for(std::chrono::milliseconds{50});
+    static_cast<void>(pause.get_future().get_for(std::chrono::milliseconds{50}));
   }
 }
 
@@ -249,15 +232,15 @@ absl::Status refusal_in(const member_answers& given) {
 }
 
 absl::StatusOr<member_answers> of_one_cluster(
-    const member_answers& given, const std::string& servers) {
+    const member_answers& given, const std::vector<std::string>& servers) {
   member_answers named = of_named_clusters(given, servers);
-  const std::string several = actors::several_clusters_in(named);
+  const std::string several = several_clusters_in(named);
   if (several.empty()) return named;
   return absl::FailedPreconditionError(several + " Name the servers of one with --connect.");
 }
 
 absl::StatusOr<leading_member> find_leader(
-    const std::string& servers,
+    const std::vector<std::string>& servers,
     std::chrono::milliseconds timeout,
     const tls_options& tls,
     const std::string& cluster) {
@@ -271,8 +254,8 @@ absl::StatusOr<leading_member> find_leader(
     if (const member_status* const leader = leader_in(given, &endpoint))
       return leading_member{*leader, endpoint_of(*leader, endpoint)};
     if (absl::Status refused = refusal_in(given); !refused.ok()) return refused;
-    if (wait == timeout) return absl::UnavailableError(actors::sentences_without_leader(given));
+    if (wait == timeout) return absl::UnavailableError(sentences_without_leader(given));
   }
 }
 
-}  // namespace atomix::server
+}  // namespace atomix::actors

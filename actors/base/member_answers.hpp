@@ -36,4 +36,8 @@ using member_answers = std::map<std::string, absl::StatusOr<member_status>>;
 /// Returns a message that names the clusters and their servers; empty unless there are several.
 [[nodiscard]] std::string several_clusters_in(const member_answers& given);
 
+/// Says that the members know no leader, and which of them vote. Or else, that they follow a leader
+/// which has not answered.
+[[nodiscard]] std::string sentences_without_leader(const member_answers& given);
+
 }  // namespace atomix::actors

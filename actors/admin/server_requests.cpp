@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-// Calls of `client` that ask one server, without a session.
+#include "actors/admin/server_requests.hpp"
+
+#include "actors/base/cluster_init.hpp"
 #include "actors/base/init_plan.hpp"
 #include "actors/base/member_question.hpp"
 #include "actors/base/oldest_peer.hpp"
 #include "actors/base/refusal.hpp"
 #include "actors/base/status_reply.hpp"
-#include "actors/client.hpp"
-#include "actors/page_question.hpp"
 #include "actors/runtime/reactor.hpp"
 #include "actors/runtime/runtime.hpp"
 
 #include "resources/handle/consistency.hpp"
+#include "resources/handle/future.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/time/clock.h>
@@ -127,14 +128,14 @@ absl::StatusOr<init_outcome> init_cluster(
   }
 }
 
-absl::StatusOr<member_status> client::status_of(
+absl::StatusOr<member_status> actors::status_of(
     const std::string& server, std::chrono::milliseconds timeout, const tls_options& tls) {
   wire::Request what;
   what.mutable_status();
   return status_in(ask_for(server, std::move(what), timeout, tls));
 }
 
-absl::StatusOr<member_status> client::overview_of(
+absl::StatusOr<member_status> actors::overview_of(
     const std::string& server, std::chrono::milliseconds timeout, const tls_options& tls) {
   wire::Request what;
   what.mutable_status()->set_with_holders(true);
@@ -158,7 +159,7 @@ absl::StatusOr<member_status> actors::overview_for_page(
   return status_in(answer);
 }
 
-absl::StatusOr<std::vector<session_info>> client::list_sessions(
+absl::StatusOr<std::vector<session_info>> actors::list_sessions(
     const std::string& server, std::chrono::milliseconds timeout, const tls_options& tls) {
   std::vector<session_info> all;
   for (;;) {
@@ -174,7 +175,7 @@ absl::StatusOr<std::vector<session_info>> client::list_sessions(
   }
 }
 
-absl::Status client::close_session(
+absl::Status actors::close_session(
     const std::string& server,
     session_id which,
     std::chrono::milliseconds timeout,
@@ -186,7 +187,7 @@ absl::Status client::close_session(
   return actors::status_from_wire(answer->session_ended().code(), answer->session_ended().error());
 }
 
-absl::StatusOr<std::string> client::transfer_leadership(
+absl::StatusOr<std::string> actors::transfer_leadership(
     const std::string& server,
     const std::string& to,
     std::chrono::milliseconds timeout,
@@ -200,7 +201,7 @@ absl::StatusOr<std::string> client::transfer_leadership(
   return actors::status_from_wire(outcome.code(), outcome.error());
 }
 
-absl::Status client::remove_member(
+absl::Status actors::remove_member(
     const std::string& server,
     const std::string& name,
     std::chrono::milliseconds timeout,
@@ -214,7 +215,7 @@ absl::Status client::remove_member(
   return actors::status_from_wire(outcome.code(), outcome.error());
 }
 
-absl::Status client::set_member_kind(
+absl::Status actors::set_member_kind(
     const std::string& server,
     const std::string& name,
     member_kind kind,
@@ -228,7 +229,7 @@ absl::Status client::set_member_kind(
   return actors::status_from_wire(answer->kind_set().code(), answer->kind_set().error());
 }
 
-absl::StatusOr<std::vector<std::string>> client::finish_upgrade(
+absl::StatusOr<std::vector<std::string>> actors::finish_upgrade(
     const std::string& server, std::chrono::milliseconds timeout, const tls_options& tls) {
   wire::Request what;
   what.mutable_finish_upgrade();
@@ -239,7 +240,7 @@ absl::StatusOr<std::vector<std::string>> client::finish_upgrade(
   return std::vector<std::string>{outcome.features().begin(), outcome.features().end()};
 }
 
-absl::StatusOr<std::uint64_t> client::take_snapshot(
+absl::StatusOr<std::uint64_t> actors::take_snapshot(
     const std::string& server, std::chrono::milliseconds timeout, const tls_options& tls) {
   const auto status = status_of(server, timeout, tls);
   if (!status.ok()) return status.status();
@@ -255,7 +256,7 @@ absl::StatusOr<std::uint64_t> client::take_snapshot(
   return absl::FailedPreconditionError(answer->snapshot().error());
 }
 
-absl::Status client::set_balance(
+absl::Status actors::set_balance(
     const std::string& server,
     std::uint64_t quorum_hint,
     std::uint64_t backup_count,
@@ -269,7 +270,7 @@ absl::Status client::set_balance(
   return actors::status_from_wire(answer->balance_set().code(), answer->balance_set().error());
 }
 
-absl::Status client::set_quota(
+absl::Status actors::set_quota(
     const std::string& server,
     std::uint64_t bytes,
     std::chrono::milliseconds timeout,
