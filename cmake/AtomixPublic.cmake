@@ -56,6 +56,7 @@ set(ATOMIX_PUBLIC_HEADERS
     resources/handle/handle.hpp
     resources/handle/invoker.hpp
     resources/handle/listening.hpp
+    resources/handle/of.hpp
     resources/handle/callbacks/off_loop.hpp
     resources/handle/reply.hpp
     resources/handle/result.hpp
@@ -66,8 +67,10 @@ set(ATOMIX_PUBLIC_HEADERS
     resources/host/batch_order.hpp
     resources/host/command_planner.hpp
     resources/host/directory.hpp
+    resources/host/event_audience.hpp
     resources/host/machine_contexts.hpp
     resources/host/machine_facts.hpp
+    resources/host/machine_hooks.hpp
     resources/host/machine_host.hpp
     resources/host/machine_registry.hpp
     resources/host/session_table.hpp
@@ -86,9 +89,11 @@ set(ATOMIX_PUBLIC_HEADERS
     resources/machine/holder.hpp
     resources/machine/hook_check.hpp
     resources/machine/key_range.hpp
+    resources/machine/listener_command.hpp
     resources/machine/listeners.hpp
     resources/machine/machine.hpp
     resources/machine/machine_check.hpp
+    resources/machine/op_list.hpp
     resources/machine/revisions.hpp
     resources/machine/revocation.hpp
     resources/machine/state_hash.hpp
@@ -102,6 +107,7 @@ set(ATOMIX_PUBLIC_HEADERS
     resources/state/state_check.hpp
     resources/state/state_fields.hpp
     resources/state/state_reader.hpp
+    resources/state/state_shape.hpp
     resources/state/state_slice.hpp
     resources/state/state_version.hpp
     server/server_main.hpp
@@ -172,7 +178,7 @@ macro(atomix_umbrella name header)
 endmacro()
 foreach(header actors/client actors/recovery actors/replica actors/base/version resources/handle/codec
                resources/handle/consistency resources/handle/future resources/handle/handle resources/handle/reply
-               resources/host/machine_registry resources/machine/listeners actors/admin/administration
+               resources/handle/of resources/host/machine_registry resources/machine/listeners actors/admin/administration
                resources/state/large_map sim/testing/testing actors/program/context actors/program/task actors/run
                raft/base/signals sim/testing/command sim/testing/search resources/handle/callbacks/callback_scope
                resources/leadership/leadership resources/leadership/shards server/server_main)

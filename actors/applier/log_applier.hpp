@@ -140,12 +140,15 @@ class log_applier {
   void plan_close(const log::CloseSession& c, index_t index);
   void end_session(gone_session gone, index_t index);
   void report_unusable(session_id session);
-  void plan_configuration(const raft::entry& entry);
-  void use_configuration(const raft::configuration& c, index_t index);
-  void upgrade(const std::string& type, resources::type_version to, index_t index);
   void complete_replies(const replica_role& role);
   void publish_events(const replica_role& role);
   [[nodiscard]] session_id author_of(resource_number resource, index_t event) const;
+
+  // Defined in log_applier_features.cpp.
+  void plan_configuration(const raft::entry& entry);
+  void use_configuration(const raft::configuration& c, index_t index);
+  void upgrade(const std::string& type, resources::type_version to, index_t index);
+  void hold_back_listener(command_view& c) const;
 
   // Defined in log_applier_rules.cpp.
   /// Answers the command with a denial if `level` does not permit it.
@@ -178,6 +181,7 @@ class log_applier {
   bool snapshots_are_on_ = false;
   bool tells_of_deletions_ = false;
   bool protects_grants_ = false;
+  std::set<std::string, std::less<>> types_with_listeners_;
   run_budget budget_;
   std::deque<raft::entry> backlog_;
   std::optional<index_t> checked_;  // no run goes beyond it; absent: no entry needs a check

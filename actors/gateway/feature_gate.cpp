@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/gateway/feature_gate.hpp"
 
+#include "resources/machine/listener_command.hpp"
+
 #include <algorithm>
 #include <utility>
 
@@ -10,7 +12,7 @@ void feature_gate::update(pending_features now) {
   pending_ = std::move(now);
   is_open_ = std::ranges::none_of(pending_, [](const auto& each) {
     return is_type_feature(each.first) || is_version_feature(each.first)
-           || each.first == feature_format_2;
+           || is_listener_feature(each.first) || each.first == feature_format_2;
   });
 }
 
@@ -40,6 +42,8 @@ feature_gate::verdict feature_gate::check(
   std::set<std::string> needed;
   for (resources::type_version version = 0; version <= first; ++version)
     needed.insert(feature_of_version(type, version));
+  if (kind == resources::operation_kind::command && resources::listener_command::decode(operation))
+    needed.insert(feature_of_listeners(type));
   return check(needed);
 }
 

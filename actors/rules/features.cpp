@@ -38,6 +38,14 @@ std::string feature_of_version(const std::string& type, resources::type_version 
   return absl::StrCat("version ", version, " of ", type);
 }
 
+std::string feature_of_listeners(const std::string& type) {
+  return "listeners of " + type;
+}
+
+bool is_listener_feature(const std::string& feature) {
+  return feature.starts_with(feature_of_listeners(""));
+}
+
 bool is_type_feature(const std::string& feature) {
   return feature.starts_with(feature_of_type(""));
 }
@@ -59,9 +67,10 @@ std::set<std::string> features_of(const resources::machine_registry& machines) {
       feature_successors};
   features.insert(protocol_features.begin(), protocol_features.end());
   for (const std::string& type : machines.type_names()) {
-    const resources::type_version newest = machines.make(type)->own_version();
-    for (resources::type_version version = 0; version <= newest; ++version)
+    const auto sample = machines.make(type);
+    for (resources::type_version version = 0; version <= sample->own_version(); ++version)
       features.insert(feature_of_version(type, version));
+    if (sample->keeps_listeners()) features.insert(feature_of_listeners(type));
   }
   return features;
 }

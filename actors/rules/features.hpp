@@ -38,6 +38,9 @@ inline constexpr const char* feature_balance_goal = "goal of balancing";
 /// The versions of types are features too. Version 0 is the type itself.
 [[nodiscard]] std::string feature_of_version(
     const std::string& type, resources::type_version version);
+/// The hosts of a type keep its listeners: see `resources::takes_listeners`.
+[[nodiscard]] std::string feature_of_listeners(const std::string& type);
+[[nodiscard]] bool is_listener_feature(const std::string& feature);
 [[nodiscard]] bool is_type_feature(const std::string& feature);
 [[nodiscard]] bool is_version_feature(const std::string& feature);
 

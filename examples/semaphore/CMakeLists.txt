@@ -2,6 +2,7 @@ cmake_minimum_required(VERSION 4.4)
 project(semaphore LANGUAGES CXX)
 find_package(atomix REQUIRED)
 find_package(GTest REQUIRED)
+find_package(rapidcheck REQUIRED)
 
 add_library(messages semaphore.proto)
 protobuf_generate(TARGET messages)
@@ -12,4 +13,4 @@ add_executable(semaphore_app main.cpp)  # a file "semaphore" would hide the head
 target_link_libraries(semaphore_app PRIVATE messages atomix::server)
 
 add_executable(semaphore_test semaphore_test.cpp)
-target_link_libraries(semaphore_test PRIVATE messages atomix::testing GTest::gtest_main)
+target_link_libraries(semaphore_test PRIVATE messages atomix::testing GTest::gtest_main rapidcheck)

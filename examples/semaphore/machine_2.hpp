@@ -14,54 +14,59 @@ class machine_2 {
   using commands = earlier::commands;
   using queries = earlier::queries;
   using events = earlier::events;
+  using undo = earlier::undo;
 
   void migrate(commit_context&, const earlier& old) {
     permits_ = old.permits_;
     holders_ = old.holders_;
-    listeners_ = old.listeners_;
+    total_ = old.total_;
     for (const auto& [job, count] : old.usage_)
       usage_[job].count = count;
   }
 
-  void apply(commit_context& c, const proto::Acquire& op) {
-    if (holders_.size() >= permits_)
-      return c.fail(absl::FailedPreconditionError("No permit is free."));
+  absl::StatusOr<proto::Permit> apply(commit_context& c, const proto::Acquire& op) {
+    if (holders_.size() >= permits_) return absl::FailedPreconditionError("No permit is free.");
     const std::uint64_t token = c.index().value();
     holders_[token] = c.session();
     usage& of_job = usage_[op.job()];
     ++of_job.count;
     of_job.last_token = token;
+    ++total_;
     if (op.lease_ms() > 0) c.schedule(token, atomix::later(c.now(), op.lease_ms()));
     proto::Permit reply;
     reply.set_token(token);
-    c.reply(reply);
+    return reply;
   }
   void apply(commit_context&, const proto::Resize& op) { permits_ = op.permits(); }
-  void apply(commit_context& c, const proto::Release& op) {
+  absl::Status apply(commit_context& c, const proto::Release& op) {
     const auto held = holders_.find(op.token());
     if (held != holders_.end() && held->second != c.session())
-      return c.fail(absl::FailedPreconditionError("Another session holds this permit."));
+      return absl::FailedPreconditionError("Another session holds this permit.");
     release(c, op.token());
+    return absl::OkStatus();
   }
-  void apply(commit_context& c, const proto::Listen& op) { listeners_.apply(c, op); }
-  void apply(commit_context& c, const proto::Unlisten& op) { listeners_.apply(c, op); }
-  void query(query_context& c, const proto::GetUsage& op) const {
+  proto::Usage query(query_context&, const proto::GetUsage& op) const {
     proto::Usage reply;
+    reply.set_of_all_jobs(total_);
     if (const auto found = usage_.find(op.job()); found != usage_.end()) {
       reply.set_count(found->second.count);
       reply.set_last_token(found->second.last_token);
     }
-    c.reply(reply);
+    return reply;
   }
 
   void on_timer(commit_context& c, timer_key token) { release(c, token); }
   void on_session_closed(commit_context& c, atomix::session_id session) {
-    listeners_.drop(session);
     for (const auto& [token, holder] : std::map{holders_})  // a copy, because release() erases
       if (holder == session) release(c, token);
   }
 
-  auto state() { return std::tie(permits_, holders_, usage_, listeners_); }
+  auto state() { return std::tie(permits_, holders_, usage_); }
+  void on_loaded() {
+    total_ = 0;
+    for (const auto& [job, of_job] : usage_)
+      total_ += of_job.count;
+  }
 
  private:
   struct usage {
@@ -75,13 +80,13 @@ class machine_2 {
     c.cancel(token);
     proto::Freed event;
     event.set_token(token);
-    listeners_.publish(c, event);
+    c.publish(event);
   }
 
   std::uint64_t permits_ = 3;
   std::map<std::uint64_t, atomix::session_id> holders_;  // by token
   large_map<std::string, usage> usage_;                  // by job
-  typed_listeners<events, proto::Listen, proto::Unlisten> listeners_;
+  std::uint64_t total_ = 0;                              // the sum of `usage_`
 };
 
 }  // namespace semaphore

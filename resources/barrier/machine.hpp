@@ -28,6 +28,7 @@ class machine {
   using freeing_commands = op_list<proto::CountDown>;
   using queries = op_list<proto::GetState>;
   using events = waiting_events;
+  static constexpr bool takes_listeners = false;  // each event is for one waiting session
 
   void apply(commit_context& c, const waiting::proto::Withdraw& op);
   void apply(commit_context& c, const proto::Wait& op);

@@ -26,7 +26,7 @@ namespace atomix {
 
 namespace resources {
 struct handle_access;
-// Defined in resources/machine/machine.hpp, which needs Protobuf.
+// Defined in resources/machine/op_list.hpp, which needs Protobuf.
 // NOLINTBEGIN(readability-redundant-declaration)
 template <class List, class Message>
 [[nodiscard]] std::string encode_op(const Message& message);

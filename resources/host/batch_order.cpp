@@ -40,7 +40,7 @@ batch_results run_batch(
     const batch& work, timers& clocks, type_version version, batch_target& target) {
   batch_results results;
   results.replies.reserve(work.tasks.size());
-  run_context context{clocks, results, version};
+  run_context context{clocks, results, version, target.audience()};
   if (work.shares_events) context.share_events();
   const auto& clock = *work.clock;
   auto unfired = clock.begin();

@@ -17,6 +17,7 @@ class batch_target {
   virtual void run_task(run_context& context, const task& next) = 0;
   /// Called after the last session closing of an entry.
   virtual void settle(run_context& context) = 0;
+  [[nodiscard]] virtual event_audience audience() const = 0;
 };
 
 [[nodiscard]] batch_results run_batch(

@@ -33,6 +33,24 @@ void run_context::record_exception(std::string_view type, std::string_view call)
   reply.result.clear();
 }
 
+void run_context::publish_message(
+    std::optional<session_id> to, const google::protobuf::MessageLite& event) {
+  const std::optional<std::size_t> position = audience_.position_of(event);
+  if (!position) {
+    throw std::logic_error(
+        absl::Substitute("it publishes $0, which is not in its 'events'", event.GetTypeName()));
+  }
+  if (!to && audience_.all == nullptr) {
+    throw std::logic_error(
+        "it publishes to all listeners, but keeps its listeners itself: set 'takes_listeners'");
+  }
+  if (!to && audience_.all->empty()) return;
+  std::string bytes(1, static_cast<char>(*position));
+  append_message(event, event.ByteSizeLong(), bytes);
+  if (to) return publish(*to, std::move(bytes));
+  audience_.all->publish(*this, bytes);
+}
+
 void ask_context::record_exception(std::string_view type, std::string_view call) {
   std::string thrown;
   try {

@@ -3,6 +3,7 @@
 /// Internal: installed only because other headers need it.
 #pragma once
 
+#include "resources/host/event_audience.hpp"
 #include "resources/host/machine_host.hpp"
 #include "resources/host/timers.hpp"
 #include "resources/machine/failed_commands.hpp"
@@ -18,8 +19,8 @@ namespace atomix::resources {
 /// What a machine sees while a batch is run.
 class run_context final : public commit_context {
  public:
-  run_context(timers& clocks, batch_results& results, type_version version = newest_version)
-      : timers_(&clocks), results_(&results), version_(version) {}
+  run_context(timers& clocks, batch_results& results, type_version version, event_audience audience)
+      : timers_(&clocks), results_(&results), version_(version), audience_(audience) {}
 
   void enter(clock_mark mark, const task* command) {
     mark_ = mark;
@@ -60,6 +61,9 @@ class run_context final : public commit_context {
     reply.error = std::string(status.message().data(), status.message().size());
   }
   [[nodiscard]] bool has_answer() const override { return answered_; }
+  using commit_context::publish;
+  void publish_message(
+      std::optional<session_id> to, const google::protobuf::MessageLite& event) override;
   void publish(session_id to, std::string event) override {
     if (!shares_events_) return results_->events.push_back({mark_.index, to, std::move(event)});
     if (last_event_.view() != event) last_event_ = shared_bytes{std::move(event)};
@@ -98,6 +102,7 @@ class run_context final : public commit_context {
   timers* timers_;
   batch_results* results_;
   type_version version_;
+  event_audience audience_;
   clock_mark mark_;
   const task* command_ = nullptr;
   bool answered_ = false;

@@ -5,6 +5,7 @@
 
 #include "resources/host/machine_host.hpp"
 #include "resources/host/time_of_day.hpp"
+#include "resources/machine/listener_command.hpp"
 #include "resources/machine/machine.hpp"
 #include "resources/machine/revisions.hpp"
 #include "resources/machine/revocation.hpp"
@@ -48,6 +49,7 @@ template <replicated_machine M>
 class machine_facts : public machine_host {
  public:
   [[nodiscard]] std::string_view type_name() const override { return M::type_name; }
+  [[nodiscard]] bool keeps_listeners() const override { return takes_listeners<M>; }
   [[nodiscard]] bool follows_restores() const override { return hears_restores<M>; }
   [[nodiscard]] bool hears_time_of_day() const override { return awaits_time_of_day<M>; }
   [[nodiscard]] std::optional<type_version> keeps_revisions_since() const override {
@@ -57,6 +59,7 @@ class machine_facts : public machine_host {
 
   [[nodiscard]] bool only_reads(std::string_view operation) const override {
     using commands = typename M::commands;
+    if (listener_command_in(operation)) return true;
     if constexpr (has_read_commands<M>)
       return is_one_of<commands>(typename M::read_commands{}, operation);
     return false;
@@ -81,9 +84,9 @@ class machine_facts : public machine_host {
   [[nodiscard]] type_version own_version() const override { return version_of<M>; }
   [[nodiscard]] type_version version_with(
       operation_kind kind, std::string_view operation) const override {
-    return kind == operation_kind::query
-               ? resources::version_with<M, queries_of<M>>(operation)
-               : resources::version_with<M, typename M::commands>(operation);
+    if (kind == operation_kind::query) return resources::version_with<M, queries_of<M>>(operation);
+    if (listener_command_in(operation)) return 0;
+    return resources::version_with<M, typename M::commands>(operation);
   }
 
   [[nodiscard]] std::optional<used_keys> keys_of(
@@ -96,17 +99,19 @@ class machine_facts : public machine_host {
     std::vector<listed_message> all;
     list(all, "command ", typename M::commands{});
     list(all, "query ", queries_of<M>{});
-    if constexpr (requires { typename M::events; }) {
-      const std::size_t first = all.size();
-      list(all, "event ", typename M::events{});
-      // A machine does not say which version has added an event.
-      for (std::size_t i = first; i < all.size(); ++i)
-        all[i].since = version_of<M>;
-    }
+    const std::size_t first = all.size();
+    list(all, "event ", events_of<M>{});
+    // A machine does not say which version has added an event.
+    for (std::size_t i = first; i < all.size(); ++i)
+      all[i].since = version_of<M>;
     return all;
   }
 
  protected:
+  static std::optional<listener_command> listener_command_in(std::string_view operation) {
+    return takes_listeners<M> ? listener_command::decode(operation) : std::nullopt;
+  }
+
   template <class... Messages>
   static std::string name_of(op_list<Messages...> /*list*/, std::string_view operation) {
     const std::vector<std::string> names{std::string{Messages{}.GetTypeName()}...};

@@ -164,6 +164,8 @@ class machine_host {
       operation_kind /*kind*/, std::string_view /*operation*/) const {
     return std::nullopt;
   }
+  /// See `takes_listeners`.
+  [[nodiscard]] virtual bool keeps_listeners() const { return false; }
   /// See `hears_restores`.
   [[nodiscard]] virtual bool follows_restores() const { return false; }
   /// See `keeps_revisions`.

@@ -6,6 +6,8 @@
 #include "resources/machine/machine.hpp"
 
 #include <functional>
+#include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -30,6 +32,13 @@ class migration_context final : public commit_context {
   // `reply` and `fail` throw, because there is no command to answer.
   void reply(const google::protobuf::MessageLite& result) override { entry_->reply(result); }
   void fail(const absl::Status& status) override { entry_->fail(status); }
+  using commit_context::publish;
+  void publish_message(
+      std::optional<session_id> to, const google::protobuf::MessageLite& event) override {
+    const std::shared_ptr<google::protobuf::MessageLite> copy{event.New()};
+    copy->CheckTypeAndMergeFrom(event);
+    held_.emplace_back([this, to, copy] { entry_->publish_message(to, *copy); });
+  }
   void publish(session_id to, std::string event) override {
     held_.emplace_back([this, to, bytes = std::move(event)] { entry_->publish(to, bytes); });
   }

@@ -50,8 +50,9 @@ std::string text_of_step(const state_step& step) {
   return "an entry";
 }
 
-// A host shows two fields: the machine, and its timers.
+// A host shows the machine, its timers, and its listeners if it has any.
 std::string text_of_position(const state_position& at) {
+  if (!at.empty() && at[0].place == 2) return "the listeners";
   if (at.size() < 2) return at.empty() ? "field 1 of state()" : "the number of timers";
   std::string text = at[0].place == 0 ? text_of_step(at[1]) + " of state()" : "the timers";
   for (std::size_t i = 2; i < at.size(); ++i)

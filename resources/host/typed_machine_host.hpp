@@ -6,6 +6,7 @@
 #include "resources/host/batch_order.hpp"
 #include "resources/host/machine_contexts.hpp"
 #include "resources/host/machine_facts.hpp"
+#include "resources/host/machine_hooks.hpp"
 #include "resources/host/machine_host.hpp"
 #include "resources/host/timers.hpp"
 #include "resources/host/versioned_machine.hpp"
@@ -19,7 +20,6 @@
 #include <algorithm>
 #include <memory>
 #include <optional>
-#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -60,6 +60,7 @@ class typed_machine_host : public machine_facts<M>, private batch_target {
 
   [[nodiscard]] bool undoes(std::string_view operation) const override {
     using commands = typename M::commands;
+    if (const auto own = listener_command_in(operation)) return !own->adds;
     // Older versions without this command create the resource; do the same.
     if constexpr (has_undo<M>) {
       return exists<commands>(operation)
@@ -126,6 +127,7 @@ class typed_machine_host : public machine_facts<M>, private batch_target {
     hash.use_version(version_);
     machine_.visit([&](const auto& machine) { walk_machine(machine, hash); });
     walk_state(timers_, hash);
+    walk_listeners(hash);
     return hash.value();
   }
   void walk_slice(state_slice& slice) const override {
@@ -133,8 +135,10 @@ class typed_machine_host : public machine_facts<M>, private batch_target {
     machine_.visit([&]<class Running>(const Running& machine) {
       if constexpr (walks_state<Running>) {
         machine_host::walk_slice(slice);
-      } else {
+      } else if (listeners_.empty()) {
         resources::walk_slice(std::tie(machine, timers_), slice);
+      } else if constexpr (takes_listeners<M>) {
+        resources::walk_slice(std::tie(machine, timers_, listeners_), slice);
       }
     });
   }
@@ -145,7 +149,10 @@ class typed_machine_host : public machine_facts<M>, private batch_target {
   [[nodiscard]] bool walk_saved(state_walk& walk) const override {
     walk.use_version(version_);
     return machine_.visit([&]<class Running>(const Running& machine) {
-      if constexpr (describes_state<Running>) walk_state(std::tie(machine, timers_), walk);
+      if constexpr (describes_state<Running>) {
+        walk_state(std::tie(machine, timers_), walk);
+        walk_listeners(walk);
+      }
       return describes_state<Running>;
     });
   }
@@ -166,14 +173,24 @@ class typed_machine_host : public machine_facts<M>, private batch_target {
       if constexpr (describes_state<Running>) {
         auto all = std::tie(machine, timers_);
         load_state(all, from);
-        return from.ended_well();
+        return from.ended_well() || read_listeners(from);
       }
       return false;
     });
   }
 
  private:
+  using machine_facts<M>::listener_command_in;
   using machine_facts<M>::name_of;
+
+  // Listeners follow the timers, and only if there are any. So they are no part of the shape.
+  void walk_listeners(state_walk& walk) const {
+    if (!listeners_.empty()) walk_state(listeners_, walk);
+  }
+  bool read_listeners(state_reader& from) {
+    if constexpr (takes_listeners<M>) load_state(listeners_, from);
+    return !listeners_.empty() && from.ended_well();
+  }
 
   static std::unique_ptr<machine_host> make_fresh() {
     return std::make_unique<typed_machine_host>();
@@ -190,36 +207,33 @@ class typed_machine_host : public machine_facts<M>, private batch_target {
     return version_ == version_of<M> || resources::version_with<M, List>(operation) <= version_;
   }
 
-  // Calls a hook of the machine that holds the state.
-  template <class Hook>
-  void call(run_context& context, std::string_view name, const Hook& hook) {
-    try {
-      machine_.visit(hook);
-    } catch (...) {
-      context.record_exception(M::type_name, name);
-    }
-  }
-
   void run_task(run_context& context, const task& next) override {
     switch (next.kind) {
       case task_kind::command:
         return apply(context, next);
       case task_kind::session_closed:
-        return close(context, next.session);
+        listeners_.drop(next.session);
+        return hooks(context).close(next.session);
       case task_kind::deleted:
-        return end(context);
+        hooks(context).end();
+        timers_ = {};  // no timer fires after the deletion
+        return;
       case task_kind::upgraded:
         return upgrade(context, next.version);
       case task_kind::revoked:
-        return revoke(context, next.session);
+        return hooks(context).revoke(next.session);
       case task_kind::restored:
-        return restore(context);
+        return hooks(context).restore();
       case task_kind::time_of_day:
         return tell_time_of_day(context, next.time_of_day_ms);
     }
   }
   void apply(run_context& context, const task& command) {
     const std::string_view operation = command.operation.view();
+    if (const auto own = listener_command_in(operation)) {
+      if (own->adds) return listeners_.add(command.session, own->listener);
+      return listeners_.remove(command.session, own->listener);
+    }
     const auto decode = [&]<class Running>(Running& machine) {
       return decode_op(typename Running::commands{}, operation, [&](const auto& decoded) {
         context.end_with(apply_to_machine(machine, context, decoded));
@@ -232,47 +246,16 @@ class typed_machine_host : public machine_facts<M>, private batch_target {
     }
     context.fail(absl::InvalidArgumentError(malformed().error));
   }
-  void fire(run_context& context, timer_key key) override {
-    call(context, "on_timer", [&]<class Running>(Running& machine) {
-      if constexpr (hears_timers<Running>) {
-        machine.on_timer(context, key);
-      } else {
-        throw std::logic_error("the machine has set a timer, and lacks on_timer()");
-      }
-    });
+  void fire(run_context& context, timer_key key) override { hooks(context).fire(key); }
+  void settle(run_context& context) override { hooks(context).settle(); }
+  [[nodiscard]] event_audience audience() const override {
+    return audience_of(events_of<M>{}, takes_listeners<M> ? &listeners_ : nullptr);
   }
-  void close(run_context& context, session_id session) {
-    call(context, "on_session_closed", [&]<class Running>(Running& machine) {
-      if constexpr (hears_closings<Running>) machine.on_session_closed(context, session);
-    });
-  }
-  void revoke(run_context& context, session_id session) {
-    call(context, "on_revoked", [&]<class Running>(Running& machine) {
-      if constexpr (hears_revocations<Running>) machine.on_revoked(context, session);
-    });
-  }
-  void restore(run_context& context) {
-    call(context, "on_cluster_restored", [&]<class Running>(Running& machine) {
-      if constexpr (hears_restores<Running>) machine.on_cluster_restored(context);
-    });
-  }
-  void tell_time_of_day(run_context& context, std::uint64_t ms) {
-    if (const auto awaited = awaited_time_of_day(); !awaited || ms < *awaited) return;
-    call(context, "on_time_of_day", [&]<class Running>(Running& machine) {
-      if constexpr (awaits_time_of_day<Running>) machine.on_time_of_day(context, ms);
-    });
-  }
+  machine_hooks<M> hooks(run_context& context) { return {machine_, context}; }
 
-  void settle(run_context& context) override {
-    call(context, "settle", [&]<class Running>(Running& machine) {
-      if constexpr (settles<Running>) machine.settle(context);
-    });
-  }
-  void end(run_context& context) {
-    call(context, "on_deleted", [&]<class Running>(Running& machine) {
-      if constexpr (hears_deletion<Running>) machine.on_deleted(context);
-    });
-    timers_ = {};  // no timer fires after the deletion
+  void tell_time_of_day(run_context& context, std::uint64_t ms) {
+    const std::optional<std::uint64_t> awaited = awaited_time_of_day();
+    if (awaited && ms >= *awaited) hooks(context).tell_time_of_day(ms);
   }
   void upgrade(run_context& context, type_version to) {
     has_stayed_ = false;
@@ -292,6 +275,7 @@ class typed_machine_host : public machine_facts<M>, private batch_target {
 
   versioned_machine<M> machine_;
   timers timers_;
+  listeners listeners_;                   // empty unless `takes_listeners`
   type_version version_ = version_of<M>;  // the version in force, unless `has_stayed_`
   bool has_stayed_ = false;
 };

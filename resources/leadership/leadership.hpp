@@ -17,6 +17,15 @@
 namespace atomix {
 namespace resources {
 struct contest;
+
+namespace detail {
+template <class Lead, class... First>
+using result_of_leader =
+    std::invoke_result_t<Lead&, First..., std::stop_token, const fenced_grant&>;
+template <class Lead, class... First>
+concept can_lead = std::is_void_v<result_of_leader<Lead, First...>>
+                   || std::same_as<result_of_leader<Lead, First...>, future<void>>;
+}  // namespace detail
 }  // namespace resources
 
 /// The work of a leader. It gets `First...`, a `std::stop_token` and the `fenced_grant`.
@@ -34,8 +43,7 @@ struct leader_function {
   // NOLINTBEGIN(*-explicit-constructor): it stands for the function
   /// For a function that blocks.
   template <class Lead>
-    requires std::is_void_v<
-                 std::invoke_result_t<Lead&, First..., std::stop_token, const fenced_grant&>>
+    requires std::is_void_v<resources::detail::result_of_leader<Lead, First...>>
   leader_function(Lead lead)
       : call([lead = std::move(lead)](
                  First... first, const std::stop_token& stop, const fenced_grant& grant) mutable {
@@ -45,10 +53,24 @@ struct leader_function {
         blocks(true) {}
   /// For a function that returns a future.
   template <class Lead>
-    requires std::same_as<
-        std::invoke_result_t<Lead&, First..., std::stop_token, const fenced_grant&>,
-        future<void>>
+    requires std::same_as<resources::detail::result_of_leader<Lead, First...>, future<void>>
   leader_function(Lead lead) : call(std::move(lead)) {}
+  /// Does not compile: it says what is wrong with any other function.
+  template <class Lead>
+    requires(!resources::detail::can_lead<Lead, First...> && !std::same_as<Lead, leader_function>)
+  leader_function(Lead /*lead*/) {
+    // A plain bool keeps the compiler's message short.
+    constexpr bool is_callable =
+        std::is_invocable_v<Lead&, First..., std::stop_token, const fenced_grant&>;
+    static_assert(
+        is_callable,
+        "A leader's function takes (std::stop_token, const atomix::fenced_grant&). That of a shard "
+        "takes the number of its shard first.");
+    static_assert(
+        !is_callable,
+        "A leader's function returns nothing, or an atomix::future<void>. To report an error, "
+        "throw it. To run a coroutine, see spawn_until.");
+  }
   // NOLINTEND(*-explicit-constructor)
 
   body call;            ///< starts one turn

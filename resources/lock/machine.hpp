@@ -29,6 +29,7 @@ class machine {
   using queries = op_list<proto::GetState, proto::Check>;
   using events =
       op_list<proto::Granted, proto::TimedOut, proto::Withdrawn, proto::Released, proto::Deleted>;
+  static constexpr bool takes_listeners = false;  // each event is for one waiting session
 
   void apply(commit_context& c, const proto::Acquire& op);
   void apply(commit_context& c, const proto::Release& op);

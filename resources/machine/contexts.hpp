@@ -49,6 +49,16 @@ class commit_context {
   /// Whether `reply` or `fail` was called.
   [[nodiscard]] virtual bool has_answer() const { return false; }
 
+  /// Sends one of the machine's `events` to all listeners of this resource: see `atomix::of::on`.
+  /// Throws if the machine does not list it, or keeps its listeners itself.
+  void publish(const google::protobuf::MessageLite& event) { publish_message(std::nullopt, event); }
+  /// Sends one of the machine's `events` to one session. Throws if the machine does not list it.
+  void publish(session_id to, const google::protobuf::MessageLite& event) {
+    publish_message(to, event);
+  }
+  /// Implements the two functions above. Without `to`, all listeners get the event.
+  virtual void publish_message(
+      std::optional<session_id> /*to*/, const google::protobuf::MessageLite& /*event*/) {}
   /// Sends `event` (encoded, see `encode_op`) to a session, after the answer to what caused it.
   /// A session that is gone is ignored: a dead listener never breaks a write. A session that is
   /// sent more than `answer_bytes_max` in one event expires, because it could not receive later

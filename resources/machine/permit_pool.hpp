@@ -12,6 +12,7 @@ class permit_pool {
  public:
   static constexpr std::uint64_t permits_max = 1'000'000'000;
   using events = waiting_events;
+  static constexpr bool takes_listeners = false;  // each event is for one waiting session
   using read_commands = waiting_commands;
 
   void apply(commit_context& c, const waiting::proto::Withdraw& op);

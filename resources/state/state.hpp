@@ -5,15 +5,17 @@
 ///
 ///   auto state() { return std::tie(balance_, accounts_); }
 ///
-/// They may be numbers, enums, the types of `raft/base/ids.hpp`, strings, pairs, optionals,
-/// containers of the standard library, and classes that have a `state()` too. A member that is
-/// derived from others is left out; an optional `void on_loaded()` rebuilds it after loading. Later
-/// versions of a type add members with `since` (resources/state/state_fields.hpp).
+/// They may be numbers, enums, the types of `raft/base/ids.hpp`, strings, Protobuf messages,
+/// durations, pairs, optionals, variants, containers of the standard library, and classes that have
+/// a `state()` too. A member that is derived from others is left out; an optional
+/// `void on_loaded()` rebuilds it after loading. Later versions of a type add members with `since`
+/// (resources/state/state_fields.hpp).
 /// For many thousands of entries, prefer `large_map` (resources/state/large_map.hpp).
 #pragma once
 
 #include "resources/state/state_fields.hpp"
 #include "resources/state/state_reader.hpp"
+#include "resources/state/state_shape.hpp"
 
 #include "raft/base/shared_bytes.hpp"
 
@@ -28,6 +30,7 @@
 #include <tuple>
 #include <type_traits>
 #include <utility>
+#include <variant>
 
 namespace atomix::resources {
 
@@ -58,6 +61,8 @@ class state_walk : public state_version {
   virtual void bytes(std::string_view value) = 0;
   /// Whether the walk also wants the `not_compared` members.
   [[nodiscard]] virtual bool takes_all() const { return false; }
+  /// Whether the walk wants the fields of a Protobuf message, and not its encoding.
+  [[nodiscard]] virtual bool takes_fields() const { return false; }
   /// Whether the walk ignores all further input.
   [[nodiscard]] virtual bool has_stopped() const { return false; }
   /// Returns where to put frozen entries, which the walk reads later. Null: it needs the entries
@@ -66,6 +71,9 @@ class state_walk : public state_version {
 };
 
 namespace detail {
+
+void walk_message(const google::protobuf::Message& message, state_walk& walk);
+void load_message(google::protobuf::Message& message, state_reader& from);
 
 template <class T>
 concept freezes = requires(const T& value) {
@@ -111,8 +119,19 @@ void walk_state(const T& value, state_walk& walk) {
     if (value.has_value()) walk_state(*value, walk);
   } else if constexpr (detail::strong_number<T>) {
     walk.number(value.value());
-  } else {
-    static_assert(detail::container<T>, "a member of this type needs a state() of its own");
+  } else if constexpr (detail::stored_message<T>) {
+    detail::walk_message(value, walk);
+  } else if constexpr (detail::is_duration<T>) {
+    walk_state(value.count(), walk);
+  } else if constexpr (detail::is_variant<T>) {
+    // An exception has emptied it. The snapshot must load all the same.
+    if (value.valueless_by_exception()) return walk_state(T{}, walk);
+    walk.number(value.index());
+    std::visit([&walk](const auto& held) { walk_state(held, walk); }, value);
+  } else if constexpr (!std::same_as<T, std::monostate>) {
+    static_assert(
+        detail::container<T> || detail::is_array<T>,
+        "a member of this type needs a state() of its own");
     static_assert(!detail::unordered<T>, "the order of a hash table differs between replicas");
     walk.number(value.size());
     if (detail::defer_entries(value, walk)) return;
@@ -161,6 +180,40 @@ class state_writer final : public state_walk {
 
 /// Loads `value` from the reader. Malformed input shows afterwards in `from.ok()`.
 template <class T>
+void load_state(T& value, state_reader& from);
+
+namespace detail {
+
+template <std::size_t Index = 0, class Variant>
+void load_alternative(Variant& value, std::uint64_t index, state_reader& from) {
+  if constexpr (Index < std::variant_size_v<Variant>) {
+    if (index != Index) return load_alternative<Index + 1>(value, index, from);
+    load_state(value.template emplace<Index>(), from);
+  } else {
+    from.fail();
+  }
+}
+
+template <class T>
+void load_elements(T& all, state_reader& from) {
+  if constexpr (is_array<T>) {
+    if (from.number() != all.size()) from.fail();
+    for (auto& item : all)
+      load_state(item, from);
+  } else {
+    static_assert(container<T>, "a member of this type needs a state() of its own");
+    all.clear();
+    for (std::uint64_t left = from.number(); left > 0 && from.ok(); --left) {
+      typename element<T>::type item{};
+      load_state(item, from);
+      all.insert(all.end(), std::move(item));
+    }
+  }
+}
+
+}  // namespace detail
+
+template <class T>
 void load_state(T& value, state_reader& from) {
   if constexpr (describes_state<T>) {
     auto members = value.state();
@@ -193,60 +246,17 @@ void load_state(T& value, state_reader& from) {
     value = std::move(item);
   } else if constexpr (detail::strong_number<T>) {
     value = T{from.number()};
-  } else {
-    static_assert(detail::container<T>, "a member of this type needs a state() of its own");
-    value.clear();
-    for (std::uint64_t left = from.number(); left > 0 && from.ok(); --left) {
-      typename detail::element<T>::type item{};
-      load_state(item, from);
-      value.insert(value.end(), std::move(item));
-    }
+  } else if constexpr (detail::stored_message<T>) {
+    detail::load_message(value, from);
+  } else if constexpr (detail::is_duration<T>) {
+    typename T::rep count{};
+    load_state(count, from);
+    value = T{count};
+  } else if constexpr (detail::is_variant<T>) {
+    detail::load_alternative(value, from.number(), from);
+  } else if constexpr (!std::same_as<T, std::monostate>) {
+    detail::load_elements(value, from);
   }
-}
-
-/// Appends the structure of T's state as text, which is equal for types that read each other's
-/// bytes.
-/// `Outer` are the classes that contain it.
-template <class T, class... Outer>
-void append_shape(std::string& out, type_version version = newest_version) {
-  [[maybe_unused]] const auto append_all =
-      [&]<class... Member>(std::type_identity<std::tuple<Member...>>) {
-        (append_shape<std::remove_cvref_t<Member>, Outer...>(out, version), ...);
-      };
-  if constexpr ((std::same_as<T, Outer> || ...)) {
-    out += '^';  // a recursive type, like the node of a tree
-  } else if constexpr (describes_state<T>) {
-    append_shape<detail::fields_of<T>, T, Outer...>(out, version);
-  } else if constexpr (detail::is_tuple<T>) {
-    out += '{';
-    append_all(std::type_identity<T>{});
-    out += '}';
-  } else if constexpr (detail::is_not_compared<T>) {
-    append_shape<decltype(T::all), Outer...>(out, version);
-  } else if constexpr (detail::is_added<T>) {
-    if (version >= T::version) append_all(std::type_identity<decltype(T::all)>{});
-  } else if constexpr (detail::plain_number<T> || detail::strong_number<T>) {
-    out += 'n';
-  } else if constexpr (std::same_as<T, std::string> || std::same_as<T, shared_bytes>) {
-    out += 's';
-  } else if constexpr (detail::pair<T>) {
-    append_shape<detail::first_of<T>, Outer...>(out, version);
-    append_shape<detail::second_of<T>, Outer...>(out, version);
-  } else if constexpr (detail::is_optional<T>) {
-    out += '?';
-    append_shape<typename T::value_type, Outer...>(out, version);
-  } else {
-    static_assert(detail::container<T>, "a member of this type needs a state() of its own");
-    out += '*';
-    append_shape<typename detail::element<T>::type, Outer...>(out, version);
-  }
-}
-/// The text of `append_shape` for a `T` at this version.
-template <class T>
-[[nodiscard]] std::string shape_of(type_version version = newest_version) {
-  std::string shape;
-  append_shape<T>(shape, version);
-  return shape;
 }
 
 /// Serializes `value` for `load_from`.

@@ -105,6 +105,12 @@ constexpr auto examine() {
     return examine<decltype(T::all), Newest, Outer...>();
   } else if constexpr (plain_number<T> || strong_number<T> || std::same_as<T, std::string>) {
     return no_state_problem{};
+  } else if constexpr (stored_message<T> || std::same_as<T, std::monostate>) {
+    return no_state_problem{};
+  } else if constexpr (is_duration<T>) {
+    return examine<typename T::rep, Newest, Outer...>();
+  } else if constexpr (is_variant<T>) {
+    return examine<typename alternatives<T>::type, Newest, Outer...>();
   } else if constexpr (std::is_floating_point_v<T>) {
     return state_problem<state_fault::fraction, T>{};
   } else if constexpr (points<T>) {
@@ -115,7 +121,7 @@ constexpr auto examine() {
     return examine<std::tuple<first_of<T>, second_of<T>>, Newest, Outer...>();
   } else if constexpr (unordered<T>) {
     return state_problem<state_fault::unordered, T>{};
-  } else if constexpr (container<T>) {
+  } else if constexpr (container<T> || is_array<T>) {
     return examine<typename element<T>::type, Newest, Outer...>();
   } else {
     return state_problem<state_fault::no_state, T>{};
@@ -144,8 +150,9 @@ struct state_report {
       "integer in a smaller unit, such as cents.");
   static_assert(
       Fault != state_fault::no_state,
-      "state() names a type that cannot be saved. Use integers, enums, std::string, pairs, "
-      "optionals and containers that can grow, or give the type a state() of its own.");
+      "state() names a type that cannot be saved. Use integers, enums, std::string, Protobuf "
+      "messages, std::chrono durations, pairs, optionals, variants and standard containers, or "
+      "give the type a state() of its own.");
   static_assert(
       Fault != state_fault::added_in_front,
       "Fields in since<N>() must stand at the end of state(), in the order of their versions.");

@@ -4,12 +4,20 @@
 
 #include "resources/state/state_version.hpp"
 
+#include <array>
+#include <chrono>
 #include <concepts>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <tuple>
 #include <type_traits>
 #include <utility>
+#include <variant>
+
+namespace google::protobuf {
+class Message;  // NOLINT(readability-identifier-naming)
+}  // namespace google::protobuf
 
 namespace atomix::resources {
 
@@ -73,9 +81,23 @@ template <class T>
 inline constexpr bool is_optional = false;
 template <class T>
 inline constexpr bool is_optional<std::optional<T>> = true;
+template <class T>
+inline constexpr bool is_variant = false;
+template <class... T>
+inline constexpr bool is_variant<std::variant<T...>> = true;
+template <class T>
+inline constexpr bool is_duration = false;
+template <class Number, class Unit>
+inline constexpr bool is_duration<std::chrono::duration<Number, Unit>> = true;
+template <class T>
+inline constexpr bool is_array = false;
+template <class T, std::size_t Size>
+inline constexpr bool is_array<std::array<T, Size>> = true;
+template <class T>
+concept stored_message = std::derived_from<T, google::protobuf::Message>;
 /// A type of `raft/base/strong.hpp`.
 template <class T>
-concept strong_number = !is_optional<T> && requires(const T& value) {
+concept strong_number = !is_optional<T> && !stored_message<T> && requires(const T& value) {
   { value.value() } -> std::same_as<std::uint64_t>;
 };
 template <class T>
@@ -97,6 +119,14 @@ struct element {
 template <mapping T>
 struct element<T> {
   using type = std::pair<typename T::key_type, typename T::mapped_type>;
+};
+
+// Each alternative is a tuple of its own, so that the shape shows where it ends.
+template <class T>
+struct alternatives;
+template <class... T>
+struct alternatives<std::variant<T...>> {
+  using type = std::tuple<std::tuple<T>...>;
 };
 
 template <class T>

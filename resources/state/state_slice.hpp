@@ -163,7 +163,11 @@ bool slice_parts(const T& value, state_slice& slice) {
     return !value.has_value() || walk_slice(*value, slice);
   } else if constexpr (keyed<T>) {
     return slice_entries(value, slice);
-  } else if constexpr (container<T> && !std::same_as<T, std::string>) {
+  } else if constexpr (is_variant<T>) {
+    if (value.valueless_by_exception()) return slice_parts(T{}, slice);
+    if (!slice.is_descending()) slice.number(value.index());
+    return std::visit([&slice](const auto& held) { return walk_slice(held, slice); }, value);
+  } else if constexpr (is_array<T> || (container<T> && !std::same_as<T, std::string>)) {
     return slice_elements(value, slice);
   } else {
     walk_state(value, slice);

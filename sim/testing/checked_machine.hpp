@@ -10,6 +10,7 @@
 
 #include "resources/host/machine_registry.hpp"
 #include "resources/host/typed_machine_host.hpp"
+#include "resources/machine/listener_command.hpp"
 #include "resources/machine/machine.hpp"
 
 #include "raft/base/ids.hpp"
@@ -112,11 +113,13 @@ class checked_machine_host final : public resources::typed_machine_host<M>, publ
     return all;
   }
   [[nodiscard]] std::string call_text(bool is_query, std::string_view operation) const override {
-    return is_query ? text_of(queries{}, operation) : text_of(typename M::commands{}, operation);
+    if (is_query) return text_of(queries{}, operation);
+    if (const auto own = resources::listener_command::decode(operation))
+      return std::string{own->name()};
+    return text_of(typename M::commands{}, operation);
   }
-  [[nodiscard]] std::string event_text([[maybe_unused]] std::string_view event) const override {
-    if constexpr (requires { typename M::events; }) return text_of(typename M::events{}, event);
-    return {};
+  [[nodiscard]] std::string event_text(std::string_view event) const override {
+    return text_of(resources::events_of<M>{}, event);
   }
   // Only the machine knows the type, so the operation is tried on its present and its first state.
   [[nodiscard]] const google::protobuf::Descriptor* reply_type(
@@ -189,6 +192,7 @@ class machine_type_of final : public machine_type {
 
   [[nodiscard]] told_operation tell(bool is_query, std::string_view operation) const override {
     told_operation told;
+    if (const auto own = resources::listener_command::decode(operation)) told.f = own->name();
     const auto tell_one = [&](const auto& message) {
       const checker::value argument = checker::value_of(message);
       told.f = checker::word_of(message);

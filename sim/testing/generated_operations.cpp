@@ -2,6 +2,8 @@
 #include "sim/testing/generated_operations.hpp"
 
 #include "resources/handle/forwarding_invoker.hpp"
+#include "resources/handle/reply.hpp"
+#include "resources/machine/listener_command.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
@@ -188,6 +190,7 @@ class operation_program {
   explicit operation_program(resource_recipe recipe) : recipe_(std::move(recipe)) {}
 
   task<> run(client& c) {
+    if (recipe_.takes_listeners) listen_sometimes(c);
     for (std::uint64_t calls = c.chance().between(1, 4); calls > 0; --calls)
       co_await call(c, recipe_.operations[c.chance().below(recipe_.operations.size())]);
   }
@@ -197,6 +200,13 @@ class operation_program {
     std::shared_ptr<watched_session> session;
     std::shared_ptr<void> handle;
   };
+
+  // Only events that have a listener are compared with those of a specification.
+  void listen_sometimes(client& c) const {
+    if (callers_.contains(c.number()) && !c.chance().chance(1, 8)) return;
+    const resources::listener_command command{.adds = c.chance().chance(3, 4), .listener = 1};
+    c.session()->command({tested_name, recipe_.type}, command.encode(), resources::ignore_reply);
+  }
 
   caller& caller_of(const client& c) {
     caller& own = callers_[c.number()];

@@ -34,6 +34,7 @@ struct operation_recipe {
 struct resource_recipe {
   std::string type;
   std::vector<operation_recipe> operations;
+  bool takes_listeners = false;  ///< see `resources::takes_listeners`
   /// Creates the handle. Null: there is none.
   std::function<std::shared_ptr<void>(const std::shared_ptr<invoker>&, const std::string& name)>
       make_handle;

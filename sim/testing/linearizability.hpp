@@ -102,8 +102,8 @@ void add_operations(
 }  // namespace recipes
 
 /// An experiment in which clients send all commands and queries of `Machine`, with generated
-/// fields, and now and then lose their sessions. Each reply must be the one that the machine gives
-/// at one moment between call and return. Each of `parts` is one of these:
+/// fields, listen to its events, and now and then lose their sessions. Each reply must be the one
+/// that the machine gives at one moment between call and return. Each of `parts` is one of these:
 ///
 /// - `[](Handle& h, const Operation& op) { return h.call(op.field()); }`: the operation goes
 ///   through this call, which must send it once, and tell the truth about its outcome.
@@ -122,6 +122,7 @@ template <class Machine, class Handle = recipes::no_handle, class... Parts>
       "command or query of the machine; or specified_by<Plain>{}.");
   resource_recipe recipe;
   recipe.type = Machine::type_name;
+  recipe.takes_listeners = resources::takes_listeners<Machine>;
   recipes::add_operations<Handle>(recipe, false, commands{}, parts...);
   recipes::add_operations<Handle>(recipe, true, queries{}, parts...);
   if constexpr (!std::is_same_v<Handle, recipes::no_handle>) {

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // A user's type changes while its cluster runs, on real replicas.
-#include "actors/admin/server_requests.hpp"
+#include "actors/admin/administration.hpp"
 
 #include "resources/barrier/barrier.hpp"
 #include "resources/barrier/machine.hpp"
+#include "resources/handle/of.hpp"
 #include "resources/host/machine_registry.hpp"
 
 #include "tests/actors/running_cluster.hpp"
@@ -28,22 +29,15 @@ struct type_upgrade : testing::Test {
       return f.name == feature && f.lacking.size() == count;
     };
     const auto is_pending = [&] {
-      const auto status = actors::status_of(servers.server(servers.leader()), long_enough);
+      const auto status = cluster.status();
       return status.ok() && std::ranges::any_of(status->pending_features, is_it);
     };
     EXPECT_TRUE(wait_until(is_pending)) << feature << " is not pending";
   }
-  absl::StatusOr<std::vector<std::string>> finish() {
-    absl::StatusOr<std::vector<std::string>> outcome;
-    const auto is_answered = [&] {
-      outcome = actors::finish_upgrade(servers.server(servers.leader()), long_enough);
-      return !absl::IsUnavailable(outcome.status());
-    };
-    EXPECT_TRUE(wait_until(is_answered)) << outcome.status();
-    return outcome;
-  }
+  absl::StatusOr<std::vector<std::string>> finish() { return cluster.finish_upgrade(); }
 
   running_cluster servers{3};
+  administration cluster{{.servers = servers.how_to_connect().servers, .timeout = long_enough}};
 };
 
 TEST_F(type_upgrade, a_new_operation_is_refused_until_all_members_have_it) {
@@ -104,6 +98,42 @@ TEST_F(type_upgrade, a_query_turns_a_version_on_while_a_member_is_down) {
   run<tally::release_0>({away});
   EXPECT_TRUE(
       servers.said("the cluster uses 'version 1 of tally', which this program does not have"));
+}
+
+/// Members that take listeners and members that do not, as around an upgrade from 0.13.0.
+struct deaf_tally : tally::announcing {
+  static constexpr bool takes_listeners = false;
+  static void apply(resources::commit_context&, const tally::messages::Add&) {}
+};
+
+TEST_F(type_upgrade, all_members_refuse_a_listener_until_all_of_them_take_it) {
+  using tally::messages::Changed;
+  run<deaf_tally>({0, 1, 2});
+  const auto c = servers.connect();
+  const auto t = c.get<of<tally::announcing>>("t");
+  const auto listen = [&t] {
+    const subscription made = t.on<Changed>([](const Changed&) {});
+    return await(made.ready());
+  };
+  run<tally::announcing>({0, 1});
+  // The older leader lets the command into the log, and a newer one holds it back.
+  ASSERT_TRUE(wait_until([&] { return cluster.transfer_leadership("n3").ok(); }));
+  EXPECT_TRUE(absl::IsInvalidArgument(listen()));
+  ASSERT_TRUE(wait_until([&] { return cluster.transfer_leadership("n1").ok(); }));
+  await_lacking("listeners of tally", 1);
+  EXPECT_EQ(
+      listen().message(),
+      "the cluster cannot use 'listeners of tally' yet: n3 must first run a program that has it");
+  run<tally::announcing>({2});
+  await_lacking("listeners of tally", 0);
+  log_of<std::int64_t> sums;
+  const subscription heard = t.on<Changed>([&](const Changed& e) { sums.add(e.new_value()); });
+  ASSERT_TRUE(await(heard.ready()).ok());
+  for (const char* name : {"n1", "n2", "n3"}) {
+    ASSERT_TRUE(wait_until([&] { return cluster.transfer_leadership(name).ok(); }));
+    const std::int64_t sum = await(t.call(tally::adding(2))).value().value();
+    EXPECT_TRUE(sums.await(sum)) << name;
+  }
 }
 
 /// The barrier as programs before its version 1 have it.
@@ -168,7 +198,7 @@ TEST_F(type_upgrade, a_member_that_differs_from_the_majority_stops) {
   ASSERT_TRUE(servers.said("and these are a majority"));
   EXPECT_TRUE(absl::IsFailedPrecondition(servers.at(2).wait()));
   ASSERT_TRUE(servers.said("on n1 differs from that on n3"));
-  const auto status = actors::status_of(servers.server(0), long_enough);
+  const auto status = cluster.status_of(servers.server(0));
   ASSERT_EQ(status->differences.size(), 1U);
   EXPECT_EQ(status->differences[0].resource, "t");
   EXPECT_EQ(*await(servers.connect().get<tally::client_handle>("t").sum()), 5);

@@ -27,7 +27,8 @@ FOR_MACHINES = ("machine", "machine_host", "machine_registry", "server_main", "t
                 "local_invoker", "local_replica", "checked_machine", "user_type", "command", "experiment", "machine_model", "machine_walks", "machine_words", "rapidcheck",
                 "testing", "testing_rapidcheck", "command_planner", "versions", "temporary", "machine_check", "machine_contexts",
                 "versioned_machine", "batch_order", "migration_context", "revocation", "generated_operations",
-                "linearizability", "search", "contexts", "machine_facts", "time_of_day", "hook_check")
+                "linearizability", "search", "contexts", "machine_facts", "time_of_day", "hook_check", "of", "op_list", "listener_command",
+                "event_audience", "machine_hooks")
 VERSION = """
 #include <atomix/version.hpp>
 #if !ATOMIX_VERSION_AT_LEAST(0, 12, 0) || !ATOMIX_VERSION_AT_LEAST(0, 9, 99) || ATOMIX_VERSION_AT_LEAST(ATOMIX_VERSION_MAJOR + 1, 0, 0)

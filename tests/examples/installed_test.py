@@ -314,6 +314,7 @@ class Semaphore(semaphore_cases.Semaphore):
     @classmethod
     def setUpClass(cls):
         build("semaphore/all")
+        build("visits/all")
 
 
 class SemaphorePage(semaphore_cases.Page):

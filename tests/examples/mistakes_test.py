@@ -14,8 +14,10 @@ BUILD, CXX = (os.environ[f"ATOMIX_{n}"] for n in ("BUILD", "CXX"))
 # As for an installed package: compilers hide warnings in system headers.
 FLAGS = ("-std=c++23", "-D_GLIBCXX_CISO646", "-Wall", "-Wextra", "-isystem", os.path.join(BUILD, "include"))
 PRELUDE = """
+#include <atomix/leadership.hpp>
 #include <atomix/machine.hpp>
 #include <atomix/machine_registry.hpp>
+#include <atomix/of.hpp>
 #include <google/protobuf/wrappers.pb.h>
 #include <unordered_map>
 using namespace atomix::resources;
@@ -35,6 +37,8 @@ MISTAKES = {
     "pointer": ("std::map<int, int*> c; auto state() { return std::tie(c); }", "names a pointer"),
     "smart pointer": ("std::shared_ptr<int> c; auto state() { return std::tie(c); }", "names a pointer"),
     "double": ("std::map<int, std::vector<double>> c; auto state() { return std::tie(a, c); }", "floating-point"),
+    "duration": ("std::chrono::duration<double> c; auto state() { return std::tie(c); }", "floating-point"),
+    "variant": ("std::variant<int, std::array<int*, 2>> c; auto state() { return std::tie(c); }", "names a pointer"),
     "hash table": ("std::unordered_map<int, int> c; auto state() { return std::tie(c); }", "unordered container"),
     "nested hash table": ("std::map<int, std::unordered_map<int, int>> c; auto state() { return std::tie(a, c); }", "unordered container"),
     "class": ("struct point { int x; } c; auto state() { return std::tie(c); }", "a state() of its own"),
@@ -55,6 +59,19 @@ MISTAKES = {
     "returned text": ("using queries = op_list<Get>; absl::StatusOr<std::string> query(query_context&, const Get&) const;" + STATE,
                       "must return a Protobuf message"),
 }
+# A machine that is sound, and a statement that uses its handle `h` or the lock `l`.
+USED = "using queries = op_list<Get>; using events = op_list<Get>; void query(query_context&, const Get&) const;" + STATE
+PARAMETERS = ", ".join(f"[[maybe_unused]] {each}" for each in ("machine_registry& all", "atomix::of<mine>& h", "atomix::lock& l"))
+LEADS = "atomix::leadership{l, [](std::stop_token%s) { %s }};"
+MISUSES = {
+    "unlisted message": ("(void)h.call(google::protobuf::Int32Value{});", "either in 'commands' or in 'queries'"),
+    "unknown reply": ("(void)h.call(Get{});", "call<Reply>(question)"),
+    "reply that is no message": ("(void)h.call<int>(Get{});", "must name the message"),
+    "unlisted event": ("(void)h.on<Put>([](const Put&) {});", "the machine's 'events'"),
+    "listener of another event": ("(void)h.on<Get>([](const Put&) {});", "must take a 'const Event&'"),
+    "leader without a grant": (LEADS % ("", ""), "A leader's function takes"),
+    "leader with a status": (LEADS % (", const atomix::fenced_grant&", "return absl::OkStatus();"), "returns nothing"),
+}
 
 
 class Mistakes(unittest.TestCase):
@@ -65,21 +82,28 @@ class Mistakes(unittest.TestCase):
             file.write(PRELUDE)
         run(FAST_COMPILE, CXX, *FLAGS, "-x", "c++-header", cls.prelude, "-o", cls.prelude + ".gch")
 
-    def compile(self, members):
-        source = f"struct mine : base {{ {members} }};\nvoid use(machine_registry& all) {{ all.add<mine>(); }}\n"
+    def compile(self, members, statement="all.add<mine>();"):
+        source = f"struct mine : base {{ {members} }};\nvoid use({PARAMETERS}) {{ {statement} }}\n"
         return subprocess.run([FAST_COMPILE, CXX, *FLAGS, "-include", self.prelude, "-fsyntax-only", "-x", "c++", "-"],
                               input=source, capture_output=True, text=True, check=False)
+
+    def assert_one_error(self, said, words):
+        errors = [line for line in said.splitlines() if "error:" in line]
+        self.assertEqual(len(errors), 1, said)
+        self.assertIn(words, errors[0])
+        # Each step of an instantiation is one line, below which the compiler quotes the source.
+        steps = [line for line in said.splitlines() if not re.match(r" *\d* \|", line)]
+        self.assertLessEqual(len(steps), 12, said)
 
     def test_each_is_one_error_with_its_remedy(self):
         for name, (members, words) in MISTAKES.items():
             with self.subTest(name):
-                said = self.compile(members).stderr
-                errors = [line for line in said.splitlines() if "error:" in line]
-                self.assertEqual(len(errors), 1, said)
-                self.assertIn(words, errors[0])
-                # Each step of an instantiation is one line, below which the compiler quotes the source.
-                steps = [line for line in said.splitlines() if not re.match(r" *\d* \|", line)]
-                self.assertLessEqual(len(steps), 12, said)
+                self.assert_one_error(self.compile(members).stderr, words)
+
+    def test_so_is_each_wrong_call(self):
+        for name, (statement, words) in MISUSES.items():
+            with self.subTest(name):
+                self.assert_one_error(self.compile(USED, statement).stderr, words)
 
     def test_queries_events_and_hooks_may_be_left_out(self):
         for members in (STATE, "using queries = op_list<>; using events = op_list<>;" + STATE,

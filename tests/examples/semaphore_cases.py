@@ -196,6 +196,8 @@ class Semaphore(unittest.TestCase):
         folder, ann = Path(replicas.directory), self.client(replicas.servers)
         held = int(ann.ask("acquire held"))
         self.assertEqual(replicas.call("snapshot", "save", folder / "old.snapshot").returncode, 0)
+        watcher = self.enterContext(Process(SEMAPHORE, "watch", replicas.servers))
+        watcher.line_with("watching")
         load = Load(self.client(replicas.servers))
         load.start()
         try:
@@ -209,6 +211,10 @@ class Semaphore(unittest.TestCase):
             wait_until(lambda: replicas.call("leader", "transfer", name).returncode == 0, f"{name} leads")
             self.assertEqual(ann.usage("load")[0], load.done)
             self.assertNotIn("differs", replicas.log(name))
+        # The listener has gone through snapshots, restarts and a migration.
+        self.assertEqual(ann.ask(f"release {held}"), "ok")
+        freed = [watcher.line_with("freed ").split()[1] for _ in range(load.done + 2)]
+        self.assertEqual((freed[-1], len(set(freed))), (str(held), len(freed)))
         self.assertEqual(replicas.call("snapshot", "save", folder / "new.snapshot").returncode, 0)
         self.restore(folder)
         self.recover(replicas, load.done)
@@ -238,7 +244,11 @@ class Semaphore(unittest.TestCase):
         self.assertIn("Yg==", fetch(etcd, "/v3/kv/range", b'{"key": "YQ=="}'))
 
     def test_its_own_tests(self):
-        self.assertIn("[  PASSED  ] 2 tests.", run(os.path.join(BUILT, "semaphore_test"), folder=BUILT))
+        self.assertIn("[  PASSED  ] 3 tests.", run(os.path.join(BUILT, "semaphore_test"), folder=BUILT))
+
+    def test_the_smallest_example(self):
+        self.assertIn("[  PASSED  ] 1 test.", run(os.path.join(BUILT, "../visits/visits_test"), folder=BUILT))
+        self.assertIn("--etcd-listen", run(os.path.join(BUILT, "../visits/visits_server"), "--help"))
 
 
 class Page(unittest.TestCase):

@@ -44,6 +44,32 @@ struct release_0 {
   large_map<std::int64_t, entry> entries;
 };
 
+inline messages::Add adding(std::int64_t delta) {
+  messages::Add op;
+  op.set_delta(delta);
+  return op;
+}
+
+/// Returns its replies, and publishes each sum to its listeners.
+struct announcing {
+  static constexpr std::string_view type_name = "tally";
+  using commands = op_list<messages::Add>;
+  using queries = op_list<messages::Get>;
+  using events = op_list<messages::Changed, messages::Moved>;
+
+  absl::StatusOr<messages::Current> apply(commit_context& c, const messages::Add& op) {
+    if (op.delta() < 0 || op.delta() > 1000) return absl::OutOfRangeError("not in [0, 1000]");
+    messages::Changed event;
+    event.set_new_value(sum += op.delta());
+    c.publish(event);
+    return current(sum);
+  }
+  messages::Current query(query_context&, const messages::Get&) const { return current(sum); }
+  auto state() { return std::tie(sum); }
+
+  std::int64_t sum = 0;
+};
+
 /// Adds a command, a query and two fields, and refuses negative numbers.
 struct release_1 {
   static constexpr std::string_view type_name = "tally";

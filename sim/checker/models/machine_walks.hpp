@@ -25,6 +25,7 @@ class held_places final : public resources::state_walk {
     if (at == places_.end() || *at != value) places_.insert(at, value);
   }
   void bytes(std::string_view) override {}
+  [[nodiscard]] bool takes_fields() const override { return true; }
   [[nodiscard]] const std::vector<std::uint64_t>& places() const { return places_; }
 
  private:
@@ -50,6 +51,7 @@ class written_walk final : public resources::state_walk {
     append(exact_, "b", value.size(), ":", value);
     write(cat("\"", value, "\""));
   }
+  [[nodiscard]] bool takes_fields() const override { return true; }
   [[nodiscard]] const std::string& exact() const { return exact_; }
   [[nodiscard]] const std::string& text() const { return text_; }
 

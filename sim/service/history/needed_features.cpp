@@ -3,6 +3,8 @@
 
 #include "actors/rules/features.hpp"
 
+#include "resources/machine/listener_command.hpp"
+
 namespace atomix::sim {
 
 std::set<std::string> features_needed_by(
@@ -18,6 +20,8 @@ std::set<std::string> features_needed_by(
   std::set<std::string> needed;
   for (resources::type_version version = 0; version <= first; ++version)
     needed.insert(actors::feature_of_version(type, version));
+  if (!is_query && resources::listener_command::decode(operation))
+    needed.insert(actors::feature_of_listeners(type));
   return needed;
 }
 

@@ -6,6 +6,7 @@
 
 #include "resources/access/machine.hpp"
 #include "resources/handle/deletion_notice.hpp"
+#include "resources/machine/listener_command.hpp"
 #include "resources/machine/state_hash.hpp"
 
 #include "raft/core/configuration.hpp"
@@ -188,7 +189,12 @@ void reference_replay::carry_out(const log::Command& c) {
   auto& commands = sessions_[session].commands;
   if (c.sequence() != commands.size() + 1) return;
   commands.push_back({applied_, c.resource(), c.type(), c.operation(), absl::StatusCode::kOk, {}});
-  perform(session, c, commands.back());
+  const bool may_listen = features_ && features_->contains("listeners of " + c.type());
+  if (may_listen || !resources::listener_command::decode(c.operation()))
+    return perform(session, c, commands.back());
+  log::Command unknown = c;
+  unknown.set_operation(std::string{resources::listener_command::unknown});
+  perform(session, unknown, commands.back());
 }
 
 void reference_replay::perform(

@@ -36,4 +36,5 @@ if(example_libraft_FOUND)
 endif()
 add_subdirectory("${examples}/scheduler" scheduler EXCLUDE_FROM_ALL)
 add_subdirectory("${examples}/semaphore" semaphore EXCLUDE_FROM_ALL)
+add_subdirectory("${examples}/visits" visits EXCLUDE_FROM_ALL)
 set_target_properties(bank_test PROPERTIES EXCLUDE_FROM_ALL ON)  # `documented` has the same sources

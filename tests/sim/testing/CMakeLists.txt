@@ -19,6 +19,7 @@ atomix_test(
           campaign_test.cpp
           documented_test.cpp
           etcd_test.cpp
+          generic_handle_test.cpp
           hosting_test.cpp
           leading_test.cpp
           machine_test.cpp
