@@ -26,7 +26,8 @@ class admin_port {
   /// Listens at `replica_options::admin`. Returns the URL.
   [[nodiscard]] virtual absl::StatusOr<std::string> listen() = 0;
   /// Reports on the member from now on; before, it counts as starting. Call it once.
-  virtual void watch(status_source member) = 0;
+  /// Once `end` is ready, the member counts as dead, for that reason.
+  virtual void watch(status_source member, future<void> end) = 0;
 };
 
 /// Requires: the TLS files of `options` are loaded, and it has a log.

@@ -207,7 +207,7 @@ absl::StatusOr<replica> replica::start(const replica_options& options) {
   p->runtime->keep(p->actors);
   p->address = p->actors->listening_on().to_string();
   p->servers = servers_for_own_session(*setup, p->actors->listening_on());
-  if (p->admin != nullptr) p->admin->watch(p->source_of_status());
+  if (p->admin != nullptr) p->admin->watch(p->source_of_status(), p->over.get_future());
   return replica{std::move(p)};
 }
 

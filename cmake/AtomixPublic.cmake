@@ -85,6 +85,7 @@ set(ATOMIX_PUBLIC_HEADERS
     resources/local/local_port.hpp
     resources/machine/answer_limit.hpp
     resources/machine/contexts.hpp
+    resources/machine/declared_reply.hpp
     resources/machine/failed_commands.hpp
     resources/machine/holder.hpp
     resources/machine/hook_check.hpp

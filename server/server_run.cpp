@@ -134,7 +134,8 @@ int run_server(const server_settings& settings) {
   log.tell_manager("STATUS=Reading the log");
   member = replica::start(options);
   if (!member.ok()) return log.fatal(member.status());
-  admin.watch(std::bind_front(&replica::status, &*member));
+  const promise<void> never;  // the process ends with its member
+  admin.watch(std::bind_front(&replica::status, &*member), never.get_future());
   if (*etcd_port != nullptr) {
     (*etcd_port)->serve(*member);
     admin.add_metrics((*etcd_port)->metrics());

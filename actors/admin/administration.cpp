@@ -36,6 +36,8 @@ absl::StatusOr<T> if_ok(const absl::Status& outcome, T& value) {
 absl::Status administration::at_leader(const request& ask) const {
   if (options_.servers.empty())
     return absl::InvalidArgumentError("administration_options::servers is empty");
+  if (options_.timeout.count() <= 0)
+    return absl::InvalidArgumentError("administration_options::timeout must be positive");
   check_blocking_is_allowed();
   const auto attempt = [&] {
     const auto leader =

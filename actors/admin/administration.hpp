@@ -55,7 +55,7 @@ class administration {
   /// Sends nothing.
   explicit administration(administration_options options) : options_(std::move(options)) {}
 
-  /// The status of the leader, which lists all members.
+  /// The status of the leader, which lists all members. Only the other members can be `active`.
   [[nodiscard]] absl::StatusOr<member_status> status() const;
   /// Like `status`, but also fills `holders` with the resources that this caller may read.
   [[nodiscard]] absl::StatusOr<member_status> overview() const;
@@ -103,9 +103,9 @@ class administration {
   [[nodiscard]] absl::Status save_snapshot(const snapshot_receiver& take) const;
   /// Downloads a snapshot of one server that covers the log at least up to index `at_least`. The
   /// timeout applies to each part.
-  /// Errors: failed_precondition – the server has no such snapshot; data_loss – the snapshot is
-  ///         damaged, and the server replaces it: try again; those of `take`; internal – `take`
-  ///         threw.
+  /// Errors: deadline_exceeded – also if the server does not reach `at_least` in time;
+  ///         failed_precondition – it has no data; data_loss – the snapshot is damaged, and the
+  ///         server replaces it: try again; those of `take`; internal – `take` threw.
   [[nodiscard]] absl::Status save_snapshot_of(
       const std::string& server, std::uint64_t at_least, const snapshot_receiver& take) const;
   /// Makes one server take a snapshot now, and remove its older snapshot and the files of the log

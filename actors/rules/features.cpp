@@ -38,8 +38,9 @@ std::string feature_of_version(const std::string& type, resources::type_version 
   return absl::StrCat("version ", version, " of ", type);
 }
 
+// It sorts behind the type itself, so a member that lacks both is told of the type.
 std::string feature_of_listeners(const std::string& type) {
-  return "listeners of " + type;
+  return "typed events of " + type;
 }
 
 bool is_listener_feature(const std::string& feature) {

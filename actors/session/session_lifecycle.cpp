@@ -145,7 +145,7 @@ void session_lifecycle::on_closed(
     if (live_) end_calls(session_state::expired);
     return stop(session_state::closed);
   }
-  if (next == leader_link::outcome::refused && limits_waits_ && !live_)
+  if (next == leader_link::outcome::refused && !live_)
     mailbox_.take_unsent().fail(mailbox_.last_refusal());
 }
 

@@ -8,6 +8,7 @@
 
 #include "resources/handle/handle.hpp"
 #include "resources/handle/reply.hpp"
+#include "resources/machine/declared_reply.hpp"
 #include "resources/machine/listener_command.hpp"
 #include "resources/machine/versions.hpp"
 
@@ -24,40 +25,11 @@ namespace resources::detail {
 // The default for the reply of `of::call`.
 struct as_returned {};
 
-template <class Returned>
-struct reply_in {
-  using type = std::conditional_t<message<Returned>, Returned, void>;
-};
-template <class Reply>
-struct reply_in<absl::StatusOr<Reply>> {
-  using type = Reply;
-};
-
-template <class M, class Message>
-struct operation_facts {
-  static constexpr bool is_command = op_position<typename M::commands, Message>::found;
-  static constexpr bool is_query = op_position<queries_of<M>, Message>::found;
-
-  static auto find_returned() {
-    using std::declval;
-    if constexpr (is_command) {
-      return std::type_identity<decltype(declval<M&>().apply(
-          declval<commit_context&>(), declval<const Message&>()))>{};
-    } else if constexpr (is_query) {
-      return std::type_identity<decltype(declval<const M&>().query(
-          declval<query_context&>(), declval<const Message&>()))>{};
-    } else {
-      return std::type_identity<absl::Status>{};
-    }
-  }
-  using returned = std::remove_cvref_t<typename decltype(find_returned())::type>;
-};
-
 // The reply that `of::call` decodes. Does not compile if the call is a mistake.
 template <class M, class Message, class Named>
 struct checked_call {
   using facts = operation_facts<M, Message>;
-  using declared = typename reply_in<typename facts::returned>::type;
+  using declared = declared_reply<M, Message>;
   static constexpr bool is_named = !std::is_same_v<Named, as_returned>;
   using reply = std::conditional_t<is_named, Named, declared>;
 
@@ -100,17 +72,15 @@ class of : public handle {
   /// Sends a command or a query. Returns a future of the message that the machine's `apply` or
   /// `query` returns, or a `future<void>` if that returns none. If the machine answers with
   /// `c.reply`, name the message: `call<Reply>(operation)`.
-  /// Errors: those of the machine.
+  /// Errors: those of the machine; invalid_argument – a `string` field is not UTF-8.
   template <class Reply = resources::detail::as_returned, class Message>
   [[nodiscard]] auto call(const Message& operation) const {
     using checked = resources::detail::checked_call<M, Message, Reply>;
     // After a mistake nothing more is compiled, so the message stays short.
     if constexpr (!checked::is_sound) {
       return ready_future<void>(absl::OkStatus());
-    } else if constexpr (checked::facts::is_query) {
-      return query<M>(operation, {}, decode<typename checked::reply>);
     } else {
-      return command<M>(operation, decode<typename checked::reply>, rule_for<Message>());
+      return send<typename checked::reply, checked::facts::is_query>(operation);
     }
   }
 
@@ -139,6 +109,20 @@ class of : public handle {
   }
 
  private:
+  template <class Reply, bool IsQuery, class Message>
+  [[nodiscard]] future<Reply> send(const Message& operation) const {
+    using list = std::conditional_t<IsQuery, resources::queries_of<M>, typename M::commands>;
+    std::string bytes = resources::encode_op<list>(operation);
+    // Protobuf encodes such a message, but a server could not tell it from an unknown one.
+    if (!resources::decode_as<list, Message>(bytes)) {
+      return ready_future<Reply>(absl::InvalidArgumentError(
+          std::string{operation.GetTypeName()}
+          + " cannot be parsed. If a string field is not UTF-8, give it the type bytes."));
+    }
+    if constexpr (IsQuery) return query<Reply>(std::move(bytes), {}, decode<Reply>);
+    return command<Reply>(std::move(bytes), decode<Reply>, rule_for<Message>());
+  }
+
   template <class Reply>
   static result_t<Reply> decode(const absl::StatusOr<outcome>& reply) {
     if constexpr (std::is_void_v<Reply>) {

@@ -25,6 +25,7 @@
 
 #include <atomic>
 #include <mutex>
+#include <optional>
 #include <set>
 
 namespace atomix::server {
@@ -100,7 +101,9 @@ bool is_port_of_member(const net::address& admin, const replica_options& options
 
 struct admin_server::parts {
   replica_options options;
-  actors::status_source member;  // set before `is_running`
+  // These two are set before `is_running`.
+  actors::status_source member;
+  std::optional<future<void>> end;
   std::atomic<bool> is_running = false;
   net::address address;
   bool is_on_loopback = false;
@@ -114,7 +117,13 @@ struct admin_server::parts {
   background_health scraped_health{[this] { return ask_all(); }};
   std::unique_ptr<http::threaded_port> port;
 
+  [[nodiscard]] absl::Status check_alive() const {
+    if (!is_running || !end || !end->is_ready()) return absl::OkStatus();
+    return absl::UnavailableError(absl::StrCat("this member has stopped: ", end->get().message()));
+  }
+
   [[nodiscard]] absl::StatusOr<member_status> status(const status_scope& scope = {}) const {
+    if (absl::Status alive = check_alive(); !alive.ok()) return alive;
     if (!is_running) return absl::UnavailableError("this member is reading its data");
     return member(std::chrono::seconds{2}, scope);
   }
@@ -193,7 +202,9 @@ struct admin_server::parts {
     const bool is_probe = in.method() == "OPTIONS" && (path == "/livez" || path == "/readyz");
     if (in.method() != "GET" && in.method() != "HEAD" && !is_probe) return wrong_method();
     if (const std::string why = refusal_of(in, from); !why.empty()) return reply_text(403, why);
-    if (path == "/livez") return reply_text(200, "ok");
+    if (path == "/livez")
+      return check_alive().ok() ? reply_text(200, "ok")
+                                : reply_text(503, "this member has stopped");
     if (path == "/readyz")
       return std::bind_front(&parts::serve_readiness, this, in.parameter("verbose").has_value());
     if (path == "/metrics") return std::bind_front(&parts::serve_metrics, this);
@@ -215,8 +226,9 @@ admin_server::~admin_server() {
   parts_->port.reset();
 }
 
-void admin_server::watch(actors::status_source member) {
+void admin_server::watch(actors::status_source member, future<void> end) {
   parts_->member = std::move(member);
+  parts_->end = std::move(end);
   parts_->is_running = true;
 }
 
@@ -229,6 +241,7 @@ absl::StatusOr<std::string> admin_server::listen() {
   parts& p = *parts_;
   absl::string_view place = p.options.admin;
   const bool wants_tls = absl::ConsumePrefix(&place, "https://");
+  absl::ConsumePrefix(&place, "http://");
   absl::ConsumePrefix(&place, ":");
   const bool has_host = place.find_first_not_of("0123456789") != absl::string_view::npos;
   const auto address = net::parse_address(absl::StrCat(has_host ? "" : "127.0.0.1:", place));

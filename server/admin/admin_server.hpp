@@ -20,7 +20,7 @@ class admin_server final : public actors::admin_port {
   ~admin_server() override;
 
   [[nodiscard]] absl::StatusOr<std::string> listen() override;
-  void watch(actors::status_source member) override;
+  void watch(actors::status_source member, future<void> end) override;
   /// Appends the text that `source` returns to `/metrics`. Any thread may call `source`.
   void add_metrics(std::function<std::string()> source);
 

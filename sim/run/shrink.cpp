@@ -47,6 +47,8 @@ class shrinker {
 
   // A scenario that is small enough to read gets this many tries after its last gain.
   static constexpr std::size_t idle_tries_max = 150;
+  // One that is almost as small, with at most this size, gets a sixth of all tries.
+  static constexpr std::size_t almost_few = 20;
 
   // The steps that make all later tries cheaper come first.
   bool make_smaller() {
@@ -99,15 +101,22 @@ class shrinker {
   [[nodiscard]] std::uint64_t few_noises() const { return std::max(noises_, noises_max / 2); }
   [[nodiscard]] scenario& best() { return result_.smallest; }
   [[nodiscard]] bool over() const {
+    const std::size_t idle = result_.tries - last_gain_.tries;
     const bool gains_no_more =
-        has_few(result_.smallest) && result_.tries >= last_gain_.tries + idle_tries_max;
+        idle >= idle_tries_max
+        && (has_few(result_.smallest)
+            || (last_gain_.size <= almost_few && idle >= limits_.tries_max / 6));
     return gains_no_more || result_.tries >= limits_.tries_max
            || (limits_.out_of_time && limits_.out_of_time());
   }
 
+  // `look_elsewhere` passes through larger scenarios, which are no gain.
   void note_gain() {
-    if (size_of(best()) != last_gain_.size || best().time < last_gain_.time / 8 * 7)
-      last_gain_ = {result_.tries, size_of(best()), best().time};
+    const std::size_t size = size_of(best());
+    if (size > last_gain_.size && !has_few(best())) return;
+    if (size != last_gain_.size || best().time < last_gain_.time / 8 * 7)
+      last_gain_ = {result_.tries, size, best().time};
+    if (limits_.progress) limits_.progress(result_.smallest, result_.tries);
   }
 
   [[nodiscard]] bool same(const violation& v) const {
@@ -144,7 +153,6 @@ class shrinker {
     result_.found = std::move(found.front());
     result_.smallest = candidate;
     note_gain();
-    if (limits_.progress) limits_.progress(result_.smallest, result_.tries);
     return true;
   }
 

@@ -10,6 +10,7 @@
 
 #include "resources/host/machine_registry.hpp"
 #include "resources/host/typed_machine_host.hpp"
+#include "resources/machine/declared_reply.hpp"
 #include "resources/machine/listener_command.hpp"
 #include "resources/machine/machine.hpp"
 
@@ -105,6 +106,9 @@ class checked_machine_host final : public resources::typed_machine_host<M>, publ
   [[nodiscard]] std::unique_ptr<resources::machine_host> specification() const override {
     return plain_ ? plain_() : nullptr;
   }
+  [[nodiscard]] std::unique_ptr<resources::machine_host> fresh_host() const override {
+    return std::make_unique<plain_host>();
+  }
   [[nodiscard]] std::vector<std::string> empty_queries() const override {
     std::vector<std::string> all;
     all.reserve(queries::size);
@@ -145,6 +149,13 @@ class checked_machine_host final : public resources::typed_machine_host<M>, publ
     return text;
   }
 
+  // A returned reply has its type also if the machine refuses the operation.
+  template <class Operation>
+  static void note_declared_reply([[maybe_unused]] checker::model_answer& answer) {
+    using reply = resources::detail::declared_reply<M, Operation>;
+    if constexpr (requires { reply::descriptor(); }) answer.reply_type = reply::descriptor();
+  }
+
   static const google::protobuf::Descriptor* type_of_reply(
       plain_host& scratch, bool is_query, std::string_view operation) {
     checker::model_answer answer;
@@ -154,9 +165,11 @@ class checked_machine_host final : public resources::typed_machine_host<M>, publ
         scratch
             .machine());  // NOLINT(cppcoreguidelines-pro-type-const-cast): a host lends only a view
     const auto ask = [&](const auto& op) {
+      note_declared_reply<std::decay_t<decltype(op)>>(answer);
       resources::query_machine(machine, asking, op).IgnoreError();
     };
     const auto apply = [&](const auto& op) {
+      note_declared_reply<std::decay_t<decltype(op)>>(answer);
       resources::apply_to_machine(machine, applying, op).IgnoreError();
     };
     try {

@@ -120,12 +120,13 @@ TEST_F(type_upgrade, all_members_refuse_a_listener_until_all_of_them_take_it) {
   ASSERT_TRUE(wait_until([&] { return cluster.transfer_leadership("n3").ok(); }));
   EXPECT_TRUE(absl::IsInvalidArgument(listen()));
   ASSERT_TRUE(wait_until([&] { return cluster.transfer_leadership("n1").ok(); }));
-  await_lacking("listeners of tally", 1);
+  await_lacking("typed events of tally", 1);
   EXPECT_EQ(
       listen().message(),
-      "the cluster cannot use 'listeners of tally' yet: n3 must first run a program that has it");
+      "the cluster cannot use 'typed events of tally' yet: n3 must first run a program that has "
+      "it");
   run<tally::announcing>({2});
-  await_lacking("listeners of tally", 0);
+  await_lacking("typed events of tally", 0);
   log_of<std::int64_t> sums;
   const subscription heard = t.on<Changed>([&](const Changed& e) { sums.add(e.new_value()); });
   ASSERT_TRUE(await(heard.ready()).ok());

@@ -115,4 +115,5 @@ def main():
 
 
 if __name__ == "__main__":
+    signal.alarm(1000 if "-fsanitize" in os.environ.get("ATOMIX_LINK", "") else 100)  # campaigns are ten times as slow there
     sys.exit(main())

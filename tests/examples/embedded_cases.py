@@ -65,9 +65,16 @@ class Embedded(unittest.TestCase):
             with urllib.request.urlopen(f"http://127.0.0.1:{admin}{path}", timeout=PATIENCE) as answer:
                 return answer.read().decode()
 
-        def configuration(name, port):
+        def outcome_of(path):
+            try:
+                return fetch(path)
+            except OSError as error:
+                return str(error)
+
+        def configuration(name, port, place=None):
             path = folder / f"{name}.toml"
-            path.write_text(f'id = "{name}"\ncluster = "{name}=127.0.0.1:{port}"\ndata = "{folder / name}"\nadmin = {admin}\n', encoding="utf-8")
+            place = place or f'cluster = "{name}=127.0.0.1:{port}"\nadmin = "http://127.0.0.1:{admin}"'
+            path.write_text(f'id = "{name}"\ndata = "{folder / name}"\n{place}\n', encoding="utf-8")
             return path
 
         folder = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="atomix-test-")))
@@ -80,8 +87,31 @@ class Embedded(unittest.TestCase):
         self.assertIn("orders", fetch("/overview"))
         second = subprocess.run([self.program, configuration("second", other)], input="", capture_output=True, text=True, check=False)
         self.assertIn(f"cannot listen on 127.0.0.1:{admin}", second.stderr)
+        self.enterContext(Process(self.program, configuration("third", other, f'join = "127.0.0.1:{own}"\naddress = "127.0.0.1:{other}"')))
+        wait_until(lambda: "follower" in call("member", "list", "--connect", f"127.0.0.1:{own}").stdout, "a second voter")
+        both = f"127.0.0.1:{own},127.0.0.1:{other}"
+        wait_until(lambda: call("member", "remove", "first", "--connect", both).returncode == 0, "a removal")
+        wait_until(lambda: "503" in outcome_of("/livez"), "a removed member fails its probe")
         first.process.stdin.close()
-        self.assertEqual(first.process.wait(PATIENCE), 0)
+        first.process.wait(PATIENCE)
+
+    def test_a_call_fails_if_the_cluster_refuses_the_first_session(self):
+        def configuration(name, place):
+            files = f'tls-cert = "{folder}/{name}.crt"\ntls-key = "{folder}/{name}.key"\ntls-ca = "{folder}/ca.crt"\n'
+            (folder / f"{name}.toml").write_text(f'id = "{name}"\ndata = "{folder / name}"\n{place}\n{files}', encoding="utf-8")
+            return folder / f"{name}.toml"
+
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="atomix-test-")))
+        first, second = (f"127.0.0.1:{port}" for port in free_ports(2))
+        call("cert", "--cluster", f"n1={first},n2={second}", "--client", "root", "--dir", folder)
+        self.enterContext(Process(self.program, configuration("n1", f'cluster = "n1={first}"'))).line_with("leader is n1")
+        root = ("--tls-cert", folder / "root.crt", "--tls-key", folder / "root.key", "--tls-ca", folder / "ca.crt")
+        allowed = call("access", "allow", "root", "own", "--all", "--connect", first, *root)
+        self.assertEqual(allowed.returncode, 0, allowed.stderr)
+        refused = subprocess.run([self.program, configuration("n2", f'join = "{first}"\naddress = "{second}"')], input="order\n",
+                                 capture_output=True, text=True, timeout=PATIENCE, check=False)
+        self.assertEqual(refused.returncode, 1, refused.stderr)
+        self.assertIn("'n2'", refused.stderr.splitlines()[-1])
 
     def test_it_reads_every_option_of_a_server(self):
         options = set(re.findall(r"^  --([a-z-]+)", call("server", "--help").stdout, re.M)) - {"config", "print-config"}

@@ -62,6 +62,8 @@ const CHECK_WORDS = {
     'Each resource follows its specification after every entry of the log.'],
   'refusals change nothing': ['A resource refused a command, but changed its state.',
     'A client that gets a refusal may rely on the command having had no effect.'],
+  'snapshots keep the state': ['A resource behaves differently after its state was saved and loaded.',
+    'A replica that has loaded a snapshot gives the same answers and events as the others.'],
   'exception': ['The program under test threw an exception.', 'Programs handle every answer that they may get.'],
   'crash': ['The code under test crashed. The report ends one step before.', 'Programs do not crash, abort or exit.'],
   'endless loop': ['One step did not end. The report ends one step before.', 'Each step of a program returns, or waits with co_await.'],

@@ -189,7 +189,7 @@ void reference_replay::carry_out(const log::Command& c) {
   auto& commands = sessions_[session].commands;
   if (c.sequence() != commands.size() + 1) return;
   commands.push_back({applied_, c.resource(), c.type(), c.operation(), absl::StatusCode::kOk, {}});
-  const bool may_listen = features_ && features_->contains("listeners of " + c.type());
+  const bool may_listen = features_ && features_->contains("typed events of " + c.type());
   if (may_listen || !resources::listener_command::decode(c.operation()))
     return perform(session, c, commands.back());
   log::Command unknown = c;

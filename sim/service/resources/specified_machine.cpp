@@ -76,6 +76,7 @@ resources::batch_results specified_machine::run(
   auto results = machine_->run(work);
   if (before) check_refusal(asked.back(), results.replies.front(), *before);
   deadline_ = results.next_deadline;
+  if (of_user_ != nullptr) compare_reloaded(work, results);
   if (plain_ != nullptr) {
     compare(mark, command_of(asked), results, run_plain(work));
     if (!removes) compare_state(mark);
@@ -117,6 +118,10 @@ void specified_machine::check_refusal(
 specified_machine::done specified_machine::run_plain(const resources::batch& work) {
   resources::batch_results results = plain_->run(work);
   plain_deadline_ = results.next_deadline;
+  return done_by(std::move(results));
+}
+
+specified_machine::done specified_machine::done_by(resources::batch_results results) {
   done all;
   for (resources::task_reply& reply : results.replies)
     all.answer = specified_answer{reply.code, std::move(reply.result)};
@@ -220,6 +225,7 @@ bool specified_machine::is_undo(std::string_view operation) {
 resources::query_result specified_machine::query(
     session_id session, log_time now, std::string_view operation) {
   auto seen = machine_->query(session, now, operation);
+  compare_reloaded_query(session, now, operation, seen);
   compare_query(session, now, operation, "", seen);
   return seen;
 }

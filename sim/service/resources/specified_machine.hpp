@@ -2,6 +2,7 @@
 /// \file A machine and its specification, run side by side.
 #pragma once
 
+#include "sim/service/resources/reloaded_machine.hpp"
 #include "sim/service/resources/specification.hpp"
 #include "sim/service/resources/user_type.hpp"
 
@@ -19,6 +20,7 @@ namespace atomix::sim {
 
 inline constexpr const char* specification_check = "specification";
 inline constexpr const char* refusal_effect_check = "refusals change nothing";
+inline constexpr const char* reloading_check = "snapshots keep the state";
 
 /// Runs a state machine, and records where its specification differs: in answers, events, expiries,
 /// or the state that queries show. A user's machine has the specification that its test gives it,
@@ -72,8 +74,8 @@ class specified_machine {
     return specification_ != nullptr && specification_->has_grants();
   }
   [[nodiscard]] std::uint64_t state_hash() const { return machine_->state_hash(); }
-  /// Describes the first difference between the two, or the first command that a user's machine has
-  /// refused after a change of its state; empty if there is neither.
+  /// Describes the first difference between the two, the first command that a user's machine has
+  /// refused after a change of its state, or what a snapshot loses of it; empty if there is none.
   [[nodiscard]] const std::string& disagreement() const { return disagreement_; }
   /// The name of the check that `disagreement` violates.
   [[nodiscard]] const char* violated_check() const { return violated_check_; }
@@ -94,7 +96,15 @@ class specified_machine {
       const resources::task* asked,
       const resources::batch_results& seen,
       const done& wanted);
+  [[nodiscard]] static done done_by(resources::batch_results results);
   [[nodiscard]] done run_plain(const resources::batch& work);
+  // These two are defined in specified_machine_reloading.cpp.
+  void compare_reloaded(const resources::batch& work, const resources::batch_results& seen);
+  void compare_reloaded_query(
+      session_id session,
+      log_time now,
+      std::string_view operation,
+      const resources::query_result& seen);
   [[nodiscard]] std::string call_text(bool is_query, std::string_view operation) const;
   [[nodiscard]] std::string events_text(const std::vector<specified_event>& events) const;
   [[nodiscard]] std::pair<std::string, std::string> answer_texts(
@@ -126,6 +136,7 @@ class specified_machine {
   // At most one of these two is set.
   std::unique_ptr<resources::machine_host> plain_;
   std::unique_ptr<specification> specification_;
+  reloaded_machine reloaded_;  // only of a user's machine
   resources::type_version version_;
   std::optional<log_time> deadline_;
   std::optional<log_time> plain_deadline_;

@@ -26,6 +26,8 @@ class user_type {
 
   /// Returns a fresh host of the specification; null if the type has none.
   [[nodiscard]] virtual std::unique_ptr<resources::machine_host> specification() const = 0;
+  /// Returns a fresh host of the machine, which checks no invariants.
+  [[nodiscard]] virtual std::unique_ptr<resources::machine_host> fresh_host() const = 0;
   /// Returns each query of the type, without fields.
   [[nodiscard]] virtual std::vector<std::string> empty_queries() const = 0;
   [[nodiscard]] virtual std::string call_text(bool is_query, std::string_view operation) const = 0;

@@ -36,7 +36,8 @@ std::string line_of(const sim::call_bar& call) {
   const std::string argument = call.op.argument.is_nil() ? "" : " " + shortened(call.op.argument);
   const std::string text = absl::StrCat(
       call.caller, " ", call.object(), ": ", call.op.f, argument, " ", answer_text(call));
-  return absl::StrCat("  ", sim::show_time(call.began()), "  ", visible(text), "\n");
+  const std::string end = call.is_open() ? "" : ", at " + sim::show_time(call.ended());
+  return absl::StrCat("  ", sim::show_time(call.began()), "  ", visible(text), end, "\n");
 }
 
 }  // namespace

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "tests/resources/tally_versions.hpp"
+#include <google/protobuf/wrappers.pb.h>
 
 namespace atomix::tally::of_test {
 namespace {
@@ -41,6 +42,22 @@ TEST(of, decodes_the_named_reply_of_a_machine_that_answers_through_its_context) 
   const future<void> added = t.call(adding(5));
   EXPECT_TRUE(added.get().ok());
   EXPECT_EQ(t.call<messages::Current>(messages::Get{}).get().value().value(), 5);
+}
+
+struct notebook {
+  static constexpr std::string_view type_name = "notebook";
+  using commands = op_list<google::protobuf::StringValue>;
+  void apply(commit_context&, const google::protobuf::StringValue& op) { note = op; }
+  auto state() { return std::tie(note); }
+  google::protobuf::StringValue note;
+};
+
+TEST(of, names_text_that_is_not_utf8) {
+  local_replica replica{machine_registry{}.add<notebook>()};
+  google::protobuf::StringValue note;
+  note.set_value("a\xff");
+  const absl::Status refused = of<notebook>{replica.connect(), "n"}.call(note).get();
+  EXPECT_TRUE(refused.ToString().contains("not UTF-8")) << refused;
 }
 
 TEST(of, each_listener_gets_each_event_of_its_type_once) {

@@ -20,6 +20,28 @@ struct announces_too_early : announcing {
   }
 };
 
+struct forgets_its_double {
+  static constexpr std::string_view type_name = "tally";
+  using commands = op_list<messages::Add>;
+  using queries = op_list<messages::Get>;
+  void apply(commit_context&, const messages::Add&) { twice = 2 * ++count; }
+  [[nodiscard]] messages::Current query(query_context&, const messages::Get&) const {
+    return current(twice);
+  }
+  auto state() { return std::tie(count); }
+  void on_loaded() { twice = count; }
+
+  std::int64_t count = 0;
+  std::int64_t twice = 0;
+};
+
+TEST(reloading, shows_a_wrong_on_loaded_in_one_run_without_faults) {
+  const testing::result r = testing::check(
+      testing::linearizability_of<forgets_its_double>(),
+      {.runs = 1, .faults = "none", .shrink_runs = 0});
+  EXPECT_TRUE(r.text().contains("after a snapshot: Current {value: ")) << r;
+}
+
 template <class Machine>
 testing::result check_against_announcing() {
   return testing::check(
