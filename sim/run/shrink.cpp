@@ -47,8 +47,8 @@ class shrinker {
 
   // A scenario that is small enough to read gets this many tries after its last gain.
   static constexpr std::size_t idle_tries_max = 150;
-  // One that is almost as small, with at most this size, gets a sixth of all tries.
-  static constexpr std::size_t almost_few = 20;
+  // One with many replicas, but at most this many faults and calls, gets a fifth of all tries.
+  static constexpr std::size_t few_steps = 4;
 
   // The steps that make all later tries cheaper come first.
   bool make_smaller() {
@@ -93,9 +93,11 @@ class shrinker {
     }
   }
 
+  static std::size_t steps_of(const scenario& s) {
+    return s.faults.faults.size() + s.placed.size() + s.calls.size();
+  }
   static std::size_t size_of(const scenario& s) {
-    return s.settings->replicas + s.settings->clients + s.faults.faults.size() + s.placed.size()
-           + s.calls.size();
+    return s.settings->replicas + s.settings->clients + steps_of(s);
   }
 
   [[nodiscard]] std::uint64_t few_noises() const { return std::max(noises_, noises_max / 2); }
@@ -105,7 +107,7 @@ class shrinker {
     const bool gains_no_more =
         idle >= idle_tries_max
         && (has_few(result_.smallest)
-            || (last_gain_.size <= almost_few && idle >= limits_.tries_max / 6));
+            || (last_gain_.steps <= few_steps && idle >= limits_.tries_max / 5));
     return gains_no_more || result_.tries >= limits_.tries_max
            || (limits_.out_of_time && limits_.out_of_time());
   }
@@ -115,7 +117,7 @@ class shrinker {
     const std::size_t size = size_of(best());
     if (size > last_gain_.size && !has_few(best())) return;
     if (size != last_gain_.size || best().time < last_gain_.time / 8 * 7)
-      last_gain_ = {result_.tries, size, best().time};
+      last_gain_ = {result_.tries, size, steps_of(best()), best().time};
     if (limits_.progress) limits_.progress(result_.smallest, result_.tries);
   }
 
@@ -286,6 +288,7 @@ class shrinker {
   struct gain {
     std::size_t tries = 0;
     std::size_t size = 0;
+    std::size_t steps = 0;
     sim_time time = 0;
   };
 
@@ -294,7 +297,7 @@ class shrinker {
   std::uint64_t noises_ = 1;  ///< noise seeds to try for each step
   shrunk result_;
   const scenario& failing_;
-  gain last_gain_{0, size_of(failing_), failing_.time};
+  gain last_gain_{0, size_of(failing_), steps_of(failing_), failing_.time};
   prng rng_;  ///< picks the parts for `look_elsewhere`
 };
 

@@ -33,11 +33,32 @@ simulated::experiment with_deposits() {
   return e;
 }
 
+TEST(bug, a_member_that_is_left_out_of_the_state_shows_in_the_first_run) {
+  const auto r = simulated::check(with_deposits<forgetful>, {.runs = 1, .shrink_runs = 0});
+  ASSERT_FALSE(r.ok());
+  EXPECT_EQ(r.found->claim, "snapshots keep the state");
+}
+
+/// The member that it leaves out changes its state, but no answer.
+class silently_forgetful : public machine {
+ public:
+  using machine::apply;
+  void apply(commit_context& c, const proto::Deposit& op) {
+    machine::apply(c, op);
+    last_deposit_[op.account()] = ++deposits_;
+  }
+  auto state() { return std::tuple_cat(std::tie(last_deposit_), machine::state()); }
+
+ private:
+  std::map<std::string, std::int64_t> last_deposit_;
+  std::int64_t deposits_ = 0;
+};
+
 TEST(bug, a_member_that_is_left_out_of_the_state_shows_after_a_snapshot) {
   simulated::options how = seeds(20);
   how.nodes = 3;
   how.shrink_runs = 0;
-  const auto r = simulated::check(with_deposits<forgetful>, how);
+  const auto r = simulated::check(with_deposits<silently_forgetful>, how);
   ASSERT_FALSE(r.ok());
   for (const char* words :
        {"resource 'savings'", "field 1 of state(), key", "the snapshot of index"})
