@@ -12,6 +12,7 @@
 #include <algorithm>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace atomix::resources::detail {
@@ -52,9 +53,9 @@ bool merge_by_field(Message& message, const std::string& bytes) {
                                                   : access.MutableMessage(&message, field);
       if (!merge_by_field(*inner, std::string{found.length_delimited()})) return false;
     } else if (has_bytes && field->type() == FieldDescriptor::TYPE_STRING) {
-      const std::string text{found.length_delimited()};
-      field->is_repeated() ? access.AddString(&message, field, text)
-                           : access.SetString(&message, field, text);
+      std::string text{found.length_delimited()};
+      field->is_repeated() ? access.AddString(&message, field, std::move(text))
+                           : access.SetString(&message, field, std::move(text));
     } else {
       others.AddField(found);
     }
@@ -70,6 +71,7 @@ void walk_inner_messages(const Message& message, const FieldDescriptor* field, s
   const auto& access = *message.GetReflection();
   if (!field->is_repeated()) return walk_message(access.GetMessage(message, field), walk);
   std::vector<const Message*> all;
+  all.reserve(static_cast<std::size_t>(access.FieldSize(message, field)));
   for (int i = 0; i < access.FieldSize(message, field); ++i)
     all.push_back(&access.GetRepeatedMessage(message, field, i));
   if (field->is_map())

@@ -202,9 +202,8 @@ struct admin_server::parts {
     const bool is_probe = in.method() == "OPTIONS" && (path == "/livez" || path == "/readyz");
     if (in.method() != "GET" && in.method() != "HEAD" && !is_probe) return wrong_method();
     if (const std::string why = refusal_of(in, from); !why.empty()) return reply_text(403, why);
-    if (path == "/livez")
-      return check_alive().ok() ? reply_text(200, "ok")
-                                : reply_text(503, "this member has stopped");
+    if (path == "/livez" && !check_alive().ok()) return reply_text(503, "this member has stopped");
+    if (path == "/livez") return reply_text(200, "ok");
     if (path == "/readyz")
       return std::bind_front(&parts::serve_readiness, this, in.parameter("verbose").has_value());
     if (path == "/metrics") return std::bind_front(&parts::serve_metrics, this);

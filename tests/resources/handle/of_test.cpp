@@ -116,7 +116,7 @@ TEST(of, an_event_can_be_for_one_session_and_must_be_in_the_list) {
 
 batch_results run_at(machine_host& host, task_kind kind, std::string operation = {}) {
   const clock_mark at{index_t{1}, log_time{1}};
-  const task work{kind, at.index, session_id{7}, 1, shared_bytes{std::move(operation)}};
+  const resources::task work{kind, at.index, session_id{7}, 1, shared_bytes{std::move(operation)}};
   return host.run({std::make_shared<const std::vector<clock_mark>>(1, at), {work}});
 }
 
