@@ -104,6 +104,7 @@ set(ATOMIX_PUBLIC_HEADERS
     resources/state/frozen_map.hpp
     resources/state/large_map.hpp
     resources/state/lookup_cache.hpp
+    resources/state/parse_as_written.hpp
     resources/state/state.hpp
     resources/state/state_check.hpp
     resources/state/state_fields.hpp

@@ -34,10 +34,10 @@ std::string describe_rule(const resources::access::proto::Set& op) {
 std::string describe_access(std::string_view operation) {
   namespace proto = resources::access::proto;
   using commands = resources::access::machine::commands;
-  if (const auto op = resources::decode_as<commands, proto::Set>(operation))
+  if (const auto op = resources::decode_op_as<commands, proto::Set>(operation))
     return describe_rule(*op);
-  if (resources::decode_as<commands, proto::Clear>(operation)) return "removed all access rules";
-  const auto op = resources::decode_as<commands, proto::SetPassword>(operation);
+  if (resources::decode_op_as<commands, proto::Clear>(operation)) return "removed all access rules";
+  const auto op = resources::decode_op_as<commands, proto::SetPassword>(operation);
   if (!op) return {};
   return absl::StrCat(
       op->password().public_key().empty() ? "removed" : "set",
@@ -46,7 +46,7 @@ std::string describe_access(std::string_view operation) {
 }
 
 std::string describe_limits(std::string_view store, std::string_view operation) {
-  const auto op = resources::decode_as<store_commands, store_limits>(operation);
+  const auto op = resources::decode_op_as<store_commands, store_limits>(operation);
   if (!op) return {};
   const std::pair<const char*, std::uint64_t> limits[] = {
       {"quota_bytes", op->quota_bytes()},

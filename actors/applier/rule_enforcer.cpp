@@ -34,7 +34,7 @@ std::string sender_in(const query_order& q) {
   namespace bus = resources::bus;
   if (q.type != bus::machine::type_name) return {};
   const auto op =
-      resources::decode_as<bus::machine::queries, bus::proto::GetConsumers>(q.operation);
+      resources::decode_op_as<bus::machine::queries, bus::proto::GetConsumers>(q.operation);
   return op ? op->sender() : std::string{};
 }
 
@@ -95,7 +95,7 @@ absl::Status rule_enforcer::check_query(
 
 bool rule_enforcer::follow(std::string_view operation, index_t index) {
   namespace proto = resources::access::proto;
-  if (const auto op = resources::decode_as<rule_machine::commands, proto::Set>(operation)) {
+  if (const auto op = resources::decode_op_as<rule_machine::commands, proto::Set>(operation)) {
     const std::string& principal = resources::access::rule_in(*op).principal();
     rule_change made{index, std::nullopt, {}};
     if (rules_.are_on()) made = {index, principal, rules_.of(principal)};
@@ -103,7 +103,7 @@ bool rule_enforcer::follow(std::string_view operation, index_t index) {
     changes_.push_back(std::move(made));
     return true;
   }
-  const auto op = resources::decode_as<rule_machine::commands, proto::Clear>(operation);
+  const auto op = resources::decode_op_as<rule_machine::commands, proto::Clear>(operation);
   if (!op || !since_) return false;
   rule_change made{index, std::nullopt, rules_};
   if (resources::access::change(rules_, *op).value_or(false)) changes_.push_back(std::move(made));

@@ -104,13 +104,13 @@ access_guard::verdict access_guard::authorize(
   }
   if (c.type() != system_name) return verdict::allowed;
   namespace proto = resources::access::proto;
-  if (auto change = resources::decode_as<rule_commands, proto::Set>(c.operation())) {
+  if (auto change = resources::decode_op_as<rule_commands, proto::Set>(c.operation())) {
     change->set_by(signs ? from.principal : "");
     c.set_operation(resources::encode_op<rule_commands>(*change));
-  } else if (auto clear = resources::decode_as<rule_commands, proto::Clear>(c.operation())) {
+  } else if (auto clear = resources::decode_op_as<rule_commands, proto::Clear>(c.operation())) {
     clear->set_by(from.principal);
     c.set_operation(resources::encode_op<rule_commands>(*clear));
-  } else if (auto set = resources::decode_as<rule_commands, proto::SetPassword>(c.operation())) {
+  } else if (auto set = resources::decode_op_as<rule_commands, proto::SetPassword>(c.operation())) {
     set->set_by(from.principal);
     c.set_operation(resources::encode_op<rule_commands>(*set));
   } else {

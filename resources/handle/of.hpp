@@ -14,6 +14,7 @@
 
 #include <concepts>
 #include <memory>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -102,7 +103,7 @@ class of : public handle {
       const auto own = std::make_shared<Listener>(std::move(listener));
       return subscribe(
           {encode_listener<true>, encode_listener<false>}, [own](index_t, std::string_view bytes) {
-            if (const auto event = resources::decode_as<events, Event>(bytes)) (*own)(*event);
+            if (resources::is_encoded_as<events, Event>(bytes)) (*own)(decode_event<Event>(bytes));
           });
     }
     return {};
@@ -114,7 +115,7 @@ class of : public handle {
     using list = std::conditional_t<IsQuery, resources::queries_of<M>, typename M::commands>;
     std::string bytes = resources::encode_op<list>(operation);
     // Protobuf encodes such a message, but a server could not tell it from an unknown one.
-    if (!resources::decode_as<list, Message>(bytes)) {
+    if (!resources::decode_op_as<list, Message>(bytes)) {
       return ready_future<Reply>(absl::InvalidArgumentError(
           std::string{operation.GetTypeName()}
           + " cannot be parsed. If a string field is not UTF-8, give it the type bytes."));
@@ -130,6 +131,14 @@ class of : public handle {
     } else {
       return resources::parse_reply<Reply>(reply);
     }
+  }
+
+  // The client logs what a listener throws, and goes on.
+  template <class Event>
+  static Event decode_event(std::string_view bytes) {
+    auto event = resources::decode_as<resources::events_of<M>, Event>(bytes);
+    if (event) return *std::move(event);
+    throw std::runtime_error("an event " + std::string{Event{}.GetTypeName()} + " is malformed");
   }
 
   // A client that has lost a grant may still take back its own commands.

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "resources/handle/invoker.hpp"
+#include "resources/state/parse_as_written.hpp"
 
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
@@ -26,7 +27,7 @@ template <class Reply>
 [[nodiscard]] absl::StatusOr<Reply> parse_reply(const absl::StatusOr<outcome>& reply) {
   if (!reply.ok()) return reply.status();
   Reply message;
-  if (message.ParseFromString(reply->result)) return message;
+  if (parse_as_written(message, reply->result)) return message;
   // The command was applied: only its reply is lost.
   return unknown_outcome(
       absl::InternalError("The reply could not be read. The server may be of another version."));

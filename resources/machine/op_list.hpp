@@ -5,6 +5,8 @@
 /// the Protobuf message. A reply is the message alone: the client knows its type.
 #pragma once
 
+#include "resources/state/parse_as_written.hpp"
+
 #include <google/protobuf/io/coded_stream.h>
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 #include <google/protobuf/message_lite.h>
@@ -82,13 +84,29 @@ template <class... Messages, class Visitor>
   return (try_one(Messages{}) || ...);
 }
 
-/// Decodes a `Message` of `List`. Returns nothing if the bytes are another message or malformed.
+/// Whether `bytes` claim to be a `Message` of `List`.
 template <class List, class Message>
-[[nodiscard]] std::optional<Message> decode_as(std::string_view bytes) {
+[[nodiscard]] bool is_encoded_as(std::string_view bytes) {
   using position = op_position<List, Message>;
   static_assert(position::found, "this message is not in the machine's list");
-  if (bytes.empty() || static_cast<unsigned char>(bytes.front()) != position::value)
-    return std::nullopt;
+  return !bytes.empty() && static_cast<unsigned char>(bytes.front()) == position::value;
+}
+
+/// For handles: decodes an event exactly as the machine has published it, see `parse_as_written`.
+/// Returns nothing if the bytes are another message of `List`, or malformed.
+template <class List, class Message>
+[[nodiscard]] std::optional<Message> decode_as(std::string_view bytes) {
+  if (!is_encoded_as<List, Message>(bytes)) return std::nullopt;
+  Message message;
+  if (!parse_as_written(message, bytes.substr(1))) return std::nullopt;
+  return message;
+}
+
+/// For servers: decodes a client's command or query, as strictly as `decode_op`.
+/// Returns nothing if the bytes are another message of `List`, or malformed.
+template <class List, class Message>
+[[nodiscard]] std::optional<Message> decode_op_as(std::string_view bytes) {
+  if (!is_encoded_as<List, Message>(bytes)) return std::nullopt;
   Message message;
   if (!message.ParseFromArray(bytes.data() + 1, static_cast<int>(bytes.size() - 1)))
     return std::nullopt;

@@ -21,7 +21,7 @@ concept may_be_temporary = requires(const M& m, std::string_view operation) {
 /// Whether `operation` of `List` is a `Message` with the field `temporary` set.
 template <class List, class Message>
 [[nodiscard]] bool is_temporary_call(std::string_view operation) {
-  const auto decoded = decode_as<List, Message>(operation);
+  const auto decoded = decode_op_as<List, Message>(operation);
   return decoded && decoded->temporary();
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Protobuf messages as members of a state. A message is saved and compared in its encoding.
+#include "resources/state/parse_as_written.hpp"
 #include "resources/state/state.hpp"
 
 #include <google/protobuf/descriptor.h>
@@ -7,12 +8,10 @@
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 #include <google/protobuf/message.h>
 #include <google/protobuf/reflection.h>
-#include <google/protobuf/unknown_field_set.h>
 
 #include <algorithm>
 #include <memory>
 #include <string>
-#include <utility>
 #include <vector>
 
 namespace atomix::resources::detail {
@@ -20,8 +19,6 @@ namespace {
 
 using google::protobuf::FieldDescriptor;
 using google::protobuf::Message;
-using google::protobuf::UnknownField;
-using google::protobuf::UnknownFieldSet;
 
 // The entries of each map are in the order of their keys.
 std::string encoding_of(const Message& message) {
@@ -36,36 +33,6 @@ std::string encoding_of(const Message& message) {
 }
 
 // NOLINTBEGIN(misc-no-recursion): messages nest.
-
-// Protobuf writes text that is not UTF-8, and any depth of nesting, but does not parse either. A
-// snapshot must load whatever a machine has stored, so this sets texts and inner messages itself.
-bool merge_by_field(Message& message, const std::string& bytes) {
-  UnknownFieldSet fields;
-  if (!fields.ParseFromString(bytes)) return false;
-  const auto& access = *message.GetReflection();
-  UnknownFieldSet others;
-  for (int i = 0; i < fields.field_count(); ++i) {
-    const UnknownField& found = fields.field(i);
-    const FieldDescriptor* const field = message.GetDescriptor()->FindFieldByNumber(found.number());
-    const bool has_bytes = field != nullptr && found.type() == UnknownField::TYPE_LENGTH_DELIMITED;
-    if (has_bytes && field->type() == FieldDescriptor::TYPE_MESSAGE) {
-      Message* const inner = field->is_repeated() ? access.AddMessage(&message, field)
-                                                  : access.MutableMessage(&message, field);
-      if (!merge_by_field(*inner, std::string{found.length_delimited()})) return false;
-    } else if (has_bytes && field->type() == FieldDescriptor::TYPE_STRING) {
-      std::string text{found.length_delimited()};
-      field->is_repeated() ? access.AddString(&message, field, std::move(text))
-                           : access.SetString(&message, field, std::move(text));
-    } else {
-      others.AddField(found);
-    }
-  }
-  std::string rest;
-  others.SerializeToString(&rest);
-  google::protobuf::io::ArrayInputStream stream{rest.data(), static_cast<int>(rest.size())};
-  google::protobuf::io::CodedInputStream in{&stream};
-  return message.MergePartialFromCodedStream(&in);
-}
 
 void walk_inner_messages(const Message& message, const FieldDescriptor* field, state_walk& walk) {
   const auto& access = *message.GetReflection();
@@ -122,10 +89,7 @@ void walk_message(const Message& message, state_walk& walk) {
 // NOLINTEND(misc-no-recursion)
 
 void load_message(Message& message, state_reader& from) {
-  const std::string bytes{from.bytes()};
-  if (message.ParsePartialFromString(bytes)) return;
-  message.Clear();
-  if (!merge_by_field(message, bytes)) from.fail();
+  if (!parse_as_written(message, from.bytes())) from.fail();
 }
 
 }  // namespace atomix::resources::detail

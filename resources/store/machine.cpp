@@ -129,7 +129,7 @@ void machine::remove(commit_context& c, const record& entry) {
 }
 
 std::optional<std::string> machine::without_data(std::string_view operation) {
-  const auto txn = decode_as<commands, proto::Txn>(operation);
+  const auto txn = decode_op_as<commands, proto::Txn>(operation);
   if (!txn) return std::nullopt;
   bool puts = false;
   for_each_step(*txn, [&puts](const proto::Step& step) { puts = puts || step.has_request_put(); });

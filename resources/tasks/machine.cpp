@@ -202,7 +202,7 @@ void machine::end(commit_context& c, all_tasks::iterator which, const proto::End
 }
 
 std::optional<std::string> machine::without_data(std::string_view operation) {
-  auto finish = decode_as<commands, proto::Finish>(operation);
+  auto finish = decode_op_as<commands, proto::Finish>(operation);
   if (!finish || finish->reason().empty()) return std::nullopt;
   finish->clear_reason();
   return encode_op<commands>(*finish);

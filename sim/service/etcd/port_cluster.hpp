@@ -30,10 +30,10 @@ struct store_exchange {
     constexpr bool is_query = is_same_v<Operation, kv::Scan> || is_same_v<Operation, kv::Changes>
                               || is_same_v<Operation, kv::GetUsage>;
     if constexpr (is_query || is_same_v<Operation, kv::Txn>) {
-      if (level) return resources::decode_as<operations::queries, Operation>(operation);
+      if (level) return resources::decode_op_as<operations::queries, Operation>(operation);
     }
     if constexpr (!is_query) {
-      if (!level) return resources::decode_as<operations::commands, Operation>(operation);
+      if (!level) return resources::decode_op_as<operations::commands, Operation>(operation);
     }
     return std::nullopt;
   }

@@ -41,8 +41,8 @@ void reference_replay::change_rules(resource& r, const reference_command& c) {
   using commands = resources::access::machine::commands;
   run(r);
   if (c.code != absl::StatusCode::kOk) return;
-  if (resources::decode_as<commands, proto::Clear>(c.operation)) return rules_.clear(applied_);
-  const auto op = resources::decode_as<commands, proto::Set>(c.operation);
+  if (resources::decode_op_as<commands, proto::Clear>(c.operation)) return rules_.clear(applied_);
+  const auto op = resources::decode_op_as<commands, proto::Set>(c.operation);
   if (!op) return;
   const proto::Rule& rule = op->has_rule() ? op->rule() : op->exact_rule();
   rules_.set(

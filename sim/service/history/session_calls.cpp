@@ -24,7 +24,7 @@ using queue_element = std::pair<std::string, std::string>;  // the queue's name,
 template <class Command>
 std::optional<Command> queue_command_in(const recorded_call& call) {
   if (call.is_query || call.resource.type != queue_machine::type_name) return std::nullopt;
-  return resources::decode_as<queue_machine::commands, Command>(call.operation);
+  return resources::decode_op_as<queue_machine::commands, Command>(call.operation);
 }
 
 template <class Command, class Reply>

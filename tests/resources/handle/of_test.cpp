@@ -60,6 +60,33 @@ TEST(of, names_text_that_is_not_utf8) {
   EXPECT_TRUE(refused.ToString().contains("not UTF-8")) << refused;
 }
 
+// Cuts a note after its first byte, which may be a part of a character.
+struct abbreviator {
+  using text = google::protobuf::StringValue;
+  static constexpr std::string_view type_name = "abbreviator";
+  using commands = op_list<text>;
+  using events = op_list<text>;
+  text apply(commit_context& c, const text& op) {
+    last.set_value(op.value().substr(0, 1));
+    c.publish(last);
+    return last;
+  }
+  auto state() { return std::tie(last); }
+  text last;
+};
+
+TEST(of, delivers_replies_and_events_whose_text_is_not_utf8) {
+  local_replica replica{machine_registry{}.add<abbreviator>()};
+  const of<abbreviator> notes{replica.connect(), "n"};
+  std::vector<std::string> heard;
+  const subscription listening = notes.on<abbreviator::text>(
+      [&heard](const abbreviator::text& event) { heard.push_back(event.value()); });
+  abbreviator::text note;
+  note.set_value("\u00e9");
+  EXPECT_EQ(notes.call(note).get().value().value(), "\xc3");
+  EXPECT_EQ(heard, std::vector<std::string>{"\xc3"});
+}
+
 TEST(of, each_listener_gets_each_event_of_its_type_once) {
   local_replica replica{machine_registry{}.add<announcing>()};
   const of<announcing> ann{replica.connect(), "t"};

@@ -148,7 +148,8 @@ class contended_election final : public election_calls {
   }
 
   void on_reply(std::string_view command, const outcome& reply) {
-    if (resources::decode_as<resources::election::machine::commands, election_proto::Run>(command))
+    if (resources::decode_op_as<resources::election::machine::commands, election_proto::Run>(
+            command))
       granted_ = std::max(granted_, index_t{parsed<election_proto::Entered>(reply.result).epoch()});
   }
 

@@ -33,7 +33,7 @@ std::string taken_at_once(const queue_proto::Taken& reply) {
 }
 
 std::unique_ptr<any_message> acceptance(std::string_view command, const std::string& reply) {
-  if (!resources::decode_as<resources::queue::machine::commands, queue_proto::Accept>(command))
+  if (!resources::decode_op_as<resources::queue::machine::commands, queue_proto::Accept>(command))
     return nullptr;
   return std::make_unique<queue_proto::Accepted>(parsed<queue_proto::Accepted>(reply));
 }

@@ -47,7 +47,7 @@ class queue_specification final : public specification_with_listeners<
       bool is_query, std::string_view operation, std::string_view answer) const override {
     if (describe_call(is_query, operation).f != "dequeue")
       return specification_with_listeners::describe_answer(is_query, operation, answer);
-    if (resources::decode_as<queue_machine::commands, queue_proto::Accept>(operation)) {
+    if (resources::decode_op_as<queue_machine::commands, queue_proto::Accept>(operation)) {
       const auto got = parsed<queue_proto::Accepted>(answer);
       if (!got.has_value()) return {checker::certainty::failed, {}};
       return {checker::certainty::ok, edn_value(got)};

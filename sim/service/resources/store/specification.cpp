@@ -22,10 +22,10 @@ class store_specification final
   specified_answer command(session_id from, std::string_view operation) override {
     using commands = resources::store::machine::commands;
     const bool is_import =
-        resources::decode_as<commands, store_proto::Import>(operation).has_value();
+        resources::decode_op_as<commands, store_proto::Import>(operation).has_value();
     if (is_import && version() < 2) return refused(code::kInvalidArgument);
     if (copy_.is_unfinished && !is_import
-        && !resources::decode_as<commands, store_proto::Configure>(operation))
+        && !resources::decode_op_as<commands, store_proto::Configure>(operation))
       return refused(code::kFailedPrecondition);
     return specification_of::command(from, operation);
   }
@@ -65,12 +65,12 @@ class store_specification final
   // had no events in its range.
   [[nodiscard]] bool also_allows(std::string_view query, const std::string& result) const override {
     using queries = resources::store::machine::queries;
-    if (const auto m = resources::decode_as<queries, store_proto::Scan>(query)) {
+    if (const auto m = resources::decode_op_as<queries, store_proto::Scan>(query)) {
       store_proto::Scanned seen;
       return seen.ParseFromString(result) && seen.next() > m->key()
              && ask(*m, seen.next()).result == result;
     }
-    const auto m = resources::decode_as<queries, store_proto::Changes>(query);
+    const auto m = resources::decode_op_as<queries, store_proto::Changes>(query);
     store_proto::Changed seen;
     if (m && !m->waits() && keys_.imported != 0 && start_of(*m).first <= keys_.imported)
       return false;
