@@ -55,7 +55,6 @@ running_program::running_program(
 running_program::~running_program() {
   kill();
   destroy_tasks();
-  line_printer::of(system_).print_to(nullptr);
 }
 
 task<> running_program::run_main() {
@@ -283,6 +282,7 @@ void running_program::close_session() {
   calls_->after(time_to_close, [this] { end(); });
   if (setup_.session == nullptr) return end_once_sent();
   setup_.session->finish_work({});
+  if (setup_.on_close) setup_.on_close();
   setup_.session->close([this] { end_once_sent(); });
 }
 
@@ -305,7 +305,9 @@ void running_program::mute() {
 }
 
 void running_program::kill() {
+  if (std::exchange(is_killed_, true)) return;
   mute();
+  line_printer::of(system_).print_to(nullptr);
   channels_->detach();
   sockets_.detach();
 }

@@ -45,10 +45,12 @@ struct program_setup {
   net::datagram_transport* datagrams = nullptr;  ///< required; outlives the program's last call
   raft::file_system* blocking_files = nullptr;   ///< null: those of the world
   std::unique_ptr<loop_alarm> alarm = {};        ///< null: `make_actor_alarm`
+  /// Called when the program's workers and leaders were stopped, just before its session closes.
+  std::function<void()> on_close = nullptr;
 };
 
-/// Used on the actors' thread. Requires: destroyed when no actor runs any more, before the actor
-/// system, and with `muted_callbacks`.
+/// Used on the actors' thread. Requires: destroyed when no actor runs any more, and with
+/// `muted_callbacks`; killed or destroyed before the actor system.
 class running_program final : public context {
  public:
   running_program(
@@ -89,6 +91,11 @@ class running_program final : public context {
     return sockets_.open(address);
   }
   [[nodiscard]] caf::actor_system& actor_system() override { return system_; }
+  std::function<void()> at_timeout(
+      std::chrono::nanoseconds duration, std::function<void()> act) override;
+  std::function<void()> at_time(
+      std::chrono::nanoseconds duration, std::function<void()> act) override;
+  std::function<void()> spawn_revocable(task<> work) override;
 
   /// Ends the program in an orderly way, wherever it waits. Only the first result counts.
   void finish(const absl::Status& result);
@@ -105,11 +112,6 @@ class running_program final : public context {
     bool is_revoked = false;
   };
 
-  std::function<void()> at_timeout(
-      std::chrono::nanoseconds duration, std::function<void()> act) override;
-  std::function<void()> at_time(
-      std::chrono::nanoseconds duration, std::function<void()> act) override;
-  std::function<void()> spawn_revocable(task<> work) override;
   [[nodiscard]] std::function<void()> cancellation_of(const scheduled_calls::ticket& which) const;
   [[nodiscard]] task<> run_main();
   std::uint64_t add_task(task<> work);
@@ -143,6 +145,7 @@ class running_program final : public context {
   bool has_blocking_directory_ = false;
   bool has_result_ = false;
   bool is_dead_ = false;
+  bool is_killed_ = false;  // it uses neither the actor system nor the network any more
   std::uint64_t task_count_ = 0;
   std::map<std::uint64_t, spawned_task> tasks_;  // by number
 };
