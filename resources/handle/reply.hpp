@@ -4,7 +4,7 @@
 #pragma once
 
 #include "resources/handle/invoker.hpp"
-#include "resources/state/parse_as_written.hpp"
+#include "resources/machine/op_list.hpp"
 
 #include <absl/status/status.h>
 #include <absl/status/statusor.h>
