@@ -34,7 +34,10 @@ absl::Status element_return::begin_removal() {
   return absl::OkStatus();
 }
 
+// A result is also decoded for a coroutine that is gone. That is no reason to close before the
+// element is back.
 void element_return::settle() {
+  if (has_started_ && !returned().is_ready()) return;
   std::shared_ptr<void> ended;  // the close may begin, so it is destroyed outside the lock
   const std::lock_guard lock{mutex_};
   close_delay_.swap(ended);
@@ -42,6 +45,7 @@ void element_return::settle() {
 
 void element_return::start(const std::string& element) {
   if (has_started_.exchange(true)) return;
+  begin_removal().IgnoreError();  // the result may have been decoded before it was dropped
   proto::GiveBack op;
   op.set_place(place_);
   op.set_value(element);

@@ -10,6 +10,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "tests/resources/handle_fixture.hpp"
@@ -31,12 +32,39 @@ class session_before_version_1 final : public resources::forwarding_invoker {
       completion done,
       const withdrawal& how) override {
     using commands = resources::queue::machine::commands;
-    if (auto take = resources::decode_as<commands, resources::queue::proto::Take>(operation)) {
+    if (auto take = resources::decode_op_as<commands, resources::queue::proto::Take>(operation)) {
       take->set_accepts(false);
       operation = resources::encode_op<commands>(*take);
     }
     inner()->withdrawable_command(resource, std::move(operation), std::move(done), how);
   }
+};
+
+/// Holds back the command that returns an element, and shows whether a close would wait.
+class session_without_room final : public resources::forwarding_invoker {
+ public:
+  using forwarding_invoker::forwarding_invoker;
+
+  void withdrawable_command(
+      const resource_name& resource,
+      std::string operation,
+      completion done,
+      const withdrawal& how) override {
+    using commands = resources::queue::machine::commands;
+    if (!resources::is_encoded_as<commands, resources::queue::proto::GiveBack>(operation))
+      return inner()->withdrawable_command(resource, std::move(operation), std::move(done), how);
+    held_back_ = [=, this] {
+      inner()->command(resource, operation, done);
+    };
+  }
+  absl::StatusOr<std::shared_ptr<void>> delay_close() override { return delay_; }
+
+  [[nodiscard]] bool delays_close() const { return delay_.use_count() > 1; }
+  void make_room() { std::exchange(held_back_, nullptr)(); }
+
+ private:
+  std::shared_ptr<void> delay_ = std::make_shared<int>();
+  std::function<void()> held_back_;
 };
 
 struct queue_handle : handle_fixture {
@@ -68,6 +96,18 @@ TEST_F(queue_handle, gives_elements_in_the_order_in_which_they_came) {
   EXPECT_EQ(ok(here.poll()), std::nullopt);
   EXPECT_EQ(ok(here.peek()), std::nullopt);
   EXPECT_TRUE(ok(here.is_empty()));
+}
+
+// `co_await` and `context::within` watch a future in this way, which decodes its result.
+TEST_F(queue_handle, a_close_waits_for_an_element_that_was_decoded_but_not_read) {
+  const auto session = std::make_shared<session_without_room>(mine);
+  const queue<int> watched{session, "q"};
+  fill({7});
+  resources::when_readable(watched.poll(), [] {});
+  EXPECT_TRUE(session->delays_close());
+  session->make_room();
+  EXPECT_FALSE(session->delays_close());
+  EXPECT_EQ(ok(there.peek()), maybe{7});
 }
 
 TEST_F(queue_handle, lets_clients_wait_in_order) {
