@@ -23,15 +23,15 @@ struct paid_in {
 
 testing::task<> deposit(testing::client& c, std::shared_ptr<paid_in> sum) {
   const auto savings = c.get<bank::handle>("savings");
-  const auto done = co_await savings.deposit(accounts[c.chance().below(3)], 100);
+  const auto done = co_await savings.deposit(accounts[c.random().below(3)], 100);
   if (done.ok()) sum->sure += 100;
   if (atomix::certainty_of(done.status()) == atomix::certainty::unknown) sum->perhaps += 100;
 }
 
 testing::task<> transfer(testing::client& c) {
   const auto savings = c.get<bank::handle>("savings");
-  const std::uint64_t from = c.chance().below(3);
-  const auto cents = static_cast<std::int64_t>(c.chance().between(1, 100));
+  const std::uint64_t from = c.random().below(3);
+  const auto cents = static_cast<std::int64_t>(c.random().between(1, 100));
   // Whether there is enough is for the machine to say.
   (void)co_await savings.transfer(accounts[from], accounts[(from + 1) % 3], cents);
 }
@@ -143,7 +143,7 @@ TEST(bank, is_linearizable_for_rapidcheck) {
 testing::task<> pay_until_it_works(testing::client& c, std::shared_ptr<paid_in> sum) {
   for (bool paid = false; !paid;) {
     paid = (co_await c.get<bank::handle>("savings").deposit("alice", 1)).ok();
-    if (!paid) (void)co_await c.pass(std::chrono::milliseconds{200});
+    if (!paid) (void)co_await c.after(std::chrono::milliseconds{200});
   }
   ++sum->sure;
 }

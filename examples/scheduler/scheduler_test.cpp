@@ -49,7 +49,7 @@ auto totals_never_shrink() {
 atomix::task<absl::Status> planning_goes_on(testing::client& c) {
   const auto next_job = c.get<atomix::counter>("next job");
   const auto before = co_await next_job.get();
-  (co_await c.pass(std::chrono::seconds{1})).IgnoreError();
+  (co_await c.after(std::chrono::seconds{1})).IgnoreError();
   const auto after = co_await next_job.get();
   const bool has_grown = before.ok() && after.ok() && *after > *before;
   co_return has_grown ? absl::OkStatus() : absl::UnavailableError("no job is planned");

@@ -151,6 +151,7 @@ void real_clients::end() {
     events_.read();
     book_.close();
     found_ = findings_.all();
+    workload_->kill_contexts();
     thread_local std::optional<muted_callbacks> until_its_end;
     if (is_users_) until_its_end.emplace();
   });
@@ -181,6 +182,13 @@ net::transport& real_clients::route_of(std::size_t client, net::transport& tcp) 
   return *(known = made.get());
 }
 
+void real_clients::on_host(std::size_t client, const host_work& work) {
+  runtime_->call([&](caf::actor_system& system, actors::world outside) {
+    outside.network = &route_of(client, *outside.network);
+    work(system, outside);
+  });
+}
+
 std::shared_ptr<actors::session> real_clients::open_session(std::size_t client) {
   actors::session_options options;
   options.servers = servers_;
@@ -193,8 +201,7 @@ std::shared_ptr<actors::session> real_clients::open_session(std::size_t client) 
   options.reopen = reopens_sessions(client);
   options.has_one_thread = true;  // programs and checks are not thread-safe
   std::shared_ptr<actors::session> opened;
-  runtime_->call([&](caf::actor_system& system, actors::world outside) {
-    outside.network = &route_of(client, *outside.network);
+  on_host(client, [&](caf::actor_system& system, const actors::world& outside) {
     opened = actors::start_session(system, outside, options);
   });
   return opened;

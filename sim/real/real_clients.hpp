@@ -86,6 +86,7 @@ class real_clients final : public sim::client_hosts {
   [[nodiscard]] bool clocks_trusted() const { return longest_stall() < stall_max; }
 
   [[nodiscard]] std::size_t clients() const override { return names_.size(); }
+  void on_host(std::size_t client, const host_work& work) override;
   [[nodiscard]] std::shared_ptr<actors::session> open_session(std::size_t client) override;
   [[nodiscard]] bool reopens_sessions(std::size_t client) const override {
     return is_users_ || client % 2 == 1;

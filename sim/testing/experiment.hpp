@@ -38,7 +38,7 @@ struct log_line {
 class experiment {
  public:
   /// A client's program, which is called repeatedly at random moments, one call at a time. It must
-  /// take all randomness from `client::chance`. A call is skipped while the previous one still
+  /// take all randomness from `client::random`. A call is skipped while the previous one still
   /// runs, so a program may also loop until `client::stopping`.
   using body = std::function<task<>(client&)>;
   /// A `body` with callbacks: it calls `done` once when it ends.

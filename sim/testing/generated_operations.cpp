@@ -191,8 +191,8 @@ class operation_program {
 
   task<> run(client& c) {
     if (recipe_.takes_listeners) listen_sometimes(c);
-    for (std::uint64_t calls = c.chance().between(1, 4); calls > 0; --calls)
-      co_await call(c, recipe_.operations[c.chance().below(recipe_.operations.size())]);
+    for (std::uint64_t calls = c.random().between(1, 4); calls > 0; --calls)
+      co_await call(c, recipe_.operations[c.random().below(recipe_.operations.size())]);
   }
 
  private:
@@ -203,8 +203,8 @@ class operation_program {
 
   // Only events that have a listener are compared with those of a specification.
   void listen_sometimes(client& c) const {
-    if (callers_.contains(c.number()) && !c.chance().chance(1, 8)) return;
-    const resources::listener_command command{.adds = c.chance().chance(3, 4), .listener = 1};
+    if (callers_.contains(c.number()) && !c.random().chance(1, 8)) return;
+    const resources::listener_command command{.adds = c.random().chance(3, 4), .listener = 1};
     c.session()->command({tested_name, recipe_.type}, command.encode(), resources::ignore_reply);
   }
 
@@ -232,15 +232,15 @@ class operation_program {
 
   task<> call(client& c, const operation_recipe& kind) {
     const caller& by = caller_of(c);
-    const std::unique_ptr<Message> operation = kind.generate(c.chance().next());
+    const std::unique_ptr<Message> operation = kind.generate(c.random().next());
     if (kind.is_derived && checker::place_meant(*operation) != 0)
-      checker::mean_place(*operation, recent_.at(c.chance().below(recent_.size())));
+      checker::mean_place(*operation, recent_.at(c.random().below(recent_.size())));
     const future<void> answer = send(by, kind, *operation);
-    if (c.chance().chance(1, 100)) c.end_session();
+    if (c.random().chance(1, 100)) c.end_session();
     // A call may wait for another one that never comes, so end the session after a while.
-    c.pass(std::chrono::seconds{10}).then([&c, answer](const absl::Status&) {
-      if (!answer.is_ready()) c.end_session();
-    });
+    c.call_after(std::chrono::seconds{10}, [&c, answer] {
+       if (!answer.is_ready()) c.end_session();
+     }).detach();
     const absl::Status told = co_await answer;
     const sent_operations sent = by.session->take_sent();
     for (const auto& each : sent) {

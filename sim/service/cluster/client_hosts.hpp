@@ -7,6 +7,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -20,6 +21,9 @@ class client_hosts {
   virtual ~client_hosts() = default;
 
   [[nodiscard]] virtual std::size_t clients() const = 0;
+  using host_work = std::function<void(caf::actor_system&, const actors::world&)>;
+  /// Calls `work` at once, with the actors and the network of the client.
+  virtual void on_host(std::size_t client, const host_work& work) = 0;
   /// Opens a new session for the client. The caller drops any earlier one.
   [[nodiscard]] virtual std::shared_ptr<actors::session> open_session(std::size_t client) = 0;
   /// Whether the client opens a new session by itself after an expiry, without `open_session`.

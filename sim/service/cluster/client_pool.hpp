@@ -38,6 +38,9 @@ class client_pool final : public client_hosts {
   [[nodiscard]] bool is_connecting(std::size_t i) const;
 
   [[nodiscard]] std::size_t clients() const override { return clients_.size(); }
+  void on_host(std::size_t i, const host_work& work) override {
+    work(host_of(i).system(), clients_[i]->actor_world);
+  }
   [[nodiscard]] std::shared_ptr<actors::session> open_session(std::size_t i) override;
   [[nodiscard]] bool reopens_sessions(std::size_t /*i*/) const override {
     return options_.clients_reopen != 0;

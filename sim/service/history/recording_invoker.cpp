@@ -99,11 +99,6 @@ void recording_invoker::query(
   session_->query(resource, std::move(operation), level, std::move(told));
 }
 
-void recording_invoker::leave() {
-  book_.session_left(numbers_->present);
-  session_->close({});
-}
-
 void recording_invoker::expire() {
   disturb();
   session_->expire();

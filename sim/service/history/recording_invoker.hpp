@@ -40,8 +40,9 @@ class recording_invoker final : public resources::forwarding_invoker {
   listener_id listen(const std::string& resource, event_listener listener) override;
   void forget(listener_id listener) override;
 
-  /// Closes the session.
-  void leave();
+  [[nodiscard]] const std::shared_ptr<actors::session>& recorded() const { return session_; }
+  /// Records that the client closes the session now.
+  void note_close() { book_.session_left(numbers_->present); }
   /// Gives the session up, as after an outage.
   void expire();
   /// See `recorded_session::is_disturbed`. It holds for the following sessions too.

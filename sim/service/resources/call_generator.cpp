@@ -21,6 +21,10 @@ void call_generator::read_outcome() {
   wait_for(ready_future<void>(registered));
 }
 
+bool call_generator::has_own_calls() const {
+  return monitor()->has_own_calls();
+}
+
 void call_generator::remove() {
   const bool is_forced = removals_++ % 2 == 0;
   expected_call{by(), monitor(), {}}.from(noted(

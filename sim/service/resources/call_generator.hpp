@@ -29,6 +29,7 @@
 namespace atomix::sim {
 
 class call_monitor;
+class call_wrapper;
 class listener_check;
 
 /// The client that makes the calls.
@@ -45,6 +46,7 @@ class calling_client {
   virtual void call_ended(const absl::Status& how) = 0;
   virtual void after(sim_duration delay, std::function<void()> then) = 0;
   [[nodiscard]] virtual sim_time present_time() = 0;
+  [[nodiscard]] virtual call_wrapper& wrapper() = 0;
   /// Reports a violation.
   virtual void report(const std::string& check, const std::string& sentence) = 0;
 
@@ -119,6 +121,9 @@ class call_generator {
   /// The final read of a run. It fails until all listeners, workers, caches and consumers are
   /// registered again, and `look` succeeds.
   void read_outcome();
+
+  /// See `call_monitor::has_own_calls`.
+  [[nodiscard]] bool has_own_calls() const;
 
   // Calls that all handles have:
   void remove();

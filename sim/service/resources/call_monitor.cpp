@@ -95,8 +95,7 @@ completion call_monitor::show_reply(const std::string& operation, completion don
 completion call_monitor::show_any_reply(const std::string& operation, completion done) {
   return
       [weak = weak_from_this(), operation, done = std::move(done)](absl::StatusOr<outcome> reply) {
-        if (const auto self = weak.lock(); self && reply.ok())
-          self->on_any_reply_(operation, *reply);
+        if (const auto self = weak.lock()) self->on_any_reply_(operation, reply);
         done(std::move(reply));
       };
 }

@@ -72,6 +72,7 @@ class call_monitor final : public resources::forwarding_invoker,
   /// Calls between these two belong to one public call.
   void begin_capture() { captured_.emplace(); }
   [[nodiscard]] std::vector<std::shared_ptr<captured_call>> end_capture();
+  [[nodiscard]] bool is_capturing() const { return captured_.has_value(); }
   /// The next command is not sent, but gets this reply at once. For public calls that block.
   void answer_next(outcome reply) { prepared_ = std::move(reply); }
 
@@ -85,10 +86,9 @@ class call_monitor final : public resources::forwarding_invoker,
     on_answer_ = std::move(observer);
   }
 
-  /// `observer` gets each command that succeeds, and its reply, before the handle does.
-  void observe_replies(std::function<void(std::string_view, const outcome&)> observer) {
-    on_any_reply_ = std::move(observer);
-  }
+  /// `observer` gets each command and its reply, before the handle does.
+  using reply_observer = std::function<void(std::string_view, const absl::StatusOr<outcome>&)>;
+  void observe_replies(reply_observer observer) { on_any_reply_ = std::move(observer); }
   /// For waiting calls that end with the reply to a command that the handle makes by itself.
   /// `observe_first` shows what `decode` makes of that command and its reply, unless it is null.
   using reply_decoder = std::function<std::unique_ptr<any_message>(
@@ -130,7 +130,7 @@ class call_monitor final : public resources::forwarding_invoker,
   std::vector<std::weak_ptr<event_observer>> first_observers_;
   std::function<void(const outcome&)> on_answer_;
   reply_decoder on_reply_;
-  std::function<void(std::string_view, const outcome&)> on_any_reply_;
+  reply_observer on_any_reply_;
   registrations registered_;
   std::uint64_t calls_ = 0;
   std::uint64_t barrier_ = 0;

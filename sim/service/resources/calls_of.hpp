@@ -33,11 +33,13 @@ class calls_of : public call_generator {
         std::make_shared<call_monitor>(session, resource, messages_of<Machine>(), noise().next());
     monitor_->start();
     events_ = observe_events();
+    fenced_.reset();
     handle_.emplace(monitor_, parts().resource);
     default_level_ = consistency::atomic;
     is_temporary_ = false;
   }
   void unbind() override {
+    fenced_.reset();
     handle_.reset();
     events_.cancel();
     monitor_.reset();
@@ -54,7 +56,15 @@ class calls_of : public call_generator {
   }
 
  protected:
-  [[nodiscard]] const Handle& it() const { return *handle_; }
+  /// The handle. Within an expected call, it may be a copy with a fence.
+  [[nodiscard]] const Handle& it() const {
+    if constexpr (requires(grant_fence grant) { handle_->under(grant); }) {
+      if (!monitor_->is_capturing()) return *handle_;
+      if (const auto grant = by().wrapper().begin_fence(monitor_))
+        return fenced_.emplace(handle_->under(*grant));
+    }
+    return *handle_;
+  }
   [[nodiscard]] const handle& untyped() const override { return it(); }
   [[nodiscard]] const std::shared_ptr<call_monitor>& monitor() const override { return monitor_; }
   [[nodiscard]] bool is_bound() const { return handle_.has_value(); }
@@ -113,6 +123,7 @@ class calls_of : public call_generator {
   std::shared_ptr<call_monitor> monitor_;
   listening events_;
   std::optional<Handle> handle_;
+  mutable std::optional<Handle> fenced_;
   consistency default_level_ = consistency::atomic;
   bool is_temporary_ = false;
 };

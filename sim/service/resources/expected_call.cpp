@@ -40,6 +40,8 @@ struct expected_call::state {
   std::function<std::string(const std::string&)> result = nullptr;
   bool needs_barrier = false;
   bool is_retried = false;
+  bool obeys_fence = true;
+  wrapping fence = wrapping::none;
   std::shared_ptr<captured_call> sent = nullptr;
   std::shared_ptr<event_observer> observer = nullptr;
   std::string result_of_event = {};
@@ -60,6 +62,13 @@ struct expected_call::state {
     return as_text(unknown_outcome(absl::AbortedError("the session ended")));
   }
 
+  void check_fence() const {
+    if (fence == wrapping::none || sent == nullptr || !sent->reply) return;
+    const bool must_fail = fence == wrapping::lost_fence && obeys_fence && !sent->level;
+    if (must_fail && answer() != nullptr) report_call(" was applied under a lost grant");
+    if (!must_fail && is_fenced_off(sent->reply->status())) report_call(" was fenced off");
+  }
+
   void report_call(const std::string& sentence) const {
     by.report(
         "handles",
@@ -74,6 +83,7 @@ expected_call::expected_call(
       state_(
           std::make_shared<state>(
               state{by, monitor_, monitor_->resource().name, std::move(what)})) {
+  static_cast<void>(by.wrapper().end_fence());  // of an earlier call that had no expectation
   monitor_->begin_capture();
 }
 
@@ -104,6 +114,11 @@ expected_call& expected_call::with_retry() {
   return *this;
 }
 
+expected_call& expected_call::ignores_fence() {
+  state_->obeys_fence = false;
+  return *this;
+}
+
 expected_call& expected_call::invalid_if(bool is_invalid) {
   state_->what.is_invalid = is_invalid;
   return *this;
@@ -111,6 +126,7 @@ expected_call& expected_call::invalid_if(bool is_invalid) {
 
 void expected_call::check_operation(bool is_only_one) {
   const auto calls = monitor_->end_capture();
+  state_->fence = by_.wrapper().end_fence();
   const std::size_t expected = state_->what.is_invalid ? 0 : 1;
   if (calls.size() < expected || (is_only_one && calls.size() > expected))
     return state_->report_call(absl::StrCat(" sent ", calls.size(), " operations, not ", expected));
@@ -120,8 +136,27 @@ void expected_call::check_operation(bool is_only_one) {
   if (!wrong.empty()) state_->report_call(" sent " + wrong);
 }
 
+bool expected_call::is_given_up(bool has_inspection) const {
+  return by_.wrapper().chosen() >= wrapping::cancel
+         && (!has_inspection || state_->what.level || state_->observer != nullptr);
+}
+
+// A command that does not wait goes on, so its outcome must be unknown if it is not read.
+absl::Status expected_call::check_given_up(
+    state& call, const absl::Status& how, const std::string& text) {
+  if (!absl::IsCancelled(how) && !absl::IsDeadlineExceeded(how)) {
+    check_result(call, how, text);
+    return how;
+  }
+  const bool goes_on = !call.what.level && std::exchange(call.observer, nullptr) == nullptr;
+  if (goes_on && certainty_of(how) != certainty::unknown) call.report_call(" returned " + text);
+  return absl::CancelledError("it is given up");
+}
+
 void expected_call::check_result(state& call, const absl::Status& how, const std::string& text) {
   call.observer.reset();
+  call.check_fence();
+  if (call.fence == wrapping::fence_lost_after && is_fenced_off(how)) return;  // at a later step
   const bool has_reply = call.sent != nullptr && call.sent->reply;
   if (call.is_retried && has_reply && is_too_many_at_once(call.sent->reply->status())) {
     if (is_too_many_at_once(how)) call.report_call(" was not repeated for a busy client");

@@ -11,6 +11,7 @@
 #include "sim/service/resources/call_generator.hpp"
 #include "sim/service/resources/call_monitor.hpp"
 #include "sim/service/resources/call_text.hpp"
+#include "sim/service/resources/call_wrapper.hpp"
 #include "sim/service/resources/edn_values.hpp"
 
 #include <functional>
@@ -49,6 +50,8 @@ class expected_call {
   expected_call& after_events_are_handled();
   /// Expects that the handle repeats the operation while too many calls are under way.
   expected_call& with_retry();
+  /// Expects that no fence stops the command, because it waits for a grant or an element.
+  expected_call& ignores_fence();
   expected_call& invalid_if(bool is_invalid);
 
   /// Checks the operation now, and the result when it is there.
@@ -60,10 +63,18 @@ class expected_call {
     });
     return call;
   }
-  /// Like `checked`, and the client waits for the call.
+  /// Like `checked`, and the client waits for the call. Its `call_wrapper` may give up a query, a
+  /// wait, or a call whose result the generator does not need.
   template <class T>
   void from(const future<T>& call, const inspection<T>& inspect = {}) {
-    wait_for_call(by_, checked(call), inspect);
+    if (!is_given_up(inspect != nullptr)) return wait_for_call(by_, checked(call), inspect);
+    check_operation(true);
+    by_.call_began();
+    by_.wrapper().wrap(*monitor_, call, [&by = by_, shared = state_, inspect](const auto& result) {
+      const absl::Status how = check_given_up(*shared, status_of(result), as_text(result));
+      if (inspect) inspect(result);
+      by.call_ended(how);
+    });
   }
   /// For calls that return no future: checks only the first operation since the capture began.
   void was_sent() { check_operation(false); }
@@ -78,7 +89,10 @@ class expected_call {
 
   expected_call& gives_text(std::function<std::string(const std::string& reply)> result);
   void check_operation(bool is_only_one);
+  [[nodiscard]] bool is_given_up(bool has_inspection) const;
   static void check_result(state& call, const absl::Status& how, const std::string& text);
+  /// Returns `how`, without an unknown outcome that is due to giving up.
+  static absl::Status check_given_up(state& call, const absl::Status& how, const std::string& text);
 
   calling_client& by_;
   std::shared_ptr<call_monitor> monitor_;

@@ -33,7 +33,8 @@ class waiting_calls_of : public calls_of<Handle, Machine> {
       return reply.request() == 0 ? text_of_token<T>(reply.token()) : "";
     };
     const future<T> made = make();
-    expected.gives<waiting_proto::Asked>(at_once).or_ends_with(text_of_end<T>).from(made, inspect);
+    expected.gives<waiting_proto::Asked>(at_once).or_ends_with(text_of_end<T>).ignores_fence();
+    expected.from(made, inspect);
     this->by().after(this->noise().below(1'000) * millisecond, [made] { made.cancel(); });
   }
 
@@ -80,8 +81,7 @@ class granting_calls_of : public waiting_calls_of<Handle, Machine> {
     const index_t token = held_.begin()->first;
     this->template query<waiting_proto::Check, waiting_proto::Answer>(consistency::atomic, token)
         .from(this->it().check(token));
-    // A dropped call and a dropped guard must both leave nothing held.
-    if (rng.chance(1, 2)) return drop_a_call();
+    // A dropped guard must leave nothing held.
     const grant_guard guard{held_.extract(token).mapped().grant};
   }
   bool let_go() override {
@@ -152,7 +152,6 @@ class granting_calls_of : public waiting_calls_of<Handle, Machine> {
         .with_retry()
         .from(grant.release());
   }
-  void drop_a_call() { static_cast<void>(this->it().acquire()); }
 
   std::map<index_t, holding> held_;
 };

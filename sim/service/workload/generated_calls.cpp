@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/service/workload/generated_calls.hpp"
 
+#include "actors/program/running_program.hpp"
+
 #include "resources/counter/counter.hpp"
 #include "resources/handle/grant_deadline.hpp"
 
@@ -10,6 +12,9 @@
 #include <utility>
 
 namespace atomix::sim {
+
+generated_calls::generated_calls(program_parts p)
+    : program(std::move(p)), wrapper_(parts().context) {}
 
 void generated_calls::use(
     const resource_type& type,
@@ -26,6 +31,7 @@ void generated_calls::use(
        *this,
        at().rng_for(absl::StrCat("handle of ", resource, " at ", parts().client)),
        parts().claim}));
+  if (const auto bound = session()) uses_.back()->bind(bound);
 }
 
 void generated_calls::bind(const std::shared_ptr<invoker>& session) {
@@ -35,6 +41,7 @@ void generated_calls::bind(const std::shared_ptr<invoker>& session) {
 }
 
 void generated_calls::unbind() {
+  wrapper_.give_up();
   for (const auto& each : uses_)
     each->unbind();
 }
@@ -50,6 +57,7 @@ bool generated_calls::let_go() {
 
 // Reads the resources one after the other, each until its read succeeds.
 void generated_calls::read_outcome() {
+  if (uses_.empty()) return finished(absl::OkStatus());
   uses_[looked_]->read_outcome();
 }
 
@@ -57,9 +65,8 @@ void generated_calls::read_outcome() {
 // result to this one. So only one such call is made, here, and only the history checks it.
 bool generated_calls::sees_deadline_passed() {
   if (deadline_ == nullptr || !deadline_->has_passed()) return false;
-  const auto session = bound_to_.lock();
-  if (session != nullptr && !std::exchange(has_called_late_, true))
-    static_cast<void>(atomix::counter{session, "late calls"}.increment_and_get());
+  if (session() != nullptr && !uses_.empty() && !std::exchange(has_called_late_, true))
+    static_cast<void>(atomix::counter{session(), "late calls"}.increment_and_get());
   return true;
 }
 
@@ -69,8 +76,8 @@ bool generated_calls::is_without_session() const {
 
 void generated_calls::session_changed(session_state state) {
   const bool is_open = state == session_state::connected || state == session_state::suspended;
-  const auto session = is_open ? bound_to_.lock() : nullptr;
-  deadline_ = session == nullptr ? nullptr : session->deadline();
+  deadline_ = is_open && session() != nullptr ? session()->deadline() : nullptr;
+  if (has_no_session() && !is_open) wrapper_.give_up();
   has_called_late_ = has_called_late_ && is_open;
   for (const auto& each : uses_)
     each->session_changed(state);

@@ -2,6 +2,7 @@
 /// \file A client program whose calls are drawn by generators. It connects them to the workload.
 #pragma once
 
+#include "sim/service/resources/call_wrapper.hpp"
 #include "sim/service/resources/resource_type.hpp"
 #include "sim/service/workload/workload.hpp"
 
@@ -14,7 +15,7 @@ namespace atomix::sim {
 
 class generated_calls : public program, private calling_client {
  public:
-  explicit generated_calls(program_parts p) : program(std::move(p)) {}
+  explicit generated_calls(program_parts p);
 
   void bind(const std::shared_ptr<invoker>& session) override;
   void unbind() override;
@@ -29,6 +30,8 @@ class generated_calls : public program, private calling_client {
       client_holdings& holdings);
   [[nodiscard]] const uses_of_resources& uses() const { return uses_; }
   [[nodiscard]] calling_client& as_caller() { return *this; }
+  [[nodiscard]] std::shared_ptr<invoker> session() const { return bound_to_.lock(); }
+  [[nodiscard]] call_wrapper& wrapper() override { return wrapper_; }
 
   bool let_go() override;
   void read_outcome() override;
@@ -50,6 +53,7 @@ class generated_calls : public program, private calling_client {
   [[nodiscard]] bool is_without_session() const override;
   [[nodiscard]] bool is_stalled() override { return at().is_stalled(parts().process); }
 
+  call_wrapper wrapper_;
   uses_of_resources uses_;
   std::weak_ptr<invoker> bound_to_;
   std::shared_ptr<grant_deadline> deadline_;  // null unless the event loop has an open session

@@ -5,6 +5,7 @@
 
 #include <absl/strings/str_format.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace atomix::sim {
@@ -90,6 +91,12 @@ void leader_turns::end(std::uint64_t number, const absl::Status& how) {
   --role.running;
   role.last_end = parts_.at.now();
   ended.mapped().ended.set(how);
+}
+
+bool leader_turns::runs_in(const invoker& session) const {
+  return std::ranges::any_of(turns_, [&session](const auto& each) {
+    return each.second.session.lock().get() == &session;
+  });
 }
 
 void leader_turns::end_all() {

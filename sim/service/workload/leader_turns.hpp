@@ -49,6 +49,7 @@ class leader_turns {
   /// From now on, functions only wait for their stop.
   void rest() { is_resting_ = true; }
   void end_all();
+  [[nodiscard]] bool runs_in(const invoker& session) const;
 
   [[nodiscard]] role_table& table() const { return table_; }
 

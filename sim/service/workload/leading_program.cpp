@@ -52,6 +52,7 @@ class leading_program final : public library_program {
     turns_.end_all();
     library_program::unbind();
   }
+  [[nodiscard]] bool needs_grants() const override { return turns_.runs_in(*counted_); }
 
  protected:
   void operate() override {

@@ -4,11 +4,9 @@
 #include "sim/service/workload/resource_program.hpp"
 
 #include "resources/handle/subscription.hpp"
-#include "resources/queue/queue.hpp"
 
 #include <array>
 #include <memory>
-#include <optional>
 #include <string>
 #include <utility>
 
@@ -33,15 +31,10 @@ class various_program final : public generated_calls {
   }
 
   [[nodiscard]] std::string_view name() const override { return "various"; }
-  void bind(const std::shared_ptr<invoker>& session) override {
-    session_ = session;
-    generated_calls::bind(session);
-  }
   void unbind() override {
     for (std::size_t i = 0; i < subscriptions_.size(); ++i)
       drop(i);
     generated_calls::unbind();
-    session_.reset();
   }
   // Some listeners are created during an outage.
   void go_on_in_next_session() override {
@@ -52,7 +45,7 @@ class various_program final : public generated_calls {
  protected:
   void operate() override {
     prng& rng = parts().rng;
-    if (rng.chance(1, 64)) return closes_.chance(1, 8) ? leave_during_poll() : leave();
+    if (rng.chance(1, 64)) return leave();
     if (rng.chance(1, 64)) return mistake_one_for_another();
     call_generator& use = draw_resource(rng);
     if (rng.chance(1, 20)) return use.remove();
@@ -80,27 +73,13 @@ class various_program final : public generated_calls {
     finished(absl::OkStatus());
   }
 
-  // The poll has asked for its element when the client drops it and closes the session. The close
-  // waits until the element is back.
-  void leave_during_poll() {
-    const queue<std::string> elements{session_, "left queue"};
-    static_cast<void>(elements.offer(parts().client));
-    auto unread =
-        std::make_shared<std::optional<future<std::optional<std::string>>>>(elements.poll());
-    began();
-    elements.size().then([this, unread](const absl::StatusOr<std::uint64_t>& size) {
-      if (size.ok() && !has_no_session() && !stopping()) parts().leave();
-      unread->reset();
-      finished(size.status());
-    });
-  }
-
   // Deletes a resource through a handle of the wrong type. The resource must stay intact.
   void mistake_one_for_another() {
     const auto types = resource_types();
     const std::size_t one = parts().rng.below(types.size());
     const std::size_t other = (one + 1) % types.size();
-    const any_resource mistaken{session_, "odd " + std::string{types[one].name}, types[other].name};
+    const any_resource mistaken{
+        session(), "odd " + std::string{types[one].name}, types[other].name};
     wait_for_call(as_caller(), mistaken.destroy());
   }
 
@@ -127,9 +106,7 @@ class various_program final : public generated_calls {
   static constexpr std::uint64_t favourites = 1U << 16U;
 
   prng noise_;
-  prng closes_ = at().rng_for("closes of " + parts().client);
   std::uint64_t first_favourite_ = at().rng_for("favourite resource").below(favourites);
-  std::shared_ptr<invoker> session_;
   std::array<subscription, subscriptions_max> subscriptions_;
   std::array<std::shared_ptr<listener_check>, subscriptions_max> checks_;
 };

@@ -2,6 +2,7 @@
 #include "sim/service/workload/workload.hpp"
 
 #include "sim/service/history/recording_invoker.hpp"
+#include "sim/service/workload/client_context.hpp"
 #include "sim/service/workload/client_programs.hpp"
 
 #include "resources/tasks/tasks_base.hpp"
@@ -124,6 +125,20 @@ void client_holdings::on_stall(
     beliefs.on_stall(client, who, session_timeout);
 }
 
+struct workload::client {
+  std::size_t number = 0;
+  std::shared_ptr<recording_invoker> session;
+  std::unique_ptr<actors::running_program> context;  // of `session`; null until it is used
+  std::uint64_t generation = 0;  // counts sessions, so that events of an old one are ignored
+  bool expired = false;          // the session has expired, and the client reopens it by itself
+  std::vector<std::unique_ptr<program>> programs;
+
+  void tell_leaving() const {
+    for (const auto& p : programs)
+      p->tell_leaving();
+  }
+};
+
 workload::workload(
     world& w,
     client_hosts& c,
@@ -152,6 +167,7 @@ workload::~workload() {
     ++c->generation;  // ignore the end of this session
     for (auto& p : c->programs)
       p->unbind();
+    c->context.reset();
     c->session.reset();
   }
 }
@@ -176,6 +192,9 @@ program_parts workload::parts_of(client& c, std::size_t position) {
   parts.expire = [&c] {
     c.session->expire();
   };
+  parts.context = [this, &c]() -> actors::running_program& {
+    return context_of(c);
+  };
   return parts;
 }
 
@@ -198,6 +217,7 @@ void workload::start(client_programs& about, std::size_t programs) {
 
 void workload::open_session(client& c) {
   ++counts_.sessions;
+  c.context.reset();
   c.session = std::make_shared<recording_invoker>(
       book_, c.number, hosts_.open_session(c.number), hosts_.reopens_sessions(c.number));
   for (auto& p : c.programs)
@@ -207,10 +227,28 @@ void workload::open_session(client& c) {
   });
 }
 
+actors::running_program& workload::context_of(client& c) {
+  if (c.context != nullptr) return *c.context;
+  actors::program_setup setup;
+  setup.session = c.session->recorded();
+  setup.calls = c.session;
+  // The history objects to a close in the log that it was not told of.
+  setup.on_close = [&c] {
+    c.tell_leaving();  // the next session may have begun since `leave`
+    if (std::ranges::none_of(c.programs, &program::needs_grants)) c.session->note_close();
+  };
+  c.context = start_client_context(hosts_, c.number, findings_, std::move(setup));
+  return *c.context;
+}
+
 void workload::leave(client& c) {
-  for (auto& p : c.programs)
-    p->tell_leaving();
-  c.session->leave();
+  c.tell_leaving();
+  context_of(c).finish(absl::OkStatus());
+}
+
+void workload::kill_contexts() {
+  for (auto& c : clients_)
+    if (c->context != nullptr) c->context->kill();
 }
 
 void workload::session_changed(client& c, std::uint64_t generation, session_state state) {
@@ -246,6 +284,7 @@ void workload::stop() {
   for (auto& c : clients_) {
     for (auto& p : c->programs)
       p->stop();
+    if (c->context != nullptr) c->context->request_stop();
   }
 }
 

@@ -25,6 +25,10 @@
 #include <string_view>
 #include <vector>
 
+namespace atomix::actors {
+class running_program;
+}  // namespace atomix::actors
+
 namespace atomix::sim {
 
 class recording_invoker;
@@ -58,6 +62,8 @@ struct program_parts {
   /// Records the start of a call for a model: see `node_observer::begin_call`.
   std::function<observed(std::string_view object, const std::string& f, const checker::value&)>
       record = {};
+  /// Returns the context of the client's session. It starts with its first use.
+  std::function<actors::running_program&()> context = {};
 };
 
 /// One client's use of one kind of resource. It makes the planned calls one at a time until it is
@@ -98,6 +104,12 @@ class program {
   [[nodiscard]] bool at_rest() const { return at_rest_; }
   /// Returns the error of the last read of the outcome; ok if none failed.
   [[nodiscard]] const absl::Status& outcome() const { return outcome_; }
+  /// Whether the program must not start new operations.
+  [[nodiscard]] bool stopping() const { return stopping_; }
+  /// Whether the session is connected. Only then is it certain that answers concern a live session.
+  [[nodiscard]] bool connected() const { return connected_; }
+  /// Whether a leader's function runs. A close must then leave the session to expire.
+  [[nodiscard]] virtual bool needs_grants() const { return false; }
 
  protected:
   /// Starts one operation, which calls `finished` at its end.
@@ -119,16 +131,12 @@ class program {
   [[nodiscard]] virtual bool still_waits() const { return false; }
   /// Whether an operation is in progress.
   [[nodiscard]] bool under_way() const { return busy_; }
-  /// Whether the program must not start new operations.
-  [[nodiscard]] bool stopping() const { return stopping_; }
   /// Whether the program is making its final reads.
   [[nodiscard]] bool looks() const { return checking_; }
   /// Whether the session is being closed. Another one follows.
   [[nodiscard]] bool leaving() const { return leaving_; }
   /// Whether the session is being closed or has ended.
   [[nodiscard]] bool has_no_session() const { return leaving_ || over_; }
-  /// Whether the session is connected. Only then is it certain that answers concern a live session.
-  [[nodiscard]] bool connected() const { return connected_; }
 
   void began() { ++parts_.counts.calls; }
   /// Records the end of one of an operation's calls, other than the last.
@@ -213,6 +221,8 @@ class workload {
   /// Starts the final reads. `at_rest` becomes true again once they have succeeded.
   /// With `are_unused_left_out`, programs without planned calls do nothing.
   void check_outcome(bool are_unused_left_out = false);
+  /// Call this if the actors of the clients end before this object does.
+  void kill_contexts();
   [[nodiscard]] bool at_rest() const;
   /// Returns the programs that are not at rest, such as "c1 counter, c2 lock (the lock is held
   /// still)".
@@ -220,15 +230,10 @@ class workload {
   [[nodiscard]] const workload_counts& counts() const { return counts_; }
 
  private:
-  struct client {
-    std::size_t number = 0;
-    std::shared_ptr<recording_invoker> session;
-    std::uint64_t generation = 0;  // counts sessions, so that events of an old one are ignored
-    bool expired = false;          // the session has expired, and the client reopens it by itself
-    std::vector<std::unique_ptr<program>> programs;
-  };
+  struct client;
   [[nodiscard]] program_parts parts_of(client& c, std::size_t position);
   void open_session(client& c);
+  [[nodiscard]] actors::running_program& context_of(client& c);
   void leave(client& c);
   void session_changed(client& c, std::uint64_t generation, session_state state);
   void go_on_in_next_session(client& c);

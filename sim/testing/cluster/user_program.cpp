@@ -14,53 +14,29 @@ user_program::user_program(
     const experiment::named_program& what,
     const experiment::last_look& look,
     sim::call_book& book)
-    : program(std::move(given)),
-      what_(what),
-      look_(look),
-      book_(book),
-      who_(parts().client),
-      number_(parts().number),
-      of_clients_(parts().clients) {}
+    : program(std::move(given)), what_(what), look_(look), client_(*this, parts(), book) {}
+
+// The context starts now, so that it gets the request to stop.
+void user_program::bind(const std::shared_ptr<invoker>& /*session*/) {
+  static_cast<void>(parts().context());
+}
 
 void user_program::unbind() {
   // The run is over, so the user's code must not be called any more.
   *alive_ = false;
   running_ = {};
   looking_ = {};
-  session_.reset();
-}
-
-std::chrono::nanoseconds user_program::now() const {
-  return std::chrono::nanoseconds{book_.now()};
-}
-
-future<void> user_program::pass(std::chrono::nanoseconds duration) {
-  const promise<void> passed;
-  at().after(static_cast<sim::sim_duration>(duration.count()), parts().process, [passed] {
-    passed.set(absl::OkStatus());
-  });
-  return passed.get_future();
-}
-
-void user_program::require(bool holds, std::string_view claim, std::string detail) {
-  if (holds) return;
-  parts().found.add(
-      std::string(claim), detail.empty() ? std::string{"does not hold"} : std::move(detail), who_);
-}
-
-observed user_program::call(std::string_view object, std::string f, checker::value argument) {
-  return book_.begin(who_, object, std::move(f), std::move(argument));
 }
 
 void user_program::operate() {
   if (what_.coroutine) {
-    running_ = what_.coroutine(*this);
+    running_ = what_.coroutine(client_);
     return running_.start([this](const std::exception_ptr& failure) { ended(failure); });
   }
   const auto done = [this, alive = alive_] {
     if (*alive) ended(nullptr);
   };
-  resources::run_callback({"A client program"}, [&] { what_.call(*this, done); });
+  resources::run_callback({"A client program"}, [&] { what_.call(client_, done); });
 }
 
 void user_program::ended(const std::exception_ptr& failure) {
@@ -71,7 +47,7 @@ void user_program::ended(const std::exception_ptr& failure) {
 void user_program::read_outcome() {
   // The last look runs once per client, not once per program.
   if (!look_ || parts().position != 0) return finished(absl::OkStatus());
-  looking_ = look_(*this);
+  looking_ = look_(client_);
   looking_.start([this](const std::exception_ptr& failure) { looked(failure); });
 }
 
@@ -85,9 +61,10 @@ void user_program::tell_exception(const std::exception_ptr& failure) {
   try {
     std::rethrow_exception(failure);
   } catch (const std::exception& thrown) {
-    parts().found.add("exception", absl::StrCat(what_.name, " threw: ", thrown.what()), who_);
+    parts().found.add(
+        "exception", absl::StrCat(what_.name, " threw: ", thrown.what()), parts().client);
   } catch (...) {
-    parts().found.add("exception", absl::StrCat(what_.name, " threw"), who_);
+    parts().found.add("exception", absl::StrCat(what_.name, " threw"), parts().client);
   }
 }
 

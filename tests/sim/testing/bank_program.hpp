@@ -25,16 +25,16 @@ struct paid_in {
 
 inline simulated::task<> deposit(simulated::client& c, std::shared_ptr<paid_in> sum) {
   const auto savings = c.get<handle>("savings");
-  const auto cents = static_cast<std::int64_t>(c.chance().between(1, 100));
-  const auto done = co_await savings.deposit(accounts[c.chance().below(3)], cents);
+  const auto cents = static_cast<std::int64_t>(c.random().between(1, 100));
+  const auto done = co_await savings.deposit(accounts[c.random().below(3)], cents);
   if (done.ok()) sum->for_sure += cents;
   if (atomix::certainty_of(done.status()) == atomix::certainty::unknown) sum->perhaps += cents;
 }
 
 inline simulated::task<> transfer(simulated::client& c) {
   const auto savings = c.get<handle>("savings");
-  const std::uint64_t from = c.chance().below(3);
-  const auto cents = static_cast<std::int64_t>(c.chance().between(1, 100));
+  const std::uint64_t from = c.random().below(3);
+  const auto cents = static_cast<std::int64_t>(c.random().between(1, 100));
   static_cast<void>(co_await savings.transfer(accounts[from], accounts[(from + 1) % 3], cents));
 }
 

@@ -42,7 +42,7 @@ simulated::experiment with_callbacks() {
   simulated::experiment e;
   e.machine<machine>().callbacks("deposit", [](simulated::client& c, std::function<void()> done) {
     c.get<handle>("savings").deposit("alice", 1).then([&c, done = std::move(done)](const auto&) {
-      c.pass(std::chrono::milliseconds{50}).then([done](const auto&) { done(); });
+      c.after(std::chrono::milliseconds{50}).then([done](const auto&) { done(); });
     });
   });
   return e;
@@ -58,7 +58,7 @@ simulated::experiment with_a_long_program() {
   const auto body = [](simulated::client& c) -> simulated::task<> {
     while (!c.stopping()) {
       static_cast<void>(co_await c.get<handle>("savings").deposit("alice", 1));
-      static_cast<void>(co_await c.pass(std::chrono::milliseconds{100}));
+      static_cast<void>(co_await c.after(std::chrono::milliseconds{100}));
     }
   };
   simulated::experiment e;

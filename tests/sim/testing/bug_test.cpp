@@ -111,7 +111,7 @@ simulated::task<> pay_until_it_works(simulated::client& c, std::shared_ptr<paid_
   for (bool done = false; !done;) {
     const auto paid = co_await c.get<handle>("savings").deposit("alice", 1);
     done = paid.ok();
-    if (!done) static_cast<void>(co_await c.pass(std::chrono::milliseconds{200}));
+    if (!done) static_cast<void>(co_await c.after(std::chrono::milliseconds{200}));
   }
   ++sum->for_sure;
 }
@@ -185,7 +185,7 @@ simulated::experiment with_a_window() {
       .program(
           "deposit",
           [](simulated::client& c) -> simulated::task<> {
-            const std::string who = accounts[c.chance().below(3)];
+            const std::string who = accounts[c.random().below(3)];
             auto call = c.call("savings", "deposit", checker::value::of({who, 5}));
             const auto now = co_await c.get<handle>("savings").deposit(who, 5);
             call.ended(now.status(), now.value_or(0));
@@ -218,7 +218,7 @@ simulated::experiment with_a_program_that_throws() {
   simulated::experiment e;
   e.machine<machine>().program("throw", [](simulated::client& c) -> simulated::task<> {
     const auto inner = [](simulated::client& each) -> simulated::task<int> {
-      static_cast<void>(co_await each.pass(std::chrono::milliseconds{1}));
+      static_cast<void>(co_await each.after(std::chrono::milliseconds{1}));
       throw std::runtime_error("no such account");
     };
     static_cast<void>(co_await inner(c));
@@ -286,7 +286,7 @@ simulated::experiment with_a_map() {
       .program(
           "write",
           [](simulated::client& c) -> simulated::task<> {
-            const std::string word = c.chance().chance(1, 2) ? "a" : "b";
+            const std::string word = c.random().chance(1, 2) ? "a" : "b";
             static_cast<void>(
                 co_await c.get<atomix::map<std::string, std::string>>("words").put("word", word));
           })

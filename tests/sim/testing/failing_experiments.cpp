@@ -14,7 +14,7 @@ namespace simulated = atomix::testing;
 simulated::result harmless() {
   const auto make = [] {
     return simulated::experiment{}.program("look", [](simulated::client& c) -> simulated::task<> {
-      static_cast<void>(co_await c.pass(std::chrono::milliseconds{1}));
+      static_cast<void>(co_await c.after(std::chrono::milliseconds{1}));
     });
   };
   simulated::options how;

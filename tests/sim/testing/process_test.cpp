@@ -144,7 +144,7 @@ TEST(end_of_a_run, may_come_before_that_of_subscriptions_and_workers) {
     subscriptions.push_back(c.get<atomix::counter>("hits").on_change([](const auto&) {}));
     workers.push_back(
         c.get<atomix::tasks<>>("jobs").work([](const auto&) { return absl::OkStatus(); }));
-    c.pass(1h).then([&](const absl::Status&) { is_resumed = true; });
+    c.call_after(1h, [&] { is_resumed = true; }).detach();
     done();
   };
   const auto r = simulated::check(

@@ -19,7 +19,7 @@ constexpr std::chrono::seconds run_time{10};
 testing::task<> compare_times(testing::client& c, std::int64_t least_ms, int& comparisons) {
   const auto log_clock = c.get<client_handle>("clock");
   const auto before = co_await log_clock.sum();
-  static_cast<void>(co_await c.pass(std::chrono::seconds{1}));
+  static_cast<void>(co_await c.after(std::chrono::seconds{1}));
   const auto after = co_await log_clock.sum();
   // The end of each run may cut the leader off, which stops the log time.
   if (!before.ok() || !after.ok() || c.now() >= run_time) co_return;

@@ -223,12 +223,12 @@ TEST(shrunk_failure, takes_few_runs_once_it_gains_nothing) {
 
 // Only the end of its session frees a desk that was taken with an odd number.
 simulated::task<> take_for_a_session(simulated::client& c) {
-  const std::string name = "desk/" + std::to_string(c.chance().below(10));
+  const std::string name = "desk/" + std::to_string(c.random().below(10));
   auto call =
       c.call(name, "deposit", atomix::checker::parse_value(R"({:account "a" :cents 1})").value());
   const auto taken = co_await c.get<handle>(name).deposit("a", 1);
   call.ended(taken.status(), 0);
-  if (taken.ok() && c.chance().chance(1, 2)) c.end_session();
+  if (taken.ok() && c.random().chance(1, 2)) c.end_session();
 }
 
 template <mistake Mistake>
@@ -244,7 +244,7 @@ simulated::result with_model() {
 }
 
 simulated::task<> take_and_call_again(simulated::client& c) {
-  const std::string name = "desk/" + std::to_string(c.chance().next());
+  const std::string name = "desk/" + std::to_string(c.random().next());
   auto call =
       c.call(name, "deposit", atomix::checker::parse_value(R"({:account "a" :cents 1})").value());
   call.ended((co_await c.get<handle>(name).deposit("a", 1)).status(), 0);

@@ -25,7 +25,7 @@ testing::options upgrade_runs(std::size_t count, std::size_t shrink_runs = 0) {
 }
 
 testing::task<> add_a_number(testing::client& c) {
-  const auto number = static_cast<std::int64_t>(c.chance().below(12)) - 2;
+  const auto number = static_cast<std::int64_t>(c.random().below(12)) - 2;
   static_cast<void>(co_await c.get<client_handle>("tally").add(number));
 }
 

@@ -48,7 +48,6 @@ class audit_run {
         audit_lock,
         audit_semaphore,
         audit_shared_lock,
-        audit_queue,
         audit_election,
         audit_group,
         audit_workers,

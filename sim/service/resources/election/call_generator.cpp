@@ -147,10 +147,10 @@ class contended_election final : public election_calls {
       granted_ = index_t{e->epoch()};
   }
 
-  void on_reply(std::string_view command, const outcome& reply) {
-    if (resources::decode_op_as<resources::election::machine::commands, election_proto::Run>(
-            command))
-      granted_ = std::max(granted_, index_t{parsed<election_proto::Entered>(reply.result).epoch()});
+  void on_reply(std::string_view command, const absl::StatusOr<outcome>& reply) {
+    using commands = resources::election::machine::commands;
+    if (!reply.ok() || !resources::is_encoded_as<commands, election_proto::Run>(command)) return;
+    granted_ = std::max(granted_, index_t{parsed<election_proto::Entered>(reply->result).epoch()});
   }
 
   // If the session ends before `elected` could begin, the handle reports only the loss. A session

@@ -60,7 +60,8 @@ class lock_calls : public calls_of<lock, resources::lock::machine> {
   [[nodiscard]] expected_call request(std::optional<timeout_duration> limit) const {
     return command<lock_proto::Acquire>(limit.value_or(timeout_duration{}), !limit, is_temporary())
         .gives<lock_proto::Asked>(granted_at_once)
-        .or_ends_with(granted_later);
+        .or_ends_with(granted_later)
+        .ignores_fence();
   }
   [[nodiscard]] expected_call release_of(std::optional<index_t> token) const {
     return command<lock_proto::Release, lock_proto::Answer>(token);
@@ -89,7 +90,8 @@ class contended_lock final : public lock_calls {
   }
   void session_changed(session_state state) override { grant_.session_changed(state); }
   void session_left() override { grant_.give_up(); }
-  void session_over() override { grant_.check_told(); }
+  // A call that is given up may have got the lock. The handle holds that until it is released.
+  void session_over() override { grant_.check_told(std::exchange(is_given_up_, false)); }
 
   void call(prng& rng) override {
     if (grant_.token()) {
@@ -99,11 +101,11 @@ class contended_lock final : public lock_calls {
     const timeout_duration limit = draw_timeout(rng, 800);
     switch (rng.below(3)) {
       case 0:
-        return ask(request(std::nullopt).checked(it().acquire()));
+        return request(std::nullopt).from(it().acquire(), on_asked<lock_grant>());
       case 1:
-        return ask(request(timeout_duration{}).checked(it().try_acquire()));
+        return request(timeout_duration{}).from(it().try_acquire(), on_asked());
       default:
-        return ask(request(limit).checked(it().try_acquire(limit)));
+        return request(limit).from(it().try_acquire(limit), on_asked());
     }
   }
   bool let_go() override {
@@ -113,14 +115,15 @@ class contended_lock final : public lock_calls {
   }
 
  private:
-  template <class Grant>
-  void ask(const future<Grant>& call) {
-    wait_for(call, [this, g = generation_](const absl::StatusOr<Grant>& got) {
+  template <class Grant = std::optional<lock_grant>>
+  [[nodiscard]] inspection<Grant> on_asked() {
+    return [this, g = generation_](const absl::StatusOr<Grant>& got) {
       if (got.ok()) granted(*got, g);
+      is_given_up_ = absl::IsCancelled(got.status()) || absl::IsDeadlineExceeded(got.status());
       const bool refused = got.status().code() == absl::StatusCode::kFailedPrecondition;
       if (refused && !grant_.token() && !by().is_without_session())
         by().report("lock", "refused for no reason: " + got.status().ToString());
-    });
+    };
   }
   void granted(const std::optional<lock_grant>& grant, std::uint64_t generation) {
     if (!grant || by().is_leaving()) return;
@@ -161,6 +164,7 @@ class contended_lock final : public lock_calls {
   exclusive_grant grant_;
   std::shared_ptr<belief> belief_;  // the belief in the last grant; kept after its release
   listening hears_of_loss_;
+  bool is_given_up_ = false;      // the last request was given up
   std::uint64_t generation_ = 0;  // counts sessions
 };
 
@@ -223,8 +227,9 @@ class lock_of_many_handles final : public lock_calls {
 
   // It is a write, so a lost hold must stop it, and nothing else may.
   void prune() {
-    const bool is_due = hold_ && is_lost_;
-    const bool may_be_lost = hold_ && !hold_->is_held();
+    const bool is_due = hold_ && is_lost_ && !by().wrapper().has_fence();
+    const bool may_be_lost =
+        (hold_ && !hold_->is_held()) || by().wrapper().chosen() == wrapping::lost_fence;
     const auto inspect = [this, is_due, may_be_lost](const absl::StatusOr<bool>& got) {
       if (is_due && got.ok())
         by().report("lock", "a write was applied in the scope of a lost hold");

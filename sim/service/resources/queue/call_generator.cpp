@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/service/resources/calls_of.hpp"
 #include "sim/service/resources/picky_text.hpp"
+#include "sim/service/resources/queue/taken_element.hpp"
 #include "sim/service/resources/resource_type.hpp"
 
 #include "resources/handle/reply.hpp"
@@ -89,7 +90,14 @@ class queue_calls final : public calls_of<text_queue, resources::queue::machine>
   void bind(const std::shared_ptr<invoker>& session) override {
     calls_of::bind(session);
     monitor()->treat_replies_as_events(acceptance);
+    monitor()->observe_replies(std::bind_front(&taken_element::on_reply, &taken_));
   }
+  void session_left() override { taken_.on_close_begun(); }
+  void session_changed(session_state state) override {
+    if (state == session_state::expired || state == session_state::closed)
+      taken_.on_session_ended(state == session_state::expired);
+  }
+  void session_over() override { taken_.expect_none(); }
 
   // For the checker's queue model all elements are distinct, so that each dequeue matches one
   // enqueue.
@@ -99,6 +107,7 @@ class queue_calls final : public calls_of<text_queue, resources::queue::machine>
     const auto timeout = draw_timeout(rng, 500);
     switch (rng.below(has_everything() ? 15 : 4)) {
       case 0:
+      case 14:
         return ++polls_ % 2 == 0 ? poll() : poll_as_last_release();
       case 1:
         // The wait goes on if the handle is destroyed.
@@ -112,8 +121,6 @@ class queue_calls final : public calls_of<text_queue, resources::queue::machine>
         return command<queue_proto::Clear>().from(it().clear());
       case 7:
         return configure(rng.chance(1, 8) ? 1'000'001 : rng.below(20));
-      case 14:
-        return take_and_give_up(timeout, rng.below(300) * millisecond);
       case 8:
       case 9:
       case 10:
@@ -124,7 +131,12 @@ class queue_calls final : public calls_of<text_queue, resources::queue::machine>
     }
   }
 
-  void look() override { wait_for(it().size(consistency::atomic)); }
+  void look() override {
+    look_at(
+        it().size(consistency::atomic), "an element was neither read nor put back", [this](auto) {
+          return !taken_.is_unread();
+        });
+  }
 
   [[nodiscard]] subscription listen(
       prng& rng, const std::shared_ptr<listener_check>& check) override {
@@ -142,11 +154,17 @@ class queue_calls final : public calls_of<text_queue, resources::queue::machine>
     command<queue_proto::Offer>(element).from(it().offer(element), inspect);
   }
 
+  // The acceptance follows the reply to the request, so it comes after the loss of the fence.
   void poll() {
+    const bool is_stopped = by().wrapper().chosen() == wrapping::fence_lost_after;
     command<queue_proto::Take>(0, false, true)
         .gives<queue_proto::Taken>(taken_at_once)
         .or_ends_with(polled_later)
-        .from(it().poll());
+        .from(it().poll(), [this, is_stopped](const absl::StatusOr<text_queue::maybe>& got) {
+          note_read(got);
+          if (is_stopped && got.value_or(std::nullopt))
+            by().report("fenced writes", "a poll removed an element after the loss of its grant");
+        });
   }
 
   void poll_as_last_release() {
@@ -158,7 +176,11 @@ class queue_calls final : public calls_of<text_queue, resources::queue::machine>
     command<queue_proto::Take>(timeout, false, true)
         .gives<queue_proto::Taken>(taken_at_once)
         .or_ends_with(taken_later)
-        .from(with.take(timeout));
+        .from(with.take(timeout), [this](const auto& got) { note_read(got); });
+  }
+
+  void note_read(const absl::StatusOr<text_queue::maybe>& got) {
+    if (got.value_or(std::nullopt)) taken_.on_read();
   }
 
   // The same client offers elements until the wait has ended.
@@ -167,20 +189,12 @@ class queue_calls final : public calls_of<text_queue, resources::queue::machine>
     command<queue_proto::Take>(0, true, true)
         .gives<queue_proto::Taken>(taken_at_once)
         .or_ends_with(taken_later)
-        .from(it().take(), [is_waiting](const auto&) { *is_waiting = false; });
+        .ignores_fence()
+        .from(it().take(), [this, is_waiting](const absl::StatusOr<std::string>& got) {
+          *is_waiting = false;
+          if (got.ok()) taken_.on_read();
+        });
     offer_later(is_waiting);
-  }
-
-  // The future is cancelled or dropped, at any step of the call.
-  void take_and_give_up(std::chrono::milliseconds timeout, sim_duration delay) {
-    auto taken = std::make_shared<future<std::optional<std::string>>>(
-        command<queue_proto::Take>(timeout, false, true).made(it().take(timeout)));
-    const bool cancels = noise().chance(1, 2);
-    if (cancels) wait_for(*taken);
-    by().after(delay, [taken = std::move(taken), cancels] {
-      if (cancels) taken->cancel();
-    });
-    noise().chance(1, 2) ? offer("given up") : wait_for(it().size());
   }
 
   void offer_later(const std::shared_ptr<bool>& is_waiting) {
@@ -229,6 +243,7 @@ class queue_calls final : public calls_of<text_queue, resources::queue::machine>
         });
   }
 
+  taken_element taken_{by()};
   std::uint64_t offered_ = 0;
   std::uint64_t polls_ = 0;
   index_t place_;

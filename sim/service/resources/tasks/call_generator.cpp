@@ -188,7 +188,7 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
     call.or_ends_with(end_of_task);
     if (noise().chance(1, 2)) return call.from(it().run(task, options), is_done(task));
     const task_run both = it().run_or_find(task, options);
-    call.from(both.ended, is_done(task));
+    wait_for(call.checked(both.ended), is_done(task));
     both.ended.then([check, submitted = both.submitted](const auto&) { submitted.then(check); });
   }
 
@@ -345,7 +345,7 @@ class tasks_calls final : public calls_of<text_tasks, resources::tasks::machine>
       return by().after(50 * millisecond, [=, this] { end(number, task, of, held); });
     const auto ended = at_work_.extract(number);
     const absl::Status how = work_on(task);
-    if (of.lock() != monitor()) return ended.mapped().set(how);
+    if (of.lock() != monitor() || by().is_leaving()) return ended.mapped().set(how);
     auto finish = command<tasks_proto::Finish>(task.number, !how.ok(), std::string{how.message()});
     ended.mapped().set(how);
     finish.was_sent();
