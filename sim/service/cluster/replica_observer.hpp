@@ -34,8 +34,8 @@ class replica_observer final : public actors::core_observer {
   /// with the first cluster's, and clients must not see it.
   void mute_if_founding(std::function<void()> then) { on_founding_ = std::move(then); }
 
-  /// `change` gets the resources after each applied entry, until it returns that it has changed
-  /// one. The checks do not see the replica's state from then on.
+  /// `change` gets the resources after each applied entry, and returns whether it has changed one.
+  /// The checks do not see the replica's state from then on.
   void change_state(std::function<bool(const std::vector<actors::applied_resource>&)> change) {
     change_ = std::move(change);
   }
@@ -78,9 +78,8 @@ class replica_observer final : public actors::core_observer {
       node_id /*node*/,
       const actors::applied_state& now,
       const std::vector<actors::applied_resource>& all) override {
-    if (has_changed_state_) return;
-    if (!is_muted_) checks_.applied_to(number_, now, all);
-    has_changed_state_ = change_ && change_(all);
+    if (!is_muted_ && !has_changed_state_) checks_.applied_to(number_, now, all);
+    if (change_ && change_(all)) has_changed_state_ = true;
   }
   void answered_query() override {
     if (on_work_) on_work_(1, 0);
@@ -92,7 +91,7 @@ class replica_observer final : public actors::core_observer {
     checks_.loaded_snapshot(number_, index);
   }
   void machine_threw(node_id /*node*/, index_t index, const std::string& text) override {
-    checks_.machine_threw(number_, index, text);
+    if (!has_changed_state_) checks_.machine_threw(number_, index, text);
   }
   void found_difference(node_id /*node*/, const std::string& text) override {
     if (!differences_) return checks_.found_difference(number_, text);

@@ -7,6 +7,7 @@
 #include "resources/host/machine_registry.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -16,16 +17,20 @@ namespace {
 
 using applied_resources = std::vector<actors::applied_resource>;
 
-/// Makes the resource forget all that it holds. Returns false if that changes nothing.
-bool empty_resource(const resources::machine_host& host, const resources::machine_registry& types) {
+/// Empties the resource, or flips a bit of it. Returns false if that changes nothing, or is
+/// malformed. A timer of a flipped state may break an invariant, so none may be due soon.
+bool change_resource(const resources::machine_host& host, cluster& c, prng* flips) {
   if (host.is_dormant() || host.type_name() == resources::access::system_name) return false;
+  const log_time soon{c.properties().log().back().entry.time.value() + 60'000};
   for (resources::type_version version = host.own_version() + 1; version-- > 0;) {
-    const auto fresh = types.make(host.type_name(), version);
+    const auto fresh = c.machines().make(host.type_name(), version);
     if (fresh == nullptr || fresh->state_shape() != host.state_shape()) continue;
-    const std::optional<std::string> empty = fresh->save();
-    if (!empty || fresh->state_hash() == host.state_hash()) return false;
+    std::string state = (flips == nullptr ? *fresh : host).save().value_or("");
+    if (flips != nullptr && !state.empty()) state[flips->below(state.size())] ^= 1;
+    if (!fresh->load(state) || fresh->state_hash() == host.state_hash()) return false;
+    if (fresh->next_deadline().value_or(soon) < soon) return false;
     // NOLINTNEXTLINE(*-const-cast): this is the fault
-    return const_cast<resources::machine_host&>(host).load(*empty);
+    return const_cast<resources::machine_host&>(host).load(state);
   }
   return false;
 }
@@ -40,23 +45,39 @@ sim_duration time_of_pass(const applied_resources& all, const cluster_options& o
 }
 
 struct state_change {
+  prng flips;
   sim_duration pass = 0;
   bool is_due = false;
-  std::string resource;
-  std::uint64_t empty_hash = 0;
-  bool is_empty_everywhere = false;
+  std::string resource = {};
+  std::vector<std::uint64_t> hashes = {};  // of that resource, by replica; 0: it is gone
 };
 
-/// The end of a session or a timer can empty the resource on the other members too. Then no
+/// Three of four faults flip one bit, half of them in the largest resource.
+void change_one(state_change& change, applied_resources all, cluster& c, const fault& f) {
+  prng* const flips = f.detail % 4 == 1 ? nullptr : &change.flips;
+  const bool is_by_size = flips != nullptr && f.detail >= 32;
+  const auto size_of = [](const auto& each) {
+    return each.host->save().value_or("").size();
+  };
+  if (is_by_size) std::ranges::stable_sort(all, std::greater{}, size_of);
+  const std::size_t first = is_by_size ? 0 : f.group * 64 + f.detail;
+  const std::size_t tries = flips == nullptr ? 1 : 8;
+  for (std::size_t i = 0; i < tries * all.size() && change.resource.empty(); ++i) {
+    const actors::applied_resource& each = all[(first + i / tries) % all.size()];
+    if (!change_resource(*each.host, c, flips)) continue;
+    change.resource = each.name;
+    change.hashes.resize(c.replicas());
+    change.hashes[f.target % c.replicas()] = each.host->state_hash();
+  }
+}
+
+/// The end of a session or a timer can make the resource equal on all members again. Then no
 /// difference is left to find.
-void watch_other_members(
-    cluster& c, std::size_t victim, const std::shared_ptr<state_change>& change) {
+void watch_members(cluster& c, const std::shared_ptr<state_change>& change) {
   for (std::size_t i = 0; i < c.replicas(); ++i) {
-    if (i == victim) continue;
-    c.observer_of(i).change_state([change](const applied_resources& all) {
+    c.observer_of(i).change_state([change, i](const applied_resources& all) {
       const auto found = std::ranges::find(all, change->resource, &actors::applied_resource::name);
-      change->is_empty_everywhere =
-          found == all.end() || found->host->state_hash() == change->empty_hash;
+      change->hashes[i] = found == all.end() ? 0 : found->host->state_hash();
       return false;
     });
   }
@@ -69,15 +90,10 @@ void change_state_in_memory(operator_context& context, const fault& f) {
   if (c.replicas() < 2 || !context.wait_until_steady(3 * second)) return;
   const std::size_t replica = f.target % c.replicas();
   replica_observer& victim = c.observer_of(replica);
-  const auto change = std::make_shared<state_change>();
-  victim.change_state([change, &c, first = f.group * 64 + f.detail](const applied_resources& all) {
+  const auto change = std::make_shared<state_change>(prng{f.start ^ f.detail});
+  victim.change_state([change, &c, f](const applied_resources& all) {
     if (change->pass == 0) change->pass = time_of_pass(all, c.options());
-    for (std::size_t i = 0; change->is_due && i < all.size() && change->resource.empty(); ++i) {
-      const actors::applied_resource& each = all[(first + i) % all.size()];
-      if (!empty_resource(*each.host, c.machines())) continue;
-      change->resource = each.name;
-      change->empty_hash = each.host->state_hash();
-    }
+    if (change->is_due && change->resource.empty()) change_one(*change, all, c, f);
     return !change->resource.empty();
   });
   // Each new session is an entry that changes no resource. The wait lets a pass through the log
@@ -93,11 +109,13 @@ void change_state_in_memory(operator_context& context, const fault& f) {
   change->is_due = false;
   if (!has_changed) return;
   context.announce(
-      f, {{replica}, "forgets what '" + change->resource + "' holds"}, [] { return true; });
-  watch_other_members(c, replica, change);
+      f, {{replica}, "has a changed state of '" + change->resource + "'"}, [] { return true; });
+  watch_members(c, change);
   const bool is_found = context.wait_until(
       [&victim] { return victim.differences() != 0; }, 3 * change->pass + 3 * second);
-  const bool is_exempt = !is_found && change->is_empty_everywhere;
+  const bool is_exempt =
+      !is_found
+      && std::ranges::count(change->hashes, change->hashes[replica]) == std::ssize(change->hashes);
   count_case(conditional::changed_state, is_exempt);
   if (!is_found && !is_exempt) {
     context.report(

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The fault `changed-state`: a resource changes in the memory of one member, as after a
-/// flipped bit. No entry follows, so only the quiet rounds of the members can find that.
+/// \file The fault `changed-state`: a resource is emptied in the memory of one member, or a bit of
+/// it flips. No entry follows, so only the quiet rounds of the members can find that.
 #pragma once
 
 #include "sim/service/operator/context/operator_context.hpp"
