@@ -144,7 +144,8 @@ actors::replica_setup cluster::setup_of(std::size_t replica) {
     replica_state& m = *replicas_[replica];
     const bool is_outvoted = m.observer->has_changed_state() && absl::IsFailedPrecondition(why);
     m.lost = m.lost || is_outvoted;
-    const bool harmed = is_outvoted || (m.had_corruption && absl::IsDataLoss(why));
+    const bool had_damage = m.had_corruption || m.media->counts().reads_refused != 0;
+    const bool harmed = is_outvoted || (had_damage && absl::IsDataLoss(why));
     // A broken invariant arrives as an exception, and is among the findings already.
     if (!harmed && !blames_device(why) && findings_.empty())
       findings_.add("log", absl::StrCat("fails: ", why.ToString()), host_of(replica).name());
@@ -172,6 +173,7 @@ void cluster::start(std::size_t replica) {
   ATOMIX_CHECK(!m.box.is_running(), "only a replica that does not run is started");
   excuse_unsealed_corruption(m);
   m.is_stopping = m.has_closed_log = false;
+  m.starts_unreadable = m.media->fails_reads();
   m.media->allow_mappings();
   m.observer->hide_corruption_of(*m.media);
   interrupt_start(m);
@@ -224,7 +226,8 @@ void cluster::start(std::size_t replica) {
   if (has_damaged_log(m) && absl::IsDataLoss(started.status()))
     return on_refusal_for_damage(replica, started.status());
   // After a device error the replica is restarted. Any other error is a violation.
-  const bool may_refuse = may_stop_for_damage_ && absl::IsDataLoss(started.status());
+  const bool may_refuse =
+      (may_stop_for_damage_ || m.starts_unreadable) && absl::IsDataLoss(started.status());
   if (!may_refuse && !blames_device(started.status())) {
     findings_.add(
         "recovery", absl::StrCat("does not start: ", started.status().ToString()), m.box.name());

@@ -220,6 +220,7 @@ class cluster {
     std::set<node_id> unreadable_numbers = {};  // the ids that it gave up for a read error
     std::int64_t clock_error_ms = 0;
     bool had_corruption = false;
+    bool starts_unreadable = false;  // its disk failed reads when its actors last started
     bool lacks_file = false;
     std::set<std::string> lost_files = {};
     bool has_closed_log = false;  // its last process stopped in order, and its disk did not fail

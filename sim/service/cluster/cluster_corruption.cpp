@@ -96,7 +96,8 @@ actors::log_sink cluster::checked_log_of(const replica_state& m) {
     to_trace(level, text);
     if (level != actors::severity::error || !findings_.empty()) return;
     count_checked(conditional::logged_error);
-    const bool has_damage = m.lacks_file || has_harmful_corruption(*m.media);
+    const bool has_damage =
+        m.lacks_file || m.media->fails_reads() || has_harmful_corruption(*m.media);
     if (!is_explained(
             text, {*m.media, m.lost_files, has_damage, m.media->counts().failed_writes != failed}))
       findings_.add("logged errors have causes", "logs: " + text, m.box.name());
@@ -105,7 +106,8 @@ actors::log_sink cluster::checked_log_of(const replica_state& m) {
 
 bool cluster::is_repairing(std::size_t replica) const {
   const replica_state& m = *replicas_[replica];
-  return m.lacks_file || (m.had_corruption && has_harmful_corruption(*m.media))
+  return m.lacks_file || m.media->fails_reads()
+         || (m.had_corruption && has_harmful_corruption(*m.media))
          || (m.actors != nullptr && m.actors->view().damage->is_repairing());
 }
 
@@ -127,6 +129,7 @@ void cluster::excuse_unsealed_corruption(replica_state& m) {
 void cluster::on_restart(std::size_t replica) {
   replica_state& m = *replicas_[replica];
   excuse_unsealed_corruption(m);
+  m.starts_unreadable = m.media->fails_reads();
   if (m.lacks_file && damage_in_cache(*m.media).empty() && recover_copy(*m.media).ok())
     note_intact(replica);
   properties_.restarted(m.number);

@@ -82,6 +82,7 @@ void fault_injector::start(const fault& planned, std::optional<host_id> source) 
   if (has_trait<kind_facts::partitions>(f.kind))
     return actions_.partition(f, blocked_by(f, actions_.hosts(), cluster_.leader()));
   if (has_trait<kind_facts::worsens_links>(f.kind)) return actions_.worsen_links(f);
+  if (f.kind == fault_kind::read_error) return members_.fail_reads(f);
   if (has_trait<kind_facts::of_disk>(f.kind)) return actions_.harm_replica(f, f.kind);
   if (f.kind == fault_kind::interrupted_exchange) return exchanges_.begin(f);
   if (is_of_connecting(f.kind)) return actions_.hinder_connecting(f);
@@ -117,6 +118,8 @@ void fault_injector::begin(const fault& f) {
   switch (f.kind) {
     case fault_kind::half_open:
       return actions_.open_half(f, actions_.replica_of(f));
+    case fault_kind::firewall:
+      return actions_.forget_connections(f);
     case fault_kind::client_reset:
       return actions_.open_half(f, actions_.host_of_client(f));
     case fault_kind::killed:

@@ -67,6 +67,14 @@ void member_faults::damage_log(const fault& f, damage_kind how) {
   });
 }
 
+/// It may hit a majority, and cost each of them its vote. So no other member may be missing.
+void member_faults::fail_reads(const fault& f) {
+  if (!actions_.are_all_in_core() || (cluster_.replicas() >= 3 && !cluster_.can_spare_one()))
+    return;
+  for (const host_id each : hosts_in(f.group & bits_of(0, cluster_.replicas())))
+    actions_.harm_disk(f, f.kind, each, cluster_.disk_of(each), cluster_.manner_of(each));
+}
+
 void member_faults::lose_disk(const fault& f) {
   // Prefer the leader, because the loss of a follower changes little.
   const auto found = expendable(cluster_.leader().value_or(f.target));

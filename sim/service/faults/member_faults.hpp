@@ -13,6 +13,7 @@ class member_faults {
       : world_(w), cluster_(c), actions_(actions) {}
 
   void damage_log(const fault& f, damage_kind how);
+  void fail_reads(const fault& f);
   void lose_disk(const fault& f);
   void empty_disk(const fault& f);
   void move_member(const fault& f);

@@ -110,7 +110,13 @@ class cluster_deployment final : public deployment {
 
   void on_faults_scheduled() override {
     quiet_ = fault_free_window_until(run_.what, run_.what.time);
-    if (!about_.is_users) operator_.monitor(quiet_);
+    // Members greet each other again when an idle connection that a firewall forgot times out.
+    fault_free_window at_rest = quiet_;
+    for (const fault& f : run_.what.faults.faults) {
+      if (f.kind == fault_kind::firewall)
+        at_rest.begin = std::max(at_rest.begin, f.start + time_to_miss_others - time_to_find_back);
+    }
+    if (!about_.is_users) operator_.monitor(at_rest);
     workload_.expect_calm(quiet_, session_timeout());
   }
 
@@ -143,7 +149,16 @@ class cluster_deployment final : public deployment {
     programs_.see_calls(book_);
   }
 
-  void after_judgement() override { operator_.after_judgement(run_side_clusters); }
+  void after_judgement() override {
+    if (!about_.is_users && faults_.are_all_in_core()) {
+      const auto are_linked = [this] {
+        return cluster_.disconnected_pair().empty();
+      };
+      operator_.context().wait_until(are_linked, time_to_miss_others, 100 * millisecond);
+      if (!world_.halted()) expect_links(cluster_, findings_);
+    }
+    if (!world_.halted()) operator_.after_judgement(run_side_clusters);
+  }
 
   void count(run_report& report) override {
     if (report.doubt.empty()) report.doubt = book_.lack_of_successes(run_.what.time);

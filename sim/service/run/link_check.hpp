@@ -11,14 +11,12 @@
 
 namespace atomix::sim {
 
-inline void check_links(cluster& replicas, const fault_free_window& quiet, findings& found) {
-  // The time that replicas may need to notice a dead connection. If it is idle, only the other
-  // kernel's keep-alive finds out. Only runs of half a minute and more are quiet for so long.
-  constexpr sim_duration time_to_miss_others = 15 * second;
-  const sim_time now = found.where().now();
-  if (now <= time_to_miss_others || !quiet.holds_at(now - time_to_miss_others)
-      || !quiet.holds_at(now))
-    return;
+/// The time that replicas may need to notice a dead connection, and to dial again. If it is idle,
+/// only the kernel's keep-alive finds out.
+inline constexpr sim_duration time_to_miss_others =
+    keep_alive_idle + keep_alive_timeout + 2 * second;
+
+inline void expect_links(const cluster& replicas, findings& found) {
   count_checked(conditional::peers_reconnect);
   const std::string apart = replicas.disconnected_pair();
   if (apart.empty()) return;
@@ -26,6 +24,12 @@ inline void check_links(cluster& replicas, const fault_free_window& quiet, findi
       "peers reconnect",
       apart + " are not connected, although no fault separates them",
       "replicas");
+}
+
+inline void check_links(const cluster& replicas, const fault_free_window& quiet, findings& found) {
+  const sim_time now = found.where().now();
+  if (now > time_to_miss_others && quiet.holds_at(now - time_to_miss_others) && quiet.holds_at(now))
+    expect_links(replicas, found);
 }
 
 }  // namespace atomix::sim

@@ -10,6 +10,7 @@
 #include "sim/service/scenario/knobs.hpp"
 #include "sim/service/workload/catalog.hpp"
 #include "sim/world/engine/random_delay.hpp"
+#include "sim/world/plans/added_faults.hpp"
 #include "sim/world/plans/fault_gap.hpp"
 #include "sim/world/plans/node_fault_plan.hpp"
 
@@ -141,6 +142,7 @@ void complete(scenario_limits& limits, prng size) {
   } else if (limits.kinds.size() == all_fault_kinds().size()) {
     // Tests of users' machines have an operator only if they name its faults.
     std::erase_if(limits.kinds, needs_operator);
+    std::erase_if(limits.kinds, needs_naming);
     for (const fault_kind kind : known_fault_kinds())
       if (limits.has_processes && needs_processes(kind)) limits.kinds.insert(kind);
   }
@@ -166,6 +168,7 @@ fault_plan draw_faults(
     drawn = draw_fault_plan(w.rng_for("faults"), plan);
     if (limits.has_processes) add_process_faults(w.rng_for("process faults"), plan, drawn);
     drawn = draw_focus_faults(w.rng_for("focus faults"), focus, plan, std::move(drawn));
+    add_to_cluster_plan(w.rng_for("added faults"), plan, limits.time, drawn);
   }
   if (limits.has_processes || !limits.user_nodes.empty() || limits.steps) {
     const fault_pools pools{

@@ -40,7 +40,8 @@ absl::Status check_can_hit(sim::fault_kind kind, const sim::system_description& 
 kind_set all_kinds(const sim::system_description& about) {
   kind_set all;
   for (const sim::fault_kind kind : sim::known_fault_kinds()) {
-    const bool is_left_out = about.is_users && sim::needs_operator(kind);
+    const bool is_left_out =
+        about.is_users && (sim::needs_operator(kind) || sim::needs_naming(kind));
     if (!is_left_out && sim::can_be_listed(kind) && check_can_hit(kind, about).ok())
       all.insert(kind);
   }

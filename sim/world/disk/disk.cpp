@@ -121,6 +121,7 @@ void disk::fail_next_write(absl::Status error, std::size_t after) {
 void disk::forget_faults() {
   sync_fault_ = {};
   write_fault_ = {};
+  unreadable_ = nullptr;
   space_bytes_ = ~std::uint64_t{0};
 }
 
@@ -209,6 +210,11 @@ shared_bytes disk::without_corruption(const shared_bytes& bytes) const {
 
 absl::StatusOr<std::string> disk::read(
     const inode_ref& source, const std::string& path, std::uint64_t offset, std::size_t size) {
+  if (unreadable_ && unreadable_(path)) {
+    ++counts_.reads_refused;
+    note_alteration(path);
+    return absl::InternalError(absl::StrCat("The device cannot read ", path, "."));
+  }
   if (const auto lost = lost_.find(path); lost != lost_.end()) {
     for (const std::uint64_t begin : lost->second) {
       if (begin >= offset + size || offset >= begin + pages::sector_bytes) continue;

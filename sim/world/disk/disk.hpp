@@ -13,6 +13,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -111,6 +112,10 @@ class disk final : public raft::file_system {
   void fail_next_sync(absl::Status error, std::size_t after = 0);
   /// Lets `after` writes pass, then fails one with `error`; a random part of it may be written.
   void fail_next_write(absl::Status error, std::size_t after = 0);
+  /// Fails all reads of the paths that `which` selects; null: none. Their bytes stay intact, and a
+  /// copy of the disk can read them.
+  void fail_reads(std::function<bool(const std::string&)> which) { unreadable_ = std::move(which); }
+  [[nodiscard]] bool fails_reads() const { return unreadable_ != nullptr; }
   /// Limits the total size of all files. Writes beyond it fail with resource_exhausted.
   void space_bytes(std::uint64_t limit) { space_bytes_ = limit; }
   /// Like `space_bytes`, but `space` also reports the size.
@@ -139,7 +144,8 @@ class disk final : public raft::file_system {
   /// Corrupts bytes, on the media and in the cache.
   /// Requires: the file's name is durable, and no write to these bytes is in flight.
   void overwrite(const std::string& path, std::uint64_t offset, std::string_view bytes);
-  /// Records that a fault has changed this file. `overwrite` and `corrupt` call it.
+  /// Records that a fault has changed this file. `overwrite`, `corrupt` and a read that
+  /// `fail_reads` refuses call it.
   void note_alteration(const std::string& path) { altered_.push_back(path); }
   /// The path of each such change, on this disk or on the one that it is a copy of.
   [[nodiscard]] const std::vector<std::string>& alterations() const { return altered_; }
@@ -235,6 +241,7 @@ class disk final : public raft::file_system {
   std::uint64_t size_ = 0;  // 0: not known
   planned_fault sync_fault_;
   planned_fault write_fault_;
+  std::function<bool(const std::string&)> unreadable_;
   std::map<std::string, std::set<std::uint64_t>> lost_;  // offsets of unreadable sectors, by path
   // The directory locks of the current process.
   std::shared_ptr<std::set<std::string>> locks_ = std::make_shared<std::set<std::string>>();

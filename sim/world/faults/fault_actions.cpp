@@ -3,13 +3,25 @@
 
 #include "sim/world/recording/recorder.hpp"
 
+#include "raft/base/crc32c.hpp"
+
 #include <absl/status/status.h>
+#include <absl/strings/ascii.h>
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
 #include <utility>
 
 namespace atomix::sim {
+namespace {
+
+/// Selects about half of the kinds of files. Names that differ only in digits are of one kind.
+bool is_unreadable_in(const fault& f, std::string path) {
+  std::erase_if(path, [](unsigned char c) { return absl::ascii_isdigit(c); });
+  return fails_all_reads(f) || prng{(f.detail << 32U) | crc32c(path)}.chance(1, 2);
+}
+
+}  // namespace
 
 condition has_changed_on(links& paths, const host_pairs& pairs, std::uint64_t link_counts::* what) {
   const auto sum = [&paths, pairs, what] {
@@ -125,6 +137,16 @@ void fault_actions::open_half(const fault& f, host_id host) {
   describe(to_string(f.kind), 0, {{host}, absl::StrCat("has ", broken, " half-open connections")});
 }
 
+void fault_actions::forget_connections(const fault& f) {
+  const std::vector<host_id> behind = hosts_in(f.group & bits_of(0, hosts_.all()));
+  if (behind.empty()) return;
+  const std::size_t lost = network_.forget(f.group, connections_kept_by(f));
+  if (lost == 0) return skip(f, behind.front(), "had no connection");
+  effects_.open(f.kind, has_changed(network_.counts().forgotten_met));
+  const char* const verb = behind.size() == 1 ? "has " : "have ";
+  describe(to_string(f.kind), 0, {behind, absl::StrCat(verb, lost, " forgotten connections")});
+}
+
 void fault_actions::suspend(const fault& f, fault_target& one, bool has_clock_stood) {
   if (!one.is_running()) return skip(f, one.host());
   const bool stalls = f.kind == fault_kind::client_stalled;
@@ -179,6 +201,12 @@ void fault_actions::harm_disk(
     return undo_later(
         f, has_changed(counts.failed_writes), [&media] { media.space_bytes(~std::uint64_t{0}); });
   }
+  if (effect == fault_kind::read_error) {
+    describe(f, host, fails_all_reads(f) ? "cannot read any file" : "cannot read some files");
+    media.fail_reads(std::bind_front(is_unreadable_in, f));
+    return undo_later(
+        f, has_changed(counts.reads_refused), [&media] { media.fail_reads(nullptr); });
+  }
   const bool syncs = effect == fault_kind::failed_sync;
   describe(f, host, syncs ? "will fail its next sync" : "will fail its next write");
   const auto fail_next = [&media, syncs](const absl::Status& error) {
@@ -201,6 +229,7 @@ void fault_actions::heal() {
     network_.paths().reset_quality(from, to);
   network_.paths().set_normal({});
   network_.names() = {};
+  network_.reset_forgotten();
 }
 
 }  // namespace atomix::sim

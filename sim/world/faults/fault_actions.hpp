@@ -43,6 +43,7 @@ class fault_actions {
   void worsen_links(const fault& f);
   void change_links(const fault& f, const host_pairs& pairs, const link_quality& quality);
   void open_half(const fault& f, host_id host);
+  void forget_connections(const fault& f);
   void suspend(const fault& f, fault_target& one, bool has_clock_stood);
   void change_clock(const fault& f, fault_target& one, condition mattered);
   void harm_disk(const fault& f, fault_kind effect, host_id host, disk& media, disk_manner& manner);

@@ -11,9 +11,6 @@ namespace atomix::sim {
 namespace {
 
 constexpr sim_duration dial_timeout = 1 * second;
-// The values of `net::tcp_options::keep_alive`, with a second for each of three probes.
-constexpr sim_duration keep_alive_idle = 10 * second;
-constexpr sim_duration keep_alive_timeout = 3 * second;
 
 std::string wildcard_key(host_id host, std::uint16_t port) {
   return absl::StrCat("*", host, ":", port);
@@ -258,6 +255,39 @@ std::size_t network::open_half(host_id host, std::uint64_t which) {
   return broken + (open_half_of_guests_ ? open_half_of_guests_(host, which) : 0);
 }
 
+std::size_t network::forget(std::uint64_t hosts, std::uint64_t kept) {
+  const auto is_behind = [hosts](const side& end) {
+    return end.host < 64 && ((hosts >> end.host) & 1U) != 0;
+  };
+  const auto is_intact = [](const side& end) {
+    return end.owner != nullptr && !end.is_forgotten;
+  };
+  const absl::Status silence = absl::UnavailableError("The connection timed out.");
+  std::size_t forgotten = 0;
+  for (std::uint64_t number = 0; number < connections_.size(); ++number) {
+    connection* const one = connections_[number].get();
+    if (one == nullptr || ((kept >> (number % 4)) & 1U) != 0) continue;
+    if (one->ends[0].host == one->ends[1].host || std::ranges::none_of(one->ends, is_behind)
+        || !std::ranges::all_of(one->ends, is_intact))
+      continue;
+    for (const unsigned which : {0U, 1U}) {
+      one->ends[which].is_forgotten = true;
+      tell_closed({number, which}, keep_alive_idle + keep_alive_timeout, silence);
+    }
+    ++forgotten;
+  }
+  return forgotten;
+}
+
+void network::reset_forgotten() {
+  for (std::uint64_t number = 0; number < connections_.size(); ++number) {
+    const connection* const one = connections_[number].get();
+    if (one == nullptr || !one->ends[0].is_forgotten) continue;
+    for (const unsigned which : {0U, 1U})
+      tell_closed({number, which}, 0, absl::UnavailableError("The connection was reset."));
+  }
+}
+
 void network::reset_connections(host_id host, host_id other) {
   for (std::uint64_t number = 0; number < connections_.size(); ++number) {
     const connection* const one = connections_[number].get();
@@ -275,14 +305,14 @@ bool network::has_connection(
   return std::any_of(connections_.begin(), connections_.end(), [&](const auto& each) {
     return each != nullptr && each->ends[0].host == one && each->ends[1].host == other
            && each->ends[0].owner != nullptr && each->ends[1].owner != nullptr
-           && is_such(each->ends[1]);
+           && !each->ends[0].is_forgotten && is_such(each->ends[1]);
   });
 }
 
 void network::end_other(end_ref gone, const absl::Status& why, sim_time not_before) {
   const side* const from = find(gone);
   const side* const other = find_open(gone.other());
-  if (from == nullptr || other == nullptr || !links_.passes(from->host, other->host)) return;
+  if (from == nullptr || other == nullptr || !passes(*from, *other)) return;
   const sim_time at = std::max(not_before, world_.now() + links_.delay(from->host, other->host));
   tell_closed(gone.other(), at - world_.now(), why);
 }
@@ -318,7 +348,7 @@ void network::forget_if_over(std::uint64_t number) {
 /// this even while the process is paused.
 void network::keep_alive(end_ref end) {
   const side* const left = find_open(end);
-  if (left == nullptr) return;
+  if (left == nullptr || left->is_forgotten) return;  // `forget` has set that timeout
   const host_id gone = find(end.other())->host;
   if (!links_.passes(left->host, gone) || !links_.passes(gone, left->host)) {
     const absl::Status silence = absl::UnavailableError("The connection timed out.");

@@ -34,6 +34,10 @@ namespace atomix::sim {
 
 class endpoint;
 
+/// The values of `net::tcp_options::keep_alive`, with a second for each of three probes.
+inline constexpr sim_duration keep_alive_idle = 10 * second;
+inline constexpr sim_duration keep_alive_timeout = 3 * second;
+
 /// What a certificate says. Nothing is encrypted or signed.
 struct certificate {
   std::string name;  ///< empty: there is none
@@ -52,6 +56,7 @@ struct network_counts {
   std::uint64_t half_open_met = 0;  ///< something was sent to an end that `open_half` had lost
   std::uint64_t dials_misled = 0;   ///< dials that the DNS led to the wrong host
   std::uint64_t lookups_failed = 0;
+  std::uint64_t forgotten_met = 0;  ///< something was sent on a connection after `forget`
 };
 
 /// All connections of a world. Outlives the endpoints.
@@ -94,6 +99,12 @@ class network {
     open_half_of_guests_ = std::move(act);
   }
   void count_half_open_met() { ++counts_.half_open_met; }
+  /// A firewall forgets the connections that have an end in `hosts`: nothing passes on them any
+  /// more, not even a close. Both ends give up when their keep-alive times out. Each of the four
+  /// bits of `kept` spares every fourth connection. Returns how many are forgotten.
+  std::size_t forget(std::uint64_t hosts, std::uint64_t kept);
+  /// Tells both ends of each forgotten connection now that it is dead.
+  void reset_forgotten();
   /// Ends all connections that `host` has dialled to `other`. Both ends are told.
   void reset_connections(host_id host, host_id other);
   /// From now on, the process at this end gets no frame of the connection.
@@ -117,6 +128,7 @@ class network {
     bool is_new = false;    // accepted, and its handler has not heard of it yet
     bool breaking = false;  // a retransmission timer is running
     bool is_deaf = false;
+    bool is_forgotten = false;   // the same at both ends
     sim_time next_delivery = 0;  // bytes on their way to this end do not arrive before
   };
   struct connection {
@@ -143,6 +155,10 @@ class network {
 
   /// `links::hosts()` if there is none of that name.
   [[nodiscard]] host_id host_at(host_id from, const net::address& remote) const;
+
+  [[nodiscard]] bool passes(const side& sender, const side& receiver) const {
+    return !sender.is_forgotten && links_.passes(sender.host, receiver.host);
+  }
 
   // The operations of endpoints.
   absl::StatusOr<net::address> listen(

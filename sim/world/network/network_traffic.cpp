@@ -92,7 +92,8 @@ void network::flush(end_ref from) {
   sender->flush_posted = false;
   if (sender->outgoing.empty() || sender->is_dialling) return;
   const host_id to = find(from.other())->host;
-  if (sender->is_channel && !links_.passes(sender->host, to)) {
+  if (sender->is_channel && !passes(*sender, *find(from.other()))) {
+    if (sender->is_forgotten) ++counts_.forgotten_met;
     ++links_.counts(sender->host, to).swallowed;
     sender->flush_posted = true;
     world_.after(200 * millisecond, sender->process, [this, from] { flush(from); });
@@ -103,6 +104,7 @@ void network::flush(end_ref from) {
 
 void network::swallow(const side& sender, side& receiver) {
   ++counts_.writes_swallowed;
+  if (sender.is_forgotten) ++counts_.forgotten_met;
   ++links_.counts(sender.host, receiver.host).swallowed;
   receiver.misses = true;
   if (observer_ != nullptr) observer_->on_disturbance(sender, receiver);
@@ -118,7 +120,7 @@ void network::disorder(const side& sender, side& receiver) {
 void network::transmit(end_ref from, std::string bytes) {
   side& sender = *find(from);
   side& receiver = *find(from.other());
-  if (!links_.passes(sender.host, receiver.host)) {
+  if (!passes(sender, receiver)) {
     swallow(sender, receiver);
     draw_dropped(from.other(), bytes, message_fate::swallowed);
     watch_for_break(from);
@@ -148,9 +150,9 @@ void network::send_slowly(end_ref from, std::string_view bytes) {
   const link_quality& quality = links_.quality(sender, receiver.host);
   sim_time& at = receiver.next_delivery;
   at = std::max(at, world_.now() + links_.delay(sender, receiver.host));
-  const auto show_bytes = [this, to, sender] {
+  const auto show_bytes = [this, to] {
     const side* const reader = find_open(to);
-    if (reader != nullptr && links_.passes(sender, reader->host))
+    if (reader != nullptr && passes(*find(to.other()), *reader))
       reader->handler->received(to.id(), {});
   };
   for (std::size_t size = 0; !bytes.empty(); bytes.remove_prefix(size)) {
@@ -269,7 +271,7 @@ void network::arrive(end_ref to, std::string bytes, std::uint64_t arrow, message
   if (receiver == nullptr) return;
   side& sender = *find(to.other());
   if (sender.is_channel) sender.in_flight -= bytes.size();
-  if (!sender.is_channel && !links_.passes(sender.host, receiver->host)) {
+  if (!sender.is_channel && !passes(sender, *receiver)) {
     swallow(sender, *receiver);
     record_fate(world_, arrow, message_fate::swallowed);
     return;

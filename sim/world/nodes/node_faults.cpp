@@ -36,6 +36,7 @@ void node_faults::begin(const fault& f) {
   if (has_trait<kind_facts::partitions>(f.kind))
     return actions_.partition(f, blocked_by(f, actions_.hosts(), std::nullopt));
   if (f.kind == fault_kind::hunted_leader) return actions_.effects().count_fired(f.kind);
+  if (f.kind == fault_kind::firewall) return actions_.forget_connections(f);
   if (f.kind == fault_kind::dns_outage)
     return fail_lookups(actions_, processes_.guests().shared<name_outages>(), f);
   for (const host_id host : hosts_in(f.kind == fault_kind::half_open ? f.group : 0))
@@ -67,7 +68,8 @@ void node_faults::end_first_starts(const fault_plan& plan) {
 void node_faults::on_cluster_fault(const fault& f) {
   const bool is_shared = has_trait<kind_facts::of_disk>(f.kind) || f.kind == fault_kind::clock_jump
                          || f.kind == fault_kind::clock_rate;
-  if (!is_shared && !needs_processes(f.kind)) return;
+  // The cluster may decline a read error, and its programs draw their own.
+  if (f.kind == fault_kind::read_error || (!is_shared && !needs_processes(f.kind))) return;
   for (user_process* one :
        processes_.on(bit_of(is_shared ? actions_.replica_of(f) : actions_.host_of_client(f))))
     hit(*one, facts_of(f.kind).effect, f);

@@ -20,6 +20,8 @@ constexpr std::uint64_t quarters_cut_by(const fault& f) { return 1 + f.detail % 
 constexpr bool cuts_both_ways(const fault& f) { return f.detail == 0; }
 constexpr bool cuts_incoming(const fault& f) { return f.detail % 2 == 0; }
 constexpr bool resets_connections(const fault& f) { return f.detail % 4 >= 2; }
+// A quarter of the firewalls forget only some connections. Each bit stands for every fourth one.
+constexpr std::uint64_t connections_kept_by(const fault& f) { return f.detail % 4 == 3 ? f.detail / 4 : 0; }
 
 // The name server of guests is either silent, or answers SERVFAIL.
 constexpr bool silences_name_server(const fault& f) { return f.detail % 2 == 0; }
@@ -53,6 +55,7 @@ constexpr disk_stall stall_of(const fault& f, sim_time now) {
   return {static_cast<actors::disk_lane>((f.stall - 1) / 2), f.stall % 2 == 0, now + f.duration};
 }
 constexpr bool is_damage_temporary(const fault& f) { return f.kind == fault_kind::bad_sector && f.detail % 4 >= 2; }
+constexpr bool fails_all_reads(const fault& f) { return f.detail % 8 == 0; }
 constexpr bool damages_while_running(const fault& f) { return f.detail % 2 == 0; }
 
 // The operator's faults have two or four variants, which the code of each kind names.

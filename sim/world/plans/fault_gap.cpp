@@ -21,7 +21,7 @@ bool lets_calls_pass(const fault& f) {
 bool only_delays_calls(const fault& f) {
   using enum fault_kind;
   return (crashes_only_in_file_call(f) && f.duration <= second) || f.kind == slow_link
-         || f.kind == slow_disk || f.kind == half_open || bends_clock(f.kind);
+         || f.kind == slow_disk || f.kind == half_open || f.kind == firewall || bends_clock(f.kind);
 }
 
 /// Whether the faults that are not `harmless` leave no pause of a third of `gap`, apart from the

@@ -90,5 +90,7 @@
   X(reused_address, "reused-address", 1'000, 4'000, changes_members | by_operator, "the address of the leader leads to a member of another cluster") \
   X(changed_state, "changed-state", 1, 1, changes_members | by_operator, "the state of a resource changes in the memory of one member") \
   X(role_action, "role-action", 1, 1, of_role, "a node runs an action of its role") \
-  X(upgrade, "upgrade", 50, 500, of_role, "a node is stopped, and starts again with the second command of its role")
+  X(upgrade, "upgrade", 50, 500, of_role, "a node is stopped, and starts again with the second command of its role") \
+  X(firewall, "firewall", 1, 1, by_name | hits_hosts, "a firewall forgets connections and drops their packets, while new ones work") \
+  X(read_error, "read-error", 200, 5'000, by_name | of_disk | changes_members | hits_hosts, "some kinds of files cannot be read for a while, often during a start")
 // clang-format on

@@ -147,7 +147,9 @@ std::optional<sim_time> fault_plan::end() const {
     if (costs_replicas(f.kind) && f.aim != fault_aim::hosts) return std::nullopt;
     const bool waits = f.aim == fault_aim::role || !(f.tags.of_group + f.tags.of_others).empty();
     const sim_duration wait = waits ? wait_for_leader : 0;
-    if (!f.lasting) last = std::max(last, f.start + wait + f.duration);
+    // A program that reads again after doubling pauses may need as long again to notice the end.
+    const sim_duration lasts = f.kind == fault_kind::read_error ? 2 * f.duration : f.duration;
+    if (!f.lasting) last = std::max(last, f.start + wait + lasts);
   }
   return last;
 }
@@ -206,6 +208,7 @@ void draw_accidents(prng rng, const plan_limits& limits, fault_plan& plan) {
   allowed.erase(fault_kind::client_stalled);
   std::erase_if(allowed, is_of_connecting);
   std::erase_if(allowed, needs_operator);
+  std::erase_if(allowed, needs_naming);
   const std::vector<fault_kind> kinds = draw_kinds(rng, allowed);
   if (kinds.empty()) return;
   // The mean pause between faults is drawn on a logarithmic scale, so that some runs are calm.

@@ -41,6 +41,7 @@ struct kind_facts {
     hits_nodes = 1024,      ///< it is drawn for users' nodes, too
     of_role = 2048,         ///< it runs a command of a role, and no list of faults names it
     hits_guests = 4096,     ///< it is drawn for nodes with unmodified programs, too
+    by_name = 8192,         ///< users' systems get it only by name: see added_faults.hpp
   };
   std::string name;
   std::uint64_t shortest;  ///< Units: milliseconds
@@ -62,6 +63,7 @@ inline constexpr auto is_of_connecting = has_trait<kind_facts::of_connecting>;
 inline constexpr auto needs_operator = has_trait<kind_facts::by_operator>;
 inline constexpr auto needs_processes = has_trait<kind_facts::of_process>;
 inline constexpr auto is_of_role = has_trait<kind_facts::of_role>;
+inline constexpr auto needs_naming = has_trait<kind_facts::by_name>;
 inline constexpr auto aims_at_client = has_trait<kind_facts::of_client | kind_facts::of_process>;
 /// Whether a list of faults may name the kind. A `cut` needs the hosts that only a plan can name.
 [[nodiscard]] inline bool can_be_listed(fault_kind kind) {
@@ -82,8 +84,8 @@ inline constexpr auto aims_at_client = has_trait<kind_facts::of_client | kind_fa
 /// Whether `fault::group` holds the replicas that it hits. For other kinds it is one side of a
 /// partition, or unused.
 [[nodiscard]] constexpr bool hits_group(fault_kind kind) {
-  return kind == fault_kind::killed || kind == fault_kind::power_loss
-         || kind == fault_kind::partial;
+  return kind == fault_kind::killed || kind == fault_kind::power_loss || kind == fault_kind::partial
+         || kind == fault_kind::firewall || kind == fault_kind::read_error;
 }
 
 /// Which host a fault hits. It is `fault::target` if there is no such host when the fault begins.

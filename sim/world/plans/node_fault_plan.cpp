@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/world/plans/node_fault_plan.hpp"
 
+#include "sim/world/plans/added_faults.hpp"
 #include "sim/world/plans/fault_details.hpp"
 
 #include <algorithm>
@@ -58,6 +59,7 @@ std::vector<fault> draw_name_outages(prng rng, const plan_limits& limits) {
 
 bool fault_pools::pool::takes(fault_kind kind) const {
   if (damages_disk(kind)) return has_disk_damage;
+  if (kind == fault_kind::firewall && are_guests) return false;  // they have their own TCP
   return has_trait<kind_facts::hits_hosts>(kind)
          || (are_nodes && has_trait<kind_facts::hits_nodes>(kind))
          || (are_guests && has_trait<kind_facts::hits_guests>(kind));
@@ -107,12 +109,14 @@ fault fault_pools::aim(prng& rng, const fault& drawn) const {
       break;
     case fault_kind::killed:
     case fault_kind::power_loss:
+    case fault_kind::read_error:
       f.group = draw_some_of(rng, peers);
       break;
     case fault_kind::blackout:
       f.group = all;
       break;
     case fault_kind::dns_outage:
+    case fault_kind::firewall:
       f.group = rng.chance(1, 2) ? all : draw_some_of(rng, peers);
       break;
     case fault_kind::leader_sees_few:
@@ -132,6 +136,7 @@ fault fault_pools::aim(prng& rng, const fault& drawn) const {
 }
 
 void fault_pools::add_faults(prng rng, plan_limits limits, fault_plan& plan) const {
+  if (limits.kinds.size() == all_fault_kinds().size()) std::erase_if(limits.kinds, needs_naming);
   std::erase_if(limits.kinds, [this](fault_kind kind) {
     const bool hits_all_links = kind == fault_kind::lossy || kind == fault_kind::corrupting;
     return !can_hit(kind) || (hits_all_links && has_cluster_);
@@ -154,6 +159,12 @@ void fault_pools::add_faults(prng rng, plan_limits limits, fault_plan& plan) con
   const std::vector<fault> outages = draw_name_outages(rng.fork(), limits);
   for (const fault& f : outages)
     plan.faults.push_back(aim(rng, f));
+  for (const fault& f : draw_added_faults(rng.fork(), limits)) {
+    // A crash hits the hosts of the read error before it.
+    const std::uint64_t group = needs_naming(f.kind) ? 0 : plan.faults.back().group;
+    plan.faults.push_back(aim(rng, f));
+    if (group != 0) plan.faults.back().group = group;
+  }
   std::ranges::stable_sort(plan.faults, {}, &fault::start);
   limit_damage_to_minorities(plan.faults);
 }

@@ -164,6 +164,7 @@ void read_action(const toml::node& value, plan_step& step) {
     }
     std::set all(all_fault_kinds().begin(), all_fault_kinds().end());
     std::erase_if(all, shapes_whole_run);
+    std::erase_if(all, needs_naming);
     const auto kinds = parse_fault_list(spelled(each->value_or("")), all);
     if (!kinds.ok()) refuse_node(*each, std::string{kinds.status().message()});
     if (kinds->empty()) refuse_node(*each, "'random' needs at least one kind of fault");

@@ -79,7 +79,8 @@ struct plan_file {
 };
 
 [[nodiscard]] inline bool shapes_whole_run(fault_kind kind) {
-  return needs_operator(kind) || costs_replicas(kind) || kind == fault_kind::hunted_newcomer;
+  return needs_operator(kind) || costs_replicas(kind) || kind == fault_kind::hunted_newcomer
+         || kind == fault_kind::read_error;
 }
 
 /// Normalizes a name or a tag for comparison: lower case, with '-' for '_'.

@@ -44,7 +44,8 @@ std::string text_of_replicas(const fault& f, const host_counts& hosts) {
   if (f.aim == fault_aim::learner) return "the learner";
   if (aims_at_client(f.kind)) return hosts.name_of(hosts.replicas + f.target % hosts.clients);
   const std::uint64_t group = hits_group(f.kind) ? f.group : bit_of(f.target % hosts.replicas);
-  const std::string names = text_of_group(f, group & bits_of(0, hosts.replicas), hosts);
+  const std::size_t count = f.kind == fault_kind::firewall ? hosts.first_node() : hosts.replicas;
+  const std::string names = text_of_group(f, group & bits_of(0, count), hosts);
   return names.empty() ? "nobody" : names;
 }
 

@@ -302,5 +302,17 @@ TEST(disk, says_what_a_power_cut_has_changed) {
           "/removed is back"));
 }
 
+TEST(disk, fails_the_reads_of_selected_files_and_keeps_their_bytes) {
+  disk d{prng{1}};
+  const auto log = create(d, "/1.log", "entry", true);
+  const auto note = create(d, "/note", "text", true);
+  d.fail_reads([](const std::string& path) { return path.ends_with(".log"); });
+  EXPECT_TRUE(absl::IsInternal(log->read(0, 5).status()));
+  EXPECT_EQ(note->read(0, 4).value(), "text");
+  EXPECT_EQ(d.counts().reads_refused, 1U);
+  d.forget_faults();
+  EXPECT_EQ(log->read(0, 5).value(), "entry");
+}
+
 }  // namespace
 }  // namespace atomix::sim::disk_test

@@ -3,11 +3,14 @@
 
 #include "sim/run/scenario/scenario.hpp"
 #include "sim/service/scenario/drawn_scenario.hpp"
+#include "sim/world/plans/added_faults.hpp"
 #include "sim/world/plans/fault_list.hpp"
+#include "sim/world/plans/node_fault_plan.hpp"
 #include "sim/world/plans/partition_shapes.hpp"
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <map>
 
 namespace atomix::sim {
@@ -31,13 +34,42 @@ TEST(fault_plan, every_kind_comes_up_within_two_hundred_seeds) {
       ++seen[f.kind];
   }
   // Damaged files are drawn with the scenario, because the cluster must be set to repair them.
+  // So are the kinds that are added to a finished plan.
   for (std::uint64_t seed = 0; seed < 200; ++seed) {
     const scenario drawn = draw_scenario({seed, 5 * second, 3, 1, all_kinds().kinds, false});
     for (const fault& f : drawn.faults.faults)
-      if (damages_file(f.kind)) ++seen[f.kind];
+      if (damages_file(f.kind) || needs_naming(f.kind)) ++seen[f.kind];
   }
   for (const fault_kind kind : all_fault_kinds())
     EXPECT_GT(seen[kind], 20) << to_string(kind);
+}
+
+TEST(fault_plan, read_errors_often_meet_the_start_of_a_majority) {
+  plan_limits limits = all_kinds();
+  limits.kinds = {fault_kind::read_error, fault_kind::killed, fault_kind::power_loss};
+  int met = 0;
+  for (std::uint64_t seed = 0; seed < 100; ++seed) {
+    const std::vector<fault> drawn = draw_added_faults(prng{seed}, limits);
+    if (drawn.size() < 2) continue;
+    EXPECT_EQ(drawn[1].group, drawn[0].group);
+    EXPECT_LT(drawn[1].start + drawn[1].duration, drawn[0].start + drawn[0].duration);
+    if (!spares_majority(drawn[1], limits.replicas)) ++met;
+  }
+  EXPECT_GT(met, 25);
+}
+
+TEST(fault_plan, nodes_of_users_get_added_faults_only_by_name) {
+  const std::vector<user_node> nodes{{"a1", "a"}, {"a2", "a"}};
+  const auto has_added = [&nodes](const plan_limits& limits) {
+    fault_plan plan;
+    for (std::uint64_t seed = 0; seed < 50; ++seed)
+      fault_pools{{0, 0, nodes}, false}.add_faults(prng{seed}, limits, plan);
+    return std::ranges::any_of(plan.faults, needs_naming, &fault::kind);
+  };
+  plan_limits limits = all_kinds();
+  EXPECT_FALSE(has_added(limits));
+  limits.kinds = {fault_kind::firewall};
+  EXPECT_TRUE(has_added(limits));
 }
 
 TEST(fault_plan, no_fault_lasts_beyond_its_time_or_is_of_another_kind) {

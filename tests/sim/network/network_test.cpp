@@ -254,6 +254,21 @@ TEST_F(network_test, a_connection_to_a_lost_machine_times_out) {
   EXPECT_EQ(hears_a.ends.size(), 1U);
 }
 
+TEST_F(network_test, a_forgotten_connection_is_silent_until_its_timeout_and_a_new_one_works) {
+  connect();
+  EXPECT_EQ(wires.forget(std::uint64_t{1} << b, 0), 1U);
+  send(0, 1);
+  end_b->send(hears_b.open.front(), frame_of("back"));
+  end_b->close(hears_b.open.front());
+  line = end_a->dial({"b", 1}, hears_a);
+  send(1, 2);
+  run(12 * second);
+  EXPECT_EQ(hears_b.payloads, std::vector<std::string>{"1"});
+  EXPECT_TRUE(hears_a.payloads.empty() && hears_a.ends.empty());
+  run(2 * second);
+  EXPECT_EQ(hears_a.ends.size(), 1U);
+}
+
 constexpr node_id meant{7};
 
 TEST_F(network_test, two_are_linked_from_a_greeting_until_one_end_is_gone) {

@@ -99,8 +99,8 @@ void expect_floors_of_checks(const std::vector<check_counts>& runs) {
       {scrubbed_disk, 20},
       {log_growth, 150},
       {log_cut, 150},
-      // These need longer runs, a wrong refusal, models or etcd's port, or are rare.
-      {peers_reconnect, 0},
+      {peers_reconnect, 100},
+      // These need a wrong refusal, models or etcd's port, or are rare.
       {relayed_refusal, 0},
       {models, 0},
       {old_passwords, 0},

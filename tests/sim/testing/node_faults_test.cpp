@@ -75,7 +75,8 @@ TEST_P(network_fault, hits_the_channels_of_nodes_and_processes) {
 // clang-format off
 INSTANTIATE_TEST_SUITE_P(each, network_fault, testing::Values(
     "halves", "isolate", "isolated-leader", "one-way", "bridge", "ring", "chain", "star",
-    "leader-sees-few", "partial", "half-open", "clogged", "lossy", "corrupting", "slow-link"));
+    "leader-sees-few", "partial", "half-open", "clogged", "lossy", "corrupting", "slow-link",
+    "firewall"));
 // clang-format on
 
 TEST(nodes, have_no_trouble_without_faults) {
