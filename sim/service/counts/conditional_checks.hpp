@@ -21,10 +21,10 @@ namespace atomix::sim {
   X(fault_free_window, "calls and deadlines are prompt in a window without faults") \
   X(prompt_query, "a store's query waits for a change once; twice if it was sent again") \
   X(distance_window, "sessions go on in a window whose only fault is distance") \
-  X(peers_reconnect, "all members are connected after 15 s without faults") \
+  X(peers_reconnect, "all members are connected within 15 s after the faults") \
   X(models, "the checker's models explain the calls of a run") \
   X(refusal, "a server refuses a caller for a valid reason") \
-  X(relayed_refusal, "a leader refuses a relayed caller for a valid reason") \
+  X(relayed_refusal, "a leader greets a relayed caller, or refuses it for a valid reason") \
   X(snapshot_transfer, "a member fetches a snapshot again only for a reason") \
   X(catching_up, "a run recovers in time; a long transfer of a snapshot extends that") \
   X(lost_leadership, "a candidate loses only a leadership that it has won") \

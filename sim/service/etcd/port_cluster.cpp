@@ -197,9 +197,10 @@ void port_cluster::begin_tick(std::uint64_t now_ms) {
   if (!leader_seen_ms_ || is_connected_()) leader_seen_ms_ = now_ms;
 }
 
-// Like a leader, this answers the query for passwords after a change, or after a second.
+// Like a leader, this answers the query for passwords after a change, or after a second. In some
+// runs it answers only after a change, so the port's passwords grow old.
 void port_cluster::end_tick() {
-  const bool is_due = known_change_ != change_ || clock_ms_ >= confirmed_ms_ + 1'000;
+  const bool is_due = known_change_ != change_ || (confirms_ && clock_ms_ >= confirmed_ms_ + 1'000);
   if (!wants_passwords_ || !is_due || !is_connected_() || noise_.chance(1, 2)) return;
   resources::access::proto::Rules reply;
   reply.mutable_logins()->set_last_change(change_);

@@ -163,6 +163,7 @@ class port_cluster : public std::enable_shared_from_this<port_cluster> {
   std::uint64_t change_ = 1;
   std::uint64_t known_change_ = 0;
   std::uint64_t confirmed_ms_ = 0;
+  const bool confirms_ = !world_.rng_for("confirmations of passwords").chance(1, 4);
   completion wants_passwords_;  // null: the port has not asked
   std::int64_t skipped_s_ = 0;
 };

@@ -73,6 +73,7 @@ void wire_observer::on_frame(
   if (f.type == net::frame_type::refusal && !heard_at(sender).is_relayed)
     check_refusal(sender, receiver, f);
   if (f.type == net::frame_type::server_hello) {
+    if (relayed_on(receiver) != nullptr) count_checked(conditional::relayed_refusal);
     refusals_.note_server_hello(sender.process, f);
     if (on_server_hello_) on_server_hello_(receiver.host, f);
   }
