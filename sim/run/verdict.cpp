@@ -12,6 +12,8 @@ namespace {
 
 /// Each run takes only some of the kinds, so a smaller campaign may miss one by chance.
 constexpr std::uint64_t runs_for_each_kind = 100;
+/// Each conditional check applies in some of this many runs.
+constexpr std::uint64_t runs_for_each_check = 1'000;
 
 /// As many as chance explains: the default campaign has less than one in a hundred.
 std::uint64_t inconclusive_max(std::uint64_t runs) {
@@ -60,6 +62,14 @@ std::optional<gap> gap_in_faults(const evidence& seen) {
       "runs."};
 }
 
+std::optional<gap> gap_in_checks(const evidence& seen) {
+  if (seen.idle_checks.empty() || seen.counts.runs < runs_for_each_check) return std::nullopt;
+  return gap{
+      "these checks applied in no run: " + absl::StrJoin(seen.idle_checks, ", "),
+      "A campaign of this size applies all. Find out which change keeps the runs from their "
+      "conditions; --checks describes each."};
+}
+
 }  // namespace
 
 decision decide(const evidence& seen) {
@@ -67,6 +77,7 @@ decision decide(const evidence& seen) {
   std::optional<gap> first = gap_in_runs(seen);
   if (!first && !seen.gaps.empty()) first = seen.gaps.front();
   if (!first) first = gap_in_faults(seen);
+  if (!first) first = gap_in_checks(seen);
   return first ? decision{checker::verdict::unknown, *first} : decision{checker::verdict::valid};
 }
 

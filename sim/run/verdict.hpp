@@ -37,7 +37,9 @@ struct evidence {
   bool asks_for_faults = false;
   bool has_effective_fault = false;
   std::vector<std::string> idle_kinds = {};  ///< kinds that the user named, and that had no effect
-  std::vector<gap> gaps = {};                ///< those that only the caller knows
+  /// Conditional checks that applied in no run, although no option kept the runs from them.
+  std::vector<std::string> idle_checks = {};
+  std::vector<gap> gaps = {};  ///< those that only the caller knows
 };
 
 struct decision {

@@ -41,6 +41,7 @@ TEST(campaign_verdict, each_gap_has_a_reason_and_a_remedy_and_yields_to_a_violat
       {.counts = {4, 0, 0}, .is_interrupted = true},
       {.counts = {4, 0, 0}, .asks_for_faults = true},
       {.counts = {100, 0, 0}, .has_effective_fault = true, .idle_kinds = {"kill"}},
+      {.counts = {1'000, 0, 0}, .idle_checks = {"peers-reconnect"}},
       {.counts = {4, 0, 0}, .gaps = {{"a model is idle", "Call it."}}}};
   for (evidence seen : gaps) {
     const auto [answer, why] = decide(seen);
@@ -56,6 +57,11 @@ TEST(campaign_verdict, accepts_known_failures_and_a_kind_that_few_runs_have_miss
   EXPECT_EQ(decide({.counts = {4, 3, 0}, .known = 3}).answer, verdict::valid);
   const evidence few{.counts = {99, 0, 0}, .has_effective_fault = true, .idle_kinds = {"kill"}};
   EXPECT_EQ(decide(few).answer, verdict::valid);
+}
+
+TEST(campaign_verdict, accepts_a_check_that_fewer_than_a_thousand_runs_have_missed) {
+  EXPECT_EQ(decide({.counts = {999, 0, 0}, .idle_checks = {"models"}}).answer, verdict::valid);
+  EXPECT_EQ(decide({.counts = {1'000, 0, 0}}).answer, verdict::valid);
 }
 
 TEST(campaign_totals, go_on_from_their_json) {

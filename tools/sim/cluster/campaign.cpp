@@ -85,10 +85,11 @@ bool campaign::is_default_mix() const {
 sim::decision campaign::verdict() const {
   sim::evidence seen = evidence_of(sums_, options_, flags_.faults);
   seen.is_interrupted = is_interrupted_;
-  // A probe that an option excludes, or that short runs cannot reach, proves nothing by its
-  // absence.
-  if (sums_.runs < probing_runs || !is_default_mix() || !flags_.bug.empty())
-    return sim::decide(seen);
+  // A check or probe that an option excludes, or that short runs cannot reach, proves nothing by
+  // its absence.
+  if (!is_default_mix() || !flags_.bug.empty()) return sim::decide(seen);
+  seen.idle_checks = missing_checks(sums_);
+  if (sums_.runs < probing_runs) return sim::decide(seen);
   std::string never;
   for (const std::size_t i : missing_probes(sums_))
     absl::StrAppend(&never, "\n    ", probe_name(i), ": ", probe_description(i));

@@ -100,15 +100,24 @@ std::string table_of_probes(const testing::totals& all) {
   return text;
 }
 
+std::vector<std::string> missing_checks(const testing::totals& all) {
+  std::vector<std::string> names;
+  for (std::size_t i = 0; i < sim::conditional_checks; ++i) {
+    std::string name = sim::check_name(i);
+    if (all.count_in(sim::checked_runs_table, name) == 0) names.push_back(std::move(name));
+  }
+  return names;
+}
+
 std::string show_checks(const testing::totals& all) {
   std::vector<std::string> counts;
-  std::string never;
   for (std::size_t i = 0; i < sim::conditional_checks; ++i) {
     const std::string name = sim::check_name(i);
     const std::uint64_t runs = all.count_in(sim::checked_runs_table, name);
     if (runs != 0) counts.push_back(absl::StrCat(name, " ", runs));
-    if (runs == 0) absl::StrAppend(&never, never.empty() ? "; never: " : ", ", name);
   }
+  std::string never = absl::StrJoin(missing_checks(all), ", ");
+  if (!never.empty()) never.insert(0, "; never: ");
   return "  checked runs " + (counts.empty() ? "none" : absl::StrJoin(counts, ", ")) + never + "\n";
 }
 

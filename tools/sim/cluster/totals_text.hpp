@@ -14,6 +14,8 @@ namespace atomix::tools {
 [[nodiscard]] sim::evidence evidence_of(
     const testing::totals& all, const sim::run_options& options, const std::string& list);
 [[nodiscard]] std::vector<std::size_t> missing_probes(const testing::totals& all);
+/// Returns the names of the conditional checks that applied in no run.
+[[nodiscard]] std::vector<std::string> missing_checks(const testing::totals& all);
 /// Returns a warning if a kind that this list of `--faults` names has never happened.
 [[nodiscard]] std::string show_absent_faults(const std::string& list, const testing::totals& all);
 [[nodiscard]] std::string table_of_probes(const testing::totals& all);
