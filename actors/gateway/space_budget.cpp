@@ -8,7 +8,9 @@
 namespace atomix::actors {
 
 space_budget::limit space_budget::limit_of(data_room room, std::uint64_t in_flight) const {
-  return {room, spent_ - std::min(spent_, in_flight) + room.bytes};
+  // What earlier leaders have proposed is in flight too, but was not spent here.
+  const std::uint64_t most = spent_ + room.bytes;
+  return {room, most - std::min(most, in_flight)};
 }
 
 // Members that are down are not counted on.

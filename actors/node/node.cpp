@@ -41,6 +41,14 @@ void transmit(node_self self, std::vector<raft::outbound> messages) {
   if (!messages.empty()) self->send(s.actors.peers, outbox{std::move(messages)});
 }
 
+void report_room(node_self self, bool is_measured) {
+  auto& s = self->state;
+  const raft::status now = s.core->view();
+  const bool has_backlog = now.role == raft::role_name::leader && quota_of(s.core->members()) != 0
+                           && s.core->term_at(s.parts.view->applied) != now.state.term;
+  if (s.room.update(has_backlog) || is_measured) self->send(s.actors.gateway, s.room.report());
+}
+
 void publish_leadership(node_self self) {
   auto& s = self->state;
   s.parts.view->raft = s.core->view();
@@ -49,6 +57,7 @@ void publish_leadership(node_self self) {
   s.timing.leader_changed(now);
   s.comparison.start_over();
   s.reads.forget_all();
+  report_room(self, false);
   // Tell the applier first: sessions that attach to a leader's gateway wait for what it applies.
   self->send(s.actors.applier, s.told.who_leads());
   self->send(s.actors.gateway, s.told.who_leads());
@@ -159,6 +168,7 @@ void note_applied(node_self self, const applied_upto& a) {
   auto& s = self->state;
   s.parts.view->applied = a.index;
   s.timing.applied(a.index);
+  if (s.room.holds_data()) report_room(self, false);
   s.comparison.note_change(a.changed);
   step(self, raft::applied{a.index, a.deadline});
   if (s.parts.mapped != nullptr) forget_mapped_entries(self);
@@ -270,8 +280,9 @@ node_view view_of_node(node_self self) {
 }
 
 void share_room(node_self self, const member_room& own) {
-  const auto& s = self->state;
-  self->send(s.actors.gateway, own);
+  auto& s = self->state;
+  s.room.note(own, quota_of(s.core->members()));
+  report_room(self, true);
   wire::Room message;
   message.set_bytes(own.on_disk.bytes);
   message.set_may_grow(own.on_disk.may_grow);
@@ -331,8 +342,10 @@ node_actor::behavior_type node(
   self->state.timing = request_timer{parts.slow};
   self->state.ticks = {self->clock().now(), std::chrono::milliseconds{parts.options.tick_ms}};
   self->state.restored = old_sessions{std::exchange(self->state.parts.old_sessions, {})};
-  if (!recovered->entries.empty() || !recovered->start.id.index.is_none())
+  if (!recovered->entries.empty() || !recovered->start.id.index.is_none()) {
     self->state.saves.note_log();
+    self->state.room.await_measurement(parts.options.self);
+  }
   self->state.core.emplace(parts.options, std::move(*recovered));
   self->state.members.emplace(parts.members);
   parts.view->raft = self->state.core->view();

@@ -19,6 +19,7 @@
 #include "actors/node/state/member_clocks.hpp"
 #include "actors/node/state/old_sessions.hpp"
 #include "actors/node/state/operator_requests.hpp"
+#include "actors/node/state/own_room.hpp"
 #include "actors/node/state/own_standing.hpp"
 #include "actors/node/state/peer_reads.hpp"
 #include "actors/node/state/published_state.hpp"
@@ -93,6 +94,7 @@ struct node_state {
   published_state told;
   old_sessions restored;
   own_standing standing;
+  own_room room;
   operator_requests requests;
   feature_news news;
   commit_notices notices;

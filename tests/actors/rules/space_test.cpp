@@ -58,5 +58,13 @@ TEST(space_budgets, count_what_was_applied_between_a_measurement_and_its_report)
   EXPECT_EQ(budget.quota_in_force(), 1'000U);
 }
 
+TEST(space_budgets, count_what_an_earlier_leader_has_proposed) {
+  space_budget budget;
+  budget.note_applied(60);
+  budget.note_quota({.room = {100}, .quota_bytes = 1'000, .bytes_applied = 0}, 0);
+  EXPECT_EQ(budget.judge(40), room_verdict::fits);
+  EXPECT_EQ(budget.judge(41), room_verdict::must_wait);
+}
+
 }  // namespace
 }  // namespace atomix::actors
