@@ -207,7 +207,7 @@ const CHECK_WORDS = {
   'closing keeps order': ['A close overtook an earlier command, or returned too early or too late.',
     'Commands before an orderly close take effect, and what the session holds is free when it returns.'],
   'elements keep their places': ['An element of a queue came back in another place.', 'An element that nobody has read goes back to its place.'],
-  'data is refused in time': ['The cluster took more data than its quota or its disks allow, or far less.', 'A refused write has no effect, and writes go on after a deletion.'],
+  'data is refused in time': ['The cluster took more data than its quota or its disks allow, or far less.', 'Only calls that add data are refused, and writes go on after a deletion.'],
   'maintenance succeeds': ['A transfer, removal or replacement failed in a healthy cluster.', 'They succeed when nothing prevents them.'],
   'changes of members end': ['The replicas did not become the voters of the cluster after the faults.', 'A change of members that has begun is completed.'],
   'fairness': ['The slow calls of one client caused an election, ended a session, or held up another client.',

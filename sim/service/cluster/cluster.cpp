@@ -2,6 +2,7 @@
 #include "sim/service/cluster/cluster.hpp"
 
 #include "actors/rules/features.hpp"
+#include "sim/service/counts/conditional_checks.hpp"
 #include "sim/service/damage/snapshot_check.hpp"
 #include "sim/world/engine/coordinator.hpp"
 #include "sim/world/engine/time_of_day.hpp"
@@ -147,7 +148,8 @@ actors::replica_setup cluster::setup_of(std::size_t replica) {
     const bool had_damage = m.had_corruption || m.media->counts().reads_refused != 0;
     const bool harmed = is_outvoted || (had_damage && absl::IsDataLoss(why));
     // A broken invariant arrives as an exception, and is among the findings already.
-    if (!harmed && !blames_device(why) && findings_.empty())
+    const bool must_wait_for_room = options_.space_bytes != 0 && absl::IsResourceExhausted(why);
+    if (!harmed && (must_wait_for_room || !blames_device(why)) && findings_.empty())
       findings_.add("log", absl::StrCat("fails: ", why.ToString()), host_of(replica).name());
     on_failed(replica);
   };
@@ -289,6 +291,10 @@ void cluster::check_disks_soon() {
 void cluster::check_snapshots(const replica_state& m) {
   if (world_.halted() || m.manner.lies) return;
   std::string problem = check_snapshot_files(*m.media);
+  // With little room, a member keeps only its newest snapshot. That must still be intact.
+  const bool is_small = ((options_.small_disks >> m.box.host()) & 1U) != 0;
+  if (is_small && problem.ends_with("its older snapshot ends at index 0"))
+    return count_exempt(conditional::space_limit);
   if (!problem.empty())
     findings_.add("snapshots have a fallback", std::move(problem), m.box.name());
 }

@@ -112,6 +112,9 @@ struct cluster_options final : system_settings {
   std::uint64_t balance_options = 0;
   std::uint64_t storage_cuts = 0;   ///< 1: the storage drill cuts its log at any moment
   std::uint64_t starved_actor = 0;  ///< its position in `starvable_actors`, from 1. 0: none
+  std::uint64_t space_bytes = 0;    ///< the quota, see `space_load`. 0: space is not short
+  /// Replicas (bits) whose disks have four times `space_bytes`. Not 0: there is no quota.
+  std::uint64_t small_disks = 0;
   constant_values constants{};
   /// Bit i is set if replica i is healed for the calm end; these replicas are a majority. For any
   /// other replica, bit 32 + i is set if it stays down, and clear if it stays cut off.

@@ -39,6 +39,8 @@ namespace atomix::sim {
   X(changed_state, "a member whose state has changed in memory is found") \
   X(log_growth, "a snapshot is taken when it is due; a leader may wait for a larger one") \
   X(log_cut, "a cut removes the segments before it, unless the log begins later") \
+  X(space_limit, "data fits the quota, or small disks in a window; those may keep one snapshot") \
+  X(space_refusal, "a refusal names the run's limit, which is near unless there was a fault") \
   X(forged_index, "a start refuses a segment that skips one index; after a snapshot, many") \
   X(old_passwords, "etcd's port refuses old passwords, unless the leader confirms them") \
   X(answered_role, "a member answers an operator by its role, unless that has just changed")

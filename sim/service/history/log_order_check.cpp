@@ -10,6 +10,7 @@
 #include "sim/service/history/session_calls.hpp"
 #include "sim/service/history/session_end.hpp"
 #include "sim/service/history/session_events.hpp"
+#include "sim/service/resources/operation_words.hpp"
 
 #include <absl/strings/match.h>
 #include <absl/strings/str_cat.h>
@@ -31,6 +32,14 @@ constexpr std::uint64_t entries_between_states = 64;
 /// requests that were already on their way.
 constexpr sim_duration time_to_apply = 1 * second;
 constexpr std::ptrdiff_t given_up_late_max = 64;
+
+/// Whether the manual promises that the command passes while space is short.
+bool is_never_refused(const recorded_call& call) {
+  const std::string f = describe_call(call.resource, false, call.operation).f;
+  const auto words = {"remove", "clear", "poll", "take", "release", "resign", "listen", "finish"};
+  return call.operation.empty()
+         || std::ranges::any_of(words, [&f](const char* word) { return f.contains(word); });
+}
 
 class log_order_check {
  public:
@@ -196,11 +205,16 @@ class log_order_check {
       const bool refused = call.returned && call.outcome == certainty::not_done;
       // A call that is refused at once has not left the client, even if a later one is equal.
       const bool was_sent = call.returned_at != call.called;
-      if (refused && (!was_sent || !same || c->code != call.code)) continue;
+      const auto no_space = absl::StatusCode::kResourceExhausted;
+      const bool has_its_code = same && call.code == (c->lacks_space() ? no_space : c->code);
+      if (refused && (!was_sent || !has_its_code)) continue;
       ++next;
       if (c != nullptr) own = c->index;
       if (same) places_.calls[position] = c->index;
-      if (same && c->operation != call.operation) places_.substituted.push_back(position);
+      if (same && c->operation != call.operation && c->operation == call.substitute)
+        places_.substituted.push_back(position);
+      if (same && c->lacks_space() && is_never_refused(call))
+        object("data is refused in time", position, "adds no data, but is refused for space");
       if (call.ok()) {
         check_command(position, same ? c : nullptr);
       } else if (c != nullptr && !same) {
@@ -225,7 +239,11 @@ class log_order_check {
   // A gateway that refuses a command writes its reason instead of the resource. The reason must be
   // a feature that the call needs.
   [[nodiscard]] bool is_entry_of(const recorded_call& call, const reference_command& c) const {
-    if (c.operation != call.operation && c.operation != call.substitute) return false;
+    if (c.lacks_space()) return around_.is_space_short;
+    if (c.operation != call.operation && c.operation != call.substitute) {
+      const auto sample = around_.is_space_short ? machines_.make(c.type) : nullptr;
+      if (sample == nullptr || sample->without_data(call.operation) != c.operation) return false;
+    }
     if (!actors::is_refused_type(c.type))
       return c.resource == call.resource.name && c.type == call.resource.type;
     const auto is_named = [&c](const std::string& feature) {

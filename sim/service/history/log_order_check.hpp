@@ -66,6 +66,7 @@ struct circumstances {
   fault_free_window distant = {};
   /// When a fault first changed a clock. Clocks are not trusted from then on.
   sim_time clocks_bent_at = ~sim_time{0};
+  bool is_space_short = false;  ///< the run has a small quota or small disks
 
   [[nodiscard]] bool trusts_clocks_at(sim_time at) const {
     return clocks_trusted && at < clocks_bent_at;

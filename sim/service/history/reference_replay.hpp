@@ -36,6 +36,9 @@ struct reference_command {
   std::string operation;
   absl::StatusCode code = absl::StatusCode::kOk;
   std::string result;
+
+  /// Whether the leader has refused it for the quota or the disks. `type` has the reason.
+  [[nodiscard]] bool lacks_space() const { return resource == "-" && type.starts_with("[refused"); }
 };
 
 struct reference_event {

@@ -8,6 +8,7 @@
 #include "sim/service/operator/requests/final_failures.hpp"
 #include "sim/service/operator/requests/greedy_client.hpp"
 #include "sim/service/operator/requests/maintenance.hpp"
+#include "sim/service/operator/requests/space_load.hpp"
 #include "sim/world/plans/fault_details.hpp"
 
 namespace atomix::sim {
@@ -35,6 +36,8 @@ void cluster_operator::monitor(const fault_free_window& quiet) {
   recovery_.expect_none_in(quiet);
   monitors_ = true;
   memory_use_.watch_queues();
+  if (context_.cluster.options().space_bytes != 0)
+    space_ = std::make_unique<space_load>(context_, quiet);
 }
 
 void cluster_operator::begin(const fault& f) {
@@ -123,6 +126,7 @@ void cluster_operator::after_faults() {
 }
 
 void cluster_operator::after_calm() {
+  if (space_ != nullptr) space_->finish();
   admin_.await_answers();
   damage_.await_repair();
   changes_.await_members();

@@ -29,6 +29,7 @@
 namespace atomix::sim {
 
 class rule_administrator;
+class space_load;
 
 class cluster_operator final : public fault_operator {
  public:
@@ -84,6 +85,7 @@ class cluster_operator final : public fault_operator {
   init_commands init_{context_};
   std::list<overdue_sessions> overdue_;
   std::unique_ptr<rule_administrator> rules_;  // null in a run without rules
+  std::unique_ptr<space_load> space_;          // null unless space is short
   bool monitors_ = false;
   std::optional<fault> maintenance_;
   std::optional<fault> late_keep_alive_;

@@ -34,6 +34,8 @@ void cluster_options::expect_sound(const scenario_fields& file) const {
         timing.election_ticks,
         absl::StrCat("at least twice heartbeat_ticks, which is ", timing.heartbeat_ticks));
   }
+  if (space_bytes != 0 && space_bytes < (64U << 10U))
+    file.refuse("space_bytes", space_bytes, "0, or at least 65536");
   const std::uint64_t all = (std::uint64_t{1} << replicas) - 1;
   if (2 * static_cast<std::size_t>(std::popcount(core & all)) <= replicas) {
     file.refuse(

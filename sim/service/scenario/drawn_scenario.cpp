@@ -7,6 +7,7 @@
 #include "sim/service/scenario/drawn_calls.hpp"
 #include "sim/service/scenario/drawn_distance.hpp"
 #include "sim/service/scenario/file_damage.hpp"
+#include "sim/service/scenario/focus.hpp"
 #include "sim/service/scenario/knobs.hpp"
 #include "sim/service/workload/catalog.hpp"
 #include "sim/world/engine/random_delay.hpp"
@@ -121,6 +122,26 @@ void draw_access_rules(prng rng, scenario& drawn) {
   });
   const bool shares = has_newcomers || rng.chance(1, 4);
   settings.access_rules = shares ? shared_certificate : own_certificates;
+}
+
+/// Draws a small quota or small disks; the disks above all if members die permanently. The checks
+/// of upgrades, tenants, tiny types and restores count on calls that succeed.
+void draw_space(prng rng, bool has_dead_members, scenario& s) {
+  cluster_options& drawn = cluster_of(s);
+  if (drawn.has_upgrade() || drawn.has_rules() || drawn.tiny_limits != 0) return;
+  if (s.faults.has(fault_kind::restored_backup) || s.faults.has(fault_kind::recovered_disk)) return;
+  // What the planned calls leave in the state must fit into half of the space.
+  const std::uint64_t least = 48 * s.calls.size();
+  if (!rng.chance(1, has_dead_members ? 3 : 9) || least > 160U << 10U) return;
+  drawn.space_bytes = std::max(least, rng.between(64, 80) << 10U);
+  const std::uint64_t all = bits_of(0, drawn.replicas);
+  if (rng.chance(has_dead_members ? 5 : 2, 6))
+    drawn.small_disks = rng.chance(1, 3) ? all : rng.between(1, all);
+  drawn.segment_bytes = std::min<std::uint64_t>(drawn.segment_bytes, 16U << 10U);
+  // Large values in tiny pieces would take too long.
+  drawn.slice_bytes = drawn.part_bytes = 0;
+  drawn.calls_bytes_max = cluster_options{}.calls_bytes_max;
+  drawn.constants.at(static_cast<std::size_t>(constant::paced_window_bytes)) = 0;
 }
 
 /// Runs with a fault-free window get no focus: its faults would fill the window.
@@ -285,8 +306,11 @@ scenario draw_scenario(scenario_limits limits) {
   if (resets_during_bursts(settings.focus, settings))
     add_resets_during_bursts(w.rng_for("resets"), whole, drawn.calls, drawn.faults);
   // In half of the quiet runs, clients are silent too from the middle on. Only timers act then.
-  if (quiet && !struck && lulls.chance(1, 2))
+  if (quiet && !struck && lulls.chance(1, 2)) {
     std::erase_if(drawn.calls, [&](const planned_call& c) { return c.at > limits.time / 2; });
+  } else if (is_free) {
+    draw_space(w.rng_for("space"), struck, drawn);
+  }
   return drawn;
 }
 

@@ -65,6 +65,8 @@ void each_knob(Options& o, Visit visit) {
   visit({"balance_options", 0, all_replicas}, o.balance_options);
   visit({"storage_cuts", 0, 1}, o.storage_cuts);
   visit({"starved_actor", 0, starvable_actors.size()}, o.starved_actor);
+  visit({"space_bytes", 0, 1U << 20U}, o.space_bytes);
+  visit({"small_disks", 0, all_replicas}, o.small_disks);
   for (std::size_t i = 0; i < o.constants.size(); ++i)
     visit({range_of_constant(i).name, 0, range_of_constant(i).most}, o.constants.at(i));
 }

@@ -94,6 +94,19 @@ TEST(cluster_operator, audits_run_and_pass) {
   }
 }
 
+TEST(cluster_operator, its_load_reaches_a_small_quota_and_small_disks) {
+  for (const std::uint64_t small_disks : {0U, 7U}) {
+    scenario s = scenario_with({fault_kind::killed, second, 500 * millisecond, 0, 1});
+    s.time = 12 * second;
+    cluster_of(s).segment_bytes = 16U << 10U;
+    cluster_of(s).space_bytes = 64U << 10U;
+    cluster_of(s).small_disks = small_disks;
+    const run_report report = clean_run(s);
+    for (const conditional which : {conditional::space_limit, conditional::space_refusal})
+      EXPECT_GT(counts_of(report).checks.at(static_cast<std::size_t>(which)).checked, 0U);
+  }
+}
+
 // A reset overtook the refusal, and the reserve had not yet heard that it was a member.
 TEST(regression, a_reserve_that_is_removed_right_after_it_joined_stops) {
   clean_run(scenario_with_drill(511, drill_of_kinds));

@@ -39,6 +39,7 @@ scenario tiny(std::uint64_t seed) {
   // queue.
   cluster_of(s).session_timeout_ms =
       std::max<std::uint64_t>(cluster_of(s).session_timeout_ms, 2'500);
+  cluster_of(s).space_bytes = cluster_of(s).small_disks = 0;
   cluster_of(s).grain = 5 * millisecond;
   cluster_of(s).step = 25 * microsecond;
   return s;
@@ -74,7 +75,8 @@ TEST(knobs, each_is_usual_in_many_runs_and_turned_in_many_others) {
   ASSERT_EQ(usual.size(), knob_values({}).size());
   for (const auto& [name, value] : usual) {
     EXPECT_GT(as_usual[name], 40) << name;
-    EXPECT_GT(turned[name], 20) << name;
+    const bool is_costly = name == "space_bytes" || name == "small_disks";
+    EXPECT_GT(turned[name], is_costly ? 3 : 20) << name;
   }
 }
 

@@ -5,7 +5,6 @@
 // its own. In each round clients make random calls, at most one disturbance happens among them, and
 // then all must agree within the time that the manual gives.
 #include "sim/service/epilogues/audits/disturbances.hpp"
-#include "sim/service/epilogues/audits/operator_commands.hpp"
 #include "sim/service/epilogues/epilogues.hpp"
 
 #include "raft/base/blocking.hpp"
@@ -39,7 +38,6 @@ class audit_run {
       for (const subject_pointer& each : subjects_)
         if (cluster_.goes_on()) each->end_round(rng_);
     }
-    if (cluster_.goes_on() && rng_.chance(1, 3)) fill_cluster(cluster_, rng_);
   }
 
  private:

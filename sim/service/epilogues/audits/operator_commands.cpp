@@ -5,9 +5,6 @@
 #include "actors/rules/members/goal.hpp"
 #include "actors/rules/space_rules.hpp"
 
-#include "resources/map/map.hpp"
-
-#include <absl/strings/match.h>
 #include <absl/strings/substitute.h>
 
 #include <algorithm>
@@ -196,27 +193,6 @@ class commanding_operator {
   prng& rng_;
 };
 
-/// How much data a cluster must take, and may take.
-struct data_bounds {
-  std::uint64_t least = 0;
-  std::uint64_t most = 0;
-  const char* reason = "";  ///< the reason in the error beyond these bounds
-};
-
-data_bounds limit_by_quota(audit_cluster& cluster, prng& rng) {
-  const std::uint64_t quota = rng.between(64, 96) << 10U;
-  commanding_operator{cluster, rng}.give(quota_command(quota));
-  return {quota / 2, quota + quota / 16, "quota"};
-}
-
-data_bounds limit_by_disks(audit_cluster& cluster, prng& rng) {
-  const std::uint64_t bytes = rng.between(400, 600) << 10U;
-  for (std::size_t i = 0; i < cluster.size(); ++i)
-    cluster.member(i).media().set_size(bytes);
-  cluster.wait(2'200 * millisecond);  // lets the members check their disks
-  return {bytes / 4, bytes * 3 / 4, "disks"};
-}
-
 }  // namespace
 
 void give_commands(const audit_round& round) {
@@ -242,32 +218,6 @@ void give_commands(const audit_round& round) {
         save_and_restore(round);
     }
     round.act();
-  }
-}
-
-void fill_cluster(audit_cluster& cluster, prng& rng) {
-  const auto expect = [&cluster](bool holds, const std::string& otherwise) {
-    if (!holds) cluster.report("data is refused in time", otherwise);
-  };
-  const data_bounds room =
-      rng.chance(2, 3) ? limit_by_quota(cluster, rng) : limit_by_disks(cluster, rng);
-  const map<std::uint64_t, std::string> data{cluster.auditor().session(), "data"};
-  const std::string content(rng.between(room.least / 16, room.least / 8), '.');
-  std::uint64_t accepted = 0;
-  absl::Status last = cluster.finish(data.set(accepted, content));
-  while (last.ok() && ++accepted * content.size() <= room.most)
-    last = cluster.finish(data.set(accepted, content));
-  const std::uint64_t bytes = accepted * content.size();
-  expect(
-      absl::IsResourceExhausted(last) && certainty_of(last) == certainty::not_done
-          && absl::StrContains(last.message(), room.reason) && bytes >= room.least,
-      absl::StrCat("after ", bytes, " of ", room.most, " bytes, a write gets ", last.ToString()));
-  expect(cluster.value_of(data.size()) == accepted, "a refused write has had an effect");
-  cluster.value_of(rng.chance(1, 2) ? data.clear() : data.destroy());
-  const sim_time until = cluster.now() + 5 * second;
-  while (!cluster.finish(data.set(0, content)).ok() && cluster.goes_on()) {
-    expect(cluster.now() < until, "writes are refused long after a deletion");
-    cluster.wait(100 * millisecond);
   }
 }
 

@@ -15,7 +15,4 @@ void take_snapshot(audit_cluster& cluster, extra_server& server, prng& rng);
 /// Does what `atomix snapshot save`, `inspect` and `restore` do.
 void save_and_restore(const audit_round& round);
 
-/// Fills a small quota or small disks, and makes room again. No other call may be under way.
-void fill_cluster(audit_cluster& cluster, prng& rng);
-
 }  // namespace atomix::sim

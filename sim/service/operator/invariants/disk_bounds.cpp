@@ -108,6 +108,8 @@ void disk_bounds::check_progress(std::size_t replica, log_cuts& cuts, index_t up
   }
   if (replaces_damaged) return;  // the older snapshot is still the only fallback
   if (context_.cluster.is_repairing(replica)) return;  // it repeats a cut without a new snapshot
+  // With little room, each start repeats the cut at the newest snapshot. That keeps no log.
+  if (newest_snapshot_among(data_files(context_.cluster.disk_of(replica))) == upto) return;
   ++cuts.repeats;
   if (!is_sending(context_.cluster.host_of_replica(replica), upto)) ++cuts.unexplained;
   if (cuts.repeats <= repeats_max && cuts.unexplained <= unexplained_repeats_max) return;
