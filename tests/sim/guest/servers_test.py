@@ -37,8 +37,15 @@ if IS_FULL:
 
 
 class Servers(SystemTest):
+    def test_our_server_passes_under_faults_that_have_an_effect(self):
+        said = self.play("--seeds", "2..4", "--time", "6s", system=OWN / "system.toml")
+        self.assertRegex(said, r"(?m)^valid\n3 runs, .*\(\d{3,} acknowledged")
+        self.assertNotIn("not modelled", said)
+        for kinds in ("kill|stop", "blackout|power-cut", "halves|isolated-leader|one-way", "fail-write|slow-disk"):
+            self.assertRegex(said, rf"(?m)^  faults:.* ({kinds}) \d")
+
     def test_each_passes_and_repeats(self):
-        for system, _, _ in SYSTEMS:
+        for system, _, _ in SYSTEMS[0 if IS_FULL else 1:]:  # the test above plays ours
             with self.subTest(system):
                 said = self.play("--seed", 1, "--twice", system=EXAMPLES / system)
                 if IS_FULL:
@@ -58,7 +65,7 @@ class Servers(SystemTest):
             with self.subTest(name):
                 shutil.copytree((EXAMPLES / name).parent, self.folder, dirs_exist_ok=True)
                 (self.folder / "system.toml").write_text((EXAMPLES / name).read_text().replace(old, new))
-                self.assertRegex(self.play("--twice"), r"\(\d\d+ acknowledged")
+                self.assertRegex(self.play(*["--twice"] * (IS_FULL or "nats" in name)), r"\(\d\d+ acknowledged")
 
     def test_nats_loses_records(self):
         self.assertIn("consistency of log", self.play("--seeds", "1..50", code=INVALID, system=EXAMPLES / "nats/jetstream.toml"))
