@@ -72,7 +72,11 @@ class cluster_deployment final : public deployment {
   [[nodiscard]] fault_actions& faults() override { return faults_; }
   void begin(const fault& f) override { injector_.start_now(f); }
   [[nodiscard]] std::optional<std::size_t> leader() const override { return cluster_.leader(); }
-  void check() override { check_links(cluster_, quiet_, findings_); }
+  void check() override {
+    check_links(cluster_, quiet_, findings_);
+    if (run_.what.faults.has(fault_kind::firewall))
+      check_busy_links(cluster_, quiet_.holds_at(world_.now()), led_at_, findings_);
+  }
   // A snapshot takes as long as its size needs. The operator checks that none is sent in vain.
   [[nodiscard]] sim_time last_progress() const override { return operator_.last_long_transfer(); }
   void on_recovery(sim_duration taken) override {
@@ -241,7 +245,8 @@ class cluster_deployment final : public deployment {
   client_programs& programs_;
   const drawn_constants constants_{settings().constants};
   fault_free_window quiet_;  // empty until the faults are scheduled
-  client_history book_;      // outlives the cluster, whose sessions report their end to it
+  sim_time led_at_ = 0;
+  client_history book_;  // outlives the cluster, whose sessions report their end to it
   cluster cluster_;
   workload workload_;
   cluster_faults faults_;

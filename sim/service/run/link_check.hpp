@@ -32,4 +32,15 @@ inline void check_links(const cluster& replicas, const fault_free_window& quiet,
     expect_links(replicas, found);
 }
 
+/// A link that carries requests is replaced long before the kernel gives it up. `led_at` is the
+/// last time at which all voters knew a leader.
+inline void check_busy_links(const cluster& c, bool is_quiet, sim_time& led_at, findings& found) {
+  bool lacks_leader = false;
+  for (std::size_t i = 0; i < c.replicas(); ++i)
+    lacks_leader |= c.actors_of(i) != nullptr && c.actors_of(i)->view().raft.leader.is_none();
+  if (!lacks_leader || !c.can_spare_one()) led_at = found.where().now();
+  if (is_quiet && found.where().now() > led_at + time_to_find_back - second)
+    found.add("peers reconnect", "a member hears no leader, 5 s after a firewall", "replicas");
+}
+
 }  // namespace atomix::sim

@@ -67,7 +67,8 @@ void add_to_cluster_plan(prng rng, const plan_limits& limits, sim_time run_ends,
   if (fault& f = plan.faults[first]; f.kind == fault_kind::firewall && 2 * last < run_ends) {
     f.start = last;
     f.aim = fault_aim::target;
-    f.group |= bits_of(0, limits.replicas);
+    // A leader that keeps its majority never pauses its requests, so mostly one member is hit.
+    f.group = f.detail % 4 == 0 ? bits_of(0, limits.replicas) : bit_of(f.target % limits.replicas);
   }
   std::ranges::stable_sort(plan.faults, {}, &fault::start);
 }

@@ -15,7 +15,7 @@ namespace atomix::sim {
 
 /// Adds such faults to the plan of a cluster. A read error may cost a member its vote, so a plan
 /// that loses members gets none. If half of the time until `run_ends` is free, one firewall follows
-/// all other faults and hits all members: a later restart or partition would hide a slow recovery.
+/// all other faults: a later restart or partition would hide a slow recovery.
 void add_to_cluster_plan(prng rng, const plan_limits& limits, sim_time run_ends, fault_plan& plan);
 
 }  // namespace atomix::sim
