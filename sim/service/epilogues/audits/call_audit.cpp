@@ -146,6 +146,9 @@ class call_audit final : public audit_subject {
     if (due == session_state::closed) return;
     const access_rule rule{setup.name, access_level::read, free_prefix};
     scene().value_of(access_control{auditor()}.allow(rule));
+    // The refusal of an attempt before the rule may be on its way, and fails the calls that wait.
+    const absl::Status first = scene().finish(counter_of(stranger).get()).status();
+    expect(first.ok() || absl::IsPermissionDenied(first), "a read ends with " + first.ToString());
     scene().value_of(counter_of(stranger).get());
     expect(link.last_refusal().ok(), "a refusal outlasts its reason");
     const promise<void> closed;
