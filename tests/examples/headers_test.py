@@ -28,7 +28,7 @@ FOR_MACHINES = ("machine", "machine_host", "machine_registry", "server_main", "t
                 "testing", "testing_rapidcheck", "command_planner", "versions", "temporary", "machine_check", "machine_contexts",
                 "versioned_machine", "batch_order", "migration_context", "revocation", "generated_operations",
                 "linearizability", "search", "contexts", "machine_facts", "time_of_day", "hook_check", "of", "op_list", "listener_command",
-                "event_audience", "machine_hooks", "declared_reply")
+                "event_audience", "machine_hooks", "declared_reply", "parse_as_written", "reply")
 VERSION = """
 #include <atomix/version.hpp>
 #if !ATOMIX_VERSION_AT_LEAST(0, 12, 0) || !ATOMIX_VERSION_AT_LEAST(0, 9, 99) || ATOMIX_VERSION_AT_LEAST(ATOMIX_VERSION_MAJOR + 1, 0, 0)
