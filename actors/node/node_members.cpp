@@ -199,12 +199,23 @@ void change_members(node_self self, const raft::input& change) {
   }
 }
 
+/// Whether another id of this server is a member. A server that repairs itself may have had several
+/// ids, and the cluster may admit one of them again. While it catches up, it then reads the earlier
+/// removal of that id. An operator's removal takes all ids of a name.
+bool has_other_id(const raft::configuration& c, const membership_setup& own) {
+  return std::ranges::any_of(c.members, [&own](const auto& each) {
+    return each.first != own.self && each.second.name == own.name
+           && each.second.address == own.address;
+  });
+}
+
 /// Returns false if this member must stop.
 bool may_go_on(node_self self) {
   auto& s = self->state;
   const raft::configuration& c = s.core->members();
   const bool is_member = s.core->is_member();
-  if (s.standing.was_member() && !is_member && s.core->is_settled()) {
+  if (s.standing.was_member() && !is_member && s.core->is_settled()
+      && !has_other_id(c, s.members->peers.own())) {
     fail(self, permanent(absl::FailedPreconditionError(expelled{}.why)));
     return false;
   }
