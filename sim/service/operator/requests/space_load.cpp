@@ -86,13 +86,14 @@ void space_load::check_log() const {
   for (const committed_entry& each : log)
     replayed.apply(each.entry);
   std::map<index_t, const reference_command*> commands;
-  for (const auto& [id, session] : replayed.sessions())
+  for (const auto& [id, session] : replayed.sessions()) {
     for (const reference_command& each : session.commands)
       commands[each.index] = &each;
+  }
   const std::uint64_t space = options_.space_bytes;
   const bool has_quota = options_.small_disks == 0;
   const bool needs_small_disk =
-      2U * static_cast<unsigned>(std::popcount(options_.small_disks)) >= options_.replicas;
+      2 * static_cast<std::size_t>(std::popcount(options_.small_disks)) >= options_.replicas;
   std::map<std::string, std::uint64_t> sizes;
   std::uint64_t bytes = 0;
   sim_time large_at = 0;  // when the state was last large enough for a refusal
@@ -117,9 +118,10 @@ void space_load::check_log() const {
     sizes[c->resource] = is_write ? sizes[c->resource] + c->operation.size() : 0;
     if (!is_write || (!has_quota && !needs_small_disk)) continue;
     count_case(conditional::space_limit, !has_quota && !is_quiet);
-    if (has_quota ? bytes > space + space / 16 : is_quiet && bytes > 3 * space)
+    if (has_quota ? bytes > space + space / 16 : is_quiet && bytes > 3 * space) {
       return report(
           absl::StrCat("a write of ", c->operation.size(), " bytes exceeds the limit", place));
+    }
   }
 }
 

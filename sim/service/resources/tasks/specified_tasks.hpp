@@ -26,7 +26,7 @@ struct waiter {
   session_id session;
   std::uint64_t request = 0;  ///< 0: the session submitted the task itself
 };
-struct task {
+struct known_task {
   std::string content;
   std::string key;
   proto::Stage at = proto::WAITING;
@@ -42,7 +42,7 @@ struct task {
 
   [[nodiscard]] bool is_scheduled() const { return next_ms != 0 || every_ms != 0; }
 };
-using by_number = std::map<std::uint64_t, task>;
+using by_number = std::map<std::uint64_t, known_task>;
 
 struct worker {
   session_id session;
@@ -86,7 +86,7 @@ struct worker {
   return known;
 }
 
-[[nodiscard]] inline proto::Assigned assignment_of(const worker& w, const task& t) {
+[[nodiscard]] inline proto::Assigned assignment_of(const worker& w, const known_task& t) {
   proto::Assigned event;
   event.set_task(w.task);
   event.set_listener(w.listener);

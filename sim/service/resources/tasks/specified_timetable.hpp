@@ -50,7 +50,7 @@ class timetable {
     std::vector<std::uint64_t> beginning;
     for (const auto& [due_ms, number] : in_order(all)) {
       if (due_ms > now_ms_) break;
-      task& t = all.at(number);
+      known_task& t = all.at(number);
       const bool is_resting = t.at == proto::DELAYED && t.tries == 0;
       if (is_resting || t.at == proto::FAILED) beginning.push_back(number);
       t.owes_run = true;
@@ -66,7 +66,7 @@ class timetable {
   [[nodiscard]] std::uint64_t rewind(by_number& all, std::uint64_t ms) {
     std::uint64_t moved = 0;
     for (const auto& [due_ms, number] : in_order(all)) {
-      task& t = all.at(number);
+      known_task& t = all.at(number);
       if (t.every_ms == 0 || due_ms <= ms || due_ms - std::min(due_ms, t.every_ms) > now_ms_)
         continue;
       t.next_ms -= (due_ms - ms - 1) / t.every_ms * t.every_ms;
@@ -78,7 +78,7 @@ class timetable {
 
   /// Gives a repeating task the content and the times of `m`. Returns false if it has other times
   /// and has never been due.
-  [[nodiscard]] bool replace(task& t, const proto::Replace& m) const {
+  [[nodiscard]] bool replace(known_task& t, const proto::Replace& m) const {
     const std::uint64_t past_ms = std::max(t.occurrence_ms, now_ms_);
     const bool is_soon = absl::uint128{past_ms} + m.every_ms() >= t.next_ms;
     const bool fits = m.at_ms() == 0 || m.at_ms() % m.every_ms() == t.next_ms % m.every_ms();
