@@ -120,12 +120,17 @@ class Reports(SimTest):
         seed = re.search(r"too few successful calls.*\n +seeds (\d+)", said)[1]
         self.assertIn("unknown: no call succeeded", self.atomix("sim", "--seed", seed, *settings, code=2).stdout)
 
-    def test_the_default_campaign_fails_if_many_runs_show_nothing(self):
+    def test_the_default_campaign_fails_if_many_runs_or_a_check_show_nothing(self):
         campaign = ("sim", "--seeds", "1..1", "--time", "20s", "--progress", "place")
         self.atomix(*campaign, code=0)
         settings, sums, rest = (self.folder / "place").read_text().split("\n", 2)
+        # One run does not apply each check, so the file says that all have applied.
+        (self.folder / "place").write_text("\n".join([settings, json.dumps(json.loads(sums) | {"runs": 1000}), rest]))
+        idle = re.search(r"these checks applied in no run: (.*)", self.atomix(*campaign, code=2).stdout)[1].split(", ")
+        sums = json.loads(sums)
+        sums["tables"]["checked_runs"] |= dict.fromkeys(idle, 1)
         for inconclusive, code in ((10, 0), (50, 2)):
-            counted = json.loads(sums) | {"runs": 1000, "inconclusive": inconclusive, "inconclusive_seeds": [7]}
+            counted = sums | {"runs": 1000, "inconclusive": inconclusive, "inconclusive_seeds": [7]}
             (self.folder / "place").write_text("\n".join([settings, json.dumps(counted), rest]))
             said = self.atomix(*campaign, code=code).stdout
             self.assertIn("seeds 7 and more", said)

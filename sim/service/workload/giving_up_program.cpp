@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The generated calls of three types, each with a drawn wrapping. In half of the runs, the client
-// also closes its session while a call is open.
+// The generated calls of a queue, a type with grants and two other types, each with a drawn
+// wrapping. In half of the runs, the client also closes its session while a call is open.
 #include "sim/service/workload/generated_calls.hpp"
 #include "sim/service/workload/library_programs.hpp"
 
@@ -16,9 +16,8 @@
 namespace atomix::sim {
 namespace {
 
-/// Half of the calls go to one of these types, whose calls take something.
-constexpr std::array<std::string_view, 6> taking_types{
-    "queue", "queue", "queue", "lock", "atomix.semaphore", "atomix.shared_lock"};
+constexpr std::array<std::string_view, 3> granting_types{
+    "lock", "atomix.semaphore", "atomix.shared_lock"};
 
 std::string addition_of(std::int64_t delta) {
   resources::counter::proto::Add op;
@@ -46,7 +45,7 @@ class giving_up_program final : public generated_calls {
     const sim_duration delay = (20 * microsecond) << rng.below(16);
     if (rng.chance(1, 16)) return add_and_withdraw(delay);
     const bool closes = has_closes_ && rng.chance(1, 12);
-    call_generator& use = *uses()[closes || rng.chance(1, 2) ? 0 : rng.between(1, 2)];
+    call_generator& use = *uses()[closes || rng.chance(1, 5) ? 0 : rng.below(uses().size())];
     if (!wrapper().is_settled() || use.has_own_calls()) {
       began();
       return finished(absl::OkStatus());
@@ -62,17 +61,21 @@ class giving_up_program final : public generated_calls {
   }
 
  private:
-  // All clients draw the same. The lock's other generator releases what it may hold, which would
-  // hide a grant that is left over.
+  // All clients draw the same. With its whole repertoire, a queue has fewer removals, and a lock
+  // releases what it may hold, which would hide a grant that is left over.
   void draw_types() {
     prng rng = at().rng_for("wrapped types");
     has_closes_ = rng.chance(1, 2);
     const auto types = resource_types();
-    const std::string_view taking = taking_types.at(rng.below(taking_types.size()));
-    const auto calls = taking == "lock" ? repertoire::modelled : repertoire::everything;
-    use(*std::ranges::find(types, taking, &resource_type::name), "taken", calls, holdings_);
+    const auto add = [&](std::string_view type, const char* resource, bool is_modelled) {
+      const auto calls = is_modelled ? repertoire::modelled : repertoire::everything;
+      use(*std::ranges::find(types, type, &resource_type::name), resource, calls, holdings_);
+    };
+    add("queue", "wrapped queue", rng.chance(2, 3));
+    const std::string_view granting = granting_types.at(rng.below(granting_types.size()));
+    add(granting, "wrapped grants", granting == "lock");
     for (const char* const resource : {"wrapped 1", "wrapped 2"})
-      use(types[rng.below(types.size())], resource, repertoire::everything, holdings_);
+      add(types[rng.below(types.size())].name, resource, false);
   }
 
   // The history shows whether a withdrawn command or its substitute counts.

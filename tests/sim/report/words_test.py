@@ -24,7 +24,7 @@ def checks():
                                        *SIM.glob("service/operator/*/*.hpp"), SIM / "testing/campaign/outcome.hpp",
                                        SIM / "run/calls/workload_verdict.hpp", *SIM.glob("world/nodes/*.hpp"),
                                        *SIM.glob("guest/roles/*.hpp"), *SIM.glob("service/run/*.hpp"),
-                                       SIM / "service/resources/specified_machine.hpp")
+                                       SIM / "service/resources/specified_machine.hpp", *SIM.glob("service/resources/queue/*.hpp"))
                # The checker names anomalies, and etcd's clients name HTTP headers.
                if not p.is_relative_to(SIM / "checker") and not p.is_relative_to(SIM / "service/etcd")]
     return {name for text in sources for names in NAMED.findall(text) for name in names if name}

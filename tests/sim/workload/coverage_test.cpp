@@ -170,7 +170,7 @@ class campaign_coverage {
     // Most programs of one type make only calls that "various" makes too.
     std::erase_if(drawn.calls, [this](const planned_call& each) {
       const std::string& name = about_->programs.at(each.program);
-      return name != "various" && name != "etcd" && name != "lock";
+      return name != "various" && name != "etcd" && name != "lock" && name != "giving-up";
     });
     if (drawn.calls.empty()) return {};
     options.about = about_;
