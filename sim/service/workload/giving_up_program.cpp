@@ -67,15 +67,15 @@ class giving_up_program final : public generated_calls {
     prng rng = at().rng_for("wrapped types");
     has_closes_ = rng.chance(1, 2);
     const auto types = resource_types();
-    const auto add = [&](std::string_view type, const char* resource, bool is_modelled) {
+    const auto wrap = [&](std::string_view type, const char* resource, bool is_modelled) {
       const auto calls = is_modelled ? repertoire::modelled : repertoire::everything;
       use(*std::ranges::find(types, type, &resource_type::name), resource, calls, holdings_);
     };
-    add("queue", "wrapped queue", rng.chance(2, 3));
+    wrap("queue", "wrapped queue", rng.chance(2, 3));
     const std::string_view granting = granting_types.at(rng.below(granting_types.size()));
-    add(granting, "wrapped grants", granting == "lock");
+    wrap(granting, "wrapped grants", granting == "lock");
     for (const char* const resource : {"wrapped 1", "wrapped 2"})
-      add(types[rng.below(types.size())].name, resource, false);
+      wrap(types[rng.below(types.size())].name, resource, false);
   }
 
   // The history shows whether a withdrawn command or its substitute counts.
