@@ -74,7 +74,9 @@ class cluster_deployment final : public deployment {
   [[nodiscard]] std::optional<std::size_t> leader() const override { return cluster_.leader(); }
   void check() override {
     check_links(cluster_, quiet_, findings_);
-    if (run_.what.faults.has(fault_kind::firewall))
+    // A member that has moved is taken for a copy until its forgotten connections time out.
+    const fault_plan& plan = run_.what.faults;
+    if (plan.has(fault_kind::firewall) && !plan.has(fault_kind::moved_member))
       check_busy_links(cluster_, quiet_.holds_at(world_.now()), led_at_, findings_);
   }
   // A snapshot takes as long as its size needs. The operator checks that none is sent in vain.
