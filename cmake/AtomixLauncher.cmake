@@ -27,6 +27,11 @@ if(ATOMIX_CCACHE)
   # Sloppiness: or ccache does not cache what uses a precompiled header. Depend mode: a miss does not run the
   # preprocessor a second time.
   list(APPEND CMAKE_CXX_COMPILER_LAUNCHER CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_DEPEND=1 CCACHE_INODECACHE=1)
+  # Behind a script named c++, ccache does not recognise GCC. It then compares the times of headers, so each checkout
+  # gets a precompiled header of its own, and with it no entry of another checkout.
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    list(APPEND CMAKE_CXX_COMPILER_LAUNCHER CCACHE_COMPILERTYPE=gcc)
+  endif()
   # The compiler gets paths that are relative to the build directory, so all checkouts share their entries. Builds for
   # editing keep absolute paths in their messages, and builds with a profile need them.
   if(ATOMIX_UNITY AND NOT ATOMIX_PROFILE)
