@@ -2,7 +2,7 @@
 /// \file The public interface of a client: a process of its own, stateless, with a session.
 #pragma once
 
-#include "actors/base/cluster_init.hpp"
+#include "actors/admin/cluster_init.hpp"
 #include "actors/base/cluster_view.hpp"
 #include "actors/base/member_status.hpp"
 #include "actors/base/session_label.hpp"

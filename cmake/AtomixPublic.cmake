@@ -7,7 +7,7 @@ set(ATOMIX_INCLUDE_DIR "${PROJECT_BINARY_DIR}/include")
 set(ATOMIX_PUBLIC_HEADERS
     actors/admin/administration.hpp
     actors/asio_operations.hpp
-    actors/base/cluster_init.hpp
+    actors/admin/cluster_init.hpp
     actors/base/cluster_view.hpp
     actors/base/member_status.hpp
     actors/base/session_label.hpp

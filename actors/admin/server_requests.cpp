@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "actors/admin/server_requests.hpp"
 
-#include "actors/base/cluster_init.hpp"
-#include "actors/base/init_plan.hpp"
+#include "actors/admin/cluster_init.hpp"
+#include "actors/admin/init_plan.hpp"
 #include "actors/base/member_question.hpp"
 #include "actors/base/oldest_peer.hpp"
 #include "actors/base/refusal.hpp"

@@ -3,7 +3,7 @@
 /// interrupted between two members, and the command is repeated when the cluster exists.
 #pragma once
 
-#include "actors/base/init_plan.hpp"
+#include "actors/admin/init_plan.hpp"
 #include "sim/service/operator/context/operator_context.hpp"
 
 #include <memory>

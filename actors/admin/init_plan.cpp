@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "actors/base/init_plan.hpp"
+#include "actors/admin/init_plan.hpp"
 
 #include "actors/base/escaped_text.hpp"
 
