@@ -158,6 +158,8 @@ struct space_due {
 /// From the disk worker: the free space; absent if the file system does not report it.
 struct space_measured {
   std::optional<std::uint64_t> free_bytes;
+  std::uint64_t reserve_bytes = 0;  ///< for this and the next, see `space_facts`
+  std::uint64_t reserved_bytes = 0;
 };
 /// Time to close files whose receivers have stopped asking.
 struct deliveries_due {};

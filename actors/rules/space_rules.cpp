@@ -29,7 +29,9 @@ std::uint64_t space_facts::counted_bytes() const {
 space_verdict judge_space(const space_facts& now) {
   space_verdict found;
   const std::uint64_t next_snapshot = now.snapshot_bytes + now.grown_bytes;
-  const std::uint64_t disk = less_by(now.free_bytes, next_snapshot + now.margin_bytes) / 2;
+  const std::uint64_t spare = now.margin_bytes + std::max(now.reserve_bytes, next_snapshot / 8);
+  const std::uint64_t disk =
+      less_by(now.free_bytes + now.reserved_bytes, next_snapshot + spare) / 2;
   found.on_disk.bytes = disk;
   found.is_disk_short = disk < next_snapshot + now.margin_bytes;
   found.needs_snapshot = now.grown_bytes >= std::max(disk, now.margin_bytes / 4);
@@ -42,6 +44,20 @@ space_verdict judge_space(const space_facts& now) {
   found.needs_snapshot |= !is_above && now.grown_bytes >= 3 * found.in_quota.bytes;
   found.is_nearly_full |= found.in_quota.bytes < 4 * next_snapshot;
   return found;
+}
+
+reserve_step judge_reserve(const space_facts& now) {
+  const std::uint64_t room = now.free_bytes + now.reserved_bytes;
+  // The next snapshot probably has between `least` and `most` bytes.
+  const std::uint64_t least = now.unfit_bytes != 0 ? now.unfit_bytes : now.snapshot_bytes;
+  const std::uint64_t most = std::max(least, now.snapshot_bytes + now.grown_bytes);
+  // If it cannot fit anyway, the reserve is kept for the entries and the snapshot of a deletion.
+  const std::uint64_t needed = now.margin_bytes + (room >= least ? most : 0);
+  if (now.reserved_bytes != 0 && now.free_bytes < needed) return reserve_step::release;
+  // The second margin keeps the file from coming and going with each entry.
+  const bool has_room = room > needed + now.margin_bytes + now.reserve_bytes;
+  const bool is_missing = now.reserved_bytes < now.reserve_bytes;
+  return is_missing && has_room ? reserve_step::create : reserve_step::none;
 }
 
 }  // namespace atomix::actors

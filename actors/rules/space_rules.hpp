@@ -3,7 +3,8 @@
 ///
 /// Only a snapshot shows the size of the state. Until the next one, each byte of the log is assumed
 /// to add a byte to it. So it takes two bytes on the disk, which must always hold the next
-/// snapshot.
+/// snapshot. Data never takes the last of the room: entries that cannot be refused go on, and the
+/// log grows while a snapshot is written.
 #pragma once
 
 #include "raft/core/entry.hpp"
@@ -41,6 +42,9 @@ struct space_facts {
   std::uint64_t snapshot_bytes = 0;  ///< the size of the newest snapshot
   std::uint64_t grown_bytes = 0;     ///< how much the log has grown since that snapshot
   std::uint64_t resources = 0;       ///< how many there are now
+  std::uint64_t reserve_bytes = 0;   ///< the size that the file `reserve` should have
+  std::uint64_t reserved_bytes = 0;  ///< the size that it has
+  std::uint64_t unfit_bytes = 0;     ///< the size of a snapshot that did not fit; 0: none
 
   /// What counts against the quota, without the growth since the newest snapshot.
   [[nodiscard]] std::uint64_t counted_bytes() const;
@@ -58,5 +62,10 @@ struct space_verdict {
 };
 
 [[nodiscard]] space_verdict judge_space(const space_facts& now);
+
+enum class reserve_step : std::uint8_t { none, create, release };
+
+/// The reserve is released when the disk is full, and when the next snapshot may need its room.
+[[nodiscard]] reserve_step judge_reserve(const space_facts& now);
 
 }  // namespace atomix::actors

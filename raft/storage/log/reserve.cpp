@@ -16,14 +16,14 @@ std::uint64_t reserve_bytes(const disk_space& space) {
   return std::min<std::uint64_t>(space.total_bytes / 16, 16U << 20U);
 }
 
-void keep_reserve(file_system& files, const std::string& directory, std::uint64_t bytes) {
-  const std::string path = reserve_path(directory);
-  if (const auto there = files.open(path, open_mode::existing); there.ok()) {
-    // A crash may have left the file too short.
-    if ((*there)->size().value_or(bytes) >= bytes) return;
-    release_reserve(files, directory);
-  }
-  const auto made = files.open(path, open_mode::create);
+std::uint64_t reserved_bytes(file_system& files, const std::string& directory) {
+  const auto there = files.open(reserve_path(directory), open_mode::existing);
+  return there.ok() ? (*there)->size().value_or(0) : 0;
+}
+
+void create_reserve(file_system& files, const std::string& directory, std::uint64_t bytes) {
+  release_reserve(files, directory);
+  const auto made = files.open(reserve_path(directory), open_mode::create);
   if (made.ok() && !(*made)->allocate(bytes).ok()) release_reserve(files, directory);
 }
 

@@ -12,8 +12,10 @@ namespace atomix::raft {
 
 /// The size of the reserve: a sixteenth of the disk, and at most 16 MiB.
 [[nodiscard]] std::uint64_t reserve_bytes(const disk_space& space);
-/// Creates the reserve unless it exists. If that fails, there is no reserve.
-void keep_reserve(file_system& files, const std::string& directory, std::uint64_t bytes);
+/// The size that the reserve has; 0 if there is none. A crash may have left it too short.
+[[nodiscard]] std::uint64_t reserved_bytes(file_system& files, const std::string& directory);
+/// Creates the reserve anew. If that fails, there is no reserve.
+void create_reserve(file_system& files, const std::string& directory, std::uint64_t bytes);
 /// Deletes the reserve. Returns false if there was none.
 bool release_reserve(file_system& files, const std::string& directory);
 

@@ -12,11 +12,41 @@ using room_verdict = space_budget::verdict;
 
 TEST(space_rules, the_disk_must_hold_the_log_and_the_next_snapshot) {
   const space_verdict found = judge_space(
-      {.free_bytes = 1'000, .margin_bytes = 100, .snapshot_bytes = 300, .grown_bytes = 200});
-  EXPECT_EQ(found.on_disk.bytes, 200U);
+      {.free_bytes = 1'000, .margin_bytes = 100, .snapshot_bytes = 280, .grown_bytes = 200});
+  EXPECT_EQ(found.on_disk.bytes, 180U) << "an eighth of the snapshot stays free";
   EXPECT_TRUE(found.is_disk_short);
   EXPECT_TRUE(found.needs_snapshot);
   EXPECT_EQ(found.in_quota.bytes, data_room::unlimited);
+}
+
+space_facts disk_with(std::uint64_t free_bytes, std::uint64_t reserved_bytes) {
+  return {
+      .free_bytes = free_bytes,
+      .margin_bytes = 10,
+      .snapshot_bytes = 300,
+      .reserve_bytes = 100,
+      .reserved_bytes = reserved_bytes};
+}
+
+TEST(space_rules, data_never_takes_the_room_of_the_reserve) {
+  EXPECT_EQ(judge_space(disk_with(350, 100)).on_disk.bytes, 20U);
+  EXPECT_EQ(judge_space(disk_with(450, 0)).on_disk.bytes, 20U);
+}
+
+TEST(space_rules, the_reserve_goes_when_a_snapshot_or_the_log_needs_it) {
+  EXPECT_EQ(judge_reserve(disk_with(310, 100)), reserve_step::none);
+  EXPECT_EQ(judge_reserve(disk_with(309, 100)), reserve_step::release);
+  EXPECT_EQ(judge_reserve(disk_with(199, 100)), reserve_step::none) << "no snapshot would fit";
+  EXPECT_EQ(judge_reserve(disk_with(9, 100)), reserve_step::release);
+}
+
+TEST(space_rules, no_step_of_the_reserve_is_followed_by_its_opposite) {
+  for (std::uint64_t room = 100; room < 1'000; ++room) {
+    const bool goes = judge_reserve(disk_with(room - 100, 100)) == reserve_step::release;
+    const bool comes = judge_reserve(disk_with(room, 0)) == reserve_step::create;
+    EXPECT_FALSE(goes && comes) << room;
+  }
+  EXPECT_EQ(judge_reserve(disk_with(1'000, 0)), reserve_step::create);
 }
 
 TEST(space_rules, a_state_just_below_its_quota_can_be_overwritten) {
