@@ -10,8 +10,9 @@ task<> keep_for(context& c, std::chrono::nanoseconds time, [[maybe_unused]] list
 
 }  // namespace
 
-void call_wrapper::choose(wrapping how, sim_duration delay) {
+void call_wrapper::choose(wrapping how, sim_duration delay, bool is_last) {
   fence_.reset();
+  is_last_ = is_last;
   how_ = how;
   delay_ = std::chrono::nanoseconds{delay};
 }

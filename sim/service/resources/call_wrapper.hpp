@@ -31,9 +31,11 @@ enum class wrapping : std::uint8_t {
   fence_lost_after,  ///< under a grant that is lost as soon as the call has returned
   // Each of the others gives the call up after a delay:
   cancel,
+  chained_cancel,   ///< the future of a `chain` that begins with the call is cancelled
   deadline,         ///< `context::within`
   handle_deadline,  ///< `handle::within`
   task_deadline,    ///< `context::within`, around a task that awaits the call
+  timed_out_read,   ///< `get_for` runs out, and the future is destroyed
   coroutine,        ///< a task awaits the call, and is destroyed
   drop,             ///< the future is destroyed
 };
@@ -43,7 +45,9 @@ class call_wrapper {
  public:
   explicit call_wrapper(std::function<context&()> program) : program_(std::move(program)) {}
 
-  void choose(wrapping how, sim_duration delay = 0);
+  /// With `is_last`, the client closes its session as soon as it has made the call.
+  void choose(wrapping how, sim_duration delay = 0, bool is_last = false);
+  [[nodiscard]] bool is_last() const { return is_last_; }
   [[nodiscard]] wrapping chosen() const { return how_; }
   [[nodiscard]] bool has_fence() const { return how_ != wrapping::none && how_ < wrapping::cancel; }
   /// Whether the calls that were given up have their results.
@@ -63,16 +67,21 @@ class call_wrapper {
         [unsettled = unsettled_](const auto& /*ready*/) { --*unsettled; });
     context& c = program_();
     const wrapping how = std::exchange(how_, wrapping::none);
-    if (how == wrapping::cancel) c.call_after(delay_, [call] { call.cancel(); }).detach();
+    if (how == wrapping::cancel || how == wrapping::chained_cancel) {
+      const future<T> outer = how == wrapping::cancel ? call : chained(call);
+      c.call_after(delay_, [outer] { outer.cancel(); }).detach();
+      return outer.then(std::move(end));
+    }
     if (how == wrapping::handle_deadline) {
       const auto timeout = std::chrono::ceil<std::chrono::milliseconds>(delay_);
       return resources::with_time_limit(session, timeout, call).then(std::move(end));
     }
-    if (how == wrapping::cancel || how == wrapping::deadline)
-      return (how == wrapping::cancel ? call : c.within(delay_, call)).then(std::move(end));
+    if (how == wrapping::deadline) return c.within(delay_, call).then(std::move(end));
+    if (how == wrapping::timed_out_read && call.get_for({})) return call.then(std::move(end));
     open_ = std::make_shared<open_call>(
         [end] { end(unknown_outcome(absl::CancelledError("it is given up"))); });
-    if (how == wrapping::drop) return hold(std::make_shared<future<T>>(call));
+    if (how == wrapping::drop || how == wrapping::timed_out_read)
+      return hold(std::make_shared<future<T>>(call));
     run(how, read_result(call, open_, std::move(end)));
   }
   /// Gives up the call whose result is not read yet, if there is one.
@@ -85,6 +94,12 @@ class call_wrapper {
 
     void give_up();
   };
+
+  static future<void> chained(const future<void>& call) { return call; }
+  template <class T>
+  static future<T> chained(const future<T>& call) {
+    return chain<T>(call, [](const T& value) { return ready_future<T>(value); });
+  }
 
   // NOLINTBEGIN(performance-unnecessary-value-param): the frame keeps them.
   template <class T>
@@ -101,6 +116,7 @@ class call_wrapper {
   const std::function<context&()> program_;
   wrapping how_ = wrapping::none;
   std::chrono::nanoseconds delay_{};
+  bool is_last_ = false;
   std::shared_ptr<resources::holding> fence_;  // of the call that is being made
   std::shared_ptr<open_call> open_;
   std::shared_ptr<std::size_t> unsettled_ = std::make_shared<std::size_t>(0);

@@ -137,8 +137,8 @@ void expected_call::check_operation(bool is_only_one) {
 }
 
 bool expected_call::is_given_up(bool has_inspection) const {
-  return by_.wrapper().chosen() >= wrapping::cancel
-         && (!has_inspection || state_->what.level || state_->observer != nullptr);
+  const bool needs_result = has_inspection && !state_->what.level && state_->observer == nullptr;
+  return by_.wrapper().chosen() >= wrapping::cancel && (!needs_result || by_.wrapper().is_last());
 }
 
 // A command that does not wait goes on, so its outcome must be unknown if it is not read.

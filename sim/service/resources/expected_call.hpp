@@ -63,8 +63,8 @@ class expected_call {
     });
     return call;
   }
-  /// Like `checked`, and the client waits for the call. Its `call_wrapper` may give up a query, a
-  /// wait, or a call whose result the generator does not need.
+  /// Like `checked`, and the client waits for the call. Its `call_wrapper` may give the call up.
+  /// A command whose result the generator needs is given up only as the last call of its session.
   template <class T>
   void from(const future<T>& call, const inspection<T>& inspect = {}) {
     if (!is_given_up(inspect != nullptr)) return wait_for_call(by_, checked(call), inspect);

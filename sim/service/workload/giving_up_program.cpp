@@ -50,17 +50,21 @@ class giving_up_program final : public generated_calls {
       began();
       return finished(absl::OkStatus());
     }
-    const wrapping how = draw_wrapping(rng, closes ? wrapping::coroutine : wrapping::none);
-    wrapper().choose(how, closes ? second : delay);
+    const bool is_last = has_closes_ && !closes && last_calls_.chance(1, 24);
+    const bool ends_by_close = closes || is_last;
+    const wrapping how = draw_wrapping(rng, ends_by_close ? wrapping::coroutine : wrapping::none);
+    wrapper().choose(how, ends_by_close ? second : delay, is_last);
     use.call(rng);
     wrapper().choose(wrapping::none);
-    if (!closes) return;
-    as_caller().after(delay, [this] {
-      if (!has_no_session() && !stopping()) parts().leave();
-    });
+    if (is_last) close();
+    if (closes) as_caller().after(delay, [this] { close(); });
   }
 
  private:
+  void close() {
+    if (!has_no_session() && !stopping()) parts().leave();
+  }
+
   // All clients draw the same. With its whole repertoire, a queue has fewer removals, and a lock
   // releases what it may hold, which would hide a grant that is left over.
   void draw_types() {
@@ -93,6 +97,7 @@ class giving_up_program final : public generated_calls {
 
   client_holdings& holdings_;
   bool has_closes_ = false;
+  prng last_calls_ = at().rng_for("last calls of " + parts().client);
 };
 
 }  // namespace

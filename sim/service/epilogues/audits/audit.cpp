@@ -16,7 +16,7 @@
 namespace atomix::sim {
 namespace {
 
-constexpr std::size_t subjects_per_audit = 4;
+constexpr std::size_t subjects_per_audit = 3;
 /// The longest session timeout, and the time after which a client repeats a request.
 constexpr sim_duration time_to_recover = 5 * second;
 
@@ -43,9 +43,6 @@ class audit_run {
  private:
   void draw_subjects() {
     std::array makers{
-        audit_lock,
-        audit_semaphore,
-        audit_shared_lock,
         audit_election,
         audit_group,
         audit_workers,

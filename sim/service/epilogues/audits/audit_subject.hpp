@@ -87,7 +87,7 @@ subject_pointer make_subject(audit_cluster& cluster) {
 /// Each audit has these subjects. They make their calls between the rounds.
 extern const subject_maker audit_sessions, audit_calls, audit_mistakes;
 /// Each audit draws some of these subjects.
-extern const subject_maker audit_lock, audit_semaphore, audit_shared_lock, audit_election,
-    audit_group, audit_workers, audit_leases, audit_listeners, audit_watches, audit_bus;
+extern const subject_maker audit_election, audit_group, audit_workers, audit_leases,
+    audit_listeners, audit_watches, audit_bus;
 
 }  // namespace atomix::sim

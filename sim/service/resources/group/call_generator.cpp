@@ -175,6 +175,7 @@ class group_calls final : public calls_of<group, resources::group::machine> {
     });
     if (as.data.empty()) parts().notes.insert("without data: " + as.id);
     is_joining_ = true;
+    is_join_given_up_ = by().wrapper().is_last();
     const call_moment asked = beliefs().now();
     const bool answers_later = as.on_message && noise().chance(1, 3);
     const auto later = [this, answer = as.on_message](const group_message& m) {
@@ -192,6 +193,9 @@ class group_calls final : public calls_of<group, resources::group::machine> {
           joined_ = joined->joined;
         });
   }
+
+  /// Whether the client has closed its session without reading the result of its join.
+  [[nodiscard]] bool is_join_unread() const { return is_join_given_up_ && by().is_leaving(); }
 
   void leave() {
     const fenced_grant lead = it().leadership(term_);
@@ -244,6 +248,7 @@ class group_calls final : public calls_of<group, resources::group::machine> {
 
   // Called when the member was removed: by an event, or because the cluster refused its rejoin.
   void on_removed(const std::string& id) {
+    if (is_join_unread()) return;
     const bool has_cause = std::exchange(removed_, "") == id || by().is_without_session()
                            || is_lasting_refusal(monitor()->last_own_reply());
     if (!has_cause || !member_ || member_->first != id)
@@ -317,6 +322,7 @@ class group_calls final : public calls_of<group, resources::group::machine> {
   }
 
   [[nodiscard]] absl::StatusOr<std::string> answer(const group_message& m, bool refuses) {
+    if (is_join_unread()) return absl::UnavailableError("not now");
     const std::string id = member_ ? member_->first : "";
     if (!member_) by().report("group", "a message came to a member that has left");
     const std::string got = text_of_all(m.number, id, m.topic, m.content);
@@ -351,6 +357,7 @@ class group_calls final : public calls_of<group, resources::group::machine> {
   std::optional<std::pair<std::string, std::string>> member_;
   index_t joined_;
   bool is_joining_ = false;
+  bool is_join_given_up_ = false;
   index_t term_;                    // the term in which the member is known to lead
   call_moment asked_ = 0;           // when the membership was asked for
   std::shared_ptr<belief> belief_;  // the belief in the last term; kept after its end
