@@ -156,6 +156,7 @@ class cluster {
   [[nodiscard]] bool may_move(std::size_t replica) const;
   /// The replica will start at another address, or at its first one again. Requires: not running.
   void move(std::size_t replica);
+  [[nodiscard]] bool has_moved(std::size_t replica) const { return replicas_[replica]->has_moved; }
   /// Gives the replica an earlier image of its disk. It is not checked until it has a new id.
   /// Requires: not running.
   void put_back(std::size_t replica, std::unique_ptr<disk> image);
@@ -228,9 +229,10 @@ class cluster {
     bool leaves_cluster = false;   // the leader was asked to remove it
     bool is_removal_open = false;  // a request to remove it may be in flight
     std::string replaces = {};     // its former name
-    bool joins = false;            // it was removed: the others do not know it any more
-    sim_duration away = 0;         // between its removal and joining
-    bool is_stopping = false;      // its actors were told to end
+    bool has_moved = false;
+    bool joins = false;        // it was removed: the others do not know it any more
+    sim_duration away = 0;     // between its removal and joining
+    bool is_stopping = false;  // its actors were told to end
     program_age installed = program_age::newer;
     bool is_old = false;
     bool ran_newer = false;

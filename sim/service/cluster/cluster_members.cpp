@@ -189,6 +189,7 @@ bool cluster::may_move(std::size_t replica) const {
 
 void cluster::move(std::size_t replica) {
   replicas_[replica]->lists_only_itself = false;
+  replicas_[replica]->has_moved = true;
   std::uint16_t& port = members_[replica].address.port;
   port = port == member_port ? member_port + 1 : member_port;
 }

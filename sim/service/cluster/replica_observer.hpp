@@ -5,6 +5,7 @@
 
 #include "actors/base/world.hpp"
 #include "actors/rules/core_observer.hpp"
+#include "sim/service/counts/conditional_checks.hpp"
 #include "sim/world/disk/disk.hpp"
 
 #include <functional>
@@ -91,7 +92,8 @@ class replica_observer final : public actors::core_observer {
     checks_.loaded_snapshot(number_, index);
   }
   void machine_threw(node_id /*node*/, index_t index, const std::string& text) override {
-    if (!has_changed_state_) checks_.machine_threw(number_, index, text);
+    if (has_changed_state_) return count_exempt(conditional::changed_state);
+    checks_.machine_threw(number_, index, text);
   }
   void found_difference(node_id /*node*/, const std::string& text) override {
     if (!differences_) return checks_.found_difference(number_, text);

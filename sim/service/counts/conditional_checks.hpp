@@ -27,7 +27,7 @@ namespace atomix::sim {
   X(relayed_refusal, "a leader greets a relayed caller, or refuses it for a valid reason") \
   X(snapshot_transfer, "a member fetches a snapshot again only for a reason") \
   X(catching_up, "a run recovers in time; a long transfer of a snapshot extends that") \
-  X(lost_leadership, "a candidate loses only a leadership that it has won") \
+  X(lost_leadership, "a client is told of the loss of a lock or leadership, if it had one") \
   X(mirror_reached, "a mirror has the revision that it reports, unless its session has expired") \
   X(leaked_lease, "a lease in the store has a holder") \
   X(lease_deadline, "a lease is lost in time after its last confirmed renewal") \
@@ -36,10 +36,10 @@ namespace atomix::sim {
   X(logged_error, "a fault explains an error in a member's log") \
   X(log_sealed, "an idle log ends with a seal") \
   X(scrubbed_disk, "an altered disk is intact after two passes of the scrubber") \
-  X(changed_state, "a member whose state has changed in memory is found") \
+  X(changed_state, "a member whose state has changed in memory is found; its machines may throw") \
   X(log_growth, "a snapshot is taken when it is due; a leader may wait for a larger one") \
   X(log_cut, "a cut removes the segments before it, unless the log begins later") \
-  X(space_limit, "data fits the quota, or small disks in a window; those may keep one snapshot") \
+  X(space_limit, "data fits the quota or small disks; those may keep one snapshot, or delay a call") \
   X(space_refusal, "a refusal names the run's limit, which is near unless there was a fault") \
   X(forged_index, "a start refuses a segment that skips one index; after a snapshot, many") \
   X(old_passwords, "etcd's port refuses old passwords, unless the leader confirms them") \

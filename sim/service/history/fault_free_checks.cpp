@@ -154,6 +154,10 @@ void fault_free_checks::check_calls() {
       if (is_excused) continue;
     }
     if (!is_late) continue;
+    if (!quiet_.is_too_long(call.called, until, limit + quiet_.time_to_make_room)) {
+      count_exempt(conditional::space_limit);
+      continue;
+    }
     if (quiet_.reorders_frames
         && may_have_overtaken_attachment(call, book_.sessions()[call.session], until)
         && !quiet_.is_too_long(call.called, until, limit + time_to_ask_again)) {

@@ -21,6 +21,7 @@ struct fault_free_window {
   bool reorders_frames = false;  ///< within a connection, which TCP never does
   /// One bit for each client that sends its reads to a member of its choice.
   std::uint64_t member_readers = 0;
+  sim_duration time_to_make_room = 0;  ///< how long a command may wait for room on small disks
 
   /// Whether `t` is in the window, before the minority is struck.
   [[nodiscard]] bool holds_at(sim_time t) const { return begin < t && t < std::min(blow, end); }

@@ -2,6 +2,7 @@
 /// \file What one client holds of a lock or a leadership, and which loss its handle must report.
 #pragma once
 
+#include "sim/service/counts/conditional_checks.hpp"
 #include "sim/service/resources/call_generator.hpp"
 
 namespace atomix::sim {
@@ -26,11 +27,12 @@ class exclusive_grant {
     if (!of_.by.is_leaving()) told_lost_ = token;
   }
   /// Checks, once the session is over and all listeners have run, that a loss was reported exactly
-  /// if there was one. With `either`, a release was in flight, so both are right.
+  /// if there was one. With `either`, the outcome of the last call is unknown, so both are right.
   void check_told(bool either = false) {
     const char* const wrong = told_lost_
                                   ? "told that it lost a resource that it did not hold"
                                   : "not told that its session expired while it held the resource";
+    if (told_lost_ || lost_) count_case(conditional::lost_leadership, told_lost_ != lost_);
     if (told_lost_ != lost_ && !either) of_.by.report(of_.resource, wrong);
     told_lost_ = lost_ = std::nullopt;
   }

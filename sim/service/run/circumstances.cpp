@@ -27,8 +27,7 @@ circumstances circumstances_of(
   around.distant = distant_window_until(what, now);
   around.clocks_bent_at = run.faults.clocks_bent_at();
   around.is_space_short = cluster_of(what).space_bytes != 0;
-  // Calls wait while members make room on their disks.
-  if (cluster_of(what).small_disks != 0) around.quiet.added_delay = second;
+  if (cluster_of(what).small_disks != 0) around.quiet.time_to_make_room = second;
   return around;
 }
 

@@ -74,9 +74,7 @@ class cluster_deployment final : public deployment {
   [[nodiscard]] std::optional<std::size_t> leader() const override { return cluster_.leader(); }
   void check() override {
     check_links(cluster_, quiet_, findings_);
-    // A member that has moved is taken for a copy until its forgotten connections time out.
-    const fault_plan& plan = run_.what.faults;
-    if (plan.has(fault_kind::firewall) && !plan.has(fault_kind::moved_member))
+    if (run_.what.faults.has(fault_kind::firewall))
       check_busy_links(cluster_, quiet_.holds_at(world_.now()), led_at_, findings_);
   }
   // A snapshot takes as long as its size needs. The operator checks that none is sent in vain.
@@ -122,6 +120,8 @@ class cluster_deployment final : public deployment {
       if (f.kind == fault_kind::firewall)
         at_rest.begin = std::max(at_rest.begin, f.start + time_to_miss_others - time_to_find_back);
     }
+    if (at_rest.begin > quiet_.begin && quiet_.begin < quiet_.end)
+      count_exempt(conditional::fault_free_window);
     if (!about_.is_users) operator_.monitor(at_rest);
     workload_.expect_calm(quiet_, session_timeout());
   }

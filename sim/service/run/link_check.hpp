@@ -36,8 +36,12 @@ inline void check_links(const cluster& replicas, const fault_free_window& quiet,
 /// last time at which all voters knew a leader.
 inline void check_busy_links(const cluster& c, bool is_quiet, sim_time& led_at, findings& found) {
   bool lacks_leader = false;
-  for (std::size_t i = 0; i < c.replicas(); ++i)
-    lacks_leader |= c.actors_of(i) != nullptr && c.actors_of(i)->view().raft.leader.is_none();
+  for (std::size_t i = 0; i < c.replicas(); ++i) {
+    if (c.actors_of(i) == nullptr || !c.actors_of(i)->view().raft.leader.is_none()) continue;
+    // A member that has moved is taken for a copy until its forgotten connections time out.
+    if (c.has_moved(i) && is_quiet) count_exempt(conditional::peers_reconnect);
+    lacks_leader |= !c.has_moved(i);
+  }
   if (!lacks_leader || !c.can_spare_one()) led_at = found.where().now();
   if (is_quiet && found.where().now() > led_at + time_to_find_back - second)
     found.add("peers reconnect", "a member hears no leader, 5 s after a firewall", "replicas");
