@@ -7,9 +7,7 @@
 #include "sim/service/history/fault_free_checks.hpp"
 #include "sim/service/history/log_time.hpp"
 #include "sim/service/history/needed_features.hpp"
-#include "sim/service/history/session_calls.hpp"
-#include "sim/service/history/session_end.hpp"
-#include "sim/service/history/session_events.hpp"
+#include "sim/service/history/session_checks.hpp"
 #include "sim/service/resources/operation_words.hpp"
 
 #include <absl/strings/match.h>
@@ -69,19 +67,16 @@ class log_order_check {
         count_exempt(conditional::event_order);
         continue;
       }
-      for (history_violation& o : judge_session_calls(book_, s, found->second, places_, around_))
-        add(std::move(o));
-      for (history_violation& o : judge_events(book_, s, found->second, log_, around_))
-        add(std::move(o));
-      for (history_violation& o : judge_end(book_, s, found->second, log_, around_))
-        add(std::move(o));
+      const judged_session session{book_, s, found->second, log_, around_};
+      found_.append_range(judge_session_calls(session, places_));
+      found_.append_range(judge_events(session));
+      found_.append_range(judge_end(session));
     }
     check_let_go();
     std::vector<history_violation> late = quiet_.take_violations(replayed_.sessions());
     if (late.empty())
       late = fault_free_checks{book_, around_.distant}.take_violations(replayed_.sessions());
-    for (history_violation& o : late)
-      add(std::move(o));
+    found_.append_range(late);
     check_machines();
     check_claims();
     std::ranges::stable_sort(found_, [](const history_violation& a, const history_violation& b) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/service/history/session_calls.hpp"
-
 #include "sim/service/counts/conditional_checks.hpp"
+#include "sim/service/history/session_checks.hpp"
 
 #include "resources/queue/machine.hpp"
 
@@ -56,31 +55,32 @@ bool gives_back_one_of(std::multiset<queue_element>& removed, const recorded_cal
   return true;
 }
 
-class calls_of_session {
+class calls_of_session : private judged_session {
  public:
-  calls_of_session(const client_history& book, const recorded_session& s) : book_(book), s_(s) {}
+  explicit calls_of_session(const judged_session& session) : judged_session(session) {}
 
   void check_states() {
-    const auto wrong = std::ranges::adjacent_find(s_.states, [](const auto& a, const auto& b) {
-      return a.second != b.second && !may_follow(a.second, b.second);
-    });
-    if (wrong == s_.states.end()) return;
+    const auto wrong =
+        std::ranges::adjacent_find(recorded.states, [](const auto& a, const auto& b) {
+          return a.second != b.second && !may_follow(a.second, b.second);
+        });
+    if (wrong == recorded.states.end()) return;
     found_.push_back(
         {"session",
          absl::Substitute(
              "session $0 is $1 at $2, after it was $3",
-             s_.id.value(),
+             recorded.id.value(),
              std::string{to_string(wrong[1].second)},
              show_time(wrong[1].first),
              std::string{to_string(wrong->second)}),
-         book_.client_of(s_),
+         book.client_of(recorded),
          {}});
   }
 
   void check_order_of_answers() {
     std::uint64_t last = 0;
-    for (const std::size_t position : s_.calls) {
-      const recorded_call& call = book_.calls()[position];
+    for (const std::size_t position : recorded.calls) {
+      const recorded_call& call = book.calls()[position];
       if (call.is_query || !call.ok()) continue;
       if (std::exchange(last, call.return_order) > call.return_order)
         return object("session", position, "is answered before an earlier command");
@@ -89,11 +89,12 @@ class calls_of_session {
 
   // A query has no effect. Only the end of its session aborts a call that is not in the log.
   void check_errors(const call_places& places) {
-    const bool is_over = s_.state == session_state::expired || s_.state == session_state::closed;
-    for (const std::size_t position : s_.calls) {
-      const recorded_call& call = book_.calls()[position];
+    const bool is_over =
+        recorded.state == session_state::expired || recorded.state == session_state::closed;
+    for (const std::size_t position : recorded.calls) {
+      const recorded_call& call = book.calls()[position];
       if (!call.returned || call.ok()) continue;
-      const bool is_at_end = is_over && call.returned_at >= s_.state_since;
+      const bool is_at_end = is_over && call.returned_at >= recorded.state_since;
       const bool is_aborted = call.code == absl::StatusCode::kAborted;
       if (call.is_query && call.outcome == certainty::unknown)
         return object("errors have causes", position, "has an unknown outcome: " + call.error);
@@ -102,14 +103,14 @@ class calls_of_session {
     }
   }
 
-  /// `is_closed`: the close is in the log.
-  void check_close(const call_places& places, bool is_closed, const circumstances& around) {
-    if (!s_.left) return;
+  void check_close(const call_places& places) {
+    if (!recorded.left) return;
+    const bool is_closed = !replayed.ended.is_none() && !replayed.expired && !replayed.let_go;
     bool is_exempt = false;
-    std::multiset<queue_element> removed = removed_before_close(book_, s_);
-    for (const std::size_t position : s_.calls) {
-      const recorded_call& call = book_.calls()[position];
-      const bool is_later = call.call_order > s_.left_order;
+    std::multiset<queue_element> removed = removed_before_close(book, recorded);
+    for (const std::size_t position : recorded.calls) {
+      const recorded_call& call = book.calls()[position];
+      const bool is_later = call.call_order > recorded.left_order;
       const bool is_in_log = !places.calls[position].is_none();
       if (is_later && is_in_log && !gives_back_one_of(removed, call))
         return object("closing keeps order", position, "is carried out after the close");
@@ -117,7 +118,8 @@ class calls_of_session {
       if (!is_closed || is_later || !is_cut_short || is_in_log) continue;
       is_exempt = true;
       const sim_time since = start_of_open_commands(call);
-      if (!around.has_gap(s_.client, {direction::from_client, since, call.called, around.now}))
+      if (!around.has_gap(
+              recorded.client, {direction::from_client, since, call.called, around.now}))
         return object("closing keeps order", position, "is overtaken by the close of its session");
     }
     count_case(conditional::close_order, is_exempt);
@@ -129,8 +131,8 @@ class calls_of_session {
   // A server drops a command that follows a missing one. So the loss of any command that was still
   // open also concerns `call`.
   [[nodiscard]] sim_time start_of_open_commands(const recorded_call& call) const {
-    for (const std::size_t position : s_.calls) {
-      const recorded_call& earlier = book_.calls()[position];
+    for (const std::size_t position : recorded.calls) {
+      const recorded_call& earlier = book.calls()[position];
       if (!earlier.is_query && (!earlier.returned || earlier.return_order > call.call_order))
         return earlier.called;
     }
@@ -138,11 +140,9 @@ class calls_of_session {
   }
 
   void object(const char* check, std::size_t position, const std::string& reason) {
-    found_.push_back(violation_by_call(book_, check, position, reason));
+    found_.push_back(violation_by_call(book, check, position, reason));
   }
 
-  const client_history& book_;
-  const recorded_session& s_;
   std::vector<history_violation> found_;
 };
 
@@ -165,17 +165,12 @@ bool may_follow(session_state before, session_state next) {
 }
 
 std::vector<history_violation> judge_session_calls(
-    const client_history& book,
-    const recorded_session& s,
-    const reference_session& log,
-    const call_places& places,
-    const circumstances& around) {
-  calls_of_session calls{book, s};
+    const judged_session& session, const call_places& places) {
+  calls_of_session calls{session};
   calls.check_states();
   calls.check_order_of_answers();
   calls.check_errors(places);
-  const bool is_closed = !log.ended.is_none() && !log.expired && !log.let_go;
-  calls.check_close(places, is_closed, around);
+  calls.check_close(places);
   return calls.take_violations();
 }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/service/history/session_events.hpp"
-
 #include "sim/service/counts/conditional_checks.hpp"
+#include "sim/service/history/session_checks.hpp"
 
 #include <absl/strings/str_format.h>
 #include <absl/strings/substitute.h>
@@ -21,15 +20,9 @@ index_t end_of_events(const reference_session& log) {
   return log.given_up.empty() ? log.ended : log.given_up.front();
 }
 
-class events_of_session {
+class events_of_session : private judged_session {
  public:
-  events_of_session(
-      const client_history& book,
-      const recorded_session& heard,
-      const reference_session& due,
-      const std::vector<committed_entry>& log,
-      const circumstances& around)
-      : book_(book), heard_(heard), due_(due), log_(log), around_(around) {}
+  explicit events_of_session(const judged_session& session) : judged_session(session) {}
 
   std::vector<history_violation> judge() {
     if (are_those_of_the_log()) {
@@ -43,9 +36,9 @@ class events_of_session {
 
  private:
   bool are_those_of_the_log() {
-    for (std::size_t i = 0; i < heard_.events.size(); ++i) {
-      const recorded_event& seen = heard_.events[i];
-      const reference_event* const due = i < due_.events.size() ? &due_.events[i] : nullptr;
+    for (std::size_t i = 0; i < recorded.events.size(); ++i) {
+      const recorded_event& seen = recorded.events[i];
+      const reference_event* const due = i < replayed.events.size() ? &replayed.events[i] : nullptr;
       if (due != nullptr && due->index == seen.index && due->resource == seen.resource
           && due->event == seen.event)
         continue;
@@ -66,11 +59,12 @@ class events_of_session {
   }
 
   void check_missing() {
-    if (heard_.state != session_state::connected || heard_.events.size() >= due_.events.size())
+    if (recorded.state != session_state::connected
+        || recorded.events.size() >= replayed.events.size())
       return;
-    const reference_event& due = due_.events[heard_.events.size()];
-    const sim_time at = entry_at(log_, due.index).at;
-    if (at + event_timeout > around_.now) return;
+    const reference_event& due = replayed.events[recorded.events.size()];
+    const sim_time at = entry_at(entries, due.index).at;
+    if (at + event_timeout > around.now) return;
     object(
         absl::StrFormat(
             "the event of %s at index %d, committed at %s, never arrived, although the session is "
@@ -86,24 +80,25 @@ class events_of_session {
   // still comes: see `check_missing`.
   void check_order() {
     bool is_exempt = false;
-    for (const std::size_t position : heard_.calls) {
-      const recorded_call& call = book_.calls()[position];
+    for (const std::size_t position : recorded.calls) {
+      const recorded_call& call = book.calls()[position];
       if (!call.ok() || (call.is_query && call.level == consistency::local)) continue;
       // A query at some index saw that entry, too.
       const index_t end = call.is_query ? call.index.next() : call.index;
-      const auto due = std::ranges::lower_bound(due_.events, end, {}, &reference_event::index);
+      const auto due = std::ranges::lower_bound(replayed.events, end, {}, &reference_event::index);
       const auto came =
-          std::ranges::lower_bound(heard_.events, call.return_order, {}, &recorded_event::order);
-      const auto count_due = due - due_.events.begin();
-      const auto count_came = came - heard_.events.begin();
+          std::ranges::lower_bound(recorded.events, call.return_order, {}, &recorded_event::order);
+      const auto count_due = due - replayed.events.begin();
+      const auto count_came = came - recorded.events.begin();
       if (count_came == count_due || (count_came > count_due && call.is_query)) continue;
       if (count_came < count_due
-          && (came_at_the_end(call) || may_be_in_gap(*(due_.events.begin() + count_came), call))) {
+          && (came_at_the_end(call)
+              || may_be_in_gap(*(replayed.events.begin() + count_came), call))) {
         is_exempt = true;
         continue;
       }
       found_.push_back(violation_by_call(
-          book_,
+          book,
           "events",
           position,
           absl::StrFormat(
@@ -121,28 +116,28 @@ class events_of_session {
   // client may end it, or the log; then the client learns of the end after those answers.
   [[nodiscard]] bool came_at_the_end(const recorded_call& call) const {
     const bool is_over =
-        heard_.state == session_state::expired || heard_.state == session_state::closed;
-    if (is_over && call.returned_at == heard_.state_since) return true;
-    const index_t end = end_of_events(due_);
-    return !end.is_none() && entry_at(log_, end).at <= call.returned_at;
+        recorded.state == session_state::expired || recorded.state == session_state::closed;
+    if (is_over && call.returned_at == recorded.state_since) return true;
+    const index_t end = end_of_events(replayed);
+    return !end.is_none() && entry_at(entries, end).at <= call.returned_at;
   }
 
   [[nodiscard]] bool may_be_in_gap(const reference_event& late, const recorded_call& call) const {
-    const sim_time committed = entry_at(log_, late.index).at;
-    if (around_.has_gap(
-            heard_.client, {direction::to_client, committed, call.called, call.returned_at}))
+    const sim_time committed = entry_at(entries, late.index).at;
+    if (around.has_gap(
+            recorded.client, {direction::to_client, committed, call.called, call.returned_at}))
       return true;
     // A query may have overtaken the request to attach its session.
     return call.is_query
-           && around_.has_gap(
-               heard_.client, {direction::from_client, 0, call.called, call.returned_at});
+           && around.has_gap(
+               recorded.client, {direction::from_client, 0, call.called, call.returned_at});
   }
 
   // Checks that every event had a listener. Otherwise the cluster keeps and sends events for
   // nothing.
   void check_wanted() {
-    const auto idle = std::ranges::find(heard_.events, false, &recorded_event::wanted);
-    if (idle == heard_.events.end()) return;
+    const auto idle = std::ranges::find(recorded.events, false, &recorded_event::wanted);
+    if (idle == recorded.events.end()) return;
     object(
         absl::StrFormat(
             "an event of %s came at index %d, although the log had ended the subscription",
@@ -152,24 +147,25 @@ class events_of_session {
 
   // `events_handled` of another client waits for this session, unless that has ended.
   void check_barriers() {
-    const index_t end = end_of_events(due_);
-    for (const recorded_barrier& barrier : book_.barriers()) {
-      const recorded_session& asking = book_.sessions()[barrier.session];
-      if (&asking == &heard_ || (!end.is_none() && end <= barrier.index)) continue;
+    const index_t end = end_of_events(replayed);
+    for (const recorded_barrier& barrier : book.barriers()) {
+      const recorded_session& asking = book.sessions()[barrier.session];
+      if (&asking == &recorded || (!end.is_none() && end <= barrier.index)) continue;
       const auto came =
-          std::ranges::upper_bound(heard_.events, barrier.order, {}, &recorded_event::order)
-          - heard_.events.begin();
+          std::ranges::upper_bound(recorded.events, barrier.order, {}, &recorded_event::order)
+          - recorded.events.begin();
       const auto is_covered = [&writes = barrier.covers](const reference_event& e) {
         const auto write = writes.find(e.index);
         return write != writes.end() && write->second == e.resource;
       };
-      const auto late = std::find_if(due_.events.begin() + came, due_.events.end(), is_covered);
-      if (late == due_.events.end()) continue;
+      const auto late =
+          std::find_if(replayed.events.begin() + came, replayed.events.end(), is_covered);
+      if (late == replayed.events.end()) continue;
       return object(
           absl::StrFormat(
               "%s was told at %s that all events were handled, but that of %s at index %d had not "
               "arrived",
-              book_.client_of(asking),
+              book.client_of(asking),
               show_time(barrier.at),
               late->resource,
               late->index.value()));
@@ -177,26 +173,16 @@ class events_of_session {
   }
 
   void object(std::string sentence) {
-    found_.push_back({"events", std::move(sentence), book_.client_of(heard_), {}});
+    found_.push_back({"events", std::move(sentence), book.client_of(recorded), {}});
   }
 
-  const client_history& book_;
-  const recorded_session& heard_;
-  const reference_session& due_;
-  const std::vector<committed_entry>& log_;
-  const circumstances& around_;
   std::vector<history_violation> found_;
 };
 
 }  // namespace
 
-std::vector<history_violation> judge_events(
-    const client_history& book,
-    const recorded_session& heard,
-    const reference_session& due,
-    const std::vector<committed_entry>& log,
-    const circumstances& around) {
-  return events_of_session{book, heard, due, log, around}.judge();
+std::vector<history_violation> judge_events(const judged_session& session) {
+  return events_of_session{session}.judge();
 }
 
 }  // namespace atomix::sim

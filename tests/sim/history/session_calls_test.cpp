@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/service/history/session_calls.hpp"
+#include "sim/service/history/session_checks.hpp"
 
 #include "resources/queue/machine.hpp"
 
@@ -70,7 +70,7 @@ class queue_at_close : public session_calls {
     carry_out(command, {});
   }
   [[nodiscard]] bool keeps_order() const {
-    return judge_session_calls(book, book.sessions()[0], {}, places_, {}).empty();
+    return judge_session_calls({book, book.sessions()[0], {}, {}, {}}, places_).empty();
   }
 
  private:

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What clients are told of their sessions and of the leader, and what the leader lists.
 #include "sim/service/epilogues/audits/audit_subject.hpp"
-#include "sim/service/history/session_calls.hpp"
+#include "sim/service/history/session_checks.hpp"
 
 #include <algorithm>
 
