@@ -55,7 +55,7 @@ template <class Result, class Request>
 void key_calls::write_as_it_is(const rpc& method, const Request& request) {
   relayed_operation wanted = as_command(request);
   if (request.ByteSizeLong() > port_.limits().request_bytes) wanted.refusal = too_large_for_etcd();
-  caller_.relay<Result, Result>(method, request, wanted, std::identity{}, nullptr);
+  caller_.relay<Result, Result>(method, request, wanted, std::identity{});
 }
 
 // The port sets the limit of steps, whatever the client says.
@@ -78,7 +78,7 @@ void key_calls::transact(kv::Txn request) {
     wanted.refusal = too_large_for_etcd();
   }
   if (has_unknown_condition(op)) wanted.refusal = absl::InvalidArgumentError("");
-  caller_.relay<kv::TxnResult, kv::TxnResult>(rpcs::txn, request, wanted, std::identity{}, nullptr);
+  caller_.relay<kv::TxnResult, kv::TxnResult>(rpcs::txn, request, wanted, std::identity{});
 }
 
 // Sends the writes and the compaction at once, so that the compaction overtakes watchers.
@@ -96,14 +96,13 @@ void key_calls::write_and_compact() {
   const auto answer = [](const kv::Usage& usage) {
     return done_at(usage.revision());
   };
-  caller_.relay<kv::Usage, server::etcd::api::Done>(
-      rpcs::compact, compaction, as_command(compaction), answer, nullptr);
+  caller_.relay<kv::Usage, api::Done>(rpcs::compact, compaction, as_command(compaction), answer);
 }
 
 // After a compaction at the newest revision, the port adds an empty one to free that revision's
 // history.
 void key_calls::maintain() {
-  const auto check = [this](const server::etcd::api::Done& done, const open_call& c) {
+  const auto check = [this](const api::Done& done, const open_call& c) {
     std::int64_t wanted = 0;
     for (const auto& each : *c.exchanges) {
       const auto usage = each->is_for_caller && each->as<kv::GetUsage>() ? each->answer<kv::Usage>()
@@ -121,7 +120,7 @@ void key_calls::maintain() {
   kv::Compact compaction;
   compaction.set_revision(caller_.revision_told_to_anybody());
   if (rng_.chance(1, 2)) port_.cluster().store().command<kv::Usage>(compaction, [](const auto&) {});
-  caller_.ask<server::etcd::api::Done>(rpcs::defragment, server::etcd::api::Empty{}, check);
+  caller_.ask<api::Done>(rpcs::defragment, api::Empty{}, check);
 }
 
 void key_calls::count_up() {

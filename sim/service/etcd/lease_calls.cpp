@@ -4,7 +4,7 @@
 namespace atomix::simulated_etcd {
 namespace {
 
-using server::etcd::api::LeaseResponse;
+using api::LeaseResponse;
 
 LeaseResponse response_about(std::int64_t id, const kv::Leases& reply) {
   LeaseResponse response;
@@ -88,7 +88,7 @@ void lease_calls::with_lease(const std::function<void()>& then) {
 // A lease lasts for at least two seconds.
 void lease_calls::grant(
     std::int64_t id, std::int64_t ttl_s, const std::function<void(const LeaseResponse&)>& then) {
-  server::etcd::api::GrantRequest request;
+  api::GrantRequest request;
   request.set_id(id);
   request.set_ttl(ttl_s);
   const std::int64_t granted_s = std::max<std::int64_t>(ttl_s, 2);
@@ -137,7 +137,7 @@ void lease_calls::renew() {
   // Some renewals come after a pause, like those of a client that keeps its lease.
   const sim::sim_duration pause = ids.size() <= 3 ? rng_.below(2) * 450 * sim::millisecond : 0;
   for (std::size_t i = 0; i < ids.size(); ++i) {
-    server::etcd::api::LeaseRequest request;
+    api::LeaseRequest request;
     request.set_id(ids[i]);
     port_.after(i * (pause + 1), [this, stream, request] {
       port_.send(stream, rpcs::keep_alive, request);
@@ -157,20 +157,19 @@ void lease_calls::check_end_of_lease() {
 
 void lease_calls::revoke(std::int64_t id) {
   if (id == lease_.id) lease_ = {};
-  server::etcd::api::LeaseRequest request;
+  api::LeaseRequest request;
   request.set_id(id);
   kv::Revoke op;
   op.set_id(id);
   const auto answer = [](const kv::Leases& reply) {
     return done_at(reply.revision());
   };
-  caller_.relay<kv::Leases, server::etcd::api::Done>(
-      rpcs::revoke, request, as_command(op), answer, nullptr);
+  caller_.relay<kv::Leases, api::Done>(rpcs::revoke, request, as_command(op), answer);
 }
 
 // A lease that does not exist has the time -1.
 void lease_calls::read_lease(std::int64_t id) {
-  server::etcd::api::LeaseRequest request;
+  api::LeaseRequest request;
   request.set_id(id);
   request.set_keys(rng_.chance(2, 3));
   kv::TimeToLive op;
@@ -184,8 +183,7 @@ void lease_calls::read_lease(std::int64_t id) {
     *response.mutable_keys() = reply.leases(0).keys();
     return response;
   };
-  caller_.relay<kv::Leases, LeaseResponse>(
-      rpcs::time_to_live, request, as_command(op), answer, nullptr);
+  caller_.relay<kv::Leases, LeaseResponse>(rpcs::time_to_live, request, as_command(op), answer);
 }
 
 void lease_calls::list_leases() {
@@ -193,14 +191,13 @@ void lease_calls::list_leases() {
       resources::encode_op<resources::store::operations::queries>(kv::ListLeases{}),
       consistency::atomic};
   const auto answer = [](const kv::Leases& reply) {
-    server::etcd::api::LeaseList list;
+    api::LeaseList list;
     *list.mutable_header() = header_at(reply.revision());
     for (const kv::Leases::Lease& each : reply.leases())
       list.add_leases()->set_id(each.id());
     return list;
   };
-  caller_.relay<kv::Leases, server::etcd::api::LeaseList>(
-      rpcs::leases, server::etcd::api::Empty{}, wanted, answer, nullptr);
+  caller_.relay<kv::Leases, api::LeaseList>(rpcs::leases, api::Empty{}, wanted, answer);
 }
 
 }  // namespace atomix::simulated_etcd

@@ -30,7 +30,7 @@ class lease_calls {
   void grant(
       std::int64_t id,
       std::int64_t ttl_s,
-      const std::function<void(const server::etcd::api::LeaseResponse&)>& then);
+      const std::function<void(const api::LeaseResponse&)>& then);
   void renew();
   void check_end_of_lease();
   void revoke(std::int64_t id);

@@ -117,32 +117,32 @@ void lock_calls::contend(const contender& c) {
     });
     return has_lost_key && how == absl::UnknownError("mutex: session is expired");
   };
-  const auto win = [this, c](const server::etcd::api::LeaderKey& own, std::int64_t revision) {
+  const auto win = [this, c](const api::LeaderKey& own, std::int64_t revision) {
     port_.require(
         own.name() == c.own.name() && (c.own.lease() == 0 || own.lease() == c.own.lease()),
         "a leader has another name or lease");
     hold({own, c.value, c.is_candidate, c.has_key_for_lease, revision});
   };
-  server::etcd::api::CampaignRequest request;
+  api::CampaignRequest request;
   request.set_name(c.own.name());
   request.set_lease(c.own.lease());
   request.set_value(c.value);
-  server::etcd::api::LockRequest plain;
+  api::LockRequest plain;
   plain.set_name(c.own.name());
   plain.set_lease(c.own.lease());
-  const auto on_lock = [c, win](const server::etcd::api::LockResponse& won, const open_call&) {
-    server::etcd::api::LeaderKey own = c.own;
+  const auto on_lock = [c, win](const api::LockResponse& won, const open_call&) {
+    api::LeaderKey own = c.own;
     own.set_key(won.key());
     win(own, won.header().revision());
   };
-  const auto on_lead = [win](const server::etcd::api::CampaignResponse& won, const open_call&) {
+  const auto on_lead = [win](const api::CampaignResponse& won, const open_call&) {
     win(won.leader(), won.header().revision());
   };
-  const auto waiting = c.is_candidate
-                           ? caller_.ask<server::etcd::api::CampaignResponse>(
-                                 rpcs::campaign, request, on_lead, {.explains = explains})
-                           : caller_.ask<server::etcd::api::LockResponse>(
-                                 rpcs::lock, plain, on_lock, {.explains = explains});
+  const auto waiting =
+      c.is_candidate
+          ? caller_.ask<api::CampaignResponse>(
+                rpcs::campaign, request, on_lead, {.explains = explains})
+          : caller_.ask<api::LockResponse>(rpcs::lock, plain, on_lock, {.explains = explains});
   port_.after(
       rng_.between(1, 1'500) * sim::millisecond, [this, c, waiting] { give_up(c, waiting); });
 }
@@ -265,7 +265,7 @@ void lock_calls::hold(const contender& c) {
 
 // A proclamation with the revision of an earlier leadership must change nothing.
 void lock_calls::proclaim(const contender& c) {
-  server::etcd::api::ProclaimRequest request;
+  api::ProclaimRequest request;
   *request.mutable_leader() = c.own;
   request.set_value(absl::StrCat(caller_.name(), " says ", rng_.below(100)));
   const std::uint64_t kind = rng_.below(12);
@@ -289,7 +289,7 @@ void lock_calls::proclaim(const contender& c) {
     return how == absl::UnknownError("election: not leader");
   };
   const bool resigns = kind == 0 || (kind == 3 && rng_.chance(1, 2));
-  const auto check = [=, this](const server::etcd::api::Done& done, const open_call&) {
+  const auto check = [=, this](const api::Done& done, const open_call&) {
     port_.claim([=, at = done.header().revision()](const sim::specified_keys& keys) {
       const kv::Entry now = entry_at(keys, at, c.own.key());
       const bool is_written = now.value() == request.value() && now.mod_revision() == at
@@ -298,17 +298,11 @@ void lock_calls::proclaim(const contender& c) {
       return unless(
           resigns || is_written, "after a proclamation the leader is " + sim::as_text(now));
     });
+    caller_.succeed();
   };
   // The release follows at once, whatever the answer is.
   caller_.add_ends(1);
-  caller_.ask<server::etcd::api::Done>(
-      resigns ? rpcs::resign : rpcs::proclaim,
-      request,
-      [this, check](const auto& done, const auto& call) {
-        check(done, call);
-        caller_.succeed();
-      },
-      wanted);
+  caller_.ask<api::Done>(resigns ? rpcs::resign : rpcs::proclaim, request, check, wanted);
   release(c);
 }
 
@@ -317,7 +311,7 @@ void lock_calls::release(const contender& c) {
   const auto exists = [](const sim::specified_keys& keys, std::int64_t at, const std::string& key) {
     return !entry_at(keys, at, key).key().empty();
   };
-  const auto check = [this, c, exists](const server::etcd::api::Done& done, const open_call&) {
+  const auto check = [this, c, exists](const api::Done& done, const open_call&) {
     port_.claim([c, exists, at = done.header().revision()](const sim::specified_keys& keys) {
       if (exists(keys, at, c.own.key())) return c.own.key() + " is there after its release";
       return unless(
@@ -329,18 +323,18 @@ void lock_calls::release(const contender& c) {
     caller_.succeed();
   };
   if (c.is_candidate) {
-    server::etcd::api::ProclaimRequest request;
+    api::ProclaimRequest request;
     *request.mutable_leader() = c.own;
-    caller_.ask<server::etcd::api::Done>(rpcs::resign, request, check, {.has_one_step = true});
+    caller_.ask<api::Done>(rpcs::resign, request, check, {.has_one_step = true});
     return;
   }
-  server::etcd::api::UnlockRequest request;
+  api::UnlockRequest request;
   request.set_key(c.own.key());
-  caller_.ask<server::etcd::api::Done>(rpcs::unlock, request, check, {.has_one_step = true});
+  caller_.ask<api::Done>(rpcs::unlock, request, check, {.has_one_step = true});
 }
 
 void lock_calls::read_leader() {
-  server::etcd::api::LeaderRequest request;
+  api::LeaderRequest request;
   request.set_name(rng_.chance(1, 8) ? "0" : election_name);
   const auto explains = [this, request](const absl::Status& how, const open_call& call) {
     const auto result =
@@ -349,8 +343,7 @@ void lock_calls::read_leader() {
       port_.claim(is_leader_at(result->header().revision(), {}));
     return result && how == absl::UnknownError("election: no leader");
   };
-  const auto check = [this, request](
-                         const server::etcd::api::LeaderResponse& r, const open_call& c) {
+  const auto check = [this, request](const api::LeaderResponse& r, const open_call& c) {
     port_.require(
         request.name() == election_name && !c.exchanges->empty()
             && c.exchanges->front()->level == consistency::atomic,
@@ -358,14 +351,14 @@ void lock_calls::read_leader() {
     port_.claim(is_leader_at(r.header().revision(), r.kv()));
     caller_.succeed();
   };
-  caller_.ask<server::etcd::api::LeaderResponse>(
+  caller_.ask<api::LeaderResponse>(
       rpcs::leader, request, check, {.explains = explains, .has_one_step = true});
 }
 
 // An observation may leave leaders out only where the store no longer has, or did not name, the
 // next change.
 void lock_calls::observe() {
-  const auto check = [this](const server::etcd::api::LeaderResponse& r, const open_call&) {
+  const auto check = [this](const api::LeaderResponse& r, const open_call&) {
     const std::int64_t revision = r.header().revision();
     port_.require(
         revision > observed_.through && r.kv().mod_revision() != observed_.leader_since,
@@ -383,9 +376,8 @@ void lock_calls::observe() {
         "an observation has ended: " + how.ToString());
   };
   stop_observing();
-  observed_ = {port_.open<server::etcd::api::LeaderResponse>(
-      rpcs::observe, {rng_.chance(1, 5)}, check, ended)};
-  server::etcd::api::LeaderRequest request;
+  observed_ = {port_.open<api::LeaderResponse>(rpcs::observe, {rng_.chance(1, 5)}, check, ended)};
+  api::LeaderRequest request;
   request.set_name(election_name);
   port_.send(observed_.stream, rpcs::observe, request);
 }

@@ -21,7 +21,7 @@ class lock_calls {
  private:
   /// A call that waits for a lock or a leadership, or has it.
   struct contender {
-    server::etcd::api::LeaderKey own;
+    api::LeaderKey own;
     std::string value;
     bool is_candidate = false;
     bool has_key_for_lease = true;  // see `with_lease`

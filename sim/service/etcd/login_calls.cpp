@@ -30,20 +30,18 @@ void login_calls::log_in() {
   if (login_.token.empty() ? rng_.chance(3, 4) : rng_.chance(1, 3)) return authenticate();
   if (rng_.chance(7, 8)) return use_token();
   const bool may_not_know = !cluster.has_told_passwords();
-  const auto check = [this, may_not_know](
-                         const server::etcd::api::AuthStatusResponse& got, const open_call&) {
+  const auto check = [this, may_not_know](const api::AuthStatusResponse& got, const open_call&) {
     port_.require(
         may_not_know || got.enabled() != login_.password.empty(),
         "the status of authentication is wrong");
     caller_.succeed();
   };
-  caller_.ask<server::etcd::api::AuthStatusResponse>(
-      rpcs::auth_status, server::etcd::api::Empty{}, check);
+  caller_.ask<api::AuthStatusResponse>(rpcs::auth_status, api::Empty{}, check);
 }
 
 void login_calls::authenticate() {
   const bool is_right = rng_.chance(3, 4);
-  server::etcd::api::AuthenticateRequest request;
+  api::AuthenticateRequest request;
   request.set_name(port_cluster::principal);
   request.set_password(is_right ? login_.password : absl::StrCat("secret ", login_.changes + 1));
   expected_end wanted{call_terms{.is_json = rng_.chance(1, 4), .has_certificate = false}};
@@ -57,13 +55,13 @@ void login_calls::authenticate() {
   } else {
     wanted.finds_old_passwords = port_.cluster().age_of_passwords_ms() > trusted_ms_max;
   }
-  const auto keep = [this](const server::etcd::api::AuthenticateResponse& got, const open_call&) {
+  const auto keep = [this](const api::AuthenticateResponse& got, const open_call&) {
     login_.token = got.token();
     login_.token_changes = login_.changes;
     login_.token_given_s = port_.cluster().time_of_day_s();
     rng_.chance(1, 2) ? log_in() : caller_.succeed();
   };
-  caller_.ask<server::etcd::api::AuthenticateResponse>(rpcs::authenticate, request, keep, wanted);
+  caller_.ask<api::AuthenticateResponse>(rpcs::authenticate, request, keep, wanted);
 }
 
 // A token is valid for an hour, less the part of a minute; longer at a member that has accepted it.
@@ -87,14 +85,11 @@ void login_calls::use_token() {
   }
   if (wanted.refusal.ok() && !wanted.finds_old_passwords && login_.stream == nullptr) {
     login_.stream_changes = login_.changes;
-    login_.stream = port_.open<server::etcd::api::LeaseResponse>(
+    login_.stream = port_.open<api::LeaseResponse>(
         rpcs::keep_alive, terms, [](const auto&, const auto&) {}, [](const auto&, const auto&) {});
   }
-  caller_.ask<server::etcd::api::LeaseList>(
-      rpcs::leases,
-      server::etcd::api::Empty{},
-      [this](const auto&, const auto&) { caller_.succeed(); },
-      wanted);
+  caller_.ask<api::LeaseList>(
+      rpcs::leases, api::Empty{}, [this](const auto&, const auto&) { caller_.succeed(); }, wanted);
 }
 
 }  // namespace atomix::simulated_etcd

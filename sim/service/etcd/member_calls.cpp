@@ -33,11 +33,11 @@ bool is_same_but_for_header(const Response& got, Response wanted) {
 
 // Another member may not have published its URL yet.
 void member_calls::list_members() {
-  const auto check = [this](const server::etcd::api::MemberList& got, const open_call&) {
-    server::etcd::api::MemberList wanted;
+  const auto check = [this](const api::MemberList& got, const open_call&) {
+    api::MemberList wanted;
     for (const cluster_member& each : port_.cluster().members()) {
       const int position = wanted.members_size();
-      server::etcd::api::MemberList::Member& listed = *wanted.add_members();
+      api::MemberList::Member& listed = *wanted.add_members();
       listed.set_id(server::etcd::id_of(each.name));
       listed.set_name(each.name);
       listed.add_peerurls("atomix://" + each.address);
@@ -51,17 +51,16 @@ void member_calls::list_members() {
         is_same_but_for_header(got, wanted), "the members are not " + got.ShortDebugString());
     caller_.succeed();
   };
-  caller_.ask<server::etcd::api::MemberList>(
-      rpcs::members, server::etcd::api::Empty{}, check, {.has_one_step = true});
+  caller_.ask<api::MemberList>(rpcs::members, api::Empty{}, check, {.has_one_step = true});
 }
 
 void member_calls::read_status() {
   const auto check = [this, least = caller_.told()](
-                         const server::etcd::api::StatusResponse& got, const open_call& c) {
+                         const api::StatusResponse& got, const open_call& c) {
     const port_knowledge known = c.at_output.value_or(c.at_start);
     const kv::Usage usage = usage_in(known);
     const auto read = known.usage == nullptr ? std::nullopt : known.usage->reply;
-    server::etcd::api::StatusResponse wanted;
+    api::StatusResponse wanted;
     wanted.set_version("3.5.24");
     wanted.set_dbsize(
         static_cast<std::int64_t>(
@@ -80,20 +79,18 @@ void member_calls::read_status() {
             "the status is ", got.ShortDebugString(), ", not ", wanted.ShortDebugString()));
     caller_.succeed();
   };
-  caller_.ask<server::etcd::api::StatusResponse>(
-      rpcs::status, server::etcd::api::Empty{}, check, {.has_one_step = true});
+  caller_.ask<api::StatusResponse>(rpcs::status, api::Empty{}, check, {.has_one_step = true});
 }
 
 void member_calls::use_alarms() {
-  using server::etcd::api::AlarmRequest;
+  using api::AlarmRequest;
   AlarmRequest request;
   if (rng_.chance(1, 2))
     request.set_action(rng_.chance(1, 2) ? AlarmRequest::ACTIVATE : AlarmRequest::DEACTIVATE);
-  const auto check = [this, request](
-                         const server::etcd::api::AlarmResponse& got, const open_call& c) {
-    server::etcd::api::AlarmResponse wanted;
+  const auto check = [this, request](const api::AlarmResponse& got, const open_call& c) {
+    api::AlarmResponse wanted;
     if (request.action() == AlarmRequest::GET && lacks_room(c)) {
-      wanted.add_alarms()->set_alarm(server::etcd::api::AlarmResponse::Alarm::NOSPACE);
+      wanted.add_alarms()->set_alarm(api::AlarmResponse::Alarm::NOSPACE);
       wanted.mutable_alarms(0)->set_memberid(got.header().member_id());
     }
     port_.require(
@@ -102,7 +99,7 @@ void member_calls::use_alarms() {
   };
   expected_end wanted{.has_one_step = true};
   if (request.action() == AlarmRequest::ACTIVATE) wanted.refusal = absl::UnimplementedError("");
-  caller_.ask<server::etcd::api::AlarmResponse>(rpcs::alarm, request, check, wanted);
+  caller_.ask<api::AlarmResponse>(rpcs::alarm, request, check, wanted);
 }
 
 void member_calls::move_leader() {
@@ -110,9 +107,9 @@ void member_calls::move_leader() {
   const cluster_member target = rng_.chance(1, 6)
                                     ? cluster_member{"stranger", "", member_kind::passive}
                                     : all[rng_.below(all.size())];
-  server::etcd::api::MoveLeaderRequest request;
+  api::MoveLeaderRequest request;
   request.set_targetid(server::etcd::id_of(target.name));
-  const auto check = [this, target](const server::etcd::api::Done&, const open_call&) {
+  const auto check = [this, target](const api::Done&, const open_call&) {
     port_.require(
         !has_no_vote(target) && port_.cluster().transferee() == target.name,
         "the leadership went to another member");
@@ -129,7 +126,7 @@ void member_calls::move_leader() {
     return !is_serving
            || (is_denied && how == absl::PermissionDeniedError("etcdserver: permission denied"));
   };
-  caller_.ask<server::etcd::api::Done>(
+  caller_.ask<api::Done>(
       rpcs::move_leader, request, check, {.explains = explains, .has_one_step = true});
 }
 
@@ -152,12 +149,11 @@ void member_calls::probe() {
       "/health"};
   const std::size_t which = rng_.below(paths.size() + 1);
   if (which == paths.size()) {
-    const auto check = [this](const server::etcd::api::Serving& answer, const open_call& c) {
+    const auto check = [this](const api::Serving& answer, const open_call& c) {
       check_serving(answer.status() == 1, c);
       caller_.succeed();
     };
-    caller_.ask<server::etcd::api::Serving>(
-        rpcs::health, server::etcd::api::Empty{}, check, {call_terms{}});
+    caller_.ask<api::Serving>(rpcs::health, api::Empty{}, check, {call_terms{}});
     return;
   }
   const std::string path = paths.at(which);

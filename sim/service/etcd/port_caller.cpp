@@ -32,8 +32,8 @@ kv::Header header_at(std::int64_t revision) {
   return header;
 }
 
-server::etcd::api::Done done_at(std::int64_t revision) {
-  server::etcd::api::Done done;
+api::Done done_at(std::int64_t revision) {
+  api::Done done;
   *done.mutable_header() = header_at(revision);
   return done;
 }

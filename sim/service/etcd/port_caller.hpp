@@ -36,7 +36,7 @@ template <class Command>
   return {resources::encode_op<resources::store::operations::commands>(op)};
 }
 [[nodiscard]] kv::Header header_at(std::int64_t revision);
-[[nodiscard]] server::etcd::api::Done done_at(std::int64_t revision);
+[[nodiscard]] api::Done done_at(std::int64_t revision);
 
 class port_caller {
  public:
@@ -65,7 +65,7 @@ class port_caller {
       const rpc& method,
       const server::etcd::message& request,
       const receiver<Response>& use,
-      const expected_end& wanted) {
+      const expected_end& wanted = {}) {
     const auto take = [this, use, wanted](const Response& response, const open_call& c) {
       check_end(absl::OkStatus(), c, wanted);
       if constexpr (requires { response.header(); }) note_revision(response.header().revision());
@@ -76,11 +76,6 @@ class port_caller {
     opened->end_input();
     return opened;
   }
-  template <class Response>
-  simulated_port::call ask(
-      const rpc& method, const server::etcd::message& request, const receiver<Response>& use) {
-    return ask<Response>(method, request, use, expected_end{});
-  }
   /// The port must send the operation, and answer with what `make` makes of its reply.
   template <class Reply, class Response, class Make>
   void relay(
@@ -88,7 +83,7 @@ class port_caller {
       const server::etcd::message& request,
       const relayed_operation& wanted,
       Make make,
-      const std::function<void(const Response&)>& then) {
+      const std::function<void(const Response&)>& then = nullptr) {
     const std::string asked = absl::StrCat(method.grpc_path, " ", sim::as_text(request));
     const auto use = [=, this](const Response& response, const open_call& c) {
       Response got = response;

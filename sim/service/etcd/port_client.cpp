@@ -114,33 +114,31 @@ void port_client::revoke_rule() {
 }
 
 void port_client::misuse() {
-  const auto unused = [this](const server::etcd::api::Done&, const open_call&) {
+  const auto unused = [this](const api::Done&, const open_call&) {
     caller_.succeed();
   };
   const bool is_json = rng_.chance(1, 2);
   const kv::Put put = caller_.draws(leases_.own()).put();
   const std::uint64_t kind = rng_.below(5);
   if (kind == 0) {
-    caller_.ask<server::etcd::api::Done>(
+    caller_.ask<api::Done>(
         rpcs::add_user, put, unused, {call_terms{is_json}, absl::UnimplementedError("")});
   } else if (kind == 1) {
     const call_terms terms{.is_json = is_json, .is_from_browser = true};
-    caller_.ask<server::etcd::api::Done>(
-        rpcs::put, put, unused, {terms, absl::PermissionDeniedError("")});
+    caller_.ask<api::Done>(rpcs::put, put, unused, {terms, absl::PermissionDeniedError("")});
   } else if (kind == 2) {
     const call_terms terms{.is_json = true, .is_get = true};
-    caller_.ask<server::etcd::api::Done>(
-        rpcs::put, put, unused, {terms, absl::UnimplementedError("")});
+    caller_.ask<api::Done>(rpcs::put, put, unused, {terms, absl::UnimplementedError("")});
   } else {
     // The request breaks off, or has a field of the wrong type.
     const std::array<std::string, 2> in_grpc{{{"\0\0\0\0\3\x0a", 6}, {"\0\0\0\0\2\x0a\7", 7}}};
     const std::array<std::string, 2> in_json{
         R"({"key":"YQ==")", R"({"key":"YQ==","prev_kv":"true"})"};
     const expected_end wanted{call_terms{is_json}, absl::InvalidArgumentError("")};
-    const auto answered = [this](const server::etcd::api::Done&, const open_call&) {
+    const auto answered = [this](const api::Done&, const open_call&) {
       port_.require(false, "a malformed request is served");
     };
-    const auto opened = port_.open<server::etcd::api::Done>(
+    const auto opened = port_.open<api::Done>(
         rpcs::put, caller_.terms_for(wanted), answered, caller_.on_error(wanted));
     opened->send_bytes((is_json ? in_json : in_grpc).at(kind - 3));
     opened->end_input();

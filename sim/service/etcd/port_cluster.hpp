@@ -12,6 +12,7 @@
 
 namespace atomix::simulated_etcd {
 
+namespace api = server::etcd::api;
 namespace kv = resources::store::proto;
 
 /// An operation that the port has sent to its store.

@@ -8,8 +8,6 @@
 
 namespace atomix::simulated_etcd {
 
-namespace api = server::etcd::api;
-
 void port_watchers::send(const api::WatchRequest& request) {
   if (stream_ == nullptr) {
     call_terms terms = port_.draw_terms();

@@ -32,7 +32,7 @@ class port_watchers {
   [[nodiscard]] std::size_t size() const { return watchers_.size() + asked_.size(); }
 
  private:
-  using creation = server::etcd::api::WatchRequest::Create;
+  using creation = api::WatchRequest::Create;
   /// What must hold for the revision of an answer, unless the member has read its own state.
   struct freshness {
     std::int64_t least = 0;
@@ -44,15 +44,15 @@ class port_watchers {
     std::vector<sim::watch_check::change> fragments = {};
   };
 
-  void send(const server::etcd::api::WatchRequest& request);
+  void send(const api::WatchRequest& request);
   void cancel(std::int64_t id);
   void forget_stream();
   void check_freshness(const freshness& wanted, std::int64_t revision) const;
-  void on_response(const server::etcd::api::WatchResponse& response);
+  void on_response(const api::WatchResponse& response);
   [[nodiscard]] std::string refusal_of(const creation& request) const;
-  void on_created(const server::etcd::api::WatchResponse& response);
-  void on_cancelled(const watcher& of, const server::etcd::api::WatchResponse& response);
-  void on_events(watcher& of, const server::etcd::api::WatchResponse& response) const;
+  void on_created(const api::WatchResponse& response);
+  void on_cancelled(const watcher& of, const api::WatchResponse& response);
+  void on_events(watcher& of, const api::WatchResponse& response) const;
   void on_progress(const watcher& of, std::int64_t revision) const;
 
   simulated_port& port_;
