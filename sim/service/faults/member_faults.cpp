@@ -3,8 +3,6 @@
 
 #include "sim/world/plans/fault_details.hpp"
 
-#include <set>
-
 namespace atomix::sim {
 
 /// Returns the first replica from `first` on whose loss leaves a majority in the core.

@@ -16,11 +16,6 @@ bool holds_entry(const raft::recovered_state& kept, const raft::entry_id& id) {
   return found != nullptr && found->id == id;
 }
 
-bool is_same_entry(const raft::entry& one, const raft::entry& other) {
-  return one.id == other.id && one.kind == other.kind && one.time == other.time
-         && one.data.view() == other.data.view();
-}
-
 }  // namespace
 
 const raft::recovered_state* durability_check::recover(node& n) {
@@ -82,7 +77,7 @@ void durability_check::check_contents(
       const raft::entry* const kept = found->find(index);
       // The content of snapshots is compared elsewhere, whenever a node starts from one.
       const bool is_in_snapshot = index <= found->start.id.index;
-      if (n.lacks_file || is_in_snapshot || (kept != nullptr && is_same_entry(*kept, log[i].entry)))
+      if (n.lacks_file || is_in_snapshot || (kept != nullptr && *kept == log[i].entry))
         holding[i].insert(id);
     }
   }

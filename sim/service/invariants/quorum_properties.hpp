@@ -26,7 +26,6 @@
 #include <set>
 #include <string>
 #include <utility>
-#include <vector>
 
 namespace atomix::sim {
 

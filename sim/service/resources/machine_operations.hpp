@@ -10,6 +10,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <ranges>
 #include <set>
 #include <string>
 #include <string_view>
@@ -202,10 +203,7 @@ class specification_with_listeners : public specification_of<Self, Machine, mode
       this->tell(session, event);
   }
   [[nodiscard]] std::set<session_id> listening_sessions() const {
-    std::set<session_id> found;
-    for (const auto& [session, listener] : listeners_)
-      found.insert(session);
-    return found;
+    return {std::from_range, listeners_ | std::views::keys};
   }
   [[nodiscard]] const auto& listeners() const { return listeners_; }
 

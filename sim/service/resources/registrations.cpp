@@ -5,7 +5,6 @@
 
 #include <absl/strings/str_cat.h>
 
-#include <algorithm>
 #include <utility>
 
 namespace atomix::sim {
@@ -78,23 +77,14 @@ void registrations::when_registered(std::uint64_t listener, std::function<void()
   all_[listener].when_registered = std::move(then);
 }
 
-bool registrations::is_registered(std::uint64_t listener) const {
-  const auto found = all_.find(listener);
-  return found != all_.end() && found->second.is_registered;
-}
-
 bool registrations::was_registered_before(std::uint64_t listener, index_t index) const {
   return is_registered(listener) && all_.at(listener).registered_at < index;
 }
 
-std::uint64_t registrations::delays_of(std::uint64_t listener) const {
+const registrations::entry& registrations::of(std::uint64_t listener) const {
+  static const entry unknown;
   const auto found = all_.find(listener);
-  return found == all_.end() ? 0 : found->second.delays;
-}
-
-bool registrations::is_refused(std::uint64_t listener) const {
-  const auto found = all_.find(listener);
-  return found != all_.end() && found->second.is_refused;
+  return found == all_.end() ? unknown : found->second;
 }
 
 absl::Status registrations::check() const {

@@ -44,12 +44,16 @@ class registrations {
   [[nodiscard]] std::uint64_t newest() const { return newest_; }
   /// Calls `then` each time that `listener` is registered.
   void when_registered(std::uint64_t listener, std::function<void()> then);
-  [[nodiscard]] bool is_registered(std::uint64_t listener) const;
+  [[nodiscard]] bool is_registered(std::uint64_t listener) const {
+    return of(listener).is_registered;
+  }
   [[nodiscard]] bool was_registered_before(std::uint64_t listener, index_t index) const;
   /// How often its registration was refused because the client was busy.
-  [[nodiscard]] std::uint64_t delays_of(std::uint64_t listener) const;
+  [[nodiscard]] std::uint64_t delays_of(std::uint64_t listener) const {
+    return of(listener).delays;
+  }
   /// Whether the cluster has refused its last registration.
-  [[nodiscard]] bool is_refused(std::uint64_t listener) const;
+  [[nodiscard]] bool is_refused(std::uint64_t listener) const { return of(listener).is_refused; }
   /// Returns ok if the cluster knows exactly the wanted registrations, except those that it
   /// refused.
   [[nodiscard]] absl::Status check() const;
@@ -64,6 +68,8 @@ class registrations {
     std::string key;
     std::function<void()> when_registered;
   };
+
+  [[nodiscard]] const entry& of(std::uint64_t listener) const;
 
   std::map<std::uint64_t, entry> all_;
   std::uint64_t newest_ = 0;

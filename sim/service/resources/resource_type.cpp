@@ -17,8 +17,7 @@ std::span<const resource_type> resource_types() {
 
 std::unique_ptr<specification> specify(std::string_view type) {
   const auto all = resource_types();
-  const auto found = std::find_if(
-      all.begin(), all.end(), [type](const resource_type& each) { return each.name == type; });
+  const auto found = std::ranges::find(all, type, &resource_type::name);
   return found == all.end() ? nullptr : found->specify();
 }
 

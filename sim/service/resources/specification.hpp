@@ -164,9 +164,7 @@ class specification {
     std::vector<Item> found;
     for (const Item& item : items)
       if (item.*deadline && *(item.*deadline) <= now()) found.push_back(item);
-    std::stable_sort(found.begin(), found.end(), [deadline](const Item& a, const Item& b) {
-      return *(a.*deadline) < *(b.*deadline);
-    });
+    std::ranges::stable_sort(found, {}, deadline);
     return found;
   }
 

@@ -166,16 +166,9 @@ void specified_machine::compare(
     const resources::batch_results& seen,
     const done& wanted) {
   const std::string when = absl::StrCat(" at index ", mark.index.value());
-  if (asked != nullptr) {
-    const auto& reply = seen.replies.front();
-    compare_answer(
-        false, asked->operation.view(), when, {reply.code, reply.result}, *wanted.answer);
-  }
-  std::vector<specified_event> events;
-  events.reserve(seen.events.size());
-  for (const resources::task_event& e : seen.events)
-    events.push_back({e.to, e.event});
-  sort_by_session(events);
+  const auto [answer, events] = done_by(seen);
+  if (asked != nullptr)
+    compare_answer(false, asked->operation.view(), when, *answer, *wanted.answer);
   if (events != wanted.events) {
     object(
         absl::Substitute(

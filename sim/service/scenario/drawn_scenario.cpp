@@ -15,14 +15,9 @@
 #include "sim/world/plans/fault_gap.hpp"
 #include "sim/world/plans/node_fault_plan.hpp"
 
-#include <absl/strings/str_cat.h>
-
 #include <algorithm>
 #include <functional>
 #include <optional>
-#include <set>
-#include <string>
-#include <tuple>
 #include <utility>
 
 namespace atomix::sim {

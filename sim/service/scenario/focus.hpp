@@ -10,7 +10,6 @@
 
 #include <absl/status/statusor.h>
 
-#include <cstdint>
 #include <optional>
 #include <string_view>
 #include <vector>

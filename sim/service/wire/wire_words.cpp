@@ -14,7 +14,6 @@
 #include <absl/strings/substitute.h>
 
 #include <variant>
-#include <vector>
 
 namespace atomix::sim {
 namespace {

@@ -161,10 +161,8 @@ std::vector<session_info> audit_cluster::sessions(session_id after) {
   wire::Request request;
   request.mutable_list_sessions()->set_after(after.value());
   const auto answer = ask(*auditor_, leading_server(), request).value_or(wire::Response{});
-  std::vector<session_info> all;
-  for (const wire::SessionInfo& each : answer.session_list().sessions())
-    all.push_back(actors::read_session(each));
-  return all;
+  const auto& listed = answer.session_list().sessions();
+  return {std::from_range, listed | std::views::transform(actors::read_session)};
 }
 
 }  // namespace atomix::sim

@@ -140,9 +140,7 @@ class multimap_specification final : public specification_with_listeners<
   // --- Shared by commands and queries
   void expire() override {
     entries over = due(entries_, &entry::ends);
-    std::sort(over.begin(), over.end(), [](const entry& a, const entry& b) {
-      return std::tie(*a.ends, a.written) < std::tie(*b.ends, b.written);
-    });
+    std::ranges::sort(over, {}, [](const entry& e) { return std::pair{*e.ends, e.written}; });
     for (const entry& e : over)
       take_out(e.key, e.value, true);
   }
@@ -159,8 +157,7 @@ class multimap_specification final : public specification_with_listeners<
       if (e.key == key) found.push_back(e.value);
     if (order_ == multimap_proto::NATURAL) std::sort(found.begin(), found.end());
     multimap_proto::Values all;
-    for (const std::string& value : found)
-      all.add_values(value);
+    *all.mutable_values() = {found.begin(), found.end()};
     return all;
   }
   void take_out(

@@ -120,7 +120,7 @@ class queue_specification final : public specification_with_listeners<
   }
   specified_answer apply(session_id, const queue_proto::Poll&) {
     queue_proto::Found reply;
-    if (!elements_.empty()) reply.set_value(take_out(0));
+    if (!elements_.empty()) reply.set_value(take_out(elements_.begin()));
     return with(reply);
   }
   specified_answer apply(session_id from, const queue_proto::Take& m) {
@@ -128,7 +128,7 @@ class queue_specification final : public specification_with_listeners<
     const bool accepts = m.accepts() && version() >= 1;
     const bool may_wait = m.wait_forever() || m.wait_ms() != 0;
     if (!elements_.empty() && !accepts) {
-      reply.set_value(take_out(0));
+      reply.set_value(take_out(elements_.begin()));
     } else if (!elements_.empty() || may_wait) {
       request r{from, index(), std::nullopt, accepts, has_spare_element() || !may_wait, !may_wait};
       if (may_wait && !m.wait_forever()) r.timeout = later(now(), m.wait_ms());
@@ -152,7 +152,7 @@ class queue_specification final : public specification_with_listeners<
     requests_.erase(r);
     if (elements_.empty()) return with(reply);
     reply.set_place(elements_.front().place.value());
-    reply.set_value(take_out(0));
+    reply.set_value(take_out(elements_.begin()));
     return with(reply);
   }
   specified_answer apply(session_id from, const queue_proto::Withdraw& m) {
@@ -162,8 +162,8 @@ class queue_specification final : public specification_with_listeners<
     return {};
   }
   specified_answer apply(session_id, const queue_proto::Remove& m) {
-    const std::size_t at = place_of(m.value());
-    if (at == elements_.size()) return yes(false);
+    const auto at = std::ranges::find(elements_, m.value(), &element::value);
+    if (at == elements_.end()) return yes(false);
     static_cast<void>(take_out(at));
     return yes(true);
   }
@@ -190,7 +190,7 @@ class queue_specification final : public specification_with_listeners<
     return with(reply);
   }
   [[nodiscard]] specified_answer ask(const queue_proto::Contains& m) const {
-    return yes(place_of(m.value()) != elements_.size());
+    return yes(std::ranges::contains(elements_, m.value(), &element::value));
   }
   [[nodiscard]] specified_answer ask(const queue_proto::GetSize&) const {
     queue_proto::Size reply;
@@ -250,7 +250,7 @@ class queue_specification final : public specification_with_listeners<
       }
       queue_proto::Given given;
       given.set_request(next->asked.value());
-      given.set_value(take_out(0));
+      given.set_value(take_out(elements_.begin()));
       tell(next->session, given);
       requests_.erase(next);
     }
@@ -261,16 +261,9 @@ class queue_specification final : public specification_with_listeners<
       return r.accepts && r.session == from && r.asked.value() == asked;
     });
   }
-  /// Returns the position of `value`, or the number of elements if it is absent.
-  [[nodiscard]] std::size_t place_of(const std::string& value) const {
-    std::size_t at = 0;
-    while (at < elements_.size() && elements_[at].value != value)
-      ++at;
-    return at;
-  }
-  std::string take_out(std::size_t at) {
-    std::string value = elements_[at].value;
-    elements_.erase(elements_.begin() + static_cast<std::ptrdiff_t>(at));
+  std::string take_out(std::vector<element>::iterator at) {
+    std::string value = at->value;
+    elements_.erase(at);
     queue_proto::Removed event;
     event.set_value(value);
     tell_listeners(event);

@@ -80,8 +80,7 @@ class set_specification final : public specification_with_listeners<
     std::sort(found.begin(), found.end());
     if (m.limit() != 0 && found.size() > m.limit()) found.resize(m.limit());
     set_proto::Scanned reply;
-    for (const std::string& each : found)
-      reply.add_elements(each);
+    *reply.mutable_elements() = {found.begin(), found.end()};
     return with(reply);
   }
 
