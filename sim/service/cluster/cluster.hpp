@@ -183,6 +183,7 @@ class cluster {
   /// Requires: one of the replicas has or had this id.
   [[nodiscard]] std::size_t replica_of(node_id node) const { return numbers_.at(node); }
   [[nodiscard]] const std::vector<actors::member>& members() const { return members_; }
+  [[nodiscard]] std::vector<net::address> addresses() const;
   /// Null if the replica is not running.
   [[nodiscard]] actors::replica_actors* actors_of(std::size_t replica) const {
     return replicas_[replica]->actors.get();

@@ -12,6 +12,7 @@
 #include <absl/strings/str_format.h>
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 namespace atomix::sim {
@@ -233,6 +234,10 @@ std::string cluster::disconnected_pair() const {
     }
   }
   return {};
+}
+
+std::vector<net::address> cluster::addresses() const {
+  return {std::from_range, members_ | std::views::transform(&actors::member::address)};
 }
 
 }  // namespace atomix::sim

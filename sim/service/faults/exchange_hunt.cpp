@@ -12,15 +12,6 @@ constexpr sim_duration longest_restart = 600 * millisecond;
 
 }  // namespace
 
-exchange_hunt::exchange_hunt(world& w, network& n, cluster& c, cluster_faults& actions)
-    : world_(w), network_(n), cluster_(c), actions_(actions) {
-  cluster_.traffic().add_watcher(*this);
-}
-
-exchange_hunt::~exchange_hunt() {
-  cluster_.traffic().remove_watcher(*this);
-}
-
 void exchange_hunt::begin(const fault& f) {
   fault_ = f;
   rng_ = prng{(f.target << 40U) ^ (f.group << 16U) ^ f.detail};

@@ -5,7 +5,6 @@
 
 #include "sim/service/faults/cluster_faults.hpp"
 #include "sim/service/wire/exchange.hpp"
-#include "sim/service/wire/frame_watcher.hpp"
 
 #include "raft/base/prng.hpp"
 
@@ -18,8 +17,8 @@ namespace atomix::sim {
 
 class exchange_hunt final : public frame_watcher {
  public:
-  exchange_hunt(world& w, network& n, cluster& c, cluster_faults& actions);
-  ~exchange_hunt() override;
+  exchange_hunt(world& w, network& n, cluster& c, cluster_faults& actions)
+      : frame_watcher(c.traffic()), world_(w), network_(n), cluster_(c), actions_(actions) {}
 
   /// Hunts until `f` ends, and replaces any earlier fault of this kind.
   void begin(const fault& f);

@@ -89,11 +89,10 @@ void wire_observer::on_frame(
 }
 
 void wire_observer::note_greeting(heard& at, const net::frame& hello) const {
-  wire::PeerHello said;
-  if (!said.ParseFromString(std::string(hello.payload.view()))) return;
-  if (at.greeted && at.meant == node_id{said.to()}) return;
+  const auto said = actors::parse<wire::PeerHello>(hello);
+  if (!said || (at.greeted && at.meant == node_id{said->to()})) return;
   at.greeted = findings_.where().now();
-  at.meant = node_id{said.to()};
+  at.meant = node_id{said->to()};
 }
 
 /// A server may refuse what has not arrived as it was sent, or was meant for another host.

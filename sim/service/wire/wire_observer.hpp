@@ -4,7 +4,6 @@
 #pragma once
 
 #include "sim/service/wire/connection_gaps.hpp"
-#include "sim/service/wire/frame_watcher.hpp"
 #include "sim/service/wire/refusal_check.hpp"
 #include "sim/world/network/network.hpp"
 
@@ -18,6 +17,17 @@
 #include <vector>
 
 namespace atomix::sim {
+
+class frame_watcher;
+
+/// A frame that arrives now, before its receiver has handled it.
+struct arriving_frame {
+  host_id from;
+  host_id to;
+  process_id sender;
+  process_id receiver;
+  const net::frame& content;
+};
 
 class wire_observer final : private traffic_observer {
  public:
@@ -45,10 +55,10 @@ class wire_observer final : private traffic_observer {
   void watch_server_hellos(std::function<void(host_id, const net::frame&)> watcher) {
     on_server_hello_ = std::move(watcher);
   }
-  void add_watcher(frame_watcher& watcher) { watchers_.push_back(&watcher); }
-  void remove_watcher(frame_watcher& watcher) { std::erase(watchers_, &watcher); }
 
  private:
+  friend frame_watcher;
+
   /// What has arrived at one end of a connection.
   struct heard {
     bool is_relayed = false;          // this end passes the frames on
@@ -87,6 +97,24 @@ class wire_observer final : private traffic_observer {
   std::map<process_id, std::set<host_id>> kept_from_;
   std::function<void(host_id, const net::frame&)> on_server_hello_;
   std::vector<frame_watcher*> watchers_;
+};
+
+/// Lets a check or a fault see what members say to each other, for as long as it lives.
+class frame_watcher {
+ public:
+  explicit frame_watcher(wire_observer& traffic) : traffic_(traffic) {
+    traffic_.watchers_.push_back(this);
+  }
+  frame_watcher(const frame_watcher&) = delete;
+  frame_watcher& operator=(const frame_watcher&) = delete;
+  virtual ~frame_watcher() { std::erase(traffic_.watchers_, this); }
+
+  /// Gets the frames of the members' protocol, and each `ClientHello`. Must not end a process or a
+  /// connection before the present event is over.
+  virtual void on_frame(const arriving_frame& frame) = 0;
+
+ private:
+  wire_observer& traffic_;
 };
 
 }  // namespace atomix::sim

@@ -160,8 +160,7 @@ void rule_administrator::start_intruder() {
   const std::string& name = c.members()[rng_.below(c.replicas())].name;
   actors::replica_setup setup = c.setup_for({name, context_.new_address()});
   setup.address = setup.listen.to_string();
-  for (const actors::member& m : c.members())
-    setup.join.push_back(m.address);
+  setup.join = c.addresses();
   intruder_ = std::make_unique<extra_server>(context_, setup, context_.new_disk());
   intruder_->show({certificate_for(setup).name});
   intruder_->start_or_report();
@@ -204,7 +203,7 @@ void rule_administrator::finish() {
     check_nothing_waits();
     check_nothing_is_lost();
   } else {
-    context_.report("liveness", "the rules cannot be changed after the faults", operator_name);
+    context_.report("liveness", "the rules cannot be changed after the faults");
   }
   check_trails();
 }
@@ -255,7 +254,7 @@ void rule_administrator::check_list(const access_rule& rule) {
     return each.principal == rule.principal && each.prefix == rule.prefix;
   });
   if ((found == all->end() ? access_level::none : found->level) != rule.level)
-    context_.report("access rules", "the list does not show a rule as it was set", operator_name);
+    context_.report("access rules", "the list does not show a rule as it was set");
 }
 
 bool rule_administrator::revoke_under_waiting_calls() {
@@ -294,8 +293,7 @@ void rule_administrator::check_nothing_waits() {
   for (; !left.empty() && context_.world.now() < until && !context_.world.halted();
        left = what_waits())
     context_.wait(200 * millisecond);
-  if (!left.empty())
-    context_.report("revocations lose nothing", left + " without a rule", operator_name);
+  if (!left.empty()) context_.report("revocations lose nothing", left + " without a rule");
   for (const tenant& each : tenants_) {
     if (last_level_ == access_level::read && each.was_denied_events())
       context_.report("access rules", "loses a listener, although it may read", each.principal());
@@ -319,12 +317,10 @@ void rule_administrator::check_nothing_is_lost() {
       missing.tasks.erase(received);
     }
   }
-  if (missing.elements.size() > unknown_takes) {
-    context_.report(
-        "revocations lose nothing", *missing.elements.begin() + " is lost", operator_name);
-  }
+  if (missing.elements.size() > unknown_takes)
+    context_.report("revocations lose nothing", *missing.elements.begin() + " is lost");
   if (!missing.tasks.empty())
-    context_.report("revocations lose nothing", *missing.tasks.begin() + " is lost", operator_name);
+    context_.report("revocations lose nothing", *missing.tasks.begin() + " is lost");
 }
 
 void rule_administrator::check_trails() {

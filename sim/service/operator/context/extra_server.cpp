@@ -58,9 +58,7 @@ bool extra_server::start_or_report(actors::core_observer* observer) {
   const absl::Status started = start(observer);
   if (!started.ok()) {
     context_.report(
-        "recovery",
-        "its server " + setup_.name + " does not start: " + started.ToString(),
-        operator_name);
+        "recovery", "its server " + setup_.name + " does not start: " + started.ToString());
   }
   return started.ok();
 }

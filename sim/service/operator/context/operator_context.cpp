@@ -3,6 +3,7 @@
 
 #include "actors/base/member_question.hpp"
 #include "actors/base/status_reply.hpp"
+#include "actors/rules/replica_start.hpp"
 #include "sim/service/damage/snapshot_damage.hpp"
 #include "sim/world/recording/recorder.hpp"
 
@@ -158,6 +159,13 @@ void operator_context::when(condition holds, sim_time until, std::function<void(
 bool operator_context::is_settled() const {
   // A log of format 1 names no members, so it cannot record a replacement.
   return cluster.can_spare_one() && !cluster.properties().committed_under().members.empty();
+}
+
+bool operator_context::has_durable_members(std::size_t replica) const {
+  const auto held = recover_copy(cluster.disk_of(replica));
+  return held.ok()
+         && actors::configurations_in(held->recovered).last
+                == cluster.properties().committed_under();
 }
 
 bool operator_context::wait_until(const condition& holds, sim_duration limit, sim_duration step) {

@@ -53,7 +53,8 @@ class operator_context : public operator_parts {
   /// Whether the operator's host has sent something to the replica since this call.
   [[nodiscard]] condition has_sent_to(std::size_t replica);
   /// Reports a violation, unless the run has ended.
-  void report(const char* check, std::string sentence, const std::string& who) const;
+  void report(
+      const char* check, std::string sentence, const std::string& who = operator_name) const;
   /// Sets the time of a log sync on all replicas. 0: the usual time.
   void set_sync_time(sim_duration time) const;
   /// Connects to the replica's gateway. As with TCP, frames arrive once and in order.
@@ -68,6 +69,9 @@ class operator_context : public operator_parts {
   void when(condition holds, sim_time until, std::function<void()> act);
   /// Whether all members vote and know it, and members can be replaced.
   [[nodiscard]] bool is_settled() const;
+  /// Whether the configuration is on the replica's disk, so that it knows its cluster after a power
+  /// loss.
+  [[nodiscard]] bool has_durable_members(std::size_t replica) const;
   /// Records that a request of the operator needs these features, so the cluster may turn them on.
   void note_need(std::set<std::string> features) { needed_.merge(features); }
   [[nodiscard]] const std::set<std::string>& needed_features() const { return needed_; }
@@ -87,6 +91,10 @@ class operator_context : public operator_parts {
   /// Waits until `holds` is true. Returns false if it is not after `limit`, or the run has ended.
   bool wait_until(const condition& holds, sim_duration limit, sim_duration step = poll_interval);
   void wait(sim_duration time, sim_duration step = poll_interval);
+  /// Waits for the future `call`. Returns whether it succeeds within `limit`.
+  [[nodiscard]] bool succeeds(const auto& call, sim_duration limit) {
+    return wait_until([&call] { return call.is_ready(); }, limit) && call.get().ok();
+  }
   void note_end_of_faults() { faults_ended_ = world.now(); }
   /// Waits until no fault has an effect any more, and all members vote and are connected. Returns
   /// false if that is not so after `limit`, or elections are so short that they fail by chance.

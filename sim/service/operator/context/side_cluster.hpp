@@ -91,7 +91,7 @@ class side_cluster {
 
   // Expectations.
   void report(const char* check, const std::string& sentence) const {
-    context_.report(check, "in the " + name_ + ", " + sentence, operator_name);
+    context_.report(check, "in the " + name_ + ", " + sentence);
   }
   void expect(const std::string& rule, bool holds) const {
     if (!holds) report(check_, "it is not true that " + rule);

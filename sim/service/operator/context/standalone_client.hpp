@@ -16,8 +16,7 @@ namespace atomix::sim {
 /// Returns session options within the limits of that cluster.
 [[nodiscard]] inline actors::session_options client_options_for(const cluster& servers) {
   actors::session_options options;
-  for (const actors::member& m : servers.members())
-    options.servers.push_back(m.address);
+  options.servers = servers.addresses();
   options.outstanding_max =
       std::min<std::uint64_t>(options.outstanding_max, servers.options().sessions.replies_max);
   options.outstanding_bytes_max = servers.options().calls_bytes_max;

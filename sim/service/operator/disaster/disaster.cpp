@@ -41,8 +41,7 @@ class session_watch final : public actors::core_observer {
       context_.report(
           "old sessions end",
           absl::Substitute(
-              "a session is opened while the old session $0 is still open", old_.begin()->value()),
-          operator_name);
+              "a session is opened while the old session $0 is still open", old_.begin()->value()));
     }
   }
   void applied(node_id, const actors::applied_state&) override {}
@@ -95,8 +94,7 @@ class disaster {
     for (std::size_t i = 0; i < cluster_.clients(); ++i)
       cluster_.all_clients().host_of(i).pause();
     actors::session_options options;
-    for (const actors::member& m : cluster_.members())
-      options.servers.push_back(m.address);
+    options.servers = cluster_.addresses();
     options.timeout_ms = 2'500;
     client_ = actors::start_session(context_.system(), context_.actor_world(), options);
     if (!context_.wait_until([this] { return !client_->id().is_none(); }, time_limit()))
@@ -215,14 +213,11 @@ class disaster {
   /// created after the backup.
   void check_revisions() {
     if (stores_.empty()) return;
-    const auto await = [this](const auto& call) {
-      return context_.wait_until([&call] { return call.is_ready(); }, time_limit())
-             && call.get().ok();
-    };
-    if (await(atomix::store<>{client_, "lost store"}.put("key", "")))
+    if (context_.succeeds(atomix::store<>{client_, "lost store"}.put("key", ""), time_limit()))
       stores_.emplace_back("lost store");
     for (const std::string& name : stores_) {
-      if (await(atomix::store<>{client_, name}.history(key_range::all(), 1'000'000))) {
+      const atomix::store<> restored{client_, name};
+      if (context_.succeeds(restored.history(key_range::all(), 1'000'000), time_limit())) {
         report(
             "restores keep the state",
             "a watch of the old cluster goes on in the store '" + name + "'");
@@ -323,8 +318,7 @@ void restore_after_disaster(operator_context& context, const fault& f, disk& bac
   const std::size_t replica = f.target % context.cluster.replicas();
   const actors::member& self = context.cluster.members()[replica];
   const auto saved = actors::inspect_snapshot(backups, backup_path);
-  if (!saved.ok())
-    return context.report("backups are complete", saved.status().ToString(), operator_name);
+  if (!saved.ok()) return context.report("backups are complete", saved.status().ToString());
   const auto restore = [&](disk& media) {
     return actors::restore_snapshot(
         backups,

@@ -46,14 +46,6 @@ index_t newest_snapshot_among(const std::vector<std::string>& names) {
 
 }  // namespace
 
-disk_bounds::disk_bounds(operator_context& context) : context_(context) {
-  context_.cluster.traffic().add_watcher(*this);
-}
-
-disk_bounds::~disk_bounds() {
-  context_.cluster.traffic().remove_watcher(*this);
-}
-
 /// A host that returns with an empty disk is another member, and finishes no earlier transfer.
 node_id disk_bounds::member_at(host_id host) const {
   return host < context_.cluster.replicas() ? context_.cluster.number_of(host) : node_id{host};

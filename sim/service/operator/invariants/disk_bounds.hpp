@@ -16,8 +16,8 @@ namespace atomix::sim {
 
 class disk_bounds final : public frame_watcher {
  public:
-  explicit disk_bounds(operator_context& context);
-  ~disk_bounds() override;
+  explicit disk_bounds(operator_context& context)
+      : frame_watcher(context.cluster.traffic()), context_(context) {}
 
   /// Checks that the start of the log moves on with the snapshots, unless a member fetches an old
   /// one.

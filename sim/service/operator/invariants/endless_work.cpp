@@ -28,14 +28,6 @@ bool is_of_recovery(exchange kind) {
 
 }  // namespace
 
-endless_work::endless_work(operator_context& context) : context_(context) {
-  context_.cluster.traffic().add_watcher(*this);
-}
-
-endless_work::~endless_work() {
-  context_.cluster.traffic().remove_watcher(*this);
-}
-
 bool endless_work::is_healed_member(host_id host, process_id process) const {
   return host < context_.cluster.replicas() && context_.faults.in_core(host)
          && context_.cluster.host_of(host).runs(process);

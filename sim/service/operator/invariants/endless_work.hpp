@@ -13,8 +13,8 @@ namespace atomix::sim {
 /// the faults have.
 class endless_work final : public frame_watcher {
  public:
-  explicit endless_work(operator_context& context);
-  ~endless_work() override;
+  explicit endless_work(operator_context& context)
+      : frame_watcher(context.cluster.traffic()), context_(context) {}
 
   /// No recovery may go on within this window, although clients make calls.
   void expect_none_in(const fault_free_window& quiet) { quiet_ = quiet; }

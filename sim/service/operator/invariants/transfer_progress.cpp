@@ -28,14 +28,6 @@ constexpr sim_duration idle_transfer = 20 * second;
 
 }  // namespace
 
-transfer_progress::transfer_progress(operator_context& context) : context_(context) {
-  context_.cluster.traffic().add_watcher(*this);
-}
-
-transfer_progress::~transfer_progress() {
-  context_.cluster.traffic().remove_watcher(*this);
-}
-
 /// Returns a number that grows with each event that may end a transfer.
 std::uint64_t transfer_progress::excuses_for(const transfer& one) const {
   std::uint64_t sum = term_.value();

@@ -23,8 +23,8 @@ namespace atomix::sim {
 class transfer_progress final : public frame_watcher {
  public:
   /// Tells `context` of the progress of long transfers, also between the operator's own servers.
-  explicit transfer_progress(operator_context& context);
-  ~transfer_progress() override;
+  explicit transfer_progress(operator_context& context)
+      : frame_watcher(context.cluster.traffic()), context_(context) {}
 
   void stepped(const core_step& step);
 

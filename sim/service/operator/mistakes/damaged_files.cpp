@@ -19,6 +19,12 @@ bool damaged_files::can_all_rejoin() const {
   return true;
 }
 
+void damaged_files::restart_if_running(std::size_t replica, ending how) {
+  if (!context_.cluster.is_running(replica)) return;
+  context_.cluster.end(replica, how);
+  context_.faults.restart(replica, 0);
+}
+
 void damaged_files::begin(const fault& f) {
   cluster& c = context_.cluster;
   last_ = f;
@@ -47,11 +53,8 @@ void damaged_files::damage_in_partition(std::size_t apart, const fault& f, prng 
   context_.world.after(end - now, process_id{}, [&c] { c.reserve_damage(false); });
   if (!others_restart) return damage_after_each_repair(apart, f, end, rng);
   context_.faults.schedule(cut.duration / 4, [this, &c, apart] {
-    for (std::size_t i = 0; i < c.replicas(); ++i) {
-      if (i == apart || !c.is_running(i)) continue;
-      c.end(i, ending::killed);
-      context_.faults.restart(i, 0);
-    }
+    for (std::size_t i = 0; i < c.replicas(); ++i)
+      if (i != apart) restart_if_running(i, ending::killed);
   });
   const absence missed{apart, c.properties().committed(), end};
   context_.faults.schedule(cut.duration, [=, this] { damage_on_return(missed, f, rng); });
@@ -98,10 +101,8 @@ void damaged_files::lose_file(std::size_t replica, const fault& f, prng rng) {
   if (!loss) return;
   context_.announce(f, {{c.host_of_replica(replica)}, loss->words}, [] { return true; });
   if (!loss->path.ends_with("/identity")) return;
-  context_.world.after(f.duration / 2, process_id{}, [this, &c, replica] {
-    if (!c.is_running(replica)) return;
-    c.end(replica, ending::killed);
-    context_.faults.restart(replica, 0);
+  context_.world.after(f.duration / 2, process_id{}, [this, replica] {
+    restart_if_running(replica, ending::killed);
   });
 }
 
@@ -133,11 +134,7 @@ void damaged_files::damage(std::size_t replica, const fault& f, prng rng) {
     case 1:  // while it runs, and then it crashes
       if (rng.chance(1, 4)) where = corruption_place::last_record;
       corrupt(replica, f, where, rng);
-      return context_.faults.schedule(soon, [this, &c, replica, how] {
-        if (!c.is_running(replica)) return;
-        c.end(replica, how);
-        context_.faults.restart(replica, 0);
-      });
+      return context_.faults.schedule(soon, [=, this] { restart_if_running(replica, how); });
     case 2:  // while it is down
       c.end(replica, how);
       corrupt(replica, f, where, rng);

@@ -31,6 +31,7 @@ class damaged_files {
 
   [[nodiscard]] bool can_all_rejoin() const;
   void await_each_replica();
+  void restart_if_running(std::size_t replica, ending how);
   void damage(std::size_t replica, const fault& f, prng rng);
   /// Cuts one replica off. Either its own files are damaged again and again, or the others restart,
   /// and their leader is damaged just before the replica needs its log.

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/service/operator/mistakes/foreign_servers.hpp"
 
-#include "actors/rules/replica_start.hpp"
 #include "sim/world/plans/fault_details.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -18,20 +17,10 @@ constexpr sim_duration time_to_notice = 200 * millisecond;
 
 }  // namespace
 
-/// Whether the configuration is on the replica's disk, so that it knows its cluster after a power
-/// loss.
-bool foreign_servers::has_durable_members(std::size_t replica) const {
-  cluster& c = context_.cluster;
-  if (!context_.is_settled()) return false;
-  const auto held = recover_copy(c.disk_of(replica));
-  return held.ok()
-         && actors::configurations_in(held->recovered).last == c.properties().committed_under();
-}
-
 void foreign_servers::start_second_cluster(const fault& f) {
   const std::size_t replica = f.target % context_.cluster.replicas();
   context_.when(
-      [this, replica] { return has_durable_members(replica); },
+      [this, replica] { return context_.is_settled() && context_.has_durable_members(replica); },
       f.start + f.duration / 4,
       [this, f, replica] { found_second_cluster(f, replica); });
 }
@@ -101,7 +90,7 @@ void foreign_servers::start_older_program(const fault& f) {
   const std::string lacks =
       *std::next(features.begin(), static_cast<std::ptrdiff_t>(f.detail / 4 % features.size()));
   const auto can_act = [this, replica, lacks] {
-    return older_ == nullptr && has_durable_members(replica)
+    return older_ == nullptr && context_.is_settled() && context_.has_durable_members(replica)
            && context_.cluster.properties().committed_under().features.contains(lacks);
   };
   context_.when(can_act, f.start + f.duration / 2, [this, f, lacks] {
@@ -114,8 +103,7 @@ void foreign_servers::join_with_older_program(const fault& f, const std::string&
   cluster& c = context_.cluster;
   actors::replica_setup setup = c.setup_for({"older", context_.new_address()});
   setup.withheld = {lacks};
-  for (const actors::member& m : c.members())
-    setup.join.push_back(m.address);
+  setup.join = c.addresses();
   older_ = std::make_unique<extra_server>(context_, setup, context_.new_disk());
   const node_id id = actors::id_of(older_->setup().uuid);
   c.properties().add_node(id, setup.name, context_.host());

@@ -22,7 +22,6 @@ class foreign_servers {
   void start_older_program(const fault& f);
 
  private:
-  [[nodiscard]] bool has_durable_members(std::size_t replica) const;
   void found_second_cluster(const fault& f, std::size_t replica);
   void start_foreign_client(const std::string& name_of_cluster, std::size_t replica);
   void end_second_cluster(sim_time until);

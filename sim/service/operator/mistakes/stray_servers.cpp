@@ -2,7 +2,6 @@
 #include "sim/service/operator/mistakes/stray_servers.hpp"
 
 #include "actors/rules/features.hpp"
-#include "actors/rules/replica_start.hpp"
 #include "sim/world/plans/fault_details.hpp"
 
 #include "raft/core/configuration.hpp"
@@ -20,8 +19,7 @@ void stray_servers::join(const fault& f) {
   is_admitted_ = was_removed_ = false;
   actors::replica_setup setup = c.setup_for({name, is_twin_ ? told : context_.new_address()});
   setup.address = told.to_string();
-  for (const actors::member& m : c.members())
-    setup.join.push_back(m.address);
+  setup.join = c.addresses();
   newcomer_ = std::make_unique<extra_server>(context_, setup, context_.new_disk());
   newcomer_id_ = actors::id_of(newcomer_->setup().uuid);
   c.properties().add_node(newcomer_id_, name, context_.host());
@@ -67,8 +65,7 @@ void stray_servers::stepped(const raft::status& now, const raft::effects& out) {
     if (is_named && was_removed_) {
       context_.report(
           "removed members stay out",
-          "its server " + newcomer_->setup().name + " is admitted again after its removal",
-          operator_name);
+          "its server " + newcomer_->setup().name + " is admitted again after its removal");
     }
     was_removed_ = is_admitted_ && !is_named;
     is_admitted_ = is_admitted_ || is_named;
@@ -76,19 +73,6 @@ void stray_servers::stepped(const raft::status& now, const raft::effects& out) {
   // The member with the same name was away, so the twin looks like a replacement. The operator
   // stops it before it has an entry, and the member must get its place back.
   if (is_twin_ && is_admitted_) context_.world.after(0, process_id{}, [this] { end_newcomer(); });
-}
-
-/// Clones need equal configurations: a clone does not recognise an address of the original cluster
-/// that it only learns from another clone.
-bool stray_servers::have_same_members() const {
-  cluster& c = context_.cluster;
-  for (std::size_t i = 0; i < c.replicas(); ++i) {
-    const auto held = recover_copy(c.disk_of(i));
-    if (!held.ok()) return false;
-    if (actors::configurations_in(held->recovered).last != c.properties().committed_under())
-      return false;
-  }
-  return true;
 }
 
 void stray_servers::start_clones(const fault& f) {
@@ -99,8 +83,11 @@ void stray_servers::start_clones(const fault& f) {
 }
 
 void stray_servers::clone_disks(const fault& f) {
-  if (!have_same_members()) return;
   cluster& c = context_.cluster;
+  // Clones need equal configurations: a clone does not recognise an address of the original cluster
+  // that it only learns from another clone.
+  for (std::size_t i = 0; i < c.replicas(); ++i)
+    if (!context_.has_durable_members(i)) return;
   std::vector<actors::member> list;
   for (const actors::member& m : c.members())
     list.push_back({m.name, context_.new_address()});
@@ -137,8 +124,7 @@ void stray_servers::check_clones() {
         absl::Substitute(
             "the clone of $0 dials $1, or sends clients there",
             clone->setup().name,
-            *hosts.begin()),
-        operator_name);
+            *hosts.begin()));
   }
 }
 

@@ -26,7 +26,6 @@ class stray_servers {
   void join(const fault& f);
   void end_newcomer();
   void remove_newcomer(sim_time until);
-  [[nodiscard]] bool have_same_members() const;
   void clone_disks(const fault& f);
   void check_clones();
 

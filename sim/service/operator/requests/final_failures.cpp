@@ -66,9 +66,7 @@ void inspect(operator_context& context, admin_client& admin, const fault& f) {
   cluster& c = context.cluster;
   // The leader notices a member that is cut off after an election timeout.
   context.wait(time_to_hand_over + time_to_stop + c.election_timeout());
-  std::vector<net::address> servers;
-  for (const actors::member& m : c.members())
-    servers.push_back(m.address);
+  const std::vector<net::address> servers = c.addresses();
   // The members fail as soon as the status says that they may.
   actors::cluster_health health;
   for (int tries = 0; tries < 4 && health.survives == 0; ++tries) {
@@ -90,8 +88,7 @@ void inspect(operator_context& context, admin_client& admin, const fault& f) {
         "status is a promise",
         absl::Substitute(
             "status said \"$0\", but writes stopped after that failure",
-            actors::verdict_sentences(health)),
-        operator_name);
+            actors::verdict_sentences(health)));
   }
   for (const std::size_t victim : victims) {
     c.hold(victim, false);

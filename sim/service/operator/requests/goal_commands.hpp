@@ -31,9 +31,7 @@ class goal_commands {
   /// the one in force there. Nothing stands for a goal that no command has set.
   [[nodiscard]] std::vector<std::optional<actors::balance_goal>> goals_since(
       std::size_t skipped) const;
-  void report(const std::string& sentence) const {
-    context_.report("goals are kept", sentence, operator_name);
-  }
+  void report(const std::string& sentence) const { context_.report("goals are kept", sentence); }
 
   operator_context& context_;
   prng rng_ = context_.world.rng_for("goals of balancing");

@@ -23,8 +23,8 @@ class greedy_run {
 
   [[nodiscard]] bool prepare() {
     for (std::size_t i = 0; i < elements; ++i)
-      if (!succeeds(list_.offer("element"), 5 * second)) return false;
-    return succeeds(number_.add_and_get(1), 5 * second);
+      if (!context_.succeeds(list_.offer("element"), 5 * second)) return false;
+    return context_.succeeds(number_.add_and_get(1), 5 * second);
   }
 
   void execute(sim_duration each, std::uint64_t mix) {
@@ -39,7 +39,8 @@ class greedy_run {
     };
     const sim_time until = context_.world.now() + 10 * total_work;
     while (!is_over() && !context_.world.halted()) {
-      if (!succeeds(number_.add_and_get(1), others_wait_max)) report("delays another client");
+      if (!context_.succeeds(number_.add_and_get(1), others_wait_max))
+        report("delays another client");
       if (context_.world.now() > until) report("gets no answers");
       context_.wait(200 * millisecond);
     }
@@ -51,12 +52,8 @@ class greedy_run {
   }
 
  private:
-  template <class T>
-  [[nodiscard]] bool succeeds(const future<T>& call, sim_duration limit) {
-    return context_.wait_until([&call] { return call.is_ready(); }, limit) && call.get().ok();
-  }
   void report(const char* what) const {
-    context_.report("fairness", absl::StrCat("a greedy client ", what), operator_name);
+    context_.report("fairness", absl::StrCat("a greedy client ", what));
   }
 
   operator_context& context_;

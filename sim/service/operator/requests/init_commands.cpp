@@ -23,7 +23,7 @@ init_commands::init_commands(operator_context& context) : context_(context) {
 void init_commands::stepped(const core_step& step) const {
   if (context_.cluster.options().blank == 0 || !is_founding(step.after, step.in, step.out)) return;
   if (ordered_.size() == context_.cluster.replicas()) return;
-  context_.report(init_check, "a cluster forms before all members have the order", operator_name);
+  context_.report(init_check, "a cluster forms before all members have the order");
 }
 
 void init_commands::after(sim_duration wait, void (init_commands::*act)()) {
@@ -71,10 +71,8 @@ void init_commands::act_on_answers() {
     return after(5 * millisecond, &init_commands::act_on_answers);
   }
   const bool may_order = actors::plan_init(answers_).to_order.size() == all;
-  if (may_order && was_repeated_) {
-    context_.report(
-        init_check, "all members of an existing cluster say they are empty", operator_name);
-  }
+  if (may_order && was_repeated_)
+    context_.report(init_check, "all members of an existing cluster say they are empty");
   const bool stops_early = may_order && std::exchange(is_interrupted_, false);
   const std::size_t left_out = stops_early ? rng_.below(all) : all;
   for (std::size_t i = 0; i < all; ++i) {

@@ -8,7 +8,6 @@
 
 #include <memory>
 #include <set>
-#include <string>
 #include <vector>
 
 namespace atomix::sim {

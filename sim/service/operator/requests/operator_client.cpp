@@ -30,8 +30,7 @@ operator_client::operator_client(operator_context& context)
 void operator_client::start() {
   const cluster_options& drawn = context_.cluster.options();
   actors::session_options options;
-  for (const actors::member& m : context_.cluster.members())
-    options.servers.push_back(m.address);
+  options.servers = context_.cluster.addresses();
   options.cluster = cluster_name;
   session_ = actors::start_session(context_.system(), context_.actor_world(), options);
   script_ = rng_.below(1'000);
@@ -139,8 +138,7 @@ void operator_client::check_reply(const raw_call& call, const absl::StatusOr<out
           indexes_.size(),
           tiny_type_of(call.type),
           absl::StatusCodeToString(code),
-          absl::StatusCodeToString(call.expected)),
-      operator_name);
+          absl::StatusCodeToString(call.expected)));
 }
 
 }  // namespace atomix::sim

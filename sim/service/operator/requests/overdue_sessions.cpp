@@ -155,12 +155,8 @@ void overdue_sessions::check(bool were_undisturbed) const {
     } else if (closing == nullptr && were_undisturbed && are_overdue_ && one.sends == word::none) {
       wrong = "is not closed, although it is overdue";
     }
-    if (!wrong.empty()) {
-      context_.report(
-          "overdue sessions",
-          absl::StrFormat("session %d %s", one.id.value(), wrong),
-          operator_name);
-    }
+    if (!wrong.empty())
+      context_.report("overdue sessions", absl::StrFormat("session %d %s", one.id.value(), wrong));
   }
 }
 
