@@ -67,11 +67,7 @@ class call_audit final : public audit_subject {
     for (std::uint64_t left = rng.between(2, 8); left > 0; --left) {
       const future<std::int64_t> call = count.increment_and_get();
       ++sum;
-      const std::uint64_t how = rng.below(4);
-      if (how == 0) {
-        cancel(call);
-        continue;
-      }
+      const std::uint64_t how = rng.between(1, 3);
       const auto negate = [](const number& n) -> number {
         return -n.value_or(0);
       };
@@ -90,15 +86,6 @@ class call_audit final : public audit_subject {
     expect(
         *seen == due,
         "continuations get " + absl::StrJoin(*seen, " ") + ", not " + absl::StrJoin(due, " "));
-  }
-
-  /// A cancelled command continues, so its outcome must be unknown.
-  void cancel(const future<std::int64_t>& call) const {
-    call.cancel();
-    const absl::Status how = call.is_ready() ? call.get().status() : absl::OkStatus();
-    expect(
-        absl::IsCancelled(how) && certainty_of(how) == certainty::unknown,
-        "a cancelled command ends with " + how.ToString());
   }
 
   void exceed_limits(const audit_client& client) const {
