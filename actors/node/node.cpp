@@ -44,9 +44,13 @@ void transmit(node_self self, std::vector<raft::outbound> messages) {
 void report_room(node_self self, bool is_measured) {
   auto& s = self->state;
   const raft::status now = s.core->view();
-  const bool has_backlog = now.role == raft::role_name::leader && quota_of(s.core->members()) != 0
-                           && s.core->term_at(s.parts.view->applied) != now.state.term;
-  if (s.room.update(has_backlog) || is_measured) self->send(s.actors.gateway, s.room.report());
+  own_room::leadership leading;
+  if (now.role == raft::role_name::leader) {
+    leading.quota = quota_of(s.core->members());
+    leading.has_backlog = s.core->term_at(s.parts.view->applied) != now.state.term;
+  }
+  if (s.room.update(leading) || is_measured)
+    self->send(s.actors.gateway, s.room.report(s.members->peers.own().self));
 }
 
 void publish_leadership(node_self self) {
@@ -98,6 +102,7 @@ void use_snapshot(node_self self, snapshot_ready& ready) {
     step(self, raft::snapshot_kept{ready.state->start()});
     const bool begins_anew = !s.gathered.save.begins_behind.is_none();
     flush(self);
+    if (begins_anew) s.room.note_installed(ready.state->bytes());
     if (begins_anew || planted(bug::old_snapshot_installed))
       self->send(s.actors.applier, state_installed{std::move(ready.state)});
     // The snapshot is durable, so others may learn of the cluster.
@@ -344,7 +349,7 @@ node_actor::behavior_type node(
   self->state.restored = old_sessions{std::exchange(self->state.parts.old_sessions, {})};
   if (!recovered->entries.empty() || !recovered->start.id.index.is_none()) {
     self->state.saves.note_log();
-    self->state.room.await_measurement(parts.options.self);
+    self->state.room.await_measurement();
   }
   self->state.core.emplace(parts.options, std::move(*recovered));
   self->state.members.emplace(parts.members);

@@ -197,5 +197,30 @@ TEST(time_of_day_pace, writes_one_entry_at_a_time) {
   EXPECT_TRUE(pace.may_write(term_t{2}, index_t{3}, at_ms(10)));
 }
 
+member_room room_in_quota(std::uint64_t quota) {
+  return {node_id{1}, {}, {.room = {quota}, .quota_bytes = quota}};
+}
+
+TEST(own_room, holds_data_until_a_small_quota_is_measured) {
+  own_room room;
+  EXPECT_TRUE(room.update({.quota = 1'000}));
+  EXPECT_EQ(room.report(node_id{1}).member, node_id{1});
+  EXPECT_EQ(room.report(node_id{1}).in_quota.room.bytes, 0U);
+  room.note(room_in_quota(1'000), 1'000);
+  EXPECT_TRUE(room.update({.quota = 1'000}));
+  EXPECT_EQ(room.report(node_id{1}).in_quota.room.bytes, 1'000U);
+}
+
+TEST(own_room, holds_data_until_an_installed_state_is_measured_if_that_may_be_near_the_quota) {
+  constexpr std::uint64_t quota = 2ULL << 30U;
+  own_room room;
+  room.note(room_in_quota(quota), quota);
+  room.note_installed(quota / 4);
+  EXPECT_FALSE(room.update({.quota = quota}));
+  room.note_installed(quota);
+  EXPECT_TRUE(room.update({.quota = quota}));
+  EXPECT_TRUE(room.holds_data());
+}
+
 }  // namespace
 }  // namespace atomix::actors::node_classes_test
