@@ -21,6 +21,13 @@ bool is_unreadable_in(const fault& f, std::string path) {
   return fails_all_reads(f) || prng{(f.detail << 32U) | crc32c(path)}.chance(1, 2);
 }
 
+std::function<bool(const std::string&)> failing_reads_of(const fault& f, host_id host) {
+  if (reads_per_error(f) == 0) return std::bind_front(is_unreadable_in, f);
+  return [rng = prng{f.start + host}, one_in = reads_per_error(f)](const std::string&) mutable {
+    return rng.chance(1, one_in);
+  };
+}
+
 }  // namespace
 
 condition has_changed_on(links& paths, const host_pairs& pairs, std::uint64_t link_counts::* what) {
@@ -203,7 +210,7 @@ void fault_actions::harm_disk(
   }
   if (effect == fault_kind::read_error) {
     describe(f, host, fails_all_reads(f) ? "cannot read any file" : "cannot read some files");
-    media.fail_reads(std::bind_front(is_unreadable_in, f));
+    media.fail_reads(failing_reads_of(f, host));
     return undo_later(
         f, has_changed(counts.reads_refused), [&media] { media.fail_reads(nullptr); });
   }

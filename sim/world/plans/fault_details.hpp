@@ -56,6 +56,8 @@ constexpr disk_stall stall_of(const fault& f, sim_time now) {
 }
 constexpr bool is_damage_temporary(const fault& f) { return f.kind == fault_kind::bad_sector && f.detail % 4 >= 2; }
 constexpr bool fails_all_reads(const fault& f) { return f.detail % 8 == 0; }
+// Not 0: one read in so many fails, so that a file can fail after a part or a check of it has passed.
+constexpr std::uint64_t reads_per_error(const fault& f) { return f.detail < 32 || fails_all_reads(f) ? 0 : 8U << (f.detail % 4); }
 constexpr bool damages_while_running(const fault& f) { return f.detail % 2 == 0; }
 
 // The operator's faults have two or four variants, which the code of each kind names.
