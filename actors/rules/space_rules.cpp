@@ -46,18 +46,21 @@ space_verdict judge_space(const space_facts& now) {
   return found;
 }
 
-reserve_step judge_reserve(const space_facts& now) {
+reserve_step judge_reserve(const space_facts& now, bool writes_snapshot) {
   const std::uint64_t room = now.free_bytes + now.reserved_bytes;
   // The next snapshot probably has between `least` and `most` bytes.
   const std::uint64_t least = now.unfit_bytes != 0 ? now.unfit_bytes : now.snapshot_bytes;
   const std::uint64_t most = std::max(least, now.snapshot_bytes + now.grown_bytes);
   // If it cannot fit anyway, the reserve is kept for the entries and the snapshot of a deletion.
-  const std::uint64_t needed = now.margin_bytes + (room >= least ? most : 0);
-  if (now.reserved_bytes != 0 && now.free_bytes < needed) return reserve_step::release;
+  const bool helps = (writes_snapshot || now.unfit_bytes != 0) && room >= least;
+  const std::uint64_t needed = now.margin_bytes + (helps ? most : 0);
+  // The reserve may have been created since the measurement.
+  const std::uint64_t held = writes_snapshot ? now.reserve_bytes : now.reserved_bytes;
+  if (held != 0 && room < needed + held) return reserve_step::release;
   // The second margin keeps the file from coming and going with each entry.
   const bool has_room = room > needed + now.margin_bytes + now.reserve_bytes;
   const bool is_missing = now.reserved_bytes < now.reserve_bytes;
-  return is_missing && has_room ? reserve_step::create : reserve_step::none;
+  return is_missing && has_room && !writes_snapshot ? reserve_step::create : reserve_step::none;
 }
 
 }  // namespace atomix::actors

@@ -65,7 +65,8 @@ struct space_verdict {
 
 enum class reserve_step : std::uint8_t { none, create, release };
 
-/// The reserve is released when the disk is full, and when the next snapshot may need its room.
-[[nodiscard]] reserve_step judge_reserve(const space_facts& now);
+/// The reserve is released when the disk is full, and for a snapshot that may need its room. At
+/// all other times it exists, because another program may fill the disk.
+[[nodiscard]] reserve_step judge_reserve(const space_facts& now, bool writes_snapshot);
 
 }  // namespace atomix::actors

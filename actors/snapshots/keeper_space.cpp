@@ -12,18 +12,6 @@
 namespace atomix::actors {
 namespace {
 
-// The lane of snapshots does this before it writes the next one.
-void adjust_reserve(const snapshot_keeper_state& s, const space_facts& facts, bool is_busy) {
-  const reserve_step step = judge_reserve(facts);
-  if (step == reserve_step::none || (step == reserve_step::create && is_busy)) return;
-  const auto adjust = [step, files = s.world.files, directory = s.parts.directory, facts] {
-    if (step == reserve_step::create)
-      return raft::create_reserve(*files, directory, facts.reserve_bytes);
-    raft::release_reserve(*files, directory);
-  };
-  s.world.disk->run(disk_lane::snapshots, adjust, [] {});
-}
-
 void act_on_space(snapshots_self self, const space_measured& disk, const applier_view& applier) {
   auto& s = self->state;
   if (!s.bytes_in_newest && applier.applied >= s.parts.newest.index)
@@ -52,7 +40,8 @@ void act_on_space(snapshots_self self, const space_measured& disk, const applier
   now.is_sending = s.sender->is_sending_to_member();
   now.can_trim = s.trimmed_to < s.parts.newest.index && !s.sender->is_newest_damaged();
   const space_watch::decision next = s.space.decide(now, self->clock().now());
-  adjust_reserve(s, now.facts, now.is_taking || s.fetcher->is_receiving());
+  s.measured = now.facts;
+  if (!next.takes_snapshot) adjust_reserve(s);
   if (next.trims) remove_old_files(self, s.parts.newest, nullptr);
   if (next.takes_snapshot) request_snapshot(self, index_t{});
   const quota_room in_quota{next.in_quota, s.quota_bytes, applier.bytes_applied};
@@ -61,6 +50,21 @@ void act_on_space(snapshots_self self, const space_measured& disk, const applier
 }
 
 }  // namespace
+
+// The lane of snapshots does this before it writes the next one.
+void adjust_reserve(const snapshot_keeper_state& s) {
+  const bool is_taking = s.taking != snapshot_keeper_state::stage::idle;
+  const reserve_step step = judge_reserve(s.measured, is_taking || s.fetcher->is_receiving());
+  if (step == reserve_step::none) return;
+  const auto adjust = [step,
+                       files = s.world.files,
+                       directory = s.parts.directory,
+                       bytes = s.measured.reserve_bytes] {
+    if (step == reserve_step::create) return raft::create_reserve(*files, directory, bytes);
+    raft::release_reserve(*files, directory);
+  };
+  s.world.disk->run(disk_lane::snapshots, adjust, [] {});
+}
 
 void measure_space(snapshots_self self) {
   const auto& s = self->state;

@@ -6,8 +6,11 @@
 
 namespace atomix::actors {
 
-/// Measures the free disk space, and keeps or frees the reserve. `on_space` then gets the result,
-/// and schedules the next measurement.
+/// Creates or releases the reserve, by the last measurement: see `judge_reserve`.
+void adjust_reserve(const snapshot_keeper_state& s);
+
+/// Measures the free disk space. `on_space` then gets the result, and schedules the next
+/// measurement.
 void measure_space(snapshots_self self);
 void on_space(snapshots_self self, const space_measured& disk);
 

@@ -289,6 +289,7 @@ void request_snapshot(snapshots_self self, index_t at_least) {
   sometimes(probe::snapshot_begun);
   s.taking = stage::encoding;
   s.awaited = at_least;
+  adjust_reserve(s);
   self->send(s.actors.applier, encode_state{at_least});
 }
 

@@ -102,6 +102,7 @@ struct snapshot_keeper_state {
   bool avoids_disk = false;   // the next snapshot goes to memory if a backup waits for it
   std::uint64_t quota_bytes = 0;
   space_watch space;
+  space_facts measured;
   // From the last measurement that found no unfinished snapshot.
   std::optional<std::uint64_t> free_bytes;
   std::uint64_t unfit_bytes = 0;  // the size of a snapshot that did not fit

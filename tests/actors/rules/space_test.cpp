@@ -34,19 +34,18 @@ TEST(space_rules, data_never_takes_the_room_of_the_reserve) {
 }
 
 TEST(space_rules, the_reserve_goes_when_a_snapshot_or_the_log_needs_it) {
-  EXPECT_EQ(judge_reserve(disk_with(310, 100)), reserve_step::none);
-  EXPECT_EQ(judge_reserve(disk_with(309, 100)), reserve_step::release);
-  EXPECT_EQ(judge_reserve(disk_with(199, 100)), reserve_step::none) << "no snapshot would fit";
-  EXPECT_EQ(judge_reserve(disk_with(9, 100)), reserve_step::release);
+  EXPECT_EQ(judge_reserve(disk_with(310, 100), true), reserve_step::none);
+  EXPECT_EQ(judge_reserve(disk_with(309, 100), true), reserve_step::release);
+  EXPECT_EQ(judge_reserve(disk_with(199, 100), true), reserve_step::none) << "it would not fit";
+  EXPECT_EQ(judge_reserve(disk_with(9, 100), false), reserve_step::release);
 }
 
-TEST(space_rules, no_step_of_the_reserve_is_followed_by_its_opposite) {
-  for (std::uint64_t room = 100; room < 1'000; ++room) {
-    const bool goes = judge_reserve(disk_with(room - 100, 100)) == reserve_step::release;
-    const bool comes = judge_reserve(disk_with(room, 0)) == reserve_step::create;
-    EXPECT_FALSE(goes && comes) << room;
+TEST(space_rules, the_reserve_exists_between_snapshots_whenever_there_is_room) {
+  for (std::uint64_t room = 121; room < 1'000; ++room) {
+    EXPECT_EQ(judge_reserve(disk_with(room, 0), false), reserve_step::create) << room;
+    EXPECT_NE(judge_reserve(disk_with(room, 0), true), reserve_step::create) << room;
+    EXPECT_EQ(judge_reserve(disk_with(room - 100, 100), false), reserve_step::none) << room;
   }
-  EXPECT_EQ(judge_reserve(disk_with(1'000, 0)), reserve_step::create);
 }
 
 TEST(space_rules, a_state_just_below_its_quota_can_be_overwritten) {
