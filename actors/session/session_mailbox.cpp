@@ -372,10 +372,6 @@ bool session_mailbox::is_over_locked() const {
   return state_ == session_state::closed || (state_ == session_state::expired && !options_.reopen);
 }
 
-absl::Status session_has_ended() {
-  return absl::FailedPreconditionError("the session has ended: connect again for a new one");
-}
-
 absl::Status too_many_calls(const session_options& options) {
   return too_many_at_once(
       absl::ResourceExhaustedError(

@@ -8,6 +8,7 @@
 #include "net/address.hpp"
 #include "resources/handle/grant_deadline.hpp"
 #include "resources/handle/invoker.hpp"
+#include "resources/handle/retry_when_full.hpp"
 
 #include <absl/functional/function_ref.h>
 
@@ -151,7 +152,7 @@ class session_mailbox {
   std::map<net::address, std::string> server_errors_;  // the latest of each server
 };
 
-[[nodiscard]] absl::Status session_has_ended();
+using resources::session_has_ended;
 [[nodiscard]] absl::Status too_many_calls(const session_options& options);
 
 }  // namespace atomix::actors

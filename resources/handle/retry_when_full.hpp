@@ -24,6 +24,11 @@ namespace atomix::resources {
   return absl::IsAborted(error) || is_without_session(error);
 }
 
+/// The error of a call whose client is closing, or has no further session.
+[[nodiscard]] inline absl::Status session_has_ended() {
+  return absl::FailedPreconditionError("the session has ended: connect again for a new one");
+}
+
 /// Makes a call of `session`. While too many others are under way it waits for room, instead of
 /// being refused.
 inline void call_with_retry(

@@ -115,7 +115,8 @@ struct subscription::body : std::enable_shared_from_this<body> {
   // Each error leads to another try or ends the subscription, so that it is never deaf in silence.
   void on_refusal(const absl::Status& why) {
     if (absl::IsPermissionDenied(why)) return deny(why);
-    if (is_cancelled()) return;
+    // A client refuses calls as soon as it begins to close, before its state says so.
+    if (is_cancelled() || why == resources::session_has_ended()) return;
     const session_state now = state_of_session;
     const bool has_session = now == session_state::connected || now == session_state::suspended;
     // If no session was opened in time, no expiry follows that would cause another try.

@@ -3,6 +3,7 @@
 // ended.
 #include "resources/counter/counter.hpp"
 #include "resources/handle/forwarding_invoker.hpp"
+#include "resources/handle/retry_when_full.hpp"
 
 #include <memory>
 #include <string>
@@ -76,6 +77,15 @@ TEST_P(refused_listener, in_the_next_session) {
   replica.expire(mine);
   replica.reopen(mine);
   expect_events_or_an_end();
+}
+
+TEST_F(handle_fixture, a_subscription_is_not_denied_by_the_close_of_its_client) {
+  const auto closing = std::make_shared<refusing_session>(mine);
+  closing->error = resources::session_has_ended();
+  subscription kept = counter{closing, "hits"}.on_change([](const counter_change&) {});
+  kept.on_denied([](const absl::Status& why) { ADD_FAILURE() << why; });
+  replica.advance(1'000);
+  EXPECT_EQ(closing->refusals, 1);
 }
 
 INSTANTIATE_TEST_SUITE_P(each_code, refused_listener, testing::Range(1, 17));
