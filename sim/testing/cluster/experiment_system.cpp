@@ -46,7 +46,7 @@ class cluster_subject final : public node_subject, public sim::client_programs {
   std::unique_ptr<sim::program> make_program(
       std::size_t position, sim::program_parts parts, sim::client_holdings&) override {
     return std::make_unique<user_program>(
-        std::move(parts), tested().programs()[position], tested().look(), calls());
+        std::move(parts), tested().programs()[position], tested().look(), calls(), *this);
   }
 
   void see_calls(const sim::client_history& book) override {

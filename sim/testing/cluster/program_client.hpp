@@ -7,6 +7,7 @@
 #include "sim/run/calls/call_book.hpp"
 #include "sim/service/workload/workload.hpp"
 #include "sim/testing/client.hpp"
+#include "sim/world/nodes/process_parts.hpp"
 
 #include <stdexcept>
 #include <string>
@@ -17,8 +18,12 @@ namespace atomix::testing {
 /// The references that the constructor takes must outlive this object.
 class program_client final : public client {
  public:
-  program_client(const sim::program& of, sim::program_parts& parts, sim::call_book& book)
-      : program_(of), parts_(parts), book_(book) {}
+  program_client(
+      const sim::program& of,
+      sim::program_parts& parts,
+      sim::call_book& book,
+      sim::node_observer& test)
+      : program_(of), parts_(parts), book_(book), test_(test) {}
 
   void end_session() override { parts_.expire(); }
   [[nodiscard]] bool is_connected() const override { return program_.connected(); }
@@ -40,9 +45,17 @@ class program_client final : public client {
     return book_.begin(name(), object, f, argument);
   }
 
+  void log(std::string_view line) override {
+    own().log(line);
+    test_.on_log(name(), std::string{line});
+  }
+  void sometimes(bool holds, std::string_view claim) override { test_.on_sometimes(claim, holds); }
+  // As in a process, half of the runs never take the path.
+  [[nodiscard]] bool rarely(std::string_view path) override {
+    return parts_.at.rng_for("rarely " + std::string{path}).chance(1, 2) && random().chance(1, 16);
+  }
+
   // These would do nothing here, and a test must not pass without what it has asked for.
-  void sometimes(bool /*holds*/, std::string_view /*claim*/) override { refuse("sometimes"); }
-  [[nodiscard]] bool rarely(std::string_view /*name*/) override { refuse("rarely"); }
   void tag(std::string_view /*name*/, bool /*is_set*/) override { refuse("tag"); }
   [[nodiscard]] std::vector<node_address> hosts(std::string_view /*role*/) override {
     refuse("hosts");
@@ -58,7 +71,6 @@ class program_client final : public client {
   future<void> spawn(task<> work) override { return own().spawn(std::move(work)); }
   [[nodiscard]] future<void> stop_requested() override { return own().stop_requested(); }
   void request_stop() override { own().request_stop(); }
-  void log(std::string_view line) override { own().log(line); }
   [[nodiscard]] absl::StatusOr<std::shared_ptr<channel_listener>> listen(
       std::string_view address) override {
     return own().listen(address);
@@ -92,6 +104,7 @@ class program_client final : public client {
   const sim::program& program_;
   sim::program_parts& parts_;
   sim::call_book& book_;
+  sim::node_observer& test_;
 };
 
 }  // namespace atomix::testing

@@ -13,8 +13,9 @@ user_program::user_program(
     sim::program_parts given,
     const experiment::named_program& what,
     const experiment::last_look& look,
-    sim::call_book& book)
-    : program(std::move(given)), what_(what), look_(look), client_(*this, parts(), book) {}
+    sim::call_book& book,
+    sim::node_observer& test)
+    : program(std::move(given)), what_(what), look_(look), client_(*this, parts(), book, test) {}
 
 // The context starts now, so that it gets the request to stop.
 void user_program::bind(const std::shared_ptr<invoker>& /*session*/) {

@@ -21,7 +21,8 @@ class user_program final : public sim::program {
       sim::program_parts given,
       const experiment::named_program& what,
       const experiment::last_look& look,
-      sim::call_book& book);
+      sim::call_book& book,
+      sim::node_observer& test);
 
   void bind(const std::shared_ptr<invoker>& session) override;
   void unbind() override;

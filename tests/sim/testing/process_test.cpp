@@ -91,6 +91,24 @@ TEST(process, channels_work_over_loopback_under_faults) {
   EXPECT_TRUE(r.sums.faults.contains("process-kill"));
 }
 
+atomix::task<> log_on_a_rare_path(context& c) {
+  c.sometimes(true, "it is called");
+  if (c.rarely("path")) c.log("rare");
+  co_await c.sleep(1ms);
+}
+
+TEST(client_program, reports_lines_and_claims_as_a_process_does) {
+  const auto what = [] {
+    return simulated::experiment{}
+        .program("p", [](simulated::client& c) { return log_on_a_rare_path(c); })
+        .log_invariant("nothing is rare", [](const auto& line) { return line.text != "rare"; });
+  };
+  const auto r = simulated::check(what, without_shrinking(30, "none"));
+  ASSERT_FALSE(r.ok());
+  EXPECT_EQ(r.found->claim, "nothing is rare");
+  EXPECT_GT(r.sums.sometimes.at("it is called"), 0U);
+}
+
 TEST(process, runs_no_code_after_it_is_killed) {
   int broken = 0;
   const auto waits = [&](context& c) -> main_task {
