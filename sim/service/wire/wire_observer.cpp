@@ -75,7 +75,8 @@ void wire_observer::on_frame(
   if (f.type == net::frame_type::server_hello) {
     if (relayed_on(receiver) != nullptr) count_checked(conditional::relayed_refusal);
     refusals_.note_server_hello(sender.process, f);
-    if (on_server_hello_) on_server_hello_(receiver.host, f);
+    // A relay may reach a stranger. If its client used that, the log would lack the session.
+    if (on_server_hello_ && !heard_at(sender).is_relayed) on_server_hello_(receiver.host, f);
   }
   if (f.type > net::frame_type::client_hello) return;
   if (f.type == net::frame_type::peer_hello) note_greeting(heard_[receiver.id], f);

@@ -90,9 +90,8 @@ void close_client(const audit_round& round) {
   client.note_close();
   client.link().finish_work(std::chrono::milliseconds{0});
   const auto is_over = std::make_shared<bool>(false);
-  client.link().close([is_over, &cluster, session = client.link().id()] {
-    *is_over = cluster.committed().has_closed(session);
-  });
+  const session_id id = client.link().id();
+  client.link().close([=, &cluster] { *is_over = cluster.committed().has_closed(id); });
   if (!cluster.wait_until([is_over] { return *is_over; }, time_to_tell))
     cluster.report("closing keeps order", "the close of " + client.name() + " is early or late");
 }
