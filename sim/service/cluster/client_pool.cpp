@@ -13,6 +13,7 @@
 namespace atomix::sim {
 
 void client_pool::start(world& w, network& n, wire_observer& traffic) {
+  greetings_ = &n.greetings();
   traffic.watch_server_hellos(
       [this](host_id to, const net::frame& hello) { check_one_cluster(to, hello); });
   for (std::size_t i = 0; i < options_.clients; ++i) {
@@ -63,6 +64,7 @@ std::shared_ptr<actors::session> client_pool::open_session(std::size_t i) {
   client_state& m = *clients_[i];
   m.actor_world.seed = m.box.rng().next();
   ++m.sessions;
+  greetings_->note_opened(m.box.id());  // a session that closes leaves the queues of busy servers
   actors::session_options options = session_options(m.sessions == 1);
   options.label = "client " + std::to_string(i);
   if (i < 64 && ((options_.member_readers >> i) & 1U) != 0)

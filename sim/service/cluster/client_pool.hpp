@@ -71,6 +71,7 @@ class client_pool final : public client_hosts {
   const cluster_options& options_;
   const std::vector<actors::member>& servers_;
   std::vector<std::unique_ptr<client_state>> clients_;
+  handshakes* greetings_ = nullptr;  // null until `start`
   std::set<std::string> strangers_;
   std::string cluster_uuid_;  // the first UUID that any client was told
 };
