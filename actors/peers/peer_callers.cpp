@@ -8,6 +8,7 @@
 #include <absl/strings/substitute.h>
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 namespace atomix::actors {
@@ -49,9 +50,10 @@ caller_conflict peer_callers::resolve(const peer_hello& hello, const roster& ros
   }
   // Two processes with copies of one data directory would vote twice. The one at the recorded
   // address stays, otherwise the first. If the first has only moved, its connection ends once it is
-  // used. If it keeps answering, the second is certainly a copy.
+  // used. If it keeps answering, the second is certainly a copy. A caller that has dialled again
+  // answers only on its newest connection.
   constexpr unsigned answers_needed = 3;
-  for (auto& [connection, first] : accepted_) {
+  for (auto& [connection, first] : accepted_ | std::views::reverse) {
     if (!may_be_copies(hello, first.caller.hello)) continue;
     const std::string& address = first.caller.hello.address;
     const bool is_recorded = std::ranges::any_of(roster.members, [&](const known_member& m) {

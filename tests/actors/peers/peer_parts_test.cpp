@@ -89,13 +89,15 @@ TEST_F(dialled_link, stays_with_another_node_only_until_the_member_calls_from_el
 }
 
 TEST(peer_callers_test, a_caller_is_a_copy_once_the_original_has_answered_three_times) {
-  const net::connection_id first{1};
+  const net::connection_id replaced{1};  // it stays open for a while, but gets no answers
+  const net::connection_id first{2};
   peer_hello original;
   original.address = "n2:1";
   peer_hello copy;
   copy.address = "copy:1";
   roster roster;
   peer_callers callers;
+  callers.accept(replaced, {original});
   callers.accept(first, {original});
   for (int i = 0; i < 3; ++i) {
     EXPECT_EQ(callers.resolve(copy, roster).ask, first);
