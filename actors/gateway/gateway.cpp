@@ -119,6 +119,7 @@ void greet_all(gateway_self self) {
 
 void on_absent(gateway_self self, absent_members& now) {
   self->state.absent = std::move(now.all);
+  self->state.space.note_absent(self->state.absent);
   greet_all(self);
 }
 

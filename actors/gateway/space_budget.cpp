@@ -13,14 +13,14 @@ space_budget::limit space_budget::limit_of(data_room room, std::uint64_t in_flig
   return {room, most - std::min(most, in_flight)};
 }
 
-// Members that are down are not counted on.
 void space_budget::note_disk(
     node_id member, data_room room, std::uint64_t in_flight, std::uint64_t now_ms) {
   constexpr std::uint64_t valid_ms = 5'000;
   members_[member] = limit_of(room, in_flight);
   members_[member].heard_ms = now_ms;
   std::erase_if(members_, [&](const auto& each) {
-    return !voters_.contains(each.first) || each.second.heard_ms + valid_ms < now_ms;
+    const auto& [id, report] = each;
+    return !voters_.contains(id) || absent_.contains(id) || report.heard_ms + valid_ms < now_ms;
   });
   std::vector<limit> all;
   all.reserve(members_.size());

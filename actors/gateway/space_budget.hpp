@@ -24,6 +24,8 @@ class space_budget {
   }
 
   void use_voters(std::set<node_id> voters) { voters_ = std::move(voters); }
+  /// From the next report on, the room of these members does not count: they take no entries.
+  void note_absent(std::set<node_id> members) { absent_ = std::move(members); }
   /// Records a member's free room. `in_flight` counts bytes that are proposed and not applied, and
   /// so not measured.
   void note_disk(node_id member, data_room room, std::uint64_t in_flight, std::uint64_t now_ms);
@@ -48,6 +50,7 @@ class space_budget {
   [[nodiscard]] limit limit_of(data_room room, std::uint64_t in_flight) const;
 
   std::set<node_id> voters_;
+  std::set<node_id> absent_;
   std::map<node_id, limit> members_;  // the members that have reported recently
   limit disks_;                       // the limit of the member that completes a majority
   limit quota_;

@@ -24,6 +24,7 @@ class space_gate {
   };
 
   void use_voters(std::set<node_id> voters) { budget_.use_voters(std::move(voters)); }
+  void note_absent(std::set<node_id> members) { budget_.note_absent(std::move(members)); }
   void note_applied(std::uint64_t bytes) { budget_.note_applied(bytes); }
   /// Returns the sessions that have waited for it. They no longer count as waiting.
   [[nodiscard]] std::set<session_id> note(const measurement& m) {

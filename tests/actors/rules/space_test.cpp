@@ -77,6 +77,19 @@ TEST(space_budgets, go_by_a_majority_of_the_members_that_report) {
   EXPECT_EQ(budget.judge(1), room_verdict::disks_are_full) << "the others are silent";
 }
 
+TEST(space_budgets, ignore_the_room_of_a_member_that_takes_no_entries) {
+  space_budget budget;
+  budget.use_voters({node_id{1}, node_id{2}, node_id{3}});
+  budget.note_disk(node_id{1}, {900}, 0, 0);
+  budget.note_disk(node_id{2}, {100}, 0, 0);
+  budget.note_absent({node_id{3}});
+  budget.note_disk(node_id{3}, {900}, 0, 0);
+  EXPECT_EQ(budget.judge(101), room_verdict::disks_are_full);
+  budget.note_absent({});
+  budget.note_disk(node_id{3}, {900}, 0, 0);
+  EXPECT_EQ(budget.judge(900), room_verdict::fits);
+}
+
 TEST(space_budgets, count_what_was_applied_between_a_measurement_and_its_report) {
   space_budget budget;
   budget.spend(60);

@@ -60,7 +60,7 @@ void space_load::set_quota() {
 void space_load::send_burst() {
   // A small disk may fill up while others have room. If they then die, the cluster may stop.
   const bool awaits_blow = options_.small_disks != 0 && quiet_.blow < quiet_.end;
-  if (awaits_blow && context_.world.now() < quiet_.found_back() + second / 2) return;
+  if (awaits_blow && context_.world.now() < quiet_.blow + 2 * second) return;
   const bool deletes = rng_.chance(1, 3);
   for (const auto& each : ballast_) {
     if (deletes) static_cast<void>(rng_.chance(1, 2) ? each.clear() : each.destroy());
