@@ -70,7 +70,7 @@ void session_lifecycle::on_frames(
   // After a long pause, replies may belong to a session that the cluster considers expired.
   if (!link_.uses(connection) || expire_if_overdue(now)) return;
   link_.on_received(now);
-  if (frames.empty() && live_) live_->on_progress(now);
+  if (frames.empty()) on_progress(now);
   for (const auto& frame : frames) {
     if (!link_.uses(connection)) return;
     if (net::paced_connection::is_for_it(frame)) {
@@ -81,12 +81,18 @@ void session_lifecycle::on_frames(
   }
 }
 
+// An answer may be waiting behind the large message.
+void session_lifecycle::on_progress(std::uint64_t now) {
+  link_.on_answer(now);
+  if (live_) live_->on_progress(now);
+}
+
 void session_lifecycle::on_part(
     net::connection_id connection, const net::frame& part, std::uint64_t now) {
   std::vector<net::frame> whole;
   const absl::StatusOr<bool> has_progress = link_.on_part(part, now, whole);
   if (!has_progress.ok()) return on_closed(connection, has_progress.status(), now);
-  if (*has_progress && live_) live_->on_progress(now);
+  if (*has_progress) on_progress(now);
   for (const net::frame& frame : whole)
     if (link_.uses(connection)) on_frame(connection, frame, now);
 }
@@ -111,6 +117,8 @@ void session_lifecycle::on_responses(
   // Stop at a redirect: the remaining responses would attach the session to a connection that is
   // not open yet.
   for (net::response_reader r{batch}; link_.uses(connection) && r.next();) {
+    const bool is_reply = r.command() != nullptr || r.query() != nullptr;
+    if (is_reply || !r.other().has_event()) link_.on_answer(now);
     if (r.command() != nullptr) {
       if (live_) live_->on_reply(*r.command(), now);
     } else if (r.query() != nullptr) {

@@ -45,6 +45,7 @@ class session_lifecycle {
   void request_session(std::uint64_t now);
   void on_session_opened(const wire::SessionOpened& opened, std::uint64_t now);
   void on_part(net::connection_id connection, const net::frame& part, std::uint64_t now);
+  void on_progress(std::uint64_t now);
   void on_frame(net::connection_id connection, const net::frame& frame, std::uint64_t now);
   void on_responses(net::connection_id connection, std::string_view batch, std::uint64_t now);
   /// Returns false if the session is gone.

@@ -138,7 +138,7 @@ void leader_link::use(const spare_connection& spare, std::uint64_t now) {
   at_.greeted_ms = spare.greeted_ms;
   at_.useless_ms = spare.useless_ms;
   at_.names_cluster = is_open && search_.has_session();
-  at_.received_ms = now;
+  at_.received_ms = at_.answered_ms = now;
   line_.emplace(network_, at_.connection, options_.frame_bytes_max);
 }
 

@@ -67,6 +67,11 @@ class leader_link {
     note_time(now);
     at_.received_ms = now;
   }
+  /// The server has shown that it hears this client. An event or a hello does not show that.
+  void on_answer(std::uint64_t now) {
+    at_.answered_ms = now;
+    at_.asked_ms = no_deadline;
+  }
   /// These two follow the leader that the server names. They return true if the connected server
   /// leads, and the session must attach.
   [[nodiscard]] bool on_hello(const wire::ServerHello& hello, std::uint64_t now);
@@ -129,6 +134,8 @@ class leader_link {
     std::uint64_t last_ping_ms = 0;
     // The first ping since `received_ms`, if it is later than that.
     std::uint64_t first_ping_ms = 0;
+    std::uint64_t answered_ms = 0;
+    std::uint64_t asked_ms = no_deadline;  // the first ping since `answered_ms`
 
     [[nodiscard]] route way() const { return {server, relayed_to}; }
   };
@@ -162,6 +169,7 @@ class leader_link {
     return is_attached() ? no_deadline : entry_.due_ms();
   }
   [[nodiscard]] std::uint64_t silence_deadline_ms() const;
+  [[nodiscard]] std::uint64_t answer_deadline_ms() const;
   [[nodiscard]] std::uint64_t leader_deadline_ms() const;
   [[nodiscard]] std::uint64_t ping_due_ms(std::uint64_t calls_since_ms) const;
 

@@ -141,6 +141,21 @@ TEST_F(lone_link, counts_silence_from_its_ping_and_not_from_the_last_answer) {
   EXPECT_FALSE(link.is_attached());
 }
 
+TEST_F(lone_link, leaves_a_server_that_sends_events_but_answers_no_ping) {
+  ASSERT_TRUE(link.on_hello(hello_led_by(1), 0));
+  link.attach(0);
+  constexpr std::uint64_t answers_end_ms = 10'000;
+  std::uint64_t now = 0;
+  while (link.is_attached() && now < 2 * answers_end_ms) {
+    now += 20;
+    link.on_received(now);
+    if (now <= answers_end_ms && now % 2'000 == 0) link.on_answer(now);
+    link.on_tick(now, no_deadline);
+  }
+  EXPECT_GT(now, answers_end_ms);
+  EXPECT_LE(now, answers_end_ms + 3'500);
+}
+
 TEST_F(lone_link, a_live_session_sends_commands_once_attached_and_again_when_they_are_overdue) {
   live_session session{session_id{7}, session_lease{0, 60'000}, link, mailbox};
   const auto copies = [&] {
