@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/service/cluster/client_pool.hpp"
 
-#include "actors/base/parse.hpp"
 #include "sim/world/recording/recorder.hpp"
-
-#include "net/wire.pb.h"
 
 #include <absl/strings/str_cat.h>
 
@@ -14,8 +11,6 @@ namespace atomix::sim {
 
 void client_pool::start(world& w, network& n, wire_observer& traffic) {
   greetings_ = &n.greetings();
-  traffic.watch_server_hellos(
-      [this](host_id to, const net::frame& hello) { check_one_cluster(to, hello); });
   for (std::size_t i = 0; i < options_.clients; ++i) {
     const std::string name = absl::StrCat("c", i + 1);
     client_state& added =
@@ -25,22 +20,11 @@ void client_pool::start(world& w, network& n, wire_observer& traffic) {
       record->clock(added.box.host(), added.box.clock_at_start(), true);
     }
     added.box.start();
+    traffic.add_client(added.box.host());
     added.actor_world.network = added.box.port();
     if (options_.clients_have_timers) added.actor_world.timer = added.box.timer();
     added.actor_world.log = log_to_trace(w, added.box.id());
   }
-}
-
-void client_pool::check_one_cluster(host_id to, const net::frame& hello) {
-  if (to < servers_.size() || to >= servers_.size() + clients_.size()) return;
-  const auto said = actors::parse<wire::ServerHello>(hello);
-  if (!said || said->cluster_uuid().empty() || strangers_.contains(said->cluster_uuid())) return;
-  if (cluster_uuid_.empty()) cluster_uuid_ = said->cluster_uuid();
-  if (said->cluster_uuid() == cluster_uuid_) return;
-  findings_.add(
-      "one cluster",
-      absl::StrCat("reaches the cluster ", said->cluster_uuid(), " after ", cluster_uuid_),
-      name_of_client(to - servers_.size()));
 }
 
 session_id client_pool::session_of(std::size_t i) const {

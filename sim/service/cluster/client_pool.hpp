@@ -6,11 +6,9 @@
 #include "sim/service/cluster/client_hosts.hpp"
 #include "sim/service/cluster/cluster_options.hpp"
 #include "sim/service/wire/wire_observer.hpp"
-#include "sim/world/engine/violations.hpp"
 #include "sim/world/hosts/simulated_host.hpp"
 
 #include <memory>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -19,9 +17,8 @@ namespace atomix::sim {
 class client_pool final : public client_hosts {
  public:
   /// Keeps references to `options` and to `servers`, whose addresses may change.
-  client_pool(
-      findings& f, const cluster_options& options, const std::vector<actors::member>& servers)
-      : findings_(f), options_(options), servers_(servers) {}
+  client_pool(const cluster_options& options, const std::vector<actors::member>& servers)
+      : options_(options), servers_(servers) {}
 
   /// Requires: the servers have their hosts, so that those of the clients come after them.
   void start(world& w, network& n, wire_observer& traffic);
@@ -32,8 +29,6 @@ class client_pool final : public client_hosts {
   /// Whether a client knows only some replicas, this one among them, and has not met the cluster
   /// yet. If the replica moved or were lost, nothing could tell that client where the cluster is.
   [[nodiscard]] bool depends_on(std::size_t replica) const;
-  /// Allows hellos of this other cluster to reach the clients, which must ignore them.
-  void expect_stranger(const std::string& uuid) { strangers_.insert(uuid); }
   /// Whether client `i` is waiting for its session to open.
   [[nodiscard]] bool is_connecting(std::size_t i) const;
 
@@ -64,16 +59,12 @@ class client_pool final : public client_hosts {
     std::weak_ptr<actors::session> newest = {};
   };
 
-  void check_one_cluster(host_id to, const net::frame& hello);
   [[nodiscard]] std::vector<net::address> known_servers(bool is_first_session) const;
 
-  findings& findings_;
   const cluster_options& options_;
   const std::vector<actors::member>& servers_;
   std::vector<std::unique_ptr<client_state>> clients_;
   handshakes* greetings_ = nullptr;  // null until `start`
-  std::set<std::string> strangers_;
-  std::string cluster_uuid_;  // the first UUID that any client was told
 };
 
 }  // namespace atomix::sim

@@ -293,7 +293,7 @@ class cluster {
   std::vector<std::unique_ptr<disk>>
       emptied_;  // replaced disks: the check of durability still reads them
   std::vector<std::unique_ptr<replica_state>> replicas_;
-  client_pool clients_{findings_, options_, members_};
+  client_pool clients_{options_, members_};
   std::uint64_t restarts_ = 0;
 };
 

@@ -25,6 +25,7 @@ namespace atomix::sim {
   X(models, "the checker's models explain the calls of a run") \
   X(refusal, "a server refuses a caller for a valid reason") \
   X(relayed_refusal, "a leader greets a relayed caller, or refuses it for a valid reason") \
+  X(one_cluster, "clients meet one cluster; a reused address or a relay may lead to a second") \
   X(snapshot_transfer, "a member fetches a snapshot again only for a reason") \
   X(catching_up, "a run recovers in time; a long transfer of a snapshot extends that") \
   X(lost_leadership, "a client is told of the loss of a lock or leadership, if it had one") \

@@ -18,11 +18,8 @@ bool accepts_any_cluster(const net::frame& hello) {
   return said && said->cluster_uuid().empty();
 }
 
-void refusal_check::note_server_hello(process_id sender, const net::frame& hello) {
-  const auto said = actors::parse<wire::ServerHello>(hello);
-  if (!said || said->cluster_uuid().empty()) return;
-  auto& uuids = strangers_.contains(sender) ? uuids_of_strangers_ : uuids_of_members_;
-  uuids.insert(said->cluster_uuid());
+void refusal_check::note_cluster(process_id server, const std::string& uuid) {
+  (strangers_.contains(server) ? uuids_of_strangers_ : uuids_of_members_).insert(uuid);
 }
 
 bool refusal_check::lacks_named_feature(const net::frame& hello, const std::string& reason) const {
@@ -33,10 +30,8 @@ bool refusal_check::lacks_named_feature(const net::frame& hello, const std::stri
          });
 }
 
-bool refusal_check::names_second_cluster(const net::frame& hello) const {
-  const auto said = actors::parse<wire::ClientHello>(hello);
-  return said && uuids_of_strangers_.contains(said->cluster_uuid())
-         && !uuids_of_members_.contains(said->cluster_uuid());
+bool refusal_check::is_second(const std::string& uuid) const {
+  return uuids_of_strangers_.contains(uuid) && !uuids_of_members_.contains(uuid);
 }
 
 std::optional<std::string> refusal_check::wrong_reason(
@@ -58,8 +53,9 @@ std::optional<std::string> refusal_check::wrong_reason(
   if (hello->type == net::frame_type::peer_hello) {
     is_right = said->removed() || lacks_named_feature(*hello, said->message());
   } else {
-    is_right =
-        said->message().ends_with("does not know this session") && names_second_cluster(*hello);
+    const auto client = actors::parse<wire::ClientHello>(*hello);
+    is_right = said->message().ends_with("does not know this session") && client
+               && is_second(client->cluster_uuid());
   }
   return is_right ? std::nullopt : std::optional{said->message()};
 }

@@ -18,7 +18,10 @@ class refusal_check {
   void expect_refusals(process_id process) { strangers_.insert(process); }
   /// Records that a member's log has a configuration with these features.
   void note_features(const std::set<std::string>& on) { features_.insert(on.begin(), on.end()); }
-  void note_server_hello(process_id sender, const net::frame& hello);
+  /// Records the cluster that a server has named in its hello.
+  void note_cluster(process_id server, const std::string& uuid);
+  /// Whether only strangers have named this cluster.
+  [[nodiscard]] bool is_second(const std::string& uuid) const;
 
   /// Returns the refusal's reason if that is untrue, or does not justify a refusal.
   /// `hello` is the last one that the refusing process has got on this connection.
@@ -30,7 +33,6 @@ class refusal_check {
 
  private:
   [[nodiscard]] bool lacks_named_feature(const net::frame& hello, const std::string& reason) const;
-  [[nodiscard]] bool names_second_cluster(const net::frame& hello) const;
 
   std::set<process_id> strangers_;
   std::set<std::string> features_;

@@ -72,12 +72,7 @@ void wire_observer::on_frame(
   // What a relay passes on was judged when the leader sent it. Its own refusals are temporary.
   if (f.type == net::frame_type::refusal && !heard_at(sender).is_relayed)
     check_refusal(sender, receiver, f);
-  if (f.type == net::frame_type::server_hello) {
-    if (relayed_on(receiver) != nullptr) count_checked(conditional::relayed_refusal);
-    refusals_.note_server_hello(sender.process, f);
-    // A relay may reach a stranger. If its client used that, the log would lack the session.
-    if (on_server_hello_ && !heard_at(sender).is_relayed) on_server_hello_(receiver.host, f);
-  }
+  if (f.type == net::frame_type::server_hello) on_server_hello(sender, receiver, f);
   if (f.type > net::frame_type::client_hello) return;
   if (f.type == net::frame_type::peer_hello) note_greeting(heard_[receiver.id], f);
   if (f.type == net::frame_type::peer_hello || f.type == net::frame_type::client_hello)
@@ -87,6 +82,23 @@ void wire_observer::on_frame(
     network_.deafen(receiver);
   for (frame_watcher* const each : watchers_)
     each->on_frame({sender.host, receiver.host, sender.process, receiver.process, f});
+}
+
+void wire_observer::on_server_hello(
+    const connection_end& from, const connection_end& to, const net::frame& f) {
+  if (relayed_on(to) != nullptr) count_checked(conditional::relayed_refusal);
+  const std::string uuid = actors::parse<wire::ServerHello>(f).value_or({}).cluster_uuid();
+  if (uuid.empty()) return;
+  const bool is_relayed = heard_at(from).is_relayed;
+  if (!is_relayed) refusals_.note_cluster(from.process, uuid);
+  if (!clients_.contains(to.host)) return;
+  // A relay may reach a second cluster. If its client used that, the log would lack the session.
+  const bool is_exempt = strangers_.contains(uuid) || (is_relayed && refusals_.is_second(uuid));
+  count_case(conditional::one_cluster, is_exempt);
+  if (!is_exempt && cluster_uuid_.empty()) cluster_uuid_ = uuid;
+  if (is_exempt || uuid == cluster_uuid_) return;
+  const std::string text = "reaches the cluster " + uuid + " after " + cluster_uuid_;
+  findings_.add("one cluster", text, findings_.where().name_of(to.process));
 }
 
 void wire_observer::note_greeting(heard& at, const net::frame& hello) const {

@@ -9,10 +9,10 @@
 
 #include "raft/base/ids.hpp"
 
-#include <functional>
 #include <map>
 #include <optional>
 #include <set>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -51,10 +51,10 @@ class wire_observer final : private traffic_observer {
   void keep_newcomers_from(process_id server, std::set<host_id> hosts) {
     kept_from_[server] = std::move(hosts);
   }
-  /// `watcher` sees each `ServerHello` that arrives, and the host where it does.
-  void watch_server_hellos(std::function<void(host_id, const net::frame&)> watcher) {
-    on_server_hello_ = std::move(watcher);
-  }
+  /// Adds a finding if hellos of two clusters reach such hosts.
+  void add_client(host_id host) { clients_.insert(host); }
+  /// Allows hellos of this other cluster to reach the clients, which must ignore them.
+  void expect_stranger(const std::string& uuid) { strangers_.insert(uuid); }
 
  private:
   friend frame_watcher;
@@ -81,6 +81,7 @@ class wire_observer final : private traffic_observer {
   void on_disturbed_traffic(const connection_end& receiver) override;
   /// Null unless a relay has dialled this connection.
   [[nodiscard]] const relayed_client* relayed_on(const connection_end& dialling) const;
+  void on_server_hello(const connection_end& from, const connection_end& to, const net::frame& f);
   void note_greeting(heard& at, const net::frame& hello) const;
   void check_refusal(
       const connection_end& refusing, const connection_end& refused, const net::frame& refusal);
@@ -95,7 +96,9 @@ class wire_observer final : private traffic_observer {
   std::map<net::connection_id, relayed_client> relayed_;  // by the end that the relay has dialled
   refusal_check refusals_;
   std::map<process_id, std::set<host_id>> kept_from_;
-  std::function<void(host_id, const net::frame&)> on_server_hello_;
+  std::set<host_id> clients_;
+  std::set<std::string> strangers_;
+  std::string cluster_uuid_;  // the first UUID that any client was told
   std::vector<frame_watcher*> watchers_;
 };
 

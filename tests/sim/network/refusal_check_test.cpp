@@ -26,11 +26,6 @@ net::frame frame_of(net::frame_type type, const google::protobuf::MessageLite& m
 }
 
 struct right_refusals : testing::Test {
-  void announce(process_id server, const std::string& uuid) {
-    wire::ServerHello hello;
-    hello.set_cluster_uuid(uuid);
-    check.note_server_hello(server, frame_of(net::frame_type::server_hello, hello));
-  }
   [[nodiscard]] bool is_right(const net::frame& hello, const std::string& reason) const {
     wire::Refusal refusal;
     refusal.set_code(static_cast<std::uint32_t>(absl::StatusCode::kFailedPrecondition));
@@ -57,8 +52,8 @@ struct right_refusals : testing::Test {
 
 TEST_F(right_refusals, a_second_cluster_excuses_only_the_refusal_of_its_own_clients) {
   check.expect_refusals(founder);
-  announce(member, "first");
-  announce(founder, "second");
+  check.note_cluster(member, "first");
+  check.note_cluster(founder, "second");
   EXPECT_TRUE(may_refuse_client_of("second"));
   EXPECT_FALSE(may_refuse_client_of("first"));
   EXPECT_FALSE(may_refuse_client_of("third"));

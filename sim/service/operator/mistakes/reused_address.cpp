@@ -31,7 +31,7 @@ void reused_address::start_stranger(const fault& f, std::size_t leader) {
   for (std::size_t i = 0; i < c.clients(); ++i)
     told.insert(c.host_of_client(i));
   c.traffic().keep_newcomers_from(stranger_->id(), std::move(told));
-  c.all_clients().expect_stranger(uuid);
+  c.traffic().expect_stranger(uuid);
   // A member with an empty disk would have no cluster to compare with.
   c.reserve_members(true);
   context_.network.names().mislead(taken.host, operator_name);
