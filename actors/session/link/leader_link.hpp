@@ -169,7 +169,6 @@ class leader_link {
     return is_attached() ? no_deadline : entry_.due_ms();
   }
   [[nodiscard]] std::uint64_t silence_deadline_ms() const;
-  [[nodiscard]] std::uint64_t answer_deadline_ms() const;
   [[nodiscard]] std::uint64_t leader_deadline_ms() const;
   [[nodiscard]] std::uint64_t ping_due_ms(std::uint64_t calls_since_ms) const;
 

@@ -153,7 +153,7 @@ TEST_F(lone_link, leaves_a_server_that_sends_events_but_answers_no_ping) {
     link.on_tick(now, no_deadline);
   }
   EXPECT_GT(now, answers_end_ms);
-  EXPECT_LE(now, answers_end_ms + 3'500);
+  EXPECT_LE(now, answers_end_ms + 3'000);
 }
 
 TEST_F(lone_link, a_live_session_sends_commands_once_attached_and_again_when_they_are_overdue) {
