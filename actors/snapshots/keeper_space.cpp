@@ -14,11 +14,11 @@ namespace {
 
 void act_on_space(snapshots_self self, const space_measured& disk, const applier_view& applier) {
   auto& s = self->state;
-  if (!s.bytes_in_newest && applier.applied >= s.parts.newest.index)
-    s.bytes_in_newest = applier.bytes_applied;
+  // The newest snapshot may be another member's, and ahead of this one.
+  if (applier.applied <= s.parts.newest.index) s.bytes_in_newest = applier.bytes_applied;
+  s.bytes_measured = applier.bytes_applied;
   const std::uint64_t between_snapshots = std::max(s.parts.log_bytes, s.parts.newest_bytes);
   s.applied.note(applier.applied, applier.bytes_applied, between_snapshots / 16);
-  const std::uint64_t covered = s.bytes_in_newest.value_or(applier.bytes_applied);
   const std::uint64_t free_bytes = disk.free_bytes.value_or(data_room::unlimited);
   s.is_disk_full = free_bytes + disk.reserved_bytes < s.parts.margin_bytes / 2;
   if (!s.fetcher->is_receiving() && s.draft.file == nullptr) s.free_bytes = disk.free_bytes;
@@ -29,7 +29,7 @@ void act_on_space(snapshots_self self, const space_measured& disk, const applier
       s.parts.margin_bytes,
       s.quota_bytes,
       s.parts.newest_bytes,
-      applier.bytes_applied - std::min(covered, applier.bytes_applied),
+      applier.bytes_applied - std::min(s.bytes_in_newest, applier.bytes_applied),
       applier.resources,
       disk.reserve_bytes,
       disk.reserved_bytes,

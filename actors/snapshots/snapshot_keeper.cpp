@@ -177,8 +177,9 @@ void on_fetched(snapshots_self self, snapshot_fetched& done) {
   if (done.last.index == self->state.newest_own) self->state.newest_own = {};
   const bool is_installed = done.state != nullptr;
   auto& covered = self->state.bytes_in_newest;
-  if (is_installed) covered.reset();
-  if (covered) covered = std::max(*covered, self->state.applied.covered_by(done.last.index));
+  const std::uint64_t at_least =
+      is_installed ? self->state.bytes_measured : self->state.applied.covered_by(done.last.index);
+  covered = std::max(covered, at_least);
   adopt(self, done.last, *done.bytes, std::move(done.state));
   if (!is_installed) distrust_copy(self->state);
 }
@@ -208,7 +209,6 @@ void on_first_snapshot(snapshots_self self, const first_snapshot_written& done) 
   if (!s.parts.newest.index.is_none()) return;
   if (!done.state.ok()) return self->send(s.actors.node, log_failed{done.state.status()});
   const std::shared_ptr<raft::snapshot_reader>& state = *done.state;
-  s.bytes_in_newest.reset();
   adopt(self, state->start().id, state->bytes(), state);
 }
 

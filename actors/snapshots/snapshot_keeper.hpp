@@ -105,10 +105,10 @@ struct snapshot_keeper_state {
   space_facts measured;
   // From the last measurement that found no unfinished snapshot.
   std::optional<std::uint64_t> free_bytes;
-  std::uint64_t unfit_bytes = 0;  // the size of a snapshot that did not fit
-  std::uint64_t looks = 0;        // the number of measurements of the free space
-  // Log bytes in the newest snapshot; none: set by the next measurement.
-  std::optional<std::uint64_t> bytes_in_newest = 0;
+  std::uint64_t unfit_bytes = 0;       // the size of a snapshot that did not fit
+  std::uint64_t looks = 0;             // the number of measurements of the free space
+  std::uint64_t bytes_in_newest = 0;   // log bytes that the newest snapshot covers, at least
+  std::uint64_t bytes_measured = 0;    // log bytes that were applied at the last measurement
   applied_bytes applied;               // bytes applied since the newest snapshot
   index_t trimmed_to;                  // the log was cut up to this snapshot
   std::optional<index_t> trim_wanted;  // cut the log once a snapshot covers this entry
