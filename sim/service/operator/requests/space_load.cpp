@@ -96,7 +96,8 @@ void space_load::check_log() const {
       2 * static_cast<std::size_t>(std::popcount(options_.small_disks)) >= options_.replicas;
   std::map<std::string, std::uint64_t> sizes;
   std::uint64_t bytes = 0;
-  sim_time large_at = 0;  // when the state was last large enough for a refusal
+  std::uint64_t others = 0;  // what the other commands may have added
+  sim_time large_at = 0;     // when the state was last large enough for a refusal
   for (const auto& [index, c] : commands) {
     const sim_time at = entry_at(log, index).at;
     const std::string place =
@@ -104,7 +105,7 @@ void space_load::check_log() const {
     // A fault may take the room on a disk, or delay the snapshot that measures the state.
     const bool is_quiet =
         quiet_.is_too_long(at - std::min(at, time_to_measure + 1), at, time_to_measure);
-    if (bytes >= (has_quota ? space / 2 : space)) large_at = at;
+    if (has_quota ? bytes >= space / 2 : bytes + others >= space) large_at = at;
     if (c->lacks_space()) {
       count_case(conditional::space_refusal, !is_quiet);
       const bool is_limited = has_quota || needs_small_disk || at > quiet_.blow;
@@ -112,7 +113,9 @@ void space_load::check_log() const {
           || (is_quiet && (!is_limited || at > large_at + time_to_measure)))
         return report(absl::StrCat("a command is ", c->type, " without a reason", place));
     }
-    if (!c->resource.starts_with("ballast ") || c->code != absl::StatusCode::kOk) continue;
+    const bool is_ballast = c->resource.starts_with("ballast ");
+    others += is_ballast ? 0 : c->operation.size();
+    if (!is_ballast || c->code != absl::StatusCode::kOk) continue;
     const bool is_write = c->operation.size() >= space / 16;
     bytes = is_write ? bytes + c->operation.size() : bytes - sizes[c->resource];
     sizes[c->resource] = is_write ? sizes[c->resource] + c->operation.size() : 0;
