@@ -38,6 +38,8 @@ absl::Status check_object(
     const part& object,
     anomaly_report& report) {
   if (model == "set-full") return check_full_set(object, report);
+  if (model == "total-queue") return check_total_queue(object, report);
+  if (model == "counter-bounds") return check_counter_bounds(object, report);
   if (model == "unique-ids") return check_unique_ids(object, report);
   if (model == "log") return check_log(object, report);
   return check_bank(object, {initial, model != "bank"}, report);
@@ -166,9 +168,9 @@ absl::StatusOr<anomaly_report> workload::check_objects(const history& h) const {
   return report;
 }
 
-// Each call for an id shows the state.
+// Each call for an id shows the state, and the check of a queue knows what it has proved.
 const char* workload::lack_of_proof_in(const history& h) const {
-  if (!requires_proof_ || model_ == "unique-ids") return nullptr;
+  if (!requires_proof_ || model_ == "unique-ids" || model_ == "total-queue") return nullptr;
   return lack_of_proof(h, [this](const history& reads) {
     const auto report = check_objects(reads);
     return report.ok() && report->answer == verdict::invalid;

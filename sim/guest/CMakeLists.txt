@@ -19,10 +19,10 @@ set(ATOMIX_HAS_GUESTS ${has_guests} CACHE INTERNAL "")
 
 atomix_find_sources(sources *.cpp)
 if(has_guests)
-  list(FILTER sources EXCLUDE REGEX "^(tracing/vdso/|roles/unsupported)")
+  list(FILTER sources EXCLUDE REGEX "^(tracing/vdso/|kernel/sdk/|roles/unsupported)")
 else()
   message(STATUS "The simulator gets no guests: they need x86-64, Zydis 4, libdw and libarchive")
-  list(FILTER sources INCLUDE REGEX "^(base/command_words|base/root_path|settings/|workloads/|roles/unsupported)")
+  list(FILTER sources INCLUDE REGEX "^(base/command_words|base/root_path|ip/address.cpp|settings/|workloads/|roles/unsupported)")
 endif()
 # resolv.h has macros with common names, such as the `p_type` of elf.h.
 set_source_files_properties(ip/name_server.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
@@ -32,12 +32,14 @@ if(NOT has_guests)
   return()
 endif()
 
-# Two generated lists: the bytes of the vDSO, and the names of all system calls.
-set(generated "${CMAKE_CURRENT_BINARY_DIR}/guest_vdso.inc" "${CMAKE_CURRENT_BINARY_DIR}/guest_call_names.inc")
+# Generated lists: the bytes of the code that runs in guests, and the names of all system calls.
+set(generated guest_vdso.inc guest_sdk_library.inc guest_stop_faults.inc guest_call_names.inc)
+list(TRANSFORM generated PREPEND "${CMAKE_CURRENT_BINARY_DIR}/")
 add_custom_command(
   OUTPUT ${generated}
   COMMAND "${CMAKE_COMMAND}" "-DCOMPILER=${CMAKE_CXX_COMPILER}" "-DROOT=${PROJECT_SOURCE_DIR}" -P "${CMAKE_CURRENT_SOURCE_DIR}/generate.cmake"
   DEPENDS generate.cmake tracing/vdso/vdso.cpp tracing/vdso/vdso.ld tracing/clock_page.hpp
+          kernel/sdk/library.cpp kernel/sdk/stop_faults.cpp kernel/sdk/requests.hpp
   VERBATIM)
 add_custom_target(atomix_guest_lists DEPENDS ${generated})
 add_dependencies(atomix_guest atomix_guest_lists)

@@ -4,7 +4,7 @@ atomix_find_sources(sources *.cpp)
 atomix_find_sources(of_cluster cluster/*.cpp)
 list(APPEND of_cluster generated_operations.cpp)
 list(REMOVE_ITEM sources ${of_cluster})
-set_source_files_properties(system_file.cpp standard_library/real_files.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(standard_library/real_files.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 atomix_simulation_library(atomix_campaigns SOURCES ${sources} DEPENDS atomix_run atomix_guest
                           PRIVATE_DEPENDS $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 # For standard_library/. The wrap is a library, not an option, so that it reaches every program that links this one.

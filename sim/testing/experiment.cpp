@@ -3,6 +3,7 @@
 
 #include "sim/testing/calls/call_models.hpp"
 #include "sim/testing/guest_role.hpp"
+#include "sim/testing/role_conflicts.hpp"
 #include "sim/testing/standard_library/standard_library.hpp"
 #include "sim/world/plans/plan_file.hpp"
 #include "sim/world/plans/run_hosts.hpp"
@@ -19,9 +20,7 @@ namespace atomix::testing {
 namespace {
 
 // Node names are host names, and plans tell them from role names by their trailing number.
-std::string mistake_in_role(const experiment::named_role& role) {
-  const std::string& name = role.name;
-  const std::string subject = "the role '" + visible(name) + "' ";
+std::string mistake_in_name(const std::string& name) {
   const auto is_allowed = [](char c) {
     return absl::ascii_isalnum(static_cast<unsigned char>(c)) || c == '-' || c == '_';
   };
@@ -30,9 +29,30 @@ std::string mistake_in_role(const experiment::named_role& role) {
   };
   if (name.empty() || !std::ranges::all_of(name, is_allowed) || !is_letter(name.front())
       || absl::ascii_isdigit(static_cast<unsigned char>(name.back())))
-    return subject + "must begin with a letter, have only letters, digits, '-' and '_', and not end with a digit";
+    return "must begin with a letter, have only letters, digits, '-' and '_', and not end with a "
+           "digit";
   if (name == "n" || name == "c")
-    return subject + "gives names that replicas and clients have: choose another name";
+    return "gives names that replicas and clients have: choose another name";
+  return {};
+}
+
+std::string mistake_in_own_names(const experiment::named_role& role, bool has_cluster) {
+  if (role.how.names.size() != role.count) return "needs one name for each of its nodes";
+  if (!guest::is_host_name(role.name)) return "must have only letters, digits, '.', '-' and '_'";
+  for (const std::string& name : role.how.names) {
+    if (!guest::is_host_name(name))
+      return "names a node '" + visible(name) + "', which is no host name";
+    if (has_cluster && name.size() == 2 && (name[0] == 'n' || name[0] == 'c'))
+      return "gives names that replicas and clients have: choose other names";
+  }
+  return {};
+}
+
+std::string mistake_in_role(const experiment::named_role& role, bool has_cluster) {
+  const std::string subject = "the role '" + visible(role.name) + "' ";
+  const std::string of_names =
+      role.how.names.empty() ? mistake_in_name(role.name) : mistake_in_own_names(role, has_cluster);
+  if (!of_names.empty()) return subject + of_names;
   if (role.count == 0) return subject + "has no nodes";
   if (const guest_role* const guest = guest_in(role.main)) {
     const std::string wrong = guest->mistake(role.how);
@@ -41,16 +61,18 @@ std::string mistake_in_role(const experiment::named_role& role) {
   return role.main ? "" : subject + "has no program";
 }
 
-std::string mistake_in_roles(const std::vector<experiment::named_role>& roles) {
+std::string mistake_in_roles(const std::vector<experiment::named_role>& roles, bool has_cluster) {
   std::set<std::string> names;
   std::size_t count = 0;
   for (const experiment::named_role& role : roles) {
-    if (std::string wrong = mistake_in_role(role); !wrong.empty()) return wrong;
+    if (std::string wrong = mistake_in_role(role, has_cluster); !wrong.empty()) return wrong;
     if (!names.insert(sim::spelled(role.name)).second)
       return "the role '" + role.name + "' is there twice";
     count += std::min(role.count, sim::user_nodes_max + 1);
   }
-  return count > sim::user_nodes_max ? "an experiment has at most 40 nodes" : "";
+  if (count > sim::user_nodes_max) return "an experiment has at most 40 nodes";
+  const std::optional<role_conflict> conflict = conflict_among(roles);
+  return conflict ? "the role '" + conflict->role + "' cannot run: " + conflict->sentence : "";
 }
 
 }  // namespace
@@ -153,7 +175,7 @@ std::string experiment::mistake() const {
     return "an experiment needs a program that makes calls, or nodes";
   if (std::ranges::any_of(processes_, guest_in, &named_process::main))
     return "a command is for nodes, not for a process";
-  if (std::string wrong = mistake_in_roles(roles_); !wrong.empty()) return wrong;
+  if (std::string wrong = mistake_in_roles(roles_, has_cluster_); !wrong.empty()) return wrong;
   for (const auto& [object, make] : models_) {
     if (const absl::Status known = check_declaration(make); !known.ok())
       return "the model of '" + visible(object) + "': " + std::string{known.message()};

@@ -148,9 +148,9 @@ class experiment {
   /// `linearizable` with a user's own model.
   experiment& linearizable(std::string object, model_maker make);
   /// Checks the calls recorded for `object` for anomalies, with one of the models "list-append",
-  /// "rw-register", "sequential", "set-full", "bank", "unique-ids" and "log". The first two take an
-  /// `isolation` level; the default is "strict-serializable". "sequential" judges all objects that
-  /// match the pattern together.
+  /// "rw-register", "sequential", "set-full", "total-queue", "counter-bounds", "bank", "unique-ids"
+  /// and "log". The first two take an `isolation` level; the default is "strict-serializable".
+  /// "sequential" judges all objects that match the pattern together.
   experiment& consistent(
       std::string object,
       std::string_view model,

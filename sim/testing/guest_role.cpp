@@ -5,6 +5,7 @@
 #include "sim/guest/roles/guests.hpp"
 #include "sim/guest/workloads/workload.hpp"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -19,6 +20,8 @@ std::string guest_role::mistake(const node_options& how) const {
   const command_options& given = settings_->value().options;
   const bool has_more =
       !given.actions.empty() || !(given.upgrade + given.setup + given.check).empty();
+  if (how.after_faults && !settings_->value().test_commands.empty())
+    return "with after_faults it has no test commands";
   if (how.after_faults && has_more)
     return "with after_faults it has no actions, upgrade, setup or check";
   return guest::why_guests_are_unsupported();
@@ -42,14 +45,24 @@ std::uint64_t guest_role::calls_a_second() const {
   return has_calls ? settings_->value().options.rate : 0;
 }
 
-void guest_role::add_commands_to(sim::user_node& node) const {
+void guest_role::describe(sim::user_node& node, bool is_first) const {
   if (!settings_->ok()) return;
   const command_options& given = settings_->value().options;
   for (const auto& [name, command] : given.actions)
     node.actions.push_back(name);
   node.has_upgrade = !given.upgrade.empty();
-  node.has_setup = !given.setup.empty() && node.name == node.role + "1";
+  node.has_setup = !given.setup.empty() && is_first;
   node.has_check = !given.check.empty();
+  node.has_root = !given.root.empty();
+  if (given.container) node.peers = given.root;
+  if (!given.hostname.empty()) node.aliases.push_back(given.hostname);
+  for (const std::string& each : given.aliases)
+    if (!std::ranges::contains(node.aliases, each)) node.aliases.push_back(each);
+  std::erase(node.aliases, node.name);
+  node.addresses = given.addresses;
+  node.test_commands = settings_->value().test_commands;
+  node.awaits_setup_complete =
+      node.is_guest && given.setup_complete.value_or(!node.test_commands.empty());
 }
 
 absl::Status guest_role::prepare(const std::vector<sim::user_node>& nodes, std::size_t node) const {

@@ -26,8 +26,12 @@ class guest_role {
   [[nodiscard]] bool is_strict() const {
     return settings_->ok() && settings_->value().options.strict;
   }
-  /// Notes which further commands the node runs. Requires: it has its name and role.
-  void add_commands_to(sim::user_node& node) const;
+  /// Null if they are wrong.
+  [[nodiscard]] const guest::role_settings* settings() const {
+    return settings_->ok() ? &settings_->value() : nullptr;
+  }
+  /// Notes the node's further commands, names and addresses.
+  void describe(sim::user_node& node, bool is_first) const;
   /// Makes the first data of one of the `nodes`. Later runs and child processes reuse them.
   [[nodiscard]] absl::Status prepare(
       const std::vector<sim::user_node>& nodes, std::size_t node) const;

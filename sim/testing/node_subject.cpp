@@ -81,6 +81,11 @@ void node_subject::on_end_of_guest(const sim::guest_totals& more) {
     sums_->missing_system_calls[name] += count;
   for (const std::string& file : more.host_files)
     ++sums_->host_files[file];
+  for (const auto& [claim, counts] : more.assertions) {
+    std::map<std::string, std::uint64_t>& row = sums_->assertions[claim];
+    for (const auto& [name, count] : counts)
+      row[name] += count;
+  }
 }
 
 void node_subject::judge() {

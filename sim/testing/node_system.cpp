@@ -4,7 +4,7 @@
 #include "sim/testing/campaign/chosen_faults.hpp"
 #include "sim/testing/guest_role.hpp"
 #include "sim/testing/node_subject.hpp"
-#include "sim/world/engine/numbered_names.hpp"
+#include "sim/testing/role_conflicts.hpp"
 
 #include <algorithm>
 #include <memory>
@@ -16,9 +16,11 @@ namespace {
 
 std::vector<sim::user_node> nodes_of(const experiment& what) {
   std::vector<sim::user_node> all;
-  for (const auto& [role, count, main, how] : what.roles()) {
+  for (const experiment::named_role& each : what.roles()) {
+    const auto& [role, count, main, how] = each;
+    const std::size_t first = all.size();
     const guest_role* const guest = how.after_faults ? nullptr : guest_in(main);
-    for (std::string& name : sim::numbered_names(role.c_str(), count)) {
+    for (std::string& name : names_of_nodes(each)) {
       all.push_back(
           {std::move(name),
            role,
@@ -28,7 +30,7 @@ std::vector<sim::user_node> nodes_of(const experiment& what) {
            guest == nullptr ? 0 : guest->calls_a_second(),
            guest != nullptr && guest->is_strict(),
            guest_in(main) != nullptr});
-      if (guest != nullptr) guest->add_commands_to(all.back());
+      if (all.back().has_command) guest_in(main)->describe(all.back(), all.size() == first + 1);
     }
   }
   return all;

@@ -20,6 +20,8 @@ struct node_options {
   /// These nodes start only when the faults have ended, and must return ok: after an error they
   /// start again, up to 15 times within 30 s. Use them to check that the system has recovered.
   bool after_faults = false;
+  /// The names of the nodes, one for each. By default they are the role's name and a number.
+  std::vector<std::string> names = {};
 };
 
 /// A step of a fault plan, for `experiment::step`. The words are those of docs/use/fault_plans.md.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/testing/result.hpp"
 
+#include "sim/testing/campaign/assertion_rows.hpp"
 #include "sim/testing/campaign/running_test.hpp"
 #include "sim/world/engine/time.hpp"
 
@@ -92,7 +93,7 @@ std::string show_sums(const result& r) {
   return text + show_faults(sums) + show_crashes(sums) + show_counts("guests", sums.guests)
          + show_counts(
              "system calls that are not modelled, and have failed", sums.missing_system_calls)
-         + show_sometimes(sums) + show_warnings(sums);
+         + show_sometimes(sums) + text_of_assertions(sums) + show_warnings(sums);
 }
 
 }  // namespace

@@ -61,6 +61,9 @@ struct tally {
   std::map<std::string, std::uint64_t> missing_system_calls = {};
   /// The files of the host that guests have read, as "CHECKSUM PATH", and in how many lives.
   std::map<std::string, std::uint64_t> host_files = {};
+  /// For each assertion of guests, and each test command: how often it was "reached", "passed" and
+  /// "failed". "required" is there if it must pass in some run, and "known" if it is excused.
+  std::map<std::string, std::map<std::string, std::uint64_t>> assertions = {};
 };
 
 /// The outcome of a test. Use it as `ASSERT_TRUE(result.ok()) << result;`

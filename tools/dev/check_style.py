@@ -106,7 +106,7 @@ SUBFOLDERS: dict[str, dict[str, tuple[str, ...]]] = {
         "base": (), "tracing": ("base",), "files": ("base",), "ip": ("base",), "sockets": ("base", "files", "ip"),
         "kernel": ("base", "tracing", "files", "ip", "sockets"), "calls": ("base", "tracing", "files", "kernel", "sockets"),
         "scheduler": ("base", "tracing", "files", "kernel", "calls"),
-        "images": ("base", "tracing"), "workloads": (), "settings": ("base", "images", "workloads"),
+        "images": ("base", "tracing"), "workloads": (), "settings": ("base", "ip", "images", "workloads"),
         "roles": ("base", "files", "ip", "kernel", "scheduler", "images", "workloads", "settings"),
     },
     "sim/checker/": {

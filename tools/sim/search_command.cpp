@@ -21,13 +21,11 @@
 namespace atomix::tools {
 
 void add_search_options(CLI::App& command, sim_flags& flags) {
-  command
-      .add_flag(
-          "--search",
-          flags.search,
-          "With --system: learn where the programs go, aim faults there, and shrink each kind of "
-          "failure")
-      ->needs("--system");
+  command.add_flag(
+      "--search",
+      flags.search,
+      "For guests: learn where the programs go, aim faults there, and shrink each kind of "
+      "failure");
   command
       .add_option(
           "--budget",

@@ -39,6 +39,10 @@ bool is_given(const CLI::App& command, const char* flag) {
   return option != nullptr && option->count() != 0;
 }
 
+bool has_guests(const CLI::App& command) {
+  return is_given(command, "--system") || is_given(command, "--compose");
+}
+
 // Returns why a flag that was given would have no effect; empty if all have one.
 std::string complaint_about_flags(const CLI::App& command) {
   const auto refuse = [&command](std::initializer_list<const char*> flags, const char* when) {
@@ -46,6 +50,10 @@ std::string complaint_about_flags(const CLI::App& command) {
       if (is_given(command, flag)) return absl::StrCat(flag, " has no effect ", when);
     return std::string{};
   };
+  if (!has_guests(command)) {
+    for (const char* flag : {"--search", "--trace-calls", "--cores-at"})
+      if (is_given(command, flag)) return absl::StrCat(flag, " requires --system or --compose");
+  }
   if (command.count("--replay") != 0) {
     return refuse(
         {"--seed",
@@ -80,10 +88,11 @@ int sim_command(
   std::vector<int> signals{SIGINT, SIGTERM};
   if (!was_ignored_at_start(SIGHUP)) signals.push_back(SIGHUP);
   sim::interrupt_at(signals, exit_unknown);
-  if (command.count("--system") != 0) return run_system(flags, command, seeds);
+  if (has_guests(command)) return run_system(flags, command, seeds);
   if (ours) return ours->run(flags, command, seeds);
   return refuse_sim(
-      "give --system FILE. To simulate a cluster of Atomix, install the package atomix-server, or "
+      "give --system FILE or --compose FILE. To simulate a cluster of Atomix, install the package "
+      "atomix-server, or "
       "build the targets atomix and atomix-sim");
 }
 

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <vector>
 
 namespace atomix::tools {
 
@@ -39,6 +40,8 @@ struct sim_flags {
   bool shrink = false;
   bool stop_at_first = false;
   std::string system;
+  std::vector<std::string> compose;
+  std::string images;
   std::string shrink_time = "60s";
   std::string cores_at;
   bool trace_calls = false;
@@ -52,6 +55,11 @@ struct sim_flags {
   std::string focus = "random";
   std::string bug;
   bool list_bugs = false;
+
+  /// The files that describe a user's system; none for our cluster.
+  [[nodiscard]] std::vector<std::string> files_of_system() const {
+    return system.empty() ? compose : std::vector{system};
+  }
 };
 
 }  // namespace atomix::tools

@@ -94,6 +94,9 @@ std::string show_tables(const sim_flags& flags, const testing::tally& sums) {
 
 testing::progress_place progress_place_of(
     const sim_flags& flags, seed_range seeds, const std::string& settings) {
+  std::string checksums = checksum_of("plan", flags.plan);
+  for (const std::string& each : flags.files_of_system())
+    checksums += checksum_of("system", each);
   return {
       flags.progress_file,
       absl::StrCat(
@@ -103,8 +106,7 @@ testing::progress_place progress_place_of(
           seeds.last,
           settings,
           flags.twice ? " --twice" : "",
-          checksum_of("plan", flags.plan),
-          checksum_of("system", flags.system))};
+          checksums)};
 }
 
 }  // namespace atomix::tools

@@ -6,7 +6,7 @@
 #include "sim/testing/campaign/campaign.hpp"
 #include "sim/testing/campaign/running_test.hpp"
 #include "sim/testing/node_system.hpp"
-#include "sim/testing/system_file.hpp"
+#include "sim/testing/system_files/system_file.hpp"
 #include "sim/world/nodes/guest_stage.hpp"
 #include "sim/world/record/escape.hpp"
 
@@ -29,9 +29,17 @@ namespace atomix::tools {
 
 namespace {
 
+std::string flags_of_files(const sim_flags& flags) {
+  std::string text;
+  for (const std::string& each : flags.files_of_system())
+    absl::StrAppend(
+        &text, flags.compose.empty() ? " --system " : " --compose ", sim::shell_word(each));
+  return flags.images.empty() ? text : text + " --images " + sim::shell_word(flags.images);
+}
+
 // Returns the flags that all seeds have in common.
 std::string settings_of_system(const sim_flags& flags, const CLI::App& command) {
-  std::string text = " --system " + sim::shell_word(flags.system);
+  std::string text = flags_of_files(flags);
   for (const char* flag : {"--time", "--faults", "--plan", "--until"}) {
     if (command.count(flag) != 0) {
       absl::StrAppend(
@@ -48,10 +56,8 @@ std::string command_of_system(
     const std::string& variable,
     const std::string& value) {
   const std::string start = sim::shell_word(program_name()) + " sim";
-  if (variable == "ATOMIX_REPLAY") {
-    return absl::StrCat(
-        start, " --system ", sim::shell_word(flags.system), " --replay ", sim::shell_word(value));
-  }
+  if (variable == "ATOMIX_REPLAY")
+    return absl::StrCat(start, flags_of_files(flags), " --replay ", sim::shell_word(value));
   const std::string text = start + settings_of_system(flags, command);
   if (variable == "ATOMIX_RUNS") return absl::StrCat(text, " --seeds ", flags.seeds, " --twice");
   return absl::StrCat(text, " --seed ", value);
@@ -108,17 +114,27 @@ void add_system_options(CLI::App& command, sim_flags& flags) {
               flags.system,
               "Test the unmodified programs of this TOML file. Begin with --search")
           ->type_name("FILE");
+  CLI::Option* const compose =
+      command
+          .add_option(
+              "--compose",
+              flags.compose,
+              "Test the services of this Docker Compose file. Repeat it for override files")
+          ->type_name("FILE")
+          ->allow_extra_args(false)
+          ->excludes(system);
+  command.add_option("--images", flags.images, "With --compose: look for images here first")
+      ->type_name("DIR")
+      ->needs(compose);
   command
-      .add_flag("--trace-calls", flags.trace_calls, "With --system: --trace, with each system call")
-      ->needs(system)
+      .add_flag("--trace-calls", flags.trace_calls, "For guests: --trace, with each system call")
       ->excludes("--seeds");
   command
       .add_option(
           "--cores-at",
           flags.cores_at,
-          "With --system: write a core file of each process at this moment of the trace")
+          "For guests: write a core file of each process at this moment of the trace")
       ->type_name("TIME")
-      ->needs(system)
       ->excludes("--seeds");
 }
 
@@ -129,12 +145,14 @@ int run_system(const sim_flags& flags, const CLI::App& command, std::optional<se
   absl::Status fits = flags.cores_at.empty()
                           ? absl::OkStatus()
                           : read_duration("--cores-at", flags.cores_at, debug.cores_at.emplace());
-  auto file = guest::read_system_file(flags.system, debug);
+  const std::string name = flags.compose.empty() ? flags.system : flags.compose.front();
+  auto file = flags.compose.empty() ? guest::read_system_file(name, debug)
+                                    : guest::read_compose_files(flags.compose, flags.images, debug);
   if (!file.ok()) return refuse_sim(file.status());
   const bool has_other_faults =
       command.count("--faults") + command.count("--plan") + command.count("--replay") != 0;
   if (!has_other_faults && !file->idle_setting.empty())
-    return refuse_sim(absl::StrCat(visible(flags.system), ", ", file->idle_setting));
+    return refuse_sim(absl::StrCat(visible(name), ", ", file->idle_setting));
   testing::options& how = file->options;
   if (command.count("--time") != 0) fits.Update(read_duration("--time", flags.time, how.time));
   if (command.count("--faults") != 0) how.faults = flags.faults;
@@ -150,8 +168,7 @@ int run_system(const sim_flags& flags, const CLI::App& command, std::optional<se
       "disk = \"ext4\"",
       "--trace shows their output."};
   if (needs_groups(flags, command, *file)) {
-    return search_system(
-        flags, command, {std::move(system), how, flags.system, file->known}, seeds);
+    return search_system(flags, command, {std::move(system), how, name, file->known}, seeds);
   }
   apply_flags(flags, seeds, how);
   how.jobs = seeds ? std::max(1U, flags.jobs) : 0;

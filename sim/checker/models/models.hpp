@@ -11,7 +11,8 @@ namespace atomix::checker {
 
 /// The models of workload.hpp, which have no sequential specification.
 inline constexpr const char* other_model_names =
-    "list-append, rw-register, sequential, set-full, bank, bank:overdraft, unique-ids, log";
+    "list-append, rw-register, sequential, set-full, total-queue, counter-bounds, bank, "
+    "bank:overdraft, unique-ids, log";
 
 using model_ptr = std::unique_ptr<model>;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file Checks of sets, banks, ids and logs. Each takes the operations of one object, and
-/// linear time but for a logarithm. They add to a report. Errors: invalid_argument – an operation
-/// is unknown, or has a value of the wrong shape.
+/// \file Checks of sets, queues, counters, banks, ids and logs. Each takes the operations of one
+/// object, and linear time but for a logarithm. They add to a report. Errors: invalid_argument – an
+/// operation is unknown, or has a value of the wrong shape.
 #pragma once
 
 #include "sim/checker/history/anomaly.hpp"
@@ -12,6 +12,14 @@ namespace atomix::checker {
 /// Has add and read. An element is lost if the last read lacks it, although it was acknowledged or
 /// read before. A read that lacks it for a time is stale, which is allowed.
 [[nodiscard]] absl::Status check_full_set(const part& p, anomaly_report& report);
+
+/// Has enqueue, dequeue and drain, which returns a list. Each acknowledged element is delivered at
+/// least once, in any order. That is judged if the last dequeue finds the queue empty.
+[[nodiscard]] absl::Status check_total_queue(const part& p, anomaly_report& report);
+
+/// Has add and read. A read includes each add that was acknowledged before it began, and may
+/// include any other that began before it returned.
+[[nodiscard]] absl::Status check_counter_bounds(const part& p, anomaly_report& report);
 
 struct bank_rules {
   /// The total, or all balances; absent: what most reads show. A total of 0 means empty accounts.

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/base/command_words.hpp"
 
+#include "sim/world/record/escape.hpp"
+
 #include <absl/strings/ascii.h>
 #include <absl/strings/str_cat.h>
 
@@ -133,6 +135,19 @@ bool is_plain_exec(std::string_view command) {
   const auto words = splitter.split();
   return words.ok() && !words->empty() && words->front() == "exec"
          && !splitter.may_differ_from_shell();
+}
+
+std::string text_of_words(std::span<const std::string> words) {
+  std::string text;
+  for (const std::string& each : words)
+    absl::StrAppend(&text, " ", sim::shell_word(each));
+  return text;
+}
+
+std::string command_of_health_test(std::span<const std::string> test) {
+  if (test.empty()) return {};
+  if (test.front() == "NONE") return "none";
+  return (test.front() == "CMD" ? "exec" : "exec /bin/sh -c") + text_of_words(test.subspan(1));
 }
 
 bool is_name_for_shells(std::string_view name) {

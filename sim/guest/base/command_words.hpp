@@ -4,6 +4,7 @@
 
 #include <absl/status/statusor.h>
 
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,6 +22,11 @@ namespace atomix::guest {
 
 /// Whether `command` is `exec` and words that mean the same with and without a shell.
 [[nodiscard]] bool is_plain_exec(std::string_view command);
+
+/// Returns the words with the quotes that they need, each after a space.
+[[nodiscard]] std::string text_of_words(std::span<const std::string> words);
+/// Returns the command for the `test` of a health check in Docker's form, such as ["CMD", "true"].
+[[nodiscard]] std::string command_of_health_test(std::span<const std::string> test);
 
 /// Whether every shell passes a variable of this name on to the programs that it starts.
 [[nodiscard]] bool is_name_for_shells(std::string_view name);

@@ -31,6 +31,7 @@ const call_table& call_table::of_linux() {
           add_segment_calls,
           add_process_calls,
           add_identity_calls,
+          add_user_calls,
           add_futex_calls,
           add_signal_calls,
           add_time_calls,

@@ -112,6 +112,7 @@ void add_memory_calls(call_table& table);
 void add_segment_calls(call_table& table);
 void add_process_calls(call_table& table);
 void add_identity_calls(call_table& table);
+void add_user_calls(call_table& table);
 void add_futex_calls(call_table& table);
 void add_signal_calls(call_table& table);
 void add_time_calls(call_table& table);

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// The system calls that describe the user, the host, and the limits of a process.
+// The system calls that describe the host, and the limits of a process.
 #include "sim/guest/calls/call_table.hpp"
 #include "sim/guest/kernel/invented_volume.hpp"
+#include "sim/guest/kernel/sdk/requests.hpp"
 #include "sim/guest/tracing/processor.hpp"
 
 #include <absl/strings/str_cat.h>
-#include <linux/capability.h>
 #include <sys/prctl.h>
 #include <sys/sysinfo.h>
 #include <sys/utsname.h>
@@ -19,22 +19,6 @@
 namespace atomix::guest {
 
 namespace {
-
-word sys_getresuid(thread& t, address real, address effective, address saved) {
-  for (const address to : {real, effective, saved})
-    t.real->put(to, guest_user);
-  return 0;
-}
-
-template <std::size_t count>
-word sys_setuid(thread& t) {
-  for (std::size_t i = 0; i < count; ++i) {
-    require(
-        static_cast<uid_t>(t.argument(i)) == guest_user || static_cast<int>(t.argument(i)) == -1,
-        EPERM);
-  }
-  return 0;
-}
 
 word sys_uname(thread& t, address to) {
   utsname told{"Linux", "", "6.1.0", "#1 simulated", "x86_64", "(none)"};
@@ -75,12 +59,32 @@ word tell_auxiliary_vector(thread& t, address to, std::size_t size) {
   return buffer_bytes;
 }
 
+word take_sdk_message(thread& t, address from, word size) {
+  constexpr word bytes_max = word{16} << 20U;
+  std::string message = t.real->read(from, std::min(size, bytes_max));
+  t.node.mix(number_of_path(message));
+  std::ranges::replace(message, '\n', ' ');
+  t.node.setup.on_line(output::assertions, message);
+  return 0;
+}
+
+word await_calm(thread& t) {
+  const auto attempt = [&has_faults = t.node.setup.has_faults] {
+    return has_faults && has_faults() ? std::nullopt : std::optional<word>{0};
+  };
+  return wait_for(t, {.attempt = attempt, .restarts = true});
+}
+
 word sys_prctl(thread& t, int option, word argument) {
   constexpr std::size_t name_bytes = 16;
   constexpr int pr_get_auxv = 0x4155'5856;  // in the headers from Linux 6.4 on
   switch (option) {
     case pr_get_auxv:
       return tell_auxiliary_vector(t, argument, static_cast<std::size_t>(t.argument(2)));
+    case pr_sdk_message:
+      return take_sdk_message(t, argument, t.argument(2));
+    case pr_await_calm:
+      return await_calm(t);
     case PR_SET_NAME:
       t.name = t.real->read_text(argument).substr(0, name_bytes - 1);
       return 0;
@@ -91,11 +95,15 @@ word sys_prctl(thread& t, int option, word argument) {
       require(argument >= 0 && argument <= last_signal, EINVAL);
       t.owner->own.signal_at_parents_end = static_cast<int>(argument);
       return 0;
+    case PR_SET_KEEPCAPS:
+      if (t.owner->who.is_root()) t.owner->who.keeps_capabilities = argument != 0;
+      return 0;
     case PR_SET_VMA:
     case PR_SET_DUMPABLE:
     case PR_SET_NO_NEW_PRIVS:
     case PR_SET_THP_DISABLE:
     case PR_SET_TIMERSLACK:
+    case PR_CAPBSET_DROP:
     case PR_CAPBSET_READ:
     case PR_CAP_AMBIENT:
     case PR_GET_SECUREBITS:
@@ -125,32 +133,11 @@ word sys_getrandom(thread& t, address to, word size) {
   return std::ssize(bytes);
 }
 
-// A guest has no capabilities. Without `sets`, it only asks for the version of this call.
-word sys_capget(thread& t, address header, address sets) {
-  const bool is_known = t.real->get<std::uint32_t>(header) == _LINUX_CAPABILITY_VERSION_3;
-  t.real->put(header, std::uint32_t{_LINUX_CAPABILITY_VERSION_3});
-  require(is_known || sets == 0, EINVAL);
-  if (sets != 0) t.real->put(sets, std::array<__user_cap_data_struct, 2>{});
-  return 0;
-}
-
 }  // namespace
 
 void add_identity_calls(call_table& table) {
-  table.add(SYS_capget, sys_capget);
-  table.add_ignored({SYS_capset});
-  table.add_constant({SYS_getuid, SYS_geteuid, SYS_getgid, SYS_getegid}, guest_user);
-  table.add(SYS_getresuid, sys_getresuid);
-  table.add(SYS_getresgid, sys_getresuid);
-  table.add(SYS_setuid, sys_setuid<1>);
-  table.add(SYS_setgid, sys_setuid<1>);
-  table.add(SYS_setreuid, sys_setuid<2>);
-  table.add(SYS_setregid, sys_setuid<2>);
-  table.add(SYS_setresuid, sys_setuid<3>);
-  table.add(SYS_setresgid, sys_setuid<3>);
   table.add_constant(
-      {SYS_setgroups, SYS_chroot, SYS_mount, SYS_sethostname, SYS_settimeofday, SYS_clock_settime},
-      -EPERM);
+      {SYS_chroot, SYS_mount, SYS_sethostname, SYS_settimeofday, SYS_clock_settime}, -EPERM);
   table.add(SYS_uname, sys_uname);
   table.add(SYS_sysinfo, sys_sysinfo);
   table.add(SYS_prlimit64, sys_prlimit64);
@@ -172,8 +159,7 @@ void add_identity_calls(call_table& table) {
   // The seed picks the next thread, whatever its priority.
   table.add_constant({SYS_getpriority}, 20);
   table.add_constant(
-      {SYS_getgroups,
-       SYS_sched_getscheduler,
+      {SYS_sched_getscheduler,
        SYS_sched_get_priority_min,
        SYS_sched_get_priority_max,
        SYS_ioprio_get},

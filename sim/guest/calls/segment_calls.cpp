@@ -51,7 +51,8 @@ word sys_shmget(thread& t, key_t key, word size, int flags) {
       t.node.segments[id] = {{}, std::make_shared<shared_memory>(whole_pages(size))};
   ipc_perm& rights = made.facts.shm_perm;
   rights.__key = key;
-  rights.uid = rights.gid = rights.cuid = rights.cgid = guest_user;
+  rights.uid = rights.cuid = t.owner->who.user.effective;
+  rights.gid = rights.cgid = t.owner->who.group.effective;
   rights.mode = static_cast<mode_t>(flags) & ACCESSPERMS;
   made.facts.shm_segsz = to_size(size);
   made.facts.shm_cpid = t.owner->id;

@@ -38,7 +38,9 @@ int add_socket(thread& t, std::shared_ptr<socket_file> socket, int flags) {
 std::shared_ptr<unix_socket> make_unix_socket(thread& t, int type) {
   require(type == SOCK_STREAM || type == SOCK_DGRAM || type == SOCK_SEQPACKET, ESOCKTNOSUPPORT);
   return std::make_shared<unix_socket>(
-      socket_kind{AF_UNIX, type, 0, ++t.node.last_number}, t.node.socket_names, t.owner->id);
+      socket_kind{AF_UNIX, type, 0, ++t.node.last_number},
+      t.node.socket_names,
+      ucred{t.owner->id, t.owner->who.user.effective, t.owner->who.group.effective});
 }
 
 // Linux gives the first netlink socket of a process the id of that, and others a negative number.
@@ -57,7 +59,7 @@ std::shared_ptr<socket_file> make_socket(thread& t, int family, int type, int pr
   socket_kind kind{family, type, protocol, ++t.node.last_number};
   if (family == AF_NETLINK && protocol == NETLINK_ROUTE) {
     require(type == SOCK_RAW || type == SOCK_DGRAM, ESOCKTNOSUPPORT);
-    return make_route_socket(kind, stack.host(), free_netlink_port(*t.owner, kind.number));
+    return make_route_socket(kind, stack.addresses(), free_netlink_port(*t.owner, kind.number));
   }
   if (family != AF_INET && family != AF_INET6)
     refuse_variant(t, absl::StrCat("socket of family ", family), EAFNOSUPPORT);
@@ -188,7 +190,7 @@ std::string value_of_option(thread& t, socket_file& socket, int level, int name)
   if (level == SOL_SOCKET && name == SO_ERROR) return std::string{bytes_of(socket.take_error())};
   const auto* const local = dynamic_cast<const unix_socket*>(&socket);
   if (level == SOL_SOCKET && name == SO_PEERCRED && local != nullptr)
-    return std::string{bytes_of(ucred{local->creator_of_peer(), guest_user, guest_user})};
+    return std::string{bytes_of(local->creator_of_peer())};
   if (level == IPPROTO_TCP && name == TCP_INFO && kind.protocol == IPPROTO_TCP)
     return facts_of_tcp(socket);
   if ((level == IPPROTO_IP && name == IP_MTU)
@@ -206,7 +208,7 @@ word sys_getsockopt(thread& t, int descriptor, int level, int name, address to) 
 }
 
 void tell_interfaces(const thread& t, address argument) {
-  const std::vector<ifreq> all = list_interfaces(t.node.setup.network->host());
+  const std::vector<ifreq> all = list_interfaces(t.node.setup.network->addresses());
   auto list = t.real->get<ifconf>(argument);
   const auto to = reinterpret_cast<address>(list.ifc_buf);
   const std::size_t room = to == 0 ? all.size() : to_size(list.ifc_len) / sizeof(ifreq);
@@ -230,7 +232,7 @@ word control_socket(thread& t, int descriptor, unsigned request, address argumen
       refuse_variant(t, absl::StrFormat("ioctl(%#x)", request), ENOTTY);
     t.real->put(
         argument,
-        ask_interface(t.node.setup.network->host(), request, t.real->get<ifreq>(argument)));
+        ask_interface(t.node.setup.network->addresses(), request, t.real->get<ifreq>(argument)));
   }
   return 0;
 }

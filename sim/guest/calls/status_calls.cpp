@@ -41,7 +41,8 @@ word sys_newfstatat(thread& t, int directory, path_argument name, address to, in
   told.st_ino = file.number;
   told.st_nlink = file.links;
   told.st_mode = file.mode;
-  told.st_uid = told.st_gid = file.owner;
+  told.st_uid = file.owner.user;
+  told.st_gid = file.owner.group;
   told.st_size = file.size;
   told.st_blksize = page_bytes;
   told.st_blocks = blocks_of(file);
@@ -58,7 +59,8 @@ word sys_statx(thread& t, int directory, path_argument name, int flags) {
   told.stx_ino = file.number;
   told.stx_nlink = static_cast<std::uint32_t>(file.links);
   told.stx_mode = static_cast<std::uint16_t>(file.mode);
-  told.stx_uid = told.stx_gid = file.owner;
+  told.stx_uid = file.owner.user;
+  told.stx_gid = file.owner.group;
   told.stx_size = to_size(file.size);
   told.stx_blksize = page_bytes;
   told.stx_blocks = to_size(blocks_of(file));
@@ -108,14 +110,16 @@ word sys_faccessat2(thread& t, int directory, path_argument name, int rights, in
   return 0;
 }
 
+// An open file of the host cannot change, but an overlay can change its copy.
 word change_at(thread& t, int directory, path_argument name, int flags, const status_change& what) {
-  if (means_descriptor(directory, name, flags)) {
-    t.file(directory)->change(what);
-    return 0;
-  }
-  const std::string resolved = resolve_with(t, directory, name, flags);
-  require(t.node.tree.status(resolved).has_value(), ENOENT);
-  t.node.tree.volume_of(resolved).change(resolved, what);
+  file_tree& tree = t.node.tree;
+  const std::shared_ptr<open_file> file =
+      means_descriptor(directory, name, flags) ? t.file(directory) : nullptr;
+  const std::string path = file ? file->path() : resolve_with(t, directory, name, flags);
+  const file_status found = file ? file->status() : tree.existing(path);
+  tree.check_change(path, found, what);
+  const bool has_own_state = file && found.device != host_device;
+  has_own_state ? file->change(what) : tree.volume_of(path).change(path, what);
   return 0;
 }
 
@@ -123,13 +127,17 @@ word sys_fchmodat(thread& t, int directory, path_argument name, mode_t mode) {
   return change_at(t, directory, name, AT_EMPTY_PATH, {.rights = mode & ALLPERMS});
 }
 
-word sys_fchownat(thread& t, int directory, path_argument name, uid_t user, gid_t group) {
-  require((user == guest_user || user == ~0U) && (group == guest_user || group == ~0U), EPERM);
-  return change_at(t, directory, name, AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW, {});
+word sys_fchownat(
+    thread& t, int directory, path_argument name, uid_t user, gid_t group, int flags) {
+  status_change what;
+  if (user != ~0U) what.user = user;
+  if (group != ~0U) what.group = group;
+  return change_at(t, directory, name, flags, what);
 }
 
+template <int flags>
 word sys_chown(thread& t, path_argument name, uid_t user, gid_t group) {
-  return sys_fchownat(t, AT_FDCWD, name, user, group);
+  return sys_fchownat(t, AT_FDCWD, name, user, group, flags);
 }
 
 word sys_utimensat(thread& t, int directory, address name, address times, int flags) {
@@ -181,10 +189,10 @@ void add_status_calls(call_table& table) {
   table.add(SYS_fchownat, sys_fchownat);
   table.add(
       SYS_fchown, +[](thread& t, int file, uid_t user, gid_t group) {
-        return sys_fchownat(t, file, "", user, group);
+        return sys_fchownat(t, file, "", user, group, AT_EMPTY_PATH);
       });
-  table.add(SYS_chown, sys_chown);
-  table.add(SYS_lchown, sys_chown);
+  table.add(SYS_chown, sys_chown<0>);
+  table.add(SYS_lchown, sys_chown<AT_SYMLINK_NOFOLLOW>);
   table.add(SYS_utimensat, sys_utimensat);
   // The disks have no extended attributes.
   table.add_constant(

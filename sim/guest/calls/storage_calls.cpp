@@ -9,6 +9,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace atomix::guest {
 
@@ -20,8 +21,10 @@ word sys_fsync(thread& t, int descriptor) {
 }
 
 word sys_sync(thread& t) {
-  for (const std::string& each : t.node.setup.volumes)
-    t.node.tree.sync_all(each);
+  const kernel_setup& setup = t.node.setup;
+  const bool has_overlays = setup.is_root_writable || !setup.mounts.empty();
+  for (const std::string& each : has_overlays ? std::vector<std::string>{"/"} : setup.volumes)
+    t.node.tree.sync_all(*t.node.data, each);
   return 0;
 }
 
@@ -47,11 +50,8 @@ word sys_fallocate(thread& t, int descriptor, int mode, word offset, word size) 
     at += file->write_at(at, std::string(to_size(std::min(piece, end - at)), '\0'));
   file->set_flags(flags);
   if ((mode & FALLOC_FL_KEEP_SIZE) != 0 || end == offset + size) return 0;
-  const auto holds_file = [&file](const std::string& volume) {
-    return is_within(file->path(), volume);
-  };
   require(
-      std::ranges::none_of(t.node.setup.volumes, holds_file)
+      file->status().device != data_device
           || to_size(offset + size - end) <= t.node.setup.disk->free_bytes(),
       ENOSPC);
   return truncate_file(*file, offset + size);
@@ -59,7 +59,7 @@ word sys_fallocate(thread& t, int descriptor, int mode, word offset, word size) 
 
 word take_lock(
     thread& t, const std::shared_ptr<open_file>& file, const file_lock& wanted, bool waits) {
-  lock_table& locks = t.node.locks;
+  lock_table& locks = t.node.locks_of(*file);
   const auto wish = std::make_shared<const lock_wish>(lock_wish{file, wanted});
   if (waits) require(locks.begin_wait(wish), EDEADLK);
   const auto attempt = [&locks, wish, waits]() -> std::optional<word> {
@@ -68,8 +68,9 @@ word take_lock(
     locks.set(*wish->file, wish->lock);
     return 0;
   };
-  return wait_for(
-      t, {.attempt = attempt, .restarts = true, .awaits = waiting_call::cause::other_thread});
+  using enum waiting_call::cause;
+  const auto holder = &locks == &t.node.locks ? other_thread : outside;
+  return wait_for(t, {.attempt = attempt, .restarts = true, .awaits = holder});
 }
 
 word sys_flock(thread& t, int descriptor, int operation) {
@@ -77,7 +78,8 @@ word sys_flock(thread& t, int descriptor, int operation) {
   const int kind = operation & ~LOCK_NB;
   require(kind == LOCK_SH || kind == LOCK_EX || kind == LOCK_UN, EINVAL);
   file_lock wanted{0, file, true};
-  t.node.locks.set(*file, wanted);  // as on Linux, a change first gives the old lock up
+  wanted.node = t.node.setup.network->host();
+  t.node.locks_of(*file).set(*file, wanted);  // as on Linux, a change first gives the old lock up
   wanted.type = kind == LOCK_SH ? F_RDLCK : kind == LOCK_EX ? F_WRLCK : F_UNLCK;
   return take_lock(t, file, wanted, (operation & LOCK_NB) == 0);
 }
@@ -110,6 +112,7 @@ word control_lock(thread& t, int descriptor, int command, address range) {
   auto told = t.real->get<struct flock>(range);
   file_lock wanted = lock_of_range(*file, told);
   is_of_file ? void(wanted.file = file) : void(wanted.process = t.owner->id);
+  wanted.node = t.node.setup.network->host();
   if (action != F_GETLK) {
     require(
         wanted.type == F_UNLCK || (wanted.type == F_RDLCK ? file->may_read() : file->may_write()),
@@ -117,11 +120,11 @@ word control_lock(thread& t, int descriptor, int command, address range) {
     return take_lock(t, file, wanted, action == F_SETLKW);
   }
   told.l_type = F_UNLCK;
-  if (const std::optional<file_lock> held = t.node.locks.conflict(*file, wanted)) {
+  if (const std::optional<file_lock> held = t.node.locks_of(*file).conflict(*file, wanted)) {
     std::tie(told.l_type, told.l_whence, told.l_start) =
         std::tuple{held->type, short{SEEK_SET}, held->begin};
     told.l_len = held->end == file_lock::end_of_file ? 0 : held->end - held->begin;
-    told.l_pid = held->process == 0 ? -1 : held->process;
+    told.l_pid = held->process == 0 ? -1 : held->node == wanted.node ? held->process : 0;
   }
   t.real->put(range, told);
   return 0;

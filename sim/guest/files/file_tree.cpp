@@ -23,7 +23,8 @@ std::optional<file_status> file_tree::status(const std::string& path) {
   // The directories that lead to a mount need not exist in their own volume.
   const auto next = mounts_.lower_bound(path + "/");
   if (next == mounts_.end() || !is_within(next->first, path)) return std::nullopt;
-  return file_status{.mode = S_IFDIR | 0755, .number = number_of_path(path), .owner = 0};
+  return file_status{
+      .mode = S_IFDIR | 0755, .number = number_of_path(path), .owner = owned_by_root};
 }
 
 file_status file_tree::existing(const std::string& path) {
@@ -55,19 +56,41 @@ std::string file_tree::resolve(const std::string& start, const std::string& path
     const bool is_last = rest.find_first_not_of('/') == std::string::npos;
     require(found || is_last, ENOENT);
     require(!found || rest.empty() || S_ISDIR(found->mode), ENOTDIR);
-    require(is_last || found->owner != guest_user || (found->mode & S_IXUSR) != 0, EACCES);
+    require(is_last || (rights_to(next, *found) & X_OK) != 0, EACCES);
     done = next;
   }
   return done;
 }
 
-// The rights of the host's files are those of whoever runs the simulator.
+// The real rights to the host's files are those of whoever runs the simulator. So each guest may
+// read what is read-only, and has the owner's other rights.
+int file_tree::rights_to(const std::string& path, const file_status& file) const {
+  const auto bits = static_cast<int>(file.mode);
+  const int searches = S_ISDIR(file.mode) ? X_OK : 0;
+  if (!volume_of(path).is_writable()) return bits >> 6 | R_OK | searches;
+  const credentials& who = caller_();
+  if (who.is_root()) return R_OK | W_OK | searches | ((bits | bits >> 3 | bits >> 6) & X_OK);
+  if (who.user.effective == file.owner.user) return bits >> 6;
+  return who.is_in(file.owner.group) ? bits >> 3 : bits;
+}
+
 void file_tree::check_access(const std::string& path, int rights) {
   const file_status found = existing(path);
   const bool is_stored = S_ISREG(found.mode) || S_ISDIR(found.mode);
   if ((rights & W_OK) != 0 && is_stored) require_writable(path);
-  const int given = static_cast<int>(found.mode >> 6U) | (found.owner == guest_user ? 0 : R_OK);
-  require((rights & ~given) == 0, EACCES);
+  require((rights & ~rights_to(path, found)) == 0, EACCES);
+}
+
+// What has no stored owner, such as a pipe, belongs to the caller.
+void file_tree::check_change(
+    const std::string& path, const file_status& file, const status_change& what) {
+  const credentials& who = caller_();
+  if (who.is_root()) return;
+  const bool is_stored = file.links != 0 && path.starts_with('/') && volume_of(path).is_writable();
+  const file_owner owner = is_stored ? file.owner : who.owner();
+  require(owner.user == who.user.effective || !(what.rights || what.user || what.group), EPERM);
+  require(what.user.value_or(owner.user) == owner.user, EPERM);
+  require(!what.group || what.group == owner.group || who.is_in(*what.group), EPERM);
 }
 
 std::vector<std::string> file_tree::list(const std::string& directory) {
@@ -130,7 +153,7 @@ volume& file_tree::volume_to_change(const std::string& path) {
 
 void file_tree::create(const std::string& path, mode_t mode, const std::string& target) {
   require(!status(path), EEXIST);
-  volume_to_change(path).create(path, mode, target);
+  volume_to_change(path).create(path, {mode, caller_().owner(), target});
 }
 
 void file_tree::check_replaceable(const std::string& path, bool is_directory) {
@@ -168,12 +191,11 @@ void file_tree::link(const std::string& existing, const std::string& added) {
 }
 
 // NOLINTNEXTLINE(misc-no-recursion): the length of a path bounds it
-void file_tree::sync_all(const std::string& directory) {
-  volume& content = volume_of(directory);
+void file_tree::sync_all(volume& content, const std::string& directory) {
   for (const std::string& name : content.list(directory)) {
     const std::string path = child_of(directory, name);
     const mode_t mode = content.status(path).value_or(file_status{}).mode;
-    if (S_ISDIR(mode)) sync_all(path);
+    if (S_ISDIR(mode)) sync_all(content, path);
     if (S_ISREG(mode)) content.open(path, O_RDONLY)->sync();
   }
   content.sync_directory(hold_directory(directory));

@@ -5,6 +5,7 @@
 
 #include "sim/guest/files/volume.hpp"
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -16,6 +17,9 @@ namespace atomix::guest {
 /// But for `resolve`, the functions take what that returns.
 class file_tree {
  public:
+  /// `caller` returns those of the process whose call is being served.
+  explicit file_tree(std::function<const credentials&()> caller) : caller_(std::move(caller)) {}
+
   /// The longest mounted prefix of a path decides its volume. Requires: "/" is mounted first.
   void mount(const std::string& path, std::shared_ptr<volume> content) {
     mounts_[path] = std::move(content);
@@ -44,16 +48,21 @@ class file_tree {
   void remove(const std::string& path, bool is_directory);
   void rename(const std::string& from, const std::string& to);
   void link(const std::string& existing, const std::string& added);
-  /// Makes all that is in the directory durable.
-  void sync_all(const std::string& directory);
+  /// Throws unless the caller may make that change to a file with this path and status.
+  void check_change(const std::string& path, const file_status& file, const status_change& what);
+  /// Makes all that the volume has in the directory durable.
+  void sync_all(volume& content, const std::string& directory);
   /// The last path that has given EROFS.
   [[nodiscard]] const std::string& refused_change() const { return refused_change_; }
 
  private:
+  /// Returns those of R_OK, W_OK and X_OK that the caller has.
+  [[nodiscard]] int rights_to(const std::string& path, const file_status& file) const;
   void require_writable(const std::string& path);
   [[nodiscard]] volume& volume_to_change(const std::string& path);
   void check_replaceable(const std::string& path, bool is_directory);
 
+  std::function<const credentials&()> caller_;
   std::map<std::string, std::shared_ptr<volume>> mounts_;
   std::vector<std::weak_ptr<std::string>> held_;
   std::string refused_change_;

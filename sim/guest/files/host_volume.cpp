@@ -17,6 +17,7 @@
 #include <filesystem>
 #include <fstream>
 #include <mutex>
+#include <ranges>
 #include <utility>
 
 namespace atomix::guest {
@@ -97,7 +98,14 @@ std::optional<std::string> host_volume::link_in_alias(const std::string& path) c
   return parent_of(real) == "/" ? std::optional{real} : std::nullopt;
 }
 
+std::optional<std::string> host_volume::bound_path_of(const std::string& path) const {
+  for (const auto& [top, source] : view_.binds | std::views::reverse)
+    if (is_within(path, top)) return source + path.substr(top.size());
+  return std::nullopt;
+}
+
 std::string host_volume::real_path_of(const std::string& path) const {
+  if (std::optional<std::string> bound = bound_path_of(path)) return *std::move(bound);
   if (is_in_alias(path)) return path_behind_alias(path, view_.directory);
   const auto holds_path = [&path](const std::string& directory) {
     return is_within(path, directory);
@@ -121,7 +129,8 @@ std::optional<file_status> host_volume::status(const std::string& path) {
 std::optional<file_status> host_volume::look_up(const std::string& path) const {
   struct stat real{};
   const std::string real_path = real_path_of(path);
-  const bool is_own = is_in_alias(path) || is_in_directory(path);
+  const bool is_bound = bound_path_of(path).has_value();
+  const bool is_own = is_bound || is_in_alias(path) || is_in_directory(path);
   if (std::ranges::contains(view_.hidden, real_path) || ::lstat(real_path.c_str(), &real) != 0)
     return std::nullopt;
   if (const std::optional<std::string> target = link_in_alias(path)) {
@@ -133,8 +142,16 @@ std::optional<file_status> host_volume::look_up(const std::string& path) const {
   if (is_own && (is_scenario_or_core(real_path, real) || is_output_stream(real)))
     return std::nullopt;
   file_status found{
-      real.st_mode, 1, number_of_path(path), S_ISDIR(real.st_mode) ? page_bytes : real.st_size};
-  found.owner = 0;
+      real.st_mode,
+      host_device,
+      number_of_path(path),
+      S_ISDIR(real.st_mode) ? page_bytes : real.st_size};
+  found.owner = is_bound ? view_.owner_of_binds : view_.owner_of_root;
+  if (!is_own && view_.rights != nullptr && view_.rights->contains(path)) {
+    const file_rights& kept = view_.rights->at(path);
+    found.owner = kept.owner;
+    found.mode = (found.mode & S_IFMT) | kept.mode;
+  }
   if (is_in_directory(path) && !is_in_alias(path))
     found.number = number_of_path(alias_of_directory + path.substr(view_.directory.size()));
   if (S_ISREG(real.st_mode) && !is_own) found.modified = real.st_mtim.tv_sec * second;
@@ -164,7 +181,8 @@ std::shared_ptr<open_file> host_volume::open(const std::string& path, int flags)
   auto file = std::make_shared<host_file>(
       path, real_file::for_reading(real_path), flags, status(path).value_or(file_status{}));
   if (real_path != path) aliases_[real_path] = path;
-  const bool is_own = is_in_alias(path) || (is_in_directory(path) && view_.directory != "/");
+  const bool is_own =
+      bound_path_of(path) || is_in_alias(path) || (is_in_directory(path) && view_.directory != "/");
   const std::string name =
       is_own ? std::filesystem::path{real_path}.lexically_relative(view_.directory).string() : path;
   opened_.insert(absl::StrFormat("%08x %s", checksum_of(*file, real_path), name));

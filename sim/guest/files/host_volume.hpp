@@ -19,6 +19,11 @@ struct host_view {
   std::vector<std::string> hidden;      ///< the output of the simulator
   std::vector<std::string> shown = {};  ///< further paths that /tmp, /data or the root would hide
   std::string root = {};                ///< the directory that guests see as /; empty: the host's
+  /// Files and directories of the host, by the paths at which guests see them.
+  std::map<std::string, std::string> binds = {};
+  file_owner owner_of_root = owned_by_root;  ///< of the files that `rights` does not name
+  file_owner owner_of_binds = {};
+  std::shared_ptr<const rights_table> rights = {};  ///< may be null
 };
 
 class host_volume final : public volume {
@@ -40,6 +45,8 @@ class host_volume final : public volume {
 
  private:
   [[nodiscard]] static bool is_in_alias(const std::string& path);
+  /// Returns the path on the host, if `path` is in one of the binds.
+  [[nodiscard]] std::optional<std::string> bound_path_of(const std::string& path) const;
   /// Whether this is the real path of something in the user's directory. A root hides those.
   [[nodiscard]] bool is_in_directory(const std::string& path) const;
   /// Returns the target, if guests see this path in the alias as a link that the host lacks.

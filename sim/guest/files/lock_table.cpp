@@ -30,24 +30,27 @@ std::optional<file_lock> lock_table::conflict(
   return std::nullopt;
 }
 
-pid_t lock_table::blocker_of(pid_t waiter) const {
+std::optional<file_lock> lock_table::blocker_of(const file_lock& own) const {
   for (const std::weak_ptr<const lock_wish>& each : waits_) {
     const std::shared_ptr<const lock_wish> wish = each.lock();
-    if (wish == nullptr || wish->lock.process != waiter) continue;
-    if (const std::optional<file_lock> held = conflict(*wish->file, wish->lock))
-      return held->process;
+    if (wish == nullptr || !wish->lock.has_owner_of(own)) continue;
+    if (std::optional<file_lock> held = conflict(*wish->file, wish->lock)) return held;
   }
-  return 0;
+  return std::nullopt;
+}
+
+void lock_table::on_end_of(std::size_t node) {
+  for (auto& [id, held] : locks_)
+    std::erase_if(held, [node](const file_lock& each) { return each.node == node; });
 }
 
 bool lock_table::begin_wait(const std::shared_ptr<const lock_wish>& wish) {
   constexpr int longest_cycle = 10;  // as on Linux
-  const std::optional<file_lock> held = conflict(*wish->file, wish->lock);
+  std::optional<file_lock> held = conflict(*wish->file, wish->lock);
   if (wish->lock.process == 0 || !held) return true;
-  pid_t holder = held->process;
-  for (int length = 0; holder != 0 && length <= longest_cycle; ++length) {
-    holder = blocker_of(holder);
-    if (holder == wish->lock.process) return false;
+  for (int length = 0; held && held->process != 0 && length <= longest_cycle; ++length) {
+    held = blocker_of(*held);
+    if (held && held->has_owner_of(wish->lock)) return false;
   }
   std::erase_if(waits_, [](const auto& each) { return each.expired(); });
   waits_.push_back(wish);

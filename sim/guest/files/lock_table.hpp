@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The advisory locks of `fcntl` and `flock` on the files of one node.
+/// \file The advisory locks of `fcntl` and `flock` on the files of one node, or on shared ones.
 #pragma once
 
 #include "sim/guest/files/open_file.hpp"
@@ -23,9 +23,10 @@ struct file_lock {
   short type = F_UNLCK;
   word begin = 0;
   word end = end_of_file;
+  std::size_t node = 0;  ///< of `process`
 
   [[nodiscard]] bool has_owner_of(const file_lock& other) const {
-    return is_flock == other.is_flock && process == other.process
+    return is_flock == other.is_flock && process == other.process && node == other.node
            && file.lock() == other.file.lock();
   }
 };
@@ -46,15 +47,17 @@ class lock_table {
   /// close a cycle. As on Linux, only POSIX locks count.
   [[nodiscard]] bool begin_wait(const std::shared_ptr<const lock_wish>& wish);
   /// A process loses its POSIX locks on a file when it closes any descriptor of it.
-  void on_close(const open_file& file, pid_t process) {
-    if (!locks_.empty()) set(file, {process});
+  void on_close(const open_file& file, pid_t process, std::size_t node) {
+    if (!locks_.empty()) set(file, {.process = process, .node = node});
   }
+  /// All processes of the node have ended.
+  void on_end_of(std::size_t node);
 
  private:
   using file_id = std::pair<std::uint64_t, std::uint64_t>;
   [[nodiscard]] static file_id id_of(const open_file& file);
-  /// Returns the process whose lock the process `waiter` waits for; 0 if there is none.
-  [[nodiscard]] pid_t blocker_of(pid_t waiter) const;
+  /// Returns the lock that the process which holds `own` waits for.
+  [[nodiscard]] std::optional<file_lock> blocker_of(const file_lock& own) const;
 
   std::map<file_id, std::vector<file_lock>> locks_;
   std::vector<std::weak_ptr<const lock_wish>> waits_;

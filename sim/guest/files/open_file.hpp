@@ -3,6 +3,7 @@
 #pragma once
 
 #include "sim/guest/base/call_error.hpp"
+#include "sim/guest/base/credentials.hpp"
 #include "sim/guest/base/guest_clock.hpp"
 
 #include <fcntl.h>
@@ -19,7 +20,6 @@
 
 namespace atomix::guest {
 
-inline constexpr uid_t guest_user = 1000;
 /// The time of the files whose real time would differ between hosts.
 inline constexpr moment fixed_file_time = 1'500'000'000 * second;
 
@@ -30,13 +30,15 @@ struct file_status {
   word size = 0;
   std::uint64_t links = 1;
   moment modified = fixed_file_time;
-  uid_t owner = guest_user;
+  file_owner owner = {};
 };
 
-/// What `chmod` and `utimensat` change.
+/// What `chmod`, `utimensat` and `chown` change.
 struct status_change {
   std::optional<mode_t> rights = {};
   std::optional<moment> modified = {};
+  std::optional<uid_t> user = {};
+  std::optional<gid_t> group = {};
 };
 
 /// Bytes that guests can map. A real file holds them.

@@ -63,12 +63,15 @@ file_status status_of(const sim::file_facts& facts, std::uint64_t device) {
       more.number,
       size,
       facts.is_directory ? 1 : facts.links,
-      more.modified_ns.value_or(fixed_file_time)};
+      more.modified_ns.value_or(fixed_file_time),
+      {more.user.value_or(guest_user), more.group.value_or(guest_user)}};
 }
 
 void change_attributes(sim::file_attributes& attributes, const status_change& what) {
   if (what.rights) attributes.rights = *what.rights | (attributes.rights.value_or(0) & S_IFMT);
   if (what.modified) attributes.modified_ns = what.modified;
+  if (what.user) attributes.user = what.user;
+  if (what.group) attributes.group = what.group;
 }
 
 stored_file::stored_file(disk_access& disk, const std::string& path, const sim::file_facts& facts)

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/files/stored_volume.hpp"
 
+#include "sim/guest/files/disk_trees.hpp"
+
 #include <string_view>
 #include <utility>
 
@@ -44,13 +46,13 @@ class open_stored_file final : public regular_file {
 }  // namespace
 
 sim::file_facts stored_volume::facts_of(const std::string& path) {
-  std::optional<sim::file_facts> found = disk_.direct.facts_of(path);
+  std::optional<sim::file_facts> found = disk_.direct.facts_of(on_disk(path));
   require(found.has_value(), ENOENT);
   return *std::move(found);
 }
 
 std::optional<file_status> stored_volume::status(const std::string& path) {
-  const std::optional<sim::file_facts> found = disk_.direct.facts_of(path);
+  const std::optional<sim::file_facts> found = disk_.direct.facts_of(on_disk(path));
   return found ? std::optional{status_of(*found, disk_.device)} : std::nullopt;
 }
 
@@ -61,73 +63,93 @@ std::string stored_volume::link_target(const std::string& path) {
 }
 
 std::vector<std::string> stored_volume::list(const std::string& directory) {
-  auto names = disk_.calls.list(directory);
+  auto names = disk_.calls.list(on_disk(directory));
   disk_.check(names.status());
   return *std::move(names);
 }
 
 std::shared_ptr<open_file> stored_volume::open(const std::string& path, int flags) {
   const sim::file_facts facts = facts_of(path);
-  std::shared_ptr<stored_file> file = in_use_[facts.attributes->number].lock();
+  std::shared_ptr<stored_file> file = files_->in_use[facts.attributes->number].lock();
   if (file == nullptr) {
-    file = std::make_shared<stored_file>(disk_, path, facts);
-    std::erase_if(in_use_, [](const auto& each) { return each.second.expired(); });
-    in_use_[facts.attributes->number] = file;
+    file = std::make_shared<stored_file>(disk_, on_disk(path), facts);
+    std::erase_if(files_->in_use, [](const auto& each) { return each.second.expired(); });
+    files_->in_use[facts.attributes->number] = file;
   }
   return std::make_shared<open_stored_file>(std::move(file), path, flags);
 }
 
 void stored_volume::before_change(const std::string& path, int more_links) {
   change(parent_of(path), {.modified = disk_.clock.time_of_day()});
-  const std::optional<sim::file_facts> facts = disk_.direct.facts_of(path);
-  const auto used = facts ? in_use_.find(facts->attributes->number) : in_use_.end();
-  if (const auto file = used == in_use_.end() ? nullptr : used->second.lock())
+  const std::optional<sim::file_facts> facts = disk_.direct.facts_of(on_disk(path));
+  const auto used = facts ? files_->in_use.find(facts->attributes->number) : files_->in_use.end();
+  if (const auto file = used == files_->in_use.end() ? nullptr : used->second.lock())
     file->set_links(to_size(static_cast<word>(facts->links) + more_links));
 }
 
-void stored_volume::create(const std::string& path, mode_t mode, const std::string& target) {
+void stored_volume::create(const std::string& path, const new_file& made) {
+  const mode_t mode = made.mode;
   before_change(path, 0);
   disk_.direct.set_next_attributes(
       {0,
        S_ISSOCK(mode) || S_ISFIFO(mode) ? mode : mode & ALLPERMS,
        disk_.clock.time_of_day(),
-       target});
+       made.target,
+       made.owner.user,
+       made.owner.group});
   disk_.check(
-      S_ISDIR(mode) ? disk_.calls.make_directory(path)
-                    : disk_.calls.open(path, raft::open_mode::create).status());
+      S_ISDIR(mode) ? disk_.calls.make_directory(on_disk(path))
+                    : disk_.calls.open(on_disk(path), raft::open_mode::create).status());
 }
 
 void stored_volume::remove(const std::string& path) {
   before_change(path, -1);
   disk_.check(
-      facts_of(path).is_directory ? disk_.calls.remove_directory(path) : disk_.calls.remove(path));
+      facts_of(path).is_directory ? disk_.calls.remove_directory(on_disk(path))
+                                  : disk_.calls.remove(on_disk(path)));
 }
 
 void stored_volume::rename(const std::string& from, const std::string& to) {
   before_change(from, 0);
   before_change(to, -1);
-  disk_.check(disk_.calls.rename(from, to));
+  disk_.check(disk_.calls.rename(on_disk(from), on_disk(to)));
 }
 
 void stored_volume::link(const std::string& existing, const std::string& added) {
   before_change(existing, 1);
   before_change(added, 0);
-  disk_.check(disk_.calls.link(existing, added));
+  disk_.check(disk_.calls.link(on_disk(existing), on_disk(added)));
 }
 
 void stored_volume::change(const std::string& path, const status_change& what) {
+  require(place_.is_writable, EROFS);
   change_attributes(*facts_of(path).attributes, what);
 }
 
 void stored_volume::sync_directory(const std::shared_ptr<const std::string>& directory) {
   disk_.begin_sync(0, never, [this, directory] {
-    const std::optional<sim::file_facts> found = disk_.direct.facts_of(*directory);
-    return found && found->is_directory ? disk_.calls.sync_directory(*directory) : absl::OkStatus();
+    const std::string path = on_disk(*directory);
+    const std::optional<sim::file_facts> found = disk_.direct.facts_of(path);
+    return found && found->is_directory ? disk_.calls.sync_directory(path) : absl::OkStatus();
   });
 }
 
+std::shared_ptr<sim::file_attributes> stored_volume::attributes_of(const std::string& path) {
+  const std::optional<sim::file_facts> found = disk_.direct.facts_of(on_disk(path));
+  return found ? found->attributes : nullptr;
+}
+
+void stored_volume::install(
+    const std::string& path,
+    sim::file_attributes attributes,
+    const std::optional<std::string>& content) {
+  disk_.check(store_file(disk_.direct, on_disk(path), std::move(attributes), content));
+  disk_.check(disk_.direct.sync_directory(parent_of(on_disk(path))));
+  disk_.direct.complete_syncs();
+}
+
 void stored_volume::save_dirty_pages() {
-  for (const auto& [number, used] : in_use_)
+  for (const auto& [number, used] : files_->in_use)
     if (const auto file = used.lock()) file->save_dirty_pages();
 }
 

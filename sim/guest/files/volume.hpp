@@ -13,7 +13,27 @@
 #include <string_view>
 #include <vector>
 
+namespace atomix::sim {
+class disk;
+}  // namespace atomix::sim
+
 namespace atomix::guest {
+
+/// The numbers of the devices that hold files.
+enum device_number : std::uint8_t {
+  host_device = 1,
+  data_device = 2,
+  scratch_device = 3,
+  shared_device = 30,
+  tmpfs_device = 31,
+};
+
+/// A file, a directory, a socket, a named pipe, or a symbolic link.
+struct new_file {
+  mode_t mode = 0;
+  file_owner owner;
+  std::string target;  ///< of a link
+};
 
 /// `file_tree` has checked that each call makes sense. Volumes are read-only unless they override
 /// the changes.
@@ -34,9 +54,9 @@ class volume {
   [[nodiscard]] virtual std::uint64_t order_of_names() const { return 0; }
 
   [[nodiscard]] virtual bool is_writable() const { return false; }
-  /// Makes a file, a directory, a socket, a named pipe, or a symbolic link to `target`.
-  virtual void create(const std::string& /*path*/, mode_t /*mode*/, const std::string& /*target*/) {
-  }
+  /// The disk that takes its changes; null if there is none.
+  [[nodiscard]] virtual sim::disk* stored_on() const { return nullptr; }
+  virtual void create(const std::string& /*path*/, const new_file& /*made*/) {}
   virtual void remove(const std::string& /*path*/) {}
   virtual void rename(const std::string& /*from*/, const std::string& /*to*/) {}
   virtual void link(const std::string& /*existing*/, const std::string& /*added*/) {}

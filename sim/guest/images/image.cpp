@@ -3,6 +3,7 @@
 
 #include "sim/guest/base/real_file.hpp"
 #include "sim/guest/base/root_path.hpp"
+#include "sim/guest/images/image_cache.hpp"
 #include "sim/guest/images/image_layout.hpp"
 #include "sim/guest/images/layer_unpacker.hpp"
 #include "sim/guest/images/sha256.hpp"
@@ -14,8 +15,8 @@
 #include <unistd.h>
 
 #include <cstdio>
-#include <cstdlib>
 #include <filesystem>
+#include <fstream>
 #include <mutex>
 #include <stdexcept>
 #include <system_error>
@@ -46,7 +47,7 @@ image_source source_of(const std::string& text) {
 // The files of a directory may keep their names when their content changes.
 std::string name_in_cache(const image_source& source) {
   sha256 sum;
-  sum.add("2");  // grows when the same image unpacks to other files than before
+  sum.add("3");  // grows when the same image unpacks to other files than before
   if (!fs::is_directory(source.path)) {
     sum.add(sha256_of(source.path) + source.choice);
     return sum.finish();
@@ -58,15 +59,26 @@ std::string name_in_cache(const image_source& source) {
   return sum.finish();
 }
 
-fs::path directory_of_cache() {
-  const char* const cache = std::getenv("XDG_CACHE_HOME");
-  const char* const home = std::getenv("HOME");
-  if (cache != nullptr && *cache == '/') return fs::path{cache} / "atomix/images";
-  if (home != nullptr && *home == '/') return fs::path{home} / ".cache/atomix/images";
-  throw std::runtime_error{"there is no directory to unpack it into: set XDG_CACHE_HOME"};
+// A path may have any bytes but 0.
+void write_rights(const fs::path& file, const rights_table& all) {
+  std::ofstream out{file, std::ios::binary};
+  for (const auto& [path, kept] : all)
+    out << kept.owner.user << ' ' << kept.owner.group << ' ' << kept.mode << path << '\0';
+  out.close();
+  if (!out) throw fs::filesystem_error{"", file, {errno, std::generic_category()}};
 }
 
-// `into` gets the directory "root" and the file "config.json".
+rights_table read_rights(const fs::path& file) {
+  rights_table all;
+  std::ifstream in{file, std::ios::binary};
+  std::string path;
+  for (file_rights kept;
+       std::getline(in >> kept.owner.user >> kept.owner.group >> kept.mode, path, '\0');)
+    all[path] = kept;
+  return all;
+}
+
+// `into` gets the directory "root" and the files "rights" and "config.json".
 void unpack_into(const fs::path& into, const image_source& source, std::uint64_t bytes_max) {
   fs::create_directories(into / "root");
   const bool is_archive = !fs::is_directory(source.path);
@@ -86,6 +98,7 @@ void unpack_into(const fs::path& into, const image_source& source, std::uint64_t
   }
   const std::string root = into / "root";
   fs::create_directories(root + resolve_in_root(root, described.working_directory));
+  write_rights(into / "rights", unpacker.rights());
   fs::copy_file(layout.configuration, into / "config.json");
   fs::remove_all(into / "layout");
 }
@@ -132,6 +145,7 @@ absl::StatusOr<image> unpack_image(const std::string& path, std::uint64_t bytes_
     const fs::path directory = cached(source, bytes_max);
     image made = read_configuration(directory / "config.json");
     made.root = directory / "root";
+    made.rights = std::make_shared<const rights_table>(read_rights(directory / "rights"));
     return known[key] = std::move(made);
   } catch (const fs::filesystem_error& wrong) {
     return absl::InvalidArgumentError(

@@ -11,8 +11,10 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <chrono>
 #include <fstream>
 #include <map>
+#include <ranges>
 #include <set>
 #include <sstream>
 #include <stdexcept>
@@ -28,6 +30,7 @@ using nlohmann::json;
 using text_list = std::vector<std::string>;
 
 constexpr std::string_view our_platform = "linux/amd64";
+constexpr std::size_t description_depth_max = 32;
 
 [[noreturn]] void refuse_damaged(const std::string& what) {
   throw std::runtime_error{"it is damaged: " + what + ". Save the image again"};
@@ -40,11 +43,10 @@ constexpr std::string_view our_platform = "linux/amd64";
 
 json read_json(const fs::path& file) {
   constexpr std::uintmax_t bytes_max = 4U << 20U;
-  constexpr std::size_t depth_max = 32;
   if (fs::file_size(file) > bytes_max) refuse_damaged("a description has more than 4 MiB");
   std::ostringstream text;
   text << std::ifstream{file}.rdbuf();
-  if (json_shape{text.view(), depth_max}.is_too_deep())
+  if (json_shape{text.view(), description_depth_max}.is_too_deep())
     refuse_damaged("a description is nested too deeply");
   return json::parse(text.view());
 }
@@ -92,13 +94,6 @@ struct listed_image {
   std::string platform;
   text_list names;  ///< the last is "@" and its position
 };
-
-// Tools add their default registry and tag to a name, or leave them out.
-std::string short_name(std::string name) {
-  for (const std::string_view start : {"localhost/", "index.docker.io/", "docker.io/", "library/"})
-    if (name.starts_with(start)) name.erase(0, start.size());
-  return name.ends_with(":latest") ? name.substr(0, name.rfind(':')) : name;
-}
 
 [[noreturn]] void refuse_choice(const std::string& cause, const std::vector<listed_image>& all) {
   std::set<std::string> names;
@@ -190,6 +185,20 @@ image_layout read_docker_layout(
   return layout;
 }
 
+image_health health_check_in(const json& given) {
+  const auto duration = [&given](const char* name) {
+    const std::chrono::nanoseconds time{optional_field<std::int64_t>(given, name)};
+    return std::chrono::ceil<std::chrono::milliseconds>(time);
+  };
+  return {
+      optional_field<text_list>(given, "Test"),
+      duration("Interval"),
+      duration("Timeout"),
+      duration("StartPeriod"),
+      duration("StartInterval"),
+      optional_field<std::size_t>(given, "Retries")};
+}
+
 // Docker writes both. Its own file names only what it has saved, of an image for many platforms.
 fs::path index_of(const fs::path& directory) {
   for (const char* name : {"/manifest.json", "/index.json"}) {
@@ -202,6 +211,29 @@ fs::path index_of(const fs::path& directory) {
 }
 
 }  // namespace
+
+std::string short_name(std::string name) {
+  for (const std::string_view start : {"localhost/", "index.docker.io/", "docker.io/", "library/"})
+    if (name.starts_with(start)) name.erase(0, start.size());
+  return name.ends_with(":latest") ? name.substr(0, name.rfind(':')) : name;
+}
+
+text_list names_in_index(std::string_view text) {
+  text_list names;
+  try {
+    if (json_shape{text, description_depth_max}.is_too_deep()) return names;
+    const json index = json::parse(text);
+    for (const json& each : index.is_array() ? index : json::array())
+      names.append_range(optional_field<text_list>(each, "RepoTags"));
+    if (!index.is_array()) {
+      for (const listed_image& each : images_in_index(index))
+        names.append_range(each.names | std::views::take(each.names.size() - 1));
+    }
+  } catch (const json::exception&) {
+    names.clear();
+  }
+  return names;
+}
 
 void check_digest(const std::string& name, const std::string& expected, const std::string& found) {
   if (expected != found) refuse_damaged(name + " does not match its digest");
@@ -235,6 +267,9 @@ image read_configuration(const fs::path& file) {
     }
     for (const auto& [path, unused] : optional_field<json::object_t>(given, "Volumes"))
       read.volumes.push_back(path);
+    read.user = optional_field<std::string>(given, "User");
+    read.stop_signal = optional_field<std::string>(given, "StopSignal");
+    read.health = health_check_in(optional_field<json>(given, "Healthcheck"));
     return read;
   } catch (const json::exception& wrong) {
     refuse_damaged(absl::StrCat("its configuration cannot be read: ", wrong.what()));

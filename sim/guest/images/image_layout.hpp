@@ -7,6 +7,7 @@
 
 #include <filesystem>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace atomix::guest {
@@ -27,6 +28,11 @@ struct image_layout {
 /// `choice` is a name of one image, or "@" and its position from 0. Empty: there is only one.
 [[nodiscard]] image_layout read_layout(
     const std::filesystem::path& directory, const std::string& choice);
+/// Returns the names of the images in the text of index.json or manifest.json; none if it is
+/// neither.
+[[nodiscard]] std::vector<std::string> names_in_index(std::string_view text);
+/// Tools add their default registry and tag to a name, or leave them out. This removes them.
+[[nodiscard]] std::string short_name(std::string name);
 /// Refuses the image unless the two digests are equal.
 void check_digest(const std::string& name, const std::string& expected, const std::string& found);
 /// Returns the image without its root.

@@ -58,6 +58,7 @@ void layer_unpacker::add_entry(const tar_entry& entry, tar_reader& content) {
     each = each.parent_path();
   if (name == opaque_whiteout) return remove_older_files(path.parent_path());
   if (name.starts_with(whiteout)) return apply_whiteout(path, entry);
+  note_rights(path.native().substr(root_.size()), entry);
   if (!entry.same_file.empty()) return add_hard_link(path, entry);
   if (!S_ISDIR(entry.mode) || !fs::is_directory(fs::symlink_status(path))) fs::remove_all(path);
   if (S_ISLNK(entry.mode)) return fs::create_symlink(entry.target, path);
@@ -67,6 +68,15 @@ void layer_unpacker::add_entry(const tar_entry& entry, tar_reader& content) {
     return fs::permissions(path, static_cast<fs::perms>((entry.mode & 0755U) | S_IRWXU));
   }
   left_out_.insert(path);
+}
+
+void layer_unpacker::note_rights(const std::string& path, const tar_entry& entry) {
+  const mode_t mode = entry.mode & ALLPERMS;
+  const bool is_kept =
+      S_ISLNK(entry.mode) || mode == 0755 || (mode == 0644 && !S_ISDIR(entry.mode));
+  rights_.erase(path);
+  if (!is_kept || entry.owner.user != 0 || entry.owner.group != 0)
+    rights_[path] = {entry.owner, mode};
 }
 
 // A whiteout applies only to older layers, wherever it stands in its own.

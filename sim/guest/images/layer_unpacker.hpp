@@ -22,11 +22,13 @@ class layer_unpacker {
   /// Throws `runtime_error`, which calls the file `subject`. Devices and pipes are left out.
   /// Returns the SHA-256 of the uncompressed file.
   std::string add(const std::string& file, const std::string& subject);
+  [[nodiscard]] const rights_table& rights() const { return rights_; }
 
  private:
   /// Returns the path on the host. Its last part may be a link.
   [[nodiscard]] std::filesystem::path place_of(const std::string& name) const;
   void add_entry(const tar_entry& entry, tar_reader& content);
+  void note_rights(const std::string& path, const tar_entry& entry);
   void apply_whiteout(const std::filesystem::path& path, const tar_entry& entry) const;
   void add_hard_link(const std::filesystem::path& path, const tar_entry& entry) const;
   void write_file(const std::filesystem::path& path, const tar_entry& entry, tar_reader& content);
@@ -38,6 +40,7 @@ class layer_unpacker {
   std::uint64_t bytes_ = 0;
   std::set<std::string> added_;  // by the present layer, with the directories above
   std::set<std::string> left_out_;
+  rights_table rights_;
 };
 
 }  // namespace atomix::guest

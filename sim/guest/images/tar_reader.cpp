@@ -99,7 +99,9 @@ std::optional<tar_entry> tar_reader::next() {
       ATOMIX_LOADED(libarchive(), archive_entry_mtime)(entry),
       static_cast<std::uint64_t>(ATOMIX_LOADED(libarchive(), archive_entry_size)(entry)),
       text_or_empty(ATOMIX_LOADED(libarchive(), archive_entry_symlink)(entry)),
-      text_or_empty(ATOMIX_LOADED(libarchive(), archive_entry_hardlink)(entry))};
+      text_or_empty(ATOMIX_LOADED(libarchive(), archive_entry_hardlink)(entry)),
+      {static_cast<uid_t>(ATOMIX_LOADED(libarchive(), archive_entry_uid)(entry)),
+       static_cast<gid_t>(ATOMIX_LOADED(libarchive(), archive_entry_gid)(entry))}};
 }
 
 std::optional<tar_piece> tar_reader::read() {

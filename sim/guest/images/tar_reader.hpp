@@ -2,6 +2,7 @@
 /// \file Reads a tar file, which may be compressed, with libarchive.
 #pragma once
 
+#include "sim/guest/base/credentials.hpp"
 #include "sim/guest/images/sha256.hpp"
 
 #include <sys/types.h>
@@ -23,6 +24,7 @@ struct tar_entry {
   std::uint64_t size = 0;  ///< with the holes of a sparse file
   std::string target;      ///< of a symbolic link
   std::string same_file;   ///< not empty: the entry is a hard link to this path
+  file_owner owner;
 };
 
 struct tar_piece {

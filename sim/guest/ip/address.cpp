@@ -25,8 +25,11 @@ ip_address::ip_address(std::string_view bytes) {
   std::ranges::copy_backward(bytes, bytes_.end());
 }
 
-ip_address ip_address::of_host(std::size_t host, bool is_v6) {
-  return address_between(is_v6 ? '\xfd' : '\x0a', host + 1, is_v6);
+std::optional<ip_address> ip_address::parse(const std::string& text) {
+  const bool is_v6 = text.contains(':');
+  std::string bytes(is_v6 ? 16 : 4, '\0');
+  if (::inet_pton(is_v6 ? AF_INET6 : AF_INET, text.c_str(), bytes.data()) != 1) return std::nullopt;
+  return ip_address{bytes};
 }
 
 ip_address ip_address::loopback(bool is_v6) {
@@ -45,10 +48,10 @@ bool ip_address::is_loopback() const {
   return is_v6() ? *this == loopback(true) : bytes().front() == '\x7f';
 }
 
-std::optional<std::size_t> ip_address::host() const {
-  const std::size_t number = static_cast<unsigned char>(bytes_.back());
-  if (number == 0 || *this != of_host(number - 1, is_v6())) return std::nullopt;
-  return number - 1;
+ip_address ip_address::ending_in(std::size_t last) const {
+  ip_address other = *this;
+  other.bytes_.back() = static_cast<char>(last);
+  return other;
 }
 
 std::string ip_address::text() const {

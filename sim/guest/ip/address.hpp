@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The addresses of a run. The host at position N, from 1, has 10.0.0.N and fd00::N.
+/// \file Addresses of IPv4 and IPv6.
 #pragma once
 
 #include <array>
@@ -18,16 +18,15 @@ class ip_address {
   ip_address() = default;
   /// Takes 4 or 16 bytes, in the order of the network.
   explicit ip_address(std::string_view bytes);
-  /// `host` counts from 0.
-  [[nodiscard]] static ip_address of_host(std::size_t host, bool is_v6);
+  [[nodiscard]] static std::optional<ip_address> parse(const std::string& text);
   [[nodiscard]] static ip_address loopback(bool is_v6);
   [[nodiscard]] static ip_address any(bool is_v6);
 
   [[nodiscard]] bool is_v6() const;
   [[nodiscard]] bool is_any() const { return *this == any(is_v6()); }
   [[nodiscard]] bool is_loopback() const;
-  /// The inverse of `of_host`.
-  [[nodiscard]] std::optional<std::size_t> host() const;
+  /// Returns the address that differs from this one only in its last byte.
+  [[nodiscard]] ip_address ending_in(std::size_t last) const;
   /// Returns 4 bytes for IPv4, and else 16.
   [[nodiscard]] std::string_view bytes() const { return mapped_bytes().substr(is_v6() ? 0 : 12); }
   [[nodiscard]] std::string_view mapped_bytes() const { return {bytes_.data(), bytes_.size()}; }
@@ -37,6 +36,14 @@ class ip_address {
 
  private:
   std::array<char, 16> bytes_{};
+};
+
+/// The two addresses of a host.
+struct host_addresses {
+  ip_address v4;
+  ip_address v6;
+
+  [[nodiscard]] const ip_address& of(bool is_v6) const { return is_v6 ? v6 : v4; }
 };
 
 struct ip_port {

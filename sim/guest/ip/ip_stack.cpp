@@ -82,8 +82,7 @@ std::vector<std::uint16_t> ip_stack::open_ports(bool of_tcp) const {
   std::vector<std::uint16_t> ports;
   for (const auto& [port, each] : bindings_) {
     const std::shared_ptr<port_binding> held = each.lock();
-    if (held != nullptr && held->is_tcp == of_tcp && held->receive
-        && held->covers(ip_address::of_host(host_, false)))
+    if (held != nullptr && held->is_tcp == of_tcp && held->receive && held->covers(own_.v4))
       ports.push_back(port);
   }
   return ports;
@@ -115,8 +114,7 @@ std::vector<listed_socket> ip_stack::udp_sockets() const {
 // --- Packets
 
 ip_address ip_stack::source_for(const ip_address& to) const {
-  return to.is_loopback() ? ip_address::loopback(to.is_v6())
-                          : ip_address::of_host(host_, to.is_v6());
+  return to.is_loopback() ? ip_address::loopback(to.is_v6()) : own_.of(to.is_v6());
 }
 
 std::shared_ptr<tcp_stream> ip_stack::open(const packet& header, const tcp_options& options) {
@@ -128,9 +126,10 @@ std::shared_ptr<tcp_stream> ip_stack::open(const packet& header, const tcp_optio
 
 std::shared_ptr<tcp_stream> ip_stack::connect(
     const ip_port& from, const ip_port& to, const tcp_options& options) {
-  require(is_own(to.ip) || to.ip.host().value_or(hosts_) < hosts_, ENETUNREACH);
+  const std::size_t count = hosts_.size();
+  require(is_own(to.ip) || hosts_.host_of(to.ip).value_or(count) < count, ENETUNREACH);
   require(is_own(to.ip) || !from.ip.is_loopback(), EINVAL);
-  return open({packet_kind::connect, from, to, ++connections_ * hosts_ + host_}, options);
+  return open({packet_kind::connect, from, to, ++connections_ * count + host_}, options);
 }
 
 std::shared_ptr<tcp_stream> ip_stack::accept(const packet& request, const tcp_options& options) {
@@ -203,7 +202,7 @@ void ip_stack::end_life(bool has_power) {
 
 void ip_stack::forget_connections(const std::function<bool(std::size_t, std::uint64_t)>& forgets) {
   for (const auto& [key, stream] : streams_) {
-    const std::size_t other = stream->remote().ip.host().value_or(host_);
+    const std::size_t other = hosts_.host_of(stream->remote().ip).value_or(host_);
     if (other != host_ && stream->has_opened() && !stream->is_over()
         && forgets(other, std::get<2>(key)))
       stream->drop(ETIMEDOUT);

@@ -3,6 +3,7 @@
 /// answers while they are paused, and closes their connections when they are killed.
 #pragma once
 
+#include "sim/guest/ip/address_book.hpp"
 #include "sim/guest/ip/tcp_stream.hpp"
 
 #include <cstddef>
@@ -44,8 +45,8 @@ struct listed_socket {
 /// Packets to this host arrive before the call that sends them returns.
 class ip_stack {
  public:
-  /// `host` is the position of this host among `hosts`.
-  ip_stack(std::size_t host, std::size_t hosts, packet_sink to_others)
+  /// `host` is the position of this host among `hosts`, which outlive the stack.
+  ip_stack(std::size_t host, const address_book& hosts, packet_sink to_others)
       : host_(host), hosts_(hosts), to_others_(std::move(to_others)) {}
   ip_stack(const ip_stack&) = delete;
   ip_stack& operator=(const ip_stack&) = delete;
@@ -63,8 +64,10 @@ class ip_stack {
       const packet& request, const tcp_options& options);
   void send(const packet& leaving);
   [[nodiscard]] std::size_t host() const { return host_; }
+  [[nodiscard]] const address_book& hosts() const { return hosts_; }
+  [[nodiscard]] const host_addresses& addresses() const { return own_; }
   [[nodiscard]] bool is_own(const ip_address& ip) const {
-    return ip.is_loopback() || ip.host() == host_;
+    return ip.is_loopback() || ip == own_.v4 || ip == own_.v6;
   }
   /// Returns the sockets that listen, and then the open connections.
   [[nodiscard]] std::vector<listed_socket> tcp_sockets() const;
@@ -104,7 +107,8 @@ class ip_stack {
   void tell_change() const;
 
   std::size_t host_;
-  std::size_t hosts_;
+  const address_book& hosts_;
+  host_addresses own_ = hosts_.addresses_of(host_);
   packet_sink to_others_;
   ip_port diverted_place_;
   packet_sink diverted_;

@@ -11,6 +11,7 @@
 #include <array>
 #include <ranges>
 #include <utility>
+#include <vector>
 
 namespace atomix::guest {
 
@@ -50,21 +51,17 @@ std::string reverse_name_of(const ip_address& ip) {
 }
 
 // A name that is too long for the DNS gets no records.
-void add_records(const std::string& name, const ip_address& ip, std::vector<name_record>& all) {
-  std::array<unsigned char, NS_MAXCDNAME> packed{};
-  const int size = ::dn_comp(name.c_str(), packed.data(), NS_MAXCDNAME, nullptr, nullptr);
-  if (size < 0) return;
-  all.push_back({name, ip.is_v6() ? ns_t_aaaa : ns_t_a, std::string{ip.bytes()}});
-  all.push_back({reverse_name_of(ip), ns_t_ptr, {packed.begin(), packed.begin() + size}});
-}
-
-std::vector<name_record> records_of(const std::vector<std::string>& hosts) {
+std::vector<name_record> records_of(const address_book& hosts) {
   std::vector<name_record> all;
-  add_records("localhost", ip_address::loopback(false), all);
-  add_records("ip6-localhost", ip_address::loopback(true), all);
-  for (std::size_t i = 0; i < hosts.size(); ++i) {
-    add_records(hosts[i], ip_address::of_host(i, false), all);
-    add_records(hosts[i] + ".ipv6", ip_address::of_host(i, true), all);
+  for (const auto& [ip, names] : hosts.lines()) {
+    for (const std::string& name : names) {
+      std::array<unsigned char, NS_MAXCDNAME> packed{};
+      const int size = ::dn_comp(name.c_str(), packed.data(), NS_MAXCDNAME, nullptr, nullptr);
+      if (size < 0) continue;
+      all.push_back({name, ip.is_v6() ? ns_t_aaaa : ns_t_a, std::string{ip.bytes()}});
+      if (&name == &names.front())
+        all.push_back({reverse_name_of(ip), ns_t_ptr, {packed.begin(), packed.begin() + size}});
+    }
   }
   return all;
 }
@@ -92,12 +89,23 @@ std::optional<name_question> question_in(std::string_view query) {
       bytes, name.data(), number_at(bytes, end_of_name), number_at(bytes, end_of_name + 2)};
 }
 
-// A name has only one record, so each reply fits into the 512 bytes of UDP.
+// It leaves out the answers that do not fit into the 512 bytes of UDP.
 std::string reply_with(
     std::string_view query,
     ns_rcode code,
     std::string_view question = {},
-    const name_record* answer = nullptr) {
+    const std::vector<name_record>& answers = {}) {
+  constexpr std::size_t name_of_question = NS_CMPRSFLGS << 8U | NS_HFIXEDSZ;  // a pointer to it
+  std::string body{question};
+  std::uint16_t count = 0;
+  for (const name_record& each : answers) {
+    std::string record = two_bytes(name_of_question) + two_bytes(each.type) + two_bytes(ns_c_in);
+    record += bytes_of(htonl(seconds_to_live));
+    record += two_bytes(each.value.size()) + each.value;
+    if (NS_HFIXEDSZ + body.size() + record.size() > NS_PACKETSZ) break;
+    body += record;
+    ++count;
+  }
   const auto asked = plain_from<HEADER>(query);
   HEADER head{};
   head.id = asked.id;
@@ -107,20 +115,14 @@ std::string reply_with(
   head.aa = code == ns_r_noerror || code == ns_r_nxdomain;
   head.rcode = static_cast<unsigned>(code) & 0xfU;
   head.qdcount = htons(question.empty() ? 0 : 1);
-  head.ancount = htons(answer == nullptr ? 0 : 1);
-  std::string reply = std::string{bytes_of(head)}.append(question);
-  if (answer == nullptr) return reply;
-  constexpr std::size_t name_of_question = NS_CMPRSFLGS << 8U | NS_HFIXEDSZ;  // a pointer to it
-  reply += two_bytes(name_of_question) + two_bytes(answer->type) + two_bytes(ns_c_in);
-  reply += bytes_of(htonl(seconds_to_live));
-  return reply + two_bytes(answer->value.size()) + answer->value;
+  head.ancount = htons(count);
+  return std::string{bytes_of(head)} + body;
 }
 
 }  // namespace
 
-name_server::name_server(
-    ip_stack& stack, std::vector<std::string> hosts, std::function<lookup_fate()> fate)
-    : stack_(stack), hosts_(std::move(hosts)), fate_(std::move(fate)) {
+name_server::name_server(ip_stack& stack, std::function<lookup_fate()> fate)
+    : stack_(stack), fate_(std::move(fate)) {
   stack_.divert(place_of_name_server(), std::bind_front(&name_server::on_packet, this));
 }
 
@@ -137,13 +139,14 @@ std::optional<std::string> name_server::reply_to(std::string_view query) const {
   if (!asked) return reply_with(query, ns_r_formerr);
   if (fate == lookup_fate::failed) return reply_with(query, ns_r_servfail, asked->bytes);
   if (asked->name_class != ns_c_in) return reply_with(query, ns_r_refused, asked->bytes);
-  for (const name_record& each : records_of(hosts_)) {
-    if (!absl::EqualsIgnoreCase(each.name, asked->name)) continue;
-    // A known name without a record of that type is no NXDOMAIN (RFC 2308, section 2.2).
-    const bool has_type = asked->type == each.type || asked->type == ns_t_any;
-    return reply_with(query, ns_r_noerror, asked->bytes, has_type ? &each : nullptr);
-  }
-  return reply_with(query, ns_r_nxdomain, asked->bytes);
+  std::vector<name_record> found = records_of(stack_.hosts());
+  std::erase_if(
+      found, [&](const auto& each) { return !absl::EqualsIgnoreCase(each.name, asked->name); });
+  if (found.empty()) return reply_with(query, ns_r_nxdomain, asked->bytes);
+  // A known name without a record of that type is no NXDOMAIN (RFC 2308, section 2.2).
+  std::erase_if(
+      found, [&](const auto& each) { return asked->type != each.type && asked->type != ns_t_any; });
+  return reply_with(query, ns_r_noerror, asked->bytes, found);
 }
 
 void name_server::on_packet(const packet& arrived) {

@@ -14,7 +14,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 namespace atomix::guest {
 
@@ -22,10 +21,9 @@ enum class lookup_fate : std::uint8_t { answered, failed, ignored };
 
 class name_server {
  public:
-  /// `hosts` has the names of all hosts, in the order of their addresses. `fate` is asked once
-  /// for each query; without it, all are answered. The stack outlives the server.
-  name_server(
-      ip_stack& stack, std::vector<std::string> hosts, std::function<lookup_fate()> fate = {});
+  /// `fate` is asked once for each query; without it, all are answered. The stack outlives the
+  /// server.
+  explicit name_server(ip_stack& stack, std::function<lookup_fate()> fate = {});
   name_server(const name_server&) = delete;
   name_server& operator=(const name_server&) = delete;
   ~name_server();
@@ -44,7 +42,6 @@ class name_server {
   [[nodiscard]] std::optional<std::string> reply_to(std::string_view query) const;
 
   ip_stack& stack_;
-  std::vector<std::string> hosts_;
   std::function<lookup_fate()> fate_;
   std::map<std::uint64_t, std::shared_ptr<connection>> connections_;
 };

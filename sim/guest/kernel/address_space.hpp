@@ -73,6 +73,7 @@ struct address_space {
   /// The entries of the auxiliary vector that say where the simulator has mapped code.
   std::map<word, word> place_of_program;
   std::string auxiliary_vector;  ///< as the program has got it, with its last entry
+  bool has_loader = false;       ///< false for a static program
   address heap_begin = 0;
   address heap_end = 0;  ///< what `brk` returns
   /// By the addresses of their rings. A fork inherits none.

@@ -44,7 +44,6 @@ std::shared_ptr<assertion_files> assertion_files::mount(
     node_state& node, const std::shared_ptr<volume>& scratch) {
   auto files = std::make_shared<assertion_files>(node);
   node.tree.mount(path_of_assertions, files);
-  node.setup.scratch->make_directory(directory_of_assertions).IgnoreError();
   node.tree.mount(directory_of_assertions, scratch);
   for (const char* name : {"sdk.jsonl", "sdk.json"})  // the second is its older name
     node.tree.mount(child_of(directory_of_assertions, name), files);

@@ -8,6 +8,7 @@
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/str_format.h>
+#include <absl/strings/str_join.h>
 
 #include <functional>
 #include <map>
@@ -23,14 +24,11 @@ namespace {
 
 constexpr const char* directory_of_init = "/proc/1";
 
-// A plain name has only IPv4, so that a server which listens at 0.0.0.0 gets all its clients.
-std::string text_of_hosts(const std::vector<std::string>& names) {
-  std::string lines = "127.0.0.1 localhost\n::1 ip6-localhost\n";
-  for (std::size_t i = 0; i < names.size(); ++i) {
-    absl::StrAppend(&lines, ip_address::of_host(i, false).text(), " ", names[i], "\n");
-    absl::StrAppend(&lines, ip_address::of_host(i, true).text(), " ", names[i], ".ipv6\n");
-  }
-  return lines;
+std::string text_of_hosts(const address_book& hosts) {
+  std::string text;
+  for (const auto& [ip, names] : hosts.lines())
+    absl::StrAppend(&text, ip.text(), " ", absl::StrJoin(names, " "), "\n");
+  return text;
 }
 
 invented_files files_of_system(const kernel_setup& setup) {
@@ -41,9 +39,9 @@ invented_files files_of_system(const kernel_setup& setup) {
       "vendor_id\t: AuthenticAMD\nmodel name\t: Simulated\ncpu MHz\t\t: 1000.000\nflags\t\t: fpu "
       "tsc sse sse2 sse4_2 aes\n\n";
   return {
-      {"/etc/passwd", text("root:x:0:0::/root:/bin/sh\nguest:x:1000:1000::/tmp:/bin/sh\n")},
-      {"/etc/group", text("root:x:0:\nguest:x:1000:\n")},
-      {"/etc/hosts", text(text_of_hosts(setup.hosts))},
+      {"/etc/passwd", text(default_users)},
+      {"/etc/group", text(default_groups)},
+      {"/etc/hosts", text(text_of_hosts(setup.network->hosts()))},
       {"/etc/hostname", text(setup.host_name + "\n")},
       {"/etc/machine-id", text(absl::StrFormat("%032x\n", number_of_path(setup.host_name)))},
       {"/etc/nsswitch.conf", text("passwd: files\ngroup: files\nhosts: files dns\n")},
@@ -61,7 +59,7 @@ invented_files files_of_system(const kernel_setup& setup) {
            absl::StrFormat(
                "MemTotal: %1$d kB\nMemFree: %1$d kB\nMemAvailable: %1$d kB\n", kilobytes))},
       {"/proc/mounts", link_to("self/mounts")},
-      {"/proc/net/if_inet6", text(text_of_v6_addresses(setup.network->host()))},
+      {"/proc/net/if_inet6", text(text_of_v6_addresses(setup.network->addresses()))},
       {"/proc/sys/net/core/somaxconn", text(absl::StrCat(SOMAXCONN, "\n"))},
       {"/proc/sys/vm/overcommit_memory", text("1\n")},
       {"/sys/devices/system/cpu/online", text("0-1\n")},
@@ -138,7 +136,7 @@ class invented_volume final : public volume {
     const invented_files all = files_near(path);
     const auto found = all.find(path);
     file_status told{S_IFDIR | 0555, device_of_invented_file(path), number_of_path(path)};
-    if (is_within(path, directory_of_init)) told.owner = 0;
+    if (is_within(path, directory_of_init)) told.owner = owned_by_root;
     if (found != all.end()) {
       told.mode = found->second.mode;
       told.size = std::ssize(found->second.text);
@@ -255,8 +253,12 @@ void mount_invented_files(node_state& node) {
   const auto all = std::make_shared<invented_volume>(node);
   for (const char* directory : {"/proc", "/sys", "/dev"})
     node.tree.mount(directory, all);
-  for (const auto& [path, file] : all->fixed_files())
-    if (is_within(path, "/etc")) node.tree.mount(path, all);
+  for (const auto& [path, file] : all->fixed_files()) {
+    const bool is_of_root = path == "/etc/passwd" || path == "/etc/group"
+                                ? node.setup.has_users_of_root
+                                : path == "/etc/localtime" && node.setup.is_container;
+    if (is_within(path, "/etc") && !is_of_root) node.tree.mount(path, all);
+  }
 }
 
 }  // namespace atomix::guest

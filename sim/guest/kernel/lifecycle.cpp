@@ -47,7 +47,9 @@ int add_descriptor(process& to, std::shared_ptr<open_file> file, int flags, int 
 }
 
 void close_descriptor(node_state& node, process& of, int descriptor) {
-  node.locks.on_close(*of.files.take(descriptor), of.id);
+  const std::shared_ptr<open_file> file = of.files.take(descriptor);
+  for (lock_table* const each : {&node.locks, &node.setup.shared->locks})
+    each->on_close(*file, of.id, node.setup.network->host());
 }
 
 thread& clone_thread(thread& parent, bool is_in_same_process, bool shares_memory) {

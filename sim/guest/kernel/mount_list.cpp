@@ -18,7 +18,7 @@ std::vector<std::string> mount_points(node_state& node) {
   std::vector<std::string> paths{"/"};
   for (const auto& [path, content] : node.tree.mounts()) {
     const bool is_directory = S_ISDIR(node.tree.status(path).value_or(file_status{}).mode);
-    if (content != node.host && is_directory) paths.push_back(path);
+    if (content != node.host && is_directory && path != "/") paths.push_back(path);
   }
   return paths;
 }
@@ -36,10 +36,10 @@ const char* access_of(const file_system_kind& kind) {
 
 file_system_kind file_system_at(const node_state& node, const std::string& path) {
   const volume& content = node.tree.volume_of(path);
-  if (content.is_writable()) {
-    if (&content == &node.tree.volume_of(data_directory))
-      return {"disk", "ext4", EXT4_SUPER_MAGIC, node.setup.disk};
-    return {"tmpfs", "tmpfs", TMPFS_MAGIC, node.setup.scratch.get()};
+  if (sim::disk* const disk = content.stored_on(); content.is_writable()) {
+    if (disk == node.setup.disk || disk == &node.setup.shared->media)
+      return {"disk", "ext4", EXT4_SUPER_MAGIC, disk};
+    return {"tmpfs", "tmpfs", TMPFS_MAGIC, disk};
   }
   if (is_within(path, "/proc")) return {"proc", "proc", PROC_SUPER_MAGIC};
   if (is_within(path, "/sys")) return {"sysfs", "sysfs", SYSFS_MAGIC};

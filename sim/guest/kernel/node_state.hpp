@@ -17,6 +17,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -47,10 +48,19 @@ struct node_state {
     return found == threads.end() ? nullptr : found->get();
   }
 
+  [[nodiscard]] const credentials& caller() const {
+    return serving == nullptr ? setup.user : serving->owner->who;
+  }
+  [[nodiscard]] lock_table& locks_of(const open_file& file) {
+    return file.status().device == shared_device ? setup.shared->locks : locks;
+  }
+
   kernel_setup setup;
   guest_clock clock;
   shared_pages pages;
-  file_tree tree;
+  sim::disk tmpfs{prng{0}};
+  file_tree tree{std::bind_front(&node_state::caller, this)};
+  std::shared_ptr<stored_volume> data;  ///< all of the node's disk
   std::shared_ptr<host_volume> host;
   begun_syncs syncs_of_call;  ///< those that the present call has begun
   std::shared_ptr<line_output> redirected_errors;

@@ -40,6 +40,7 @@ struct process {
   std::shared_ptr<address_space> memory = {};
   std::array<signal_action, last_signal + 1> actions{};
   pid_t command = 0;  ///< the first process of the command that it belongs to
+  credentials who = {};
 
   // A child inherits nothing of the rest.
   struct own_part {

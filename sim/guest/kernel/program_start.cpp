@@ -48,14 +48,15 @@ constexpr std::array<word, 20> auxiliary_types{
 // The real kernel has told the program about the real host, with as many entries as its version
 // knows. So the pointers to arguments and variables, which lie below the entries, move too. Returns
 // the new vector.
-std::string replace_auxiliary_vector(node_state& node, tracee& fresh, std::map<word, word> values) {
+std::string replace_auxiliary_vector(
+    node_state& node, tracee& fresh, const credentials& who, std::map<word, word> values) {
   constexpr word item = sizeof(word);
   values.insert(
-      {{AT_UID, guest_user},
-       {AT_EUID, guest_user},
-       {AT_GID, guest_user},
-       {AT_EGID, guest_user},
-       {AT_SECURE, 0},
+      {{AT_UID, who.user.real},
+       {AT_EUID, who.user.effective},
+       {AT_GID, who.group.real},
+       {AT_EGID, who.group.effective},
+       {AT_SECURE, who.user.real != who.user.effective || who.group.real != who.group.effective},
        {AT_HWCAP, basic_features},
        {AT_HWCAP2, 0},
        {AT_MINSIGSTKSZ, 2048}});
@@ -123,6 +124,18 @@ std::string find_on_path(thread& caller, const std::string& name) {
   throw call_error{ENOENT};
 }
 
+credentials after_start_of(const open_file& file, const thread& caller) {
+  credentials who = caller.owner->who;
+  const file_status program = file.status();
+  const mode_t bits = caller.node.setup.has_users_of_root ? program.mode : 0;
+  if ((bits & S_ISUID) != 0) who.user.effective = program.owner.user;
+  if ((bits & S_ISGID) != 0) who.group.effective = program.owner.group;
+  who.keeps_capabilities = false;
+  who.user.saved = who.user.effective;
+  who.group.saved = who.group.effective;
+  return who;
+}
+
 void forget_old_program(thread& caller) {
   process& owner = *caller.owner;
   end_threads(caller.node, owner, &caller);
@@ -172,12 +185,15 @@ void start_program(
   const auto memory = std::make_shared<address_space>();
   if (loader) memory->place_of_program = map_program(*fresh, *file, *loader);
   memory->place_of_program[AT_SYSINFO_EHDR] = shared_pages::vdso;
-  memory->auxiliary_vector = replace_auxiliary_vector(node, *fresh, memory->place_of_program);
+  memory->has_loader = !path_of_loader(*file).empty();
+  const credentials who = after_start_of(*file, caller);
+  memory->auxiliary_vector = replace_auxiliary_vector(node, *fresh, who, memory->place_of_program);
   memory->heap_begin = memory->heap_end = start_of_heap(*file);
   patch_code(*fresh);
   forget_old_program(caller);
   caller.real = std::move(fresh);
   caller.name = name;
+  caller.owner->who = who;
   caller.owner->memory = memory;
   caller.owner->program = file->path();
   caller.owner->arguments = std::move(arguments);

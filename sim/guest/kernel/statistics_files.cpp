@@ -147,7 +147,11 @@ void add_statistics(node_state& node, invented_files& all) {
 
 void add_statistics_of_process(
     const thread& first, const std::string& directory, invented_files& all) {
-  add_status_files(*first.owner, {first.name, state_of(first), threads_in(first)}, directory, all);
+  add_status_files(
+      *first.owner,
+      {first.name, state_of(first), threads_in(first), first.owner->who.user.effective},
+      directory,
+      all);
 }
 
 void add_statistics_of_init(const std::string& directory, invented_files& all) {

@@ -41,53 +41,55 @@ std::string flaw_of(const checker::value& assertion) {
   return needs_condition && !is_boolean("condition") ? "condition must be true or false" : "";
 }
 
+sdk_message unreadable_message(const std::string& line, const std::string& flaw) {
+  return {
+      .what = sdk_message::kind::unreadable,
+      .claim = "assertions can be read",
+      .failure = absl::StrCat(
+          "it has written an assertion that cannot be read (", flaw, "): ", start_of_line(line))};
+}
+
+sdk_message read_other_message(const std::string& line, const checker::value& message) {
+  using enum sdk_message::kind;
+  if (!field_of(message, "assert_type").is_nil())
+    return unreadable_message(
+        line, absl::StrCat("put its fields under the key ", key_of_assertions));
+  if (has_field(field_of(message, "antithesis_setup"), "status", "complete"))
+    return {setup_complete};
+  const bool is_for_sdk = !field_of(message, "antithesis_sdk").is_nil()
+                          || !field_of(message, "antithesis_guidance").is_nil();
+  return {is_for_sdk ? ignored : event};
+}
+
+}  // namespace
+
 std::string start_of_line(const std::string& line) {
   constexpr std::size_t shown_max = 300;
   return visible(line.substr(0, shown_max)) + (line.size() > shown_max ? "..." : "");
 }
 
-failed_assertion unreadable(const std::string& line, const std::string& flaw) {
-  return {
-      "assertions can be read",
-      absl::StrCat(
-          "it has written an assertion that cannot be read (", flaw, "): ", start_of_line(line))};
-}
-
-std::optional<failed_assertion> failure_or_hit(const std::string& line, context* node) {
+sdk_message read_sdk_message(const std::string& line) {
   const checker::value message = object_in(line);
-  if (message.is_nil()) return unreadable(line, "write each JSON object on one line");
-  if (message.find(checker::value::word(key_of_assertions)) == nullptr) {
-    if (field_of(message, "assert_type").is_nil()) return std::nullopt;
-    return unreadable(line, absl::StrCat("put its fields under the key ", key_of_assertions));
-  }
+  if (message.is_nil()) return unreadable_message(line, "write each JSON object on one line");
+  if (message.find(checker::value::word(key_of_assertions)) == nullptr)
+    return read_other_message(line, message);
   const checker::value assertion = field_of(message, key_of_assertions);
-  if (const std::string flaw = flaw_of(assertion); !flaw.empty()) return unreadable(line, flaw);
-  const bool is_hit = has_field(assertion, "hit", true);
-  const bool must_hit = has_field(assertion, "must_hit", true);
-  const bool holds = has_field(assertion, "condition", true);
-  const bool is_sometimes = has_field(assertion, "assert_type", "sometimes");
-  if (must_hit && node != nullptr) {
-    node->sometimes(
-        is_hit && (!is_sometimes || holds),
-        claim_of(assertion) + (is_sometimes ? "" : " is reached"));
-  }
-  const bool fails =
-      has_field(assertion, "assert_type", "reachability") ? !must_hit : !is_sometimes && !holds;
-  if (!is_hit || !fails) return std::nullopt;
-  return failed_assertion{
+  if (const std::string flaw = flaw_of(assertion); !flaw.empty())
+    return unreadable_message(line, flaw);
+  sdk_message read{
+      sdk_message::kind::assertion,
       claim_of(assertion),
-      "the assertion fails at " + checker::to_text(field_of(assertion, "location")) + " with "
-          + checker::brief(field_of(assertion, "details"))};
-}
-
-}  // namespace
-
-std::optional<failed_assertion> failure_in(const std::string& line) {
-  return failure_or_hit(line, nullptr);
-}
-
-std::optional<failed_assertion> judge_assertion(const std::string& line, context& node) {
-  return failure_or_hit(line, &node);
+      has_field(assertion, "must_hit", true),
+      has_field(assertion, "hit", true)};
+  const bool holds = has_field(assertion, "assert_type", "reachability")
+                         ? read.is_required
+                         : has_field(assertion, "condition", true);
+  read.has_passed = read.is_reached && holds;
+  if (read.is_reached && !holds && !has_field(assertion, "assert_type", "sometimes")) {
+    read.failure = "the assertion fails at " + checker::to_text(field_of(assertion, "location"))
+                   + " with " + checker::brief(field_of(assertion, "details"));
+  }
+  return read;
 }
 
 std::string warning_of_unfinished_assertion(const std::string& begun) {

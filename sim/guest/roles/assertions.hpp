@@ -2,23 +2,27 @@
 /// \file The assertions that programs write in the format of the Antithesis SDKs.
 #pragma once
 
-#include "actors/program/context.hpp"
-
-#include <optional>
+#include <cstdint>
 #include <string>
-#include <utility>
 
 namespace atomix::guest {
 
-/// The claim, and a sentence with the details.
-using failed_assertion = std::pair<std::string, std::string>;
+/// What one message of an SDK says.
+struct sdk_message {
+  enum class kind : std::uint8_t { assertion, setup_complete, event, ignored, unreadable };
 
-/// Returns an assertion that fails. A line that cannot be read may hide one, so it fails too.
-/// Other messages are ignored.
-[[nodiscard]] std::optional<failed_assertion> failure_in(const std::string& line);
-/// Like `failure_in`. It also passes an assertion that must be reached on as `sometimes`.
-[[nodiscard]] std::optional<failed_assertion> judge_assertion(
-    const std::string& line, context& node);
+  kind what = kind::ignored;
+  std::string claim = {};
+  bool is_required = false;  ///< some run must pass the assertion
+  bool is_reached = false;   ///< otherwise the message only declares it
+  bool has_passed = false;
+  /// Not empty if it fails. A message that cannot be read may hide an assertion, so it fails too.
+  std::string failure = {};
+};
+
+[[nodiscard]] sdk_message read_sdk_message(const std::string& line);
+/// Returns the start of a message, for the trace.
+[[nodiscard]] std::string start_of_line(const std::string& line);
 /// For a guest that has ended, and had only begun a message.
 [[nodiscard]] std::string warning_of_unfinished_assertion(const std::string& begun);
 

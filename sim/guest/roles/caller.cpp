@@ -181,6 +181,7 @@ absl::Status caller::on_ok(open_call& ended, const value& told) {
   if (!*result && ended.call.f == "release") add_possible(ended.call);
   absl::Status last =
       ended.is_last ? all_.calls->on_last_result(link_.node, *result) : absl::OkStatus();
+  lack_ = absl::IsUnavailable(last) ? std::string{last.message()} : "";
   if (absl::IsUnavailable(last)) return absl::OkStatus();
   if (*result) not_before_ = 0;
   if (*result && ended.is_last) note_progress();

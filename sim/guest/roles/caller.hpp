@@ -36,6 +36,8 @@ class caller {
   [[nodiscard]] std::string open_line() const { return open_ ? open_->line : ""; }
   /// When that call was sent. Requires: there is one.
   [[nodiscard]] sim::sim_time open_since() const { return open_.value().since; }
+  /// Why the answer to the last call was not final, as part of a sentence; empty if it was.
+  [[nodiscard]] const std::string& lack() const { return lack_; }
 
  private:
   struct shared_workload;
@@ -64,6 +66,7 @@ class caller {
   std::chrono::nanoseconds last_turn_{0};
   std::optional<open_call> open_;
   guest_counts counts_;
+  std::string lack_;
 };
 
 }  // namespace atomix::guest

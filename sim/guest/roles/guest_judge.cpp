@@ -264,7 +264,8 @@ void guest_judge::fail_for_exit(const guest_ending& ending) {
 void guest_judge::on_exit(int status) {
   const std::string words = words_of_status(status);
   const bool runs_once = of_.link.program.after_faults;
-  if (is_missing_command(status) && (of_.link.parts.world.now() < sim::second || runs_once)) {
+  const bool is_young = now() < endings_.first_start.value_or(0) + sim::second;
+  if (is_missing_command(status) && (is_young || runs_once)) {
     fail(
         sim::guest_start_check,
         words + ": its command was not found, or is no program. Guests see no path of the host "
@@ -273,7 +274,8 @@ void guest_judge::on_exit(int status) {
             + ", unless the key show names it.");
   }
   endings_.last_exit = now();
-  if (of_.node.stopping() || (runs_once && status == 0)) return;
+  if (of_.node.stopping() || (status == 0 && (runs_once || !of_.role.restart.after_success)))
+    return;
   if (status != 0) {
     const guest_ending& ending = endings_.last.emplace(ending_of(status, source::command, 0));
     endings_.is_failing_to_start = !of_.log.is_ready();
@@ -307,7 +309,7 @@ std::optional<guest_ending> guest_judge::on_failed_side_command(int status, sim:
 
 // A server may well wait like this for a signal. Only one that owes something has failed.
 void guest_judge::on_deadlock() {
-  if (!of_.log.is_ready() || (of_.calls && !of_.calls->open_line().empty())) {
+  if (!of_.log.has_printed_ready() || (of_.calls && !of_.calls->open_line().empty())) {
     const std::string all = stacks();
     return fail_for(
         "guests do not deadlock",

@@ -23,6 +23,7 @@ inline constexpr const char* answer_check = "guests answer their calls";
 inline constexpr const char* crash_check = "guests do not crash";
 inline constexpr const char* never_check = "output that must never come";
 inline constexpr const char* recovery_check = "guests recover";
+inline constexpr const char* survival_check = "acknowledged writes survive";
 inline constexpr const char* claim_of_checks = "the check passes";
 
 /// How a process has failed.
@@ -41,6 +42,7 @@ struct endings_of_node {
   /// A failed start that no fault explains. If the node never gets ready, that is the finding.
   std::optional<guest_ending> unexplained_start;
   std::optional<sim::sim_time> last_exit;  ///< also one without an error
+  std::optional<sim::sim_time> first_start;
 };
 /// By node. The guests of a run share one.
 using guest_endings = std::map<std::size_t, endings_of_node>;
@@ -76,7 +78,10 @@ class guest_judge {
   [[nodiscard]] bool is_closed() const { return is_closed_; }
   [[nodiscard]] std::string stacks() const;
 
-  void on_start() { readers_.clear(); }
+  void on_start() {
+    readers_.clear();
+    if (!endings_.first_start) endings_.first_start = now();
+  }
   void on_ready();
   /// For a line that the guest has sent to a file or a pipe, as its standard error.
   void look_for_crash(const std::string& line, source from = source::command);

@@ -22,14 +22,15 @@ void guest_log::on_line_of(const std::string& command, const std::string& line) 
 }
 
 output_tail guest_log::on_end_of(const std::string& command) {
-  return std::exchange(tails_of_commands_[command], {});
+  const auto ended = tails_of_commands_.extract(command);
+  return ended.empty() ? output_tail{} : ended.mapped();
 }
 
 void guest_log::on_line(const std::string& line) {
   const std::string shown = without_tabs(line);
   tail().add(shown);
   node_.log(shown);
-  is_ready_ = is_ready_ || role_.ready.is_in(line);
+  has_printed_ready_ = has_printed_ready_ || role_.ready.is_in(line);
   for (const role_settings::tag& tag : role_.tags) {
     const bool is_set = tag.on.is_in(line) || (tags_.contains(tag.name) && !tag.off.is_in(line));
     if (is_set ? tags_.insert(tag.name).second : tags_.erase(tag.name) != 0)

@@ -19,7 +19,11 @@ class guest_log {
   guest_log(context& node, const role_settings& role, const sim::guest_link& link)
       : node_(node), role_(role), link_(link) {}
 
-  void on_start() { is_ready_ = role_.options.ready.empty(); }
+  void on_start() {
+    has_printed_ready_ = role_.options.ready.empty();
+    is_healthy_ = role_.options.health.command.empty();
+  }
+  void on_healthy() { is_healthy_ = true; }
   void on_line(const std::string& line);
   /// For a line of a command that runs beside the guest. It sets no tag, and makes nothing ready.
   void on_line_of(const std::string& command, const std::string& line);
@@ -28,7 +32,9 @@ class guest_log {
   /// The guest has ended, and loses its tags.
   void on_end();
 
-  [[nodiscard]] bool is_ready() const { return is_ready_; }
+  [[nodiscard]] bool has_printed_ready() const { return has_printed_ready_; }
+  [[nodiscard]] bool is_healthy() const { return is_healthy_; }
+  [[nodiscard]] bool is_ready() const { return has_printed_ready_ && is_healthy_; }
   /// The lines of all lives of the node.
   [[nodiscard]] output_tail& tail() { return tails_[link_.node]; }
   /// Returns the last few lines of the other nodes that take no calls. It begins with a line break.
@@ -45,7 +51,8 @@ class guest_log {
   tails_of_nodes& tails_ = link_.stage.shared<tails_of_nodes>();
   std::map<std::string, output_tail> tails_of_commands_;
   std::set<std::string> tags_;
-  bool is_ready_ = false;
+  bool has_printed_ready_ = false;
+  bool is_healthy_ = false;
 };
 
 }  // namespace atomix::guest

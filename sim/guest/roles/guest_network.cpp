@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/roles/guest_network.hpp"
 
+#include "sim/guest/roles/node_setup.hpp"
 #include "sim/world/nodes/name_outages.hpp"
 #include "sim/world/recording/recorder.hpp"
 #include "sim/world/recording/user_messages.hpp"
@@ -42,6 +43,27 @@ std::string words_of(const packet& p) {
   return p.is_last ? "close " + ports : p.bytes.empty() ? "" : ports;
 }
 
+std::vector<sim::host_id> hosts_in_order(
+    const std::vector<sim::user_node>& nodes, const sim::links& links) {
+  std::vector<sim::host_id> all;
+  all.reserve(nodes.size());
+  for (const sim::user_node& each : nodes)
+    all.push_back(links.find(each.name));
+  for (sim::host_id other = 0; other < all.front(); ++other)
+    all.push_back(other);
+  return all;
+}
+
+address_book book_of(
+    const std::vector<sim::user_node>& nodes,
+    const std::vector<sim::host_id>& hosts,
+    const sim::links& links) {
+  std::vector<named_host> all = names_of(nodes);
+  for (std::size_t i = nodes.size(); i < hosts.size(); ++i)
+    all.push_back({links.name_of(hosts[i])});
+  return address_book{std::move(all)};
+}
+
 }  // namespace
 
 guest_network& guest_network::of(const sim::guest_link& link) {
@@ -50,18 +72,17 @@ guest_network& guest_network::of(const sim::guest_link& link) {
 }
 
 guest_network::guest::guest(guest_network& all, std::size_t node)
-    : stack(node, all.names_.size(), std::bind_front(&guest_network::send, &all, node)),
-      names(stack, all.names_, std::bind_front(&guest_network::fate_of_lookup, &all, node)) {}
+    : stack(node, all.book_, std::bind_front(&guest_network::send, &all, node)),
+      names(stack, std::bind_front(&guest_network::fate_of_lookup, &all, node)) {}
 
 guest_network::guest_network(const sim::process_parts& parts, sim::guest_stage& stage)
-    : world_(parts.world), network_(parts.network), links_(network_.paths()), stage_(stage) {
+    : world_(parts.world),
+      network_(parts.network),
+      links_(network_.paths()),
+      stage_(stage),
+      hosts_(hosts_in_order(stage.nodes(), links_)),
+      book_(book_of(stage.nodes(), hosts_, links_)) {
   const std::vector<sim::user_node>& nodes = stage.nodes();
-  for (const sim::user_node& each : nodes)
-    hosts_.push_back(links_.find(each.name));
-  for (sim::host_id other = 0; other < hosts_.front(); ++other)
-    hosts_.push_back(other);
-  for (const sim::host_id each : hosts_)
-    names_.push_back(links_.name_of(each));
   for (std::size_t i = 0; i < nodes.size(); ++i)
     if (nodes[i].has_command) guests_.try_emplace(i, *this, i);
   network_.open_half_also(std::bind_front(&guest_network::open_half, this));
@@ -84,8 +105,8 @@ lookup_fate guest_network::fate_of_lookup(std::size_t node) {
 
 // One packet of eight is cut in two, so that readers get parts of writes.
 void guest_network::send(std::size_t node, const packet& leaving) {
-  const std::optional<std::size_t> to = leaving.to.ip.host();
-  if (!to || leaving.from.ip.host() != node) return;
+  const std::optional<std::size_t> to = book_.host_of(leaving.to.ip);
+  if (!to || book_.host_of(leaving.from.ip) != node) return;
   if (!guests_.contains(*to)) {
     if (const packet_sink& gateway = guests_.at(node).gateway) gateway(leaving);
     return;
@@ -134,7 +155,8 @@ void guest_network::carry(const packet& leaving, prng& rng) {
   if (is_harmed(quality.reordered_ppm)) delay <<= rng.between(1, 6);
   sim::sim_time at = now + delay;
   if (leaving.kind != packet_kind::datagram && !links_.is_worsened(from, to)) {
-    sim::sim_time& last = guests_.at(*leaving.from.ip.host()).last_arrival[*leaving.to.ip.host()];
+    sim::sim_time& last =
+        guests_.at(position_of(leaving.from)).last_arrival[position_of(leaving.to)];
     at = last = std::max(last, at);
   }
   post(leaving, at, message_fate::arrived);
@@ -163,7 +185,8 @@ void guest_network::arrive(const packet& arrived, std::uint64_t arrow, message_f
           links_.name_of(from), " -> ", links_.name_of(to), " ", words_of(arrived), bytes);
     });
   }
-  if (!stack_of(*arrived.to.ip.host()).receive(arrived) && half_open_.contains(arrived.connection))
+  if (!stack_of(position_of(arrived.to)).receive(arrived)
+      && half_open_.contains(arrived.connection))
     network_.count_half_open_met();
 }
 

@@ -27,8 +27,7 @@ class guest_network {
   guest_network& operator=(const guest_network&) = delete;
   ~guest_network() { network_.open_half_also(nullptr); }
 
-  [[nodiscard]] const std::vector<std::string>& names() const { return names_; }
-  [[nodiscard]] bool has_only_guests() const { return guests_.size() == names_.size(); }
+  [[nodiscard]] bool has_only_guests() const { return guests_.size() == hosts_.size(); }
   /// Requires, for both: the node runs a guest.
   [[nodiscard]] ip_stack& stack_of(std::size_t node) { return guests_.at(node).stack; }
   /// `sink` gets the node's packets to hosts without a guest. It may be empty.
@@ -46,7 +45,11 @@ class guest_network {
     std::map<std::size_t, sim::sim_time> last_arrival;  // by receiver
   };
 
-  [[nodiscard]] sim::host_id host_of(const ip_port& end) const { return hosts_[*end.ip.host()]; }
+  /// Requires, for both: a host has that address.
+  [[nodiscard]] std::size_t position_of(const ip_port& end) const {
+    return book_.host_of(end.ip).value_or(0);
+  }
+  [[nodiscard]] sim::host_id host_of(const ip_port& end) const { return hosts_[position_of(end)]; }
   void send(std::size_t node, const packet& leaving);
   void carry(const packet& leaving, prng& rng);
   void post(const packet& leaving, sim::sim_time at, sim::message_fate fate);
@@ -61,8 +64,8 @@ class guest_network {
   sim::network& network_;
   sim::links& links_;
   sim::guest_stage& stage_;
-  std::vector<std::string> names_;
   std::vector<sim::host_id> hosts_;
+  address_book book_;
   std::map<std::size_t, guest> guests_;
   std::set<std::uint64_t> half_open_;  // connections
 };

@@ -6,14 +6,15 @@
 #include "sim/guest/roles/guest_judge.hpp"
 #include "sim/guest/roles/guest_log.hpp"
 #include "sim/guest/roles/guests.hpp"
+#include "sim/guest/roles/life_setup.hpp"
 #include "sim/guest/roles/limit_clock.hpp"
 #include "sim/guest/roles/node_setup.hpp"
 #include "sim/guest/roles/program_gateway.hpp"
 #include "sim/guest/roles/progress_watch.hpp"
 #include "sim/guest/roles/side_commands.hpp"
+#include "sim/guest/roles/test_runner.hpp"
 #include "sim/guest/scheduler/kernel.hpp"
 #include "sim/guest/workloads/campaign_gaps.hpp"
-#include "sim/world/engine/random_delay.hpp"
 #include "sim/world/nodes/process_environment.hpp"
 
 #include <absl/strings/str_cat.h>
@@ -37,12 +38,6 @@ constexpr moment longest_sleep = 100 * millisecond;  // so soon it notices what 
 
 struct written_cores {
   std::set<std::size_t> nodes;
-};
-
-/// What the kernel of a node keeps from one command to the next.
-struct used_ids {
-  std::weak_ptr<sim::disk> scratch;  // a power cut ends it, and so the count
-  pid_t last = init_process;
 };
 
 class guest_node {
@@ -74,7 +69,8 @@ class guest_node {
     moment next = never;
     next_turn_at_ = 0;
     try {
-      if (kernel_ == nullptr && now() >= starts_at_ && !node_.stopping()) start();
+      if (kernel_ == nullptr && now() >= starts_at_ && !node_.stopping() && order_.may_start())
+        start();
       if (kernel_ != nullptr) next = advance();
     } catch (const spinning_guest& where) {
       if (judge_.on_spin(where.what())) finish(absl::OkStatus());
@@ -86,6 +82,7 @@ class guest_node {
     if (link_.parts.world.halted()) return;
     progress_.check();
     beside_.check_progress();
+    tests_.check_progress();
     if (gateway_) gateway_->follow_guest();
     plan_turn(std::min(next, now() + longest_sleep));
   }
@@ -108,33 +105,10 @@ class guest_node {
   }
 
   void start() {
-    const std::vector<sim::user_node>& nodes = link_.stage.nodes();
     sim::disk& disk = link_.disk.media();
     if (!disk.facts_of(data_directory))
-      judge_preparation(install_data(role_, nodes, link_.node, disk));
-    kernel_setup setup = setup_of(role_, nodes, link_.node);
-    setup.rules = rules_;
-    if (link_.stage.is_upgraded(link_.node)) {
-      setup.command = role_.options.upgrade;
-      log_.tail().add("(it starts with the command of its upgrade)");
-    }
-    setup.hosts = network_.names();
-    setup.network = &stack_;
-    setup.disk = &disk;
-    setup.disk_calls = &node_.files();
-    setup.scratch = link_.disk.scratch();
-    copy_temporary_files(role_, *setup.scratch);
-    if (ids_.scratch.expired()) ids_ = {setup.scratch};
-    setup.last_id = ids_.last;
-    setup.draw_sync_time = std::bind_front(&guest_node::draw_sync_time, this);
-    setup.before_sync = std::bind_front(&sim::node_disk::excuse_next_sync, &link_.disk);
-    setup.rng = node_.random().fork();
-    setup.monotonic = [this] {
-      return now();
-    };
-    setup.day_ahead = [this, shift = shift_of_date(role_)] {
-      return static_cast<moment>(clocks_.time_of_day_ns()) - now() + shift;
-    };
+      judge_preparation(install_data(role_, link_.stage.nodes(), link_.node, disk));
+    kernel_setup setup = life_.for_next_start();
     setup.on_line = std::bind_front(&guest_node::on_line, this);
     setup.on_crash = std::bind_front(&guest_judge::on_crash, &judge_);
     setup.on_exit = [this](int code) {
@@ -145,6 +119,7 @@ class guest_node {
       setup.show_call = std::bind_front(&guest_node::show, this);
     log_.on_start();
     judge_.on_start();
+    health_.on_start();
     last_run_at_ = link_.parts.world.now();
     young_.emplace(link_);
     if (places() != nullptr) places()->on_start(log_.is_ready());
@@ -160,25 +135,20 @@ class guest_node {
       on_line(output::assertions, line);
   }
 
-  // Syncs are fast until the guest is ready, because some programs make hundreds at their start.
-  moment draw_sync_time() {
-    const auto mean = static_cast<sim::sim_duration>(log_.is_ready() ? rules_.mean_sync_time : 0);
-    return static_cast<moment>(
-        link_.disk.draw_sync_time() + sim::draw_exponential(node_.random(), mean));
-  }
-
   // Returns the moment of the next turn.
   moment advance() {
     if (node_.stopping() && !stop_) {
       stop_.emplace(link_);
-      kernel_->signal_all(SIGTERM);
+      kernel_->ask_to_stop(role_.stop_signal);
     }
     kernel_->follow(places());
     beside_.start_due();
-    const moment next = kernel_->run();
+    health_.advance();
+    moment next = kernel_->run();
     note_taken_time();
     if (young_ && young_->has_passed(std::chrono::milliseconds{250})) young_.reset();
     beside_.collect();
+    if (tests_.advance()) next = kernel_->now();
     link_.parts.world.mix(sim::trace_kind::log, link_.process, kernel_->fingerprint());
     if (const std::optional<std::uint16_t> port = stack_.take_held_port())
       judge_.on_held_port(*port);
@@ -203,7 +173,8 @@ class guest_node {
   bool watch_stop(const limit_clock& since) {
     link_.stage.note_wait(link_.parts.world.now());
     if (!since.has_passed(role_.options.stop_timeout)) return true;
-    const std::string late = "has not ended " + words_of(stop_limit, role_) + " after SIGTERM";
+    const std::string late = "has not ended " + words_of(stop_limit, role_) + " after "
+                             + name_of_signal(role_.stop_signal);
     node_.log(late);
     link_.parts.system.on_warning(absl::StrCat(node_.name(), " ", late, ", and is killed"));
     kernel_->signal_all(SIGKILL);
@@ -228,16 +199,11 @@ class guest_node {
   void on_line(output stream, const std::string& line) {
     if (stream != output::assertions) exceptions_.on_line(line);
     if (stream == output::redirected_errors) return judge_.look_for_crash(line);
-    if (stream == output::assertions) {
-      if (const auto failed = judge_assertion(line, node_))
-        judge_.fail(failed->first, failed->second);
-      return;
-    }
+    if (stream == output::assertions) return assertions_.on_message(line);
     if (caller_ && stream == output::standard && line.starts_with('{')) {
       const absl::Status fits = caller_->on_answer(line);
-      const char* const survival = role_.options.calls == "rw-register"
-                                       ? "acknowledged writes survive"
-                                       : "acknowledged appends survive";
+      const char* const survival =
+          role_.options.calls == "rw-register" ? survival_check : "acknowledged appends survive";
       if (!fits.ok())
         judge_.fail(absl::IsDataLoss(fits) ? survival : answer_check, std::string{fits.message()});
       return;
@@ -264,6 +230,11 @@ class guest_node {
     const bool is_excused = judge_.take_excuse() || status == 0;
     if (node_.stopping() || (status == 0 && link_.program.after_faults)) {
       finish(absl::OkStatus());
+    } else if (const auto fate = order_.on_exit(status); fate != start_rules::fate::restarts) {
+      if (fate == start_rules::fate::stays_down) progress_.on_last_exit(status);
+      link_.stage.reach(link_.node, sim::guest_phase::settled);
+      end_guest();
+      starts_at_ = never;
     } else if (!is_excused && progress_.on_failure(status)) {
       finish(absl::UnavailableError(words_of_status(status)));
     } else {
@@ -305,13 +276,16 @@ class guest_node {
     if (caller_ && kernel_ != nullptr) caller_->on_end();
     log_.on_end();
     beside_.on_end_of_guest();
+    health_.on_end_of_guest();
+    tests_.on_end_of_guest();
     drop_kernel();
   }
 
   // Whether it has done nothing that a fault could disturb. Nodes in C++ may do more.
   [[nodiscard]] bool is_start_empty() const {
-    return young_ && kernel_->last_id() == ids_.last + 1 && !kernel_->ends().has_used_network()
-           && !link_.program.after_faults && network_.has_only_guests()
+    return young_ && kernel_->last_id() == life_.last_id() + 1
+           && !kernel_->ends().has_used_network() && !link_.program.after_faults
+           && network_.has_only_guests()
            && link_.disk.media().list(data_directory).value_or(std::vector<std::string>{}).empty();
   }
 
@@ -325,7 +299,8 @@ class guest_node {
          {"clock reads", counts.clock_reads + counts.stops_for_clock},
          {"stops for the clock", counts.stops_for_clock}},
         kernel_->missing_calls(),
-        kernel_->host_files()};
+        kernel_->host_files(),
+        assertions_.take_counts()};
     totals.counts.merge(beside_.take_counts());
     if (caller_) totals.counts.merge(caller_->take_counts());
     if (is_start_empty()) totals.counts[empty_starts] = 1;
@@ -333,7 +308,7 @@ class guest_node {
     link_.parts.system.on_end_of_guest(totals);
     if (const std::string begun = kernel_->unfinished_assertion(); !begun.empty())
       link_.parts.system.on_warning(warning_of_unfinished_assertion(begun));
-    ids_.last = kernel_->last_id();
+    life_.note_last_id(kernel_->last_id());
     kernel_.reset();
   }
 
@@ -348,8 +323,6 @@ class guest_node {
   sim::process_environment& clocks_ =
       dynamic_cast<sim::process_environment&>(*sim::running_environment());
   const sim::guest_link link_ = clocks_.link().value();
-  const kernel_rules rules_ = kernel_rules::drawn(link_.parts.world.rng_for("kernel of guests"));
-  used_ids& ids_ = link_.stage.shared<std::map<std::size_t, used_ids>>()[link_.node];
   guest_log log_{node_, role_, link_};
   guest_network& network_ = guest_network::of(link_);
   ip_stack& stack_ = network_.stack_of(link_.node);
@@ -357,17 +330,23 @@ class guest_node {
   promise<void> ended_;
   std::optional<caller> caller_;
   std::unique_ptr<kernel> kernel_;
-  guest_judge judge_{{node_, role_, link_, log_, kernel_, caller_}};
-  progress_watch progress_{{node_, role_, link_, log_, kernel_, caller_}, judge_};
-  side_commands beside_{{node_, role_, link_, log_, kernel_, caller_}, judge_};
-  exception_watch exceptions_{{node_, role_, link_, log_, kernel_, caller_}, judge_};
+  const guest_judge::subject parts_{node_, role_, link_, log_, kernel_, caller_};
+  life_setup life_{parts_, clocks_};
+  guest_judge judge_{parts_};
+  start_rules order_{parts_};
+  health_watch health_{parts_, judge_};
+  progress_watch progress_{parts_, judge_, health_, order_};
+  side_commands beside_{parts_, judge_};
+  assertion_book assertions_{parts_, judge_};
+  test_runner tests_{parts_, judge_, assertions_};
+  exception_watch exceptions_{parts_, judge_};
   callback_handle next_turn_;
   moment next_turn_at_ = 0;  // 0 during a turn
   moment starts_at_ = 0;     // after the guest has ended without an error
   sim::sim_time last_run_at_ = 0;
   std::optional<limit_clock> young_;    // since the start, while that was a moment ago
   std::optional<limit_clock> call_;     // since the last call was sent
-  std::optional<limit_clock> stop_;     // since SIGTERM
+  std::optional<limit_clock> stop_;     // since the signal to stop
   std::optional<absl::Status> result_;  // the turn that sets it is the last
 };
 

@@ -2,10 +2,12 @@
 #include "sim/guest/roles/node_setup.hpp"
 
 #include "sim/guest/base/directory_alias.hpp"
-#include "sim/guest/base/root_path.hpp"
+#include "sim/guest/files/disk_trees.hpp"
 #include "sim/guest/ip/name_server.hpp"
 #include "sim/guest/kernel/assertion_files.hpp"
+#include "sim/guest/kernel/sdk_programs.hpp"
 #include "sim/guest/roles/assertions.hpp"
+#include "sim/guest/roles/first_files.hpp"
 #include "sim/guest/roles/guest_judge.hpp"
 #include "sim/guest/roles/guests.hpp"
 #include "sim/guest/roles/output_tail.hpp"
@@ -19,104 +21,22 @@
 #include <sys/wait.h>
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <cstdint>
 #include <cstring>
-#include <filesystem>
-#include <fstream>
 #include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <set>
 #include <stdexcept>
-#include <system_error>
 
 namespace atomix::guest {
 
 namespace {
 
 constexpr moment first_day = moment{sim::first_time_of_day_ms} * millisecond;
-
-void store_file(
-    sim::disk& to,
-    const std::string& path,
-    sim::file_attributes attributes,
-    const std::optional<std::string>& content) {
-  attributes.number = 0;
-  to.set_next_attributes(std::move(attributes));
-  if (!content) return to.make_directory(path).IgnoreError();
-  const auto file = to.open(path, raft::open_mode::create);
-  if (file.ok() && (*file)->write(0, *content).ok()) (*file)->sync().IgnoreError();
-}
-
-// NOLINTNEXTLINE(misc-no-recursion): the length of a path bounds it
-void copy_tree(sim::disk& from, sim::disk& to, const std::string& path) {
-  const sim::file_facts facts = from.facts_of(path).value();
-  if (!facts.is_directory) {
-    return store_file(
-        to,
-        path,
-        *facts.attributes,
-        from.open(path, raft::open_mode::existing).value()->read(0, facts.size).value());
-  }
-  store_file(to, path, *facts.attributes, std::nullopt);
-  for (const std::string& name : from.list(path).value_or(std::vector<std::string>{}))
-    copy_tree(from, to, child_of(path, name));
-  to.sync_directory(path).IgnoreError();
-}
-
-// These two throw `filesystem_error`.
-std::string content_of(const std::filesystem::directory_entry& entry) {
-  constexpr std::uintmax_t bytes_max = std::uintmax_t{8} << 30U;  // a sparse file may be far larger
-  if (entry.file_size() > bytes_max) {
-    throw std::filesystem::filesystem_error{
-        "a simulated disk takes no file of more than 8 GiB",
-        entry,
-        std::make_error_code(std::errc::file_too_large)};
-  }
-  std::string bytes(entry.file_size(), '\0');
-  std::ifstream file{entry.path(), std::ios::binary};
-  if (file.read(bytes.data(), std::ssize(bytes))) return bytes;
-  throw std::filesystem::filesystem_error{"cannot read", entry, {errno, std::generic_category()}};
-}
-
-// A root may have sockets and devices, which are left out.
-void load_entry(
-    const std::filesystem::directory_entry& from, sim::disk& to, const std::string& path) {
-  const auto rights = static_cast<std::uint32_t>(from.symlink_status().permissions());
-  sim::file_attributes attributes{0, (rights & ACCESSPERMS) | S_IRUSR | S_IWUSR};
-  std::optional<std::string> content;
-  if (from.is_symlink()) {
-    attributes.target = std::filesystem::read_symlink(from);
-    content.emplace();
-  } else if (from.is_other()) {
-    return;
-  } else if (!from.is_directory()) {
-    content = content_of(from);
-  }
-  store_file(to, path, attributes, content);
-}
-
-// The order of the host's directories must not decide the numbers of the files.
-void load_tree(const std::filesystem::path& directory, sim::disk& to, const std::string& path) {
-  const std::set<std::filesystem::directory_entry> sorted(
-      std::filesystem::recursive_directory_iterator{directory}, {});
-  for (const std::filesystem::directory_entry& each : sorted)
-    load_entry(each, to, child_of(path, each.path().lexically_relative(directory).string()));
-}
-
-// As in a container, a writable directory begins with the files that the root has there.
-void make_writable_directory(const std::string& root, const std::string& path, sim::disk& on) {
-  for (std::size_t end = 0; (end = path.find('/', end + 1)) != std::string::npos;)
-    on.make_directory(path.substr(0, end)).IgnoreError();
-  if (root.empty() || resolve_in_root(root, path) != path
-      || !std::filesystem::is_directory(root + path))
-    return on.make_directory(path).IgnoreError();
-  load_entry(std::filesystem::directory_entry{root + path}, on, path);
-  load_tree(root + path, on, path);
-}
 
 struct prepared_data {
   sim::disk disk{prng{0}};
@@ -131,7 +51,8 @@ class preparation_output {
   void on_line(output stream, const std::string& line) {
     if (stream == output::assertions) {
       into_.assertions.insert(line);
-      if (const auto failed = failure_in(line)) fail(failed->first, failed->second, {});
+      const sdk_message said = read_sdk_message(line);
+      if (!said.failure.empty()) fail(said.claim, said.failure, {});
       return;
     }
     if (stream != output::redirected_errors) tail_.add(line);
@@ -168,13 +89,12 @@ std::string run_preparation(const role_settings& role, kernel_setup setup, prepa
   constexpr moment timeout = 600 * second;
   moment now = 0;
   preparation_output printed{role, into.told};
-  const auto own = std::ranges::find(setup.hosts, setup.host_name) - setup.hosts.begin();
-  ip_stack network{to_size(own), setup.hosts.size(), [](const packet&) {}};
-  name_server names{network, setup.hosts};
-  setup.network = &network;
+  name_server names{*setup.network};
+  shared_disk shared;
+  setup.shared = &shared;
   setup.disk_calls = setup.disk = &disk;
   setup.scratch = std::make_shared<sim::disk>(prng{0});
-  copy_temporary_files(role, *setup.scratch);
+  load_temporary_and_shared_files(setup);
   setup.rng = prng{number_of_path(setup.host_name)};
   setup.monotonic = [&now] {
     return now;
@@ -203,9 +123,7 @@ absl::StatusOr<std::unique_ptr<prepared_data>> make_data(
   const std::string subject = "the data of " + setup.host_name + " cannot be prepared: ";
   auto made = std::make_unique<prepared_data>();
   try {
-    for (const std::string& volume : setup.volumes)
-      make_writable_directory(role.options.root, volume, made->disk);
-    if (!role.options.data.empty()) load_tree(role.options.data, made->disk, data_directory);
+    load_first_files(role, setup, made->disk);
     setup.command = role.options.prepare;
     const std::string wrong =
         setup.command.empty() ? "" : run_preparation(role, std::move(setup), *made);
@@ -219,46 +137,114 @@ absl::StatusOr<std::unique_ptr<prepared_data>> make_data(
   return made;
 }
 
+// A container gets no variable whose name its programs may use for something else.
+std::vector<std::string> variables_of(
+    const role_settings& role,
+    const std::vector<sim::user_node>& nodes,
+    std::size_t node,
+    const kernel_setup& setup) {
+  std::map<std::string, std::string> variables{
+      {"PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"},
+      {"HOME", role.home},
+      {"ANTITHESIS_SDK_LOCAL_OUTPUT", path_of_assertions},
+      {"ANTITHESIS_OUTPUT_DIR", directory_of_assertions},
+      {"HOSTNAME", setup.host_name}};
+  if (std::ranges::any_of(nodes, [](const auto& each) { return !each.test_commands.empty(); }))
+    variables["ANTITHESIS_STOP_FAULTS"] = path_of_stop_faults;
+  if (!role.options.container) {
+    const host_addresses own = address_book{names_of(nodes)}.addresses_of(node);
+    const auto first = std::ranges::find(nodes, nodes[node].role, &sim::user_node::role);
+    variables.insert(
+        {{"PWD", setup.working_directory},
+         {"LANG", "C.UTF-8"},
+         {"TZ", "UTC"},
+         {"TERM", "dumb"},
+         {"NODE", nodes[node].name},
+         {"INDEX", absl::StrCat(node + 1 - to_size(first - nodes.begin()))},
+         {"ADDRESS", own.v4.text()},
+         {"ADDRESS6", own.v6.text()}});
+    for (const sim::user_node& each : nodes) {
+      std::string& hosts =
+          variables["HOSTS_" + absl::StrReplaceAll(each.role, {{"-", "_"}, {".", "_"}})];
+      absl::StrAppend(&hosts, hosts.empty() ? "" : " ", each.name);
+    }
+    if (role.options.user.empty()) variables["USER"] = "guest";
+    if (!role.options.root.empty()) variables["FOLDER"] = alias_of_directory;
+  }
+  for (const auto& [name, text] : role.options.environment)
+    variables[name] = text;
+  std::vector<std::string> all;
+  all.reserve(variables.size());
+  for (const auto& [name, text] : variables)
+    all.push_back(absl::StrCat(name, "=", text));
+  return all;
+}
+
+// Without a user of its own, a role owns all files of its root.
+void add_files_to(kernel_setup& setup, const role_settings& role) {
+  const testing::command_options& options = role.options;
+  host_view& view = setup.view;
+  view = {options.folder, role.debug.outputs, options.show, options.root};
+  view.owner_of_binds = role.user.owner();
+  if (!options.root.empty() && options.user.empty()) view.owner_of_root = role.user.owner();
+  if (!options.root.empty() && !options.user.empty())
+    view.rights = role.rights != nullptr ? role.rights : std::make_shared<const rights_table>();
+  setup.is_root_writable = !options.root.empty() && !options.read_only;
+  setup.volumes.append_range(options.volumes);
+  for (const auto& [path, mount] : options.mounts) {
+    setup.mounts[path] = {!mount.bind.empty(), mount.shared, mount.tmpfs, !mount.read_only};
+    if (!mount.bind.empty()) view.binds[path] = mount.bind;
+  }
+}
+
+// Equal for nodes whose first data is the same.
+std::string key_of_data(const role_settings& role, const kernel_setup& setup) {
+  const testing::command_options& options = role.options;
+  std::vector<std::string> parts{
+      options.prepare,
+      options.never,
+      options.data,
+      options.folder,
+      options.root,
+      options.user,
+      setup.working_directory,
+      absl::StrCat(shift_of_date(role), " ", options.read_only, " ", setup.network->host())};
+  parts.append_range(setup.volumes);
+  parts.append_range(setup.environment);
+  for (const auto& [path, mount] : options.mounts)
+    parts.append_range(std::array{path, mount.bind, mount.shared});
+  return absl::StrJoin(parts, "\n");
+}
+
 }  // namespace
+
+std::vector<named_host> names_of(const std::vector<sim::user_node>& nodes) {
+  std::vector<named_host> all;
+  all.reserve(nodes.size());
+  for (const sim::user_node& each : nodes)
+    all.push_back({each.name, each.aliases, each.addresses});
+  return all;
+}
 
 kernel_setup setup_of(
     const role_settings& role, const std::vector<sim::user_node>& nodes, std::size_t node) {
+  constexpr rlim_t open_files_of_containers = 65'536;
   const testing::command_options& options = role.options;
   kernel_setup setup;
-  setup.host_name = nodes[node].name;
+  setup.host_name = options.hostname.empty() ? nodes[node].name : options.hostname;
   setup.working_directory =
       role.working_directory.empty() ? alias_of_directory : role.working_directory;
-  std::map<std::string, std::string> variables{
-      {"PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"},
-      {"HOME", "/tmp"},
-      {"PWD", setup.working_directory},
-      {"USER", "guest"},
-      {"LANG", "C.UTF-8"},
-      {"TZ", "UTC"},
-      {"TERM", "dumb"},
-      {"ANTITHESIS_SDK_LOCAL_OUTPUT", path_of_assertions},
-      {"ANTITHESIS_OUTPUT_DIR", directory_of_assertions},
-      {"HOSTNAME", setup.host_name},
-      {"NODE", setup.host_name},
-      {"INDEX", setup.host_name.substr(nodes[node].role.size())},
-      {"ADDRESS", ip_address::of_host(node, false).text()},
-      {"ADDRESS6", ip_address::of_host(node, true).text()}};
-  for (std::size_t i = 0; i < nodes.size(); ++i) {
-    std::string& hosts = variables["HOSTS_" + absl::StrReplaceAll(nodes[i].role, {{"-", "_"}})];
-    absl::StrAppend(&hosts, hosts.empty() ? "" : " ", nodes[i].name);
-    setup.hosts.push_back(nodes[i].name);
-  }
-  if (!options.root.empty()) variables["FOLDER"] = alias_of_directory;
-  for (const auto& [name, text] : options.environment)
-    variables[name] = text;
-  for (const auto& [name, text] : variables)
-    setup.environment.push_back(absl::StrCat(name, "=", text));
+  setup.environment = variables_of(role, nodes, node, setup);
   setup.command = role.command;
   setup.has_shell = role.has_shell;
-  setup.view = {options.folder, role.debug.outputs, options.show, options.root};
-  setup.volumes.insert(setup.volumes.end(), options.volumes.begin(), options.volumes.end());
-  setup.has_input = !options.calls.empty();
+  add_files_to(setup, role);
+  setup.has_input = !options.calls.empty() || options.open_input;
   setup.cpu_limit = options.cpu_limit;
+  setup.user = role.user;
+  setup.has_users_of_root = role.has_users_of_root;
+  setup.is_container = options.container;
+  if (options.container) setup.open_files = open_files_of_containers;
+  if (options.open_files != 0) setup.open_files = options.open_files;
   return setup;
 }
 
@@ -276,17 +262,10 @@ absl::StatusOr<preparation> install_data(
   static std::mutex guard;
   static std::map<std::string, std::unique_ptr<prepared_data>> prepared;
   kernel_setup setup = setup_of(role, nodes, node);
-  const testing::command_options& options = role.options;
-  const std::string key = absl::StrJoin(
-      {options.prepare,
-       options.never,
-       options.data,
-       options.folder,
-       options.root,
-       absl::StrJoin(setup.volumes, ":"),
-       absl::StrCat(shift_of_date(role)),
-       absl::StrJoin(setup.environment, "\n")},
-      "\n");
+  const address_book hosts{names_of(nodes)};
+  ip_stack alone{node, hosts, [](const packet&) {}};
+  setup.network = &alone;
+  const std::string key = key_of_data(role, setup);
   const std::lock_guard lock{guard};
   if (!prepared.contains(key)) {
     auto made = make_data(role, std::move(setup));
@@ -294,21 +273,18 @@ absl::StatusOr<preparation> install_data(
     prepared[key] = *std::move(made);
   }
   prepared_data& data = *prepared[key];
+  if (!role.options.root.empty()) {
+    disk.remove_directory(sim::node_directory).IgnoreError();
+    sim::file_attributes& top = *disk.facts_of("/").value().attributes;
+    const std::uint64_t number = top.number;
+    top = *data.disk.facts_of("/").value().attributes;
+    top.number = number;
+  }
   for (const std::string& name : data.disk.list("/").value_or(std::vector<std::string>{}))
     copy_tree(data.disk, disk, "/" + name);
   disk.sync_directory("/").IgnoreError();
   disk.complete_syncs();
   return data.told;
-}
-
-void copy_temporary_files(const role_settings& role, sim::disk& scratch) {
-  if (role.options.root.empty() || scratch.facts_of("/run")) return;
-  try {
-    for (const char* path : {"/run", "/tmp", "/var/tmp"})
-      make_writable_directory(role.options.root, path, scratch);
-  } catch (const std::filesystem::filesystem_error& wrong) {
-    throw tracing_error{wrong.what()};
-  }
 }
 
 absl::Status prepare_data(
@@ -324,11 +300,14 @@ bool is_missing_command(int status) {
          && (WEXITSTATUS(status) == cannot_execute || WEXITSTATUS(status) == not_found);
 }
 
+std::string name_of_signal(int signal) {
+  const char* const name = ::sigabbrev_np(signal);
+  return name == nullptr ? absl::StrCat("signal ", signal) : absl::StrCat("SIG", name);
+}
+
 std::string words_of_status(int status) {
-  if (WIFEXITED(status)) return absl::StrCat("exits with code ", WEXITSTATUS(status));
-  const char* const name = ::sigabbrev_np(WTERMSIG(status));
-  return name == nullptr ? absl::StrCat("is ended by signal ", WTERMSIG(status))
-                         : absl::StrCat("is ended by SIG", name);
+  return WIFEXITED(status) ? absl::StrCat("exits with code ", WEXITSTATUS(status))
+                           : "is ended by " + name_of_signal(WTERMSIG(status));
 }
 
 }  // namespace atomix::guest

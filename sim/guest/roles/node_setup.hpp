@@ -27,6 +27,7 @@ struct preparation {
   std::set<std::string> assertions;  ///< their lines
 };
 
+[[nodiscard]] std::vector<named_host> names_of(const std::vector<sim::user_node>& nodes);
 /// Returns the setup for the node's command, without its disks, network, clocks and callbacks.
 [[nodiscard]] kernel_setup setup_of(
     const role_settings& role, const std::vector<sim::user_node>& nodes, std::size_t node);
@@ -40,11 +41,10 @@ struct preparation {
     const std::vector<sim::user_node>& nodes,
     std::size_t node,
     sim::disk& disk);
-/// Gives a new `scratch` disk what the role's root has in /run, /tmp and /var/tmp.
-/// Throws `tracing_error`.
-void copy_temporary_files(const role_settings& role, sim::disk& scratch);
 /// Whether a shell ends with this status of `wait` if it cannot run a program.
 [[nodiscard]] bool is_missing_command(int status);
+/// Returns a text such as "SIGTERM".
+[[nodiscard]] std::string name_of_signal(int signal);
 /// Returns a text such as "exits with code 1", for a status of `wait`.
 [[nodiscard]] std::string words_of_status(int status);
 

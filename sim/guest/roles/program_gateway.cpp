@@ -15,9 +15,6 @@ namespace atomix::guest {
 
 namespace {
 
-// An accepted channel does not tell who has dialled it. The guest sees the address 10.0.0.254.
-constexpr std::size_t unknown_host = 253;
-
 template <class Ports>
 void close_all_but(const std::vector<std::uint16_t>& open, Ports& ports) {
   std::erase_if(ports, [&](const auto& each) { return !std::ranges::contains(open, each.first); });
@@ -31,11 +28,10 @@ program_gateway::program_gateway(context& node, guest_network& network, std::siz
 }
 
 std::string program_gateway::name_of(const ip_port& program) const {
-  const std::size_t host = *program.ip.host();
+  const address_book& hosts = stack_.hosts();
+  const std::size_t host = hosts.host_of(program.ip).value_or(hosts.size());
   return absl::StrCat(
-      host < network_.names().size() ? network_.names()[host] : program.ip.text(),
-      ":",
-      program.port);
+      host < hosts.size() ? hosts.name_of(host) : program.ip.text(), ":", program.port);
 }
 
 // --- Ports
@@ -57,7 +53,9 @@ void program_gateway::listen(std::uint16_t port) {
   if (!listener.ok()) return;
   listeners_[port] = node_.on_accept(*listener, [this, port](std::shared_ptr<channel> accepted) {
     const std::uint64_t id = --last_connection_;
-    const ip_port from{ip_address::of_host(unknown_host, false), static_cast<std::uint16_t>(id)};
+    // An accepted channel does not tell who has dialled it.
+    const ip_port from{
+        stack_.hosts().addresses_of(address_book::unknown_host).v4, static_cast<std::uint16_t>(id)};
     join({packet_kind::connect, from, own(port), id}, std::move(accepted));
   });
 }
@@ -67,9 +65,8 @@ void program_gateway::open_datagrams(std::uint16_t port) {
   if (!socket.ok()) return;
   const auto pass_on = [this, port](datagram arrived) {
     const net::address sender = net::parse_address(arrived.from).value();
-    const std::vector<std::string>& names = network_.names();
-    const auto host = to_size(std::ranges::find(names, sender.host) - names.begin());
-    const ip_port from{ip_address::of_host(host, false), sender.port};
+    const address_book& hosts = stack_.hosts();
+    const ip_port from{hosts.addresses_of(hosts.host_named(sender.host)).v4, sender.port};
     stack_.receive({packet_kind::datagram, from, own(port), 0, std::move(arrived.bytes)});
   };
   datagram_ports_[port] = {*socket, node_.on_datagram(*socket, pass_on)};

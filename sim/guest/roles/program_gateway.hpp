@@ -37,9 +37,7 @@ class program_gateway {
     callback_handle reading;
   };
 
-  [[nodiscard]] ip_port own(std::uint16_t port) const {
-    return {ip_address::of_host(stack_.host(), false), port};
-  }
+  [[nodiscard]] ip_port own(std::uint16_t port) const { return {stack_.addresses().v4, port}; }
   [[nodiscard]] std::string name_of(const ip_port& program) const;
   void listen(std::uint16_t port);
   void open_datagrams(std::uint16_t port);

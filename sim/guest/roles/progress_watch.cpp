@@ -15,7 +15,7 @@ void progress_watch::check() {
   const std::optional<sim::sim_time> calm = stage_.calm_since();
   if (of_.log.is_ready() && !of_.node.stopping()) {
     judge_.on_ready();
-    stage_.reach(of_.link.node, calm && !of_.calls ? recovered : ready);
+    stage_.reach(of_.link.node, calm && !of_.calls && health_.has_recovered() ? recovered : ready);
   }
   if (stage_.phase_of(of_.link.node) == starting) check_start();
   if (calm) check_recovery(*calm);
@@ -43,18 +43,23 @@ const guest_ending* progress_watch::failure_since(sim::sim_time since) const {
 
 void progress_watch::check_start() {
   std::optional<limit_clock>& clock = history_.start;
+  // A node that is not ready has a limit of its own.
+  const std::optional<start_rules::dependency> awaited = order_.awaited();
   if (!clock || faults_.after_held_ports(0) > clock->began()
-      || waits_for_server(sim::guest_phase::ready))
+      || (awaited ? stage_.phase_of(awaited->node) == sim::guest_phase::starting
+                  : waits_for_server(sim::guest_phase::ready)))
     clock.emplace(of_.link);
   if (!clock->has_passed(of_.role.options.start_timeout)) return;
+  const std::string within = " within " + words_of(start_limit, of_.role) + ".";
+  if (awaited) {
+    const std::string& other = stage_.nodes()[awaited->node].name;
+    return fail_to_start(absl::StrCat("waits for ", other, ", which has not completed", within));
+  }
+  if (of_.log.has_printed_ready() && !of_.log.is_healthy())
+    return fail_to_start("has not passed its health check" + within + health_.last_failure());
   fail_to_start(
       absl::StrCat(
-          "has not printed '",
-          visible(of_.role.options.ready),
-          "' within ",
-          words_of(start_limit, of_.role),
-          ".",
-          judge_.stacks()));
+          "has not printed '", visible(of_.role.options.ready), "'", within, judge_.stacks()));
 }
 
 void progress_watch::check_recovery(sim::sim_time calm) {
@@ -77,6 +82,13 @@ void progress_watch::check_recovery(sim::sim_time calm) {
     const std::string sentence = absl::StrCat(start, failure->words, " at each start.");
     return judge_.fail_for(recovery_check, sentence, *failure);
   }
+  if (!health_.last_failure().empty() && !(of_.calls && of_.log.is_ready())) {
+    const char* const what = "fails its health check";
+    return judge_.fail(
+        recovery_check, absl::StrCat(start, what, ".", health_.last_failure()), what);
+  }
+  if (of_.calls && !of_.calls->lack().empty())
+    return judge_.fail(survival_check, absl::StrCat(start, of_.calls->lack(), "."));
   const char* const what = of_.log.is_ready() || history_.has_timed_out_after_faults
                                ? "has not answered its last calls with ok"
                                : "is not ready";
@@ -99,7 +111,7 @@ void progress_watch::check_run_after_faults() {
 
 void progress_watch::fail_to_start(std::string cause) {
   const std::string refused = of_.guest == nullptr ? "" : of_.guest->refused_change();
-  if (!refused.empty() && !of_.role.options.root.empty()) {
+  if (!refused.empty() && of_.role.options.read_only) {
     absl::StrAppend(
         &cause,
         "\n    It could not write ",
@@ -145,6 +157,21 @@ bool progress_watch::on_failure(int status) {
         *failure);
   }
   return true;
+}
+
+void progress_watch::on_last_exit(int status) {
+  const std::string cause = absl::StrCat(
+      words_of_status(status),
+      ", and stays down, because its restart policy is \"",
+      of_.role.options.restart,
+      "\".");
+  if (!faults_.have_faults_begun()) return fail_to_start(cause);
+  if (faults_.is_damaged(of_.link.disk)) return give_up_damaged_node();
+  const guest_ending* const failure = failure_since(now());
+  judge_.fail_for(
+      recovery_check,
+      "it " + cause,
+      failure != nullptr ? *failure : guest_ending{place_of_line("stays down")});
 }
 
 void progress_watch::on_timeout() {

@@ -2,8 +2,9 @@
 /// \file Notes the phases that a node reaches, and fails the run if it does not start or recover.
 #pragma once
 
-#include "sim/guest/roles/guest_judge.hpp"
+#include "sim/guest/roles/health_watch.hpp"
 #include "sim/guest/roles/limit_clock.hpp"
+#include "sim/guest/roles/start_rules.hpp"
 
 #include <cstddef>
 #include <map>
@@ -15,13 +16,20 @@ namespace atomix::guest {
 /// Lives as long as one life of a node.
 class progress_watch {
  public:
-  progress_watch(const guest_judge::subject& of, guest_judge& judge) : of_(of), judge_(judge) {}
+  progress_watch(
+      const guest_judge::subject& of,
+      guest_judge& judge,
+      const health_watch& health,
+      const start_rules& order)
+      : of_(of), judge_(judge), health_(health), order_(order) {}
 
   /// Call this at each turn.
   void check();
   /// The command has failed, and was not asked to stop. Returns false if it is not to be started
   /// again.
   [[nodiscard]] bool on_failure(int status);
+  /// The command has exited with this status, and its restart policy leaves it down.
+  void on_last_exit(int status);
   void on_timeout();
 
  private:
@@ -46,6 +54,8 @@ class progress_watch {
 
   guest_judge::subject of_;
   guest_judge& judge_;
+  const health_watch& health_;
+  const start_rules& order_;
   sim::guest_stage& stage_ = of_.link.stage;
   sim::fault_history& faults_ = stage_.shared<sim::fault_history>();
   history& history_ = stage_.shared<std::map<std::size_t, history>>()[of_.link.node];

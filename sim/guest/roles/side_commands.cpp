@@ -19,11 +19,6 @@ using due_clocks = std::map<std::pair<std::size_t, sim::guest_phase>, limit_cloc
 
 }  // namespace
 
-bool side_commands::is_up() const {
-  return of_.guest != nullptr && of_.guest->is_main_command_alive() && of_.log.is_ready()
-         && !of_.node.stopping();
-}
-
 const char* side_commands::add_action(const std::string& name) {
   const auto found = of_.role.options.actions.find(name);
   if (found == of_.role.options.actions.end()) return "has no such action";
@@ -42,58 +37,46 @@ void side_commands::start_due() {
       && is_up())
     running_.push_back({purpose::check, "check", of_.role.options.check});
   for (command& each : running_)
-    if (each.id == 0) start(each);
-}
-
-void side_commands::start(command& one) {
-  one.clock.emplace(of_.link);
-  one.output =
-      std::make_shared<line_output>("/dev/pts/0", [this, name = one.name](const std::string& line) {
-        of_.log.on_line_of(name, line);
-        judge_.on_log_line(line, guest_judge::source::side_command);
-      });
-  one.id = of_.guest->start_beside(one.text, one.output);
+    if (!each.started) each.started.emplace(of_, judge_, each.name, each.text);
 }
 
 void side_commands::collect() {
   // Those that are killed because the guest has ended say nothing.
   if (running_.empty() || !is_up()) return;
   for (command& each : running_) {
-    const bool is_late = each.clock && each.clock->has_passed(of_.role.options.action_timeout);
-    if (each.kind != purpose::action || !is_late) continue;
-    each.is_overdue = !of_.guest->status_of(each.id);
-    of_.guest->kill(each.id);
+    if (each.kind == purpose::action && each.started
+        && each.started->has_run_for(of_.role.options.action_timeout))
+      each.started->kill();
   }
   running_.remove_if([this](const command& each) {
-    const std::optional<int> status = of_.guest->status_of(each.id);
-    if (status) on_end(each, *status);
+    const std::optional<int> status = each.started ? each.started->status() : std::nullopt;
+    if (each.started && status) on_end(each.kind, *each.started, *status);
     return status.has_value();
   });
 }
 
-void side_commands::on_end(const command& one, int status) {
-  one.output->finish_line();
-  const output_tail tail = of_.log.on_end_of(one.name);
-  const std::string words = one.is_overdue ? "is killed after " + words_of(action_limit, of_.role)
-                                           : words_of_status(status);
-  of_.node.log(absl::StrCat(one.name, " ", words));
+void side_commands::on_end(purpose kind, const side_command& one, int status) {
+  const output_tail tail = one.finish();
+  const std::string words = one.was_killed() ? "is killed after " + words_of(action_limit, of_.role)
+                                             : words_of_status(status);
+  of_.node.log(absl::StrCat(one.name(), " ", words));
   const std::string failure = absl::StrCat(words, ".", tail.text());
   if (is_missing_command(status)) {
-    const char* const subject = one.kind == purpose::action ? "its action " : "its ";
+    const char* const subject = kind == purpose::action ? "its action " : "its ";
     return judge_.fail_briefly(
-        sim::guest_start_check, absl::StrCat(subject, one.name, " ", failure));
+        sim::guest_start_check, absl::StrCat(subject, one.name(), " ", failure));
   }
-  if (one.kind == purpose::action) {
+  if (kind == purpose::action) {
     ++counts_[status == 0 ? "actions that succeeded" : "actions that failed"];
     if (status != 0) on_failed_action(one, words);
     return;
   }
-  const bool is_setup = one.kind == purpose::setup;
+  const bool is_setup = kind == purpose::setup;
   if (status == 0) {
     return of_.link.stage.reach(
         of_.link.node, is_setup ? sim::guest_phase::set_up : sim::guest_phase::settled);
   }
-  const auto ending = judge_.on_failed_side_command(status, one.clock.value().began());
+  const auto ending = judge_.on_failed_side_command(status, one.began());
   if (!ending) return;
   const std::string shown = ending->has_output ? words + "." + ending->report : failure;
   if (!is_setup) return judge_.fail_briefly(claim_of_checks, "its check " + shown, ending->place);
@@ -102,13 +85,12 @@ void side_commands::on_end(const command& one, int status) {
   next_setup_at_ = now() + sim::second;
 }
 
-void side_commands::on_failed_action(const command& one, const std::string& words) const {
-  if (of_.link.stage.shared<sim::fault_history>().explains_wait(one.clock.value().began(), now()))
-    return;
+void side_commands::on_failed_action(const side_command& one, const std::string& words) const {
+  if (of_.link.stage.shared<sim::fault_history>().explains_wait(one.began(), now())) return;
   of_.link.parts.system.on_warning(
       absl::Substitute(
           "without a fault to explain it, the action $0 $1. The trace shows its output",
-          one.name,
+          one.name(),
           words));
 }
 

@@ -3,13 +3,11 @@
 /// its check.
 #pragma once
 
-#include "sim/guest/roles/guest_judge.hpp"
-#include "sim/guest/roles/limit_clock.hpp"
+#include "sim/guest/roles/side_command.hpp"
 
 #include <cstdint>
 #include <list>
 #include <map>
-#include <memory>
 #include <optional>
 #include <string>
 
@@ -41,17 +39,13 @@ class side_commands {
     purpose kind = purpose::action;
     std::string name;
     std::string text;
-    pid_t id = 0;                           // 0 until it has started
-    std::optional<limit_clock> clock = {};  // since its start
-    std::shared_ptr<line_output> output = {};
-    bool is_overdue = false;
+    std::optional<side_command> started = {};
   };
 
   [[nodiscard]] sim::sim_time now() const { return of_.link.parts.world.now(); }
-  [[nodiscard]] bool is_up() const;
-  void start(command& one);
-  void on_end(const command& one, int status);
-  void on_failed_action(const command& one, const std::string& words) const;
+  [[nodiscard]] bool is_up() const { return guest::is_up(of_); }
+  void on_end(purpose kind, const side_command& one, int status);
+  void on_failed_action(const side_command& one, const std::string& words) const;
 
   guest_judge::subject of_;
   guest_judge& judge_;

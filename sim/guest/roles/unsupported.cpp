@@ -17,6 +17,11 @@ absl::StatusOr<image> unpack_image(const std::string& /*path*/, std::uint64_t /*
   return absl::UnimplementedError(why_guests_are_unsupported());
 }
 
+absl::StatusOr<std::string> find_image(
+    const std::string& /*name*/, const std::string& /*directory*/) {
+  return absl::UnimplementedError(why_guests_are_unsupported());
+}
+
 absl::Status prepare_data(
     const role_settings& /*role*/,
     const std::vector<sim::user_node>& /*nodes*/,

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/scheduler/kernel.hpp"
 
-#include "sim/guest/base/directory_alias.hpp"
 #include "sim/guest/files/pipe.hpp"
-#include "sim/guest/kernel/invented_volume.hpp"
 #include "sim/guest/kernel/lifecycle.hpp"
 #include "sim/guest/kernel/program_start.hpp"
 #include "sim/guest/kernel/signals.hpp"
@@ -23,7 +21,6 @@ namespace atomix::guest {
 
 kernel::kernel(kernel_setup setup) : node_(std::move(setup)) {
   node_.redirected_errors = output_for(output::redirected_errors, "");
-  mount_volumes();
   const pipe_ends input = make_pipe(0, ++node_.last_number);
   if (node_.setup.has_input) to_input_ = input.writer;
   main_command_ = start(
@@ -31,6 +28,10 @@ kernel::kernel(kernel_setup setup) : node_(std::move(setup)) {
       {to_input_ != nullptr ? input.reader : node_.tree.open("/dev/null", O_RDONLY, 0),
        output_,
        errors_});
+}
+
+kernel::~kernel() {
+  node_.setup.shared->locks.on_end_of(node_.setup.network->host());
 }
 
 pid_t kernel::start_beside(const std::string& command, const std::shared_ptr<line_output>& output) {
@@ -43,10 +44,12 @@ pid_t kernel::start(
   const auto first = node_.processes[id] =
       std::make_shared<process>(process{id, init_process, id, init_process});
   first->command = id;
+  first->who = node_.setup.user;
   first->own.started_at = node_.setup.monotonic();
   first->directory = node_.tree.hold_directory(node_.setup.working_directory);
   first->limits.fill({RLIM_INFINITY, RLIM_INFINITY});
-  first->limits[RLIMIT_NOFILE] = {1'024, 65'536};
+  const rlim_t open_files = node_.setup.open_files;
+  first->limits[RLIMIT_NOFILE] = {open_files, std::max<rlim_t>(open_files, 65'536)};
   first->limits[RLIMIT_STACK].rlim_cur = 8U << 20U;
   for (const std::shared_ptr<open_file>& each : streams)
     add_descriptor(*first, each, 0);
@@ -72,6 +75,7 @@ std::optional<int> kernel::status_of(pid_t command) const {
 }
 
 bool kernel::is_main_command_alive() const {
+  if (node_.setup.is_container) return !status_of(main_command_);
   return std::ranges::any_of(node_.threads, [this](const std::shared_ptr<thread>& each) {
     return each->owner->command == main_command_;
   });
@@ -84,31 +88,6 @@ void kernel::kill(pid_t command) {
 
 std::shared_ptr<line_output> kernel::output_for(output stream, const char* path) {
   return std::make_shared<line_output>(path, std::bind_front(node_.setup.on_line, stream));
-}
-
-void kernel::mount_volumes() {
-  const kernel_setup& setup = node_.setup;
-  node_.host = std::make_shared<host_volume>(setup.view);
-  setup.disk->cut_writes_at_pages();
-  begun_syncs* const begun = setup.draw_sync_time ? &node_.syncs_of_call : nullptr;
-  data_ = std::make_shared<stored_volume>(
-      disk_access{*setup.disk, *setup.disk_calls, node_.clock, setup.rules, 2, begun});
-  const auto scratch = std::make_shared<stored_volume>(
-      disk_access{*setup.scratch, *setup.scratch, node_.clock, setup.rules, 3});
-  node_.tree.mount("/", node_.host);
-  node_.tree.mount(alias_of_directory, node_.host);
-  if (!setup.view.root.empty()) node_.tree.mount("/run", scratch);
-  for (const char* directory : {"/tmp", "/var/tmp", "/dev/shm"}) {
-    setup.scratch->make_directory(directory).IgnoreError();
-    node_.tree.mount(directory, scratch);
-  }
-  for (const std::string& each : setup.volumes)
-    node_.tree.mount(each, data_);
-  mount_invented_files(node_);
-  assertions_ = assertion_files::mount(node_, scratch);
-  if (setup.view.root.empty()) node_.tree.mount(setup.view.directory, node_.host);
-  for (const std::string& path : setup.view.shown)
-    node_.tree.mount(path, node_.host);
 }
 
 void kernel::pass_input() {
@@ -126,6 +105,7 @@ moment kernel::run() {
        is_busy && steps < steps_max && node_.setup.monotonic() - began < longest_turn;
        ++steps) {
     pass_input();
+    node_.setup.shared->clock.set_day_ahead(node_.clock.time_of_day());
     is_busy = scheduler_.step();
   }
   node_.serving = nullptr;
@@ -133,7 +113,9 @@ moment kernel::run() {
     signal_all(SIGKILL);
     is_busy = true;
   }
-  node_.setup.scratch->complete_syncs();
+  for (sim::disk* const each :
+       {node_.setup.scratch.get(), &node_.tmpfs, &node_.setup.shared->media})
+    each->complete_syncs();
   if (node_.threads.empty()) {
     output_->finish_line();
     errors_->finish_line();
@@ -144,6 +126,12 @@ moment kernel::run() {
 void kernel::signal_all(int signal) {
   for (const auto& [id, each] : std::map{node_.processes})
     send_signal(node_, *each, signal_from(init_process, signal));
+}
+
+void kernel::ask_to_stop(int signal) {
+  if (!node_.setup.is_container) return signal_all(signal);
+  if (is_main_command_alive())
+    send_signal(node_, *node_.processes.at(main_command_), signal_from(init_process, signal));
 }
 
 bool kernel::is_deadlocked() const {

@@ -5,7 +5,7 @@
 /// It knows nothing of runs. Its user gives it time, and takes its output.
 #pragma once
 
-#include "sim/guest/kernel/assertion_files.hpp"
+#include "sim/guest/kernel/mounts.hpp"
 #include "sim/guest/scheduler/scheduler.hpp"
 #include "sim/guest/tracing/own_processor.hpp"
 
@@ -28,6 +28,7 @@ class kernel {
   explicit kernel(kernel_setup setup);
   kernel(const kernel&) = delete;
   kernel& operator=(const kernel&) = delete;
+  ~kernel();
 
   /// Runs guests for a short virtual time. Returns the moment at which it has more to do.
   [[nodiscard]] moment run();
@@ -49,14 +50,16 @@ class kernel {
   /// Requires: the setup has `has_input`.
   void send_input(std::string_view bytes) { input_ += bytes; }
   void signal_all(int signal);
+  /// Signals all processes, or only the first one of a container.
+  void ask_to_stop(int signal);
   /// From now on `places` hears what the threads reach, and may hold them. It may be null.
   void follow(sim::node_places* places) { node_.places = places; }
   /// Puts what guests have written into mapped files into the disk's cache.
-  void save_dirty_pages() { data_->save_dirty_pages(); }
+  void save_dirty_pages() { node_.data->save_dirty_pages(); }
 
   /// Whether each thread waits for another one, without a time limit.
   [[nodiscard]] bool is_deadlocked() const;
-  [[nodiscard]] bool has_disk_failed() const { return data_->has_failed(); }
+  [[nodiscard]] bool has_disk_failed() const { return node_.data->has_failed(); }
   /// The last path that a guest could not change, because it is read-only; empty if there is none.
   [[nodiscard]] const std::string& refused_change() const { return node_.tree.refused_change(); }
   [[nodiscard]] pid_t last_id() const { return node_.last_id; }
@@ -89,7 +92,6 @@ class kernel {
   [[nodiscard]] const std::set<std::string>& host_files() const { return node_.host->opened(); }
 
  private:
-  void mount_volumes();
   /// `streams` become the descriptors 0, 1 and 2.
   pid_t start(const std::string& command, const std::array<std::shared_ptr<open_file>, 3>& streams);
   [[nodiscard]] std::shared_ptr<line_output> output_for(output stream, const char* path);
@@ -98,8 +100,7 @@ class kernel {
   std::shared_ptr<own_processor> processor_ = own_processor::of_this_thread();
   node_state node_;
   scheduler scheduler_{node_};
-  std::shared_ptr<stored_volume> data_;
-  std::shared_ptr<assertion_files> assertions_;
+  std::shared_ptr<assertion_files> assertions_ = mount_volumes(node_);
   std::shared_ptr<line_output> output_ = output_for(output::standard, "/dev/pts/0");
   std::shared_ptr<line_output> errors_ = output_for(output::errors, "/dev/pts/1");
   std::shared_ptr<open_file> to_input_;

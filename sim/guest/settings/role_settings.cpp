@@ -2,6 +2,8 @@
 #include "sim/guest/settings/role_settings.hpp"
 
 #include "sim/checker/workload.hpp"
+#include "sim/guest/ip/address.hpp"
+#include "sim/guest/settings/lifecycle_settings.hpp"
 #include "sim/guest/settings/root_settings.hpp"
 #include "sim/guest/workloads/workload.hpp"
 
@@ -12,6 +14,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <set>
 #include <string_view>
 
 namespace atomix::guest {
@@ -83,7 +86,34 @@ absl::Status check_limits(const testing::command_options& options) {
   return absl::OkStatus();
 }
 
+absl::Status check_names(const testing::command_options& options) {
+  if (!options.hostname.empty() && !is_host_name(options.hostname))
+    return wrong_option("hostname", "'" + visible(options.hostname) + "' is no host name");
+  for (const std::string& each : options.aliases)
+    if (!is_host_name(each))
+      return wrong_option("aliases", "'" + visible(each) + "' is no host name");
+  std::set<bool> families;
+  for (const std::string& each : options.addresses) {
+    const std::optional<ip_address> ip = ip_address::parse(each);
+    if (!ip || ip->is_any() || ip->is_loopback())
+      return wrong_option(
+          "addresses", "'" + visible(each) + "' is no address that a host can have");
+    if (!families.insert(ip->is_v6()).second)
+      return wrong_option("addresses", "a node has one address of IPv4, and one of IPv6");
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
+
+bool is_host_name(std::string_view name) {
+  constexpr std::size_t bytes_max = 253;
+  const auto is_allowed = [](char c) {
+    return absl::ascii_isalnum(static_cast<unsigned char>(c)) || c == '-' || c == '_' || c == '.';
+  };
+  return !name.empty() && name.size() <= bytes_max && name.front() != '.'
+         && std::ranges::all_of(name, is_allowed);
+}
 
 absl::Status wrong_option(const char* name, std::string_view what) {
   return absl::InvalidArgumentError(absl::StrCat(name, ": ", std::string{what}));
@@ -98,6 +128,7 @@ absl::StatusOr<role_settings> check_settings(role_settings given) {
   absl::Status all = check_calls(options);
   all.Update(check_actions(options));
   all.Update(check_limits(options));
+  all.Update(check_names(options));
   all.Update(compile_pattern("ready", options.ready, given.ready));
   all.Update(compile_pattern("never", options.never, given.never));
   for (const auto& [name, patterns] : options.tags) {
@@ -118,6 +149,7 @@ absl::StatusOr<role_settings> check_settings(role_settings given) {
     return (options.folder + "/").starts_with(path + "/");
   });
   if (all.ok()) all = complete_root(given);
+  if (all.ok()) all = complete_lifecycle(given);
   if (!all.ok()) return all;
   return given;
 }

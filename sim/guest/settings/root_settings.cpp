@@ -2,10 +2,10 @@
 #include "sim/guest/settings/root_settings.hpp"
 
 #include "sim/guest/base/command_words.hpp"
-#include "sim/guest/base/directory_alias.hpp"
 #include "sim/guest/base/root_path.hpp"
 #include "sim/guest/images/image.hpp"
-#include "sim/world/record/escape.hpp"
+#include "sim/guest/settings/mount_settings.hpp"
+#include "sim/guest/settings/user_settings.hpp"
 
 #include "raft/base/visible_text.hpp"
 
@@ -26,12 +26,6 @@ namespace atomix::guest {
 
 namespace {
 
-constexpr std::array paths_of_kernel{"/proc", "/sys", "/dev", top_of_alias};
-
-bool belongs_to_kernel(const std::string& path) {
-  return path == "/" || std::ranges::any_of(paths_of_kernel, std::bind_front(is_within, path));
-}
-
 // The role's commands rely on these variables, so an image must not set them.
 bool names_the_node(const std::string& variable) {
   constexpr std::array names{"NODE", "INDEX", "ADDRESS", "ADDRESS6", "FOLDER"};
@@ -39,14 +33,24 @@ bool names_the_node(const std::string& variable) {
 }
 
 bool leads_to_assertions(const std::string& variable) {
-  return variable == "ANTITHESIS_SDK_LOCAL_OUTPUT" || variable == "ANTITHESIS_OUTPUT_DIR";
+  return variable == "ANTITHESIS_SDK_LOCAL_OUTPUT" || variable == "ANTITHESIS_OUTPUT_DIR"
+         || variable == "ANTITHESIS_STOP_FAULTS";
 }
 
-std::string text_of_words(const std::vector<std::string>& words) {
-  std::string text;
-  for (const std::string& each : words)
-    absl::StrAppend(&text, " ", sim::shell_word(each));
-  return text;
+template <class Value>
+void take_unless_given(Value& own, const Value& of_image) {
+  if (own == Value{}) own = of_image;
+}
+
+void take_for_container(const image& found, testing::command_options& options) {
+  take_unless_given(options.user, found.user);
+  take_unless_given(options.stop_signal, found.stop_signal);
+  take_unless_given(options.health.command, command_of_health_test(found.health.test));
+  take_unless_given(options.health.interval, found.health.interval);
+  take_unless_given(options.health.timeout, found.health.timeout);
+  take_unless_given(options.health.start_period, found.health.start_period);
+  take_unless_given(options.health.start_interval, found.health.start_interval);
+  take_unless_given(options.health.retries, found.health.retries);
 }
 
 absl::Status take_from_image(role_settings& role) {
@@ -61,9 +65,11 @@ absl::Status take_from_image(role_settings& role) {
         visible(absl::StrCat("cannot use '", options.image, "': ", found.status().message())));
   }
   options.root = found->root;
-  role.working_directory = resolve_in_root(options.root, found->working_directory);
+  role.rights = found->rights;
+  take_unless_given(options.directory, "/" + found->working_directory);
+  if (options.container) take_for_container(*found, options);
   for (const auto& [name, text] : found->environment) {
-    if (!names_the_node(name) && !leads_to_assertions(name))
+    if ((options.container || !names_the_node(name)) && !leads_to_assertions(name))
       options.environment.try_emplace(name, text);
   }
   for (const std::string& each : found->volumes)
@@ -117,7 +123,7 @@ absl::Status separate_volumes(testing::command_options& options) {
       return refuse("cannot lie on the disk: choose a directory such as /var/lib/db");
     if (std::filesystem::exists(real) && !std::filesystem::is_directory(real))
       return refuse("is a file: name its directory");
-    all.insert(path);
+    if (!options.mounts.contains(path)) all.insert(path);
   }
   options.volumes.clear();
   for (const std::string& path : all) {
@@ -135,7 +141,8 @@ absl::Status check_simple_commands(const role_settings& role) {
       {"prepare", options.prepare},
       {"upgrade", options.upgrade},
       {"setup", options.setup},
-      {"check", options.check}};
+      {"check", options.check},
+      {"health", options.health.command}};
   for (const auto& [name, command] : options.actions)
     all.emplace_back("actions", command);
   for (const auto& [key, command] : all) {
@@ -171,19 +178,6 @@ absl::Status check_variables_arrive(const role_settings& role) {
   return absl::OkStatus();
 }
 
-absl::Status check_assertions_arrive(const testing::command_options& options) {
-  const std::string library = "/usr/lib/libvoidstar.so";
-  const std::string found = resolve_in_root(options.root.empty() ? "/" : options.root, library);
-  if (!std::filesystem::exists(options.root + found)) return absl::OkStatus();
-  return wrong_option(
-      options.image.empty() ? "root" : "image",
-      absl::StrCat(
-          "it has ",
-          library,
-          ". The Antithesis SDKs would write to that library, and their assertions would be lost. "
-          "Remove the file"));
-}
-
 absl::Status complete_or_throw(role_settings& role) {
   testing::command_options& options = role.options;
   if (!options.arguments.empty() && (options.image.empty() || !role.command.empty())) {
@@ -192,6 +186,8 @@ absl::Status complete_or_throw(role_settings& role) {
   }
   for (const std::string& each : options.volumes)
     if (!each.starts_with('/')) return wrong_option("volumes", "each path begins with /");
+  if (!options.directory.empty() && !options.directory.starts_with('/'))
+    return wrong_option("directory", "the path begins with /");
   for (const auto& [name, text] : options.environment) {
     if (leads_to_assertions(name)) {
       return wrong_option(
@@ -200,9 +196,15 @@ absl::Status complete_or_throw(role_settings& role) {
   }
   absl::Status all = options.image.empty() ? absl::OkStatus() : take_from_image(role);
   if (all.ok() && !options.root.empty()) all = find_root(options);
+  if (options.container) take_unless_given(options.user, std::string{"0"});
+  if (all.ok()) all = complete_user(role);
+  if (all.ok()) all = complete_mounts(options);
   if (all.ok()) all = separate_volumes(options);
-  if (all.ok()) all = check_assertions_arrive(options);
+  if (all.ok()) all = find_test_commands(role);
   if (!all.ok()) return all;
+  if (!options.directory.empty())
+    role.working_directory =
+        resolve_in_root(options.root.empty() ? "/" : options.root, options.directory);
   role.has_shell =
       options.root.empty()
       || std::filesystem::exists(options.root + resolve_in_root(options.root, "/bin/sh"));

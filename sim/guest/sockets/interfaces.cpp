@@ -21,14 +21,14 @@ sockaddr socket_address(std::string_view ip) {
 
 }  // namespace
 
-std::vector<ifreq> list_interfaces(std::size_t host) {
+std::vector<ifreq> list_interfaces(const host_addresses& host) {
   std::vector<ifreq> all;
   for (const network_interface& each : interfaces_of(host))
     all.push_back(ask_interface(host, SIOCGIFADDR, plain_from<ifreq>(each.name())));
   return all;
 }
 
-ifreq ask_interface(std::size_t host, unsigned request, ifreq question) {
+ifreq ask_interface(const host_addresses& host, unsigned request, ifreq question) {
   const auto all = interfaces_of(host);
   question.ifr_name[IFNAMSIZ - 1] = '\0';
   const auto* const one = std::ranges::find_if(all, [&](const network_interface& each) {
@@ -58,7 +58,7 @@ ifreq ask_interface(std::size_t host, unsigned request, ifreq question) {
   return reply;
 }
 
-std::string text_of_v6_addresses(std::size_t host) {
+std::string text_of_v6_addresses(const host_addresses& host) {
   std::string lines;
   for (const network_interface& each : interfaces_of(host)) {
     absl::StrAppendFormat(

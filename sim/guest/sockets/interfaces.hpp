@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 /// \file The two network interfaces of a node, `lo` and `eth0`, as `ioctl` and /proc list them.
-/// `host` is the node's position among the hosts.
 #pragma once
 
 #include "sim/guest/ip/address.hpp"
@@ -20,7 +19,7 @@ struct network_interface {
   static constexpr int count = 2;
   static constexpr int queue_length = 1'000;
 
-  std::size_t host = 0;
+  host_addresses host = {};
   bool is_loopback = false;
 
   [[nodiscard]] int index() const { return is_loopback ? 1 : 2; }
@@ -31,7 +30,7 @@ struct network_interface {
     return IFF_UP | IFF_RUNNING | (is_loopback ? unsigned{IFF_LOOPBACK} : 0U);
   }
   [[nodiscard]] ip_address ip(bool is_v6) const {
-    return is_loopback ? ip_address::loopback(is_v6) : ip_address::of_host(host, is_v6);
+    return is_loopback ? ip_address::loopback(is_v6) : host.of(is_v6);
   }
   [[nodiscard]] std::uint8_t prefix(bool is_v6) const {
     return is_v6 ? (is_loopback ? 128 : 64) : (is_loopback ? 8 : 24);
@@ -42,16 +41,16 @@ struct network_interface {
 };
 
 [[nodiscard]] inline std::array<network_interface, network_interface::count> interfaces_of(
-    std::size_t host) {
+    const host_addresses& host) {
   return {{{host, true}, {host, false}}};
 }
 
 /// The answer to SIOCGIFCONF.
-[[nodiscard]] std::vector<ifreq> list_interfaces(std::size_t host);
+[[nodiscard]] std::vector<ifreq> list_interfaces(const host_addresses& host);
 /// Answers another request of `ioctl` for one interface. Throws `call_error`.
-[[nodiscard]] ifreq ask_interface(std::size_t host, unsigned request, ifreq question);
+[[nodiscard]] ifreq ask_interface(const host_addresses& host, unsigned request, ifreq question);
 
 /// The text of /proc/net/if_inet6.
-[[nodiscard]] std::string text_of_v6_addresses(std::size_t host);
+[[nodiscard]] std::string text_of_v6_addresses(const host_addresses& host);
 
 }  // namespace atomix::guest

@@ -52,7 +52,7 @@ ip_port ip_socket::source_for(const ip_port& to) const {
 
 // Packets to any address of this host go over loopback. IPv4 has 16 bits for their size.
 int ip_socket::mtu_towards(const ip_address& to) const {
-  const int mtu = network_interface{stack_.host(), stack_.is_own(to)}.mtu();
+  const int mtu = network_interface{stack_.addresses(), stack_.is_own(to)}.mtu();
   return to.is_v6() ? mtu : std::min(mtu, 65'535);
 }
 

@@ -54,7 +54,7 @@ std::string link_of(const network_interface& one) {
          + attribute(IFLA_BROADCAST, std::string(6, one.is_loopback ? '\0' : '\xff'));
 }
 
-std::string link_asked_for(std::size_t host, std::string_view body) {
+std::string link_asked_for(const host_addresses& host, std::string_view body) {
   const int index = plain_from<ifinfomsg>(body).ifi_index;
   const std::string_view name = attribute_in<ifinfomsg>(body, IFLA_IFNAME);
   require(body.size() >= sizeof(ifinfomsg) && (index > 0 || !name.empty()), EINVAL);
@@ -96,7 +96,7 @@ struct route_entry {
 };
 
 // The most general route comes first. Programs find their main interface by its gateway.
-std::vector<route_entry> routes_of(std::size_t host, bool is_v6) {
+std::vector<route_entry> routes_of(const host_addresses& host, bool is_v6) {
   const auto [loopback, outer] = interfaces_of(host);
   const auto network_of = [is_v6](const network_interface& one) {
     std::string bytes{one.ip(is_v6).bytes()};
@@ -120,17 +120,18 @@ rtmsg head_of(const route_entry& one) {
 }
 
 std::string record_of(const rtmsg& head, const route_entry& one, const ip_address& source) {
-  constexpr std::size_t gateway = 253;  // 10.0.0.254
+  constexpr std::size_t gateway = 254;
   const bool is_v6 = one.to.is_v6();
   std::string bytes =
       std::string{bytes_of(head)} + attribute(RTA_TABLE, bytes_of(unsigned{head.rtm_table}));
   if (one.prefix != 0) bytes += attribute(RTA_DST, one.to.bytes());
   bytes += attribute(RTA_PREFSRC, source.bytes());
-  if (one.has_gateway) bytes += attribute(RTA_GATEWAY, ip_address::of_host(gateway, is_v6).bytes());
+  if (one.has_gateway)
+    bytes += attribute(RTA_GATEWAY, one.over.ip(is_v6).ending_in(gateway).bytes());
   return bytes + attribute(RTA_OIF, bytes_of(one.over.index()));
 }
 
-std::string route_asked_for(std::size_t host, std::string_view body) {
+std::string route_asked_for(const host_addresses& host, std::string_view body) {
   const int family = plain_from<rtmsg>(body).rtm_family;
   require(family == AF_INET || family == AF_INET6, EOPNOTSUPP);
   require(body.size() >= sizeof(rtmsg), EINVAL);
@@ -177,7 +178,7 @@ list_filter filter_in(int type, std::string_view body, bool is_strict) {
 }
 
 // A node has no neighbours, rules, queueing disciplines and the like, so their lists are empty.
-std::vector<std::string> list_of(std::size_t host, int type, const list_filter& wanted) {
+std::vector<std::string> list_of(const host_addresses& host, int type, const list_filter& wanted) {
   const auto [loopback, outer] = interfaces_of(host);
   if (type == RTM_GETLINK) return {link_of(loopback), link_of(outer)};
   std::vector<std::string> all;
@@ -197,7 +198,7 @@ std::vector<std::string> list_of(std::size_t host, int type, const list_filter& 
 
 class route_socket final : public socket_file {
  public:
-  route_socket(const socket_kind& kind, std::size_t host, std::uint32_t free_port)
+  route_socket(const socket_kind& kind, const host_addresses& host, std::uint32_t free_port)
       : socket_file(kind), host_(host), free_port_(free_port) {}
 
   // Groups would get news of changes, and there are none.
@@ -294,7 +295,7 @@ class route_socket final : public socket_file {
     reply(all + message(request, NLMSG_DONE, NLM_F_MULTI, bytes_of(0)));
   }
 
-  std::size_t host_;
+  host_addresses host_;
   std::uint32_t free_port_;
   sockaddr_nl own_{AF_NETLINK, 0, 0, 0};
   inbox inbox_;
@@ -304,7 +305,7 @@ class route_socket final : public socket_file {
 }  // namespace
 
 std::shared_ptr<socket_file> make_route_socket(
-    const socket_kind& kind, std::size_t host, std::uint32_t free_port) {
+    const socket_kind& kind, const host_addresses& host, std::uint32_t free_port) {
   return std::make_shared<route_socket>(kind, host, free_port);
 }
 

@@ -22,14 +22,14 @@ using unix_names = std::map<std::string, std::weak_ptr<unix_socket>>;
 
 class unix_socket final : public socket_file, public std::enable_shared_from_this<unix_socket> {
  public:
-  /// `names` outlives the socket. `creator` is the id of a process.
-  unix_socket(const socket_kind& kind, unix_names& names, pid_t creator)
+  /// `names` outlives the socket. `creator` is the process that makes it.
+  unix_socket(const socket_kind& kind, unix_names& names, ucred creator)
       : socket_file(kind), names_(names), creator_(creator) {}
   ~unix_socket() override;
 
   /// Connects two new sockets.
   void pair_with(unix_socket& other);
-  [[nodiscard]] pid_t creator_of_peer() const { return creator_of_peer_; }
+  [[nodiscard]] ucred creator_of_peer() const { return creator_of_peer_; }
 
   void bind(const socket_name& name) override;
   void listen(std::size_t backlog) override;
@@ -57,11 +57,11 @@ class unix_socket final : public socket_file, public std::enable_shared_from_thi
   void end(bool reading, bool writing);
 
   unix_names& names_;
-  pid_t creator_;
+  ucred creator_;
   std::string name_;  // empty unless it is bound
   std::weak_ptr<unix_socket> peer_;
   std::optional<std::string> peer_name_;  // present once it is connected
-  pid_t creator_of_peer_ = 0;
+  ucred creator_of_peer_{0, guest_user, guest_user};
   inbox inbox_;
   std::optional<std::size_t> backlog_;  // present while it listens
   std::deque<std::shared_ptr<unix_socket>> waiting_;

@@ -66,7 +66,7 @@ class log_calls final : public workload {
     };
     if (std::ranges::any_of(acknowledged_[key_name(last_calls_done(node))], is_ahead)
         && own.retries++ < retries_max)
-      return absl::UnavailableError("the log is too short");
+      return absl::UnavailableError("still finds the end of the log before an acknowledged record");
     own.next = 0;
     return workload::on_last_result(node, result);
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The workloads whose keys are linearizable objects.
+// The workloads whose keys are linearizable objects. `counter-bounds` has the calls of `counter`.
 #include "sim/guest/workloads/workload.hpp"
 
 #include <cstdint>

@@ -20,7 +20,11 @@ absl::StatusOr<workload_facts> facts_of_workload(const std::string& name) {
       {"list-append", "list-append", false},
       {"rw-register", "rw-register", false},
       {"bank", "bank:overdraft", false},
-      {"log", "log", true}};
+      {"log", "log", true},
+      {"set-full", "set-full", true},
+      {"total-queue", "total-queue", true},
+      {"counter-bounds", "counter-bounds", true},
+      {"unique-ids", "unique-ids", false}};
   std::string names;
   for (const workload_facts& each : all) {
     if (name == each.name) return each;
@@ -31,6 +35,7 @@ absl::StatusOr<workload_facts> facts_of_workload(const std::string& name) {
 }
 
 std::unique_ptr<workload> workload::make(const std::string& name, std::size_t keys) {
+  if (std::unique_ptr<workload> weak = make_weak_workload(name, keys)) return weak;
   if (name == "log") return make_log_workload(keys);
   return facts_of_workload(name)->has_keys ? make_object_workload(name, keys)
                                            : make_transaction_workload(name, keys);

@@ -56,6 +56,7 @@ class workload {
       std::size_t node, const guest_call& call, const value& told) = 0;
   /// Follows `on_ok` for a last call.
   /// Errors: data_loss, with what is missing; unavailable if the call is to be repeated later.
+  /// That message says what the node still lacks.
   [[nodiscard]] virtual absl::Status on_last_result(
       std::size_t node, const std::optional<value>& result);
   virtual void on_fail(std::size_t /*node*/, const guest_call& /*call*/) {}
@@ -92,6 +93,9 @@ using answer = absl::StatusOr<std::optional<value>>;
 [[nodiscard]] bool is_list_of_integers(const value& v);
 
 [[nodiscard]] std::unique_ptr<workload> make_object_workload(
+    const std::string& name, std::size_t keys);
+/// Returns null if `name` is none of the workloads that demand less than linearizability.
+[[nodiscard]] std::unique_ptr<workload> make_weak_workload(
     const std::string& name, std::size_t keys);
 [[nodiscard]] std::unique_ptr<workload> make_log_workload(std::size_t keys);
 [[nodiscard]] std::unique_ptr<workload> make_transaction_workload(

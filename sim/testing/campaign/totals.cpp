@@ -42,6 +42,7 @@ void for_each_sum(Act act, Totals&... all) {
   act("guests", all.guests...);
   act("missing_system_calls", all.missing_system_calls...);
   act("host_files", all.host_files...);
+  act("assertions", all.assertions...);
   act("failed_seeds", all.failed_seeds...);
   act("inconclusive_seeds", all.inconclusive_seeds...);
   act("excused_seeds", all.excused_seeds...);

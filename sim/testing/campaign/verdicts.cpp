@@ -3,7 +3,10 @@
 
 #include "sim/guest/workloads/campaign_gaps.hpp"
 #include "sim/run/interruption.hpp"
+#include "sim/testing/campaign/assertion_rows.hpp"
 #include "sim/testing/campaign/chosen_faults.hpp"
+
+#include "raft/base/visible_text.hpp"
 
 #include <absl/strings/ascii.h>
 #include <absl/strings/match.h>
@@ -74,6 +77,23 @@ void add_gap_of_sometimes(tally& sums, extent scope, std::vector<sim::gap>& gaps
   }
 }
 
+void add_gap_of_assertions(tally& sums, extent scope, std::vector<sim::gap>& gaps) {
+  std::vector<assertion_row> missed = assertion_rows_of(sums);
+  std::erase_if(
+      missed, [](const assertion_row& each) { return !each.is_missed() || each.is_known; });
+  if (missed.empty()) return;
+  std::string reason = absl::StrCat("no run passed \"", visible(missed.front().claim), "\"");
+  if (missed.size() > 1) absl::StrAppend(&reason, ", and ", missed.size() - 1, " more assertions");
+  if (scope == extent::campaign) {
+    gaps.push_back(
+        {std::move(reason),
+         "Try more runs, a longer time or other faults. To excuse an assertion, add it to known.",
+         sometimes_claim});
+  } else {
+    sums.warnings.insert(std::move(reason));
+  }
+}
+
 void add_gaps_of_guests(result& r, extent scope, sim::evidence& seen) {
   if (const auto call = guest::call_without_success(r.sums.guests)) {
     if (scope == extent::campaign) {
@@ -82,7 +102,8 @@ void add_gaps_of_guests(result& r, extent scope, sim::evidence& seen) {
       r.sums.warnings.insert(call->reason);
     }
   }
-  const bool has_other_checks = r.has_cluster || r.sums.calls != 0 || !r.sums.sometimes.empty();
+  const bool has_other_checks =
+      r.has_cluster || r.sums.calls != 0 || !r.sums.sometimes.empty() || !r.sums.assertions.empty();
   if (!seen.asks_for_faults || has_other_checks) return;
   if (const auto idle = guest::lack_of_work(r.sums.guests))
     seen.gaps.push_back({idle->reason, idle->remedy});
@@ -126,6 +147,7 @@ void judge(result& r, sim::evidence seen, extent scope) {
   r.sums.planned_faults.insert(seen.idle_kinds.begin(), seen.idle_kinds.end());
   add_gaps_of_models(r.sums, scope, seen.gaps);
   add_gap_of_sometimes(r.sums, scope, seen.gaps);
+  add_gap_of_assertions(r.sums, scope, seen.gaps);
   if (scope == extent::campaign && r.sums.calls != 0 && r.sums.acknowledged == 0)
     seen.gaps.push_back({"no call succeeded in any run", "Read in a trace why the calls fail."});
   add_gaps_of_guests(r, scope, seen);

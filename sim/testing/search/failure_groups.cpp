@@ -3,6 +3,7 @@
 
 #include "sim/report/store.hpp"
 #include "sim/testing/accidents/seed_note.hpp"
+#include "sim/testing/campaign/assertion_rows.hpp"
 #include "sim/testing/campaign/failure_views.hpp"
 #include "sim/testing/campaign/place_shrinking.hpp"
 #include "sim/testing/campaign/real_stopwatch.hpp"
@@ -214,6 +215,26 @@ void failure_groups::finish() {
     if (!is_interrupted() && is_shrunk(each) && how_.shrink_runs != 0 && watch.elapsed() < time)
       shrink_example(each, (time - watch.elapsed()) / left--);
     if (!limits_.report.empty() && pages++ < limits_.reports_max) write_page(each);
+  }
+}
+
+void failure_groups::excuse_assertions(tally& sums) {
+  for (const assertion_row& row : assertion_rows_of(sums)) {
+    const bool has_failed = row.is == assertion_row::result::failed;
+    if (!has_failed && !row.is_missed()) continue;
+    bool is_known = has_failed;
+    for (const known_failure& each : known_) {
+      const auto fits = [&](const sim::user_node& node) {
+        return each.accepts_assertion(row.claim, node.role);
+      };
+      if (std::ranges::none_of(runs_.about().nodes, fits)) continue;
+      used_entries_.insert(each.text());
+      is_known = true;
+    }
+    const auto shows_it = [&row](const entry& each) {
+      return !each.group.is_known && each.shown.outcome.found.property == row.claim;
+    };
+    sums.assertions[row.claim]["known"] = is_known && std::ranges::none_of(all_, shows_it) ? 1 : 0;
   }
 }
 

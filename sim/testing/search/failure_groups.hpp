@@ -29,6 +29,8 @@ class failure_groups {
   /// Counts a failed run. The first one of a group is repeated, and gets a scenario file.
   /// Returns whether it is such a first one.
   bool add(failure failed, const search_progress& now);
+  /// Marks the assertions that are known, or whose failures all are.
+  void excuse_assertions(tally& sums);
   /// Shrinks the examples of the groups that are not known, and writes their pages.
   void finish();
 

@@ -23,6 +23,11 @@ class known_failure {
 
   [[nodiscard]] const std::string& text() const { return text_; }
   [[nodiscard]] bool accepts(const failure_name& failed) const;
+  /// For an assertion that has failed in that role, or has never passed.
+  [[nodiscard]] bool accepts_assertion(const std::string& claim, const std::string& role) const {
+    const std::string title = claim + ": " + role;
+    return claim == text_ || accepts({title, title, true}) || accepts({claim, claim, true});
+  }
   /// Returns the warning for an entry that has accepted nothing.
   [[nodiscard]] std::string warning_if_idle() const;
 

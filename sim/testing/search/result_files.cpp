@@ -2,6 +2,7 @@
 #include "sim/testing/search/result_files.hpp"
 
 #include "sim/report/text_sink.hpp"
+#include "sim/testing/campaign/assertion_rows.hpp"
 #include "sim/testing/search/result_page.hpp"
 #include "sim/world/engine/time.hpp"
 #include "sim/world/record/escape.hpp"
@@ -15,6 +16,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <system_error>
 
 namespace atomix::testing {
@@ -60,6 +62,15 @@ std::string json_of_result(const search_result& r, const search_options& limits)
   j["groups"] = nlohmann::ordered_json::array();
   for (const failure_group& each : r.groups)
     j["groups"].push_back(json_of_group(each));
+  j["assertions"] = nlohmann::ordered_json::array();
+  for (const assertion_row& each : assertion_rows_of(r.overall.sums)) {
+    j["assertions"].push_back(
+        {{"claim", each.claim},
+         {"result", each.words()},
+         {"known", each.is_known},
+         {"passes", each.passes},
+         {"failures", each.failures}});
+  }
   j["warnings"] = r.overall.sums.warnings;
   return j.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
 }
@@ -72,6 +83,36 @@ std::string xml_text(std::string_view text) {
       [](char c) { return static_cast<unsigned char>(c) < ' ' && c != '\n' && c != '\t'; },
       '?');
   return sim::html_text(absl::StrReplaceAll(plain, {{"\uFFFE", "?"}, {"\uFFFF", "?"}}));
+}
+
+// An assertion that was missed makes the verdict unknown, which is an error here.
+std::string suite_of_assertions(const tally& sums, const std::string& name) {
+  if (sums.assertions.empty()) return {};
+  std::map<std::string, std::size_t> counts;
+  std::string cases;
+  for (const assertion_row& each : assertion_rows_of(sums)) {
+    const std::string element = each.is_known        ? "skipped"
+                                : each.is_missed()   ? "error"
+                                : each.failures != 0 ? "failure"
+                                                     : "";
+    ++counts[element];
+    absl::StrAppendFormat(
+        &cases,
+        R"(<testcase classname="%s.assertions" name="%s" time="0">%s</testcase>)"
+        "\n",
+        name,
+        xml_text(each.claim),
+        element.empty() ? "" : absl::StrFormat(R"(<%s message="%s"/>)", element, each.words()));
+  }
+  return absl::StrFormat(
+      R"(<testsuite name="%s: assertions" tests="%d" failures="%d" errors="%d" skipped="%d">)"
+      "\n%s</testsuite>\n",
+      name,
+      sums.assertions.size(),
+      counts["failure"],
+      counts["error"],
+      counts["skipped"],
+      cases);
 }
 
 // The search itself is a test case, so that a clean one does not look like a suite without tests.
@@ -110,7 +151,7 @@ std::string junit_of_result(const search_result& r, const search_options& limits
         each.runs,
         xml_text(text_of_group(each)));
   }
-  return xml + "</testsuite>\n</testsuites>\n";
+  return xml + "</testsuite>\n" + suite_of_assertions(r.overall.sums, name) + "</testsuites>\n";
 }
 
 absl::Status ensure_directory(const std::filesystem::path& directory) {

@@ -199,6 +199,7 @@ class search_loop {
     all.sums = static_cast<const tally&>(sums_);
     all.runs = sums_.runs;
     all.inconclusive = sums_.inconclusive;
+    groups_.excuse_assertions(all.sums);
     for (const std::string& text : groups_.warnings())
       all.sums.warnings.insert(text);
     if (is_interrupted()) all.sums.warnings.insert("the search was interrupted");

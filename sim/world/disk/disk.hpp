@@ -63,6 +63,12 @@ struct file_attributes {
   std::optional<std::uint32_t> rights = {};
   std::optional<std::int64_t> modified_ns = {};
   std::string target = {};  ///< of a symbolic link
+  std::optional<std::uint32_t> user = {};
+  std::optional<std::uint32_t> group = {};
+  /// For a directory of an overlay: the read-only directory whose entries it shows too, and those
+  /// of them that were copied to this disk, and so no longer count.
+  std::string lower = {};
+  std::set<std::string> copied = {};
 };
 
 struct file_facts {

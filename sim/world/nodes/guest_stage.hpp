@@ -55,9 +55,16 @@ class guest_stage {
     phases_[node] = std::max(phases_[node], phase);
   }
   [[nodiscard]] guest_phase phase_of(std::size_t node) const { return phases_[node]; }
-  [[nodiscard]] bool have_all_reached(guest_phase phase) const {
+  [[nodiscard]] bool have_all_arrived(guest_phase phase) const {
     return std::ranges::all_of(phases_, [phase](guest_phase each) { return each >= phase; });
   }
+  /// Like `have_all_arrived`, unless the run is held before that phase.
+  [[nodiscard]] bool have_all_reached(guest_phase phase) const {
+    return (!held_before_ || phase < *held_before_) && have_all_arrived(phase);
+  }
+  /// The run waits before that phase for something that no single node does.
+  void hold_before(std::optional<guest_phase> phase) { held_before_ = phase; }
+  [[nodiscard]] bool is_held() const { return held_before_.has_value(); }
 
   void begin_setups() { have_setups_begun_ = true; }
   /// Setups run one after another, in the order of their nodes.
@@ -87,7 +94,13 @@ class guest_stage {
   void upgrade(std::size_t node) { upgraded_.insert(node); }
   [[nodiscard]] bool is_upgraded(std::size_t node) const { return upgraded_.contains(node); }
 
+  /// `begin` calls the last `act` that was given for each node.
+  void before_faults(std::size_t node, std::function<void()> act) {
+    before_faults_[node] = std::move(act);
+  }
   void begin(std::span<const planned_call> calls) {
+    for (const auto& [node, act] : before_faults_)
+      act();
     for (const planned_call& each : calls)
       if (each.program == planned_call::of_node) calls_[each.client].push_back(each);
   }
@@ -119,6 +132,8 @@ class guest_stage {
   std::vector<guest_phase> phases_;
   std::vector<std::deque<planned_call>> calls_;
   std::vector<action_starter> starters_;
+  std::map<std::size_t, std::function<void()>> before_faults_;
+  std::optional<guest_phase> held_before_;
   std::set<std::size_t> upgraded_;
   bool have_setups_begun_ = false;
   std::vector<sim_time> progress_ = std::vector<sim_time>(nodes_.size());

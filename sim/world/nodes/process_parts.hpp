@@ -29,6 +29,7 @@ struct guest_totals {
   std::map<std::string, std::uint64_t> counts;
   std::map<std::string, std::uint64_t> missing_calls;
   std::set<std::string> host_files;
+  std::map<std::string, std::map<std::string, std::uint64_t>> assertions = {};  ///< see `tally`
 };
 
 /// The test that runs the processes.

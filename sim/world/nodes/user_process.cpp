@@ -120,7 +120,8 @@ void user_process::launch() {
 actors::program_setup user_process::setup_of_life(const actors::world& outside) {
   actors::program_setup setup;
   setup.name = place_.host.name();
-  setup.directory = node_directory;
+  if (!runs_guest() || !shared_.guests.nodes()[*place_.node].has_root)
+    setup.directory = node_directory;
   // The node of a guest kills it at the `stop_timeout` of its role.
   if (runs_guest()) setup.stop_timeout = std::chrono::days{365};
   if (place_.open_session) place_.open_session(running().system(), outside, setup);
@@ -179,6 +180,7 @@ bool user_process::is_settled() const {
   if (!is_wanted_) return true;
   if (program_.after_faults) return has_succeeded_;
   if (place_.node && shared_.guests.phase_of(*place_.node) != guest_phase::settled) return false;
+  if (runs_guest() && shared_.guests.is_held()) return false;
   return !(is_running() && life_->is_stopping) && health_.is_settled();
 }
 

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <map>
 
 namespace atomix::sim {
 namespace {
@@ -68,12 +69,14 @@ bool fault_pools::pool::takes(fault_kind kind) const {
 fault_pools::fault_pools(const host_counts& hosts, bool has_processes)
     : hosts_(hosts.all()), has_cluster_(hosts.replicas != 0) {
   if (has_processes) pools_.push_back({bits_of(hosts.replicas, hosts.clients), false, false});
+  std::map<std::pair<std::string, bool>, std::size_t> positions;
   for (std::size_t i = 0; i < hosts.nodes.size(); ++i) {
     const user_node& node = hosts.nodes[i];
     if (!node.has_faults) continue;
-    if (i == 0 || hosts.nodes[i - 1].role != node.role)
-      pools_.push_back({0, true, node.has_disk_damage, node.is_guest});
-    pools_.back().hosts |= bit_of(hosts.first_node() + i);
+    const auto [position, is_new] = positions.try_emplace(
+        {node.peers.empty() ? node.role : node.peers, node.has_disk_damage}, pools_.size());
+    if (is_new) pools_.push_back({0, true, node.has_disk_damage, node.is_guest});
+    pools_[position->second].hosts |= bit_of(hosts.first_node() + i);
   }
 }
 

@@ -22,7 +22,7 @@ std::vector<plan_target> names_of_nodes(const plan_world& w) {
     const auto add = [&](std::string name, pick which, std::size_t number) {
       all.push_back({std::move(name), plan_target::among::nodes, which, number, first, count});
     };
-    add(role, pick::all, 0);
+    if (w.nodes[first].name != w.nodes[first].role) add(role, pick::all, 0);
     if (!w.has_cluster || (role != "server" && role != "client")) add(role + "s", pick::all, 0);
     add("any-" + role, pick::any, 0);
     add("each-" + role, pick::each, 0);

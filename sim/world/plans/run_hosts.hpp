@@ -31,6 +31,12 @@ struct user_node {
   bool has_upgrade = false;
   bool has_setup = false;  ///< only the first node of a role runs its setup
   bool has_check = false;
+  bool has_root = false;   ///< its disk shows in the root directory of its guest
+  std::string peers = {};  ///< faults treat nodes with the same text like one role; empty: its role
+  std::vector<std::string> aliases = {};        ///< further host names
+  std::vector<std::string> addresses = {};      ///< fixed ones, of IPv4 and IPv6
+  std::vector<std::string> test_commands = {};  ///< their paths
+  bool awaits_setup_complete = false;           ///< faults wait for that message of an SDK
 };
 
 struct host_counts {

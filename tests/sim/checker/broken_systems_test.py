@@ -44,6 +44,8 @@ CALLS = {
     "map": twice("put", ('[1 "a"]', '[1 "b"]'), "get", '""', TEXTS, asked=1),
     "set": SET, "set-full": SET, "queue": QUEUE, "unordered-queue": QUEUE, "bank": BANK, "bank:overdraft": BANK,
     "lock": exclusive("acquire", "release"), "election": exclusive("run", "resign"),
+    "total-queue": twice("enqueue", (1, 2), "drain", "[]", ("[1]", "[2]")),
+    "counter-bounds": twice("add", (1, 1), "read", 0, (1, 2)),
     "unique-ids": [("generate", "nil", 1, 1), ("generate", "nil", 2, 1)],
     "log": [("append", 7, 0, 0), ("read", 0, "[[0 7]]", "[]"), ("append", 8, 1, 0), ("read", 0, "[[0 7] [1 8]]", "[]")],
     "machine:value": twice("set", TEXTS, "get", "nil", TEXTS, confirmed=":ok"),

@@ -2,6 +2,7 @@
 #include "tests/sim/checker/plain_objects.hpp"
 
 #include <algorithm>
+#include <set>
 
 namespace atomix::checker {
 namespace {
@@ -64,6 +65,20 @@ result of_map(plain_state& s, const operation& op) {
   const std::string kept = op.f == "append" ? *held.as<std::string>() : "";
   held = kept + (pair == nullptr ? "" : *pair->back().as<std::string>());
   return confirmation(op);
+}
+
+// A drain may return its elements in any order, and more than once.
+result of_drained_queue(plain_state& s, const operation& op) {
+  if (op.f == "enqueue") {
+    s.items.push_back(op.argument);
+    return op.result == value{true} ? op.result : confirmation(op);
+  }
+  const std::vector<value> all = std::exchange(s.items, {});
+  const std::vector<value> told =
+      op.result.items() == nullptr ? std::vector<value>{} : *op.result.items();
+  const bool fits = (op.result.items() != nullptr || op.result.is_nil())
+                    && std::set(all.begin(), all.end()) == std::set(told.begin(), told.end());
+  return fits ? op.result : value::of(all);
 }
 
 result of_set(plain_state& s, const operation& op) {
@@ -163,6 +178,8 @@ std::vector<plain_object> plain_objects() {
       {"rw-register", of_registers, of_transactions, of_registers.back()},
       {"sequential", {"read", "write N"}, of_register, "read"},
       {"set-full", {"add N"}, of_set, "read"},
+      {"total-queue", {"enqueue N"}, of_drained_queue, "drain"},
+      {"counter-bounds", {"add 1"}, of_counter, "read"},
       {"bank", of_banks, of_bank, "read", balances},
       {"bank:overdraft", of_banks, of_bank, "read", balances},
       {"unique-ids", {"generate"}, of_ids},

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The models sequential, set-full, bank, unique-ids and log.
+// The models sequential, set-full, total-queue, counter-bounds, bank, unique-ids and log.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -146,6 +146,32 @@ TEST(bank, may_not_lose_all_accounts) {
   EXPECT_EQ(finding_of("bank", change(0, "transfer", "[0 1 2]") + empty), "wrong-accounts");
   EXPECT_EQ(finding_of("bank", empty, "10"), "wrong-accounts");
   EXPECT_EQ(finding_of("bank", empty, "{0 5, 1 5}"), "wrong-accounts");
+}
+
+TEST(total_queue, delivers_each_acknowledged_element_at_least_once) {
+  const auto take = [](const char* element, const char* type = "ok") {
+    return call_lines(1, "dequeue", "nil", element, type);
+  };
+  const std::string both = change(0, "enqueue", "1") + change(0, "enqueue", "2");
+  const auto finding = [&both](const std::string& rest) {
+    return finding_of("total-queue", both + rest);
+  };
+  EXPECT_EQ(finding(take("2") + take("1") + take("2") + take("nil")), "valid");
+  EXPECT_EQ(finding(take("2") + take("nil")), "lost-element");
+  EXPECT_EQ(finding(take("2")), "unknown") << "the queue may still hold 1";
+  EXPECT_EQ(finding(take("2") + take("nil") + take("nil", "info")), "valid");
+  EXPECT_EQ(finding(take("nil") + take("nil", "info")), "lost-element");
+  EXPECT_EQ(finding(take("3")), "unexpected-element");
+}
+
+TEST(counter_bounds, a_read_lies_between_the_certain_and_the_possible_sum) {
+  const std::string adds = change(0, "add", "5") + call_lines(2, "add", "3", "3", "info")
+                           + call_lines(3, "add", "-2", "-2", "info")
+                           + call_lines(0, "add", "100", "100", "fail");
+  EXPECT_EQ(
+      finding_of("counter-bounds", adds + read(1, "8") + read(1, "3") + read(1, "7")), "valid");
+  EXPECT_EQ(finding_of("counter-bounds", adds + read(1, "2")), "read-too-low");
+  EXPECT_EQ(finding_of("counter-bounds", adds + read(1, "9")), "read-too-high");
 }
 
 TEST(unique_ids, an_id_is_given_once) {

@@ -65,7 +65,7 @@ class Assertions(SystemTest):
             with self.subTest(first=first, second=second):
                 said = self.play_script(f'exec 3> {FALLBACK}; printf %s "$(head -c 30 {first})" >&3; (cat {second}; echo) >&3; '
                                         f'printf "%s\\n" "$(tail -c +31 {first})" >&3', code)
-                self.assertIn(VIOLATED if code else '"no debt is reached" 2', said)
+                self.assertRegex(said, VIOLATED if code else "passed +2 +0  no debt")
 
     def test_every_command_is_judged(self):
         fails = json.dumps(f"cat fails >> {FALLBACK}; sleep 1")

@@ -135,10 +135,6 @@ class Starts(RootTest):
                 self.write(command)
                 self.assertIn(printed, self.play("--trace"))
 
-    def test_a_library_that_would_take_the_assertions_is_refused(self):
-        self.write_image(oci_files([SHELL, [file("usr/lib/libvoidstar.so")]], WAITS))
-        self.assertRegex(self.play(code=BAD_ARGUMENTS), "image: it has /usr/lib/libvoidstar.so")
-
 
 class Images(RootTest):
     def test_files_may_have_any_names_but_a_layer_must_match_its_digest(self):
@@ -259,10 +255,10 @@ class Images(RootTest):
 
 
 class Volumes(RootTest):
-    def test_they_begin_with_the_files_of_the_image_and_the_rest_is_read_only(self):
+    def test_they_begin_with_the_files_of_the_image_and_read_only_spares_them(self):
         layer = [file("var/lib/db/first", b"first\n"), file("run/db/x"), file("tmp/t", b"temporary\n"), link("var/run", "/run"), link("db", "var/lib/db")]
         script = "cat /db/first /tmp/t; echo a > /var/lib/db/a; echo b > /var/run/db/pid; cat /db/a /run/db/pid; echo c > /var/lib/c"
-        lines = self.output_in([layer], script, 'volumes = ["/db"]')
+        lines = self.output_in([layer], script, 'volumes = ["/db"]\nread_only = true')
         self.assertEqual(lines[:4], ["first", "temporary", "a", "b"])
         self.assertIn("Read-only file system", lines[4])
 
@@ -274,7 +270,7 @@ class Volumes(RootTest):
             self.play("--seeds", "1..20", code=code)
 
     def test_a_start_that_fails_names_the_path_to_add(self):
-        self.write_image(oci_files([SHELL, [file("var/log/old")]], {"Cmd": ["/bin/sh", "-c", "echo a > /var/log/db"]}), 'ready = "^ready"')
+        self.write_image(oci_files([SHELL, [file("var/log/old")]], {"Cmd": ["/bin/sh", "-c", "echo a > /var/log/db"]}), 'ready = "^ready"\nread_only = true')
         self.assertRegex(self.play(code=INVALID), "could not write /var/log/db.* volumes")
 
 

@@ -104,7 +104,7 @@ class System(SystemTest):
             self.write(f"echo '{json.dumps({'antithesis_assert': fields})}' > $ANTITHESIS_SDK_LOCAL_OUTPUT; sleep 1000")
 
         assertion("always", True)
-        self.assertIn('"it holds is reached" 2', self.play("--seeds", "1..2"))
+        self.assertRegex(self.play("--seeds", "1..2"), "passed +2 +0  it holds")
         assertion("always", False)
         self.assertIn('"it holds" is violated', self.play(code=INVALID))
         assertion("sometimes", False)

@@ -251,7 +251,9 @@ void add_cluster_options(CLI::App& command, sim_flags& flags) {
   command.add_option("--bug", flags.bug, "Run with this bug of --list-bugs, by name or id");
   command.add_flag("--list-bugs", flags.list_bugs, "List the catalogue of bugs");
   for (const char* flag : {"--nodes", "--clients", "--focus", "--bug", "--list-bugs"})
-    command.get_option(flag)->group("Options of Atomix's cluster")->excludes("--system");
+    command.get_option(flag)
+        ->group("Options of Atomix's cluster")
+        ->excludes("--system", "--compose");
 }
 
 }  // namespace

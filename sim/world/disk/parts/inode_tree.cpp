@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/world/disk/parts/inode_tree.hpp"
 
+#include "sim/world/disk/disk.hpp"
+
 #include <absl/strings/str_format.h>
 #include <absl/strings/str_split.h>
 
@@ -129,6 +131,8 @@ void replace_by_copies(std::vector<inode_ref*> references) {
     original = twin->second;
     if (!is_new) continue;
     original->handles = 0;
+    if (original->attributes != nullptr)
+      original->attributes = std::make_shared<file_attributes>(*original->attributes);
     for (names* entries : {&original->entries, &original->durable_entries}) {
       for (auto& [name, each] : *entries)
         references.push_back(&each);

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/guest/roles/life_setup.hpp"
+
+#include "sim/guest/files/disk_trees.hpp"
+#include "sim/guest/roles/first_files.hpp"
+#include "sim/guest/roles/guest_network.hpp"
+#include "sim/guest/roles/node_setup.hpp"
+#include "sim/world/engine/random_delay.hpp"
+
+#include <functional>
+
+namespace atomix::guest {
+
+namespace {
+
+// First files that nobody syncs would hide each deeper bug. Some runs still look for those.
+void sync_after_setup(const sim::guest_link& link) {
+  sim::world& world = link.parts.world;
+  if (!world.rng_for("sync after setup").chance(1, 8)) return sync_disk(link.disk.media());
+  link.parts.system.on_end_of_guest({{{"disks not synced after the setup", 1}}, {}, {}});
+  world.remark(
+      sim::trace_kind::fault,
+      "the disk of " + link.stage.nodes()[link.node].name + " is not synced after the setup");
+}
+
+}  // namespace
+
+life_setup::life_setup(const guest_judge::subject& of, sim::process_environment& clocks)
+    : of_(of), clocks_(clocks) {
+  if (of_.role.options.sync_after_setup)
+    link_.stage.before_faults(link_.node, std::bind_front(sync_after_setup, link_));
+}
+
+// Syncs are fast until the guest is ready, because some programs make hundreds at their start.
+moment life_setup::draw_sync_time() {
+  const auto mean = static_cast<sim::sim_duration>(of_.log.is_ready() ? rules_.mean_sync_time : 0);
+  return static_cast<moment>(
+      link_.disk.draw_sync_time() + sim::draw_exponential(of_.node.random(), mean));
+}
+
+kernel_setup life_setup::for_next_start() {
+  kernel_setup setup = setup_of(of_.role, link_.stage.nodes(), link_.node);
+  setup.rules = rules_;
+  if (link_.stage.is_upgraded(link_.node)) {
+    setup.command = of_.role.options.upgrade;
+    of_.log.tail().add("(it starts with the command of its upgrade)");
+  }
+  setup.network = &guest_network::of(link_).stack_of(link_.node);
+  setup.disk = &link_.disk.media();
+  setup.disk_calls = &of_.node.files();
+  setup.scratch = link_.disk.scratch();
+  setup.shared = &link_.stage.shared<shared_disk>();
+  load_temporary_and_shared_files(setup);
+  if (ids_.scratch.expired()) ids_ = {setup.scratch};
+  setup.last_id = ids_.last;
+  setup.draw_sync_time = std::bind_front(&life_setup::draw_sync_time, this);
+  setup.before_sync = std::bind_front(&sim::node_disk::excuse_next_sync, &link_.disk);
+  setup.rng = of_.node.random().fork();
+  setup.monotonic = [this] {
+    return static_cast<moment>(clocks_.monotonic_ns());
+  };
+  setup.day_ahead = [this, shift = shift_of_date(of_.role)] {
+    return static_cast<moment>(clocks_.time_of_day_ns() - clocks_.monotonic_ns()) + shift;
+  };
+  setup.has_faults = [&stage = link_.stage] {
+    return stage.shared<sim::fault_history>().have_faults_begun() && !stage.calm_since();
+  };
+  return setup;
+}
+
+}  // namespace atomix::guest

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/guest/roles/start_rules.hpp"
+
+#include <sys/wait.h>
+
+#include <algorithm>
+
+namespace atomix::guest {
+
+std::optional<start_rules::dependency> start_rules::awaited() const {
+  if (has_started(of_.link.node)) return std::nullopt;
+  sim::guest_stage& stage = of_.link.stage;
+  for (std::size_t node = 0; node < stage.nodes().size(); ++node) {
+    const auto found = of_.role.options.depends_on.find(stage.nodes()[node].role);
+    if (found == of_.role.options.depends_on.end()) continue;
+    const std::string& condition = found->second;
+    const bool is_met = condition == "completed" ? stage.shared<records>()[node].has_completed
+                        : condition == "ready"   ? stage.phase_of(node) >= sim::guest_phase::ready
+                                                 : has_started(node);
+    if (!is_met) return dependency{node, condition};
+  }
+  return std::nullopt;
+}
+
+// A node that the run still needs cannot complete.
+start_rules::fate start_rules::on_exit(int status) {
+  const restart_policy& policy = of_.role.restart;
+  if (status == 0 ? policy.after_success : own_.failures++ < policy.failures_max)
+    return fate::restarts;
+  const testing::command_options& options = of_.role.options;
+  const bool is_listed =
+      WIFEXITED(status) && std::ranges::contains(options.exit_codes, WEXITSTATUS(status));
+  const bool is_needed =
+      !(options.calls + options.setup + options.check).empty() || !of_.role.test_commands.empty();
+  own_.has_completed = (status == 0 || is_listed) && of_.log.has_printed_ready() && !is_needed;
+  return own_.has_completed ? fate::completed : fate::stays_down;
+}
+
+}  // namespace atomix::guest
