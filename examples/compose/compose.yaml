@@ -43,6 +43,7 @@ volumes:
   queue:
 
 x-atomix:
+  time: 10s
   services:
     db:
       prepare: start-db create  # once, and not in each run

@@ -3,7 +3,7 @@
 """Assembles the images of compose.yaml from the Debian packages of this machine. It needs no Docker and no network.
 
 Usage: make_images.py DIRECTORY
-Packages: postgresql, python3-psycopg2, python3-redis and redis-server.
+Packages: postgresql, python3-packaging, python3-psycopg2, python3-redis and redis-server.
 """
 
 import glob

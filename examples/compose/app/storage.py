@@ -2,7 +2,6 @@
 """The connections of the shop."""
 
 import os
-from contextlib import closing
 from typing import Any
 
 import psycopg2
@@ -10,10 +9,17 @@ import redis
 
 ERRORS = (psycopg2.Error, redis.RedisError)
 queue = redis.Redis(os.environ["QUEUE"], socket_timeout=2, decode_responses=True)
+idle: list[Any] = []  # connections to the database
 
 
 def transaction(statement: str, *values: object) -> list[Any]:
     """Commits one statement, and returns its rows."""
-    with closing(psycopg2.connect(os.environ["DATABASE"])) as connection, connection, connection.cursor() as cursor:
+    try:
+        connection = idle.pop()
+    except IndexError:
+        connection = psycopg2.connect(os.environ["DATABASE"])
+    with connection, connection.cursor() as cursor:
         cursor.execute(statement, values)
-        return list(cursor) if cursor.description else []
+        rows = list(cursor) if cursor.description else []
+    idle.append(connection)
+    return rows

@@ -64,6 +64,8 @@ std::shared_ptr<socket_file> make_socket(thread& t, int family, int type, int pr
   if (family != AF_INET && family != AF_INET6)
     refuse_variant(t, absl::StrCat("socket of family ", family), EAFNOSUPPORT);
   kind.protocol = type == SOCK_STREAM ? IPPROTO_TCP : IPPROTO_UDP;
+  // Many kernels lack it, and each listener of Go asks for it.
+  if (protocol == IPPROTO_MPTCP) throw call_error{EPROTONOSUPPORT};
   if ((type != SOCK_STREAM && type != SOCK_DGRAM) || (protocol != 0 && protocol != kind.protocol))
     refuse_variant(t, absl::StrCat("socket of protocol ", protocol), EPROTONOSUPPORT);
   if (type == SOCK_DGRAM) return make_udp_socket(kind, stack);

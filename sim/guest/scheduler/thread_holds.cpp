@@ -130,12 +130,25 @@ thread_holds::trap thread_holds::on_fault(thread& t) {
   const std::uint8_t traits =
       node_.places->surveys() ? traits_of(code.file->facts_at(offset, registers), *t.owner->memory)
                               : 0;
+  if (!node_.places->has_fault_at(place)) remove_from_parent(t, code, at, original);
   const std::optional<moment> held = hold_at(t, place, traits);
   if (!held && node_.places->watches(place.kind) && node_.places->has_fault_at(place)) {
     t.real->step_from_registers();
     t.real->overwrite_code(at, {&breakpoint, 1});
   }
   return {true, held};
+}
+
+// Otherwise a server that forks for each connection would stop at the same places in each child.
+void thread_holds::remove_from_parent(
+    const thread& t, const named_code& code, address at, std::uint32_t original) const {
+  for (const std::shared_ptr<thread>& each : node_.threads) {
+    if (each->has_ended || each->owner->id != t.owner->parent) continue;
+    const auto found = each->owner->memory->code.overlapping(at, at + 1);
+    if (!found.empty() && found.front().object.get() == &code)
+      each->real->overwrite_code(at, bytes_of(original).substr(0, 1));
+    return;
+  }
 }
 
 std::optional<moment> thread_holds::hold_at(

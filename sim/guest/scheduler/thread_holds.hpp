@@ -33,6 +33,8 @@ class thread_holds {
   void find_new_code(thread& t);
   void survey(thread& t, const mapping<const named_code>& code);
   void set_breakpoint(thread& t, const sim::program_place& at);
+  void remove_from_parent(
+      const thread& t, const named_code& code, address at, std::uint32_t original) const;
   [[nodiscard]] std::optional<moment> hold_at(
       thread& t, const sim::program_place& at, std::uint8_t traits);
 

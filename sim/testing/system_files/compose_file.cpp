@@ -151,7 +151,8 @@ toml::table table_of(const compose_project& project, const std::string& images) 
   }
   add_storage(project, roles);
   add_names_and_addresses(project, roles);
-  toml::table system{{"role", std::move(roles)}, {"sync_after_setup", true}};
+  // Clients in containers often sleep for many seconds before they begin.
+  toml::table system{{"role", std::move(roles)}, {"time", "60s"}, {"sync_after_setup", true}};
   add_own_settings(project, system);
   for (const auto& [name, service] : project.services) {
     toml::table& role = *system["role"][name].as_table();

@@ -21,8 +21,8 @@ def result_of(f, value):
                 own[step[1]] = step[2] if step[0] == "w" else [*own.get(step[1], []), step[2]]
         return value
     if f == "read":
-        return [0] * len(value) if WORKLOAD == "bank" else {"set": [], "log": [], "counter": 0}.get(WORKLOAD)
-    return {"cas": False, "acquire": True, "release": False, "append": value}.get(f)
+        return [0] * len(value) if WORKLOAD == "bank" else {"set": [], "log": [], "counter": 0}.get(WORKLOAD.split("-")[0])
+    return {"cas": False, "acquire": True, "release": False, "append": value, "generate": 1}.get(f)
 
 
 for call in map(json.loads, sys.stdin):

@@ -93,8 +93,8 @@ class Workloads(SystemTest):
     def test_a_system_that_refuses_each_write_is_unknown(self):
         for workload in self.workloads():
             with self.subTest(workload):
-                # The last calls of a lock write, and must succeed.
-                code, cause = (INVALID, "guests recover") if workload == "lock" else (UNKNOWN, NO_WRITE)
+                # The last calls of these two write, and must succeed.
+                code, cause = (INVALID, "guests recover") if workload in ("lock", "unique-ids") else (UNKNOWN, NO_WRITE)
                 self.assertIn(cause, self.judge(store(f"{PYTHON}/empty_store.py {workload} refuses", workload), code=code))
 
     def test_the_writes_of_one_workload_do_not_count_for_another(self):
@@ -109,6 +109,12 @@ class Workloads(SystemTest):
     def test_a_lock_with_one_node_is_unknown(self):
         system = store(f"{PYTHON}/empty_store.py lock acknowledges", "lock", count=1)
         self.assertIn("count of 2 or more", self.judge(system, code=UNKNOWN))
+
+    def test_a_weaker_workload_allows_what_its_strict_twin_forbids(self):
+        for weak, strict, manner in (("set-full", "set", "lags"), ("total-queue", "queue", "reorders"), ("counter-bounds", "counter", "wavers")):
+            with self.subTest(weak):
+                self.judge(store(f"{PYTHON}/file_store.py {weak} {manner}", weak), code=VALID)
+                self.assertIn("linearizability of", self.judge(store(f"{PYTHON}/file_store.py {weak} {manner}", strict), code=INVALID))
 
     def test_a_bank_that_makes_money_fails(self):
         self.assertIn("wrong-total", self.judge(store(f"{PYTHON}/file_store.py bank mints", "bank"), code=INVALID))
