@@ -107,7 +107,7 @@ def make_images(directory: Path) -> None:
     modules += glob.glob("/usr/lib/python3/dist-packages/async_timeout")
     Image(*PYTHON, *modules).copy(HERE / "app", "/app").save(directory, "shop-app:latest", WorkingDir="/app", User="app")
     Image(*PYTHON).copy(HERE / "test", "/opt/antithesis/test/v1").save(
-        directory, "shop-test:latest", Cmd=["python3", "/opt/antithesis/test/v1/orders/helper_shop.py"])
+        directory, "shop-test:latest", Cmd=["python3", "/opt/antithesis/test/v1/orders/shop_client.py"])
 
 
 if __name__ == "__main__":

@@ -14,10 +14,10 @@ namespace atomix::guest {
 namespace {
 
 constexpr unsigned char bytes_of_sdk_library[] = {
-#include "guest_sdk_library.inc"
+#include <guest_sdk_library.inc>
 };
 constexpr unsigned char bytes_of_stop_faults[] = {
-#include "guest_stop_faults.inc"
+#include <guest_stop_faults.inc>
 };
 
 class sdk_programs final : public volume {

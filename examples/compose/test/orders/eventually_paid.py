@@ -5,7 +5,7 @@
 import time
 from pathlib import Path
 
-from helper_shop import CONFIRMED, call, check
+from shop_client import CONFIRMED, call, check
 
 Path(CONFIRMED).touch()
 unpaid = set(Path(CONFIRMED).read_text(encoding="utf-8").split())

@@ -5,7 +5,7 @@
 import random
 import time
 
-from helper_shop import CONFIRMED, call, check
+from shop_client import CONFIRMED, call, check
 
 for _ in range(random.randint(1, 8)):
     order = call("POST")
