@@ -54,6 +54,8 @@ sdk_message read_other_message(const std::string& line, const checker::value& me
   if (!field_of(message, "assert_type").is_nil())
     return unreadable_message(
         line, absl::StrCat("put its fields under the key ", key_of_assertions));
+  if (line.contains(R"("assert_type")") && line.contains(R"("must_hit")"))
+    return unreadable_message(line, absl::StrCat("its key must be ", key_of_assertions));
   if (has_field(field_of(message, "antithesis_setup"), "status", "complete"))
     return {setup_complete};
   const bool is_for_sdk = !field_of(message, "antithesis_sdk").is_nil()
@@ -86,8 +88,10 @@ sdk_message read_sdk_message(const std::string& line) {
                          : has_field(assertion, "condition", true);
   read.has_passed = read.is_reached && holds;
   if (read.is_reached && !holds && !has_field(assertion, "assert_type", "sometimes")) {
-    read.failure = "the assertion fails at " + checker::to_text(field_of(assertion, "location"))
-                   + " with " + checker::brief(field_of(assertion, "details"));
+    const checker::value location = field_of(assertion, "location");
+    read.failure = "the assertion fails"
+                   + (location.is_nil() ? "" : " at " + checker::to_text(location)) + " with "
+                   + checker::brief(field_of(assertion, "details"));
   }
   return read;
 }

@@ -43,6 +43,14 @@ bool mentions_error(const std::string& message, int error) {
          || absl::StrContains(message, ::strerrorname_np(error));
 }
 
+std::string where_to_look(const testing::command_options& options) {
+  if (options.container) return "Check the entry point, and the PATH of the image.";
+  return absl::StrCat(
+      "Guests see no path of the host ",
+      options.root.empty() ? "below /tmp or /data" : "outside their root and $FOLDER",
+      ", unless the key show names it.");
+}
+
 }  // namespace
 
 guest_judge::guest_judge(const subject& of) : of_(of) {
@@ -268,10 +276,8 @@ void guest_judge::on_exit(int status) {
   if (is_missing_command(status) && (is_young || runs_once)) {
     fail(
         sim::guest_start_check,
-        words + ": its command was not found, or is no program. Guests see no path of the host "
-            + (of_.role.options.root.empty() ? "below /tmp or /data"
-                                             : "outside their root and $FOLDER")
-            + ", unless the key show names it.");
+        words + ": its command was not found, or is no program. "
+            + where_to_look(of_.role.options));
   }
   endings_.last_exit = now();
   if (of_.node.stopping() || (status == 0 && (runs_once || !of_.role.restart.after_success)))

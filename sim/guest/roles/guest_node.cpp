@@ -266,6 +266,7 @@ class guest_node {
   void before_end(bool has_power) {
     judge_.close();
     if (places() != nullptr) places()->on_crash(has_power);
+    if (!has_power && !link_.parts.world.halted()) life_.warn_of_shared_volumes();
     stack_.end_life(has_power);
     if (kernel_ != nullptr) kernel_->save_dirty_pages();
     if (caller_ && kernel_ != nullptr && !link_.stage.calm_since() && !link_.parts.world.halted())

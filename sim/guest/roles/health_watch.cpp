@@ -22,7 +22,7 @@ void health_watch::plan_next() {
   const testing::command_options::health_check& health = of_.role.options.health;
   const bool is_young = std::chrono::nanoseconds{now() - started_at_} < health.start_period;
   std::chrono::nanoseconds wait = is_young ? health.start_interval : health.interval;
-  if (of_.link.stage.phase_of(of_.link.node) != sim::guest_phase::starting)
+  if (of_.log.is_healthy() || of_.link.stage.phase_of(of_.link.node) != sim::guest_phase::starting)
     wait = std::min<std::chrono::nanoseconds>(wait, std::chrono::milliseconds{500});
   next_at_ = now() + to_size(wait.count());
 }
@@ -49,9 +49,6 @@ void health_watch::on_end(const side_command& probe, int status) {
   of_.node.log("health " + words);
   last_failure_ =
       status == 0 ? "" : absl::StrCat(" The last health check ", words, ".", tail.text());
-  if (is_missing_command(status))
-    judge_.fail_briefly(
-        sim::guest_start_check, absl::StrCat("its health check ", words, ".", tail.text()));
   if (status != 0) return;
   of_.log.on_healthy();
   has_passed_in_calm_ = of_.link.stage.calm_since().value_or(now() + 1) <= probe.began();

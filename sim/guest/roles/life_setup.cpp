@@ -7,6 +7,8 @@
 #include "sim/guest/roles/node_setup.hpp"
 #include "sim/world/engine/random_delay.hpp"
 
+#include "raft/base/visible_text.hpp"
+
 #include <functional>
 
 namespace atomix::guest {
@@ -36,6 +38,15 @@ moment life_setup::draw_sync_time() {
   const auto mean = static_cast<sim::sim_duration>(of_.log.is_ready() ? rules_.mean_sync_time : 0);
   return static_cast<moment>(
       link_.disk.draw_sync_time() + sim::draw_exponential(of_.node.random(), mean));
+}
+
+void life_setup::warn_of_shared_volumes() const {
+  for (const auto& [path, mount] : of_.role.options.mounts) {
+    if (mount.shared.empty() || mount.read_only) continue;
+    link_.parts.system.on_warning(
+        "power cuts of " + of_.node.name() + " lose nothing in " + visible(path)
+        + ", because it is shared. To test its durability, mount it in no other node");
+  }
 }
 
 kernel_setup life_setup::for_next_start() {

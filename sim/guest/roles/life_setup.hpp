@@ -22,6 +22,8 @@ class life_setup {
   /// The last id that a process had before this start. A power cut resets it.
   [[nodiscard]] pid_t last_id() const { return ids_.last; }
   void note_last_id(pid_t id) { ids_.last = id; }
+  /// Call this at a power cut.
+  void warn_of_shared_volumes() const;
 
  private:
   /// What the kernel of a node keeps from one command to the next.

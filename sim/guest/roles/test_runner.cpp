@@ -73,7 +73,7 @@ void test_runner::on_end(const running_test& one, int status) {
   const output_tail tail = one.process.finish();
   const std::string claim = claim_of_test(one.command.path);
   const bool is_whole = !one.process.was_killed();
-  const std::string words = is_whole ? words_of_status(status) : "is killed at the end of the run";
+  const std::string words = is_whole ? words_of_status(status) : "is killed after the faults";
   of_.node.log(absl::StrCat(one.process.name(), " ", words));
   schedule_.on_end(one.command, is_whole);
   if (status == 0 || !is_whole) return book_.count_reached(claim, is_whole);

@@ -88,6 +88,7 @@ struct command_options {
   /// image, without the simulator's variables, and only as long as its first process.
   bool container = false;
   std::string user = {};  ///< "NAME", "NAME:GROUP", or numbers. Empty: 1000, who owns all files
+  std::vector<std::string> groups = {};      ///< further groups of the `user`
   std::string directory = {};                ///< the working directory, as guests see it
   bool read_only = false;                    ///< guests cannot change the root
   std::map<std::string, mount> mounts = {};  ///< by the paths at which guests see them

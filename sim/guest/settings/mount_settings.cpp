@@ -14,6 +14,7 @@
 #include <filesystem>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <system_error>
 #include <utility>
@@ -69,6 +70,23 @@ std::set<std::string> entries_of(
   return paths;
 }
 
+// Returns a test command that is not in a template of `top`, and so would never run; or nothing.
+// NOLINTNEXTLINE(misc-no-recursion): `levels` limits it
+std::optional<std::string> find_misplaced(
+    const testing::command_options& options,
+    const std::string& top,
+    const std::string& path,
+    int levels) {
+  if (levels == 0 || path.substr(path.rfind('/') + 1).starts_with("helper_")) return std::nullopt;
+  std::error_code error;
+  if (std::filesystem::is_regular_file(path_on_host(options, path), error))
+    return kind_of_test(path) && parent_of(parent_of(path)) != top ? std::optional{path}
+                                                                   : std::nullopt;
+  for (const std::string& each : entries_of(options, path))
+    if (auto found = find_misplaced(options, top, each, levels - 1)) return found;
+  return std::nullopt;
+}
+
 }  // namespace
 
 bool belongs_to_kernel(const std::string& path) {
@@ -101,6 +119,15 @@ absl::Status find_test_commands(role_settings& role) {
   if (top == "none" || (top.empty() && !options.container)) return absl::OkStatus();
   if (top.empty()) top = "/opt/antithesis/test/v1";
   top = (std::filesystem::path{alias_of_directory} / top / "").lexically_normal().parent_path();
+  const bool is_usual = options.test_commands.empty();
+  if (const auto path =
+          find_misplaced(options, top, is_usual ? parent_of(top) : top, is_usual ? 5 : 4)) {
+    return wrong_option(
+        "test_commands",
+        visible(
+            "'" + *path + "' would never run. Put it into " + top
+            + "/TEMPLATE, or begin its name with helper_"));
+  }
   for (const std::string& one_template : entries_of(options, top)) {
     for (const std::string& path : entries_of(options, one_template)) {
       const auto found = std::filesystem::status(path_on_host(options, path));

@@ -60,7 +60,8 @@ process_ids ids_in(const std::string& field) {
 
 absl::Status complete_user(role_settings& role) {
   const testing::command_options& options = role.options;
-  if (options.user.empty()) return absl::OkStatus();
+  if (options.user.empty())
+    return options.groups.empty() ? absl::OkStatus() : wrong_option("groups", "they need a user");
   const std::pair<std::string, std::string> names =
       absl::StrSplit(options.user, absl::MaxSplits(':', 1));
   const std::optional<std::string> users = text_in_root(options.root, "/etc/passwd");
@@ -76,6 +77,11 @@ absl::Status complete_user(role_settings& role) {
     const std::vector<std::string> members = absl::StrSplit(each[3], ',', absl::SkipEmpty{});
     if (names.second.empty() && std::ranges::contains(members, user->front()))
       role.user.further_groups.push_back(ids_in(each[2]).real);
+  }
+  for (const std::string& name : options.groups) {
+    const auto further = account_of(groups, name);
+    if (!further) return wrong_option("groups", "/etc/group has no group '" + visible(name) + "'");
+    role.user.further_groups.push_back(ids_in((*further)[2]).real);
   }
   role.home = (*user)[5];
   role.has_users_of_root = users.has_value();

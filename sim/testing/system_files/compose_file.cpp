@@ -28,8 +28,7 @@ constexpr std::size_t project_kibibytes_max = 4'096;
 constexpr const char* own_key = "x-atomix";
 constexpr const char* misplaced_settings =
     "Compose drops the key x-atomix of a service. Put its settings under the x-atomix at the top "
-    "of "
-    "the file, as services.NAME";
+    "of the file, as services.NAME";
 
 // --- The project as JSON
 
@@ -176,6 +175,7 @@ std::string place_in(
   const std::map<std::string, std::string> keys_of_compose{
       {"arguments", "command"},
       {"directory", "working_dir"},
+      {"groups", "group_add"},
       {"health", "healthcheck"},
       {"mounts", "volumes"},
       {"aliases", "networks"},

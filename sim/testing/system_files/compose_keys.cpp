@@ -17,15 +17,14 @@ namespace {
 constexpr const char* honoured_keys =
     "image command entrypoint environment user working_dir volumes tmpfs configs secrets read_only "
     "depends_on healthcheck restart stop_signal stop_grace_period scale hostname domainname "
-    "container_name networks links stdin_open ulimits deploy.replicas deploy.restart_policy";
+    "container_name networks links stdin_open ulimits group_add deploy.replicas "
+    "deploy.restart_policy";
 // They concern only the engine or the host, or ask for what each guest has.
 constexpr const char* idle_keys =
     "build pull_policy pull_refresh_after ports expose labels label_file annotations logging "
-    "attach "
-    "profiles develop init tty shm_size mem_reservation oom_score_adj deploy.labels "
-    "deploy.placement "
-    "deploy.update_config deploy.rollback_config deploy.resources.reservations.cpus "
-    "deploy.resources.reservations.memory";
+    "attach profiles develop init tty shm_size mem_reservation oom_score_adj deploy.labels "
+    "deploy.placement deploy.update_config deploy.rollback_config "
+    "deploy.resources.reservations.cpus deploy.resources.reservations.memory";
 
 bool is_among(const std::string& key, const char* keys) {
   const std::set<std::string> all = absl::StrSplit(keys, ' ');
@@ -63,8 +62,8 @@ void refuse_unknown_keys(const compose_project& project) {
   if (refused.empty()) return;
   throw wrong_project{
       absl::StrJoin(refused, "; ")
-      + ": the simulator cannot honour that. If the service works without it, add an override file "
-        "with KEY: !reset null"};
+      + ": the simulator cannot honour that. If the service works without it, set the key to "
+        "!reset null in an override file"};
 }
 
 }  // namespace atomix::guest

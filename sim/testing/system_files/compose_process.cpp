@@ -97,7 +97,8 @@ void add_open_files(const compose_value& limit, toml::table& role) {
   if (soft != 0) role.insert("open_files", soft < 0 ? unlimited : soft);
 }
 
-// A crash would repeat a job that the others only wait for, such as a migration.
+// A crash would repeat a job that the others only wait for, such as a migration. A job often
+// inherits the health check of a server.
 bool is_awaited_job(const compose_project& project, const compose_value& service) {
   for (const auto& [name, other] : project.services) {
     for (const auto& [needed, how] : other["depends_on"].entries()) {
@@ -125,6 +126,10 @@ void add_process(const compose_project& project, const compose_value& service, t
   add_command(service, role);
   role.insert("environment", variables_of(service));
   copy_text(service["user"], "user", role);
+  toml::array groups;
+  for (const std::string& each : service["group_add"].texts())
+    groups.push_back(each);
+  role.insert("groups", std::move(groups));
   copy_text(service["working_dir"], "directory", role);
   if (toml::table health = health_check_of(service["healthcheck"]); !health.empty())
     role.insert("health", std::move(health));
@@ -135,7 +140,9 @@ void add_process(const compose_project& project, const compose_value& service, t
   if (role["stop_timeout"] == "0ms") role.insert_or_assign("stop_timeout", "1ms");
   role.insert("open_input", service["stdin_open"].is_true());
   add_open_files(service["ulimits"]["nofile"], role);
-  if (is_awaited_job(project, service)) role.insert("faults", false);
+  if (!is_awaited_job(project, service)) return;
+  role.insert("faults", false);
+  role.insert_or_assign("health", toml::table{{"command", "none"}});
 }
 
 }  // namespace atomix::guest

@@ -42,6 +42,7 @@ void refuse_other_storage(const compose_project& project, const compose_value& v
   if (type != "volume" && type != "bind" && type != "tmpfs")
     volume.refuse("the simulator has no mounts of the type " + visible(type));
   if (volume["volume"]["subpath"].is_given()) volume.refuse("the simulator cannot honour subpath");
+  if (volume["volume"]["nocopy"].is_true()) volume.refuse("the simulator cannot honour nocopy");
   const compose_value declared = project.all["volumes"][volume["source"].text()];
   const std::string driver = type == "volume" ? declared["driver"].text() : "";
   if (type == "volume"
@@ -66,7 +67,9 @@ void add_volume(
   refuse_other_storage(project, volume);
   const std::string target = volume["target"].text();
   const std::string source = volume["source"].text();
-  const bool is_bound = volume["type"].text() == "bind" && !is_new_directory(project, source);
+  const bool has_tests = is_within(target, "/opt/antithesis/test");
+  const bool is_bound =
+      volume["type"].text() == "bind" && (has_tests || !is_new_directory(project, source));
   const bool is_shared = use.nodes > 1 && use.is_written;
   const bool is_read_only = volume["read_only"].is_true();
   toml::table mount{{"read_only", is_read_only}};

@@ -59,6 +59,7 @@ void read_keys_of_containers(table_reader& keys, testing::command_options& optio
   keys.read_size("image_limit", options.image_limit);
   keys.read("container", options.container);
   keys.read("user", options.user);
+  keys.read("groups", options.groups, "groups");
   keys.read("directory", options.directory);
   keys.read("read_only", options.read_only);
   if (const toml::node* const mounts = keys.find("mounts")) read_mounts(*mounts, options);

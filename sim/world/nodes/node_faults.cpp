@@ -122,7 +122,9 @@ void node_faults::take_down(user_process& one, ending how, const fault& f) {
   const char* const words = ending_words(how);
   const bool was_up = hold_down(one, f);
   if (!was_up || !waits_to_crash(f) || how == ending::stopped) {
-    was_up ? count(one, f, words) : actions_.skip(f, one.host(), "was down already");
+    // A process that is held down may still wait for its crash, or be stopping.
+    const bool has_effect = was_up || (how != ending::stopped && one.is_running());
+    has_effect ? count(one, f, words) : actions_.skip(f, one.host(), "was down already");
     return one.crash(how);
   }
   const auto has_crashed = std::make_shared<bool>(false);

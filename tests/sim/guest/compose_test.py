@@ -85,12 +85,17 @@ class Files(ProjectTest):
             self.assertEqual(sorted(self.said_by("[abc]", trace)), ["0", "1", "2"])
         self.assertFalse((self.folder / "images/n").exists())
 
+    def test_a_power_cut_that_cannot_harm_a_volume_says_so(self):
+        self.write({name: script("", volumes=[volume("both", "/v", read_only=name == "backup")]) for name in ("db", "backup")}, POWER_CUTS)
+        self.assertIn("power cuts of db lose nothing in /v", self.play("--seeds", "1..4"))
+
     def test_users_and_owners_are_those_of_the_image(self):
         self.write_image("base", [owned("home/app", 70, 0o700, tarfile.DIRTYPE), owned("secret", 5, 0o600)], User="app")
         self.assertEqual(self.lines_of("id; echo $HOME; touch ~/x /tmp/x /x; cat /secret; chown 0 ~/x; stat -c '%u %g %a' ~ ~/x"),
                          ["uid=70(app) gid=71(app) groups=71(app),72(logs)", "/home/app", "touch: cannot touch '/x': Permission denied",
                           "cat: /secret: Permission denied", "chown: changing ownership of '/home/app/x': Operation not permitted",
                           "70 71 700", "70 71 644"])
+        self.assertEqual(self.lines_of("id -G", user="5:6", group_add=["logs", "9"]), ["6 72 9"])
         self.assertEqual(self.lines_of("chown app /secret; setpriv --reuid app --regid logs --clear-groups sh -c 'id; cat /secret'", user="0"),
                          ["uid=70(app) gid=72(logs) groups=72(logs)"])
 
@@ -135,6 +140,17 @@ class Lifecycle(ProjectTest):
                    {**CALM, "time": "3s"})
         self.assertRegex(self.play(code=INVALID), '"guests recover" is violated(?s:.*)fails its health check')
 
+    def test_a_server_that_stays_down_never_passes(self):
+        for text in ("exit 0", "[ -e /started ] && exit 0; touch /started"):
+            self.write({"db": script(text, healthcheck={"test": ["CMD", "id"], "interval": "1s"})}, {"time": "3s", "faults": "kill"})
+            self.assertIn("exits with code 0, and stays down", self.play(code=INVALID))
+
+    def test_a_healthy_service_passes_with_any_timing_of_its_check(self):
+        late = "sleep 10; echo '#!/bin/sh' > /check; chmod +x /check"
+        for interval in ("100ms", "30s", "2m"):
+            self.write({"db": script(late, healthcheck={"test": ["CMD", "/check"], "interval": interval, "start_period": "20s"})})
+            self.play()
+
     def test_the_restart_policy_decides_what_follows_an_exit(self):
         own = {**CALM, "time": "8s", "services": {"db": {"strict": False}}}
         for restart, status, starts, code in (("no", 0, 1, VALID), ("on-failure", 0, 1, VALID), ("no", 1, 1, INVALID),
@@ -176,6 +192,8 @@ class Input(ProjectTest):
                             ({"stop_signal": "SIGNONE"}, "stop_signal"), ({"restart": "often"}, "restart"), (loop, "depends_on"),
                             ({"healthcheck": {"test": ["CMD", "id"], "interval": "soon"}}, "healthcheck.interval"),
                             ({"volumes": [volume("/run/missing.sock", "/x", "bind")]}, "volumes"), ({"x-atomix": {"never": "x"}}, "x-atomix"),
+                            ({"volumes": [volume("missing", "/opt/antithesis/test/v1", "bind")]}, "volumes"),
+                            ({"volumes": [volume("v", "/v", volume={"nocopy": True})]}, "volumes"),
                             ({**fixed, "scale": 2}, "networks"), ({"platform": "linux/arm64"}, "platform")):
             self.assertIn(f"compose.json, service db, key {place}: ", self.refusal(keys))
         self.assertIn("service e, key networks: addresses: db has 10.1.1.1 too", self.refusal(fixed, e=script("", **fixed)))
@@ -183,6 +201,11 @@ class Input(ProjectTest):
         self.assertIn("key x-atomix.services.db.calls", self.refusal({}, {"services": {"db": {"calls": "none"}}}))
         self.assertIn("key x-atomix.services.web: the project has no", self.refusal({}, {"services": {"web": {}}}))
         self.assertIn("key x-atomix.tiem", self.refusal({}, {"tiem": "1s"}))
+
+    def test_a_test_command_that_would_never_run_is_refused(self):
+        for folder in ("v1", "orders", "v1/orders/more"):
+            self.write_image("base", [file(f"opt/antithesis/test/{folder}/first_a")])
+            self.assertIn(f"{folder}/first_a' would never run", self.refusal({}))
 
     def test_mutated_projects_never_crash(self):
         project = {"services": {"db": script("", volumes=[volume("v", "/v")], depends_on={}, healthcheck={"test": ["CMD", "id"], "retries": 1},
