@@ -26,7 +26,11 @@ class durability_check {
   void add_node(node_id id, std::string name, const disk& d) { nodes_[id] = {std::move(name), &d}; }
 
   /// While a node lacks a file, its disk is not read, and counts as one that has all entries.
-  void set_lacks_file(node_id id, bool lacks_file) { nodes_[id].lacks_file = lacks_file; }
+  /// That also holds for other ids of the same disk.
+  void set_lacks_file(node_id id, bool lacks_file) {
+    for (const disk* const media = nodes_[id].media; auto& [other, each] : nodes_)
+      if (each.media == media) each.lacks_file = lacks_file;
+  }
 
   /// Checks every node's promises, and that a majority of the disks of `members`, including nodes
   /// that are down, hold the log up to `last`.

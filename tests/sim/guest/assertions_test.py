@@ -79,6 +79,7 @@ class Assertions(SystemTest):
                              (json.dumps(json.loads(assertion()), indent=1), "on one line"),
                              (assertion()[:-1], "on one line"),
                              (json.dumps(json.loads(assertion())["antithesis_assert"]), "under the key antithesis_assert"),
+                             (assertion().replace("_assert", "_asert"), "its key must be"),
                              (assertion(hit="true"), "hit must be true or false"),
                              (assertion(assert_type="Always"), "assert_type must be")):
             with self.subTest(text):
