@@ -24,7 +24,7 @@ class tasks_specification final
     if (!specified_tasks::exists_in(version(), operation))
       return refused(absl::StatusCode::kInvalidArgument);
     specified_answer answer = specification_of::command(from, operation);
-    assign();
+    if (std::exchange(has_new_work_, false)) assign();
     return answer;
   }
   void end_sessions(const std::set<session_id>& sessions) override {
@@ -107,7 +107,8 @@ class tasks_specification final
       tasks_[n].next_ms = m.at_ms();
       tasks_[n].every_ms = m.every_ms();
       reply.set_is_scheduled(tasks_[n].is_scheduled());
-      m.delay_ms() == 0 ? release(n) : delay(n, m.delay_ms());
+      has_new_work_ = m.delay_ms() == 0;
+      has_new_work_ ? release(n) : delay(n, m.delay_ms());
     } else if (version() >= 2) {
       *reply.mutable_known() = specified_tasks::state_of(tasks_, n);
     }
@@ -126,20 +127,21 @@ class tasks_specification final
     const number n = keys_.contains(m.key()) ? keys_[m.key()] : 0;
     const bool both_repeat = m.every_ms() != 0 && tasks_.contains(n) && tasks_[n].every_ms != 0;
     if (n != 0 && !(both_repeat && timetable_.replace(tasks_[n], m))) {
-      if (cancel(n)) assign();
+      if (cancel(n) && std::exchange(has_new_work_, false)) assign();
       keys_.erase(m.key());
       deadlines_.erase(n);
     }
     return apply(from, specified_tasks::plan_of(m));
   }
   specified_answer apply(session_id from, const tasks_proto::Work& m) {
-    if (find(from, m.listener()) == workers_.end())
-      workers_.push_back({from, m.listener(), m.confirms() && version() >= 1});
+    has_new_work_ = find(from, m.listener()) == workers_.end();
+    if (has_new_work_) workers_.push_back({from, m.listener(), m.confirms() && version() >= 1});
     return {};
   }
   specified_answer apply(session_id from, const tasks_proto::StopWork& m) {
     const auto w = find(from, m.listener());
     if (w == workers_.end()) return {};
+    has_new_work_ = true;
     if (w->owns) w->is_overdue ? fail_try(*w, too_slow) : give_back(w->task);
     workers_.erase(w);
     return {};
@@ -154,6 +156,7 @@ class tasks_specification final
     const auto w = find(from, m.listener());
     if (w == workers_.end() || !w->has_started || w->task != m.task()) return yes(false);
     const worker was = *w;
+    has_new_work_ = true;
     make_idle(w);
     if (!was.owns) return yes(false);
     if (was.is_overdue || m.failed()) {
@@ -184,12 +187,12 @@ class tasks_specification final
     if (!tasks_.contains(n)) return false;
     if (const auto w = owner_of(n); w != workers_.end()) {
       w->owns = false;
-      if (w->has_started && !w->is_overdue) revoke(*w, true);
+      if (w->has_started && !w->is_overdue) tell(w->session, revocation_of(*w, true));
       if (!w->has_started) make_idle(w);
     }
     report(n, "The task was cancelled.");
     forget(n);
-    return true;
+    return has_new_work_ = true;
   }
   specified_answer apply(session_id from, const tasks_proto::Configure& m) {
     tasks_proto::Reconfigure same;
@@ -202,6 +205,7 @@ class tasks_specification final
     return with(config_.reply_in(version()));
   }
   specified_answer apply(session_id, const tasks_proto::Retry& m) {
+    has_new_work_ = true;
     return with_failed(m, [this](number n) { start_over(n); });
   }
   specified_answer apply(session_id, const tasks_proto::Discard& m) {
@@ -256,7 +260,7 @@ class tasks_specification final
       w->owns = false;
       fail_try(*w, too_slow);
     } else {
-      revoke(*w, false);
+      tell(w->session, revocation_of(*w, false));
       deadlines_[n] = later(now(), 5'000);
     }
   }
@@ -310,9 +314,6 @@ class tasks_specification final
     tasks_[w.task].owes_run = false;
     if (config_.now().time_limit_ms() != 0)
       deadlines_[w.task] = later(now(), config_.now().time_limit_ms());
-  }
-  void revoke(const worker& w, bool is_cancelled) {
-    tell(w.session, specified_tasks::revocation_of(w, is_cancelled));
   }
   // Moves the worker to the end of the list, so that the one that was idle longest is first.
   void make_idle(some_worker w) {
@@ -387,6 +388,7 @@ class tasks_specification final
   std::map<number, log_time> deadlines_;  // the end of a delay, a pause, a try or a key's lifetime
   specified_tasks::configuration config_;
   specified_tasks::timetable timetable_;
+  bool has_new_work_ = false;  // after other commands, such as `Reconfigure`, held retries stay
 };
 
 }  // namespace
