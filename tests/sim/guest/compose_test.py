@@ -127,12 +127,12 @@ class Lifecycle(ProjectTest):
         self.assertEqual(self.said_by(r"\w+", self.play("--trace")), ["z", "job", "a"])
 
     def test_what_never_comes_fails_the_start_and_is_named(self):
-        waits = script("", depends_on={"job": {"condition": "service_completed_successfully"}})
         for job, words in ((script(""), "waits for job, which has not completed"),
                            (script("exit 3"), 'exits with code 3'),
                            (script("", healthcheck={"test": ["CMD", "cat", "/up"], "interval": "10s"}),
                             r"has not passed its health check(?s:.*)cat: /up: No such file")):
-            self.write({"a": waits, "job": job})
+            condition = "service_healthy" if "healthcheck" in job else "service_completed_successfully"
+            self.write({"a": script("", depends_on={"job": {"condition": condition}}), "job": job})
             self.assertRegex(self.play(code=INVALID), words)
 
     def test_a_service_must_be_healthy_after_the_faults(self):
@@ -158,7 +158,7 @@ class Lifecycle(ProjectTest):
             self.write({"db": script(f"echo '> up'; sleep 1.5; exit {status}", restart=restart)}, own)
             trace = self.play("--trace", code=code)
             self.assertEqual(len(self.said_by("db", trace)), starts)
-            self.assertEqual("stays down" in trace, code == INVALID)
+            self.assertEqual("stays down, because" in trace, code == INVALID)
 
     def test_only_the_first_process_gets_the_stop_signal(self):
         self.write_image("base", StopSignal="SIGUSR1")
