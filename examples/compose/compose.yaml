@@ -5,7 +5,7 @@ x-app: &app
   image: shop-app
   restart: on-failure
   environment:
-    DATABASE: host=db user=postgres connect_timeout=2 tcp_user_timeout=2000
+    DATABASE: host=db user=postgres connect_timeout=2 tcp_user_timeout=2000 keepalives_idle=1 keepalives_interval=1
     QUEUE: queue
   depends_on:
     db: {condition: service_healthy}

@@ -28,9 +28,10 @@ std::string mistake_in_name(const std::string& name) {
     return absl::ascii_isalpha(static_cast<unsigned char>(c));
   };
   if (name.empty() || !std::ranges::all_of(name, is_allowed) || !is_letter(name.front())
-      || absl::ascii_isdigit(static_cast<unsigned char>(name.back())))
+      || absl::ascii_isdigit(static_cast<unsigned char>(name.back()))) {
     return "must begin with a letter, have only letters, digits, '-' and '_', and not end with a "
            "digit";
+  }
   if (name == "n" || name == "c")
     return "gives names that replicas and clients have: choose another name";
   return {};

@@ -29,10 +29,11 @@ std::optional<role_conflict> conflict_of_hosts(const role_list& roles) {
   std::map<std::optional<guest::ip_address>, std::string> addresses;
   for (const experiment::named_role& role : roles) {
     for (const std::string& name : names_of_nodes(role)) {
-      if (const auto [other, is_new] = names.try_emplace(sim::spelled(name), role.name); !is_new)
-        return {
-            {role.name,
-             absl::StrCat("names: a node of ", other->second, " is called ", name, " too")}};
+      const auto [other, is_new] = names.try_emplace(sim::spelled(name), role.name);
+      if (is_new) continue;
+      return {
+          {role.name,
+           absl::StrCat("names: a node of ", other->second, " is called ", name, " too")}};
     }
     const guest::role_settings* const settings = settings_of(role);
     if (settings == nullptr) continue;
@@ -63,16 +64,19 @@ std::optional<role_conflict> conflict_of_order(const role_list& roles) {
     const guest::role_settings* const settings = settings_of(role);
     if (settings == nullptr) continue;
     for (const auto& [name, condition] : settings->options.depends_on) {
-      if (const std::string wrong = mistake_in_dependency(roles, name, condition); !wrong.empty())
-        return {{role.name, "depends_on: " + wrong}};
+      const std::string wrong = mistake_in_dependency(roles, name, condition);
+      if (!wrong.empty()) return {{role.name, "depends_on: " + wrong}};
       waiting[role.name].insert(name);
     }
   }
+  const auto waits = [&waiting](const std::string& name) {
+    return waiting.contains(name);
+  };
+  const auto may_start = [&waits](const auto& each) {
+    return std::ranges::none_of(each.second, waits);
+  };
   while (!waiting.empty()) {
-    const auto next = std::ranges::find_if(waiting, [&waiting](const auto& each) {
-      return std::ranges::none_of(
-          each.second, [&](const auto& name) { return waiting.contains(name); });
-    });
+    const auto next = std::ranges::find_if(waiting, may_start);
     if (next == waiting.end())
       return {{waiting.begin()->first, "depends_on: it waits for roles that wait for each other"}};
     waiting.erase(next);

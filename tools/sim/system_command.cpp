@@ -31,9 +31,10 @@ namespace {
 
 std::string flags_of_files(const sim_flags& flags) {
   std::string text;
-  for (const std::string& each : flags.files_of_system())
+  for (const std::string& each : flags.files_of_system()) {
     absl::StrAppend(
         &text, flags.compose.empty() ? " --system " : " --compose ", sim::shell_word(each));
+  }
   return flags.images.empty() ? text : text + " --images " + sim::shell_word(flags.images);
 }
 

@@ -127,6 +127,7 @@ word sys_fchmodat(thread& t, int directory, path_argument name, mode_t mode) {
   return change_at(t, directory, name, AT_EMPTY_PATH, {.rights = mode & ALLPERMS});
 }
 
+// NOLINTNEXTLINE(readability-function-size): Linux gives it these parameters
 word sys_fchownat(
     thread& t, int directory, path_argument name, uid_t user, gid_t group, int flags) {
   status_change what;

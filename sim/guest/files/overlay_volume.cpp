@@ -35,7 +35,8 @@ std::optional<std::string> overlay_volume::origin_of(const std::string& path) {
 // Programs that walk a tree fail if the device or number of a directory changes meanwhile.
 std::optional<file_status> overlay_volume::status(const std::string& path) {
   std::optional<file_status> found = upper_->status(path);
-  if (!found) return origin_of(path).and_then([this](auto at) { return lower_->status(at); });
+  if (!found)
+    return origin_of(path).and_then([this](const auto& at) { return lower_->status(at); });
   if (!S_ISDIR(found->mode)) return found;
   found->device = host_device;
   if (const std::string& lower = upper_->attributes_of(path)->lower; !lower.empty())

@@ -124,7 +124,7 @@ std::optional<std::string> saved_by(const std::string& program, const std::strin
   if (!id) return std::nullopt;
   std::erase_if(*id, [](unsigned char c) { return !absl::ascii_isalnum(c); });
   const std::filesystem::path file = directory_of_cache() / "saved" / (*id + ".tar");
-  if (std::filesystem::exists(file)) return file;
+  if (std::filesystem::exists(file)) return file.string();
   std::filesystem::create_directories(file.parent_path());
   const std::string part = absl::StrCat(file.string(), ".", ::getpid());
   std::fputs(absl::StrCat("atomix: ", program, " save ", visible(image), "\n").c_str(), stderr);
@@ -133,7 +133,7 @@ std::optional<std::string> saved_by(const std::string& program, const std::strin
     throw std::runtime_error{program + " save has failed"};
   }
   std::filesystem::rename(part, file);
-  return file;
+  return file.string();
 }
 
 }  // namespace

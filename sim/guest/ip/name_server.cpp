@@ -13,6 +13,8 @@
 #include <utility>
 #include <vector>
 
+#undef p_type  // of resolv.h; elf.h has a field of that name
+
 namespace atomix::guest {
 
 namespace {

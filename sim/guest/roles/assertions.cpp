@@ -51,9 +51,10 @@ sdk_message unreadable_message(const std::string& line, const std::string& flaw)
 
 sdk_message read_other_message(const std::string& line, const checker::value& message) {
   using enum sdk_message::kind;
-  if (!field_of(message, "assert_type").is_nil())
+  if (!field_of(message, "assert_type").is_nil()) {
     return unreadable_message(
         line, absl::StrCat("put its fields under the key ", key_of_assertions));
+  }
   if (line.contains(R"("assert_type")") && line.contains(R"("must_hit")"))
     return unreadable_message(line, absl::StrCat("its key must be ", key_of_assertions));
   if (has_field(field_of(message, "antithesis_setup"), "status", "complete"))

@@ -20,9 +20,10 @@ std::string template_of(const std::string& path) {
 std::vector<test_command> draw_template(const std::vector<sim::user_node>& nodes, prng& rng) {
   std::map<std::string, std::vector<test_command>> all;
   for (std::size_t node = 0; node < nodes.size(); ++node) {
-    for (const std::string& path : nodes[node].test_commands)
+    for (const std::string& path : nodes[node].test_commands) {
       if (const auto kind = kind_of_test(path))
         all[template_of(path)].push_back({node, path, *kind});
+    }
   }
   if (all.empty()) return {};
   return std::next(all.begin(), static_cast<std::ptrdiff_t>(rng.below(all.size())))->second;
@@ -102,9 +103,10 @@ void test_schedule::advance() {
 // A serial driver needs all others to end first. It holds them up only while its node asks.
 const test_command* test_schedule::take_driver(std::size_t node, sim::sim_time now) {
   using enum test_kind;
-  if (singleton_ != nullptr)
+  if (singleton_ != nullptr) {
     return singleton_->node == node && !std::exchange(has_begun_singleton_, true) ? singleton_
                                                                                   : nullptr;
+  }
   turn& own = driver_turns_[node];
   if (now < own.at || running_[serial_driver] != 0) return nullptr;
   if (own.next == nullptr) own.next = draw({parallel_driver, serial_driver}, node);

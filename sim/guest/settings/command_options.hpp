@@ -13,7 +13,7 @@
 namespace atomix::testing {
 
 /// Patterns are extended regular expressions, as for `grep -E`. Each line of output is searched.
-struct command_options {
+struct command_options {  // NOLINT(clang-analyzer-optin.performance.Padding): in order of topic
   /// The lines that give a node a tag, and that take it away.
   struct tag_patterns {
     std::string on;        ///< gives the tag

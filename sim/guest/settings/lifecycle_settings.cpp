@@ -52,9 +52,10 @@ absl::Status complete_health(testing::command_options& options) {
   if (health.command == "none") health.command.clear();
   if (health.command.empty()) return absl::OkStatus();
   for (const auto time :
-       {health.interval, health.timeout, health.start_period, health.start_interval})
+       {health.interval, health.timeout, health.start_period, health.start_interval}) {
     if (time.count() < 0 || time > longest)
       return wrong_option("health", "a duration is at most 1 hour");
+  }
   if (health.interval.count() == 0) health.interval = seconds{30};
   if (health.timeout.count() == 0) health.timeout = seconds{30};
   if (health.start_interval.count() == 0) health.start_interval = seconds{5};

@@ -79,9 +79,10 @@ std::optional<std::string> find_misplaced(
     int levels) {
   if (levels == 0 || path.substr(path.rfind('/') + 1).starts_with("helper_")) return std::nullopt;
   std::error_code error;
-  if (std::filesystem::is_regular_file(path_on_host(options, path), error))
+  if (std::filesystem::is_regular_file(path_on_host(options, path), error)) {
     return kind_of_test(path) && parent_of(parent_of(path)) != top ? std::optional{path}
                                                                    : std::nullopt;
+  }
   for (const std::string& each : entries_of(options, path))
     if (auto found = find_misplaced(options, top, each, levels - 1)) return found;
   return std::nullopt;

@@ -89,15 +89,17 @@ absl::Status check_limits(const testing::command_options& options) {
 absl::Status check_names(const testing::command_options& options) {
   if (!options.hostname.empty() && !is_host_name(options.hostname))
     return wrong_option("hostname", "'" + visible(options.hostname) + "' is no host name");
-  for (const std::string& each : options.aliases)
+  for (const std::string& each : options.aliases) {
     if (!is_host_name(each))
       return wrong_option("aliases", "'" + visible(each) + "' is no host name");
+  }
   std::set<bool> families;
   for (const std::string& each : options.addresses) {
     const std::optional<ip_address> ip = ip_address::parse(each);
-    if (!ip || ip->is_any() || ip->is_loopback())
+    if (!ip || ip->is_any() || ip->is_loopback()) {
       return wrong_option(
           "addresses", "'" + visible(each) + "' is no address that a host can have");
+    }
     if (!families.insert(ip->is_v6()).second)
       return wrong_option("addresses", "a node has one address of IPv4, and one of IPv6");
   }

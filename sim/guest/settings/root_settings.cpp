@@ -202,9 +202,10 @@ absl::Status complete_or_throw(role_settings& role) {
   if (all.ok()) all = separate_volumes(options);
   if (all.ok()) all = find_test_commands(role);
   if (!all.ok()) return all;
-  if (!options.directory.empty())
+  if (!options.directory.empty()) {
     role.working_directory =
         resolve_in_root(options.root.empty() ? "/" : options.root, options.directory);
+  }
   role.has_shell =
       options.root.empty()
       || std::filesystem::exists(options.root + resolve_in_root(options.root, "/bin/sh"));

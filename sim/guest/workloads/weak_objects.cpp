@@ -112,7 +112,7 @@ class id_calls final : public workload {
 
   guest_call draw(prng& /*rng*/, std::size_t /*node*/) override { return {"generate"}; }
   std::optional<guest_call> last_call(std::size_t node) override {
-    return workload::last_call(node).transform([](auto) { return guest_call{"generate"}; });
+    return workload::last_call(node).transform([](const auto&) { return guest_call{"generate"}; });
   }
   answer on_ok(std::size_t /*node*/, const guest_call& /*call*/, const value& told) override {
     return accept_if(!told.is_nil(), told, "an id, such as an integer or a text");

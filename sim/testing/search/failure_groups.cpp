@@ -21,6 +21,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <functional>
 #include <memory>
 #include <utility>
 
@@ -224,10 +225,8 @@ void failure_groups::excuse_assertions(tally& sums) {
     if (!has_failed && !row.is_missed()) continue;
     bool is_known = has_failed;
     for (const known_failure& each : known_) {
-      const auto fits = [&](const sim::user_node& node) {
-        return each.accepts_assertion(row.claim, node.role);
-      };
-      if (std::ranges::none_of(runs_.about().nodes, fits)) continue;
+      const auto fits = std::bind_front(&known_failure::accepts_assertion, &each, row.claim);
+      if (std::ranges::none_of(runs_.about().nodes, fits, &sim::user_node::role)) continue;
       used_entries_.insert(each.text());
       is_known = true;
     }

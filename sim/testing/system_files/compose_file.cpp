@@ -45,6 +45,11 @@ nlohmann::json parse_project(const std::string& text) {
   }
 }
 
+void merge_project(nlohmann::json& all, nlohmann::json next) {
+  if (!all.is_null()) return all.merge_patch(next);
+  all = std::move(next);
+}
+
 std::string output_of_compose(const std::vector<std::string>& paths) {
   std::string line = "docker compose";
   if (!output_of_host_command(line + " version 2>/dev/null")) line = "docker-compose";
@@ -56,9 +61,10 @@ std::string output_of_compose(const std::vector<std::string>& paths) {
   for (const std::string& each : paths)
     absl::StrAppend(&line, " -f ", sim::shell_word(each));
   const std::optional<std::string> json = output_of_host_command(line + " config --format json");
-  if (!json)
+  if (!json) {
     throw wrong_project{
         "YAML: this command has failed: " + visible(line) + " config --format json"};
+  }
   // Only its output in YAML keeps that key, with the indentation of a service's keys.
   if (absl::StrContains(
           output_of_host_command(line + " config 2>/dev/null").value_or(""), "\n    x-atomix:"))
@@ -211,11 +217,7 @@ absl::StatusOr<system_file> read_compose_files(
       const absl::StatusOr<std::string> text = read_settings_text(each, project_kibibytes_max);
       if (!text.ok()) return text.status();
       blamed = each;
-      if (are_json && all.is_null()) {
-        all = parse_project(*text);
-      } else if (are_json) {
-        all.merge_patch(parse_project(*text));
-      }
+      if (are_json) merge_project(all, parse_project(*text));
     }
     blamed = paths.front();
     if (!are_json) all = parse_project(output_of_compose(paths));

@@ -22,9 +22,10 @@ absl::StatusOr<std::string> read_settings_text(const std::string& path, std::siz
     return absl::InvalidArgumentError(
         absl::StrCat("cannot read '", visible(path), "': ", std::strerror(errno)));
   }
-  if (file.gcount() == std::ssize(text))
+  if (file.gcount() == std::ssize(text)) {
     return absl::InvalidArgumentError(
         absl::StrCat(visible(path), " has more than ", kibibytes_max, " KiB"));
+  }
   text.resize(static_cast<std::size_t>(file.gcount()));
   auto decoded = decode_text(text);
   if (decoded.ok()) return *std::move(decoded);

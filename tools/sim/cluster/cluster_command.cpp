@@ -250,10 +250,11 @@ void add_cluster_options(CLI::App& command, sim_flags& flags) {
       ->excludes("--plan");
   command.add_option("--bug", flags.bug, "Run with this bug of --list-bugs, by name or id");
   command.add_flag("--list-bugs", flags.list_bugs, "List the catalogue of bugs");
-  for (const char* flag : {"--nodes", "--clients", "--focus", "--bug", "--list-bugs"})
+  for (const char* flag : {"--nodes", "--clients", "--focus", "--bug", "--list-bugs"}) {
     command.get_option(flag)
         ->group("Options of Atomix's cluster")
         ->excludes("--system", "--compose");
+  }
 }
 
 }  // namespace
