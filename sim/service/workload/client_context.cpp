@@ -17,7 +17,7 @@ class no_datagrams final : public net::datagram_transport {
   }
 };
 
-task<absl::Status> wait_for_ever(context& /*c*/) {
+atomix::task<absl::Status> wait_for_ever(context& /*c*/) {
   const promise<void> never;
   co_return co_await never.get_future();
 }
