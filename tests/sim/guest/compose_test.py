@@ -69,7 +69,8 @@ class Files(ProjectTest):
 
     def test_a_tmpfs_is_empty_at_each_start_and_read_only_mounts_are(self):
         self.write_tree()
-        text = "echo '>' $(ls /cache) $(cat /run/secrets/key); touch /cache/x; touch /conf/x /x 2>&1 | while read -r l; do echo \"> $l\"; done"
+        text = """echo '>' $(ls /cache) $(cat /run/secrets/key); touch /cache/x
+                  touch /conf/x /x 2>&1 | while read -r l; do echo "> $l"; done"""
         self.write({"db": script(text, tmpfs=["/cache:size=1m"], read_only=True, secrets=[{"source": "key"}],
                                  volumes=[volume(self.folder / "tree", "/conf", "bind", read_only=True)])},
                    {"time": "3s", "faults": "kill"}, secrets={"key": {"file": str(self.folder / "tree/a")}})
@@ -96,7 +97,8 @@ class Files(ProjectTest):
                           "cat: /secret: Permission denied", "chown: changing ownership of '/home/app/x': Operation not permitted",
                           "70 71 700", "70 71 644"])
         self.assertEqual(self.lines_of("id -G", user="5:6", group_add=["logs", "9"]), ["6 72 9"])
-        self.assertEqual(self.lines_of("chown app /secret; setpriv --reuid app --regid logs --clear-groups sh -c 'id; cat /secret'", user="0"),
+        self.assertEqual(self.lines_of("chown app /secret; setpriv --reuid app --regid logs --clear-groups sh -c 'id; cat /secret'",
+                                       user="0"),
                          ["uid=70(app) gid=72(logs) groups=72(logs)"])
 
 
@@ -187,11 +189,13 @@ class Input(ProjectTest):
     def test_an_error_names_the_service_and_the_key(self):
         loop = {"depends_on": {"db": {"condition": "service_started"}}}
         fixed = {"networks": {"net": {"ipv4_address": "10.1.1.1"}}}
-        for keys, place in (({"privileged": True}, "privileged"), ({"deploy": {"resources": {"limits": {"cpus": 1}}}}, "deploy.resources.limits"),
+        for keys, place in (({"privileged": True}, "privileged"),
+                            ({"deploy": {"resources": {"limits": {"cpus": 1}}}}, "deploy.resources.limits"),
                             ({"command": "sleep 1"}, "command"), ({"user": "nobody"}, "user"), ({"image": "none"}, "image"),
                             ({"stop_signal": "SIGNONE"}, "stop_signal"), ({"restart": "often"}, "restart"), (loop, "depends_on"),
                             ({"healthcheck": {"test": ["CMD", "id"], "interval": "soon"}}, "healthcheck.interval"),
-                            ({"volumes": [volume("/run/missing.sock", "/x", "bind")]}, "volumes"), ({"x-atomix": {"never": "x"}}, "x-atomix"),
+                            ({"volumes": [volume("/run/missing.sock", "/x", "bind")]}, "volumes"),
+                            ({"x-atomix": {"never": "x"}}, "x-atomix"),
                             ({"volumes": [volume("missing", "/opt/antithesis/test/v1", "bind")]}, "volumes"),
                             ({"volumes": [volume("v", "/v", volume={"nocopy": True})]}, "volumes"),
                             ({**fixed, "scale": 2}, "networks"), ({"platform": "linux/arm64"}, "platform")):
@@ -208,7 +212,8 @@ class Input(ProjectTest):
             self.assertIn(f"{folder}/first_a' would never run", self.refusal({}))
 
     def test_mutated_projects_never_crash(self):
-        project = {"services": {"db": script("", volumes=[volume("v", "/v")], depends_on={}, healthcheck={"test": ["CMD", "id"], "retries": 1},
+        project = {"services": {"db": script("", volumes=[volume("v", "/v")], depends_on={},
+                                             healthcheck={"test": ["CMD", "id"], "retries": 1},
                                              networks={"n": {"aliases": ["a"]}}, deploy={"replicas": 1}, ulimits={"nofile": 99})},
                    "networks": {"n": {"ipam": {"config": [{"subnet": "10.1.0.0/16"}]}}}, "x-atomix": {**CALM, "date": "2030-01-01"}}
         rng = random.Random(1)
@@ -245,7 +250,8 @@ class Input(ProjectTest):
             [role.client]\nimage = "base.tar"\nmounts."/y" = {shared = "x"}\ndepends_on = {etcd = "ready"}\nrestart = "no"
             command = "touch /etc/new && echo '>' $(cat /y/user) $(getent hosts etcd0)"
             """)
-        trace = subprocess.run([SIM, "sim", "--system", "system.toml", "--trace"], cwd=self.folder, capture_output=True, text=True, check=True)
+        trace = subprocess.run([SIM, "sim", "--system", "system.toml", "--trace"], cwd=self.folder, capture_output=True, text=True,
+                               check=True)
         self.assertEqual(self.said_by("client1", trace.stdout), ["app 10.5.5.5 etcd0"])
 
 

@@ -20,9 +20,11 @@ class Shop(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.work = Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="atomix-shop-")))
-        cls.enterClassContext(mock.patch.dict(os.environ, XDG_CACHE_HOME=str(cls.work), PATH=f"{os.environ['PATH']}:{cls.work}/compose/bin"))
+        cls.enterClassContext(mock.patch.dict(os.environ, XDG_CACHE_HOME=str(cls.work),
+                                              PATH=f"{os.environ['PATH']}:{cls.work}/compose/bin"))
         if not shutil.which("docker-compose"):
-            subprocess.run(["micromamba", "create", "-q", "-y", "-p", cls.work / "compose", "-c", "conda-forge", "docker-compose"], check=True)
+            subprocess.run(["micromamba", "create", "-q", "-y", "-p", cls.work / "compose", "-c", "conda-forge", "docker-compose"],
+                           check=True)
         subprocess.run([sys.executable, "-B", SHOP / "make_images.py", cls.work / "images"], check=True)
 
     def run_shop(self, *flags, code):
@@ -32,7 +34,8 @@ class Shop(unittest.TestCase):
         return done.stdout + done.stderr
 
     def test_the_json_is_that_of_the_yaml(self):
-        written = subprocess.run(["docker-compose", "-f", SHOP / "compose.yaml", "config", "--format", "json"], capture_output=True, check=True)
+        written = subprocess.run(["docker-compose", "-f", SHOP / "compose.yaml", "config", "--format", "json"], capture_output=True,
+                                 check=True)
         self.assertEqual(json.loads(written.stdout), json.loads((SHOP / "compose.json").read_text()))
 
     def test_settings_that_compose_would_drop_are_refused(self):

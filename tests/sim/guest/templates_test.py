@@ -32,7 +32,8 @@ int main(int count, char** words) {
 
 
 def assertion(message, kind="always", hit=True, condition=True, must_hit=True):
-    return json.dumps({"antithesis_assert": {"message": message, "assert_type": kind, "hit": hit, "condition": condition, "must_hit": must_hit}})
+    return json.dumps({"antithesis_assert": {"message": message, "assert_type": kind, "hit": hit, "condition": condition,
+                                             "must_hit": must_hit}})
 
 
 def rows_in(summary):
@@ -41,17 +42,20 @@ def rows_in(summary):
 
 class Templates(ProjectTest):
     def write_template(self, commands, own=None, start=SETUP_COMPLETE):
-        self.write_image("tests", [file(f"opt/antithesis/test/v1/{name}", f"#!/bin/sh\n{text}\n".encode()) for name, text in commands.items()])
+        self.write_image("tests",
+                         [file(f"opt/antithesis/test/v1/{name}", f"#!/bin/sh\n{text}\n".encode()) for name, text in commands.items()])
         self.write({"db": script(""), "client": script(start, image="tests")}, own or {"time": "5s", "faults": "kill"})
 
     def events_of(self, seed):
         """Returns the starts and ends of commands, with "faults" and "ready" where those begin."""
         trace = self.play("--seed", seed, "--trace")
-        return [(name or mark, verb) for name, verb, mark in re.findall(r" log +(\w+) #\d+ (starts|exits|is)|(guests are ready|setup complete)", trace)]
+        return [(name or mark, verb) for name, verb, mark
+                in re.findall(r" log +(\w+) #\d+ (starts|exits|is)|(guests are ready|setup complete)", trace)]
 
     def test_each_kind_runs_when_its_prefix_says(self):
         kinds = ["first_a", "parallel_driver_b", "serial_driver_c", "singleton_driver_d", "anytime_e", "eventually_f", "finally_g"]
-        self.write_template({**{f"main/{name}": "sleep 0.7" for name in kinds}, "main/helper_x": "exit 1"}, start=f"sleep 3; {SETUP_COMPLETE}")
+        self.write_template({**{f"main/{name}": "sleep 0.7" for name in kinds}, "main/helper_x": "exit 1"},
+                            start=f"sleep 3; {SETUP_COMPLETE}")
         seen, most_parallel = set(), 0
         for seed in range(1, 13):
             events = self.events_of(seed)
@@ -88,7 +92,8 @@ class Templates(ProjectTest):
     def test_a_campaign_in_which_a_driver_never_ends_is_unknown(self):
         self.write_template({"main/singleton_driver_a": "sleep 1000", "main/finally_b": "exit 1"})
         self.assertEqual(rows_in(self.play("--seeds", "1..2", code=UNKNOWN)),
-                         {"the test command main/singleton_driver_a succeeds": "never true", "the test command main/finally_b succeeds": "never reached"})
+                         {"the test command main/singleton_driver_a succeeds": "never true",
+                          "the test command main/finally_b succeeds": "never reached"})
 
     def test_faults_wait_for_setup_complete_unless_that_is_turned_off(self):
         self.write_template({"main/first_a": ""}, start="")
@@ -103,7 +108,8 @@ class Templates(ProjectTest):
 
 class Assertions(ProjectTest):
     def write_sender(self, messages, *flags, own=CALM):
-        subprocess.run(["cc", "-x", "c", "-", "-o", self.folder / "send", *flags], input=USES_THE_LIBRARY, text=True, check=True, capture_output=True)
+        subprocess.run(["cc", "-x", "c", "-", "-o", self.folder / "send", *flags], input=USES_THE_LIBRARY, text=True, check=True,
+                       capture_output=True)
         self.write_image("sender", [file("send", (self.folder / "send").read_bytes())])
         self.write({"db": {"image": "sender", "command": ["/send", *messages]}}, own)
 
@@ -122,10 +128,13 @@ class Assertions(ProjectTest):
 
     def test_each_assertion_has_a_row_and_known_excuses_it(self):
         messages = [assertion("missed", hit=False), assertion("rare", "sometimes", condition=False), assertion("<holds>"),
-                    assertion("dead code", "reachability", hit=False, must_hit=False), assertion("broken", condition=False), assertion("later")]
-        expected = {"broken": "failed", "missed": "never reached", "rare": "never true", "<holds>": "passed", "dead code": "passed, not reached"}
+                    assertion("dead code", "reachability", hit=False, must_hit=False), assertion("broken", condition=False),
+                    assertion("later")]
+        expected = {"broken": "failed", "missed": "never reached", "rare": "never true", "<holds>": "passed",
+                    "dead code": "passed, not reached"}
         self.write_sender(messages)
-        self.assertLessEqual(expected.items(), rows_in(self.play("--seeds", "1..2", "--junit", "a.xml", "--shrink-tries", 1, code=INVALID)).items())
+        self.assertLessEqual(expected.items(),
+                             rows_in(self.play("--seeds", "1..2", "--junit", "a.xml", "--shrink-tries", 1, code=INVALID)).items())
         cases = ElementTree.parse(self.folder / "a.xml").findall("testsuite")[1]
         self.assertEqual({case.get("name"): [part.tag for part in case] for case in cases if case.get("name") != "later"},
                          {"broken": ["failure"], "missed": ["error"], "rare": ["error"], "<holds>": [], "dead code": []})
@@ -133,7 +142,8 @@ class Assertions(ProjectTest):
         self.assertIn('no run passed "missed", and 1 more', self.play("--seeds", "1..2", code=UNKNOWN))
         self.write_sender(messages, own={**CALM, "known": ["broken: db", "missed", "rare"]})
         summary = self.play("--seeds", "1..2")
-        self.assertEqual(rows_in(summary), {**expected, "later": "passed", **{each: f"{expected[each]} (known)" for each in ("broken", "missed", "rare")}})
+        self.assertEqual(rows_in(summary),
+                         {**expected, "later": "passed", **{each: f"{expected[each]} (known)" for each in ("broken", "missed", "rare")}})
         self.assertNotIn("warning", summary)
 
     def test_a_known_failure_does_not_hide_a_later_one(self):

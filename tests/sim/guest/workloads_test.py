@@ -111,7 +111,8 @@ class Workloads(SystemTest):
         self.assertIn("count of 2 or more", self.judge(system, code=UNKNOWN))
 
     def test_a_weaker_workload_allows_what_its_strict_twin_forbids(self):
-        for weak, strict, manner in (("set-full", "set", "lags"), ("total-queue", "queue", "reorders"), ("counter-bounds", "counter", "wavers")):
+        for weak, strict, manner in (("set-full", "set", "lags"), ("total-queue", "queue", "reorders"),
+                                     ("counter-bounds", "counter", "wavers")):
             with self.subTest(weak):
                 self.judge(store(f"{PYTHON}/file_store.py {weak} {manner}", weak), code=VALID)
                 self.assertIn("linearizability of", self.judge(store(f"{PYTHON}/file_store.py {weak} {manner}", strict), code=INVALID))
