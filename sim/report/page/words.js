@@ -227,6 +227,8 @@ const CHECK_WORDS = {
   'guests do not deadlock': ['All threads of a node wait for each other.', 'A node that has work makes progress.'],
   'guests recover': ['A program does not serve again, although the faults are over.',
     'It must start from whatever a crash has left in its files.'],
+  'acknowledged writes survive': ['A program has lost a write that it had acknowledged.',
+    'After the faults, its last answers must show each acknowledged write.'],
   'output that must never come': ['A program printed a line that its test forbids.', 'No line matches the pattern never.'],
   'processes recover': ['A program fails at every start, although the faults are over.',
     'It must start from whatever a crash has left in its files.'],
