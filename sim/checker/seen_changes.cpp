@@ -93,7 +93,8 @@ const char* lack_of_proof(const history& h, model& m, const search_limits& limit
 
 const char* lack_of_proof(const history& h, const std::function<bool(const history&)>& is_invalid) {
   const auto role_of = [](const operation& op) {
-    return call_role{op.f != "read", op.f == "read" && op.known == certainty::ok};
+    const bool reads = op.f == "read" || op.f == "dequeue" || op.f == "drain";
+    return call_role{!reads, reads && op.known == certainty::ok};
   };
   return lack_among_calls(h, role_of, is_invalid);
 }

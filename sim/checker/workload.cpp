@@ -168,9 +168,9 @@ absl::StatusOr<anomaly_report> workload::check_objects(const history& h) const {
   return report;
 }
 
-// Each call for an id shows the state, and the check of a queue knows what it has proved.
+// Each call for an id shows the state.
 const char* workload::lack_of_proof_in(const history& h) const {
-  if (!requires_proof_ || model_ == "unique-ids" || model_ == "total-queue") return nullptr;
+  if (!requires_proof_ || model_ == "unique-ids") return nullptr;
   return lack_of_proof(h, [this](const history& reads) {
     const auto report = check_objects(reads);
     return report.ok() && report->answer == verdict::invalid;
