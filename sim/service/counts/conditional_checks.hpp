@@ -44,6 +44,7 @@ namespace atomix::sim {
   X(space_refusal, "a refusal names the run's limit, which is near unless there was a fault") \
   X(forged_index, "a start refuses a segment that skips one index; after a snapshot, many") \
   X(old_passwords, "etcd's port refuses old passwords, unless the leader confirms them") \
+  X(revoked_watch, "a revoked rule ends a watch, unless its check waits for room") \
   X(answered_role, "a member answers an operator by its role, unless that has just changed")
 // clang-format on
 

@@ -86,9 +86,10 @@ class port_cluster::tap final : public invoker {
   void when_there_is_room(std::function<void(const absl::Status&)> then) override {
     const auto owner = owner_.lock();
     if (owner == nullptr) return then(closed());
+    ++owner->waits_for_room_;
     owner->session_->when_there_is_room(
         [weak = owner_, then = std::move(then)](const absl::Status& how) {
-          if (const auto self = weak.lock(); self != nullptr && !how.ok()) record_error(*self, how);
+          if (const auto self = weak.lock()) end_wait(*self, how);
           then(how);
         });
   }
@@ -99,7 +100,9 @@ class port_cluster::tap final : public invoker {
  private:
   static absl::Status closed() { return absl::FailedPreconditionError("the port is closed"); }
   // A call may fail while it waits for room, and so without an exchange of its own.
-  static void record_error(port_cluster& owner, const absl::Status& error) {
+  static void end_wait(port_cluster& owner, const absl::Status& error) {
+    --owner.waits_for_room_;
+    if (error.ok()) return;
     const auto failed = std::make_shared<store_exchange>();
     failed->reply = error;
     owner.errors_.emplace(etcd_error_for(error).message());

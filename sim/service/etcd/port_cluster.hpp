@@ -95,6 +95,7 @@ class port_cluster : public std::enable_shared_from_this<port_cluster> {
   [[nodiscard]] std::uint64_t gaps() const { return gaps_; }
   /// Returns the number of callers' open queries, except those that wait for a change.
   [[nodiscard]] std::size_t open_queries() const { return open_queries_; }
+  [[nodiscard]] bool has_waits_for_room() const { return waits_for_room_ != 0; }
   /// Returns the number of callers' open exchanges.
   [[nodiscard]] std::size_t open_exchanges() const { return open_exchanges_; }
   /// Returns the member that the last transfer of the leadership has named.
@@ -157,6 +158,7 @@ class port_cluster : public std::enable_shared_from_this<port_cluster> {
   std::uint64_t gaps_ = 0;
   std::size_t open_queries_ = 0;
   std::size_t open_exchanges_ = 0;
+  std::size_t waits_for_room_ = 0;
   std::string transferee_;
   bool is_denied_ = false;
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/service/etcd/port_watchers.hpp"
 
+#include "sim/service/counts/conditional_checks.hpp"
 #include "sim/service/etcd/port_methods.hpp"
 #include "sim/service/resources/call_text.hpp"
 
@@ -93,6 +94,8 @@ bool port_watchers::wind_up(std::int64_t told) {
 }
 
 void port_watchers::expect_none() const {
+  sim::count_case(sim::conditional::revoked_watch, port_.cluster().has_waits_for_room());
+  if (port_.cluster().has_waits_for_room()) return;
   port_.require(
       watchers_.empty() || !port_.has_read(stream_, 100 * sim::millisecond),
       "a watcher goes on without a rule");

@@ -104,6 +104,7 @@ void expect_floors_of_checks(const std::vector<check_counts>& runs) {
       {relayed_refusal, 0},
       {models, 0},
       {old_passwords, 0},
+      {revoked_watch, 0},
       {forged_index, 0}};
   for (std::size_t i = 0; i < conditional_checks; ++i) {
     const auto floor = floors.find(static_cast<conditional>(i));
