@@ -21,6 +21,8 @@ namespace {
 
 /// A node answers a hello within this time. Also how often a link that is up is checked.
 constexpr std::chrono::seconds answer_time{3};
+/// After this time, a new cause replaces a second connection that has no answer yet.
+constexpr std::chrono::milliseconds redial_time{1'500};
 
 }  // namespace
 
@@ -159,8 +161,11 @@ void peer_links::dial(link& l) {
 
 void peer_links::dial_again(node_id peer, redial_cause cause, time_point now) {
   link* const l = find_if([&](const link& each) { return each.id == peer && each.up_since; });
-  if (l == nullptr || !l->next.id.is_none()) return;
+  // A firewall may have forgotten the last attempt too.
+  if (l == nullptr || (!l->next.id.is_none() && now < l->dialled_next_at + redial_time)) return;
+  drop(l->next);
   l->next = {world_.network->dial(l->address(), *handler_), now + 2 * answer_time};
+  l->dialled_next_at = now;
   l->cause_of_next = cause;
 }
 

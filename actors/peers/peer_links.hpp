@@ -112,6 +112,7 @@ class peer_links {
     std::optional<std::string> refusal = {};
     std::string last_warning = {};
     side_connection next = {};
+    time_point dialled_next_at = {};
     redial_cause cause_of_next = {};
     side_connection former = {};
 

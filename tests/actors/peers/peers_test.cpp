@@ -108,6 +108,21 @@ struct peers_test : testing::Test {
   }
 };
 
+TEST_F(peers_test, a_second_connection_that_is_lost_does_not_hold_up_a_third) {
+  open();
+  wire::PeerHello deaf;
+  deaf.set_hears_nothing(true);
+  call(deaf);
+  const std::size_t with_second = dials();
+  ASSERT_EQ(with_second, 2U);
+  pass(1 * sim::second);
+  call(deaf);
+  EXPECT_EQ(dials(), with_second) << "a handshake over a long link needs its time";
+  pass(1 * sim::second);
+  call(deaf);
+  EXPECT_EQ(dials(), with_second + 1);
+}
+
 TEST_F(peers_test, nothing_is_sent_before_the_hello_on_any_connection) {
   send_something();
   EXPECT_EQ(sent(newest()), words{}) << "the connection is not open yet";
