@@ -2,8 +2,8 @@
 /// \file One command that runs on a node beside its guest.
 #pragma once
 
-#include "sim/guest/roles/guest_judge.hpp"
-#include "sim/guest/roles/limit_clock.hpp"
+#include "sim/guest/roles/verdicts/guest_judge.hpp"
+#include "sim/guest/roles/verdicts/limit_clock.hpp"
 
 #include <chrono>
 #include <memory>

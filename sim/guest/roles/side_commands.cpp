@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/roles/side_commands.hpp"
 
-#include "sim/guest/roles/node_setup.hpp"
+#include "sim/guest/roles/start/node_setup.hpp"
 
 #include <absl/strings/str_cat.h>
 #include <absl/strings/substitute.h>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/guest/roles/failure_places.hpp"
+#include "sim/guest/roles/verdicts/failure_places.hpp"
 
 #include "sim/guest/base/pattern.hpp"
-#include "sim/guest/roles/own_frames.hpp"
+#include "sim/guest/roles/network/own_frames.hpp"
 #include "sim/world/plans/placed_fault.hpp"
 
 #include "raft/base/visible_text.hpp"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/guest/roles/own_frames.hpp"
+#include "sim/guest/roles/network/own_frames.hpp"
 
 #include "sim/guest/base/pattern.hpp"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/guest/roles/first_files.hpp"
+#include "sim/guest/roles/start/first_files.hpp"
 
 #include "sim/guest/base/root_path.hpp"
 #include "sim/guest/files/disk_trees.hpp"

@@ -3,7 +3,7 @@
 /// hides as a whole. So two bugs need two places, and one bug needs the same place in each run.
 #pragma once
 
-#include "sim/guest/roles/crash_reports.hpp"
+#include "sim/guest/roles/verdicts/crash_reports.hpp"
 
 #include <string>
 #include <vector>

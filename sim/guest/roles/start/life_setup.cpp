@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/guest/roles/life_setup.hpp"
+#include "sim/guest/roles/start/life_setup.hpp"
 
 #include "sim/guest/files/disk_trees.hpp"
-#include "sim/guest/roles/first_files.hpp"
-#include "sim/guest/roles/guest_network.hpp"
-#include "sim/guest/roles/node_setup.hpp"
+#include "sim/guest/roles/network/guest_network.hpp"
+#include "sim/guest/roles/start/first_files.hpp"
+#include "sim/guest/roles/start/node_setup.hpp"
 #include "sim/world/engine/random_delay.hpp"
 
 #include "raft/base/visible_text.hpp"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/guest/roles/test_schedule.hpp"
+#include "sim/guest/roles/sdk/test_schedule.hpp"
 
 #include "sim/world/engine/random_delay.hpp"
 #include "sim/world/nodes/fault_history.hpp"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/guest/roles/assertion_book.hpp"
+#include "sim/guest/roles/sdk/assertion_book.hpp"
 
-#include "sim/guest/roles/assertions.hpp"
+#include "sim/guest/roles/sdk/assertions.hpp"
 
 namespace atomix::guest {
 

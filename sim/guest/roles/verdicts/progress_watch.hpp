@@ -2,9 +2,9 @@
 /// \file Notes the phases that a node reaches, and fails the run if it does not start or recover.
 #pragma once
 
-#include "sim/guest/roles/health_watch.hpp"
-#include "sim/guest/roles/limit_clock.hpp"
-#include "sim/guest/roles/start_rules.hpp"
+#include "sim/guest/roles/start/health_watch.hpp"
+#include "sim/guest/roles/start/start_rules.hpp"
+#include "sim/guest/roles/verdicts/limit_clock.hpp"
 
 #include <cstddef>
 #include <map>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/guest/roles/crash_reports.hpp"
+#include "sim/guest/roles/verdicts/crash_reports.hpp"
 
 #include "sim/guest/base/pattern.hpp"
 

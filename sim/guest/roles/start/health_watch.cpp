@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/guest/roles/health_watch.hpp"
+#include "sim/guest/roles/start/health_watch.hpp"
 
-#include "sim/guest/roles/node_setup.hpp"
+#include "sim/guest/roles/start/node_setup.hpp"
 
 #include <absl/strings/str_cat.h>
 

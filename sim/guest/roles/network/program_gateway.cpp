@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/guest/roles/program_gateway.hpp"
+#include "sim/guest/roles/network/program_gateway.hpp"
 
 #include "net/address.hpp"
 

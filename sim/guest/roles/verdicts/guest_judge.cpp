@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/guest/roles/guest_judge.hpp"
+#include "sim/guest/roles/verdicts/guest_judge.hpp"
 
-#include "sim/guest/roles/limit_clock.hpp"
-#include "sim/guest/roles/node_setup.hpp"
-#include "sim/guest/roles/own_frames.hpp"
+#include "sim/guest/roles/network/own_frames.hpp"
+#include "sim/guest/roles/start/node_setup.hpp"
+#include "sim/guest/roles/verdicts/limit_clock.hpp"
 
 #include <absl/strings/ascii.h>
 #include <absl/strings/match.h>

@@ -3,7 +3,7 @@
 /// after an exit only if its restart policy says so.
 #pragma once
 
-#include "sim/guest/roles/guest_judge.hpp"
+#include "sim/guest/roles/verdicts/guest_judge.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "actors/program/context.hpp"
-#include "sim/guest/roles/guest_network.hpp"
+#include "sim/guest/roles/network/guest_network.hpp"
 
 #include <cstddef>
 #include <cstdint>

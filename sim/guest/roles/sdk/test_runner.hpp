@@ -2,9 +2,9 @@
 /// \file Runs and judges the test commands that the run's schedule gives to one node.
 #pragma once
 
-#include "sim/guest/roles/assertion_book.hpp"
+#include "sim/guest/roles/sdk/assertion_book.hpp"
+#include "sim/guest/roles/sdk/test_schedule.hpp"
 #include "sim/guest/roles/side_command.hpp"
-#include "sim/guest/roles/test_schedule.hpp"
 
 #include <cstdint>
 #include <list>

@@ -2,8 +2,8 @@
 /// \file Judges the uncaught exceptions that end a thread or a process, but not the node's command.
 #pragma once
 
-#include "sim/guest/roles/crash_reports.hpp"
-#include "sim/guest/roles/guest_judge.hpp"
+#include "sim/guest/roles/verdicts/crash_reports.hpp"
+#include "sim/guest/roles/verdicts/guest_judge.hpp"
 
 #include <map>
 #include <string>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/guest/roles/start_rules.hpp"
+#include "sim/guest/roles/start/start_rules.hpp"
 
 #include "sim/world/nodes/fault_history.hpp"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/guest/roles/assertions.hpp"
+#include "sim/guest/roles/sdk/assertions.hpp"
 
 #include "sim/checker/history/brief.hpp"
 #include "sim/guest/roles/json_line.hpp"

@@ -2,7 +2,7 @@
 /// \file Connects the kernel of a node to the disks, the network and the clocks of its run.
 #pragma once
 
-#include "sim/guest/roles/guest_judge.hpp"
+#include "sim/guest/roles/verdicts/guest_judge.hpp"
 #include "sim/world/nodes/process_environment.hpp"
 
 #include <cstddef>

@@ -3,9 +3,9 @@
 #pragma once
 
 #include "sim/guest/roles/caller.hpp"
-#include "sim/guest/roles/crash_reports.hpp"
-#include "sim/guest/roles/failure_places.hpp"
 #include "sim/guest/roles/guest_log.hpp"
+#include "sim/guest/roles/verdicts/crash_reports.hpp"
+#include "sim/guest/roles/verdicts/failure_places.hpp"
 #include "sim/guest/scheduler/kernel.hpp"
 #include "sim/world/nodes/fault_history.hpp"
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "sim/guest/kernel/kernel_setup.hpp"
-#include "sim/guest/roles/failure_places.hpp"
+#include "sim/guest/roles/verdicts/failure_places.hpp"
 #include "sim/guest/settings/role_settings.hpp"
 #include "sim/world/plans/run_hosts.hpp"
 

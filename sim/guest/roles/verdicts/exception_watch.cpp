@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/guest/roles/exception_watch.hpp"
+#include "sim/guest/roles/verdicts/exception_watch.hpp"
 
 #include "sim/guest/base/pattern.hpp"
 

@@ -3,7 +3,7 @@
 /// which a program asserts or gives up are the same for many bugs, so they do not count.
 #pragma once
 
-#include "sim/guest/roles/crash_reports.hpp"
+#include "sim/guest/roles/verdicts/crash_reports.hpp"
 
 #include <string>
 

@@ -2,8 +2,8 @@
 /// \file Counts and judges the assertions and test commands of one life of a node.
 #pragma once
 
-#include "sim/guest/roles/guest_judge.hpp"
-#include "sim/guest/roles/test_schedule.hpp"
+#include "sim/guest/roles/sdk/test_schedule.hpp"
+#include "sim/guest/roles/verdicts/guest_judge.hpp"
 
 #include <cstdint>
 #include <map>

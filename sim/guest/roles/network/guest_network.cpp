@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/guest/roles/guest_network.hpp"
+#include "sim/guest/roles/network/guest_network.hpp"
 
-#include "sim/guest/roles/node_setup.hpp"
+#include "sim/guest/roles/start/node_setup.hpp"
 #include "sim/world/nodes/name_outages.hpp"
 #include "sim/world/recording/recorder.hpp"
 #include "sim/world/recording/user_messages.hpp"

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/guest/roles/progress_watch.hpp"
+#include "sim/guest/roles/verdicts/progress_watch.hpp"
 
-#include "sim/guest/roles/first_starts.hpp"
-#include "sim/guest/roles/node_setup.hpp"
+#include "sim/guest/roles/start/first_starts.hpp"
+#include "sim/guest/roles/start/node_setup.hpp"
 
 #include <absl/strings/str_cat.h>
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/guest/roles/test_runner.hpp"
+#include "sim/guest/roles/sdk/test_runner.hpp"
 
-#include "sim/guest/roles/node_setup.hpp"
+#include "sim/guest/roles/start/node_setup.hpp"
 #include "sim/world/record/escape.hpp"
 
 #include "raft/base/visible_text.hpp"
