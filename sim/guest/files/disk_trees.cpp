@@ -38,15 +38,24 @@ void copy_tree(sim::disk& from, sim::disk& to, const std::string& path) {
   to.sync_directory(path).IgnoreError();
 }
 
-void sync_disk(sim::disk& disk) {
+std::vector<std::string> paths_on(sim::disk& disk) {
+  std::vector<std::string> all;
   for (std::vector<std::string> left{"/"}; !left.empty();) {
-    const std::string path = std::move(left.back());
+    all.push_back(std::move(left.back()));
     left.pop_back();
-    const auto file = disk.open(path, raft::open_mode::existing);
-    (file.ok() ? (*file)->sync() : disk.sync_directory(path)).IgnoreError();
-    for (const std::string& name : disk.list(path).value_or(std::vector<std::string>{}))
-      left.push_back(child_of(path, name));
+    for (const std::string& name : disk.list(all.back()).value_or(std::vector<std::string>{}))
+      left.push_back(child_of(all.back(), name));
   }
+  return all;
+}
+
+void sync_disk(sim::disk& disk, std::uint64_t last_change) {
+  for (const std::string& path : paths_on(disk)) {
+    const auto file = disk.open(path, raft::open_mode::existing);
+    disk.limit_next_sync({last_change});
+    (file.ok() ? (*file)->sync() : disk.sync_directory(path)).IgnoreError();
+  }
+  disk.limit_next_sync({});
   disk.complete_syncs();
 }
 

@@ -4,8 +4,10 @@
 
 #include "sim/world/disk/disk.hpp"
 
+#include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace atomix::guest {
 
@@ -18,7 +20,8 @@ absl::Status store_file(
     const std::optional<std::string>& content);
 /// Copies a file or a directory with all that is in it, and syncs the copies.
 void copy_tree(sim::disk& from, sim::disk& to, const std::string& path);
-/// Makes all files and names durable.
-void sync_disk(sim::disk& disk);
+[[nodiscard]] std::vector<std::string> paths_on(sim::disk& disk);
+/// Makes the changes of all files and names durable, up to a result of `disk::last_change`.
+void sync_disk(sim::disk& disk, std::uint64_t last_change = sim::sync_scope::no_limit);
 
 }  // namespace atomix::guest

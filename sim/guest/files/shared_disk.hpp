@@ -1,30 +1,84 @@
 // SPDX-License-Identifier: Apache-2.0
-/// \file The disk with the volumes that several nodes share. It has no faults, and no power cut
-/// hits it.
+/// \file The disks of the volumes that several nodes share. They outlive the kernels that use them.
 #pragma once
 
 #include "sim/guest/files/lock_table.hpp"
 #include "sim/guest/files/stored_volume.hpp"
+#include "sim/world/disk/journal_timer.hpp"
+#include "sim/world/nodes/watched_files.hpp"
 
-#include <absl/strings/str_cat.h>
-
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
 #include <memory>
+#include <optional>
 #include <string>
 
 namespace atomix::guest {
 
-/// It outlives the kernels that use it.
-struct shared_disk {
-  [[nodiscard]] static std::string directory_of(const std::string& volume) {
-    return absl::StrCat("/", number_of_path(volume));
-  }
+/// A node, as shared disks know it.
+struct disk_user {
+  std::size_t node = 0;
+  std::function<sim::sim_time()> time_of_run = [] {
+    return sim::sim_time{0};
+  };
+  std::function<void(const sim::file_call&)> on_call = [](const sim::file_call&) {
+  };
+};
 
-  sim::disk media{prng{0}};
-  guest_clock clock;  ///< that of the node which runs
-  kernel_rules rules;
-  std::shared_ptr<stored_disk> files =
-      std::make_shared<stored_disk>(disk_access{media, media, clock, rules, shared_device});
-  lock_table locks;
+/// As with a network file system, only the last writer has changes that are not durable. Those of
+/// one node become durable when another one writes.
+class shared_disk {
+ public:
+  shared_disk(const std::string& name, prng rng, sim::disk_model model, std::uint64_t device);
+  shared_disk(const shared_disk&) = delete;
+  shared_disk& operator=(const shared_disk&) = delete;
+
+  /// Where the volume lies on its disk.
+  [[nodiscard]] const std::string& directory() const { return directory_; }
+  [[nodiscard]] sim::disk& media() { return media_; }
+  [[nodiscard]] const std::shared_ptr<stored_disk>& files() const { return files_; }
+
+  /// All that happens from now on is the work of `user`, which must live during its file calls.
+  void use_by(const disk_user& user, moment time_of_day);
+  /// Requires: the user has closed its files. Returns whether it was the last writer, so that its
+  /// changes were at risk. The files of other nodes stay open, unless they are lost.
+  bool cut_power_of(const disk_user& user);
+
+ private:
+  void note_writer();
+
+  std::string directory_;
+  sim::disk media_;
+  sim::journal_timer journal_;
+  guest_clock clock_;  // that of the user
+  kernel_rules rules_;
+  std::unique_ptr<raft::file_system> calls_;
+  std::shared_ptr<stored_disk> files_;
+  const disk_user* user_ = nullptr;
+  std::optional<std::size_t> last_user_;
+  std::optional<std::size_t> last_writer_;
+  std::uint64_t noted_change_ = 0;
+  std::uint64_t last_change_of_others_ = 0;  // than `last_writer_`
+};
+
+class shared_disks {
+ public:
+  shared_disks(prng rng, sim::disk_model model) : rng_(rng), model_(model) {}
+
+  /// Makes the disk at its first use.
+  [[nodiscard]] shared_disk& of(const std::string& volume) {
+    const std::uint64_t device = first_shared_device + all_.size();
+    return all_.try_emplace(volume, volume, rng_.fork(), model_, device).first->second;
+  }
+  [[nodiscard]] lock_table& locks() { return locks_; }
+
+ private:
+  prng rng_;
+  sim::disk_model model_;
+  std::map<std::string, shared_disk> all_;
+  lock_table locks_;
 };
 
 }  // namespace atomix::guest

@@ -86,6 +86,12 @@ stored_file::~stored_file() {
   save_dirty_pages();
 }
 
+void stored_file::reopen(const std::string& path) {
+  direct_ = open_on(disk_, disk_.direct, path);
+  calls_ = open_on(disk_, disk_.calls, path);
+  links_ = disk_.direct.facts_of(path).value().links;
+}
+
 file_status stored_file::status() const {
   return status_of({false, to_size(size()), links_, attributes_}, disk_.device);
 }

@@ -49,6 +49,9 @@ class stored_file final : public memory_object, public std::enable_shared_from_t
   [[nodiscard]] word write(word offset, std::string_view bytes);
   void truncate(word size);
   void change(const status_change& what);
+  [[nodiscard]] bool is_mapped() const { return image_.has_value(); }
+  /// For a file that has outlived a crash of its disk. Requires: it is not mapped.
+  void reopen(const std::string& path);
   void set_links(std::uint64_t count) { links_ = count; }
   [[nodiscard]] std::uint64_t failed_syncs() const { return failed_syncs_; }
   /// As on Linux, each open file is told once that a sync has failed. `told` counts those syncs.

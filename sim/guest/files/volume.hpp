@@ -24,8 +24,8 @@ enum device_number : std::uint8_t {
   host_device = 1,
   data_device = 2,
   scratch_device = 3,
-  shared_device = 30,
   tmpfs_device = 31,
+  first_shared_device = 32,
 };
 
 /// A file, a directory, a socket, a named pipe, or a symbolic link.

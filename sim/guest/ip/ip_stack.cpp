@@ -60,6 +60,7 @@ std::shared_ptr<const port_binding> ip_stack::bind(port_binding wanted) {
 
 void ip_stack::rebind(const port_binding& held, port_binding wanted) {
   require(is_free(wanted, &held), EADDRINUSE);
+  has_listened_ |= wanted.is_tcp && wanted.receive && !wanted.at.ip.is_loopback();
   const auto all = bindings_at(held.is_tcp, held.at.port);
   const auto own = std::ranges::find(all, &held, &std::shared_ptr<port_binding>::get);
   if (own != all.end()) **own = std::move(wanted);

@@ -72,6 +72,8 @@ class ip_stack {
   /// Returns the sockets that listen, and then the open connections.
   [[nodiscard]] std::vector<listed_socket> tcp_sockets() const;
   [[nodiscard]] std::vector<listed_socket> udp_sockets() const;
+  /// Whether a socket has ever listened for connections of other hosts, in any life.
+  [[nodiscard]] bool has_listened() const { return has_listened_; }
   /// Returns a port that `bind` has refused since the last call, because of a closed connection.
   [[nodiscard]] std::optional<std::uint16_t> take_held_port() {
     return std::exchange(held_port_, std::nullopt);
@@ -114,6 +116,7 @@ class ip_stack {
   packet_sink diverted_;
   std::function<void()> on_change_;
   bool is_alive_ = true;
+  bool has_listened_ = false;
   std::optional<std::uint16_t> held_port_;
   std::multimap<std::uint16_t, std::weak_ptr<port_binding>> bindings_;
   std::map<stream_key, std::shared_ptr<tcp_stream>> streams_;

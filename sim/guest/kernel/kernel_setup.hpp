@@ -36,7 +36,7 @@ inline constexpr const char* data_directory = "/data";
 /// The files of the host at that path are those of `host_view::binds`.
 struct mount_setup {
   bool is_bound = false;
-  std::string shared = {};  ///< the name of a volume on the shared disk
+  std::string shared = {};  ///< the name of a shared volume
   bool is_tmpfs = false;
   bool is_writable = true;
 };
@@ -63,7 +63,8 @@ struct kernel_setup {
   sim::disk* disk = nullptr;
   raft::file_system* disk_calls = nullptr;  ///< see `disk_access`
   std::shared_ptr<sim::disk> scratch;       ///< for /tmp and /dev/shm
-  shared_disk* shared = nullptr;
+  shared_disks* shared = nullptr;
+  disk_user user_of_shared;
   ip_stack* network = nullptr;
   prng rng{0};
   std::function<moment()> monotonic;

@@ -48,7 +48,7 @@ int add_descriptor(process& to, std::shared_ptr<open_file> file, int flags, int 
 
 void close_descriptor(node_state& node, process& of, int descriptor) {
   const std::shared_ptr<open_file> file = of.files.take(descriptor);
-  for (lock_table* const each : {&node.locks, &node.setup.shared->locks})
+  for (lock_table* const each : {&node.locks, &node.setup.shared->locks()})
     each->on_close(*file, of.id, node.setup.network->host());
 }
 

@@ -37,7 +37,10 @@ const char* access_of(const file_system_kind& kind) {
 file_system_kind file_system_at(const node_state& node, const std::string& path) {
   const volume& content = node.tree.volume_of(path);
   if (sim::disk* const disk = content.stored_on(); content.is_writable()) {
-    if (disk == node.setup.disk || disk == &node.setup.shared->media)
+    const auto is_it = [disk](shared_disk* each) {
+      return &each->media() == disk;
+    };
+    if (disk == node.setup.disk || std::ranges::any_of(node.shared_volumes, is_it))
       return {"disk", "ext4", EXT4_SUPER_MAGIC, disk};
     return {"tmpfs", "tmpfs", TMPFS_MAGIC, disk};
   }

@@ -36,9 +36,10 @@ std::shared_ptr<volume> volume_for(
   if (mount.shared.empty() && !mount.is_writable) return node.host;
   std::shared_ptr<stored_volume> changes = node.data;
   if (!mount.shared.empty()) {
+    shared_disk& disk = *node.shared_volumes.emplace_back(&node.setup.shared->of(mount.shared));
+    disk.use_by(node.setup.user_of_shared, node.clock.time_of_day());
     changes = std::make_shared<stored_volume>(
-        node.setup.shared->files,
-        volume_place{path, shared_disk::directory_of(mount.shared), mount.is_writable});
+        disk.files(), volume_place{path, disk.directory(), mount.is_writable});
   }
   if (!mount.is_bound) return changes;
   return std::make_shared<overlay_volume>(path, node.host, std::move(changes));

@@ -52,12 +52,13 @@ struct node_state {
     return serving == nullptr ? setup.user : serving->owner->who;
   }
   [[nodiscard]] lock_table& locks_of(const open_file& file) {
-    return file.status().device == shared_device ? setup.shared->locks : locks;
+    return file.status().device >= first_shared_device ? setup.shared->locks() : locks;
   }
 
   kernel_setup setup;
   guest_clock clock;
   shared_pages pages;
+  std::vector<shared_disk*> shared_volumes;
   sim::disk tmpfs{prng{0}};
   file_tree tree{std::bind_front(&node_state::caller, this)};
   std::shared_ptr<stored_volume> data;  ///< all of the node's disk

@@ -57,6 +57,7 @@ class guest_node {
     link_.stage.take_actions(link_.node, nullptr);
     if (!judge_.is_closed()) stack_.end_life(true);
     drop_kernel();
+    if (!has_power_) life_.cut_power_of_shared_volumes();
   }
 
  private:
@@ -266,9 +267,9 @@ class guest_node {
   void before_end(bool has_power) {
     judge_.close();
     if (places() != nullptr) places()->on_crash(has_power);
-    if (!has_power && !link_.parts.world.halted()) life_.warn_of_shared_volumes();
+    has_power_ = has_power;
     stack_.end_life(has_power);
-    if (kernel_ != nullptr) kernel_->save_dirty_pages();
+    if (kernel_ != nullptr) kernel_->on_crash();
     if (caller_ && kernel_ != nullptr && !link_.stage.calm_since() && !link_.parts.world.halted())
       caller_->on_end();
   }
@@ -342,6 +343,7 @@ class guest_node {
   test_runner tests_{parts_, judge_, assertions_};
   exception_watch exceptions_{parts_, judge_};
   callback_handle next_turn_;
+  bool has_power_ = true;
   moment next_turn_at_ = 0;  // 0 during a turn
   moment starts_at_ = 0;     // after the guest has ended without an error
   sim::sim_time last_run_at_ = 0;

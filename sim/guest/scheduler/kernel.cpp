@@ -31,7 +31,13 @@ kernel::kernel(kernel_setup setup) : node_(std::move(setup)) {
 }
 
 kernel::~kernel() {
-  node_.setup.shared->locks.on_end_of(node_.setup.network->host());
+  node_.setup.shared->locks().on_end_of(node_.setup.network->host());
+  use_shared_volumes();  // mapped files are written back when they are closed
+}
+
+void kernel::use_shared_volumes() const {
+  for (shared_disk* const each : node_.shared_volumes)
+    each->use_by(node_.setup.user_of_shared, node_.clock.time_of_day());
 }
 
 pid_t kernel::start_beside(const std::string& command, const std::shared_ptr<line_output>& output) {
@@ -40,6 +46,7 @@ pid_t kernel::start_beside(const std::string& command, const std::shared_ptr<lin
 
 pid_t kernel::start(
     const std::string& command, const std::array<std::shared_ptr<open_file>, 3>& streams) {
+  use_shared_volumes();
   const pid_t id = ++node_.last_id;
   const auto first = node_.processes[id] =
       std::make_shared<process>(process{id, init_process, id, init_process});
@@ -105,7 +112,8 @@ moment kernel::run() {
        is_busy && steps < steps_max && node_.setup.monotonic() - began < longest_turn;
        ++steps) {
     pass_input();
-    node_.setup.shared->clock.set_day_ahead(node_.clock.time_of_day());
+    if (has_crashed_ && !node_.shared_volumes.empty()) break;
+    use_shared_volumes();
     is_busy = scheduler_.step();
   }
   node_.serving = nullptr;
@@ -113,8 +121,7 @@ moment kernel::run() {
     signal_all(SIGKILL);
     is_busy = true;
   }
-  for (sim::disk* const each :
-       {node_.setup.scratch.get(), &node_.tmpfs, &node_.setup.shared->media})
+  for (sim::disk* const each : {node_.setup.scratch.get(), &node_.tmpfs})
     each->complete_syncs();
   if (node_.threads.empty()) {
     output_->finish_line();

@@ -54,8 +54,12 @@ class kernel {
   void ask_to_stop(int signal);
   /// From now on `places` hears what the threads reach, and may hold them. It may be null.
   void follow(sim::node_places* places) { node_.places = places; }
-  /// Puts what guests have written into mapped files into the disk's cache.
-  void save_dirty_pages() { node_.data->save_dirty_pages(); }
+  /// Puts what guests have written into mapped files into the disk's cache. The present system call
+  /// is the last one that changes a shared volume.
+  void on_crash() {
+    node_.data->save_dirty_pages();
+    has_crashed_ = true;
+  }
 
   /// Whether each thread waits for another one, without a time limit.
   [[nodiscard]] bool is_deadlocked() const;
@@ -96,6 +100,7 @@ class kernel {
   pid_t start(const std::string& command, const std::array<std::shared_ptr<open_file>, 3>& streams);
   [[nodiscard]] std::shared_ptr<line_output> output_for(output stream, const char* path);
   void pass_input();
+  void use_shared_volumes() const;
 
   std::shared_ptr<own_processor> processor_ = own_processor::of_this_thread();
   node_state node_;
@@ -105,6 +110,7 @@ class kernel {
   std::shared_ptr<line_output> errors_ = output_for(output::errors, "/dev/pts/1");
   std::shared_ptr<open_file> to_input_;
   pid_t main_command_ = 0;
+  bool has_crashed_ = false;
   std::string input_;  // not yet in the pipe
 };
 

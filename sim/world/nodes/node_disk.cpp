@@ -66,15 +66,6 @@ std::unique_ptr<raft::file_system> node_disk::files(
                 }});
 }
 
-// The disk has no clock. All that it holds is older than the commit that was due since its last
-// use.
-void node_disk::commit_if_due() {
-  constexpr sim_duration period = 5 * second;
-  if (world_.now_for_actor() < next_commit_) return;
-  next_commit_ = (world_.now_for_actor() / period + 1) * period;
-  media().commit_journal();
-}
-
 void node_disk::at_call(const fault& f, std::function<void(bool)> then) {
   waits_since_ = f.start;
   counts_weights_ = f.file_work != 0;
@@ -150,9 +141,14 @@ void node_disk::end_life(bool has_power) {
   if (has_power) return media().kill();
   scratch_.reset();
   media().crash();
-  if (!media().last_loss().empty()) ++crashes_.lossy;
-  if (on_loss_) on_loss_(media().last_loss());
-  report_power_cut(world_, lane_, media());
+  has_counted_loss_ = false;
+  note_loss(media());
+}
+
+void node_disk::note_loss(const disk& hit) {
+  if (!hit.last_loss().empty() && !std::exchange(has_counted_loss_, true)) ++crashes_.lossy;
+  if (on_loss_) on_loss_(hit.last_loss());
+  report_power_cut(world_, lane_, hit);
 }
 
 std::vector<std::pair<std::string, std::uint64_t>> node_disk::sizes_of_files() {

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "sim/world/disk/disk_worker.hpp"
+#include "sim/world/disk/journal_timer.hpp"
 #include "sim/world/hosts/simulated_host.hpp"
 #include "sim/world/nodes/watched_files.hpp"
 #include "sim/world/plans/fault_plan.hpp"
@@ -52,6 +53,11 @@ class node_disk {
   [[nodiscard]] std::unique_ptr<raft::file_system> files(
       thread of, std::function<void(std::string)> show);
 
+  /// `files` calls this. For a call to another disk, it lets time pass, and a crash fall into it.
+  void on_call(const file_call& call, thread of, const std::function<void(std::string)>& show);
+  /// Counts and tells what the last power cut has lost on this disk or another one.
+  void note_loss(const disk& hit);
+  [[nodiscard]] disk_model model() const { return options_.disks; }
   /// Draws how long a sync of the program's own thread takes now.
   [[nodiscard]] sim_duration draw_sync_time();
   /// The next sync blocks nobody, because a thread of a guest has already `waited` for it.
@@ -84,8 +90,7 @@ class node_disk {
  private:
   [[nodiscard]] std::unique_ptr<disk> new_disk();
   void count_down(std::uint64_t work, bool is_in_call);
-  void on_call(const file_call& call, thread of, const std::function<void(std::string)>& show);
-  void commit_if_due();
+  void commit_if_due() { journal_.commit_if_due(media(), world_.now_for_actor()); }
   [[nodiscard]] std::vector<std::pair<std::string, std::uint64_t>> sizes_of_files();
 
   world& world_;
@@ -102,7 +107,8 @@ class node_disk {
   disk_manner manner_;
   crash_counts crashes_;
   sim_time faults_end_ = 0;  // 0: not set
-  sim_time next_commit_ = 0;
+  journal_timer journal_;
+  bool has_counted_loss_ = false;  // of the last power cut
   std::uint64_t life_ = 0;
   bool is_used_ = false;
   file_call::effect last_call_ = file_call::effect::none;

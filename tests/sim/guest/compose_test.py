@@ -11,7 +11,7 @@ import tarfile
 import unittest
 from unittest import mock
 
-from images import file
+from images import file, programs
 from projects import CALM, ProjectTest, script
 from systems import BAD_ARGUMENTS, INVALID, SIM, UNKNOWN, VALID
 
@@ -86,9 +86,24 @@ class Files(ProjectTest):
             self.assertEqual(sorted(self.said_by("[abc]", trace)), ["0", "1", "2"])
         self.assertFalse((self.folder / "images/n").exists())
 
-    def test_a_power_cut_that_cannot_harm_a_volume_says_so(self):
-        self.write({name: script("", volumes=[volume("both", "/v", read_only=name == "backup")]) for name in ("db", "backup")}, POWER_CUTS)
-        self.assertIn("power cuts of db lose nothing in /v", self.play("--seeds", "1..4"))
+    def play_beside_neighbour(self, sync, neighbour, *flags, code):
+        """The writer counts in a shared volume, and keeps a durable copy of its count."""
+        writer = f"""touch /v/log /count; sync /v /v/log /count /; [ "$(cat /v/log)" = "$(cat /count)" ] || [ -e /dirty ] || echo LOST
+                     touch /dirty; sync /; cat /v/log > /count; while sleep 0.1; do touch /dirty; sync /; echo x >> /v/log; {sync}
+                     echo x >> /count; sync /count; rm /dirty; sync /; done"""
+        mounts = [volume("both", "/v")]
+        self.write({"db": script(writer, volumes=mounts), "other": script(neighbour, volumes=mounts)},
+                   {**POWER_CUTS, "services": {"db": {"never": "LOST"}, "other": {"never": "LOST|rror", "faults": False}}})
+        return self.play("--seeds", "1..12", *flags, code=code)
+
+    def test_a_shared_volume_loses_what_its_writer_has_not_synced(self):
+        for neighbour in ("", "sleep 0.5; exec 3< /v/log; while sleep 0.1; do cat <&3; done"):
+            self.assertIn("LOST", self.play_beside_neighbour("", neighbour, code=INVALID))
+            self.play_beside_neighbour("sync /v/log", neighbour, code=VALID)
+
+    def test_a_power_cut_spares_what_other_nodes_have_written_to_a_shared_volume(self):
+        neighbour = "n=0; while echo $n > /v/own; sleep 0.3; do [ $(cat /v/own) = $n ] || echo LOST; n=$((n + 1)); done"
+        self.play_beside_neighbour("sync /v/log", neighbour, "--twice", code=VALID)
 
     def test_users_and_owners_are_those_of_the_image(self):
         self.write_image("base", [owned("home/app", 70, 0o700, tarfile.DIRTYPE), owned("secret", 5, 0o600)], User="app")
@@ -146,6 +161,13 @@ class Lifecycle(ProjectTest):
         for text in ("exit 0", "[ -e /started ] && exit 0; touch /started"):
             self.write({"db": script(text, healthcheck={"test": ["CMD", "id"], "interval": "1s"})}, {"time": "3s", "faults": "kill"})
             self.assertIn("exits with code 0, and stays down", self.play(code=INVALID))
+
+    def test_a_service_that_has_listened_is_a_server(self):
+        self.write_image("base", programs("/usr/bin/redis-server"))
+        self.write({"db": script("[ -e /started ] && exit 0; touch /started; exec redis-server")}, {"time": "3s", "faults": "kill"})
+        self.assertIn("exits with code 0, and stays down", self.play(code=INVALID))
+        self.write({"db": script("[ -e /started ] && exit 0; touch /started")}, {"time": "3s", "faults": "kill"})
+        self.assertIn("counts as a job that has completed", self.play())
 
     def test_a_healthy_service_passes_with_any_timing_of_its_check(self):
         late = "sleep 10; echo '#!/bin/sh' > /check; chmod +x /check"

@@ -143,9 +143,11 @@ void load_temporary_and_shared_files(const kernel_setup& setup) {
         loader.make_overlays(parent_of(path));
     }
     for (const auto& [path, mount] : setup.mounts) {
-      const std::string place = shared_disk::directory_of(mount.shared);
-      if (!mount.shared.empty() && !mount.is_bound && !setup.shared->media.facts_of(place))
-        file_loader{setup, setup.shared->media}.copy_from_root(path, place);
+      if (mount.shared.empty() || mount.is_bound) continue;
+      shared_disk& disk = setup.shared->of(mount.shared);
+      if (disk.media().facts_of(disk.directory())) continue;
+      file_loader{setup, disk.media()}.copy_from_root(path, disk.directory());
+      sync_disk(disk.media());
     }
   } catch (const std::filesystem::filesystem_error& wrong) {
     throw tracing_error{wrong.what()};

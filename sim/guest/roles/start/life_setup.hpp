@@ -22,8 +22,8 @@ class life_setup {
   /// The last id that a process had before this start. A power cut resets it.
   [[nodiscard]] pid_t last_id() const { return ids_.last; }
   void note_last_id(pid_t id) { ids_.last = id; }
-  /// Call this at a power cut.
-  void warn_of_shared_volumes() const;
+  /// Requires: the node's kernel is gone.
+  void cut_power_of_shared_volumes() const;
 
  private:
   /// What the kernel of a node keeps from one command to the next.
@@ -33,6 +33,7 @@ class life_setup {
   };
 
   [[nodiscard]] moment draw_sync_time();
+  [[nodiscard]] disk_user user_of_shared() const;
 
   guest_judge::subject of_;
   const sim::guest_link& link_ = of_.link;

@@ -90,7 +90,7 @@ std::string run_preparation(const role_settings& role, kernel_setup setup, prepa
   moment now = 0;
   preparation_output printed{role, into.told};
   name_server names{*setup.network};
-  shared_disk shared;
+  shared_disks shared{prng{0}, sim::disk_model::ext4};
   setup.shared = &shared;
   setup.disk_calls = setup.disk = &disk;
   setup.scratch = std::make_shared<sim::disk>(prng{0});

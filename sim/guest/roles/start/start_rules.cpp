@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/guest/roles/start/start_rules.hpp"
 
+#include "sim/guest/roles/network/guest_network.hpp"
 #include "sim/world/nodes/fault_history.hpp"
 
 #include <sys/wait.h>
@@ -24,8 +25,21 @@ std::optional<start_rules::dependency> start_rules::awaited() const {
   return std::nullopt;
 }
 
-// A node that the run still needs cannot complete, and neither can a server, which has a health
-// check.
+start_rules::start_rules(const guest_judge::subject& of) : of_(of) {
+  for (const auto& [role, condition] : of_.role.options.depends_on)
+    if (condition == "completed") of_.link.stage.shared<awaited_jobs>().roles.insert(role);
+}
+
+bool start_rules::is_server() const {
+  sim::guest_stage& stage = of_.link.stage;
+  if (!of_.role.options.strict
+      || stage.shared<awaited_jobs>().roles.contains(stage.nodes()[of_.link.node].role))
+    return false;
+  return !of_.role.options.health.command.empty()
+         || guest_network::of(of_.link).stack_of(of_.link.node).has_listened();
+}
+
+// A server cannot complete, and neither can a node that the run still needs.
 start_rules::fate start_rules::on_exit(int status) {
   const restart_policy& policy = of_.role.restart;
   if (status == 0 ? policy.after_success : own_.failures++ < policy.failures_max)
@@ -34,14 +48,14 @@ start_rules::fate start_rules::on_exit(int status) {
   const bool is_listed =
       WIFEXITED(status) && std::ranges::contains(options.exit_codes, WEXITSTATUS(status));
   const bool is_needed =
-      !(options.calls + options.setup + options.check + options.health.command).empty()
-      || !of_.role.test_commands.empty();
-  own_.has_completed = (status == 0 || is_listed) && of_.log.has_printed_ready() && !is_needed;
+      !(options.calls + options.setup + options.check).empty() || !of_.role.test_commands.empty();
+  own_.has_completed =
+      (is_listed || (status == 0 && !is_server())) && of_.log.has_printed_ready() && !is_needed;
   if (own_.has_completed && of_.link.stage.shared<sim::fault_history>().have_faults_begun()
       && of_.link.stage.nodes()[of_.link.node].has_faults) {
     of_.link.parts.system.on_warning(
-        of_.node.name() + " has exited without an error during the faults, and stays down. If it "
-        "is a server, give it a health check");
+        of_.node.name() + " has exited during the faults, and counts as a job that has completed. "
+        "If it must keep running, give it a health check");
   }
   return own_.has_completed ? fate::completed : fate::stays_down;
 }

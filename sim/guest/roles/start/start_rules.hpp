@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 namespace atomix::guest {
@@ -21,7 +22,7 @@ class start_rules {
     std::string condition;
   };
 
-  explicit start_rules(const guest_judge::subject& of) : of_(of) {}
+  explicit start_rules(const guest_judge::subject& of);
 
   /// Returns what the node's first start still waits for.
   [[nodiscard]] std::optional<dependency> awaited() const;
@@ -36,7 +37,11 @@ class start_rules {
     std::size_t failures = 0;
   };
   using records = std::map<std::size_t, record>;
+  struct awaited_jobs {
+    std::set<std::string> roles;
+  };
 
+  [[nodiscard]] bool is_server() const;
   [[nodiscard]] bool has_started(std::size_t node) const {
     return of_.link.stage.shared<guest_endings>()[node].first_start.has_value();
   }

@@ -164,7 +164,8 @@ void progress_watch::on_last_exit(int status) {
       words_of_status(status),
       ", and stays down, because its restart policy is \"",
       of_.role.options.restart,
-      "\".");
+      "\".",
+      status == 0 ? " If it is a job that may end, set strict to false." : "");
   if (!faults_.have_faults_begun()) return fail_to_start(cause);
   if (faults_.is_damaged(of_.link.disk)) return give_up_damaged_node();
   const guest_ending* const failure = failure_since(now());
