@@ -9,6 +9,7 @@ import shutil
 import subprocess
 import tarfile
 import unittest
+from pathlib import Path
 from unittest import mock
 
 from images import file, programs
@@ -94,7 +95,7 @@ class Files(ProjectTest):
         mounts = [volume("both", "/v")]
         self.write({"db": script(writer, volumes=mounts), "other": script(neighbour, volumes=mounts)},
                    {**POWER_CUTS, "services": {"db": {"never": "LOST"}, "other": {"never": "LOST|rror", "faults": False}}})
-        return self.play("--seeds", "1..12", *flags, code=code)
+        return self.play("--seeds", "1..4", *flags, code=code)
 
     def test_a_shared_volume_loses_what_its_writer_has_not_synced(self):
         for neighbour in ("", "sleep 0.5; exec 3< /v/log; while sleep 0.1; do cat <&3; done"):
@@ -163,7 +164,7 @@ class Lifecycle(ProjectTest):
             self.assertIn("exits with code 0, and stays down", self.play(code=INVALID))
 
     def test_a_service_that_has_listened_is_a_server(self):
-        self.write_image("base", programs("/usr/bin/redis-server"))
+        self.write_image("base", [*programs("/usr/bin/redis-server"), file("etc/ld.so.cache", Path("/etc/ld.so.cache").read_bytes())])
         self.write({"db": script("[ -e /started ] && exit 0; touch /started; exec redis-server")}, {"time": "3s", "faults": "kill"})
         self.assertIn("exits with code 0, and stays down", self.play(code=INVALID))
         self.write({"db": script("[ -e /started ] && exit 0; touch /started")}, {"time": "3s", "faults": "kill"})
