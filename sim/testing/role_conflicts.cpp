@@ -53,6 +53,9 @@ std::string mistake_in_dependency(
   const guest::role_settings* const settings = other == roles.end() ? nullptr : settings_of(*other);
   if (settings == nullptr) return "no role with a command is called '" + visible(name) + "'";
   if (other->how.after_faults) return name + " starts only after the faults";
+  const testing::command_options& options = settings->options;
+  if (condition == "ready" && options.container && (options.ready + options.health.command).empty())
+    return name + " has no health check, so nothing tells when it is ready";
   if (condition == "completed" && settings->restart.after_success)
     return name + R"( never completes, because it always restarts. Give it the restart "no")";
   return {};

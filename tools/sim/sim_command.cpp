@@ -108,8 +108,14 @@ void add_sim_command(CLI::App& app, int& exit_code, const std::optional<built_in
   command->add_option("--seed", flags->seed, "Seed of the run")->capture_default_str();
   command->add_option("--seeds", flags->seeds, "A range of seeds, A..B, instead of one");
   command->add_option("--replay", flags->replay, "Replay a scenario file of --shrink");
-  command->add_option("--time", flags->time, "Simulated time with faults")->capture_default_str();
-  command->add_option("--faults", flags->faults, faults_help)->capture_default_str();
+  command
+      ->add_option(
+          "--time", flags->time, "Simulated time with faults. A system has its own default")
+      ->capture_default_str();
+  command
+      ->add_option(
+          "--faults", flags->faults, std::string{faults_help} + ". A system has its own default")
+      ->capture_default_str();
   command->add_option("--plan", flags->plan, "Play the faults of this TOML file")
       ->excludes("--faults", "--replay");
   command->add_option("--jobs", flags->jobs, "Runs of a campaign at a time")->capture_default_str();

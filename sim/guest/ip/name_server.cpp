@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#undef p_type  // of resolv.h; elf.h has a field of that name
+#undef p_type  // elf.h has a field of that name, and lint reads many sources as one
 
 namespace atomix::guest {
 

@@ -126,6 +126,12 @@ class invented_volume final : public volume {
     add_statistics(node, fixed_);
     add_statistics_of_init(directory_of_init, fixed_);
     add_mount_lists(node, directory_of_init, fixed_);
+    // Scripts in containers log to the output of process 1, which is their entry point there.
+    for (const char* stream : {"/fd/1", "/fd/2"}) {
+      if (!node.setup.is_container) break;
+      fixed_[absl::StrCat(directory_of_init, stream)] =
+          invented_file::link_to(absl::StrCat("/proc/", node.setup.last_id + 1, stream));
+    }
     fixed_["/dev/ptmx"] = {
         S_IFCHR | 0666, {}, std::bind_front(terminal_end::open_master, std::ref(node.terminals))};
   }

@@ -48,6 +48,8 @@ class guest_node {
     stack_.begin_life([this] { wake(); });
     link_.stage.take_actions(link_.node, std::bind_front(&guest_node::start_action, this));
     if (!network_.has_only_guests()) gateway_.emplace(node_, network_, link_.node);
+    if (const auto awaited = order_.awaited())
+      node_.log("(its command waits for " + link_.stage.nodes()[awaited->node].name + ")");
     turn();
   }
   guest_node(const guest_node&) = delete;

@@ -25,6 +25,7 @@ class output_tail {
     lines_.push_back(std::move(shown));
   }
   [[nodiscard]] std::string last_line() const { return lines_.empty() ? "" : lines_.back(); }
+  [[nodiscard]] bool is_empty() const { return lines_.empty(); }
   /// These begin with a line break.
   [[nodiscard]] std::string text_of(const std::string& node, std::size_t lines) const {
     const auto first = lines_.end() - static_cast<std::ptrdiff_t>(std::min(lines, lines_.size()));

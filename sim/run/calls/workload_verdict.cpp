@@ -46,7 +46,10 @@ absl::StatusOr<workload_verdict> judge_workload(
   for (const std::size_t number : numbers)
     all.calls[number].op.model = model.name();
   if (report->anomalies.empty()) return workload_verdict{};
-  std::string sentence = absl::StrCat(subject, " is not ", model.property(), ".");
+  const bool names_model =
+      !model.has_transactions() && !model.joins_keys() && model.property() == model.name();
+  std::string sentence = absl::StrCat(
+      subject, names_model ? " does not fit the model " : " is not ", model.property(), ".");
   for (checker::anomaly& found : report->anomalies) {
     for (std::string& each : found.sentences)
       each = with_callers(each, h, numbers, all.calls);

@@ -14,7 +14,6 @@
 #include <absl/strings/str_cat.h>
 
 #include <algorithm>
-#include <functional>
 #include <utility>
 
 namespace atomix::sim {

@@ -10,8 +10,6 @@
 
 #include <absl/strings/substitute.h>
 
-#include <optional>
-
 namespace atomix::sim {
 
 std::string check_snapshot_files(const disk& media) {

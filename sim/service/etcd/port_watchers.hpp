@@ -9,7 +9,6 @@
 
 #include <deque>
 #include <map>
-#include <set>
 
 namespace atomix::simulated_etcd {
 

@@ -7,7 +7,6 @@
 #include <absl/strings/str_cat.h>
 #include <google/protobuf/message.h>
 
-#include <optional>
 #include <string>
 #include <string_view>
 #include <type_traits>

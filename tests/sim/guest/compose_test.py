@@ -129,6 +129,10 @@ class Hosts(ProjectTest):
         self.assertEqual(self.said_by("n1", self.play("--trace")),
                          ["first", "172.28.5.2", "172.28.5.2", "172.28.5.3", "172.28.5.3", "10.0.0.3", "172.28.5.3"])
 
+    def test_a_script_can_log_through_process_1(self):
+        self.write({"db": script("(echo '> cron' > /proc/1/fd/1) > /dev/null")})
+        self.assertEqual(self.said_by("db", self.play("--trace")), ["cron"])
+
     def test_a_plan_names_a_service(self):
         self.write({"n1": script("echo '> up'"), "n2": script("echo '> up'")}, {})
         (self.folder / "plan.toml").write_text('time = "3s"\n[[step]]\nat = "1s"\nkill = "n2"\nfor = "1s"\n')
@@ -224,6 +228,8 @@ class Input(ProjectTest):
                             ({**fixed, "scale": 2}, "networks"), ({"platform": "linux/arm64"}, "platform")):
             self.assertIn(f"compose.json, service db, key {place}: ", self.refusal(keys))
         self.assertIn("service e, key networks: addresses: db has 10.1.1.1 too", self.refusal(fixed, e=script("", **fixed)))
+        waits = script("", depends_on={"db": {"condition": "service_healthy"}})
+        self.assertIn("service e, key depends_on: db has no health check", self.refusal({}, e=waits))
         self.assertRegex(self.refusal({"cap_add": ["NET_ADMIN"]}, e=script("", sysctls={"a": "1"})), "key cap_add; service e, key sysctls")
         self.assertIn("key x-atomix.services.db.calls", self.refusal({}, {"services": {"db": {"calls": "none"}}}))
         self.assertIn("key x-atomix.services.web: the project has no", self.refusal({}, {"services": {"web": {}}}))

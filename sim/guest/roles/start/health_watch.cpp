@@ -48,7 +48,9 @@ void health_watch::on_end(const side_command& probe, int status) {
       probe.was_killed() ? "is killed after its timeout" : words_of_status(status);
   of_.node.log("health " + words);
   last_failure_ =
-      status == 0 ? "" : absl::StrCat(" The last health check ", words, ".", tail.text());
+      status == 0
+          ? ""
+          : absl::StrCat(" The last health check ", words, ".", tail.is_empty() ? "" : tail.text());
   if (status != 0) return;
   of_.log.on_healthy();
   has_passed_in_calm_ = of_.link.stage.calm_since().value_or(now() + 1) <= probe.began();
