@@ -25,6 +25,8 @@ word sys_sync(thread& t) {
   const bool has_overlays = setup.is_root_writable || !setup.mounts.empty();
   for (const std::string& each : has_overlays ? std::vector<std::string>{"/"} : setup.volumes)
     t.node.tree.sync_all(*t.node.data, each);
+  for (shared_disk* const each : t.node.shared_volumes)
+    each->sync();
   return 0;
 }
 

@@ -25,6 +25,7 @@ shared_disk::shared_disk(
     : directory_("/(" + absl::StrReplaceAll(name, {{"/", "_"}}) + ")"), media_(rng, model) {
   const auto begin_call = [this] {
     journal_.commit_if_due(media_, user_->time_of_run());
+    files_->access.was_used = true;
     return true;
   };
   const auto end_call = [this](const sim::file_call& call) {
@@ -35,23 +36,29 @@ shared_disk::shared_disk(
   files_ = std::make_shared<stored_disk>(disk_access{media_, *calls_, clock_, rules_, device});
 }
 
-void shared_disk::note_writer() {
+void shared_disk::note_last_user() {
   const std::uint64_t before = std::exchange(noted_change_, media_.last_change());
-  if (before != noted_change_ && std::exchange(last_writer_, last_user_) != last_user_)
+  const bool was_used = std::exchange(files_->access.was_used, false) || before != noted_change_;
+  if (was_used && std::exchange(last_user_, running_node_) != running_node_)
     last_change_of_others_ = before;
 }
 
 void shared_disk::use_by(const disk_user& user, moment time_of_day) {
-  note_writer();
+  note_last_user();
   user_ = &user;
-  last_user_ = user.node;
+  running_node_ = user.node;
   clock_.set_day_ahead(time_of_day);
+}
+
+void shared_disk::sync() {
+  stored_volume{files_, {}}.save_dirty_pages();
+  sync_disk(media_);
 }
 
 // A file that another node has mapped, or that has no name, cannot be opened again as it was.
 bool shared_disk::cut_power_of(const disk_user& user) {
-  note_writer();
-  if (last_writer_ != user.node) return false;
+  note_last_user();
+  if (last_user_ != user.node) return false;
   std::erase_if(files_->in_use, [](const auto& each) { return each.second.expired(); });
   const std::map<std::uint64_t, std::string> before = paths_by_inode(media_);
   for (const auto& [inode, file] : files_->in_use)

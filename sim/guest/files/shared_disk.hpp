@@ -27,8 +27,8 @@ struct disk_user {
   };
 };
 
-/// As with a network file system, only the last writer has changes that are not durable. Those of
-/// one node become durable when another one writes.
+/// As with a network file system, only the last user has changes that are not durable. They become
+/// durable when another node uses the disk. So no node loses what it has seen, unless it crashes.
 class shared_disk {
  public:
   shared_disk(const std::string& name, prng rng, sim::disk_model model, std::uint64_t device);
@@ -42,12 +42,14 @@ class shared_disk {
 
   /// All that happens from now on is the work of `user`, which must live during its file calls.
   void use_by(const disk_user& user, moment time_of_day);
-  /// Requires: the user has closed its files. Returns whether it was the last writer, so that its
-  /// changes were at risk. The files of other nodes stay open, unless they are lost.
+  /// Makes all changes durable, those in mapped files too.
+  void sync();
+  /// Requires: the user has closed its files. Returns whether it was the last user, so that its
+  /// changes were at risk. The files of other nodes stay open.
   bool cut_power_of(const disk_user& user);
 
  private:
-  void note_writer();
+  void note_last_user();
 
   std::string directory_;
   sim::disk media_;
@@ -57,10 +59,10 @@ class shared_disk {
   std::unique_ptr<raft::file_system> calls_;
   std::shared_ptr<stored_disk> files_;
   const disk_user* user_ = nullptr;
+  std::optional<std::size_t> running_node_;
   std::optional<std::size_t> last_user_;
-  std::optional<std::size_t> last_writer_;
   std::uint64_t noted_change_ = 0;
-  std::uint64_t last_change_of_others_ = 0;  // than `last_writer_`
+  std::uint64_t last_change_of_others_ = 0;  // than `last_user_`
 };
 
 class shared_disks {

@@ -93,6 +93,7 @@ void stored_file::reopen(const std::string& path) {
 }
 
 file_status stored_file::status() const {
+  disk_.was_used = true;
   return status_of({false, to_size(size()), links_, attributes_}, disk_.device);
 }
 

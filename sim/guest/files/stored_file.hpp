@@ -29,7 +29,13 @@ struct disk_access {
   std::uint64_t device = 0;
   begun_syncs* begun = nullptr;  ///< null: a sync ends at once, and covers all of its file
   bool has_failed = false;       ///< the disk has given an error
+  bool was_used = false;         ///< for `shared_disk`, which resets it
 
+  /// Like `direct.facts_of`, for a guest that looks at the file.
+  [[nodiscard]] std::optional<sim::file_facts> look_up(const std::string& path) {
+    was_used = true;
+    return direct.facts_of(path);
+  }
   /// Throws the `errno` of an error.
   void check(const absl::Status& result);
   /// Begins a sync of a range. `call` makes it on the disk.

@@ -46,13 +46,13 @@ class open_stored_file final : public regular_file {
 }  // namespace
 
 sim::file_facts stored_volume::facts_of(const std::string& path) {
-  std::optional<sim::file_facts> found = disk_.direct.facts_of(on_disk(path));
+  std::optional<sim::file_facts> found = disk_.look_up(on_disk(path));
   require(found.has_value(), ENOENT);
   return *std::move(found);
 }
 
 std::optional<file_status> stored_volume::status(const std::string& path) {
-  const std::optional<sim::file_facts> found = disk_.direct.facts_of(on_disk(path));
+  const std::optional<sim::file_facts> found = disk_.look_up(on_disk(path));
   return found ? std::optional{status_of(*found, disk_.device)} : std::nullopt;
 }
 
@@ -81,7 +81,7 @@ std::shared_ptr<open_file> stored_volume::open(const std::string& path, int flag
 
 void stored_volume::before_change(const std::string& path, int more_links) {
   change(parent_of(path), {.modified = disk_.clock.time_of_day()});
-  const std::optional<sim::file_facts> facts = disk_.direct.facts_of(on_disk(path));
+  const std::optional<sim::file_facts> facts = disk_.look_up(on_disk(path));
   const auto used = facts ? files_->in_use.find(facts->attributes->number) : files_->in_use.end();
   if (const auto file = used == files_->in_use.end() ? nullptr : used->second.lock())
     file->set_links(to_size(static_cast<word>(facts->links) + more_links));
@@ -129,13 +129,13 @@ void stored_volume::change(const std::string& path, const status_change& what) {
 void stored_volume::sync_directory(const std::shared_ptr<const std::string>& directory) {
   disk_.begin_sync(0, never, [this, directory] {
     const std::string path = on_disk(*directory);
-    const std::optional<sim::file_facts> found = disk_.direct.facts_of(path);
+    const std::optional<sim::file_facts> found = disk_.look_up(path);
     return found && found->is_directory ? disk_.calls.sync_directory(path) : absl::OkStatus();
   });
 }
 
 std::shared_ptr<sim::file_attributes> stored_volume::attributes_of(const std::string& path) {
-  const std::optional<sim::file_facts> found = disk_.direct.facts_of(on_disk(path));
+  const std::optional<sim::file_facts> found = disk_.look_up(on_disk(path));
   return found ? found->attributes : nullptr;
 }
 

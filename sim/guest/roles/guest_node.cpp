@@ -59,7 +59,7 @@ class guest_node {
     link_.stage.take_actions(link_.node, nullptr);
     if (!judge_.is_closed()) stack_.end_life(true);
     drop_kernel();
-    if (!has_power_) life_.cut_power_of_shared_volumes();
+    if (!has_power_ && !link_.parts.world.halted()) life_.cut_power_of_shared_volumes();
   }
 
  private:

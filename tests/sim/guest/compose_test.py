@@ -87,24 +87,28 @@ class Files(ProjectTest):
             self.assertEqual(sorted(self.said_by("[abc]", trace)), ["0", "1", "2"])
         self.assertFalse((self.folder / "images/n").exists())
 
-    def play_beside_neighbour(self, sync, neighbour, *flags, code):
+    def play_beside_neighbour(self, sync, neighbour, *flags, code, never="LOST"):
         """The writer counts in a shared volume, and keeps a durable copy of its count."""
         writer = f"""touch /v/log /count; sync /v /v/log /count /; [ "$(cat /v/log)" = "$(cat /count)" ] || [ -e /dirty ] || echo LOST
                      touch /dirty; sync /; cat /v/log > /count; while sleep 0.1; do touch /dirty; sync /; echo x >> /v/log; {sync}
                      echo x >> /count; sync /count; rm /dirty; sync /; done"""
         mounts = [volume("both", "/v")]
         self.write({"db": script(writer, volumes=mounts), "other": script(neighbour, volumes=mounts)},
-                   {**POWER_CUTS, "services": {"db": {"never": "LOST"}, "other": {"never": "LOST|rror", "faults": False}}})
+                   {**POWER_CUTS, "services": {"db": {"never": never}, "other": {"never": "LOST|rror", "faults": False}}})
         return self.play("--seeds", "1..4", *flags, code=code)
 
     def test_a_shared_volume_loses_what_its_writer_has_not_synced(self):
-        for neighbour in ("", "sleep 0.5; exec 3< /v/log; while sleep 0.1; do cat <&3; done"):
+        for neighbour in ("", "sleep 0.5; exec 3< /v/log; while sleep 0.7; do cat <&3; done"):
             self.assertIn("LOST", self.play_beside_neighbour("", neighbour, code=INVALID))
-            self.play_beside_neighbour("sync /v/log", neighbour, code=VALID)
+        for sync in ("sync /v/log", "sync", "sync -f /v/log"):
+            self.play_beside_neighbour(sync, "", code=VALID)
 
-    def test_a_power_cut_spares_what_other_nodes_have_written_to_a_shared_volume(self):
-        neighbour = "n=0; while echo $n > /v/own; sleep 0.3; do [ $(cat /v/own) = $n ] || echo LOST; n=$((n + 1)); done"
-        self.play_beside_neighbour("sync /v/log", neighbour, "--twice", code=VALID)
+    def test_a_power_cut_spares_what_other_nodes_have_written_or_seen_in_a_shared_volume(self):
+        writes = "n=0; while echo $n > /v/own; sleep 0.3; do [ $(cat /v/own) = $n ] || echo LOST; n=$((n + 1)); done"
+        reads = """sleep 0.5; exec 3< /v/log; n=0
+                   while sleep 0.3; do now=$({}); [ $now -ge $n ] || echo LOST; n=$now; done"""
+        for neighbour in (writes, reads.format("stat -c %s /v/log"), reads.format("stat -c %s - <&3")):
+            self.play_beside_neighbour("", neighbour, "--twice", code=VALID, never="LOST!")
 
     def test_users_and_owners_are_those_of_the_image(self):
         self.write_image("base", [owned("home/app", 70, 0o700, tarfile.DIRTYPE), owned("secret", 5, 0o600)], User="app")
