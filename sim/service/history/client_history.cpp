@@ -86,6 +86,7 @@ void client_history::add_return(std::size_t position, const absl::StatusOr<outco
   if (call.outcome != certainty::unknown) give_back(s.client, call.process);
   if (!answer.ok()) {
     call.code = answer.status().code();
+    call.lacked_room = is_too_many_at_once(answer.status());
     call.error = std::string(answer.status().message());
     return;
   }

@@ -49,6 +49,7 @@ struct recorded_call {
   std::string result;
   absl::StatusCode code = absl::StatusCode::kOk;
   std::string error;
+  bool lacked_room = false;  ///< the client has refused it: see `is_too_many_at_once`
   bool was_applied = false;  ///< its machine has got this command; known once the run is judged
   [[nodiscard]] bool ok() const { return returned && outcome == certainty::done; }
 };

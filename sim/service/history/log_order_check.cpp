@@ -198,7 +198,7 @@ class log_order_check {
       const bool same = c != nullptr && is_entry_of(call, *c);
       const bool refused = call.returned && call.outcome == certainty::not_done;
       // A call that is refused at once has not left the client, even if a later one is equal.
-      const bool was_sent = call.returned_at != call.called;
+      const bool was_sent = call.returned_at != call.called && !call.lacked_room;
       const auto no_space = absl::StatusCode::kResourceExhausted;
       const bool has_its_code = same && call.code == (c->lacks_space() ? no_space : c->code);
       if (refused && (!was_sent || !has_its_code)) continue;
