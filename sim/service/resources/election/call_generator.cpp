@@ -161,7 +161,6 @@ class contended_election final : public election_calls {
     const bool was_unheard = run_ != 0 && epoch > last_won_ && epoch == granted_ && has_ended;
     count_case(conditional::lost_leadership, was_unheard);
     if (!was_unheard) return grant_.told_lost(epoch);
-    if (entered_ && by().is_without_session()) candidate_ = false;  // the next session has begun
     entered_ = enters_again_ = false;
   }
   void resign() {
