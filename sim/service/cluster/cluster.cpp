@@ -291,9 +291,9 @@ void cluster::check_disks_soon() {
 void cluster::check_snapshots(const replica_state& m) {
   if (world_.halted() || m.manner.lies) return;
   std::string problem = check_snapshot_files(*m.media);
-  // With little room, a member keeps only its newest snapshot. That must still be intact.
+  // With little room, a member removes its older snapshot, which a crash may bring back.
   const bool is_small = ((options_.small_disks >> m.box.host()) & 1U) != 0;
-  if (is_small && problem.ends_with("its older snapshot ends at index 0"))
+  if (is_small && problem.starts_with("it could not start without snapshot"))
     return count_exempt(conditional::space_limit);
   if (!problem.empty())
     findings_.add("snapshots have a fallback", std::move(problem), m.box.name());
