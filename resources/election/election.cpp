@@ -12,6 +12,7 @@
 #include "resources/handle/waiting/awaited_grant.hpp"
 #include "resources/handle/waiting/resource_observer.hpp"
 
+#include <chrono>
 #include <cstdint>
 #include <thread>
 #include <utility>
@@ -181,6 +182,7 @@ struct election::candidacy final : resources::resource_observer {
   // Runs while the next session opens, so that it comes before the user's calls there.
   void enter_again() {
     if (std::exchange(is_entering_, true)) return;
+    ++attempts_;
     send_restoring(
         entry_.operation,
         [this](const auto& reply) {
@@ -198,10 +200,20 @@ struct election::candidacy final : resources::resource_observer {
       lost->hold({});
       return lose();
     }
+    if (absl::IsResourceExhausted(answer.status())) return enter_later();
     // Another handle of this client was faster, or there is no next session.
     if (!answer.ok()) return end();
     on_entered(*answer, entry_);
     if (answer->epoch() != 0) on_elected(index_t{answer->epoch()});
+  }
+  // The cluster is full. A change of the session's state may cause an attempt first.
+  void enter_later() {
+    const auto by = session();
+    if (by == nullptr) return;
+    by->call_after(std::chrono::seconds{1}, [this, weak = weak_from_this(), refused = attempts_] {
+      const auto alive = weak.lock();
+      if (alive != nullptr && enters_again_ && attempts_ == refused) enter_again();
+    });
   }
   // Withdraws a renewed candidacy that a call of `resign` has overtaken.
   void withdraw() {
@@ -225,8 +237,9 @@ struct election::candidacy final : resources::resource_observer {
   index_t id_;     // none: not a candidate
   index_t epoch_;  // none: not the leader
   entry entry_;
-  bool enters_again_ = false;  // the session expired while the candidate was waiting
-  bool is_entering_ = false;   // the command to enter again is in flight
+  bool enters_again_ = false;   // the session expired while the candidate was waiting
+  bool is_entering_ = false;    // the command to enter again is in flight
+  std::uint64_t attempts_ = 0;  // to enter again
 };
 
 election::election(const std::shared_ptr<invoker>& session, const std::string& name)

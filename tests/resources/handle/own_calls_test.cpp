@@ -6,6 +6,7 @@
 #include "resources/map/map.hpp"
 #include "resources/tasks/tasks.hpp"
 
+#include <chrono>
 #include <deque>
 #include <functional>
 #include <memory>
@@ -26,6 +27,7 @@ class strained_session final : public invoker {
   explicit strained_session(std::shared_ptr<invoker> behind) : behind_(std::move(behind)) {}
 
   void refuse_next() { is_busy_ = true; }
+  void set_full(bool is_so) { is_full_ = is_so; }
   /// Commands time out, as they do while the next session cannot be opened.
   void begin_outage() { is_in_outage_ = true; }
   void end_outage() {
@@ -51,6 +53,7 @@ class strained_session final : public invoker {
 
   void command(const resource_name& resource, std::string operation, completion done) override {
     if (is_in_outage_) return done(absl::UnavailableError("out of reach"));
+    if (is_full_) return done(absl::ResourceExhaustedError("the cluster takes no more data"));
     if (std::exchange(is_busy_, false))
       return done(too_many_at_once(absl::ResourceExhaustedError("busy")));
     if (!keeps_commands_) return behind_->command(resource, std::move(operation), std::move(done));
@@ -72,6 +75,9 @@ class strained_session final : public invoker {
     return behind_->watch_state(std::move(listener));
   }
   void forget(listener_id listener) override { behind_->forget(listener); }
+  void call_after(std::chrono::milliseconds delay, const std::function<void()>& then) override {
+    behind_->call_after(delay, then);
+  }
   void when_there_is_room(std::function<void(const absl::Status&)> then) override {
     waiting_.push_back(std::move(then));
   }
@@ -79,6 +85,7 @@ class strained_session final : public invoker {
  private:
   std::shared_ptr<invoker> behind_;
   bool is_busy_ = false;
+  bool is_full_ = false;
   bool is_in_outage_ = false;
   bool keeps_commands_ = false;
   std::deque<std::function<void()>> kept_;
@@ -128,6 +135,23 @@ struct own_calls : handle_fixture {
     return status_of(begun.get());
   }
 };
+
+TEST_F(own_calls, a_candidate_enters_again_once_a_full_cluster_has_room) {
+  const election first{yours, "leader"};
+  const election second{strained, "leader"};
+  bool is_elected = false;
+  ok(first.run("first", [](index_t) {}));
+  ok(second.run("second", [&is_elected](index_t) { is_elected = true; }));
+  replica.expire(mine);
+  strained->set_full(true);
+  replica.reopen(mine);
+  replica.advance(1'000);
+  EXPECT_EQ(ok(first.candidates()).size(), 1U);
+  strained->set_full(false);
+  replica.advance(1'000);
+  EXPECT_TRUE(ok(first.resign()));
+  EXPECT_TRUE(is_elected);
+}
 
 TEST_F(own_calls, a_worker_that_is_created_during_a_long_outage_starts_after_it) {
   strained->begin_outage();

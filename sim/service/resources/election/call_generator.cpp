@@ -169,8 +169,10 @@ class contended_election final : public election_calls {
     const std::optional<index_t> given_up = grant_.token();
     if (given_up) entered_ = false;  // a former leader does not enter the election again
     grant_.give_up();
-    // A candidacy that the handle repeats may come after this call.
-    const bool was_sure = grant_.is_sure() && !monitor()->has_own_calls();
+    // A candidacy that the handle repeats may come after this call, also if it was refused.
+    const bool is_full = absl::IsResourceExhausted(monitor()->last_own_reply());
+    if (is_full) count_exempt(conditional::lost_leadership);
+    const bool was_sure = grant_.is_sure() && !monitor()->has_own_calls() && !is_full;
     const fenced_grant lead = it().leadership(given_up.value_or(index_t{}));
     const bool releases = lead.is_held() && noise().chance(1, 3);
     if (releases) stop_believing();
